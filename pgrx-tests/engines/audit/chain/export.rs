@@ -3,6 +3,7 @@
 use super::reviewer::{review, verify};
 use super::{faults, run};
 use crate::claims::support::cluster::Database;
+use crate::claims::support::long::short_or_long;
 use postgres::Client;
 
 pub fn export(client: &mut Client, arguments: &str) -> Vec<String> {
@@ -15,20 +16,21 @@ pub fn export(client: &mut Client, arguments: &str) -> Vec<String> {
 fn an_export_is_verified_without_postgres() {
     let database = Database::engines();
     let mut client = database.connect();
-    run(
-        &mut client,
+    let rows = short_or_long(1100, 2500);
+    let fill = format!(
         "CREATE TABLE log (id integer PRIMARY KEY, org text, person uuid, d numeric, j jsonb,
                            a text[], at timestamptz, r int4range, x json);
-         SELECT community_core.create_audit_log('log', '{org}', '{person,j,x}');
+         SELECT community_core.create_audit_log('log', '{{org}}', '{{person,j,x}}');
          INSERT INTO log SELECT i, 'org ' || i % 3, md5((i % 5)::text)::uuid, i / 7.0,
              jsonb_build_object('n', i / 8.0, 'ü', array[i, NULL], 'b', md5((i % 7)::text)::uuid),
              array['x', NULL, i::text], '2026-01-01'::timestamptz + i * interval '1 hour',
              int4range(i, i + 5), json_build_object('who',  md5((i % 11)::text)::uuid)
-         FROM generate_series(1, 2500) i;
+         FROM generate_series(1, {rows}) i;
          SELECT community_core.erase_audit_subject(md5('3')::uuid);
          INSERT INTO log (id) VALUES (0);
          ALTER TABLE log ADD COLUMN later text NOT NULL DEFAULT 'none'",
     );
+    run(&mut client, &fill);
     assert_eq!(faults(&mut client), Vec::<String>::new());
     let whole = export(&mut client, "'log'");
     let found = verify(&whole.join("\n"), &[]);

@@ -1,10 +1,11 @@
--- modules: all
+-- modules: founders,forum,tenancy
+\ir ../../../support/all_modules_if_long.sql
 \ir ../access.sql
 SET client_min_messages = error;
 CREATE TABLE test.modules AS SELECT schema FROM community_core.modules() WHERE schema <> 'auth';
 CREATE TABLE test.opened AS
 SELECT DISTINCT schema || '.' || relation AS name FROM test.modules, test.access(schema::regnamespace);
-SELECT test.holds(count(*) > 80) FROM test.opened;
+SELECT test.holds(count(*) > test.short_or_long(25, 80)) FROM test.opened;
 -- The tables keep their row security.
 SELECT format('SELECT community_core.remove_module(%L)', schema) FROM test.modules \gexec
 DELETE FROM community_state.module WHERE schema <> 'auth';

@@ -3,6 +3,7 @@
 use crate::claims::support::client::count;
 use crate::claims::support::client::one;
 use crate::claims::support::cluster::{Cluster, Database, sqlstate, wait_until_blocked};
+use crate::claims::support::long::short_or_long;
 use postgres::Client;
 use std::sync::Barrier;
 use std::thread;
@@ -86,13 +87,14 @@ fn whole(client: &mut Client) {
 }
 
 #[test]
-fn of_32_clients_with_160_attempts_each_exactly_as_many_get_a_ticket_as_there_are_places() {
-    let database = world(32 * 160, 100);
+fn of_32_clients_with_many_attempts_each_exactly_as_many_get_a_ticket_as_there_are_places() {
+    let attempts = short_or_long(20, 160);
+    let database = world(32 * attempts, 100);
     let outcomes = at_once(&database, 32, |client| {
-        (0..160)
+        (0..attempts)
             .map(|attempt| {
                 (
-                    nth(1 + client * 160 + attempt),
+                    nth(1 + client * attempts + attempt),
                     format!("SELECT spaces.book_ticket('{EVENT}')"),
                 )
             })
@@ -100,7 +102,7 @@ fn of_32_clients_with_160_attempts_each_exactly_as_many_get_a_ticket_as_there_ar
     });
     assert_eq!(
         (count(&outcomes, "00000"), count(&outcomes, "23514")),
-        (100, 32 * 160 - 100)
+        (100, 32 * attempts - 100)
     );
     let mut client = database.connect();
     let sold = "SELECT count(*)::text FROM spaces.event_tickets WHERE status = 'unpaid'";
