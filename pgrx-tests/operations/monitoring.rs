@@ -1,11 +1,11 @@
 //! Claims about status that need a standby, a job scheduler or a committed state.
 
 use crate::claims::support::client::number;
-use crate::claims::support::cluster::{Cluster, Database, PrivateCluster, wait_until};
+use crate::claims::support::cluster::{
+    Cluster, Database, PrivateCluster, wait_for_connection, wait_until,
+};
 use crate::claims::support::populated::{commands_after, lived_in_with, sample_modules, texts};
-use postgres::NoTls;
 use std::process::{Child, Stdio};
-use std::time::{Duration, Instant};
 
 #[test]
 fn status_and_metrics_take_no_transaction_id() {
@@ -127,17 +127,7 @@ fn status_is_told_on_a_standby_as_on_the_primary() {
     let _standby = standby(&cluster, "5999");
     let mut config = cluster.config(&database.name, "postgres");
     config.port(5999);
-    let deadline = Instant::now() + Duration::from_secs(60);
-    let mut there = loop {
-        match config.connect(NoTls) {
-            Ok(client) => break client,
-            Err(error) => assert!(
-                Instant::now() < deadline,
-                "the standby does not answer: {error}"
-            ),
-        }
-        std::thread::sleep(Duration::from_millis(50));
-    };
+    let mut there = wait_for_connection(&config);
     assert_eq!(
         number(&mut there, "SELECT pg_is_in_recovery()::int::bigint"),
         1

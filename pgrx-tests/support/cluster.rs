@@ -2,7 +2,7 @@
 //! stopped by the pid that was started. `Database` gives each test a database of its own.
 
 use super::installation::{at_exit, library_is_installed, pg_config};
-pub use super::sessions::{at_once, sqlstate, wait_until, wait_until_blocked};
+pub use super::sessions::{at_once, sqlstate, wait_for_connection, wait_until, wait_until_blocked};
 use postgres::{Client, Config, NoTls};
 use std::collections::HashMap;
 use std::os::unix::process::CommandExt;
@@ -23,6 +23,8 @@ pub struct Cluster {
     server: Mutex<Option<Child>>,
     /// The names of the databases to copy, by their content.
     templates: Mutex<HashMap<String, String>>,
+    /// A cluster that never restarts keeps its connection for [`Cluster::administer`].
+    pub(super) administrator: OnceLock<Mutex<Client>>,
 }
 
 impl Cluster {
@@ -94,6 +96,7 @@ impl Cluster {
             directory,
             server: Mutex::new(None),
             templates: Mutex::default(),
+            administrator: OnceLock::new(),
         }
     }
 
@@ -162,10 +165,17 @@ impl Cluster {
         let name = format!("d{}", NEXT.fetch_add(1, Ordering::Relaxed));
         // Copying the files takes a third of the work of logging each page.
         let create = format!("CREATE DATABASE {name} TEMPLATE {template} STRATEGY FILE_COPY");
-        self.connect("postgres", "postgres")
-            .batch_execute(&create)
-            .expect("create the database");
+        self.administer(&create).expect("create the database");
         name
+    }
+
+    /// Runs a statement as the superuser, in database postgres.
+    pub(super) fn administer(&self, statement: &str) -> Result<(), postgres::Error> {
+        if let Some(kept) = self.administrator.get() {
+            return kept.lock().expect("its lock").batch_execute(statement);
+        }
+        let mut client = self.config("postgres", "postgres").connect(NoTls)?;
+        client.batch_execute(statement)
     }
 
     pub fn log(&self) -> String {
@@ -360,9 +370,8 @@ impl<'a> Database<'a> {
 
 impl Drop for Database<'_> {
     fn drop(&mut self) {
-        if let Ok(mut client) = self.cluster.config("postgres", "postgres").connect(NoTls) {
-            let _ = client.batch_execute(&format!("DROP DATABASE {} WITH (FORCE)", self.name));
-        }
+        let drop = format!("DROP DATABASE {} WITH (FORCE)", self.name);
+        let _ = self.cluster.administer(&drop);
     }
 }
 

@@ -3,7 +3,6 @@
 
 use super::cluster::{Cluster, Database};
 use super::installation::at_exit;
-use postgres::NoTls;
 use std::sync::Mutex;
 
 static IDLE: Mutex<Vec<&'static Cluster>> = Mutex::new(Vec::new());
@@ -26,11 +25,7 @@ impl Lease {
     fn take() -> Lease {
         let idle = IDLE.lock().expect("the idle clusters").pop();
         // After a crash, a cluster may still recover. It is left alone, so that one crash fails one test.
-        let clean = |cluster: &&Cluster| {
-            let client = cluster.config("postgres", "postgres").connect(NoTls);
-            let cleaned = client.and_then(|mut client| client.batch_execute(DROP_ROLES));
-            cleaned.is_ok()
-        };
+        let clean = |cluster: &&Cluster| cluster.administer(DROP_ROLES).is_ok();
         Lease(idle.filter(clean).unwrap_or_else(start))
     }
 }
@@ -49,6 +44,8 @@ fn start() -> &'static Cluster {
     ];
     let cluster: &'static Cluster = Box::leak(Box::new(Cluster::start(&settings)));
     at_exit(|| cluster.remove());
+    let connect = || Mutex::new(cluster.connect("postgres", "postgres"));
+    cluster.administrator.get_or_init(connect);
     // The extension creates its roles, so that the first test finds the same ones as the last.
     drop(Database::with_modules(cluster, "none"));
     cluster

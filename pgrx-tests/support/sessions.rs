@@ -1,6 +1,6 @@
 //! Runs sessions at the same time, and waits for them without guessing a duration.
 
-use postgres::Client;
+use postgres::{Client, Config, NoTls};
 use std::sync::Barrier;
 use std::thread;
 use std::time::{Duration, Instant};
@@ -67,6 +67,18 @@ pub fn wait_until(client: &mut Client, condition: &str) {
     {
         assert!(Instant::now() < deadline, "never came true: {condition}");
         std::thread::sleep(Duration::from_millis(20));
+    }
+}
+
+/// Connects as soon as the server has recovered far enough.
+pub fn wait_for_connection(config: &Config) -> Client {
+    let deadline = Instant::now() + Duration::from_secs(120);
+    loop {
+        match config.connect(NoTls) {
+            Ok(client) => return client,
+            Err(error) => assert!(Instant::now() < deadline, "no connection: {error}"),
+        }
+        std::thread::sleep(Duration::from_millis(50));
     }
 }
 

@@ -1,6 +1,8 @@
 //! Benchmarks with several sessions: withdrawals that meet a refresh, crashes, dumps.
 
-use crate::claims::support::cluster::{Cluster, Database, send, wait_until, wait_until_blocked};
+use crate::claims::support::cluster::{
+    Cluster, Database, send, wait_for_connection, wait_until, wait_until_blocked,
+};
 use postgres::Client;
 
 const COMMUNITY: &str = include_str!("by_stage.sql");
@@ -307,12 +309,7 @@ fn a_refresh_killed_while_it_writes_leaves_the_last_release_and_the_next_is_righ
         // Until the server has noticed and ends everybody, it takes connections that it will end, too.
         while reader.batch_execute("").is_ok() {}
     });
-    let config = cluster.config(&database.name, "postgres");
-    let mut client = loop {
-        if let Ok(client) = config.connect(postgres::NoTls) {
-            break client;
-        }
-    };
+    let mut client = wait_for_connection(&cluster.config(&database.name, "postgres"));
     client
         .batch_execute("SET search_path = figures")
         .expect("settings");

@@ -1,7 +1,9 @@
 //! Many writers, crashes, and conflicts: no fork, no gap.
 
 use super::{count, faults};
-use crate::claims::support::cluster::{Cluster, Database, send, wait_until_blocked};
+use crate::claims::support::cluster::{
+    Cluster, Database, send, wait_for_connection, wait_until_blocked,
+};
 use postgres::Client;
 
 fn make_log(client: &mut Client) {
@@ -194,13 +196,7 @@ fn a_log_outlives_crashes_of_a_backend_and_of_the_server() {
         if round == 1 {
             cluster.up();
         }
-        let config = cluster.config(&database.name, "postgres");
-        let mut client = loop {
-            if let Ok(client) = config.connect(postgres::NoTls) {
-                break client;
-            }
-            std::thread::yield_now();
-        };
+        let mut client = wait_for_connection(&cluster.config(&database.name, "postgres"));
         assert_eq!(faults(&mut client), Vec::<String>::new());
         let same = "SELECT (SELECT count(*) FROM log) - (SELECT sum(size)::int8 FROM log_head)";
         assert_eq!(count(&mut client, same), 0);
