@@ -72,7 +72,7 @@ pub fn wait_until(client: &mut Client, condition: &str) {
 
 /// Connects as soon as the server has recovered far enough.
 pub fn wait_for_connection(config: &Config) -> Client {
-    let deadline = Instant::now() + Duration::from_secs(120);
+    let deadline = Instant::now() + Duration::from_secs(60);
     loop {
         match config.connect(NoTls) {
             Ok(client) => return client,
