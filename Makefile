@@ -44,7 +44,7 @@ check: setup ## run format, clippy and the tests of the folders that changed; SI
 check-deep: setup ## run the checks for a release or a change in src/pg, on a server with assertions and under valgrind
 	@scripts/check-deep
 
-test: setup ## run every test; TEST=name runs those whose name contains it
+test: setup ## run the tests in their short form; TEST=name runs those whose name contains it
 	@scripts/test $(PG) $(TEST)
 
 test-long: setup ## run every test in its long form: all seeds, rounds and stored releases
