@@ -27,7 +27,6 @@ mod engines;
 mod error;
 mod functions;
 mod installer;
-mod ordering;
 mod settings;
 mod sql_files;
 mod state;

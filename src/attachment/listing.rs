@@ -6,7 +6,6 @@ use super::kind::Engine;
 use super::store::{self, Attachment, Unreadable};
 use super::table::Table;
 use super::trigger;
-use crate::ordering::OrderBy;
 use crate::pg::catalog::quote_ident;
 
 pub struct Listed {
@@ -37,7 +36,7 @@ pub fn of(parts: Vec<Attachment>, unreadable: Vec<Unreadable>) -> Vec<Listed> {
         part: Some(part),
     }));
     all.extend(unreadable.into_iter().filter_map(invalid));
-    all.order_by_key(|one| {
+    all.sort_by_cached_key(|one| {
         (
             one.table.clone(),
             one.engine,

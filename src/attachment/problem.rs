@@ -4,12 +4,12 @@ use super::cause::{Cause, TriggerName};
 use super::table::{Table, TableColumn};
 use super::trigger;
 use crate::error::{self, attachment as errors};
-use crate::ordering::set_of;
 use crate::pg::catalog::unpinned::{self, Write};
 use crate::pg::catalog::{base_type, latest};
 use crate::pg::catalog::{lookup, operators};
 use pgrx::pg_sys::Oid;
 use pgrx::pg_sys::panic::ErrorReport;
+use std::collections::BTreeSet;
 
 pub enum Level {
     /// Refuses a migration, and the create call with this error.
@@ -71,7 +71,7 @@ impl Check<'_> {
     }
 
     pub fn is_unique<'c>(&self, table: &Table, key: impl IntoIterator<Item = &'c String>) -> bool {
-        let key = set_of(key.into_iter().cloned());
+        let key: BTreeSet<_> = key.into_iter().cloned().collect();
         table.unique_keys(self.without_index).contains(&key)
     }
 

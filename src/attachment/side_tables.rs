@@ -4,7 +4,6 @@
 use super::kind::Kind;
 use super::table::Table;
 use super::{store, trigger};
-use crate::ordering::OrderBy;
 use crate::pg::catalog::lookup::{self, Name};
 use crate::pg::catalog::side_table::{self, SideTable};
 use crate::pg::catalog::{self};
@@ -68,7 +67,7 @@ pub fn all() -> Vec<Named> {
             }
         }
     }
-    all.order_by_key(|one| {
+    all.sort_by_cached_key(|one| {
         (
             one.table.name.schema.clone(),
             one.table.name.relation.clone(),

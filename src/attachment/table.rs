@@ -1,7 +1,6 @@
 //! Describes a table from the latest catalog, without a lock.
 
 use crate::error;
-use crate::ordering::set_of;
 use crate::pg::catalog::lookup::{self, Name};
 use crate::pg::catalog::{self, Column, columns, constraints, latest, scan};
 use pgrx::pg_sys::Oid;
@@ -106,7 +105,7 @@ impl Table {
     pub fn unique_keys(&self, without_index: Option<Oid>) -> Vec<BTreeSet<String>> {
         let keys = latest::<Vec<i16>>(UNIQUE_KEYS, &[self.oid.into(), without_index.into()]);
         keys.iter()
-            .map(|key| set_of(lookup::column_names(self.oid, key)))
+            .map(|key| BTreeSet::from_iter(lookup::column_names(self.oid, key)))
             .collect()
     }
 

@@ -4,7 +4,6 @@ use super::mentions::{self, Mentions};
 use crate::attachment::store::{self, Attachment};
 use crate::attachment::trigger;
 use crate::engines;
-use crate::ordering::OrderBy;
 use crate::pg::catalog::{latest, lookup, quote_ident, scan, type_name};
 use crate::pg::trees::ddl_command::{Action, Command, Target};
 use pgrx::pg_sys::Oid;
@@ -95,7 +94,7 @@ impl Scope {
         if !is_bare {
             tables.extend(&relations);
         }
-        tables.order_by_key(|table| table.to_u32());
+        tables.sort_by_key(|table| table.to_u32());
         tables.dedup();
         let mut own = Vec::from_iter(mentions::originals_on(&tables).iter().map(|one| one.table));
         own.dedup();

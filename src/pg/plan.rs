@@ -2,7 +2,6 @@
 //!
 //! PostgreSQL keeps a generic plan until the next ANALYZE. A plan for a small table reads all of it, also after a load.
 
-use crate::ordering::OrderBy;
 use crate::pg::context::with_settings;
 use crate::pg::unwinding::garbage::{self, Garbage};
 use pgrx::{PgList, pg_sys};
@@ -99,7 +98,7 @@ impl Plan {
             }
         }
         tables.retain(|table| table.to_u32() >= pg_sys::FirstNormalObjectId);
-        tables.order_by_key(|table| table.to_u32());
+        tables.sort_by_key(|table| table.to_u32());
         tables.dedup();
         let small = |table| Some((table, pages(table).filter(|pages| *pages < SMALL)?));
         tables.into_iter().filter_map(small).collect()

@@ -8,7 +8,6 @@ use super::progress::{self, Obstacle};
 use super::task::{Occasion, Task};
 use super::verification::SLICE;
 use crate::error;
-use crate::ordering::OrderBy;
 use crate::pg::catalog::{self, Required};
 use crate::pg::owner_rights::as_state_owner;
 use crate::pg::transaction::deadline::Deadline;
@@ -133,7 +132,7 @@ fn plan(deadline: Deadline) -> VecDeque<Turn> {
     let known = as_state_owner(|| progress::list(statements, is_complete));
     let of = |task: &Task| known.get(&task.statement).copied().unwrap_or_default();
     let mut tasks = tasks;
-    tasks.order_by_key(|task| {
+    tasks.sort_by_cached_key(|task| {
         let progress::Tries { last, unfinished } = of(task);
         (last, unfinished % 3 != 2, unfinished > 0)
     });

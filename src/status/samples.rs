@@ -3,7 +3,6 @@
 use super::row::{self, Row};
 use crate::engines::retention::due::{self, Reading};
 use crate::engines::rollup;
-use crate::ordering::OrderBy;
 
 const SAMPLED_PARENTS: i32 = 100;
 /// `retention_due.sql` has this number too.
@@ -31,7 +30,7 @@ pub fn retention() -> Vec<Row> {
 
 pub fn counters() -> Vec<Row> {
     let (mut drifts, unindexed) = rollup::repair::sample::indexed(SAMPLED_PARENTS);
-    drifts.order_by(Ord::cmp);
+    drifts.sort_by(Ord::cmp);
     let sampled = drifts
         .into_iter()
         .flat_map(|(parent, column, sampled, wrong)| {

@@ -8,7 +8,6 @@ use crate::attachment::table::Table;
 use crate::engines::rollup::repair::validate;
 use crate::engines::{self, audit};
 use crate::error;
-use crate::ordering::OrderBy;
 use crate::pg::catalog::{self, Required, quote_literal};
 use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
 use crate::pg::owner_rights::as_state_owner;
@@ -90,7 +89,7 @@ impl Task {
         add(&validations);
         add(&counter_verifications);
         add(&log_verifications);
-        tasks.order_by(|(a, one), (b, other)| (a, &one.statement).cmp(&(b, &other.statement)));
+        tasks.sort_by(|(a, one), (b, other)| (a, &one.statement).cmp(&(b, &other.statement)));
         tasks.into_iter().map(|(_, task)| task).collect()
     }
 

@@ -1,7 +1,5 @@
 //! Fills the named holes of a statement, such as `<log>`.
 
-use crate::ordering::OrderBy;
-
 /// Replaces each hole for which `value` has a text. That text is not searched for holes, so it can be any name.
 pub fn fill(statement: &str, value: impl Fn(&str) -> Option<String>) -> String {
     let mut parts = statement.split('<');
@@ -26,7 +24,7 @@ pub fn substitute(template: &str, values: &[(&str, &str)]) -> String {
             .map(move |(start, _)| (start..start + hole.len(), *value))
     });
     let mut places = Vec::from_iter(places);
-    places.order_by_key(|(place, _)| place.start);
+    places.sort_by_key(|(place, _)| place.start);
     let mut filled = String::with_capacity(template.len());
     let mut done = 0;
     for (place, value) in places {

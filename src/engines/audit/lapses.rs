@@ -8,7 +8,6 @@ use super::reading::names;
 use super::spec::{Privacy, Recording};
 use crate::attachment::lapse::Lapse;
 use crate::attachment::store;
-use crate::ordering::OrderBy;
 use crate::pg::catalog::lookup::Name;
 use crate::pg::catalog::{self, quote_literal};
 use crate::pg::transaction::latest_snapshot;
@@ -47,7 +46,7 @@ pub fn recordings() -> Vec<Lapse> {
             });
         }
     }
-    lapses.order_by(|one, other| one.object.cmp(&other.object));
+    lapses.sort_by(|one, other| one.object.cmp(&other.object));
     lapses
 }
 

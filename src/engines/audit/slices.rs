@@ -7,7 +7,6 @@ use super::log::proof::scope::Scope;
 use super::log::proof::verify;
 use super::log::shape::Shape;
 use super::log::{Log, statements, table_name};
-use crate::ordering::map_of;
 use crate::pg::catalog;
 use pgrx::pg_sys::Oid;
 use std::collections::BTreeMap;
@@ -26,7 +25,7 @@ pub fn lock_and_measure(table: Oid) -> BTreeMap<String, i64> {
     log.owner_switch()
         .run(|| catalog::values::<bool>(&lock, &[]));
     let ends = Scope::Whole.ends(&log).into_iter();
-    map_of(ends.map(|(chain, (size, _))| (chain, size)))
+    ends.map(|(chain, (size, _))| (chain, size)).collect()
 }
 
 pub fn count_faults(table: Oid, ranges: &[Range]) -> usize {

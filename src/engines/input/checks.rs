@@ -5,7 +5,6 @@ use super::clause::{self, Clause};
 use super::spec::Sentences;
 use crate::attachment::argument;
 use crate::error;
-use crate::ordering::OrderBy;
 use crate::pg::catalog::trigger_cache::{Registry, Remembered};
 use crate::pg::catalog::{self, columns};
 use crate::pg::refusal::{Refusal, Verdict};
@@ -74,7 +73,7 @@ pub fn constraints(table: &PgRelation, spec: &Sentences) -> Vec<Constraint> {
     };
     let mut found = Vec::from_iter(Check::all(table).into_iter().filter_map(explained));
     // Constraints on one column come first: an unknown currency also fails the constraint on amount and currency.
-    found.order_by_key(|constraint| (constraint.fields.len(), constraint.name.clone()));
+    found.sort_by_cached_key(|constraint| (constraint.fields.len(), constraint.name.clone()));
     found
 }
 

@@ -5,13 +5,12 @@ use crate::attachment::cause::Cause;
 use crate::attachment::problem::{Check, Level, are_comparable};
 use crate::attachment::table::{Table, TableColumn};
 use crate::error::{self, pair as errors};
-use crate::ordering::OrderBy;
-use crate::ordering::set_of;
 use crate::pg::catalog::constraints::{self, KeyAction};
 use crate::pg::catalog::lookup;
 use crate::pg::catalog::unpinned::Write;
 use crate::pg::catalog::{columns, has_privileges_of, latest, quote_ident};
 use pgrx::pg_sys::BOOLOID;
+use std::collections::BTreeSet;
 
 /// Finds a unique or exclusion index on both columns $2, or on one of them alone. It can be partial, deferred or on expressions.
 const HAS_KEY: &str = "
@@ -47,11 +46,10 @@ fn stores_pairs_once(check: &mut Check, low: &TableColumn, high: &TableColumn) {
         let sentence = format!("{name} has no unique key on its pair, and can store one twice");
         // A unique key of a partitioned table must have the columns of each partition key.
         let family = [vec![table.oid], lookup::partitions(table.oid)].concat();
-        let mut further = set_of(
-            lookup::partition_keys(&family)
-                .iter()
-                .map(|name| quote_ident(name)),
-        );
+        let mut further: BTreeSet<_> = lookup::partition_keys(&family)
+            .iter()
+            .map(|name| quote_ident(name))
+            .collect();
         further.retain(|name| *name != low && *name != high);
         let further = String::from_iter(further.iter().map(|name| format!(", {name}")));
         let remedy = format!("ALTER TABLE {name} ADD UNIQUE ({low}, {high}{further})");
@@ -134,7 +132,7 @@ pub fn matches(check: &mut Check, spec: &MutualChoice) -> Option<()> {
 
 fn is_unique(check: &mut Check, table: &Table, mut key: Vec<&String>) {
     if !check.is_unique(table, key.iter().copied()) {
-        key.order_by(Ord::cmp);
+        key.sort_by(Ord::cmp);
         let columns = Vec::from_iter(key.into_iter().map(|column| quote_ident(column)));
         check.refuse(errors::no_unique_key(
             &table.name.to_string(),

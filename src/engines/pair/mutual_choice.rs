@@ -9,13 +9,13 @@ use crate::attachment::problem::are_comparable;
 use crate::attachment::table::Table;
 use crate::attachment::{check, side_tables, store};
 use crate::error::{self, pair as errors};
-use crate::ordering::set_of;
 use crate::pg::catalog::side_table::{self, SideTable};
 use crate::pg::catalog::{self, columns, operators, qualified_name, quote_ident, run};
 use crate::pg::owner_rights::as_owner;
 use crate::pg::transaction::latest_snapshot;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::prelude::*;
+use std::collections::BTreeSet;
 
 pub struct Wanted<'a> {
     pub choices: pg_sys::Oid,
@@ -196,7 +196,7 @@ pub fn remove(choices: pg_sys::Oid) -> bool {
 fn pair_of_matches(wanted: &Wanted, scope: Vec<String>) -> Option<(String, String)> {
     let matches = Table::of(wanted.matches)?;
     let chooser = Table::of(wanted.choices)?.column(wanted.chooser)?;
-    let scope = set_of(scope);
+    let scope = BTreeSet::from_iter(scope);
     let is_person = |name: &&String| {
         let column = matches.column(name);
         column

@@ -8,7 +8,6 @@ use super::spec::{Holds, People, Role};
 use crate::attachment::store;
 use crate::attachment::table::Table;
 use crate::error::{self, person as errors};
-use crate::ordering::OrderBy;
 use crate::pg::catalog::{self, quote_literal};
 use crate::pg::claims;
 use crate::pg::owner_rights::as_owner;
@@ -161,7 +160,7 @@ fn addresses_of(ids: &[Uuid]) -> Vec<(String, String)> {
         .flat_map(read)
         .flatten()
         .collect();
-    addresses.order_by(Ord::cmp);
+    addresses.sort_by(Ord::cmp);
     addresses.dedup();
     addresses
 }
@@ -169,7 +168,7 @@ fn addresses_of(ids: &[Uuid]) -> Vec<(String, String)> {
 /// A row that several entries find appears once, as the entry that excludes least shows it.
 fn query(mut conditions: Vec<(&Link, String)>) -> String {
     let table = catalog::open(conditions[0].0.table.oid);
-    conditions.order_by_key(|(link, _)| link.entry.columns_with(Role::Excluded).len());
+    conditions.sort_by_cached_key(|(link, _)| link.entry.columns_with(Role::Excluded).len());
     let case = |(link, condition): &(&Link, String)| {
         // An excluded column that is missing may have another name now: the error keeps it from the export.
         let literal = |name: &String| quote_literal(&catalog::column(&table, name).name);

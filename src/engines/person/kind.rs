@@ -14,11 +14,11 @@ use crate::attachment::secrets::{self, NameLists};
 use crate::attachment::table::{Table, TableColumn};
 use crate::attachment::trigger::Definition;
 use crate::error::person as errors;
-use crate::ordering::set_of;
 use crate::pg::catalog::constraints;
 use crate::pg::catalog::lookup::Name;
 use crate::pg::catalog::{self, quote_literal};
 use pgrx::pg_sys::{self, Oid};
+use std::collections::BTreeSet;
 
 const FUNCTION: &str = "personal_data_entry";
 
@@ -308,10 +308,10 @@ impl Hooks for People {
         keys.retain(|key| key.table != key.referenced);
         let has_children = keys.iter().any(|key| key.referenced == table.oid);
         keys.retain(|key| former.is_some_and(|former| key.referenced == former.oid));
-        let children = set_of(
-            keys.iter()
-                .filter_map(|key| Some(Table::of(key.table)?.name.to_string())),
-        );
+        let children: BTreeSet<_> = keys
+            .iter()
+            .filter_map(|key| Some(Table::of(key.table)?.name.to_string()))
+            .collect();
         if children.is_empty() {
             return Advice::default();
         }

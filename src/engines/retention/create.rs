@@ -7,7 +7,6 @@ use super::spec::{LOGGED, Retention, TRIGGER};
 use crate::attachment::table::Table;
 use crate::attachment::{check, module_script, side_tables, store};
 use crate::error::{self, retention as errors};
-use crate::ordering::OrderBy;
 use crate::pg::catalog::lookup;
 use crate::pg::catalog::lookup::Name;
 use crate::pg::catalog::{self, qualified_name, quote_ident, quote_literal, run};
@@ -125,7 +124,7 @@ fn warn(new: &Retention, replaced: &[Policy]) {
 fn warn_of_cascades(table: pg_sys::Oid, name: &str) {
     let tables = catalog::constraints::cascade_targets(table).into_iter();
     let mut reached = Vec::from_iter(tables.filter_map(Name::of).map(|name| name.to_string()));
-    reached.order_by(Ord::cmp);
+    reached.sort_by(Ord::cmp);
     if !reached.is_empty() && !module_script::is_running() {
         errors::cascades(name, &reached.join(", ")).report(PgLogLevel::WARNING);
     }

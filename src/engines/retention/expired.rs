@@ -4,7 +4,6 @@ use super::policy::{self, Policy, safely};
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::logged_table::LoggedTable;
 use crate::engines::audit::log_copies::{NEW, OLD, Recorded, Source};
-use crate::ordering::OrderBy;
 use crate::pg::catalog::{self, lookup, operators, quote_ident, quote_literal};
 use crate::pg::owner_rights::as_owner;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
@@ -30,7 +29,7 @@ fn reached(policy: &Policy) -> Vec<Oid> {
     if deletes(policy) {
         tables.extend(catalog::constraints::cascade_targets(policy.table));
     }
-    tables.order_by_key(|table| table.to_u32());
+    tables.sort_by_key(|table| table.to_u32());
     tables.dedup();
     tables
 }

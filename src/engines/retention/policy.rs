@@ -4,7 +4,6 @@ use super::spec::Retention;
 use crate::attachment::store::{self, Attachment};
 use crate::attachment::trigger;
 use crate::error::{self, retention as errors};
-use crate::ordering::OrderBy;
 use crate::pg::catalog::{self, qualified_name};
 use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
 use pgrx::PgRelation;
@@ -38,7 +37,7 @@ pub fn all(table: Option<pg_sys::Oid>) -> Vec<Policy> {
         })
     };
     let mut policies = Vec::from_iter(found.iter().filter_map(policy));
-    policies.order_by(|a, b| a.table_name.cmp(&b.table_name));
+    policies.sort_by(|a, b| a.table_name.cmp(&b.table_name));
     policies
 }
 

@@ -4,7 +4,6 @@
 use super::resolve::find_table;
 use super::spec::{CHILD, Children, Rollup, Rollups};
 use crate::attachment::{store, trigger};
-use crate::ordering::OrderBy;
 use crate::pg::catalog::constraints;
 use pgrx::pg_sys::Oid;
 
@@ -42,7 +41,7 @@ pub fn children_of(parent: Oid) -> Vec<Oid> {
     let named = named_children(parent).into_iter();
     let mut children = constraints::linked_tables(parent);
     children.extend(named.filter_map(|name| find_table(&name)));
-    children.order_by_key(|child| child.to_u32());
+    children.sort_by_key(|child| child.to_u32());
     children.dedup();
     children
 }

@@ -8,7 +8,6 @@ use super::setup::indexes::{self, Indexes};
 use super::spec::{Rollup, RollupKind, Rollups, Sort};
 use super::write::extreme;
 use crate::error::{self, rollup as errors};
-use crate::ordering::OrderBy;
 use crate::pg::catalog::column_value::base_type;
 use crate::pg::catalog::defaults;
 use crate::pg::catalog::lookup::{self, Name};
@@ -29,7 +28,7 @@ pub fn groups(spec: &Rollups, child: &PgRelation) -> Vec<Group> {
         (&counter.parent, counter.at_commit, &counter.key)
     }
     let mut sorted = Vec::from_iter(&spec.counters);
-    sorted.order_by_key(place);
+    sorted.sort_by_cached_key(place);
     let same = sorted.chunk_by(|a, b| place(a) == place(b));
     same.map(|counters| group(counters, child)).collect()
 }

@@ -6,7 +6,6 @@ mod card;
 mod signature;
 
 use crate::error;
-use crate::ordering::OrderBy;
 use crate::pg::limited::Long;
 use pgrx::Uuid;
 use pgrx::prelude::*;
@@ -55,7 +54,7 @@ fn automod_verdict(
                 .then_some((place, rule))
         })
         .collect();
-    broken.order_by_key(|(place, rule)| (rule.action != automod::Action::Refuse, *place));
+    broken.sort_by_key(|(place, rule)| (rule.action != automod::Action::Refuse, *place));
     TableIterator::new(
         broken
             .into_iter()

@@ -11,7 +11,6 @@ use crate::installer::compare::difference::compare;
 use crate::installer::compare::kind::ObjectKind;
 use crate::installer::registry;
 use crate::installer::topics::definition::{IDENTITY_SCHEMA, Module};
-use crate::ordering::OrderBy;
 use crate::pg::context::with_settings;
 use crate::pg::owner_rights::as_state_owner;
 use crate::pg::transaction::subtransaction::{attempt, message, rehearse, sql_error_code};
@@ -93,7 +92,7 @@ fn findings(module: &'static Module, schema: &str, wanted: Option<usize>) -> Vec
             .filter(|_| !matches!(difference.key.kind, ObjectKind::Function | ObjectKind::View));
         effect.of(&difference.key, definition.unwrap_or_default())
     }));
-    findings.order_by_key(|finding| match finding.effect {
+    findings.sort_by_key(|finding| match finding.effect {
         Effect::Stop(_) => 0,
         Effect::Warn | Effect::Overwrite => 1,
         Effect::Omit | Effect::Replace | Effect::Add => 2,

@@ -9,8 +9,8 @@ use super::open_columns;
 use super::usage::TableUsage;
 use crate::installer::compare::describe::{Description, FactKey};
 use crate::installer::compare::kind::ObjectKind;
-use crate::ordering::set_of;
 use crate::pg::catalog::{self, columns, quote_ident, quote_literal, quote_qualified};
+use std::collections::BTreeSet;
 
 pub const OPTION: &str = "module_access";
 
@@ -164,11 +164,14 @@ pub fn exposure(usage: TableUsage, before: &Description) -> Option<String> {
     let mut details = Vec::from_iter(open_columns::describe(usage, &own_columns(usage)));
     let row_security = FactKey::of(ObjectKind::RowSecurity, usage.table, "");
     if before.get(&row_security).is_some() {
-        let ways = set_of(openings.iter().filter_map(|key| match key.kind {
-            ObjectKind::Policy => Some(key.name.as_str()),
-            ObjectKind::FunctionGrant => Some(key.bare_name()),
-            _ => None,
-        }));
+        let ways: BTreeSet<_> = openings
+            .iter()
+            .filter_map(|key| match key.kind {
+                ObjectKind::Policy => Some(key.name.as_str()),
+                ObjectKind::FunctionGrant => Some(key.bare_name()),
+                _ => None,
+            })
+            .collect();
         details.push(format!(
             "table {} had row security, and the module opens it to app roles beyond your own policies, through {}",
             quote_qualified(usage.schema, usage.table),
@@ -199,7 +202,7 @@ pub fn omissions(usage: TableUsage) -> Vec<Finding> {
         let others = openings
             .iter()
             .filter(|key| key.kind == kind && key.relation != table);
-        set_of(others.map(|key| key.bare_name()))
+        others.map(|key| key.bare_name()).collect::<BTreeSet<_>>()
     };
     let mut detail = format!(
         "table {table} has columns of your own ({own}), so app roles use it only as your own grants and policies allow"

@@ -5,7 +5,6 @@ use crate::installer::compare::describe::{Description, FactKey};
 use crate::installer::compare::facts::{FunctionHead, Grant, admits_app_role};
 use crate::installer::compare::kind::ObjectKind;
 use crate::installer::compare::wording::{called_in, mentions, names_in};
-use crate::ordering::set_of;
 use crate::pg::catalog::quote_ident;
 use crate::pg::catalog::unpinned::{self, Unpinned, Write};
 use pgrx::pg_sys::Oid;
@@ -125,7 +124,7 @@ impl<'a> TableUsage<'a> {
         let grants = grants.filter(|(key, _)| Grant::decode(&key.name).is_for_app_role());
         let openings = self.openings();
         let grants = grants.filter(|(key, _)| !openings.contains(&key));
-        let callable = set_of(grants.map(|(key, _)| &key.relation));
+        let callable: BTreeSet<_> = grants.map(|(key, _)| &key.relation).collect();
         let mut others =
             Vec::from_iter(
                 self.definition

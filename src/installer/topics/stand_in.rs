@@ -3,7 +3,6 @@
 use crate::installer::compare::describe::Description;
 use crate::installer::compare::kind::ObjectKind;
 use crate::installer::registry::run;
-use crate::ordering::OrderBy;
 use crate::pg::catalog;
 
 const REAL: &str = "auth.users";
@@ -44,7 +43,7 @@ pub fn take_out_of(description: &mut Description) {
             facts[0].0.kind,
             ObjectKind::Trigger | ObjectKind::TriggerState
         ) {
-            facts.order_by(|(one, _), (other, _)| one.relation.cmp(&other.relation));
+            facts.sort_by(|(one, _), (other, _)| one.relation.cmp(&other.relation));
         }
     }
 }

@@ -12,11 +12,10 @@ use crate::installer::compare::kind::ObjectKind;
 use crate::installer::compare::wording::{is_or_serves, mentions, names_in};
 use crate::installer::topics::existing::{code, engine_read_by};
 use crate::installer::topics::placeholders::in_schema;
-use crate::ordering::set_of;
 use crate::pg::trees::parser::{Statement, StatementKind};
 use pgrx::pg_sys::{self, LOCKMODE, Oid};
 use pgrx::prelude::*;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 const COMMENT: u32 = pg_sys::ShareUpdateExclusiveLock;
 /// Creates a trigger, or a foreign key to the table. Readers go on.
@@ -92,7 +91,7 @@ impl Locks {
             .repairs
             .iter()
             .chain(change.obsolete.iter().map(|(key, _)| key));
-        let mut names = set_of(keys.map(|key| key.bare_name().to_owned()));
+        let mut names: BTreeSet<_> = keys.map(|key| key.bare_name().to_owned()).collect();
         let changed = self.0.iter().filter(|(_, mode)| **mode != COMMENT);
         names.extend(changed.map(|(name, _)| name.clone()));
         Touched::Named(Vec::from_iter(names))
@@ -163,7 +162,9 @@ impl Locks {
             .iter()
             .filter(|(key, _)| matches!(key.kind, ObjectKind::Table | ObjectKind::View));
         let relations = Vec::from_iter(relations.map(|(key, _)| key.relation.as_str()));
-        let named = set_of(names_in(code).filter(|name| relations.contains(name)));
+        let named: BTreeSet<_> = names_in(code)
+            .filter(|name| relations.contains(name))
+            .collect();
         named.iter().for_each(|name| self.add(name, ALTER));
         // The call of a retention policy repairs its log, which it need not name.
         if code.contains("community_core.create_retention_policy(") {

@@ -18,7 +18,6 @@ use crate::installer::compare::kind::ObjectKind;
 use crate::installer::registry::{self, Origin, objects, record_objects, run};
 use crate::installer::topics::definition::{Module, VERSION};
 use crate::installer::topics::placeholders::{SchemaNames, in_schema};
-use crate::ordering::OrderBy;
 use crate::pg::catalog::{self, Required, lookup, quote_ident};
 use crate::pg::context::with_settings;
 use crate::pg::owner_rights::{as_owner, engine_owners};
@@ -225,7 +224,7 @@ fn due_files(schema: &str, folder: &str) -> Vec<String> {
 fn steps(folder: &str, version: &str) -> Vec<String> {
     let mut releases = Vec::from_iter(sql_files::subfolders(folder));
     releases.retain(|release| numbers(release) > numbers(version));
-    releases.order_by_key(|release| numbers(release));
+    releases.sort_by_cached_key(|release| numbers(release));
     let files = |release: &String| sql_files::below(&format!("{folder}/{release}"));
     releases.iter().flat_map(files).collect()
 }

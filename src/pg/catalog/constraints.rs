@@ -1,7 +1,6 @@
 //! Reads primary and foreign keys from the latest catalog, and takes no lock on their tables. A connection's first write
 //! needs them, and planning one query of the catalog would take longer than that write.
 
-use crate::ordering::OrderBy;
 use crate::pg::catalog::scan::CatalogIndex;
 use crate::pg::catalog::{self, lookup};
 use pgrx::FromDatum;
@@ -171,7 +170,7 @@ pub fn foreign_keys(table: Oid) -> Vec<ForeignKey> {
 pub fn declared_foreign_keys(table: Option<Oid>) -> Vec<ForeignKey> {
     let mut all = rows(CONSTRAINTS, table, ForeignKey::read);
     all.retain(|key| !key.is_copy());
-    all.order_by_key(|key| key.oid.to_u32());
+    all.sort_by_key(|key| key.oid.to_u32());
     all
 }
 

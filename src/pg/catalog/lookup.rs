@@ -1,6 +1,5 @@
 //! Looks up relations and columns in the catalog. Takes no lock and needs no privilege.
 
-use crate::ordering::OrderBy;
 use pgrx::PgList;
 use pgrx::pg_sys::{self, Oid};
 use std::ffi::{CStr, CString, c_char};
@@ -167,7 +166,7 @@ pub fn partitions(table: Oid) -> Vec<Oid> {
     loop {
         level.retain(|one| is_partitioned(*one));
         if level.is_empty() {
-            all.order_by_key(|one: &Oid| one.to_u32());
+            all.sort_by_key(|one: &Oid| one.to_u32());
             return all;
         }
         level = super::scan::children(&level);
@@ -181,7 +180,7 @@ pub fn inheritance_relatives(table: Oid) -> Vec<Oid> {
         return Vec::new();
     }
     let mut all = [super::scan::parents(table), super::scan::children(&[table])].concat();
-    all.order_by_key(|one: &Oid| one.to_u32());
+    all.sort_by_key(|one: &Oid| one.to_u32());
     all
 }
 

@@ -3,7 +3,6 @@
 
 use super::lookup::{self, text};
 use super::scan::{self, CatalogIndex};
-use crate::ordering::OrderBy;
 use pgrx::FromDatum;
 use pgrx::pg_sys::{self, FormData_pg_trigger, Oid};
 use rustc_hash::FxHashMap;
@@ -119,7 +118,7 @@ pub fn originals_on(tables: &[Oid], copied: &[&str]) -> Vec<Trigger> {
 /// `is_skipped` decides about each trigger with a twin above, by its function and by whether PostgreSQL cloned it.
 fn on_except(tables: &[Oid], is_skipped: impl Fn(&str, bool) -> bool) -> Vec<Trigger> {
     let mut tables = tables.to_vec();
-    tables.order_by_key(|table| table.to_u32());
+    tables.sort_by_key(|table| table.to_u32());
     let (mut functions, mut parents, mut names_above) = (
         FxHashMap::default(),
         FxHashMap::default(),

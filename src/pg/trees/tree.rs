@@ -1,11 +1,11 @@
 //! Reads PostgreSQL's expression trees.
 
-use crate::ordering::set_of;
 use crate::pg::catalog::lookup::{is_builtin, text};
 use crate::pg::rows::record::output;
 use crate::pg::utf8;
 use pgrx::pg_sys::{self, Node, NodeTag, Oid};
 use pgrx::{FromDatum, PgList, is_a, pg_guard};
+use std::collections::BTreeSet;
 use std::ffi::c_void;
 
 /// An expression without its casts.
@@ -128,7 +128,10 @@ pub(in crate::pg) unsafe fn columns(node: *mut Node) -> Vec<i16> {
     // accepts a subquery.
     let numbers = unsafe {
         let found = PgList::<pg_sys::Var>::from_pg(pg_sys::pull_vars_of_level(node, 0));
-        set_of(found.iter_ptr().map(|column| (*column).varattno))
+        found
+            .iter_ptr()
+            .map(|column| (*column).varattno)
+            .collect::<BTreeSet<_>>()
     };
     Vec::from_iter(numbers)
 }

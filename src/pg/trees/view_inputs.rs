@@ -2,7 +2,6 @@
 //!
 //! `pg_depend` cannot tell: it lacks references to whole rows, and has the unused columns of a `SELECT *`.
 
-use crate::ordering::{OrderBy, set_of};
 use crate::pg::catalog::defaults;
 use crate::pg::catalog::{Column, columns, latest, lookup, scan};
 use pgrx::pg_sys::{self, Node, NodeTag, Oid, Query, RTEKind};
@@ -38,7 +37,7 @@ impl Inputs {
     /// Returns the tables and views that are read, the oldest first.
     pub fn relations(&self) -> Vec<Oid> {
         let mut all = Vec::from_iter(self.columns.keys().copied());
-        all.order_by_key(|relation| relation.to_u32());
+        all.sort_by_key(|relation| relation.to_u32());
         all
     }
 
@@ -49,7 +48,8 @@ impl Inputs {
             let is_read =
                 |column: &Column| numbers.contains(&column.number) || numbers.contains(&WHOLE_ROW);
             let read = columns::all(table).into_iter().filter(is_read);
-            set_of(read.flat_map(|column| with_its_inputs(table, column)))
+            read.flat_map(|column| with_its_inputs(table, column))
+                .collect::<BTreeSet<_>>()
         });
         let above = scan::parents(table).into_iter();
         let above = above.filter_map(|parent| self.columns_of(parent));
@@ -93,7 +93,7 @@ impl FilteredView {
                     views: vec![view],
                     ..InputSearch::default()
                 };
-                search.query(part, &set_of([WHOLE_ROW]));
+                search.query(part, &BTreeSet::from_iter([WHOLE_ROW]));
                 search.found
             });
             Some(FilteredView {
@@ -208,7 +208,7 @@ unsafe extern "C-unwind" fn walker(node: *mut Node, context: *mut c_void) -> boo
     unsafe {
         let search = &mut *context.cast::<InputSearch>();
         match node.as_ref().map(|node| node.type_) {
-            Some(NodeTag::T_Query) => search.query(node.cast(), &set_of([WHOLE_ROW])),
+            Some(NodeTag::T_Query) => search.query(node.cast(), &BTreeSet::from_iter([WHOLE_ROW])),
             Some(NodeTag::T_Var) => search.variable(&*node.cast()),
             Some(NodeTag::T_FuncExpr) => search.call((*node.cast::<pg_sys::FuncExpr>()).funcid),
             Some(NodeTag::T_ScalarArrayOpExpr) => {

@@ -6,7 +6,6 @@ mod names;
 mod redacting;
 mod tokens;
 
-use crate::ordering::OrderBy;
 use names::PersonName;
 use std::ops::Range;
 use tokens::{Token, occurrences, span, tokens};
@@ -72,7 +71,7 @@ impl<'a> Redactor<'a> {
                 None => keys.push(contact),
             }
         }
-        numbers.order_by(Ord::cmp);
+        numbers.sort_by(Ord::cmp);
         let encoded = contacts
             .iter()
             .filter(is_short)
@@ -100,7 +99,7 @@ impl<'a> Redactor<'a> {
         (self.guard)(BYTES_PER_BYTE * text.len());
         let tokens = tokens(text);
         let mut runs = self.matches(text, &tokens);
-        runs.order_by_key(|run| run.start);
+        runs.sort_by_key(|run| run.start);
         let (mut redacted, mut done) = (String::with_capacity(text.len()), 0);
         for bytes in runs.into_iter().map(|run| span(&tokens[run])) {
             if bytes.start >= done {

@@ -6,10 +6,10 @@ use crate::engines::audit::log::setup::auditor;
 use crate::engines::audit::log::{Log, table_name};
 use crate::engines::audit::reading::column_name::ColumnName;
 use crate::error;
-use crate::ordering::set_of;
 use crate::pg::catalog::{self, quote_ident, quote_literal};
 use crate::pg::transaction::subtransaction::attempt;
 use pgrx::pg_sys::Oid;
+use std::collections::BTreeSet;
 
 const NAME: &str = "accepted";
 const ACCEPTS: &str =
@@ -23,7 +23,15 @@ pub const OPTION: Known = Known {
     applies: |table| Log::look_up(table).is_ok(),
     parse: |text| {
         let items = attempt(|| split(text)).ok()?;
-        Some(Vec::from_iter(set_of(items.iter().map(|item| spell(item)))).join(", "))
+        Some(
+            Vec::from_iter(
+                items
+                    .iter()
+                    .map(|item| spell(item))
+                    .collect::<BTreeSet<_>>(),
+            )
+            .join(", "),
+        )
     },
     changed: require_objects,
 };

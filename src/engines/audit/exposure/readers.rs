@@ -4,12 +4,12 @@ use super::accepted;
 use crate::attachment::lapse::{CHOOSE, Lapse, offer};
 use crate::engines::audit::log::table_name;
 use crate::engines::audit::recording::OwnRecording;
-use crate::ordering::set_of;
 use crate::pg::catalog::{self, Required};
 use pgrx::pg_sys::Oid;
+use std::collections::BTreeSet;
 
 pub fn lapses(recordings: &[OwnRecording]) -> Vec<Lapse> {
-    let logs = set_of(recordings.iter().map(|one| one.log.to_u32()));
+    let logs: BTreeSet<_> = recordings.iter().map(|one| one.log.to_u32()).collect();
     Vec::from_iter(
         logs.into_iter()
             .flat_map(|log| of_log(log.into(), recordings)),

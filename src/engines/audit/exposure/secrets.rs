@@ -9,9 +9,9 @@ use crate::attachment::table::Table;
 use crate::engines::audit::log::{Log, find};
 use crate::engines::audit::reading::column_name::ColumnName;
 use crate::engines::audit::recording::{OwnRecording, secrets};
-use crate::ordering::map_of;
 use crate::pg::catalog::{self, Required, columns, quote_ident, quote_literal};
 use pgrx::pg_sys::{JSONBOID, TEXTOID};
+use std::collections::BTreeMap;
 
 pub const CHECK: DailyCheck = DailyCheck {
     name: "audit_secret",
@@ -51,9 +51,10 @@ fn read_values(table: &Table) {
 
 fn with_present_names(log: &Table, all: Sightings) -> Sightings {
     let all = all.into_iter();
-    Vec::from_iter(map_of(
-        all.filter_map(|(name, kind)| Some((name.present(log.oid)?, kind))),
-    ))
+    Vec::from_iter(
+        all.filter_map(|(name, kind)| Some((name.present(log.oid)?, kind)))
+            .collect::<BTreeMap<_, _>>(),
+    )
 }
 
 pub fn lapses(recordings: &[OwnRecording]) -> Vec<Lapse> {

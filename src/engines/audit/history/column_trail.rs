@@ -2,8 +2,7 @@
 //! before the statement around it, so their numbers do not tell the order. Contains no calls to PostgreSQL.
 
 use crate::engines::audit::reading::image::Image;
-use crate::ordering::set_of;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The images before and after a change. `None` means that the row does not exist.
 pub type ImagePair<'a> = [Option<&'a Image>; 2];
@@ -64,7 +63,7 @@ fn start<'a>(changes: &[ImagePair<'a>], before: &RowState<'a>) -> RowState<'a> {
 
 /// Searches depth first. A column that `state` lacks fits any old value.
 fn search<'a>(changes: &[ImagePair<'a>], mut state: RowState<'a>) -> Option<Vec<usize>> {
-    let mut left = set_of(0..changes.len());
+    let mut left = BTreeSet::from_iter(0..changes.len());
     // Each taken change, with the part of the state that it replaced.
     let mut path = Vec::<(usize, Vec<_>)>::new();
     let mut first = 0;

@@ -12,7 +12,6 @@ use crate::engines::audit::log_copies::logged_table::LoggedTable;
 use crate::engines::audit::log_copies::{earlier, entries};
 use crate::engines::audit::reading::timeline::Timeline;
 use crate::engines::audit::{access, recording};
-use crate::ordering::set_of;
 use crate::pg::catalog;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::pg_sys::Oid;
@@ -156,6 +155,9 @@ fn erase(reader: &Rc<Reader>, rows: &[Record]) -> (i64, i64) {
         );
         let changes = rows.iter().flat_map(Record::changes);
         let kept = changes.filter(|change| change.old.is_some() || change.new.is_some());
-        (erased, set_of(kept.map(|change| change.id)).len() as i64)
+        (
+            erased,
+            kept.map(|change| change.id).collect::<BTreeSet<_>>().len() as i64,
+        )
     })
 }

@@ -19,7 +19,6 @@ use crate::engines::audit::recording::{self, mapping};
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::Recording;
 use crate::error;
-use crate::ordering::{OrderBy, set_of};
 use crate::pg::catalog::trigger_cache::{Registry, Remembered};
 use crate::pg::catalog::{self, quote_literal};
 use crate::pg::rows::record::{Record, jsonb_text};
@@ -30,6 +29,7 @@ use crate::text::holes;
 use pgrx::pg_sys::Oid;
 use pgrx::prelude::*;
 use std::cell::{Cell, RefCell};
+use std::collections::BTreeSet;
 use std::rc::Rc;
 
 pub struct Reader {
@@ -124,10 +124,12 @@ impl Reader {
             .aliases
             .iter()
             .map(|alias| alias.identity.key.clone());
-        let key_names = set_of(names.filter(|names| names.len() == key.columns.len()));
+        let key_names: BTreeSet<_> = names
+            .filter(|names| names.len() == key.columns.len())
+            .collect();
         // The present names come first, because another column may have taken a former one.
         let mut key_names = Vec::from_iter(key_names);
-        key_names.order_by_key(|names| names.iter().ne(key.columns.iter().map(|one| &one.name)));
+        key_names.sort_by_key(|names| names.iter().ne(key.columns.iter().map(|one| &one.name)));
         let unprepared = || Statement::new(String::new(), &[]);
         let recorded = recording.image_columns(table);
         let mut reader = Reader {

@@ -3,7 +3,6 @@
 use super::reader::{Reader, parsed};
 use crate::engines::audit::reading::entry::Entry;
 use crate::engines::audit::reading::key::RowKey;
-use crate::ordering::OrderBy;
 use crate::pg::context::preferring_indexes;
 use crate::pg::rows::jsonb_text::JsonbText;
 use crate::pg::rows::record::Record as Row;
@@ -106,7 +105,7 @@ impl Record {
                 .cloned()
                 .map(parsed),
         );
-        older.order_by_key(|change| change.moment);
+        older.sort_by_key(|change| change.moment);
         let columns = Vec::from_iter(key.columns.iter().map(|column| column.name.clone()));
         if !timeline.kept_key(&older, &columns) {
             changes.retain(|change| !is_older(change));

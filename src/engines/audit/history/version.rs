@@ -12,7 +12,6 @@ use crate::engines::audit::reading::timeline::{Break, ChangeKind};
 use crate::engines::audit::recording;
 use crate::engines::audit::recording::operation::Operation;
 use crate::error::{self, undo as errors};
-use crate::ordering::map_of;
 use crate::pg::catalog;
 use crate::pg::rows::changed_rows::Side;
 use pgrx::PgLogLevel;
@@ -98,7 +97,7 @@ pub fn at_entry(record: &Record, entry: &str, side: Side, live: Option<Image>) -
         fills: columns.fills(columns.version(moment), columns.present()),
         conversions: timeline.conversions_since(moment),
         changed_around,
-        latest: map_of(images.flatten()),
+        latest: images.flatten().collect(),
     }
 }
 

@@ -1,7 +1,6 @@
 //! Describes the columns of a log as they are sealed.
 
 use super::personal::{PersonalColumn, ValueFormat};
-use crate::ordering::OrderBy;
 use crate::pg::catalog::lookup::is_builtin;
 use crate::pg::catalog::types::{self, PgFunction, PgType};
 use crate::pg::catalog::{self, Column, columns, quote_ident, quote_qualified};
@@ -77,7 +76,7 @@ impl Bytes {
 pub fn of(table: Oid) -> Vec<(PersonalColumn, Bytes)> {
     let mut all = columns::all(table);
     all.retain(|column| !column.is_virtual());
-    all.order_by(|one, other| one.name.cmp(&other.name));
+    all.sort_by(|one, other| one.name.cmp(&other.name));
     let described = |Column {
                          name,
                          type_oid,

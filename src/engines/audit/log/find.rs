@@ -3,7 +3,6 @@
 use crate::attachment::table::Table;
 use crate::attachment::{store, trigger};
 use crate::engines::audit::spec::Recording;
-use crate::ordering::OrderBy;
 use crate::pg::catalog::lookup::{self, Name};
 use crate::pg::catalog::{self, scan, side_table};
 use pgrx::pg_sys::Oid;
@@ -49,7 +48,7 @@ pub fn all() -> Vec<Oid> {
             .into_iter()
             .filter_map(log_of),
     );
-    logs.order_by_key(|log| log.to_u32());
+    logs.sort_by_key(|log| log.to_u32());
     logs.dedup();
     logs
 }

@@ -21,7 +21,6 @@ use crate::attachment::argument;
 use crate::attachment::options as stored_options;
 use crate::attachment::table::Table;
 use crate::error;
-use crate::ordering::map_of;
 use crate::pg::catalog::constraints;
 use crate::pg::catalog::lookup::Name;
 use crate::pg::catalog::side_table;
@@ -356,11 +355,10 @@ impl Log {
     }
 
     pub fn column_types(&self) -> BTreeMap<String, String> {
-        map_of(
-            self.columns
-                .iter()
-                .map(|column| (column.name.clone(), column.type_name.clone())),
-        )
+        self.columns
+            .iter()
+            .map(|column| (column.name.clone(), column.type_name.clone()))
+            .collect()
     }
 
     /// Returns the digest of an entry that is written now.

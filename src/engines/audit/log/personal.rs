@@ -6,7 +6,6 @@
 //! start of the list. A record that can be erased owns values as a person does.
 
 use super::hash::{Hash, hash_of};
-use crate::ordering::OrderBy;
 use crate::pg::claims::uuid;
 use crate::pg::random;
 use crate::pg::rows::jsonb_format::{self, Child};
@@ -225,7 +224,7 @@ fn personal_secrets(
         if let ValueFormat::Document(start) = kind {
             let text = String::from_utf8_lossy(&value[*start..]);
             let mut ids: Vec<Uuid> = ids(&text, key).map(|(_, id)| id).collect();
-            ids.order_by_key(|id| *id.as_bytes());
+            ids.sort_by_key(|id| *id.as_bytes());
             ids.dedup();
             if key.is_some() {
                 let before = owner.filter(|_| told_by == Some(name));

@@ -9,8 +9,6 @@ use super::note::{self, Event, Fill, Note};
 use super::personal::{Secret, Values, digest, types};
 use super::proof::cut_notes::Cuts;
 use super::statements;
-use crate::ordering::OrderBy;
-use crate::ordering::map_of;
 use crate::pg::catalog::columns;
 use crate::pg::catalog::defaults;
 use crate::pg::catalog::{self, quote_ident};
@@ -40,7 +38,7 @@ pub struct Shape {
 impl Shape {
     pub fn of(log: &Log) -> Shape {
         let mut latest = Vec::from_iter(0..log.columns.len());
-        latest.order_by_key(|place| Reverse(log.columns[*place].number));
+        latest.sort_by_key(|place| Reverse(log.columns[*place].number));
         let mut shape = Shape {
             types: Vec::from_iter(
                 (0..=latest.len()).map(|count| types(&log.columns, &latest[..count])),
@@ -202,9 +200,6 @@ fn fill_in_catalog(log: &Log, place: usize) -> Option<Fill> {
 /// Returns the defaults that are constants, as SQL by the name of the column.
 pub fn constant_defaults(log: &Log) -> BTreeMap<String, String> {
     let all = columns::all(log.table).into_iter();
-    map_of(
-        all.filter_map(|column| {
-            defaults::constant(log.table, &column).map(|sql| (column.name, sql))
-        }),
-    )
+    all.filter_map(|column| defaults::constant(log.table, &column).map(|sql| (column.name, sql)))
+        .collect()
 }

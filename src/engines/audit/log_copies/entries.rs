@@ -11,7 +11,6 @@ use crate::engines::audit::log::removal::subjects::Subjects;
 use crate::engines::audit::reading::entry::Entry;
 use crate::engines::audit::reading::image::{self, Image};
 use crate::engines::audit::source::Source;
-use crate::ordering::{OrderBy, map_of};
 use crate::pg::catalog;
 use crate::pg::context::preferring_indexes;
 use crate::pg::owner_rights::as_owner;
@@ -100,8 +99,8 @@ pub fn read(logged: &LoggedTable, keys: &[String]) -> HashMap<String, Vec<Entry>
     });
     for entries in found.values_mut() {
         match logged.layout.log.key_type() {
-            KeyType::Integer => entries.order_by_key(|entry| entry.id.parse::<i64>().ok()),
-            _ => entries.order_by_key(|entry| entry.moment),
+            KeyType::Integer => entries.sort_by_cached_key(|entry| entry.id.parse::<i64>().ok()),
+            _ => entries.sort_by_cached_key(|entry| entry.moment),
         }
         // A trigger's statement writes its entries before the statement that fired it, so only the values tell their order.
         order::link_columns(entries, None);
@@ -140,7 +139,7 @@ pub fn erase(logged: &LoggedTable, rows: &BTreeMap<String, BTreeSet<String>>) ->
             .iter()
             .map(|(key, entries)| (personal::record(key), entries.clone()));
         let chosen = Subjects::Chosen {
-            records: map_of(records),
+            records: BTreeMap::from_iter(records),
             is_of_table: &logged.is_own,
         };
         let erased = erase_subjects(log, &chosen);

@@ -6,7 +6,6 @@ use crate::attachment::table::Table;
 use crate::engines::audit::log::removal::subjects::Subjects;
 use crate::engines::audit::log::{ENTRY_SETTINGS, note, personal};
 use crate::engines::audit::spec::key_columns;
-use crate::ordering::OrderBy;
 use crate::pg::context::preferring_indexes;
 use crate::pg::cursor::Cursor;
 use crate::pg::owner_rights::as_owner;
@@ -33,7 +32,9 @@ impl LogScan<'_> {
     /// Returns SQL for the index of the table of entry `l`. A table that has given up a name had it before its successor.
     fn table_index(&self) -> String {
         let mut tables = Vec::from_iter(self.0.iter().map(|(_, logged)| logged).enumerate());
-        tables.order_by_key(|(_, logged)| logged.timeline().aliases.first().map(|name| name.until));
+        tables.sort_by_cached_key(|(_, logged)| {
+            logged.timeline().aliases.first().map(|name| name.until)
+        });
         let cases = tables
             .iter()
             .map(|(index, logged)| format!("WHEN {} THEN {index} ", logged.is_own));

@@ -1,7 +1,6 @@
 //! Finds rows by the values that their entries hold. One query serves all tables and columns of a log.
 
 use super::logged_table::{DatedColumn, LoggedTable};
-use crate::ordering::set_of;
 use crate::pg::catalog::{self, Required, quote_ident};
 use crate::pg::owner_rights::as_owner;
 use crate::pg::transaction::{latest_snapshot, rewrite};
@@ -29,7 +28,7 @@ struct Scan {
 
 /// Returns for each of `wanted` the keys of the entries that match. Reads the entries since a time, or else all.
 pub fn keys(wanted: &[EntrySearch], since: Option<TimestampWithTimeZone>) -> Vec<BTreeSet<String>> {
-    let lists = set_of(wanted.iter().map(|one| &one.values));
+    let lists: BTreeSet<_> = wanted.iter().map(|one| &one.values).collect();
     let mut scans = HashMap::<(String, Oid), Scan>::new();
     for (number, one) in wanted.iter().enumerate() {
         let place = lists

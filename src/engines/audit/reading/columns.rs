@@ -4,8 +4,7 @@
 
 use super::image::Image;
 use crate::engines::audit::log::note::ColumnChange;
-use crate::ordering::map_of;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 pub struct Migration {
     pub at: i64,
@@ -89,7 +88,7 @@ impl ColumnHistory {
     pub fn fills(&self, from: usize, to: usize) -> Image {
         let of_version =
             |version: usize| self.convert(self.0[version].change.fills.clone(), version + 1, to);
-        map_of((from..to).flat_map(of_version))
+        (from..to).flat_map(of_version).collect::<BTreeMap<_, _>>()
     }
 }
 

@@ -7,10 +7,10 @@ use crate::engines::audit::log::{HAPPENED_AT, KeyType, OpenLog, STARTS};
 use crate::engines::audit::recording::mapping;
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::{self, Mapping};
-use crate::ordering::set_of;
 use crate::pg::catalog::{self, columns, defaults, quote_ident, quote_literal, triggers};
 use crate::pg::claims;
 use crate::text::holes;
+use std::collections::BTreeSet;
 
 pub const IS: &str = "OPERATOR(pg_catalog.=)";
 pub const OLD: [Source; 2] = [Source::Old, Source::OldChanged];
@@ -76,7 +76,7 @@ impl EntryLayout {
     pub fn names(&self, sources: &[Source]) -> Vec<&String> {
         let mappings = self.mappings.iter();
         let names = mappings.filter_map(|one| spec::column_of(one, sources));
-        Vec::from_iter(set_of(names))
+        Vec::from_iter(BTreeSet::from_iter(names))
     }
 
     /// Returns all columns that one of the sources fills.
@@ -211,7 +211,7 @@ impl EntryLayout {
         }
         let column = self.column(&[Source::Table]);
         let names = aliases.iter().map(|one| quote_literal(&one.identity.name));
-        match &Vec::from_iter(set_of(names))[..] {
+        match &Vec::from_iter(BTreeSet::from_iter(names))[..] {
             // An index returns its entries in order only for a single value.
             [name] => format!("{column} {IS} {name}"),
             names => format!("{column} {IS} ANY (ARRAY[{}])", names.join(", ")),

@@ -3,9 +3,9 @@
 use crate::attachment::table::Table;
 use crate::engines::audit::log::note::{Cause, Event, Identity, Note};
 use crate::engines::audit::spec::key_columns;
-use crate::ordering::{OrderBy, set_of};
 use crate::pg::catalog::lookup::Name;
 use pgrx::pg_sys::Oid;
+use std::collections::BTreeSet;
 
 /// A name that entries have for the table or one of its partitions.
 #[derive(Clone)]
@@ -82,7 +82,7 @@ impl NameTrail {
     /// Returns all names, in the order of their ends.
     pub fn into_aliases(mut self) -> Vec<Alias> {
         self.later.extend(self.earliest);
-        self.later.order_by_key(|alias| alias.until);
+        self.later.sort_by_key(|alias| alias.until);
         self.later
     }
 }
@@ -137,7 +137,7 @@ pub fn noted_tables(notes: &[Note]) -> Vec<Table> {
         | Event::Gap { table, .. } => Some((&table.schema, &table.name)),
         _ => None,
     });
-    let names = set_of(names).into_iter();
+    let names = BTreeSet::from_iter(names).into_iter();
     names
         .filter_map(|(schema, name)| Table::of(Name::new(schema, name).find_table()?))
         .collect()

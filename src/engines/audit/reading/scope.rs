@@ -13,7 +13,6 @@ use crate::engines::audit::recording;
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::Recording;
 use crate::error::{self, audit as errors};
-use crate::ordering::OrderBy;
 use crate::pg::catalog::trigger_cache::{Registry, Remembered};
 use crate::pg::catalog::{self, lookup};
 use crate::pg::transaction::latest_snapshot;
@@ -152,7 +151,7 @@ impl LogScope {
 /// Returns the tables that a log records or has recorded, without the partitions of recorded ones.
 fn all_tables(log: &Log, notes: &Rc<[Note]>) -> Vec<Rc<ListedTable>> {
     let mut recorded = recording::tables_of(log.table);
-    recorded.order_by_key(|(oid, _)| oid.to_u32());
+    recorded.sort_by_key(|(oid, _)| oid.to_u32());
     let oids = HashSet::<Oid>::from_iter(recorded.iter().map(|(oid, _)| *oid));
     let mut tables = Vec::new();
     for (oid, recording) in recorded {

@@ -11,7 +11,6 @@ use crate::engines::audit::log::note::{self, Cause, Event, Identity, Note};
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::Mapping;
 use crate::error;
-use crate::ordering::map_of;
 use crate::pg::catalog;
 use pgrx::pg_sys::Oid;
 use std::collections::BTreeMap;
@@ -134,11 +133,11 @@ impl Timeline {
     pub fn conversions_since(&self, moment: i64) -> BTreeMap<String, String> {
         let mut reasons = BTreeMap::new();
         for one in self.breaks.iter().filter(|one| one.at > moment) {
-            let own = map_of(
-                one.converted
-                    .iter()
-                    .map(|name| (name.clone(), one.reason())),
-            );
+            let own: BTreeMap<_, _> = one
+                .converted
+                .iter()
+                .map(|name| (name.clone(), one.reason()))
+                .collect();
             reasons.extend(self.columns.translate(&own, one.at, i64::MAX));
         }
         reasons

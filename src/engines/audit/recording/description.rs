@@ -7,7 +7,6 @@ use crate::engines::audit::log::ENTRY_SETTINGS;
 use crate::engines::audit::log::note::{Cause, ColumnChange, Event};
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::{Mapping, Recording, key_columns};
-use crate::ordering::{map_of, set_of};
 use crate::pg::catalog::defaults;
 use crate::pg::catalog::types::{self, PgType};
 use crate::pg::catalog::{self, Column, column_value, lookup};
@@ -62,13 +61,13 @@ impl Description {
         };
         latest_snapshot::reading(|| Description {
             columns: recording.image_columns(table),
-            nested: set_of(all.iter().flat_map(facts)),
+            nested: all.iter().flat_map(facts).collect(),
             numbers: all.iter().map(|column| column.number).collect(),
             key: key_columns(table)
                 .into_iter()
                 .filter_map(|name| Some((lookup::column_number(table, &name)?, name)))
                 .collect(),
-            mapping: map_of(recording.mapping.iter().filter_map(numbered)),
+            mapping: recording.mapping.iter().filter_map(numbered).collect(),
             changes_only: recording.changes_only,
             relatives: lookup::inheritance_relatives(table),
         })
@@ -204,7 +203,9 @@ impl Description {
         };
         let added = self.columns.iter();
         let added = added.filter(|column| !before.numbers.contains(&column.number));
-        with_settings(&ENTRY_SETTINGS, || map_of(added.filter_map(fill)))
+        with_settings(&ENTRY_SETTINGS, || {
+            added.filter_map(fill).collect::<BTreeMap<_, _>>()
+        })
     }
 }
 

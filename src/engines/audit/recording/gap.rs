@@ -8,13 +8,13 @@ use crate::engines::audit::reading::names::{self, Alias};
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::Recording;
 use crate::error;
-use crate::ordering::set_of;
 use crate::pg::catalog::{self, lookup, quote_ident};
 use crate::pg::transaction::latest_snapshot;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::PgLogLevel;
 use pgrx::pg_sys::Oid;
 use std::cell::Cell;
+use std::collections::BTreeSet;
 
 backend_state! {
     /// The engine itself is replacing triggers, and seals notes of its own.
@@ -132,11 +132,13 @@ fn has_entry(log: &Log, name: &Identity, recording: &Recording) -> bool {
     let fields = recordings
         .flat_map(|one| &one.mapping)
         .filter(|(column, _)| log.place(column).is_some());
-    let tests = set_of(fields.filter_map(|(column, source)| match source {
-        Source::Table => Some(format!("concat({}) = $1", quote_ident(column))),
-        Source::Schema => Some(format!("concat({}) = $2", quote_ident(column))),
-        _ => None,
-    }));
+    let tests: BTreeSet<_> = fields
+        .filter_map(|(column, source)| match source {
+            Source::Table => Some(format!("concat({}) = $1", quote_ident(column))),
+            Source::Schema => Some(format!("concat({}) = $2", quote_ident(column))),
+            _ => None,
+        })
+        .collect();
     let tests = Vec::from_iter(tests).join(" AND ");
     let sql = format!("SELECT true FROM ONLY {} WHERE {tests} LIMIT 1", log.name());
     let arguments = [name.name.as_str().into(), name.schema.as_str().into()];

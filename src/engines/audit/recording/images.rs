@@ -4,7 +4,6 @@ use super::geometry::GeometryType;
 use super::mapping;
 use crate::engines::audit::compat;
 use crate::engines::audit::spec::Recording;
-use crate::ordering::OrderBy;
 use crate::pg::catalog::types::{self, PgType};
 use crate::pg::catalog::{self, Column, quote_ident, quote_literal};
 use pgrx::pg_sys::{self, Oid};
@@ -131,8 +130,7 @@ impl ImageColumn {
 /// Returns the recorded columns of the table in the order of jsonb's keys.
 pub fn columns(table: Oid, recording: &Recording) -> Vec<ImageColumn> {
     let mut columns = recording.image_columns(table);
-    columns
-        .order_by(|one, other| (one.name.len(), &one.name).cmp(&(other.name.len(), &other.name)));
+    columns.sort_by(|one, other| (one.name.len(), &one.name).cmp(&(other.name.len(), &other.name)));
     columns.into_iter().map(ImageColumn::of).collect()
 }
 

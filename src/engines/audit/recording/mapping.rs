@@ -7,7 +7,6 @@ use crate::engines::audit::log::personal::ValueFormat;
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::{Mapping, Recording};
 use crate::error;
-use crate::ordering::map_of;
 use crate::pg::catalog::defaults;
 use crate::pg::catalog::lookup;
 use crate::pg::catalog::types::PgType;
@@ -15,6 +14,7 @@ use crate::pg::catalog::{self, Column, columns, quote_ident, quote_literal, trig
 use pgrx::PgRelation;
 use pgrx::pg_sys::{self, Oid};
 use serde_json::Value;
+use std::collections::BTreeMap;
 
 /// A column of the log, as an INSERT sees it.
 #[derive(Clone)]
@@ -136,7 +136,7 @@ pub fn parse(mapping: Option<Value>) -> Option<Mapping> {
     match mapping? {
         Value::Null => None,
         Value::Object(mapping) if mapping.is_empty() => None,
-        Value::Object(mapping) => Some(map_of(mapping.into_iter().map(pair))),
+        Value::Object(mapping) => Some(mapping.into_iter().map(pair).collect::<BTreeMap<_, _>>()),
         other => invalid(&format!("{other} is not an object")),
     }
 }
@@ -170,7 +170,10 @@ pub fn usual(table: &PgRelation, log: &Log, exclude: &[String]) -> Mapping {
         };
         Some((name.clone(), source))
     };
-    map_of(fields(log).into_iter().filter_map(source))
+    fields(log)
+        .into_iter()
+        .filter_map(source)
+        .collect::<BTreeMap<_, _>>()
 }
 
 /// Raises 22023 or 42703 for a mapping whose INSERT could be planned, but would fail for ordinary rows.

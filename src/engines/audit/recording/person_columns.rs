@@ -2,7 +2,6 @@
 
 use crate::engines::audit::log::Log;
 use crate::engines::audit::spec::Recording;
-use crate::ordering::OrderBy;
 use crate::pg::catalog::constraints::{self, KeyAction};
 use crate::pg::catalog::{self, lookup};
 use pgrx::PgRelation;
@@ -53,8 +52,8 @@ impl PersonColumns {
                 None => (),
             }
         }
-        people.owners.order_by(Ord::cmp);
-        people.others.order_by(Ord::cmp);
+        people.owners.sort_by(Ord::cmp);
+        people.others.sort_by(Ord::cmp);
         people
     }
 }

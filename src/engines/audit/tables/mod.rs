@@ -20,7 +20,6 @@ use crate::attachment::kind::Engine;
 use crate::attachment::table::Table;
 use crate::attachment::{remembered, store};
 use crate::error;
-use crate::ordering::set_of;
 use crate::pg::catalog::{self, constraints, lookup};
 use crate::pg::transaction::table_lock;
 use crate::text::secret::{may_hold_tokens, words};
@@ -29,6 +28,7 @@ use pgrx::pg_sys::Oid;
 use plan::{Planner, TableStep};
 use selection::{Selection, TablesRequest};
 use skip::SkipReason;
+use std::collections::BTreeSet;
 
 /// A row of the result.
 #[derive(Default)]
@@ -176,7 +176,7 @@ fn limits(table: &Table, recording: &Recording, planner: &Planner) -> Vec<String
         limits.push(format!("an undo cannot restore {}", lost.join(", ")));
     }
     let linked = constraints::linked_tables(table.oid).into_iter();
-    let mut logs = set_of(linked.filter_map(find::of_recorded));
+    let mut logs: BTreeSet<_> = linked.filter_map(find::of_recorded).collect();
     logs.remove(&table.beside(&recording.schema, &recording.log).to_string());
     for log in logs {
         limits.push(format!(

@@ -11,10 +11,10 @@ use crate::engines::audit::recording::OwnRecording;
 use crate::engines::audit::recording::exclusions::Precedents;
 use crate::engines::audit::spec::Recording;
 use crate::engines::audit::{access, lapses};
-use crate::ordering::map_of;
 use crate::pg::catalog::{lookup, quote_literal};
 use pgrx::pg_sys::Oid;
 use std::cell::LazyCell;
+use std::collections::BTreeMap;
 
 pub fn lapses(recordings: &[OwnRecording], engines: &[&Engine]) -> Vec<Lapse> {
     let marked = recordings
@@ -22,7 +22,10 @@ pub fn lapses(recordings: &[OwnRecording], engines: &[&Engine]) -> Vec<Lapse> {
         .filter(|one| one.spec.covers_schema && access::owns(one.log));
     let precedents = LazyCell::new(|| Precedents::of(lapses::notes_of_own_logs()));
     let mut lapses = Vec::new();
-    for (schema, log) in map_of(marked.map(|one| (&one.table.name.schema, one.log))) {
+    for (schema, log) in marked
+        .map(|one| (&one.table.name.schema, one.log))
+        .collect::<BTreeMap<_, _>>()
+    {
         let mut members = lookup::members_of(schema, "pg_class");
         members.retain(|one| lookup::is_table(*one) && !store::has::<Recording>(*one));
         for table in members.into_iter().filter_map(Table::of) {

@@ -2,7 +2,6 @@
 
 use crate::attachment::table::Table;
 use crate::error::{self, audit as errors};
-use crate::ordering::OrderBy;
 use crate::pg::catalog::{self, lookup};
 use crate::pg::statement::each_row;
 use pgrx::pg_sys::Oid;
@@ -69,7 +68,7 @@ impl Selection {
             .retain(|one| request.tables.is_none() || one.named_in.is_some());
         selection
             .tables
-            .order_by(|one, other| one.table.name.relation.cmp(&other.table.name.relation));
+            .sort_by(|one, other| one.table.name.relation.cmp(&other.table.name.relation));
         for item in &request.exclude {
             selection.exclude(item);
         }

@@ -8,7 +8,6 @@ use crate::engines::audit::log::{LANES, Log, table_name};
 use crate::engines::audit::recording::setup::{self, READY_MADE};
 use crate::engines::audit::spec::Recording;
 use crate::error::{self, audit as errors};
-use crate::ordering::OrderBy;
 use crate::pg::catalog::{self, lookup};
 use crate::pg::context::with_settings;
 use crate::settings;
@@ -43,7 +42,7 @@ pub fn in_use(schema: &str) -> Vec<Oid> {
         let recording = one.typed::<Recording>()?;
         one.table.beside(&recording.schema, &recording.log).find()
     }));
-    logs.order_by_key(|log| log.to_u32());
+    logs.sort_by_key(|log| log.to_u32());
     logs.dedup();
     logs
 }

@@ -8,20 +8,24 @@ use crate::engines::audit::log::note::{self, Event};
 use crate::engines::audit::log::sealing::seal;
 use crate::engines::audit::reading::names::{self, Alias};
 use crate::engines::audit::spec::Recording;
-use crate::ordering::set_of;
 use crate::pg::transaction::latest_snapshot;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
+use std::collections::BTreeSet;
 
 /// Seals the new names into the logs of the tables' schemas. Each element has a table before and after the statement.
 pub fn follow_renames(mut renamed: Vec<[Table; 2]>) {
     renamed.retain(|[_, now]| !store::has::<Recording>(now.oid));
-    let schemas = set_of(renamed.iter().flatten().map(|table| &table.name.schema));
+    let schemas: BTreeSet<_> = renamed
+        .iter()
+        .flatten()
+        .map(|table| &table.name.schema)
+        .collect();
     let logs = schemas.into_iter().flat_map(|schema| {
         shared_log::in_use(schema)
             .into_iter()
             .chain(shared_log::default(schema))
     });
-    let logs = set_of(logs.map(|log| log.to_u32()));
+    let logs: BTreeSet<_> = logs.map(|log| log.to_u32()).collect();
     // A log or its side table can be among the renamed tables, on its way to another schema.
     let is_whole = |log: &Log| {
         log.tables().len() == 3

@@ -13,17 +13,20 @@ use crate::engines::audit::log::ENTRY_SETTINGS;
 use crate::engines::audit::recording::images::ImageColumn;
 use crate::engines::audit::recording::operation::Operation;
 use crate::error::{self, undo as errors};
-use crate::ordering::set_of;
 use crate::pg::catalog::constraints::KeyAction;
 use crate::pg::catalog::{lookup, quote_ident, triggers};
 use crate::pg::role_switch::RoleSwitch;
 use crate::pg::statement::each_row;
 use std::cell::LazyCell;
-use std::collections::{BTreeMap, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashSet};
 
 /// Locks the rows that the undo changes, and reads them with the columns `constrained`.
 pub fn lock(target: &UndoTarget, writes: &mut [UndoWrite], constrained: &[String]) {
-    let mut columns = set_of(constrained.iter().chain(&target.key).map(String::as_str));
+    let mut columns: BTreeSet<_> = constrained
+        .iter()
+        .chain(&target.key)
+        .map(String::as_str)
+        .collect();
     for write in writes
         .iter()
         .filter(|write| write.operation != Operation::Insert)
@@ -291,7 +294,7 @@ pub fn require_no_new_children(key: &TargetLink, targets: &[UndoTarget], writes:
 
 /// Refuses a row that is not as the undo wrote it. Bookkeeping passes, and so does an excluded column, which a trigger may hash.
 pub fn read_back(target: &UndoTarget, writes: &[UndoWrite]) {
-    let mut columns = set_of(&target.key);
+    let mut columns = BTreeSet::from_iter(&target.key);
     columns.extend(writes.iter().flat_map(|write| write.columns.iter()));
     let columns = Vec::from_iter(columns.into_iter().cloned());
     // Only the differences stay in memory, or the key of a row that should be gone.

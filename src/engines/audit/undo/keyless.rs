@@ -5,10 +5,10 @@ use super::target::UndoTarget;
 use super::write::UndoWrite;
 use crate::engines::audit::log::ENTRY_SETTINGS;
 use crate::engines::audit::recording::mapping;
-use crate::ordering::set_of;
 use crate::pg::catalog::{self, quote_ident};
 use crate::pg::role_switch::RoleSwitch;
 use pgrx::pg_sys;
+use std::collections::BTreeSet;
 
 /// Returns the number of live rows that equal the row of a write in the recorded columns that `is_compared` chooses.
 pub fn count(
@@ -23,11 +23,10 @@ pub fn count(
             && !column.is_computed()
             && writes.iter().all(|write| write.wanted.has(name))
     });
-    let rows = set_of(
-        writes
-            .iter()
-            .map(|write| target.encode(&write.wanted, &columns)),
-    );
+    let rows: BTreeSet<_> = writes
+        .iter()
+        .map(|write| target.encode(&write.wanted, &columns))
+        .collect();
     let test = |name: &String| {
         let (base_type, quoted) = (target.columns[name].base_type, quote_ident(name));
         let is_simple = INTEGERS.contains(&base_type)

@@ -40,7 +40,6 @@ use super::reading::scope::{ListedTable, bearer};
 use super::recording::operation::Operation;
 use crate::attachment::kind::{Derived, Engine};
 use crate::error::{self, undo as errors};
-use crate::ordering::set_of;
 use crate::pg::catalog::{self, lookup::Name};
 use crate::pg::transaction::advisory_lock::{self, Of};
 use crate::pg::transaction::table_lock;
@@ -49,7 +48,7 @@ use entries::{TransactionName, UndoEntry};
 use packed_row::PackedRow;
 use pgrx::pg_sys::{self, Oid};
 use rustc_hash::FxBuildHasher;
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::hash::BuildHasher;
 use std::rc::Rc;
 use target::UndoTarget;
@@ -141,7 +140,7 @@ impl<'a> Undo<'a> {
         if entries::may_be_meant_as_key(layout, &named, &entries) {
             errors::entry_or_key(entry, &table_name(table)).report(pgrx::PgLogLevel::WARNING);
         }
-        let concerned = set_of(places(&tables, &entries)).into_iter();
+        let concerned = BTreeSet::from_iter(places(&tables, &entries)).into_iter();
         table_lock::lock_all(&Vec::from_iter(concerned.map(|place| {
             (
                 tables[place].oid,

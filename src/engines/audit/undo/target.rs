@@ -9,7 +9,6 @@ use crate::engines::audit::reading::{image, key};
 use crate::engines::audit::recording::images::{self, ImageColumn};
 use crate::engines::audit::spec::Recording;
 use crate::error;
-use crate::ordering::map_of;
 use crate::pg::catalog::constraints;
 use crate::pg::catalog::{
     self, column_value, columns, lookup, operators, quote_ident, quote_literal,
@@ -78,7 +77,7 @@ impl UndoTarget {
         };
         let images = latest_snapshot::reading(|| images::columns(oid, &Recording::default()));
         UndoTarget {
-            columns: map_of(images.into_iter().filter_map(describe)),
+            columns: images.into_iter().filter_map(describe).collect(),
             name: table.name.to_string(),
             purpose: Purpose::Undo,
             conversions: BTreeMap::new(),

@@ -2,7 +2,6 @@
 
 use crate::engines::benchmark::consent::{Columns, ConsentRelation};
 use crate::engines::benchmark::spec::{Benchmark, Holds};
-use crate::ordering::set_of;
 use crate::pg::catalog::{self, columns, lookup};
 use crate::pg::rows::row::{Row, Stored, is_same};
 use crate::pg::trees::column_origin;
@@ -73,7 +72,12 @@ impl Relevance {
         has_series: bool,
     ) -> Relevance {
         let oid = table.oid();
-        let all = || set_of(columns::all(oid).into_iter().map(|column| column.name));
+        let all = || {
+            columns::all(oid)
+                .into_iter()
+                .map(|column| column.name)
+                .collect::<BTreeSet<_>>()
+        };
         let is_consent_table = spec.holds == Holds::Consent;
         let mut of_source = consent.and_then(|consent| consent.source_inputs.columns_of(oid));
         let of_consent = consent.and_then(|consent| match consent.inputs.is_opaque {

@@ -4,8 +4,8 @@ use crate::engines::benchmark::compat::Layout;
 use crate::engines::benchmark::name::BenchmarkName;
 use crate::engines::benchmark::publish::statements as sql;
 use crate::engines::benchmark::setup::triggers;
-use crate::ordering::set_of;
 use crate::pg::catalog::{self, run};
+use std::collections::BTreeSet;
 
 /// Retires all blocks, and keeps only the time until which each person rests.
 const START_OVER: &str = "
@@ -39,7 +39,7 @@ pub fn rest_everybody(name: &BenchmarkName) {
 
 /// Lets the caller's benchmarks publish nothing for 30 days, and returns their number.
 pub fn rest_benchmarks() -> i64 {
-    let mut names = set_of(triggers::benchmarks());
+    let mut names = BTreeSet::from_iter(triggers::benchmarks());
     names.retain(|name| {
         name.oid("benchmark").is_some() && name.is_owned_by(catalog::current_user())
     });

@@ -5,10 +5,10 @@ use crate::engines::benchmark::changes::{hidden, report};
 use crate::engines::benchmark::name::BenchmarkName;
 use crate::engines::benchmark::setup::triggers;
 use crate::error;
-use crate::ordering::set_of;
 use crate::pg::catalog::{self, run};
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::PgLogLevel;
+use std::collections::BTreeSet;
 
 /// Hides the blocks of the people who no longer count, and counts those who were published.
 const HIDE: &str = "
@@ -25,7 +25,7 @@ SELECT true FROM <answers> AS answer JOIN <people> ON subject = person WHERE NOT
 
 /// Applies them to the caller's benchmarks. A second call finds nothing.
 pub fn apply() {
-    for name in set_of(triggers::benchmarks()) {
+    for name in BTreeSet::from_iter(triggers::benchmarks()) {
         if name.is_complete() && name.is_owned_by(catalog::current_user()) {
             name.owner_switch()
                 .run(|| match attempt_unless_locked(|| hide(&name)) {

@@ -4,7 +4,7 @@ use super::refresh::refresh;
 use crate::attachment::daily::DailyCheck;
 use crate::attachment::table::Table;
 use crate::engines::benchmark::setup::triggers;
-use crate::ordering::set_of;
+use std::collections::BTreeSet;
 
 pub static CHECK: DailyCheck = DailyCheck {
     name: "benchmark_in_full",
@@ -17,7 +17,7 @@ pub static CHECK: DailyCheck = DailyCheck {
 };
 
 fn views() -> Vec<Table> {
-    let mut names = set_of(triggers::benchmarks());
+    let mut names = BTreeSet::from_iter(triggers::benchmarks());
     names.retain(|name| name.is_complete());
     names
         .iter()

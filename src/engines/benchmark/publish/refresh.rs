@@ -12,7 +12,6 @@ use crate::engines::benchmark::options;
 use crate::engines::benchmark::setup::{anonymous, checks, definition, unwatched};
 use crate::engines::benchmark::subject::Subject;
 use crate::error;
-use crate::ordering::map_of;
 use crate::pg::rows::record::Record;
 use crate::pg::statement::each_row;
 use crate::pg::transaction;
@@ -130,7 +129,7 @@ impl Refresh<'_> {
             return BTreeMap::new();
         }
         let read = |row: &Record| (row.text(1), row.value(2));
-        map_of(self.name.rows(sql::SIZES, &[], read))
+        BTreeMap::from_iter(self.name.rows(sql::SIZES, &[], read))
     }
 
     /// Returns the series that are new, or have at least twice their former people.

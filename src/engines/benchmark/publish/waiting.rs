@@ -5,7 +5,6 @@ use super::blocks::{Blocks, Series};
 use super::deal::{self, Value};
 use super::form::{Candidate, Dealer, array};
 use super::labels::{Census, Label, Waiting};
-use crate::ordering::OrderBy;
 use crate::pg::rows::record::Record;
 use crate::pg::statement::each_row;
 use rustc_hash::FxHashMap;
@@ -113,7 +112,7 @@ fn review(
 
     let read = |row: &Record| (row.text(1), row.value::<i32>(2), row.value::<i32>(3));
     let mut too_wide = blocks.name.indexed_rows(TOO_WIDE, &[], read);
-    too_wide.order_by_key(|(_, block, _)| deal::lot(seed, block));
+    too_wide.sort_by_cached_key(|(_, block, _)| deal::lot(seed, block));
     let mut by_series: BTreeMap<Series, Vec<_>> = BTreeMap::new();
     for (label, block, members) in too_wide {
         let (series, label) = dictionary.parse(label);
@@ -152,7 +151,7 @@ fn read_queues(
         });
         people.extend(candidate.map(|one| (one, place)));
     });
-    people.order_by_key(|(one, place)| deal::lot(seed, (&one.subject, &texts[*place])));
+    people.sort_by_cached_key(|(one, place)| deal::lot(seed, (&one.subject, &texts[*place])));
     let mut parsed = vec![None; texts.len()];
     let mut queues: BTreeMap<Series, WaitingPeople> = BTreeMap::new();
     for (one, place) in people {

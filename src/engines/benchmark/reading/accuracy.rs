@@ -5,7 +5,6 @@ use super::read::{Benchmark, Label};
 use crate::engines::benchmark::name::{BenchmarkName, SOURCE};
 use crate::engines::benchmark::publish::deal;
 use crate::engines::benchmark::setup::anonymous;
-use crate::ordering::map_of;
 use crate::pg::rows::record::Record;
 use crate::pg::transaction::rewrite;
 use pgrx::{AnyNumeric, JsonB};
@@ -40,7 +39,7 @@ pub fn accuracy(name: &str, full: bool) -> Vec<Accuracy> {
     name.require_owner();
     Benchmark::open(&name, |benchmark| {
         let figures = benchmark.figures().into_iter();
-        let figures = map_of(figures.map(|group| (group.label.clone(), group)));
+        let figures: BTreeMap<_, _> = figures.map(|group| (group.label.clone(), group)).collect();
         let groups = true_values(&benchmark, full)
             .into_iter()
             .filter_map(|(label, bins)| {

@@ -3,7 +3,6 @@
 use super::read::{Benchmark, Figures, Hidden, Label, as_reader};
 use crate::engines::benchmark::publish::deal::{self, Value};
 use crate::engines::benchmark::publish::labels::least_for_total;
-use crate::ordering::map_of;
 use crate::pg::{catalog, statement::each_row};
 use pgrx::prelude::*;
 use pgrx::{AnyNumeric, JsonB};
@@ -55,7 +54,7 @@ pub fn coverage(name: &str) -> Vec<Coverage> {
     as_reader(name, |benchmark| {
         let k = benchmark.rules.k;
         let is_owner = benchmark.name.is_owned_by(caller);
-        let mut figures = map_of(benchmark.all_figures(false));
+        let mut figures = BTreeMap::from_iter(benchmark.all_figures(false));
         let groups = groups(&benchmark, is_owner || benchmark.shows_unanimous).into_iter();
         let groups = groups.filter_map(|(label, group)| {
             let figure = figures.remove(&label);

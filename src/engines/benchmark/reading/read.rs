@@ -7,7 +7,6 @@ use crate::engines::benchmark::name::BenchmarkName;
 use crate::engines::benchmark::setup::{definition, triggers};
 use crate::engines::benchmark::subject::IdType;
 use crate::engines::benchmark::{options, series};
-use crate::ordering::OrderBy;
 use crate::pg::rows::record::Record;
 use crate::pg::{catalog, owner_rights, statement::each_row, transaction};
 use crate::{error, settings};
@@ -190,7 +189,7 @@ impl Benchmark {
             Some((label, hidden.map_or(Ok(figures), Err)))
         });
         let mut figures = Vec::from_iter(groups);
-        figures.order_by_key(|(label, _)| Reverse(label.iter().flatten().count()));
+        figures.sort_by_key(|(label, _)| Reverse(label.iter().flatten().count()));
         figures
     }
 

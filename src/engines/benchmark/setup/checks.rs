@@ -4,7 +4,6 @@ use super::{consent_checks, triggers};
 use crate::attachment::lapse::Lapse;
 use crate::engines::benchmark::compat::Layout;
 use crate::engines::benchmark::name::{BenchmarkName, SOURCE};
-use crate::ordering::{map_of, set_of};
 use crate::pg::catalog;
 use crate::pg::transaction::subtransaction::rehearse;
 use crate::pg::trees::column_origin::{self, Origin};
@@ -78,7 +77,7 @@ pub fn resting() -> Vec<Lapse> {
             hint: format!("SELECT community_core.refresh_benchmark({view}) -- after {end}"),
         })
     };
-    set_of(triggers::benchmarks())
+    BTreeSet::from_iter(triggers::benchmarks())
         .into_iter()
         .filter_map(lapse)
         .collect()
@@ -111,14 +110,14 @@ pub fn warn_at_creation(name: &BenchmarkName, tables: impl Iterator<Item = pg_sy
 
 /// Returns the columns from which each benchmark of the current user takes its value.
 fn own_origins(names: Vec<BenchmarkName>) -> BTreeMap<BenchmarkName, BTreeSet<Origin>> {
-    let names = set_of(names).into_iter();
+    let names = BTreeSet::from_iter(names).into_iter();
     let own = |name: BenchmarkName| {
         let is_own = lookup::owner(name.oid("benchmark")?)? == catalog::current_user();
         let source = name.oid(SOURCE).filter(|_| is_own)?;
         let value = lookup::column_number(source, "value")?;
         Some((name, column_origin::of(source, value)))
     };
-    map_of(names.filter_map(own))
+    names.filter_map(own).collect()
 }
 
 fn overlap(

@@ -13,7 +13,6 @@ use crate::engines::benchmark::publish::labels::MOST_DIMENSIONS;
 use crate::engines::benchmark::series;
 use crate::engines::benchmark::spec::Holds;
 use crate::engines::benchmark::subject::IdType;
-use crate::ordering::OrderBy;
 use crate::pg::catalog::side_table;
 use crate::pg::catalog::{self, lookup, quote_ident, run};
 use crate::pg::role_switch::RoleSwitch;
@@ -214,7 +213,7 @@ fn tables_under_view(definition: &Definition, view: &PgRelation, id_type: IdType
     check::require_that(view.oid(), |check| consent::check_view(check, check.table));
     let read = rewrite::under_view(view.oid());
     let mut tables = watched(definition, view, id_type);
-    tables.order_by_key(|table| !read.contains(&table.oid));
+    tables.sort_by_key(|table| !read.contains(&table.oid));
     if !tables.iter().any(|table| read.contains(&table.oid)) {
         error::raise(error::benchmark::unwatched_view(&catalog::qualified_name(
             view,

@@ -1,7 +1,6 @@
 //! Keeps one tenant from replacing, dropping or reading another tenant's benchmark of the same unqualified name.
 
 use crate::error;
-use crate::ordering::set_of;
 use crate::pg::catalog::{self, lookup};
 use pgrx::pg_sys::Oid;
 use std::collections::BTreeSet;
@@ -21,7 +20,7 @@ WHERE r.ev_class = $1 AND d.refobjid <> $1 AND d.refclassid = 'pg_class'::regcla
 
 /// Returns the schemas from which a benchmark reads, given its source and its tables with triggers.
 pub fn schemas(source: Option<Oid>, watched: Vec<Oid>) -> BTreeSet<String> {
-    set_of(catalog::values(SCHEMAS, &[source.into(), watched.into()]))
+    BTreeSet::from_iter(catalog::values(SCHEMAS, &[source.into(), watched.into()]))
 }
 
 /// Raises an error if the benchmark now reads another schema in place of a former one. Tenants may share further schemas,
@@ -38,7 +37,7 @@ pub fn require_same(view: &str, former: &BTreeSet<String>, present: &BTreeSet<St
 pub fn require_own(view: &str, source: Option<Oid>, path: &[String]) {
     let read = catalog::values(READ, &[source.into()]).into_iter();
     let read = Vec::from_iter(read.filter_map(lookup::Name::of));
-    let schemas = set_of(read.iter().map(|table| &table.schema));
+    let schemas: BTreeSet<_> = read.iter().map(|table| &table.schema).collect();
     for theirs in schemas.iter().filter(|schema| !path.contains(schema)) {
         let replaces = |own: &&String| {
             let mut tables = read.iter().filter(|table| table.schema == **theirs);

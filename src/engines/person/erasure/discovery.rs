@@ -10,7 +10,6 @@ use crate::engines::audit::log_copies::search::{self as log_search, EntrySearch}
 use crate::engines::person::map::case::Takes;
 use crate::engines::person::map::link::Link;
 use crate::engines::person::map::search::{self, Person, Referenced, Value, Values, Visit};
-use crate::ordering::set_of;
 use crate::pg::catalog;
 use crate::pg::catalog::lookup::Name;
 use crate::pg::owner_rights::as_owner;
@@ -175,7 +174,7 @@ impl<'a> Discovery<'a> {
         keys.extend(live.iter().cloned());
         rows.read(&keys);
         let indexes = rows.column_indexes(&link.columns());
-        let wanted = set_of(visit.values.iter().cloned());
+        let wanted: BTreeSet<_> = visit.values.iter().cloned().collect();
         let found = &mut self.found[visit.link_index];
         let mut referenced = vec![Vec::new(); visit.children.len()];
         let mut going = Vec::new();

@@ -17,7 +17,6 @@ use crate::engines::person::map::former;
 use crate::engines::person::map::link::Link;
 use crate::engines::person::map::search::{self, Person};
 use crate::engines::person::spec::Holds;
-use crate::ordering::{OrderBy, map_of, set_of};
 use crate::pg::owner_rights::as_owner;
 use pgrx::pg_sys::Oid;
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
@@ -173,7 +172,7 @@ impl<'a> Job<'a> {
     /// Returns the name of a log of the job that passes a test.
     pub fn log_that(&self, test: fn(&LoggedTable) -> bool) -> Option<String> {
         let logs = self.discovery.tables.values().flat_map(|rows| &rows.logs);
-        let logs = map_of(logs.map(|one| (one.log().name.to_string(), one)));
+        let logs: BTreeMap<_, _> = logs.map(|one| (one.log().name.to_string(), one)).collect();
         logs.into_iter()
             .find_map(|(log, one)| test(one).then_some(log))
     }
@@ -202,7 +201,7 @@ impl<'a> Job<'a> {
         }
         // Two erasures lock their seals in the same order.
         let mut chosen = Vec::from_iter(chosen);
-        chosen.order_by_key(|(name, _)| name.to_string());
+        chosen.sort_by_cached_key(|(name, _)| name.to_string());
         for (name, chosen) in chosen {
             let rows = &self.discovery.tables[name];
             let mut sum = (0, self.withheld_entries(rows, &chosen));
@@ -297,8 +296,9 @@ impl<'a> Job<'a> {
         let withheld = own.filter(|(_, link, _)| {
             link.parent.is_some() && link.takes() == Takes::Deleted && !link.is_acting()
         });
-        let keys =
-            set_of(withheld.flat_map(|(link_index, ..)| &self.discovery.found[link_index].live));
+        let keys: BTreeSet<_> = withheld
+            .flat_map(|(link_index, ..)| &self.discovery.found[link_index].live)
+            .collect();
         keys.into_iter()
             .filter_map(|key| Some(chosen.left_out(key, &rows.histories(key).last()?.versions)))
             .sum()

@@ -8,9 +8,8 @@ use crate::engines::audit::log_copies::logged_table::{DatedColumn, LoggedTable, 
 use crate::engines::audit::log_copies::{Entry, earlier};
 use crate::engines::person::map::link::Link;
 use crate::engines::person::map::search::Value;
-use crate::ordering::{OrderBy, set_of};
 use std::cell::RefCell;
-use std::collections::{BTreeMap, HashMap, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::rc::Rc;
 
 /// The whole images of this many rows are in memory at a time.
@@ -44,7 +43,7 @@ impl LoggedRows {
                 .flat_map(|link| &link.ended)
                 .flat_map(|ended| &ended.logs),
         );
-        remembered.order_by_key(|logged| -logged.until);
+        remembered.sort_by_key(|logged| -logged.until);
         for logged in remembered {
             if logs.iter().all(|known| known.log().oid != logged.log().oid) {
                 logs.push(logged.clone());
@@ -149,7 +148,7 @@ impl LoggedRows {
         let missing = keys
             .into_iter()
             .filter(|key| !self.histories.borrow().contains_key(*key));
-        let missing = Vec::from_iter(set_of(missing.cloned()));
+        let missing = Vec::from_iter(missing.cloned().collect::<BTreeSet<_>>());
         if missing.is_empty() {
             return;
         }
@@ -168,7 +167,7 @@ impl LoggedRows {
                         .map(|log| log.remove(key).unwrap_or_default())
                         .enumerate(),
                 );
-                entries_by_log.order_by_key(|(_, entries)| entries.last().map(|last| last.moment));
+                entries_by_log.sort_by_key(|(_, entries)| entries.last().map(|last| last.moment));
                 let histories = self.split_periods(
                     entries_by_log,
                     earlier.remove(key).unwrap_or_default(),
@@ -240,7 +239,11 @@ impl LoggedRows {
         earlier: earlier::EarlierEntries,
         live: Option<Vec<LoggedValue>>,
     ) -> Vec<RowHistory> {
-        let continued = set_of(earlier.values().flatten().map(|entry| entry.id.clone()));
+        let continued: BTreeSet<_> = earlier
+            .values()
+            .flatten()
+            .map(|entry| entry.id.clone())
+            .collect();
         let mut present = Vec::new();
         let mut periods = BTreeMap::<_, Vec<_>>::new();
         for (period, entries) in earlier {

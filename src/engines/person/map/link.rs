@@ -7,11 +7,11 @@ use crate::attachment::secrets;
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::logged_table::{DatedColumn, LoggedTable, NOW};
 use crate::engines::person::spec::{Entry, Holds, Id, Role};
-use crate::ordering::map_of;
 use crate::pg::catalog::constraints::KeyAction;
 use crate::pg::catalog::lookup::Name;
 use crate::pg::catalog::quote_literal;
 use pgrx::pg_sys::Oid;
+use std::collections::BTreeMap;
 
 /// The reason why a default keeps its rows from the export.
 #[derive(Clone, Copy, PartialEq)]
@@ -104,7 +104,8 @@ impl Link {
     /// Returns a default that exports the rows without their secrets, and has no people yet.
     pub fn of_default(table: Table, key: &str, holds: Holds, keys: &ForeignKeys) -> Link {
         let secrets = secrets::suspects(table.oid, &[]).into_iter();
-        let mut columns = map_of(secrets.map(|name| (name, vec![Role::Excluded])));
+        let mut columns: BTreeMap<_, _> =
+            secrets.map(|name| (name, vec![Role::Excluded])).collect();
         columns.insert(key.to_owned(), vec![Role::Key]);
         let entry = Entry {
             columns,

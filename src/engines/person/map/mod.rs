@@ -20,7 +20,6 @@ use self::link::Link;
 use super::spec::Entry;
 use crate::attachment::table::Table;
 use crate::attachment::{argument, check, store, trigger};
-use crate::ordering::OrderBy;
 use crate::pg::catalog::constraints::KeyAction;
 use crate::pg::catalog::{self, Required};
 use crate::pg::context::with_settings;
@@ -68,7 +67,7 @@ pub fn links() -> Vec<Link> {
         if !people.is_empty() {
             defaults::add(&mut links, &people, &keys);
         }
-        links.order_by_key(|link| (link.table.name.to_string(), link.column.name.clone()));
+        links.sort_by_cached_key(|link| (link.table.name.to_string(), link.column.name.clone()));
         links
     })
 }

@@ -5,12 +5,11 @@ use super::link::Link;
 use crate::attachment::table::Table;
 use crate::engines::person::spec::{Holds, Id, Role};
 use crate::error::{self, person as errors};
-use crate::ordering::map_of;
 use crate::pg::catalog::{self, quote_ident, quote_literal};
 use crate::pg::catalog::{lookup, operators};
 use crate::pg::owner_rights::as_owner;
 use pgrx::pg_sys;
-use std::collections::{BTreeSet, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashSet};
 
 /// The values by which rows refer to one person.
 #[derive(Default)]
@@ -61,7 +60,12 @@ pub fn descend_by_level(
     values: &mut Values,
     mut read: impl FnMut(&[Visit]) -> Vec<Referenced>,
 ) {
-    let mut open = map_of(values.iter().cloned().map(Vec::from_iter).enumerate());
+    let mut open: BTreeMap<_, _> = values
+        .iter()
+        .cloned()
+        .map(Vec::from_iter)
+        .enumerate()
+        .collect();
     open.retain(|link_index, own| {
         !own.is_empty() || links[*link_index].entry.holds == Holds::Address
     });

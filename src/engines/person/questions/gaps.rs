@@ -17,7 +17,6 @@ use crate::engines::person::map::foreign_keys::{ColumnRef, ForeignKeys, Referenc
 use crate::engines::person::map::link::{Link, Withheld};
 use crate::engines::person::map::{self, as_modules_owner, former};
 use crate::engines::person::spec::{Holds, Id};
-use crate::ordering::OrderBy;
 use crate::pg::catalog::constraints::KeyAction;
 use crate::pg::catalog::{self, Required, columns};
 use pgrx::pg_sys::Oid;
@@ -117,7 +116,7 @@ pub fn all(engines: &[&'static Engine]) -> Vec<Gaps> {
             .filter(|table| !side_tables.contains(table))
             .filter_map(Table::of),
     );
-    tables.order_by_key(|table| table.name.to_string());
+    tables.sort_by_cached_key(|table| table.name.to_string());
     let survey = |people| MapSurvey {
         people,
         engines,

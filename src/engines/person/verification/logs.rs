@@ -16,7 +16,6 @@ use crate::engines::person::map::link::Link;
 use crate::engines::person::map::search::{self, Values};
 use crate::engines::person::spec::{Holds, Id};
 use crate::error::person as errors;
-use crate::ordering::set_of;
 use crate::pg::catalog::lookup::Name;
 use crate::pg::catalog::{self, Required, quote_ident, quote_literal};
 use crate::pg::owner_rights::as_owner;
@@ -168,7 +167,11 @@ impl LogSearch<'_> {
             let found = &discovery.found[link_index];
             let noted = [KeyOrigin::Outliving, KeyOrigin::PartlyKept]
                 .map(|origin| self.noted.rows(link.table.oid, origin));
-            let noted = set_of(noted.concat().into_iter().filter(|_| link.leads_on()));
+            let noted: BTreeSet<_> = noted
+                .concat()
+                .into_iter()
+                .filter(|_| link.leads_on())
+                .collect();
             rows.read(&noted);
             let table = link.table.name.to_string();
             let logs = Vec::from_iter(rows.logs.iter().map(|logged| logged.log().oid));
@@ -221,7 +224,7 @@ impl LogSearch<'_> {
                 .iter()
                 .map(|(column, test)| label(column, "log", test)),
         );
-        let mut actors = set_of(Recorded::actor_columns(&log.table));
+        let mut actors = BTreeSet::from_iter(Recorded::actor_columns(&log.table));
         let mut table = String::new();
         for (name, logged) in recorded {
             let is_own = &logged.is_own;

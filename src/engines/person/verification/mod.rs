@@ -14,7 +14,6 @@ use super::spec::Holds;
 use super::{export, map};
 use crate::attachment::table::Table;
 use crate::error::{self, person as errors};
-use crate::ordering::OrderBy;
 use crate::pg::catalog::columns;
 use crate::pg::catalog::types::PgType;
 use crate::pg::catalog::{self, Required, quote_ident, quote_literal};
@@ -97,7 +96,7 @@ pub fn verify(people: Oid, id: &str, texts: &[String]) -> Vec<Finding> {
             }
         }));
     }
-    findings.order_by(Ord::cmp);
+    findings.sort_by(Ord::cmp);
     findings
 }
 

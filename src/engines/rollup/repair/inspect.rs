@@ -11,7 +11,6 @@ use crate::engines::rollup::resolve::{find_table, groups};
 use crate::engines::rollup::spec::{Rollup, Rollups, recount_step};
 use crate::engines::rollup::write::child_triggers;
 use crate::engines::rollup::write::levels;
-use crate::ordering::OrderBy;
 use crate::pg::catalog::lookup::{self, Name};
 use crate::pg::catalog::{self, open};
 use crate::pg::owner_rights::as_owner;
@@ -59,7 +58,7 @@ pub fn parents_of_caller() -> Vec<pg_sys::Oid> {
         .into_iter()
         .flat_map(|(_, spec)| spec.counters);
     let mut parents = Vec::from_iter(counters.filter_map(|counter| find_table(&counter.parent)));
-    parents.order_by_key(|parent| parent.to_u32());
+    parents.sort_by_key(|parent| parent.to_u32());
     parents.dedup();
     parents
 }

@@ -13,7 +13,6 @@ use crate::engines::rollup::resolve::{find_table, groups};
 use crate::engines::rollup::spec::{Rollup, Rollups};
 use crate::engines::rollup::write::child_triggers;
 use crate::engines::rollup::write::levels;
-use crate::ordering::set_of;
 use crate::pg::catalog::operators;
 use crate::pg::catalog::{self, open, quote_literal};
 use crate::pg::owner_rights::as_owner;
@@ -22,6 +21,7 @@ use crate::pg::transaction::batch::keep_writers_out;
 use pgrx::pg_sys::Oid;
 use pgrx::prelude::*;
 use serde_json::json;
+use std::collections::BTreeSet;
 
 /// The number of parents in a batch. Their writers wait while it is corrected.
 const BATCH: i64 = 1000;
@@ -221,6 +221,6 @@ pub fn parents() -> Vec<Table> {
         .into_iter()
         .flat_map(|(_, spec)| spec.counters);
     let names = counters.filter(|one| one.pending).map(|one| one.parent);
-    let names = set_of(names);
+    let names = BTreeSet::from_iter(names);
     Vec::from_iter(names.iter().filter_map(|name| Table::parse(name)))
 }

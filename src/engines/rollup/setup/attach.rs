@@ -10,7 +10,6 @@ use crate::engines::rollup::spec::{COUNTER_COMMENT, Children, Rollup, Rollups};
 use crate::engines::rollup::write::child_triggers;
 use crate::engines::rollup::write::levels;
 use crate::error::{self, rollup as errors};
-use crate::ordering::OrderBy;
 use crate::pg::catalog::{self, open, qualified_name, quote_ident, run};
 use crate::pg::owner_rights::as_owner;
 use crate::pg::rollup_write::as_rollup_write;
@@ -80,7 +79,7 @@ pub fn create(child: pg_sys::Oid, parent: pg_sys::Oid, counters: Vec<Rollup>, ca
     spec.counters.extend(counters.iter().cloned());
     // Attaching a counter again must not look like a change.
     spec.counters
-        .order_by(|a, b| (&a.parent, &a.column).cmp(&(&b.parent, &b.column)));
+        .sort_by(|a, b| (&a.parent, &a.column).cmp(&(&b.parent, &b.column)));
     write_triggers(child, parent, &spec);
     for counter in counters {
         replace_comment(parent, &counter.column, None, Some(COUNTER_COMMENT));
@@ -191,7 +190,7 @@ fn write_triggers(child: pg_sys::Oid, parent: pg_sys::Oid, spec: &Rollups) {
     children.retain(|name| *name != child_name && find_table(name).is_some());
     if is_counted {
         children.push(child_name);
-        children.order_by(Ord::cmp);
+        children.sort_by(Ord::cmp);
     }
     let protects = |child: &String| {
         let counters = find_table(child)

@@ -3,13 +3,13 @@
 use crate::engines::rollup::resolve::primary_key;
 use crate::engines::rollup::spec::{Rollup, RollupKind, Sort};
 use crate::error::{self, rollup as errors};
-use crate::ordering::set_of;
 use crate::pg::catalog::{
     self, columns, constraints, open, qualified_name, quote_ident, quote_literal,
 };
 use crate::pg::trees::aggregate_call::{self, AggregateCall};
 use crate::pg::trees::expression::Expression;
 use pgrx::pg_sys::Oid;
+use std::collections::BTreeSet;
 
 pub struct Request {
     pub parent: Oid,
@@ -146,7 +146,7 @@ impl Request {
                         None => array_argument("child_key", child_key),
                         Some(_) => array_argument("parent_key", parent_key),
                     });
-                let choices = Vec::from_iter(set_of(choices)).join(" or ");
+                let choices = Vec::from_iter(BTreeSet::from_iter(choices)).join(" or ");
                 error::raise(errors::several_keys(found.len(), &child, &parent, &choices))
             }
         }

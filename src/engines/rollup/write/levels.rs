@@ -10,7 +10,6 @@ use crate::engines::rollup::queries::changes::{new_parents_name, row_names};
 use crate::engines::rollup::registry::counters_of;
 use crate::engines::rollup::repair::recount::{counted, was_counted};
 use crate::engines::rollup::resolve::find_table;
-use crate::ordering::OrderBy;
 use crate::pg::catalog::lookup::{self, Name};
 use crate::pg::catalog::trigger_cache::{Registry, Remembered};
 use crate::pg::context::as_origin;
@@ -110,7 +109,7 @@ pub fn apply(extent: HeldExtent, mut steps: Vec<ChildRows>) {
         let own = Vec::from_iter(steps.extract_if(.., |step| step.parent() == parent));
         // The rows of a child have one name in SQL, so its second timing gets a visit of its own.
         held.retain(|(_, key)| key.target == parent && own.iter().all(|step| step.key() != *key));
-        held.order_by_key(|(_, key)| key.table.to_u32());
+        held.sort_by_key(|(_, key)| key.table.to_u32());
         held.dedup_by_key(|(_, key)| key.table);
         let children = own.iter().chain(&steps).map(|step| step.plan.child);
         let children = Vec::from_iter(children.chain(held.iter().map(|(_, key)| key.table)));

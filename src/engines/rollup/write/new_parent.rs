@@ -6,7 +6,6 @@ use super::levels::{self, HeldExtent};
 use crate::engines::rollup::registry::{children_of, counters_of};
 use crate::engines::rollup::resolve::{find_table, is_partition, referenced_index, start_of};
 use crate::engines::rollup::spec::Rollup;
-use crate::ordering::{OrderBy, set_of};
 use crate::pg::catalog::column_value;
 use crate::pg::catalog::trigger_cache::{Registry, Remembered};
 use crate::pg::catalog::{self, stored};
@@ -21,6 +20,7 @@ use pgrx::pg_sys::{Datum, Oid};
 use pgrx::prelude::*;
 use pgrx::{AllocatedByPostgres, PgRelation};
 use std::cell::Cell;
+use std::collections::BTreeSet;
 
 backend_state! {
     static PLANS: &'static Registry<ParentRollups> = Registry::leak();
@@ -110,7 +110,7 @@ impl ParentRollups {
                 continue;
             }
             let place = |counter: &Rollup| (counter.parent.clone(), counter.at_commit);
-            spec.counters.order_by_key(place);
+            spec.counters.sort_by_cached_key(place);
             for same in spec.counters.chunk_by(|a, b| place(a) == place(b)) {
                 let is_own =
                     |parent: &Oid| *parent == table.oid() || is_partition(table.oid(), *parent);
@@ -160,10 +160,10 @@ impl ChildRollups {
         table: &PgRelation,
         memory: &OwnMemory,
     ) -> ChildRollups {
-        let keys = set_of(counters.iter().map(|counter| &counter.key));
+        let keys: BTreeSet<_> = counters.iter().map(|counter| &counter.key).collect();
         let mut key_names =
             Vec::from_iter(keys.iter().copied().flatten().map(|(_, key)| key.clone()));
-        key_names.order_by(Ord::cmp);
+        key_names.sort_by(Ord::cmp);
         key_names.dedup();
         let figure = |counter: &Rollup| {
             let column = catalog::column(table, &counter.column);

@@ -6,7 +6,6 @@ use crate::engines::rollup::queries::changes::Delta;
 use crate::engines::rollup::queries::group::Group;
 use crate::engines::rollup::queries::one_child::OneChild;
 use crate::engines::rollup::repair::recount::look_again;
-use crate::ordering::OrderBy;
 use crate::pg::catalog::{self, Column};
 use crate::pg::rows::row_set::RowSet;
 use crate::pg::statement::Statement;
@@ -35,7 +34,7 @@ impl Single {
                 .position(|key| key.child_column.name == name)
         };
         let mut names = Vec::from_iter(&group.reads);
-        names.order_by_key(|name| (place(name).unwrap_or(usize::MAX), *name));
+        names.sort_by_key(|name| (place(name).unwrap_or(usize::MAX), *name));
         names.dedup();
         let columns = Vec::from_iter(names.iter().map(|name| catalog::column(&rows.table, name)));
         let types = Vec::from_iter(columns.iter().map(|column| column.type_oid));

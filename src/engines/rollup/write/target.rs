@@ -7,7 +7,6 @@ use crate::engines::rollup::queries::figure::Method;
 use crate::engines::rollup::queries::group::{ALL_DIGITS, Group, each};
 use crate::engines::rollup::repair::recount::look_again;
 use crate::error::{self, rollup as errors};
-use crate::ordering::OrderBy;
 use crate::pg::catalog;
 use crate::pg::context::with_settings;
 use crate::pg::rows::row::Stored;
@@ -111,7 +110,7 @@ impl Target {
 
     pub fn add(&mut self, group: Group) {
         self.reads.extend(group.reads.iter().cloned());
-        self.reads.order_by(Ord::cmp);
+        self.reads.sort_by(Ord::cmp);
         self.reads.dedup();
         self.groups.push(group);
     }

@@ -11,14 +11,13 @@ use crate::engines::audit::reading::layout::{EntryLayout, IS, of_log};
 use crate::engines::audit::reading::scope::LogScope;
 use crate::engines::audit::source::Source;
 use crate::error::{self, audit as errors};
-use crate::ordering::set_of;
 use crate::pg::catalog::{self, lookup, quote_ident, quote_literal};
 use crate::pg::claims;
 use crate::pg::rows::record::Record as Row;
 use crate::pg::statement::each_row;
 use crate::pg::utf8::Utf8;
 use pgrx::datum::{DatumWithOid, TimestampWithTimeZone};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 const LEADS_INDEX: &str = "
@@ -253,8 +252,12 @@ impl FeedQuery {
             let origin = &item.entry.origin;
             (timestamp(origin.time), origin.transaction.clone())
         };
-        let (starts, ids): (Vec<_>, Vec<_>) =
-            set_of(items.iter().map(transaction)).into_iter().unzip();
+        let (starts, ids): (Vec<_>, Vec<_>) = items
+            .iter()
+            .map(transaction)
+            .collect::<BTreeSet<_>>()
+            .into_iter()
+            .unzip();
         let sql = layout.sql(LAST_MOMENTS);
         let mut ends = BTreeMap::new();
         layout.log.owner_switch().run(|| {

@@ -10,7 +10,6 @@ use crate::engines::audit::log::setup::protection;
 use crate::engines::audit::log::shape::Shape;
 use crate::engines::audit::log::{Log, statements};
 use crate::error;
-use crate::ordering::map_of;
 use crate::pg::catalog;
 use crate::pg::rows::record::Record;
 use crate::pg::statement::each_row;
@@ -79,7 +78,7 @@ impl Export {
             .map(|chain| (chain.clone(), after(&chain)));
         Export {
             table,
-            chains: map_of(chains),
+            chains: BTreeMap::from_iter(chains),
             lines,
         }
     }

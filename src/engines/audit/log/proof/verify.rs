@@ -16,14 +16,13 @@ use crate::engines::audit::log::sealing::{lane, unsealed};
 use crate::engines::audit::log::setup::protection;
 use crate::engines::audit::log::shape::Shape;
 use crate::engines::audit::log::{Log, statements, table_name};
-use crate::ordering::{OrderBy, map_of, set_of};
 use crate::pg::catalog;
 use crate::pg::statement::each_row;
 use crate::pg::transaction::rewrite;
 use crate::pg::transaction::subtransaction::{attempt, message, sql_error_code};
 use pgrx::pg_sys::Oid;
 use pgrx::prelude::*;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Returns the faults of the logs. `is_chosen`: the caller named the one log.
 pub fn verify(
@@ -102,7 +101,7 @@ pub fn verify_ranges(
             .owner_switch()
             .run(|| catalog::values::<String>(&sealed, &[]));
         let sealed = sealed.into_iter().map(|chain| (chain, 0));
-        Scope::Ranges(choose(map_of(sealed.chain(sizes))))
+        Scope::Ranges(choose(sealed.chain(sizes).collect::<BTreeMap<_, _>>()))
     })
 }
 
@@ -171,13 +170,16 @@ pub fn faults(log: &Log, shape: &Shape, scope: &Scope) -> Vec<Fault> {
         None => scope.has_whole(&cut.range.chain),
     });
     faults.extend(cut_notes::forbidden(log, &cuts, "the log"));
-    faults.order_by(|a, b| (&a.chain, a.finding.sequence).cmp(&(&b.chain, b.finding.sequence)));
+    faults.sort_by(|a, b| (&a.chain, a.finding.sequence).cmp(&(&b.chain, b.finding.sequence)));
     faults
 }
 
 fn ranges_by_chain(scope: &Scope) -> BTreeMap<&str, &Range> {
     match scope {
-        Scope::Ranges(ranges) => map_of(ranges.iter().map(|range| (range.chain.as_str(), range))),
+        Scope::Ranges(ranges) => ranges
+            .iter()
+            .map(|range| (range.chain.as_str(), range))
+            .collect::<BTreeMap<_, _>>(),
         _ => BTreeMap::new(),
     }
 }
@@ -293,7 +295,7 @@ pub fn summary(table: Oid) -> (String, Option<i64>, Option<i64>, Option<String>)
         let log = Log::open(table);
         let mut ends = Scope::Whole.ends(&log);
         ends.retain(|chain, (size, _)| *size > 0 && chain != NOTES);
-        let chains = set_of(ends.keys().map(|name| lane::split(name).0));
+        let chains: BTreeSet<_> = ends.keys().map(|name| lane::split(name).0).collect();
         let shape = Shape::of(&log);
         let entries = ends
             .iter()

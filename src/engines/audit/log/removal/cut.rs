@@ -10,7 +10,6 @@ use crate::engines::audit::log::sealing::seal;
 use crate::engines::audit::log::shape::Shape;
 use crate::engines::audit::log::{Log, statements};
 use crate::error;
-use crate::ordering::map_of;
 use crate::pg::catalog;
 use crate::pg::context::with_settings;
 use crate::pg::statement::{Statement, each_row};
@@ -63,11 +62,10 @@ pub fn cut_batch(table: Oid, before: Option<TimestampWithTimeZone>) -> (i64, boo
     let (entries, latest) = seal::changing(&log, || delete(&log, &ranges));
     let hashes = varying_fills(&log, &shape, &ranges).map(|compared| compared.hashes);
     let of_ranges = |mut hashes: BTreeMap<String, String>| {
-        map_of(
-            ranges
-                .iter()
-                .map(|range| (range.chain.clone(), hashes.remove(&range.chain))),
-        )
+        ranges
+            .iter()
+            .map(|range| (range.chain.clone(), hashes.remove(&range.chain)))
+            .collect::<BTreeMap<_, _>>()
     };
     let fills = hashes
         .into_iter()
@@ -76,12 +74,11 @@ pub fn cut_batch(table: Oid, before: Option<TimestampWithTimeZone>) -> (i64, boo
     let event = Event::Cut {
         before: before.into_inner().max(latest.unwrap_or(i64::MIN)),
         entries,
-        fills: map_of(fills),
-        chains: map_of(
-            ranges
-                .iter()
-                .map(|range| (range.chain.clone(), range.until)),
-        ),
+        fills: BTreeMap::from_iter(fills),
+        chains: ranges
+            .iter()
+            .map(|range| (range.chain.clone(), range.until))
+            .collect(),
     };
     seal::note(&log, event);
     (

@@ -5,7 +5,6 @@ use super::subjects::Subjects;
 use crate::engines::audit::access;
 use crate::engines::audit::log::options::ON_HOLD;
 use crate::engines::audit::log::{Log, note};
-use crate::ordering::set_of;
 use crate::pg::catalog::{self, Required, written};
 use crate::pg::claims;
 use crate::{error, state};
@@ -45,7 +44,9 @@ pub fn add(log: &Log, subject: &str, only: Option<&BTreeSet<String>>) {
 /// Returns the entries of expired rows that wait for their erasure.
 pub fn entries(log: Oid) -> BTreeSet<String> {
     let sql = "SELECT unnest(entries) FROM community_state.postponed_erasure WHERE log::oid = $1";
-    set_of(state::as_owner_of(TABLE, || catalog::values(sql, &[log.into()])).unwrap_or_default())
+    BTreeSet::from_iter(
+        state::as_owner_of(TABLE, || catalog::values(sql, &[log.into()])).unwrap_or_default(),
+    )
 }
 
 /// Returns the logs that have postponed erasures and no longer wait.
@@ -81,7 +82,7 @@ fn erase_all(log: &Log, postponed: Vec<(String, Option<Vec<String>>)>) {
     let mut records = BTreeMap::new();
     for (subject, entries) in postponed {
         if let Some(entries) = entries {
-            records.insert(subject, set_of(entries));
+            records.insert(subject, BTreeSet::from_iter(entries));
         } else {
             erase_subjects(log, &Subjects::Everywhere(&subject));
         }

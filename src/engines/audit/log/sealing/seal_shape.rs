@@ -6,7 +6,6 @@ use crate::engines::audit::log::note::{Event, Fill};
 use crate::engines::audit::log::proof::entries;
 use crate::engines::audit::log::proof::scope::Scope;
 use crate::engines::audit::log::shape::Shape;
-use crate::ordering::map_of;
 use crate::pg::transaction::latest_snapshot;
 use std::collections::BTreeMap;
 
@@ -56,7 +55,7 @@ pub fn seal(log: &Log, added: BTreeMap<usize, Option<Fill>>) -> Shape {
         log,
         Event::Shape {
             columns: log.column_types(),
-            fills: map_of(fills),
+            fills: BTreeMap::from_iter(fills),
         },
     );
     shape

@@ -8,7 +8,6 @@ use crate::attachment::argument;
 use crate::engines::audit::log::hash::Hash;
 use crate::engines::audit::log::personal::Secret;
 use crate::error;
-use crate::ordering::set_of;
 use crate::pg::rows::spool::{self, Extent, Spool};
 use crate::pg::transaction;
 use pgrx::pg_sys::{Oid, TransactionId};
@@ -226,7 +225,13 @@ pub fn portions(log: Oid) -> impl Iterator<Item = Vec<Rc<Item>>> {
 
 /// As [`portions`], with the items that name one of the subjects. Rarely, another item is among them.
 pub fn portions_naming(log: Oid, subjects: &[&str]) -> impl Iterator<Item = Vec<Rc<Item>>> {
-    let hashes = Vec::from_iter(set_of(subjects.iter().copied().map(short_hash)));
+    let hashes = Vec::from_iter(
+        subjects
+            .iter()
+            .copied()
+            .map(short_hash)
+            .collect::<BTreeSet<_>>(),
+    );
     let numbers = 0..=read(|noted| noted.spilled.len());
     numbers.map(move |number| read(|noted| noted.portion(number, log, Some(&hashes))))
 }

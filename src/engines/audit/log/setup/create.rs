@@ -13,7 +13,6 @@ use crate::engines::audit::log::{Log, Row, STARTS};
 use crate::engines::audit::log::{find, options, statements};
 use crate::engines::audit::spec::AuditLog;
 use crate::error;
-use crate::ordering::set_of;
 use crate::pg::catalog::constraints;
 use crate::pg::catalog::defaults;
 use crate::pg::catalog::lookup;
@@ -26,7 +25,7 @@ use crate::pg::transaction::latest_snapshot;
 use pgrx::PgRelation;
 use pgrx::pg_sys::{self, Oid};
 use pgrx::prelude::*;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 pub fn create(table: Oid, chain_by: Option<Vec<String>>, erasable: Option<Vec<String>>) {
     let relation = catalog::open_table(table, pg_sys::ShareRowExclusiveLock as pg_sys::LOCKMODE);
@@ -326,7 +325,11 @@ fn times(table: Oid) -> Vec<String> {
         column.type_oid == pg_sys::TIMESTAMPTZOID
             && defaults::own(table, column).is_some_and(is_start)
     });
-    Vec::from_iter(set_of(all.into_iter().map(|column| column.name)))
+    Vec::from_iter(
+        all.into_iter()
+            .map(|column| column.name)
+            .collect::<BTreeSet<_>>(),
+    )
 }
 
 fn exists(table: &str) -> bool {

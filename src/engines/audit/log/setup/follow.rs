@@ -12,7 +12,6 @@ use crate::engines::audit::recording::follow::{require_casts, types};
 use crate::engines::audit::recording::{self, mapping};
 use crate::engines::audit::source::Source;
 use crate::error;
-use crate::ordering::set_of;
 use crate::pg::catalog::defaults;
 use crate::pg::catalog::types;
 use crate::pg::context::message_start;
@@ -121,11 +120,10 @@ enum StorageFact {
 /// Lists the file of a log, its columns' types, and the labels and fields of each type within these.
 fn storage(log: Oid) -> BTreeSet<StorageFact> {
     let file = "SELECT relfilenode::bigint FROM pg_class WHERE oid = $1";
-    let mut facts = set_of(
-        catalog::values(file, &[log.into()])
-            .into_iter()
-            .map(StorageFact::File),
-    );
+    let mut facts: BTreeSet<_> = catalog::values(file, &[log.into()])
+        .into_iter()
+        .map(StorageFact::File)
+        .collect();
     for column in catalog::columns::all(log) {
         let (number, type_oid) = (column.number, column.type_oid.to_u32());
         facts.insert(StorageFact::Column { number, type_oid });
