@@ -145,10 +145,12 @@ fn triggers(check: &mut Check, part: &Attachment) {
         let needed = wanted
             .iter()
             .filter(|one| one.is_per_row || part.engine.is_copied);
-        let states = Vec::from_iter(needed.map(|definition| {
-            let found = own.clone().find(|one| one.name == definition.name);
-            (&definition.name, found.map(|trigger| trigger.is_enabled))
-        }));
+        let states: Vec<_> = needed
+            .map(|definition| {
+                let found = own.clone().find(|one| one.name == definition.name);
+                (&definition.name, found.map(|trigger| trigger.is_enabled))
+            })
+            .collect();
         if !states.is_empty() && states.iter().all(|(_, state)| state.is_none()) {
             check.add(Cause::BarePartition(partition.name), Level::Off);
             continue;

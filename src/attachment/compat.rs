@@ -20,7 +20,10 @@ pub fn expects_later_triggers() -> bool {
 /// Returns the locks that [`add_later_triggers`] needs.
 pub fn later_trigger_locks(engines: &[&'static Engine]) -> Vec<(Oid, LOCKMODE)> {
     let mode = pg_sys::ShareRowExclusiveLock as LOCKMODE;
-    Vec::from_iter(missing(engines).iter().map(|(of, _)| (of.table.oid, mode)))
+    missing(engines)
+        .iter()
+        .map(|(of, _)| (of.table.oid, mode))
+        .collect()
 }
 
 /// Creates the missing triggers on all tables whose owner's privileges the caller has.
@@ -37,7 +40,11 @@ pub fn add_later_triggers(engines: &[&'static Engine]) {
 
 /// The copies on partitions count as attachments here, because each needs the trigger too.
 fn missing(engines: &[&'static Engine]) -> Vec<(Attachment, Definition)> {
-    let functions = Vec::from_iter(engines.iter().flat_map(|engine| engine.functions).copied());
+    let functions: Vec<_> = engines
+        .iter()
+        .flat_map(|engine| engine.functions)
+        .copied()
+        .collect();
     let triggers = trigger::on(&trigger::tables_calling(&functions));
     let mut all = Vec::new();
     for attachment in store::group(engines, triggers).0 {

@@ -25,7 +25,7 @@ pub fn offer(case: &str, calls: &str) -> String {
 
 /// Writes texts as an argument of a call.
 pub fn text_array<'a>(texts: impl IntoIterator<Item = &'a String>) -> String {
-    let texts = Vec::from_iter(texts.into_iter().cloned());
+    let texts: Vec<_> = texts.into_iter().cloned().collect();
     catalog::values::<String>("SELECT quote_literal($1::text)", &[texts.into()]).concat()
 }
 

@@ -27,14 +27,16 @@ pub fn all(engines: &[&'static Engine]) -> Vec<Listed> {
 
 pub fn of(parts: Vec<Attachment>, unreadable: Vec<Unreadable>) -> Vec<Listed> {
     let parts = parts.into_iter().filter(|part| part.table.is_callers());
-    let mut all = Vec::from_iter(parts.map(|part| Listed {
-        table: part.table.name.to_string(),
-        engine: part.engine.name,
-        name: part.label(),
-        detach_call: part.detach_call(),
-        causes: check::causes(&part),
-        part: Some(part),
-    }));
+    let mut all: Vec<_> = parts
+        .map(|part| Listed {
+            table: part.table.name.to_string(),
+            engine: part.engine.name,
+            name: part.label(),
+            detach_call: part.detach_call(),
+            causes: check::causes(&part),
+            part: Some(part),
+        })
+        .collect();
     all.extend(unreadable.into_iter().filter_map(invalid));
     all.sort_by_cached_key(|one| {
         (

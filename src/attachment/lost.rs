@@ -45,10 +45,10 @@ struct Namesakes {
 impl Namesakes {
     fn of(engine: &'static Engine, rule: &RememberedRule) -> Namesakes {
         let tables = existing(&rule.key.table, &rule.other_names);
-        let oids = Vec::from_iter(tables.iter().map(|table| table.oid));
+        let oids: Vec<_> = tables.iter().map(|table| table.oid).collect();
         // A partition has the rule through the copies of its table's triggers.
         let (attachments, _) = store::group(&[engine], trigger::on(&oids));
-        let mut found = Vec::from_iter(attachments.iter().flat_map(Attachment::parts));
+        let mut found: Vec<_> = attachments.iter().flat_map(Attachment::parts).collect();
         found.retain(|part| {
             let RuleKey { name, partner, .. } = part.rule_key();
             name == rule.key.name
@@ -70,11 +70,11 @@ impl Namesakes {
     }
 
     fn bare_partners(&self) -> Vec<&Table> {
-        let served = Vec::from_iter(
-            self.found
-                .iter()
-                .filter_map(|part| part.spec.partner(&part.table)),
-        );
+        let served: Vec<_> = self
+            .found
+            .iter()
+            .filter_map(|part| part.spec.partner(&part.table))
+            .collect();
         self.partners
             .iter()
             .filter(|table| !served.contains(&table.name))
@@ -261,8 +261,8 @@ pub fn lapses(
 }
 
 fn lapse(table: &Table, lost: &[LostRule]) -> Lapse {
-    let sentences = Vec::from_iter(lost.iter().map(|rule| rule.sentence.clone()));
-    let calls = Vec::from_iter(lost.iter().flat_map(|rule| rule.calls.clone()));
+    let sentences: Vec<_> = lost.iter().map(|rule| rule.sentence.clone()).collect();
+    let calls: Vec<_> = lost.iter().flat_map(|rule| rule.calls.clone()).collect();
     let mut hint = CHOOSE.to_owned();
     if lost.iter().any(|rule| rule.calls.is_empty()) {
         hint = "SELECT 'Repeat the create calls that the detail asks for, or run the calls of one comment.'".to_owned();

@@ -103,7 +103,9 @@ pub fn drop_triggers(attachment: &Attachment) {
 /// Disables all triggers of an attachment.
 pub fn disable(attachment: &Attachment) {
     let partitions = lookup::partitions(attachment.table.oid).into_iter();
-    let copies = Vec::from_iter(partitions.flat_map(|one| counterparts(attachment, one)));
+    let copies: Vec<_> = partitions
+        .flat_map(|one| counterparts(attachment, one))
+        .collect();
     for trigger in attachment.triggers.iter().chain(&copies) {
         alter::disable_trigger(trigger.table, trigger.oid);
     }

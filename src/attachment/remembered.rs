@@ -108,7 +108,10 @@ impl RuleKey {
     fn write(&self, statement: &str, more: &[&str]) {
         let key = [self.kind.as_str(), &self.name, &self.table, &self.partner];
         let texts = key.iter().chain(more);
-        write(statement, &Vec::from_iter(texts.map(|text| (*text).into())));
+        write(
+            statement,
+            &texts.map(|text| (*text).into()).collect::<Vec<_>>(),
+        );
     }
 
     /// Forgets the rule, after its detach call.

@@ -27,7 +27,7 @@ pub enum NameLists {
 
 /// Returns those of a table's columns that are named like secrets.
 fn named_like_secrets(columns: &[columns::Column], lists: NameLists) -> Vec<String> {
-    let names = Vec::from_iter(columns.iter().map(|column| column.name.as_str()));
+    let names: Vec<_> = columns.iter().map(|column| column.name.as_str()).collect();
     let is_text = |oid| PgType::of(oid).category == b'S' || catalog::base_type(oid) == BYTEAOID;
     let secrets = columns.iter().filter(|column| {
         looks_secret(&column.name)

@@ -106,10 +106,10 @@ pub fn schema_for_log<K: Kind>(table: &Table, log: &str) -> String {
     let used = store::on(&[K::engine()], &neighbours)
         .into_iter()
         .flat_map(|one| one.uses().relations);
-    let logs = Vec::from_iter(
-        used.filter_map(Name::of)
-            .filter(|name| name.relation == log),
-    );
+    let logs: Vec<_> = used
+        .filter_map(Name::of)
+        .filter(|name| name.relation == log)
+        .collect();
     if let Some(other) = logs
         .iter()
         .find(|name| ![&schema, &table.name.schema].contains(&&name.schema))

@@ -187,11 +187,10 @@ pub fn take<K: Kind + Clone + Default>(table: Oid) -> Option<K> {
 
 fn copies(engine: &'static Engine, table: &Table) -> Vec<Table> {
     match engine.is_copied {
-        true => Vec::from_iter(
-            lookup::partitions(table.oid)
-                .into_iter()
-                .filter_map(Table::of),
-        ),
+        true => lookup::partitions(table.oid)
+            .into_iter()
+            .filter_map(Table::of)
+            .collect::<Vec<_>>(),
         false => Vec::new(),
     }
 }

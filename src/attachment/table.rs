@@ -98,7 +98,9 @@ impl Table {
 
     pub fn virtual_columns(&self) -> Vec<String> {
         let all = columns::all(self.oid).into_iter();
-        Vec::from_iter(all.filter(Column::is_virtual).map(|column| column.name))
+        all.filter(Column::is_virtual)
+            .map(|column| column.name)
+            .collect()
     }
 
     /// Returns the columns of each key that ON CONFLICT can name.
@@ -149,7 +151,7 @@ impl Table {
 
     /// Checks whether one CHECK constraint reads all these columns.
     pub fn has_check_on(&self, columns: &[&TableColumn]) -> bool {
-        let numbers = Vec::from_iter(columns.iter().map(|column| column.number));
+        let numbers: Vec<_> = columns.iter().map(|column| column.number).collect();
         !latest::<bool>(HAS_CHECK, &[self.oid.into(), numbers.into()]).is_empty()
     }
 

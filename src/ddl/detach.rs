@@ -25,7 +25,7 @@ pub fn after_loss(mut attachment: Attachment) -> Option<Vec<Attachment>> {
         }
     }
     let mut parts = attachment.parts();
-    let is_whole = Vec::from_iter(parts.iter().map(|part| part.missing() == 0));
+    let is_whole: Vec<_> = parts.iter().map(|part| part.missing() == 0).collect();
     let mut verdicts = is_whole.iter();
     parts.retain(|_| verdicts.next() == Some(&false));
     for part in &parts {

@@ -22,11 +22,10 @@ pub struct Mentions {
 impl Mentions {
     /// Each of `others` is a type as `schema.type`, a schema as `schema.`, or a function as `.function(`.
     pub fn of(relations: &[Oid], others: Vec<String>) -> Mentions {
-        let relations = Vec::from_iter(
-            relations
-                .iter()
-                .filter_map(|one| Some((*one, Name::of(*one)?))),
-        );
+        let relations: Vec<_> = relations
+            .iter()
+            .filter_map(|one| Some((*one, Name::of(*one)?)))
+            .collect();
         let names = relations.iter().map(|(_, name)| name.to_string());
         Mentions {
             qualified: names.chain(others).collect(),
@@ -104,7 +103,7 @@ impl TermIndex {
         // An engine may name several relations by the stem of `<stem>_<part>`.
         let stem = name.relation.rsplit_once('_').map(|(stem, _)| stem);
         let terms = stem.into_iter().chain([name.relation.as_str()]);
-        let mut found = Vec::from_iter(terms.flat_map(|term| self.with(term)));
+        let mut found: Vec<_> = terms.flat_map(|term| self.with(term)).collect();
         if !found.is_empty() {
             let (schema, whole) = (lookup::schema(relation), scan::whole_of(relation));
             let naming_schema = self.tables.get(&name.schema);

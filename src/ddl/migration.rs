@@ -93,9 +93,11 @@ pub fn start(event: &Event) {
                 .all()
                 .filter(|watch| watch.has_vacant_names())
                 .filter(is_new);
-            scope.attachments.extend(Vec::from_iter(
-                waiting.filter_map(|watch| watch.last.reload()),
-            ));
+            scope.attachments.extend(
+                waiting
+                    .filter_map(|watch| watch.last.reload())
+                    .collect::<Vec<_>>(),
+            );
         }
         for attachment in &scope.attachments {
             let mut watch = migration
@@ -182,7 +184,7 @@ impl MigrationState {
             .former_names
             .iter()
             .filter(|(table, name)| Name::of(*table) != *name);
-        let renamed = Vec::from_iter(renamed.map(|(table, _)| *table));
+        let renamed: Vec<_> = renamed.map(|(table, _)| *table).collect();
         for watch in self.all() {
             watch.refuse_swap(&renamed);
             if let Some((part, problem)) = watch.new_problem() {
@@ -218,11 +220,12 @@ impl MigrationState {
 
     fn catch_up(&mut self) {
         let mut done = Vec::new();
-        for mut watch in Vec::from_iter(
-            self.all()
-                .filter(|watch| watch.unseen != Unseen::Nothing)
-                .cloned(),
-        ) {
+        for mut watch in self
+            .all()
+            .filter(|watch| watch.unseen != Unseen::Nothing)
+            .cloned()
+            .collect::<Vec<_>>()
+        {
             watch.catch_up(&mut done);
             self.keep(watch);
         }

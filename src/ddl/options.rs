@@ -51,7 +51,7 @@ fn lock_and_set(relation: &Regclass, name: &str, value: Option<&str>) {
             .any(|option| option.name == name);
         let log = log::find::of_recorded(relation.oid()).filter(|_| is_of_logs);
         let relation = qualified_name(&relation.open());
-        let known = Vec::from_iter(options.iter().map(|option| option.name));
+        let known: Vec<_> = options.iter().map(|option| option.name).collect();
         if let Some(log) = log {
             error::raise(error::audit::option_of_log(
                 &relation,
@@ -85,24 +85,29 @@ fn options(
 > {
     let relation = relation.oid();
     let in_data = options_in_data(relation);
-    TableIterator::new(Vec::from_iter(options_of(relation).iter().map(|option| {
-        if let Some((_, value)) = in_data.iter().find(|(name, _)| *name == option.name) {
-            return (option.name, value.clone(), value.is_some(), option.accepts);
-        }
-        if option.name == MODULE_ACCESS.name
-            && let Some(access) = adopted::access(relation)
-        {
-            let value = if access.is_open() { "on" } else { "off" };
-            return (
-                option.name,
-                Some(value.to_owned()),
-                access.is_chosen(),
-                option.accepts,
-            );
-        }
-        let is_set = stored(relation, option.name).is_some();
-        (option.name, option.value(relation), is_set, option.accepts)
-    })))
+    TableIterator::new(
+        options_of(relation)
+            .iter()
+            .map(|option| {
+                if let Some((_, value)) = in_data.iter().find(|(name, _)| *name == option.name) {
+                    return (option.name, value.clone(), value.is_some(), option.accepts);
+                }
+                if option.name == MODULE_ACCESS.name
+                    && let Some(access) = adopted::access(relation)
+                {
+                    let value = if access.is_open() { "on" } else { "off" };
+                    return (
+                        option.name,
+                        Some(value.to_owned()),
+                        access.is_chosen(),
+                        option.accepts,
+                    );
+                }
+                let is_set = stored(relation, option.name).is_some();
+                (option.name, option.value(relation), is_set, option.accepts)
+            })
+            .collect::<Vec<_>>(),
+    )
 }
 
 #[pg_extern(immutable)]

@@ -96,7 +96,10 @@ impl Scope {
         }
         tables.sort_by_key(|table| table.to_u32());
         tables.dedup();
-        let mut own = Vec::from_iter(mentions::originals_on(&tables).iter().map(|one| one.table));
+        let mut own: Vec<_> = mentions::originals_on(&tables)
+            .iter()
+            .map(|one| one.table)
+            .collect();
         own.dedup();
         let mut attachments = store::on(&engines::all(), &own);
         let scope = Scope {

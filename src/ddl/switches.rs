@@ -24,7 +24,11 @@ pub fn start(event: &Event) {
             one.is_enabled != *is_on && trigger.as_ref().is_none_or(|name| *name == one.name)
         });
         for attachment in store::group(&engines::all(), switched).0 {
-            let mut names = Vec::from_iter(attachment.triggers.iter().map(|one| one.name.as_str()));
+            let mut names: Vec<_> = attachment
+                .triggers
+                .iter()
+                .map(|one| one.name.as_str())
+                .collect();
             for definition in attachment.spec.triggers() {
                 names.retain(|name| !definition.is_for_moves || *name != definition.name);
             }

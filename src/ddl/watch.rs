@@ -176,7 +176,7 @@ impl Watch {
         let is_own = |relation: &Oid| lookup::owner(*relation) == Some(former.owner);
         let sides = now.spec.side_tables().iter();
         let sides = sides.filter_map(|side| former.beside(&None, side).find_table());
-        let sides = Vec::from_iter(sides.filter(is_own));
+        let sides: Vec<_> = sides.filter(is_own).collect();
         if table.owner != former.owner {
             let others = self.last.spec.owned_relations(former);
             for relation in sides.iter().copied().chain(others) {

@@ -237,7 +237,10 @@ fn migrate_modules() -> TableIterator<
             let upgrade = attempt(|| Upgrade::plan(&schema));
             (schema, upgrade)
         };
-        Vec::from_iter(registry::schemas().into_iter().map(plan))
+        registry::schemas()
+            .into_iter()
+            .map(plan)
+            .collect::<Vec<_>>()
     });
     let planned = upgrades
         .iter()
@@ -246,7 +249,7 @@ fn migrate_modules() -> TableIterator<
     budget.lock(&upgrade::all_locks(planned, &of_engines));
     budget.within(|| {
         migration::migrate_engines();
-        let rows = as_state_owner(|| Vec::from_iter(upgrades.into_iter().map(migrate)));
+        let rows = as_state_owner(|| upgrades.into_iter().map(migrate).collect::<Vec<_>>());
         // A module that failed must stay as it was.
         if rows.iter().all(|(.., failure)| failure.is_none()) {
             add_later_triggers(&engines::all());

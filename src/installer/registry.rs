@@ -191,11 +191,11 @@ pub fn record_objects(schema: &str, origin: Origin, objects: &Description) {
         &[
             schema.into(),
             origin.name().into(),
-            Vec::from_iter(keys.clone().map(|key| key.kind.to_string())).into(),
+            keys.clone().map(|key| key.kind.to_string()).collect::<Vec<_>>().into(),
             column(|fact| &fact.0.relation).into(),
             column(|fact| &fact.0.name).into(),
             column(|fact| &fact.1).into(),
-            Vec::from_iter(keys.map(|key| key.is_private)).into(),
+            keys.map(|key| key.is_private).collect::<Vec<_>>().into(),
         ],
     );
 }

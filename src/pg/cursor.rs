@@ -11,22 +11,19 @@ pub struct Cursor(Option<CString>);
 impl Cursor {
     pub fn open(sql: &str, arguments: &[DatumWithOid]) -> Cursor {
         let sql = CString::new(sql).unwrap_or_default();
-        let mut types = Vec::from_iter(arguments.iter().map(DatumWithOid::oid));
-        let datums = Vec::from_iter(
-            arguments
-                .iter()
-                .map(|argument| Some(argument.datum()?.sans_lifetime())),
-        );
-        let mut values = Vec::from_iter(
-            datums
-                .iter()
-                .map(|datum| datum.unwrap_or(pg_sys::Datum::null())),
-        );
-        let nulls = Vec::from_iter(
-            datums
-                .iter()
-                .map(|datum| datum.map_or(b'n', |_| b' ') as c_char),
-        );
+        let mut types: Vec<_> = arguments.iter().map(DatumWithOid::oid).collect();
+        let datums: Vec<_> = arguments
+            .iter()
+            .map(|argument| Some(argument.datum()?.sans_lifetime()))
+            .collect();
+        let mut values: Vec<_> = datums
+            .iter()
+            .map(|datum| datum.unwrap_or(pg_sys::Datum::null()))
+            .collect();
+        let nulls: Vec<_> = datums
+            .iter()
+            .map(|datum| datum.map_or(b'n', |_| b' ') as c_char)
+            .collect();
         // SAFETY: SPI is connected, and the three arrays have one length. The portal copies what it needs, and has a name.
         Spi::connect(|_| unsafe {
             let portal = pg_sys::SPI_cursor_open_with_args(

@@ -13,7 +13,10 @@ pub fn gaps() -> Vec<Row> {
     } in person::questions::gaps::all(&engines::all())
     {
         if !questions.is_empty() {
-            let texts = Vec::from_iter(questions.iter().map(|question| question.text.as_str()));
+            let texts: Vec<_> = questions
+                .iter()
+                .map(|question| question.text.as_str())
+                .collect();
             let row = Row::warning("personal_data", people.clone(), texts.join("; "));
             rows.push(
                 row.with_value(texts.len() as i64, "columns")

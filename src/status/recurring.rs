@@ -30,6 +30,9 @@ fn with_declared(query: &str, file: &str) -> String {
         let rows = sql_files::text(&format!("{module}/recurring"), file)?;
         Some(format!("SELECT '{module}', * FROM ({rows}) AS declared"))
     };
-    let declared = Vec::from_iter(sql_files::subfolders("").into_iter().filter_map(rows));
+    let declared: Vec<_> = sql_files::subfolders("")
+        .into_iter()
+        .filter_map(rows)
+        .collect();
     query.replace("@declared@", &declared.join(" UNION ALL "))
 }

@@ -8,10 +8,10 @@ const ABOUT_ATTACHMENTS: [&str; 3] = ["counter_problem", "audit_protection", "at
 
 pub fn unify(rows: &mut [Row]) {
     complete_causes(rows);
-    let hints = Vec::from_iter(
-        rows.iter()
-            .map(|row| best(row, rows).unwrap_or(row).hint.clone()),
-    );
+    let hints: Vec<_> = rows
+        .iter()
+        .map(|row| best(row, rows).unwrap_or(row).hint.clone())
+        .collect();
     for (row, hint) in rows.iter_mut().zip(hints) {
         row.hint = hint;
     }
@@ -19,10 +19,13 @@ pub fn unify(rows: &mut [Row]) {
 
 /// Gives the rows of SQL checks their causes, and prefers a cause's own remedy to the check's hint.
 fn complete_causes(rows: &mut [Row]) {
-    let rollups = Vec::from_iter(rows.iter().filter_map(|row| match &row.subject {
-        Some(Subject::Rollup(name)) => Some((name.clone(), row.causes.clone())),
-        _ => None,
-    }));
+    let rollups: Vec<_> = rows
+        .iter()
+        .filter_map(|row| match &row.subject {
+            Some(Subject::Rollup(name)) => Some((name.clone(), row.causes.clone())),
+            _ => None,
+        })
+        .collect();
     for row in rows {
         if row.check == "trigger_off" {
             row.causes = row

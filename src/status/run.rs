@@ -127,8 +127,8 @@ fn plan(deadline: Deadline) -> VecDeque<Turn> {
             is_complete = false;
         })
     });
-    let tasks = Vec::from_iter(tasks.into_iter().flat_map(Task::parts));
-    let statements = Vec::from_iter(tasks.iter().map(|task| task.statement.clone()));
+    let tasks: Vec<_> = tasks.into_iter().flat_map(Task::parts).collect();
+    let statements: Vec<_> = tasks.iter().map(|task| task.statement.clone()).collect();
     let known = as_state_owner(|| progress::list(statements, is_complete));
     let of = |task: &Task| known.get(&task.statement).copied().unwrap_or_default();
     let mut tasks = tasks;

@@ -54,7 +54,7 @@ const FACTS: [&str; 14] = [
 /// Checks whether a column's name suggests a secret, in snake case or in camel case.
 pub fn looks_secret(column: &str) -> bool {
     let words = words(column);
-    let words = Vec::from_iter(words.iter().map(String::as_str));
+    let words: Vec<_> = words.iter().map(String::as_str).collect();
     let is_secret_pair = |pair: &[&str]| match pair[1] {
         "key" | "keys" => KEYS.contains(&pair[0]),
         "code" | "codes" => CODES.contains(&pair[0]),
@@ -74,7 +74,7 @@ const ENDINGS: [&str; 5] = ["token", "tokenhash", "secret", "secretkey", "privat
 /// Checks for the further names that suggest a secret only in a text or bytea column. `others` are the table's columns.
 pub fn looks_like_secret_text(column: &str, others: &[&str]) -> bool {
     let own = words(column);
-    let own = Vec::from_iter(own.iter().map(String::as_str));
+    let own: Vec<_> = own.iter().map(String::as_str).collect();
     let is_secret =
         |word: &&str| word.contains("password") || ENDINGS.iter().any(|end| word.ends_with(end));
     match &own[..] {
@@ -131,7 +131,10 @@ pub fn words(name: &str) -> Vec<String> {
         spaced.extend(letter.to_lowercase());
     }
     let words = spaced.split(|letter: char| !letter.is_alphabetic());
-    Vec::from_iter(words.filter(|word| !word.is_empty()).map(str::to_owned))
+    words
+        .filter(|word| !word.is_empty())
+        .map(str::to_owned)
+        .collect()
 }
 
 #[cfg(test)]

@@ -32,12 +32,12 @@ pub fn drop_log(table: Oid) {
         ));
     }
     log.attach_side_tables();
-    let sides = Vec::from_iter(
-        log.spec
-            .side_tables
-            .iter()
-            .filter_map(|name| side_table::find(table, name)),
-    );
+    let sides: Vec<_> = log
+        .spec
+        .side_tables
+        .iter()
+        .filter_map(|name| side_table::find(table, name))
+        .collect();
     let any_seal = log.sql(statements::ANY_SEAL);
     let has_seals = || {
         latest_snapshot::reading(|| {

@@ -57,7 +57,12 @@ pub fn was_ended(log: &str) -> bool {
 }
 
 fn arguments(privacy: &Privacy) -> String {
-    let names = Vec::from_iter(privacy.exclude.iter().map(|name| quote_literal(name))).join(", ");
+    let names = privacy
+        .exclude
+        .iter()
+        .map(|name| quote_literal(name))
+        .collect::<Vec<_>>()
+        .join(", ");
     let exclude = (!names.is_empty()).then(|| format!(", exclude => ARRAY[{names}]"));
     let erasable = privacy.erasable.then_some(", erasable => true");
     exclude.unwrap_or_default() + erasable.unwrap_or_default()
@@ -72,13 +77,12 @@ WHERE (f.pronamespace, f.proname) = (to_regnamespace('community_core'), 'export_
 
 /// Returns the caller's logs whose option `auditor` names no role. A renamed role keeps its grants, which tells its new name.
 pub fn auditors() -> Vec<Lapse> {
-    let named = Vec::from_iter(
-        access::owned(None)
-            .into_iter()
-            .filter_map(|log| Some((log, auditor::name(log)?))),
-    );
+    let named: Vec<_> = access::owned(None)
+        .into_iter()
+        .filter_map(|log| Some((log, auditor::name(log)?)))
+        .collect();
     let lapse = |(log, name): &(_, String)| {
-        let known = Vec::from_iter(named.iter().map(|(_, name)| name.clone()));
+        let known: Vec<_> = named.iter().map(|(_, name)| name.clone()).collect();
         let successor = match &catalog::values::<String>(RENAMED, &[known.into()])[..] {
             [only] => quote_literal(only),
             _ => "NULL".to_owned(),

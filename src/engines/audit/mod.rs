@@ -164,11 +164,10 @@ fn verify_audit_since(
 > {
     let checkpoint = Checkpoint::parse(required(checkpoint, "checkpoint"));
     // A log of the checkpoint that the caller may not verify is a fault, so the others need no warning.
-    let logs = Vec::from_iter(
-        find::all()
-            .into_iter()
-            .filter(|log| access::may_audit(*log)),
-    );
+    let logs: Vec<_> = find::all()
+        .into_iter()
+        .filter(|log| access::may_audit(*log))
+        .collect();
     TableIterator::new(
         verify::verify_since(&logs, &checkpoint)
             .into_iter()
@@ -290,7 +289,7 @@ fn audit_logs_to_cut() -> SetOfIterator<'static, String> {
     let due = owned(None)
         .into_iter()
         .filter(|log| options::is_due_for_cuts(*log));
-    SetOfIterator::new(Vec::from_iter(due.map(log::table_name)))
+    SetOfIterator::new(due.map(log::table_name).collect::<Vec<_>>())
 }
 
 extension_sql_file!(

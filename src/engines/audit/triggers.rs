@@ -51,8 +51,9 @@ fn audit_time<'a>(
     let log = Log::open(relation(trigger).oid());
     Ok(row::Row::old_and_new(trigger).1.map(|mut entry| {
         let stamps = stamps::values(&log).map(|(column, value)| (column, Some(value)));
-        let invented =
-            Vec::from_iter(stamps.filter(|(column, value)| entry.value(*column) != *value));
+        let invented: Vec<_> = stamps
+            .filter(|(column, value)| entry.value(*column) != *value)
+            .collect();
         entry.replace(&invented);
         entry.into_result()
     }))

@@ -90,7 +90,12 @@ impl BenchmarkName {
     pub fn find(text: &str) -> BenchmarkName {
         let (schema, table) = BenchmarkName::parse(text);
         let shared = settings::side_schema().filter(|_| schema.is_none());
-        let usual = || Vec::from_iter(search_path().into_iter().chain(settings::side_schema()));
+        let usual = || {
+            search_path()
+                .into_iter()
+                .chain(settings::side_schema())
+                .collect::<Vec<_>>()
+        };
         let schemas = schema.map_or_else(usual, |schema| vec![schema]);
         let names = schemas.into_iter().map(|schema| BenchmarkName {
             schema,

@@ -71,7 +71,10 @@ pub fn constraints(table: &PgRelation, spec: &Sentences) -> Vec<Constraint> {
             check,
         })
     };
-    let mut found = Vec::from_iter(Check::all(table).into_iter().filter_map(explained));
+    let mut found: Vec<_> = Check::all(table)
+        .into_iter()
+        .filter_map(explained)
+        .collect();
     // Constraints on one column come first: an unknown currency also fails the constraint on amount and currency.
     found.sort_by_cached_key(|constraint| (constraint.fields.len(), constraint.name.clone()));
     found

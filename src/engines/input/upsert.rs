@@ -50,9 +50,9 @@ impl StoredValue {
             };
             let names = |numbers: &[i16]| {
                 let numbers = numbers.iter().filter(|number| **number > 0);
-                Vec::from_iter(
-                    numbers.filter_map(|number| lookup::column_name(table.oid(), *number)),
-                )
+                numbers
+                    .filter_map(|number| lookup::column_name(table.oid(), *number))
+                    .collect::<Vec<_>>()
             };
             let (plain, mut in_expressions) = (row.required::<Vec<i16>>(1)?, read_by(2)?);
             in_expressions.retain(|number| !plain.contains(number));
@@ -65,10 +65,10 @@ impl StoredValue {
         });
         StoredValue {
             table: table.oid(),
-            queries: Vec::from_iter(
-                keys.iter()
-                    .map(|key| ConflictQuery::new(table, column, key)),
-            ),
+            queries: keys
+                .iter()
+                .map(|key| ConflictQuery::new(table, column, key))
+                .collect(),
         }
     }
 
@@ -119,7 +119,7 @@ impl ConflictQuery {
             catalog::qualified_name(table),
             conditions.join(" AND ")
         );
-        let types = Vec::from_iter(columns.iter().map(|column| column.type_oid));
+        let types: Vec<_> = columns.iter().map(|column| column.type_oid).collect();
         ConflictQuery {
             statement: Statement::new(sql, &types),
             in_predicate: key.predicate.is_some().then(|| columns.split_off(compared)),

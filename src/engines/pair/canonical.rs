@@ -36,9 +36,9 @@ pub fn create(table: pg_sys::Oid, pair: &CanonicalPair) {
         let required = [&pair.low, &pair.high]
             .into_iter()
             .filter(|column| !may_outlive_person(&table, column));
-        let clauses = Vec::from_iter(
-            required.map(|column| format!("ALTER {} SET NOT NULL", quote_ident(column))),
-        );
+        let clauses: Vec<_> = required
+            .map(|column| format!("ALTER {} SET NOT NULL", quote_ident(column)))
+            .collect();
         if !clauses.is_empty() {
             run(&format!("ALTER TABLE {name} {}", clauses.join(", ")));
         }

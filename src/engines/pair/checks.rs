@@ -122,7 +122,7 @@ pub fn matches(check: &mut Check, spec: &MutualChoice) -> Option<()> {
     is_unique(check, &matches, spec.match_key().collect());
     check.can_fill(
         &matches,
-        &Vec::from_iter(spec.match_key().map(String::as_str)),
+        &spec.match_key().map(String::as_str).collect::<Vec<_>>(),
     );
     let (low, high) = (matches.column(&spec.low)?, matches.column(&spec.high)?);
     has_order_check(check, &matches, &low, &high);
@@ -133,7 +133,7 @@ pub fn matches(check: &mut Check, spec: &MutualChoice) -> Option<()> {
 fn is_unique(check: &mut Check, table: &Table, mut key: Vec<&String>) {
     if !check.is_unique(table, key.iter().copied()) {
         key.sort_by(Ord::cmp);
-        let columns = Vec::from_iter(key.into_iter().map(|column| quote_ident(column)));
+        let columns: Vec<_> = key.into_iter().map(|column| quote_ident(column)).collect();
         check.refuse(errors::no_unique_key(
             &table.name.to_string(),
             &columns.join(", "),

@@ -45,7 +45,10 @@ impl ChoiceNames {
             .clone()
             .map(|column| catalog::column(choices, column).type_oid)
             .collect();
-        let key = Vec::from_iter(choice.match_key().map(|column| quote_ident(column)));
+        let key: Vec<_> = choice
+            .match_key()
+            .map(|column| quote_ident(column))
+            .collect();
         let schema = choice.schema.as_deref().unwrap_or(choices.namespace());
         let equal = types.iter().map(|oid| operators::equal(*oid, *oid));
         ChoiceNames {
@@ -266,8 +269,15 @@ impl Maintenance {
         let [a, b] = [&choice.chooser, &choice.target].map(|column| quote_ident(column));
         let self_choices = format!("{said} AND NOT {a} {0} {b} AND NOT {b} {0} {a}", names.less);
         let statement = |sql| Statement::new(sql, &[]);
-        let reads = Vec::from_iter(choice.choice_key().chain([&choice.choice]).cloned());
-        let read_columns = Vec::from_iter(reads.iter().map(|name| catalog::column(choices, name)));
+        let reads: Vec<_> = choice
+            .choice_key()
+            .chain([&choice.choice])
+            .cloned()
+            .collect();
+        let read_columns: Vec<_> = reads
+            .iter()
+            .map(|name| catalog::column(choices, name))
+            .collect();
         Maintenance {
             tables,
             matches,

@@ -38,7 +38,9 @@ pub fn inspect(table: &Table, pair: &CanonicalPair, less: &str) {
         .flatten();
     let scope = scope.filter(|column| ![&pair.low, &pair.high].contains(column));
     let mirror = [equal(&pair.low, &pair.high), equal(&pair.high, &pair.low)].into_iter();
-    let mirror = Vec::from_iter(mirror.chain(scope.map(|column| equal(column, column))));
+    let mirror: Vec<_> = mirror
+        .chain(scope.map(|column| equal(column, column)))
+        .collect();
     let has_mirror = format!(
         "EXISTS (SELECT FROM {name} y WHERE {})",
         mirror.join(" AND ")
@@ -64,7 +66,11 @@ pub fn inspect(table: &Table, pair: &CanonicalPair, less: &str) {
             .as_ref()
             .map(|found| format!("pairs with themselves ({found})")),
     ];
-    let faults = Vec::from_iter(faults.into_iter().flatten()).join(" and ");
+    let faults = faults
+        .into_iter()
+        .flatten()
+        .collect::<Vec<_>>()
+        .join(" and ");
     match (twice, selves) {
         (Some(_), _) if !keys.is_empty() => {
             error::raise(errors::stored_twice(&name, &faults, &list))
@@ -107,5 +113,9 @@ fn other_columns(table: &Table, pair: &CanonicalPair) -> Vec<String> {
 }
 
 fn listed(columns: &[String]) -> String {
-    Vec::from_iter(columns.iter().map(|column| quote_ident(column))).join(", ")
+    columns
+        .iter()
+        .map(|column| quote_ident(column))
+        .collect::<Vec<_>>()
+        .join(", ")
 }

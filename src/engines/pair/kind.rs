@@ -59,7 +59,7 @@ impl Hooks for CanonicalPair {
 
     /// The CHECK and NOT NULL belong to the former columns, and the rows may be out of order.
     fn adopt_columns(&self, table: &Table, former: &[(Oid, i16)]) -> Result<(), String> {
-        let former = Vec::from_iter(former.iter().map(|(_, number)| *number));
+        let former: Vec<_> = former.iter().map(|(_, number)| *number).collect();
         let order = || {
             canonical::drop_check(table.oid, former);
             canonical::create(table.oid, self);

@@ -15,11 +15,10 @@ use serde::{Deserialize, Serialize};
 pub static CHECK: DailyCheck = DailyCheck {
     name: "match_missing",
     subjects: || {
-        Vec::from_iter(
-            store::all::<MutualChoice>()
-                .into_iter()
-                .map(|one| one.table),
-        )
+        store::all::<MutualChoice>()
+            .into_iter()
+            .map(|one| one.table)
+            .collect::<Vec<_>>()
     },
     run: |choices| CHECK.remember(choices, &count(choices).unwrap_or_default()),
 };

@@ -153,7 +153,11 @@ fn match_before_rebuild(
 
 /// Returns the key of each yes whose key columns all have a value of `rows`.
 pub fn yes_keys(table: &Table, choice: &MutualChoice, rows: ColumnTexts) -> Vec<String> {
-    let key = Vec::from_iter(choice.choice_key().map(|column| quote_ident(column))).join(", ");
+    let key = choice
+        .choice_key()
+        .map(|column| quote_ident(column))
+        .collect::<Vec<_>>()
+        .join(", ");
     let all = format!(
         "SELECT ROW({key})::text FROM {} WHERE {}",
         table.name,
@@ -203,7 +207,7 @@ fn pair_of_matches(wanted: &Wanted, scope: Vec<String>) -> Option<(String, Strin
             .is_some_and(|one| are_comparable(&one, &chooser) && one.collation == chooser.collation)
     };
     matches.unique_keys(None).iter().find_map(|key| {
-        let pair = Vec::from_iter(key.difference(&scope));
+        let pair: Vec<_> = key.difference(&scope).collect();
         let [a, b] = pair[..] else { return None };
         if !key.is_superset(&scope) || !pair.iter().all(is_person) {
             return None;

@@ -96,10 +96,9 @@ SELECT true FROM pg_constraint WHERE conrelid = $1 AND contype = 'c' AND cardina
 
 /// Checks whether a CHECK refuses (a, a). Unlike [`is_ordered`], this needs no privilege on the table.
 pub fn has_own_check(table: pg_sys::Oid, low: &str, high: &str) -> bool {
-    let columns = Vec::from_iter(
-        [low, high]
-            .into_iter()
-            .filter_map(|name| lookup::column_number(table, name)),
-    );
+    let columns: Vec<_> = [low, high]
+        .into_iter()
+        .filter_map(|name| lookup::column_number(table, name))
+        .collect();
     !catalog::latest::<bool>(STRICT_CHECK, &[table.into(), columns.into()]).is_empty()
 }

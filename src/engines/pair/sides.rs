@@ -11,7 +11,7 @@ pub fn names_a_side(column: &str, low: &str, high: &str) -> bool {
 }
 
 fn parts(name: &str) -> BTreeSet<String> {
-    let letters = Vec::from_iter(name.chars());
+    let letters: Vec<_> = name.chars().collect();
     let mut spaced = String::new();
     for (place, letter) in letters.iter().enumerate() {
         // Separates the A from the Id in `userAId`.

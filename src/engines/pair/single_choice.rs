@@ -34,15 +34,17 @@ impl SingleChoice {
         let [scope @ .., chooser, target, _] = &columns[..] else {
             return None;
         };
-        let types = Vec::from_iter(
-            scope
-                .iter()
-                .chain([chooser, target])
-                .map(|column| column.type_oid),
-        );
+        let types: Vec<_> = scope
+            .iter()
+            .chain([chooser, target])
+            .map(|column| column.type_oid)
+            .collect();
         let statements = |people: [usize; 2], own: &str, other: &str| {
             let places = (1..=scope.len()).chain(people.map(|place| scope.len() + place));
-            let pair = Vec::from_iter(places.map(|place| format!("${place}"))).join(", ");
+            let pair = places
+                .map(|place| format!("${place}"))
+                .collect::<Vec<_>>()
+                .join(", ");
             let say_yes = format!(
                 "INSERT INTO {side} ({key}, {own}) VALUES ({pair}, true) ON CONFLICT ({key}) DO UPDATE SET {own} = true RETURNING {other}"
             );

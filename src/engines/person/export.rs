@@ -102,12 +102,14 @@ fn collect(links: &[Link], person: &Person) -> Vec<(String, String)> {
     links.iter().for_each(search::require_fit);
     let values = search::in_tables(links, person);
     let conditions = links.iter().zip(values);
-    let conditions = Vec::from_iter(conditions.map(|(link, values)| {
-        (
-            link,
-            search::condition(link, &Vec::from_iter(values), person),
-        )
-    }));
+    let conditions: Vec<_> = conditions
+        .map(|(link, values)| {
+            (
+                link,
+                search::condition(link, &Vec::from_iter(values), person),
+            )
+        })
+        .collect();
     let mut rows = Vec::new();
     for own in conditions.chunk_by(|one, other| one.0.table.oid == other.0.table.oid) {
         let (table, query) = (&own[0].0.table, query(own.to_vec()));
@@ -172,7 +174,12 @@ fn query(mut conditions: Vec<(&Link, String)>) -> String {
     let case = |(link, condition): &(&Link, String)| {
         // An excluded column that is missing may have another name now: the error keeps it from the export.
         let literal = |name: &String| quote_literal(&catalog::column(&table, name).name);
-        let excluded = Vec::from_iter(link.entry.columns_with(Role::Excluded).iter().map(literal));
+        let excluded: Vec<_> = link
+            .entry
+            .columns_with(Role::Excluded)
+            .iter()
+            .map(literal)
+            .collect();
         format!(
             "WHEN {condition} THEN ARRAY[{}]::text[]",
             excluded.join(", ")

@@ -232,11 +232,10 @@ fn reaches_a_person(table: Oid, column: &str) -> bool {
         Holds::Address => catalog::find("auth", "users").is_some(),
         Holds::Parent | Holds::Owned | Holds::Copy | Holds::Nobody => false,
     };
-    let mut open = Vec::from_iter(
-        links
-            .iter()
-            .filter(|link| link.column == ColumnRef::new(table, column)),
-    );
+    let mut open: Vec<_> = links
+        .iter()
+        .filter(|link| link.column == ColumnRef::new(table, column))
+        .collect();
     let mut seen = Vec::new();
     while let Some(link) = open.pop() {
         if is_start(link) {

@@ -81,7 +81,7 @@ impl Protected {
         let memory = OwnMemory::new();
         // An attached partition has no defaults, and before PostgreSQL 17 no partition has the identity of its table.
         let oids = [vec![relation.oid()], lookup::ancestors(relation.oid())].concat();
-        let tables = Vec::from_iter(oids.iter().copied().map(catalog::open));
+        let tables: Vec<_> = oids.iter().copied().map(catalog::open).collect();
         let columns = |names: Vec<String>| -> Vec<ProtectedColumn> {
             let names = names.into_iter();
             names

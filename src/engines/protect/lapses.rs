@@ -19,7 +19,11 @@ fn lapse(attachment: &Attachment) -> Option<Lapse> {
         lookup::column_number(table.oid, name).is_some() && !spec.columns().any(|own| own == name)
     };
     let dropped = spec.dropped.as_ref()?;
-    let back = Vec::from_iter(dropped.columns().filter(|name| is_back(name)).cloned());
+    let back: Vec<_> = dropped
+        .columns()
+        .filter(|name| is_back(name))
+        .cloned()
+        .collect();
     if back.is_empty() || !catalog::has_privileges_of(catalog::current_user(), table.owner) {
         return None;
     }

@@ -190,7 +190,11 @@ fn treatment(table: &PgRelation, policy: &Policy) -> (String, Option<String>) {
     // In this form, a partial index can hold only the rows that are left to empty.
     if policy.spec.action == "null" {
         let is_filled = |name: &String| format!("t.{} IS DISTINCT FROM NULL", quote_ident(name));
-        is_undone = Vec::from_iter(columns.keys().map(is_filled)).join(" OR ");
+        is_undone = columns
+            .keys()
+            .map(is_filled)
+            .collect::<Vec<_>>()
+            .join(" OR ");
     }
     let sql = format!(
         "WITH changed AS (UPDATE {name} AS t SET {} FROM {rows} RETURNING {is_undone} AS again)

@@ -123,7 +123,10 @@ fn warn(new: &Retention, replaced: &[Policy]) {
 
 fn warn_of_cascades(table: pg_sys::Oid, name: &str) {
     let tables = catalog::constraints::cascade_targets(table).into_iter();
-    let mut reached = Vec::from_iter(tables.filter_map(Name::of).map(|name| name.to_string()));
+    let mut reached: Vec<_> = tables
+        .filter_map(Name::of)
+        .map(|name| name.to_string())
+        .collect();
     reached.sort_by(Ord::cmp);
     if !reached.is_empty() && !module_script::is_running() {
         errors::cascades(name, &reached.join(", ")).report(PgLogLevel::WARNING);

@@ -41,14 +41,17 @@ pub fn all() -> Vec<Expired> {
         return Vec::new();
     }
     let (mut tables, mut seen) = (
-        Vec::from_iter(policies.iter().flat_map(reached)),
+        policies.iter().flat_map(reached).collect::<Vec<_>>(),
         HashSet::new(),
     );
     tables.retain(|table| erasable.contains(table) && seen.insert(*table));
     let check = |table: Oid| {
         let owner = lookup::owner(table)
             .filter(|owner| catalog::has_privileges_of(catalog::current_user(), *owner))?;
-        let own = Vec::from_iter(policies.iter().filter(|policy| policy.table == table));
+        let own: Vec<_> = policies
+            .iter()
+            .filter(|policy| policy.table == table)
+            .collect();
         let try_with =
             |policies| attempt_unless_locked(|| as_owner(owner, || search(table, policies)));
         // An old entry can have a value that the column's present type refuses.
@@ -98,7 +101,7 @@ fn keys(policies: &[&Policy], table: &Table, logged: &LoggedTable, sample: &str)
     let tests = policies
         .iter()
         .filter_map(|policy| is_due(policy, table, logged, &live));
-    let tests = Vec::from_iter(tests.chain(was_removed(table, logged, &live)));
+    let tests: Vec<_> = tests.chain(was_removed(table, logged, &live)).collect();
     Some(format!(
         "SELECT DISTINCT {} FROM {} l{sample}, {} WHERE CASE WHEN {} AND {} AND jsonb_typeof(image) = 'object' \
          THEN CASE WHEN {} THEN {} END END",
@@ -121,7 +124,12 @@ fn keys(policies: &[&Policy], table: &Table, logged: &LoggedTable, sample: &str)
 fn was_removed(table: &Table, logged: &LoggedTable, live: &str) -> Option<String> {
     let image = |sources| Some(logged.layout.find(sources)? + "::jsonb");
     let (old, new) = (image(&OLD)?, image(&NEW)?);
-    let key = Vec::from_iter(table.primary_key().iter().map(|name| quote_literal(name))).join(", ");
+    let key = table
+        .primary_key()
+        .iter()
+        .map(|name| quote_literal(name))
+        .collect::<Vec<_>>()
+        .join(", ");
     Some(format!(
         "NOT EXISTS ({live}) AND EXISTS (SELECT FROM (SELECT {id}, image) own (id, image), {log} l, jsonb_each(own.image) v \
          WHERE {id} = own.id AND {is_named} AND {} AND v.value <> 'null' AND NOT {old} ? v.key \

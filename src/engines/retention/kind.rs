@@ -92,7 +92,7 @@ impl Hooks for Retention {
     fn create_call(&self, table: &Table) -> Option<String> {
         let columns = match self.action.as_str() {
             "delete" => nullable(None),
-            "null" => document(&Vec::from_iter(self.columns.keys())),
+            "null" => document(&self.columns.keys().collect::<Vec<_>>()),
             _ => document(&self.columns),
         };
         let arguments = [
@@ -132,7 +132,7 @@ impl Retention {
         check.may_insert(summary);
         check.can_fill(
             summary,
-            &Vec::from_iter(self.columns.keys().map(String::as_str)),
+            &self.columns.keys().map(String::as_str).collect::<Vec<_>>(),
         );
         let mut key = Vec::new();
         for (name, sql) in &self.columns {
@@ -181,7 +181,7 @@ impl Retention {
                 check.refuse(errors::unfit_value(&column.table, name, sql, &reason));
             }
         }
-        let columns = Vec::from_iter(self.columns.keys().cloned());
+        let columns: Vec<_> = self.columns.keys().cloned().collect();
         check.writes(table, Write::Update(&columns));
         Some(())
     }

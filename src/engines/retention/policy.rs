@@ -36,7 +36,7 @@ pub fn all(table: Option<pg_sys::Oid>) -> Vec<Policy> {
             spec: one.typed::<Retention>()?.clone(),
         })
     };
-    let mut policies = Vec::from_iter(found.iter().filter_map(policy));
+    let mut policies: Vec<_> = found.iter().filter_map(policy).collect();
     policies.sort_by(|a, b| a.table_name.cmp(&b.table_name));
     policies
 }

@@ -67,7 +67,11 @@ impl Kind for Rollups {
 
     fn detach_call(&self, table: &Table) -> String {
         let calls = self.counters.iter().map(|counter| {
-            let key = Vec::from_iter(counter.key.iter().map(|(child, _)| quote_literal(child)));
+            let key: Vec<_> = counter
+                .key
+                .iter()
+                .map(|(child, _)| quote_literal(child))
+                .collect();
             let key = match &key[..] {
                 [one] => one.clone(),
                 _ => format!("ARRAY[{}]", key.join(", ")),

@@ -40,9 +40,14 @@ fn group(counters: &[&Rollup], child: &PgRelation) -> Group {
     };
     let parent = catalog::open(parent);
     let keys = first.key.iter();
-    let keys =
-        Vec::from_iter(keys.map(|(reference, key)| self::key(child, reference, &parent, key)));
-    let mut reads = Vec::from_iter(first.key.iter().map(|(reference, _)| reference.clone()));
+    let keys: Vec<_> = keys
+        .map(|(reference, key)| self::key(child, reference, &parent, key))
+        .collect();
+    let mut reads: Vec<_> = first
+        .key
+        .iter()
+        .map(|(reference, _)| reference.clone())
+        .collect();
     let figures = counters
         .iter()
         .map(|counter| figure(counter, child, &parent, &keys, &mut reads));
@@ -57,7 +62,7 @@ fn group(counters: &[&Rollup], child: &PgRelation) -> Group {
     };
     let (table, own) = (
         child.oid(),
-        Vec::from_iter(counters.iter().copied().cloned()),
+        counters.iter().copied().cloned().collect::<Vec<_>>(),
     );
     let compares_alike = keys.iter().all(|key| comparison(key).types.is_some());
     let has_key_index = move || {
@@ -196,7 +201,7 @@ fn figure(
     let fit = |order: &[Sort]| indexes.as_ref()?.fit(order);
     let siblings = Siblings {
         table: &qualified_name(child),
-        key: &Vec::from_iter(keys.iter().map(comparison)),
+        key: &keys.iter().map(comparison).collect::<Vec<_>>(),
         condition: condition.as_deref(),
         is_indexed: indexes.as_ref().is_some_and(Indexes::has_key),
     };
@@ -243,7 +248,11 @@ fn figure(
         order: match scan.is_empty() {
             // All children of a parent have the same value.
             true => format!("t.{}", keys[0].child),
-            false => Vec::from_iter(scan.iter().map(|key| key.sql(false))).join(", "),
+            false => scan
+                .iter()
+                .map(|key| key.sql(false))
+                .collect::<Vec<_>>()
+                .join(", "),
         },
         inputs: [&value].into_iter().chain(order_inputs).cloned().collect(),
         start: start_of(counter, parent),
@@ -268,8 +277,10 @@ fn order(counter: &Rollup, value: &str, child: &PgRelation) -> Vec<Sort> {
         RollupKind::Min | RollupKind::Max => vec![Sort::ascending(value.to_owned())],
         RollupKind::First | RollupKind::Last => {
             let key = primary_key(child.oid());
-            let mut ties =
-                Vec::from_iter(key.iter().map(|name| format!("t.{}", quote_ident(name))));
+            let mut ties: Vec<_> = key
+                .iter()
+                .map(|name| format!("t.{}", quote_ident(name)))
+                .collect();
             if ties.is_empty() {
                 ties.push(format!("{value}::text COLLATE \"C\""));
             }
@@ -368,7 +379,11 @@ pub fn referenced_index(child: Oid, parent: Oid, key: &[(String, String)]) -> Op
     let mut keys = constraints::foreign_keys(child);
     keys.retain(|one| one.always_holds && !one.is_temporal && one.referenced == parent);
     keys.into_iter().find_map(|one| {
-        let own = Vec::from_iter(one.columns.into_iter().zip(one.referenced_columns));
+        let own: Vec<_> = one
+            .columns
+            .into_iter()
+            .zip(one.referenced_columns)
+            .collect();
         if !pairs.iter().all(|pair| own.contains(pair)) {
             return None;
         }
@@ -384,7 +399,7 @@ pub fn referenced_index(child: Oid, parent: Oid, key: &[(String, String)]) -> Op
         further
             .all(|column| constraints::has_no_nulls(child, &column))
             .then_some(())?;
-        constraints::unique_index(parent, &Vec::from_iter(pairs.iter().map(|pair| pair.1)))
+        constraints::unique_index(parent, &pairs.iter().map(|pair| pair.1).collect::<Vec<_>>())
     })
 }
 

@@ -179,7 +179,13 @@ impl Rollup {
             ""
         };
         let argument = self.argument().unwrap_or("*".to_owned());
-        let order = match Vec::from_iter(self.order.iter().map(|key| key.sql(false))).join(", ") {
+        let order = match self
+            .order
+            .iter()
+            .map(|key| key.sql(false))
+            .collect::<Vec<_>>()
+            .join(", ")
+        {
             none if none.is_empty() => none,
             keys => format!(" ORDER BY {keys}"),
         };

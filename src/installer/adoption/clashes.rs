@@ -120,7 +120,7 @@ fn unfit_for_engine(
             .filter(|(key, _)| key.relation == *name);
         engines::create(
             name,
-            &Vec::from_iter(columns.map(|(key, _)| key.name.clone())),
+            &columns.map(|(key, _)| key.name.clone()).collect::<Vec<_>>(),
         )
     };
     let has_key = |description: &Description| {
@@ -146,6 +146,8 @@ fn lacking_labels(
         facts.any(|(key, text)| key.kind != ObjectKind::Function && text.contains(&constant))
     };
     let labels = expected.get(of_type)?.split(", ");
-    let lacking = Vec::from_iter(labels.filter(|label| !present.contains(label) && is_used(label)));
+    let lacking: Vec<_> = labels
+        .filter(|label| !present.contains(label) && is_used(label))
+        .collect();
     (!lacking.is_empty()).then(|| format!("enum type {name} lacks {}", lacking.join(", ")))
 }

@@ -215,10 +215,10 @@ fn breaking_rows(
             let table = FactKey::of(ObjectKind::Table, parent, "");
             let mut rows = format!("WHERE ROW({columns}) IS NOT NULL");
             if found.get(&table).is_some() || expected.get(&table).is_none() {
-                let aliases = Vec::from_iter(
-                    (0..keys.split(',').count()).map(|place| format!("\"key {place}\"")),
-                )
-                .join(", ");
+                let aliases = (0..keys.split(',').count())
+                    .map(|place| format!("\"key {place}\""))
+                    .collect::<Vec<_>>()
+                    .join(", ");
                 rows += &format!(
                     " AND NOT EXISTS (SELECT FROM (SELECT {keys} FROM {parent}) AS parent ({aliases}) WHERE ({aliases}) = ({columns}))"
                 );

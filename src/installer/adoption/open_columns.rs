@@ -18,8 +18,14 @@ pub fn describe(usage: TableUsage, own: &[String]) -> Option<String> {
     let arguments = [
         table.into(),
         own.to_vec().into(),
-        Vec::from_iter(listed().filter(|name| protection.guards_insert(name))).into(),
-        Vec::from_iter(listed().filter(|name| protection.guards_update(name))).into(),
+        listed()
+            .filter(|name| protection.guards_insert(name))
+            .collect::<Vec<_>>()
+            .into(),
+        listed()
+            .filter(|name| protection.guards_update(name))
+            .collect::<Vec<_>>()
+            .into(),
     ];
     let mut ways = catalog::values::<String>(include_str!("open_columns.sql"), &arguments);
     if ways.is_empty() {

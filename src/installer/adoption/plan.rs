@@ -31,7 +31,7 @@ fn findings(module: &'static Module, schema: &str, wanted: Option<usize>) -> Vec
         .into_iter()
         .filter(|name| !schema_exists(name));
     let add = |name| Effect::Add.of(&FactKey::of(ObjectKind::Schema, "", name), String::new());
-    let new_schemas = Vec::from_iter(new_schemas.map(add));
+    let new_schemas: Vec<_> = new_schemas.map(add).collect();
     // Until a subtransaction has an id, its queries do not see its earlier changes.
     registry::run("SELECT", &[]);
     let installed = match attempt(|| prepare(module, schema)) {
@@ -61,12 +61,11 @@ fn findings(module: &'static Module, schema: &str, wanted: Option<usize>) -> Vec
                 .any(|other| other.key == one.key && matches!(other.effect, Effect::Stop(_)))
     });
     if installed.is_some() {
-        let new_rules = Vec::from_iter(
-            differences
-                .iter()
-                .filter(|one| !former.adopted.contains(&one.key.relation))
-                .cloned(),
-        );
+        let new_rules: Vec<_> = differences
+            .iter()
+            .filter(|one| !former.adopted.contains(&one.key.relation))
+            .cloned()
+            .collect();
         findings.splice(
             ..0,
             obstacles::in_rows(schema, &expected, &found, &new_rules),

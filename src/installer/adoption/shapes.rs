@@ -79,7 +79,7 @@ impl Adoption<'_> {
 
     fn unfit_storage(&self, name: &str, table: &Table) -> Option<String> {
         let triggers = self.expected.of_kind(ObjectKind::Trigger);
-        let triggers = Vec::from_iter(triggers.filter(|(key, _)| key.relation == name));
+        let triggers: Vec<_> = triggers.filter(|(key, _)| key.relation == name).collect();
         let calls = |function| {
             let mut calls = triggers
                 .iter()

@@ -105,7 +105,7 @@ pub fn decide(
             false => Access::Given,
         }
     });
-    let names = Vec::from_iter(openings.iter().map(|key| key.to_string()));
+    let names: Vec<_> = openings.iter().map(|key| key.to_string()).collect();
     let fact = (
         FactKey::of(ObjectKind::Access, usage.table, access.name()),
         names.join(", "),

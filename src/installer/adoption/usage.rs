@@ -74,7 +74,7 @@ impl<'a> TableUsage<'a> {
                     || READING.contains(&used)
                     || WRITING.contains(&used) && self.is_of_tenancy()
             });
-        let functions = Vec::from_iter(functions.map(|(key, _)| &key.name));
+        let functions: Vec<_> = functions.map(|(key, _)| &key.name).collect();
         let is_for_app_role = |key: &FactKey| Grant::decode(&key.name).is_for_app_role();
         let openings = self
             .definition
@@ -125,20 +125,19 @@ impl<'a> TableUsage<'a> {
         let openings = self.openings();
         let grants = grants.filter(|(key, _)| !openings.contains(&key));
         let callable: BTreeSet<_> = grants.map(|(key, _)| &key.relation).collect();
-        let mut others =
-            Vec::from_iter(
-                self.definition
-                    .facts
-                    .iter()
-                    .filter(|(key, text)| match key.kind {
-                        ObjectKind::Policy => key.relation != self.table,
-                        ObjectKind::View => mentions(text, "security_invoker"),
-                        ObjectKind::Function => {
-                            callable.contains(&key.name) && !FunctionHead::decode(text).is_definer
-                        }
-                        _ => false,
-                    }),
-            );
+        let mut others: Vec<_> = self
+            .definition
+            .facts
+            .iter()
+            .filter(|(key, text)| match key.kind {
+                ObjectKind::Policy => key.relation != self.table,
+                ObjectKind::View => mentions(text, "security_invoker"),
+                ObjectKind::Function => {
+                    callable.contains(&key.name) && !FunctionHead::decode(text).is_definer
+                }
+                _ => false,
+            })
+            .collect();
         let is_used =
             |text: &str| text.contains(self.table) && names_in(text).any(|name| name == self.table);
         let mut found = Vec::from_iter(others.extract_if(.., |(_, text)| is_used(text)));

@@ -88,7 +88,10 @@ impl ModuleChange {
         let ours = former.without_theirs(expected.clone());
         let obsolete = obsolete(goal, &ours, &found, &former);
         let differences = scope.differences(&ours, &after_first_drops(&found, &obsolete));
-        let repairs = Vec::from_iter(differences.into_iter().map(|difference| difference.key));
+        let repairs: Vec<_> = differences
+            .into_iter()
+            .map(|difference| difference.key)
+            .collect();
         let (mut script, comments) = (Script::of(module, parts, schema), Comments::of(schema));
         let existing = Existing {
             expected: &ours,
@@ -181,11 +184,11 @@ impl ModuleChange {
     }
 
     fn drop_obsolete(&self, schema: &str, kinds: &[ObjectKind], look: impl Fn() -> Description) {
-        let obsolete = Vec::from_iter(
-            self.obsolete
-                .iter()
-                .filter(|(key, _)| kinds.contains(&key.kind)),
-        );
+        let obsolete: Vec<_> = self
+            .obsolete
+            .iter()
+            .filter(|(key, _)| kinds.contains(&key.kind))
+            .collect();
         if obsolete.is_empty() {
             return;
         }
@@ -275,11 +278,10 @@ pub fn grant_usage(schema: &str) {
 /// Raises an error that names every rule that existing rows break.
 fn repair(schema: &str, expected: &Description, scope: &Scope, look: impl Fn() -> Description) {
     let differences = scope.differences(expected, &look());
-    let failures = Vec::from_iter(
-        differences
-            .iter()
-            .filter_map(|one| mend(schema, one, scope)),
-    );
+    let failures: Vec<_> = differences
+        .iter()
+        .filter_map(|one| mend(schema, one, scope))
+        .collect();
     if let Some((code, _)) = failures.first() {
         let all: Vec<_> = failures.iter().map(|(_, text)| text.as_str()).collect();
         error::raise(error::module::obstacles(*code, schema, &all));

@@ -57,9 +57,11 @@ pub fn drop_options(schema: &str, own: &Description) {
             &key.relation,
         )
     };
-    let triggers = trigger::on(&Vec::from_iter(
-        own.of_kind(ObjectKind::Table).filter_map(find),
-    ));
+    let triggers = trigger::on(
+        &own.of_kind(ObjectKind::Table)
+            .filter_map(find)
+            .collect::<Vec<_>>(),
+    );
     for triggers in triggers.chunk_by(|one, other| one.table == other.table) {
         if let [only] = triggers
             && only.function == "stored_options"

@@ -88,7 +88,9 @@ impl Run<'_> {
         let policies = existing.map(|existing| {
             let policies = existing.expected.of_kind(ObjectKind::Policy);
             let policies = policies.filter(|(key, _)| key.relation == table);
-            Vec::from_iter(policies.map(|(key, _)| key.name.clone()))
+            policies
+                .map(|(key, _)| key.name.clone())
+                .collect::<Vec<_>>()
         });
         let qualified = format!("{}.{name}", quote_ident(self.schema));
         let rules: Vec<(String, Option<String>, String)> = catalog::rows(

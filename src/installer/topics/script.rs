@@ -33,7 +33,7 @@ impl Script {
             let text = placeholders::fill_types(text, |table, name| column_type(home, table, name));
             with_settings(&[], || split(&names.fill(&text)))
         };
-        let statements = Vec::from_iter(topics.iter().flat_map(statements));
+        let statements: Vec<_> = topics.iter().flat_map(statements).collect();
         let (mut tables, mut private_tables) = (Vec::new(), Vec::new());
         for statement in &statements {
             if let StatementKind::CreateTable { table, schema } = &statement.kind {

@@ -161,7 +161,7 @@ impl Locks {
         let relations = facts
             .iter()
             .filter(|(key, _)| matches!(key.kind, ObjectKind::Table | ObjectKind::View));
-        let relations = Vec::from_iter(relations.map(|(key, _)| key.relation.as_str()));
+        let relations: Vec<_> = relations.map(|(key, _)| key.relation.as_str()).collect();
         let named: BTreeSet<_> = names_in(code)
             .filter(|name| relations.contains(name))
             .collect();

@@ -43,12 +43,11 @@ impl OwnChanges {
             let is_same = |old: &&str| without_directive(old) == without_directive(wanted);
             gap.is_other_release && !before.get(key).is_some_and(is_same)
         };
-        let release = Vec::from_iter(
-            expected
-                .facts
-                .iter()
-                .filter(|(key, wanted)| is_changed(key, wanted)),
-        );
+        let release: Vec<_> = expected
+            .facts
+            .iter()
+            .filter(|(key, wanted)| is_changed(key, wanted))
+            .collect();
         let is_needed = |key: &FactKey| match key.kind {
             ObjectKind::Table | ObjectKind::Column | ObjectKind::EnumType => gap.is_other_release,
             ObjectKind::Function | ObjectKind::View => release
@@ -109,9 +108,11 @@ impl OwnChanges {
                     (&key.relation, TriggerText::parse(definition)?.literal),
                 ))
             });
-        let calls = Vec::from_iter(calls.filter(|(_, (_, argument))| argument.contains('{')));
+        let calls: Vec<_> = calls
+            .filter(|(_, (_, argument))| argument.contains('{'))
+            .collect();
         let changed = calls.iter().filter(|(key, _)| self.kept.contains(key));
-        let changed = Vec::from_iter(changed.map(|(_, attachment)| *attachment));
+        let changed: Vec<_> = changed.map(|(_, attachment)| *attachment).collect();
         for (key, attachment) in calls {
             if changed.contains(&attachment) {
                 self.kept
@@ -128,17 +129,17 @@ impl OwnChanges {
                 ObjectKind::Trigger | ObjectKind::TriggerState | ObjectKind::Grant
             )
         };
-        let mut keys = Vec::from_iter(self.kept.iter().filter(is_at_risk));
+        let mut keys: Vec<_> = self.kept.iter().filter(is_at_risk).collect();
         if keys.is_empty() {
             return;
         }
         // An own engine call may have made more triggers than the module's call.
         let (wanted, recorded) = (expected.index(), objects(schema, Origin::Module));
-        let tables = Vec::from_iter(
-            keys.iter()
-                .filter(|key| key.kind == ObjectKind::Trigger)
-                .map(|key| &key.relation),
-        );
+        let tables: Vec<_> = keys
+            .iter()
+            .filter(|key| key.kind == ObjectKind::Trigger)
+            .map(|key| &key.relation)
+            .collect();
         let recorded = recorded.index();
         let triggers = self.found.of_kind(ObjectKind::Trigger).map(|(key, _)| key);
         keys.extend(triggers.filter(|key| {

@@ -57,7 +57,7 @@ impl Scope {
                 _ => false,
             }
         });
-        let tables = Vec::from_iter(costly.iter().map(|one| one.key.relation.clone()));
+        let tables: Vec<_> = costly.iter().map(|one| one.key.relation.clone()).collect();
         let large = catalog::values::<String>(LARGE_TABLES, &[schema.into(), tables.into()]);
         for Difference { key, .. } in costly {
             if !large.contains(&key.relation) {

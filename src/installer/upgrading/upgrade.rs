@@ -147,11 +147,10 @@ pub fn engine_locks(is_earlier: bool) -> Vec<(Oid, LOCKMODE)> {
 /// Takes the new indexes out of the plans, if only their `locks` would stop requests. No request waits for the upgrade
 /// when it then takes these, so the late locks cannot deadlock.
 fn put_off_indexes(upgrades: &mut [Upgrade], locks: &[(Oid, LOCKMODE)]) -> Vec<LastIndexes> {
-    let indexes = Vec::from_iter(
-        upgrades
-            .iter()
-            .map(|upgrade| LastIndexes::of(&upgrade.schema, &upgrade.change)),
-    );
+    let indexes: Vec<_> = upgrades
+        .iter()
+        .map(|upgrade| LastIndexes::of(&upgrade.schema, &upgrade.change))
+        .collect();
     let stops_for_more = locks.iter().any(|(table, mode)| {
         stops_requests(*mode) && !indexes.iter().any(|of_module| of_module.has_table(*table))
     });
@@ -174,11 +173,10 @@ pub fn upgrade() {
     as_state_owner(state::create);
     let mut upgrades = as_state_owner(|| {
         state::follow_modules();
-        Vec::from_iter(
-            registry::schemas()
-                .iter()
-                .map(|schema| Upgrade::plan(schema)),
-        )
+        registry::schemas()
+            .iter()
+            .map(|schema| Upgrade::plan(schema))
+            .collect::<Vec<_>>()
     });
     old_sessions::warn();
     let of_engines = engine_locks(is_earlier);
@@ -194,6 +192,6 @@ pub fn upgrade() {
         lost::remember_existing(&engines::all());
     });
     let late_locks = indexes.iter().flat_map(|of_module| &of_module.locks);
-    budget.lock(&Vec::from_iter(late_locks.copied()));
+    budget.lock(&late_locks.copied().collect::<Vec<_>>());
     budget.within(|| as_state_owner(|| indexes.iter().for_each(LastIndexes::build)));
 }

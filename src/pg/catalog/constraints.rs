@@ -161,7 +161,7 @@ pub fn single_key_column(table: Oid) -> Option<String> {
 /// Returns the foreign keys of a table, without the copies for the partitions of a referenced table.
 pub fn foreign_keys(table: Oid) -> Vec<ForeignKey> {
     let mut all = rows(CONSTRAINTS, Some(table), ForeignKey::read);
-    let own = Vec::from_iter(all.iter().map(|key| key.oid));
+    let own: Vec<_> = all.iter().map(|key| key.oid).collect();
     all.retain(|key| !own.contains(&key.copy_of));
     all
 }

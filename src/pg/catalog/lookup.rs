@@ -135,11 +135,10 @@ pub fn column_name(relation: Oid, number: i16) -> Option<String> {
 
 /// Returns the names of those columns that still exist.
 pub fn column_names(relation: Oid, numbers: &[i16]) -> Vec<String> {
-    Vec::from_iter(
-        numbers
-            .iter()
-            .filter_map(|number| column_name(relation, *number)),
-    )
+    numbers
+        .iter()
+        .filter_map(|number| column_name(relation, *number))
+        .collect()
 }
 
 /// # Safety
@@ -196,9 +195,8 @@ pub fn members_of(schema: &str, catalog: &str) -> Vec<Oid> {
 
 /// Returns the names of the columns that the partition keys of these tables read.
 pub fn partition_keys(tables: &[Oid]) -> Vec<String> {
-    Vec::from_iter(
-        tables
-            .iter()
-            .flat_map(|table| column_names(*table, &super::scan::partition_key(*table))),
-    )
+    tables
+        .iter()
+        .flat_map(|table| column_names(*table, &super::scan::partition_key(*table)))
+        .collect()
 }

@@ -74,20 +74,18 @@ const BY_PARENT: CatalogIndex = CatalogIndex {
 
 /// Returns the direct partitions and heirs of the tables.
 pub fn children(tables: &[Oid]) -> Vec<Oid> {
-    Vec::from_iter(
-        inheritance(&BY_PARENT, tables)
-            .into_iter()
-            .map(|[child, _]| child),
-    )
+    inheritance(&BY_PARENT, tables)
+        .into_iter()
+        .map(|[child, _]| child)
+        .collect()
 }
 
 /// Returns the tables of which a table is a direct partition or heir.
 pub fn parents(table: Oid) -> Vec<Oid> {
-    Vec::from_iter(
-        inheritance(&BY_CHILD, &[table])
-            .into_iter()
-            .map(|[_, parent]| parent),
-    )
+    inheritance(&BY_CHILD, &[table])
+        .into_iter()
+        .map(|[_, parent]| parent)
+        .collect()
 }
 
 fn inheritance(index: &CatalogIndex, tables: &[Oid]) -> Vec<[Oid; 2]> {
@@ -113,11 +111,10 @@ const BY_REFERENCED: CatalogIndex = CatalogIndex {
 
 /// Returns the relations that depend internally on a table, such as its side tables and its TOAST table.
 pub fn internal_parts(table: Oid) -> Vec<Oid> {
-    Vec::from_iter(
-        bindings(&BY_REFERENCED, table)
-            .into_iter()
-            .map(|[part, _]| part),
-    )
+    bindings(&BY_REFERENCED, table)
+        .into_iter()
+        .map(|[part, _]| part)
+        .collect()
 }
 
 /// Returns the relation on which another one depends internally.

@@ -161,7 +161,10 @@ pub fn nested_facts(type_oid: Oid, of_field: fn(&columns::Column) -> String) -> 
             );
         } else if let Some(relation) = found.relation {
             let fields = columns::all(relation);
-            let fields = Vec::from_iter(fields.iter().map(|field| (field.number, of_field(field))));
+            let fields: Vec<_> = fields
+                .iter()
+                .map(|field| (field.number, of_field(field)))
+                .collect();
             facts.push(NestedFact::Fields(format!("{} {fields:?}", part.to_u32())));
         }
     }

@@ -49,7 +49,10 @@ fn insert_each<'a, T, const COLUMNS: usize>(
         catalog::qualified_name(&catalog::open(table)),
         names.join(", "),
     );
-    let parameters = Vec::from_iter((1..=COLUMNS).map(|number| format!("${number}"))).join(", ");
+    let parameters = (1..=COLUMNS)
+        .map(|number| format!("${number}"))
+        .collect::<Vec<_>>()
+        .join(", ");
     let sql = format!("INSERT INTO {table} ({names}) VALUES ({parameters})");
     let mut insert = None;
     for item in items {

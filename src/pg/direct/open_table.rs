@@ -111,7 +111,7 @@ pub(in crate::pg) fn lock(table: Oid, own_triggers: &[&str]) -> Rc<Known<Describ
             is_plain: as_owner(owner, || unsafe {
                 is_plain_table(relation.as_ptr(), own_triggers)
             }),
-            columns: Vec::from_iter(relation.tuple_desc().iter().map(column)),
+            columns: relation.tuple_desc().iter().map(column).collect(),
             layout: Cell::new(None),
             idle: CachedState::default(),
         }

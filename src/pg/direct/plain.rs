@@ -113,11 +113,17 @@ pub(in crate::pg) unsafe fn is_plain_table(
             let checks = (0..all.num_check as usize).map(|i| (*all.check.add(i)).ccbin);
             let defaults = (0..all.num_defval as usize).map(|i| (*all.defval.add(i)).adbin);
             let read = |text| pg_sys::stringToNode(text).cast::<Node>();
-            Vec::from_iter(checks.chain(defaults).map(|text| read(text)))
+            checks
+                .chain(defaults)
+                .map(|text| read(text))
+                .collect::<Vec<_>>()
         });
         let functions = (*relation).trigdesc.as_ref().map(|all| {
             let all = std::slice::from_raw_parts(all.triggers, all.numtriggers as usize);
-            Vec::from_iter(all.iter().filter(|one| fires(one)).map(|one| one.tgfoid))
+            all.iter()
+                .filter(|one| fires(one))
+                .map(|one| one.tgfoid)
+                .collect::<Vec<_>>()
         });
         let is_own = |function| {
             let schema = pg_sys::get_namespace_name(pg_sys::get_func_namespace(function));

@@ -27,15 +27,20 @@ impl Check {
                 (0..usize::from(constraints.num_check)).map(|place| *constraints.check.add(place));
             #[cfg(feature = "pg18")]
             let checks = checks.filter(|check| check.ccenforced);
-            Vec::from_iter(checks.map(|check| {
-                [check.ccname, check.ccbin].map(|text| CStr::from_ptr(text).to_owned())
-            }))
+            checks
+                .map(|check| {
+                    [check.ccname, check.ccbin].map(|text| CStr::from_ptr(text).to_owned())
+                })
+                .collect::<Vec<_>>()
         };
-        Vec::from_iter(stored.iter().map(|[name, tree]| Check {
-            name: utf8::from_server(name.as_bytes()),
-            tree: utf8::from_server(tree.as_bytes()),
-            planned: OnceCell::new(),
-        }))
+        stored
+            .iter()
+            .map(|[name, tree]| Check {
+                name: utf8::from_server(name.as_bytes()),
+                tree: utf8::from_server(tree.as_bytes()),
+                planned: OnceCell::new(),
+            })
+            .collect()
     }
 
     /// Checks whether the new row passes. The constraint is one of the trigger's table.

@@ -13,11 +13,14 @@ impl ColumnDefault {
     /// The planned default of a column in the first of the tables that gives it one. It lies in the current memory context.
     /// A generated column has none: its expression reads a row, which an [`Evaluator`] lacks.
     pub fn of(tables: &[PgRelation], name: &str) -> ColumnDefault {
-        let columns = Vec::from_iter(tables.iter().filter_map(|table| {
-            let columns = table.tuple_desc();
-            let column = columns.iter().find(|column| column.name() == name)?;
-            Some((table, *column))
-        }));
+        let columns: Vec<_> = tables
+            .iter()
+            .filter_map(|table| {
+                let columns = table.tuple_desc();
+                let column = columns.iter().find(|column| column.name() == name)?;
+                Some((table, *column))
+            })
+            .collect();
         let has_default =
             |column: &pg_sys::FormData_pg_attribute| column.atthasdef || column.attidentity != 0;
         let found = columns.iter().find(|(_, column)| has_default(column));

@@ -105,7 +105,7 @@ fn require_moved_rows(trigger: &PgTrigger, table: &PgRelation) {
     let (is_complete, mut writes) = with_notes(table, |notes, write| {
         let own = notes.moved.keys().filter(|other| other.0 == write.0);
         let is_complete = notes.inserts.get(&write) == Some(&true);
-        (is_complete, Vec::from_iter(own.copied()))
+        (is_complete, own.copied().collect::<Vec<_>>())
     });
     writes.retain(|(_, partition)| lookup::ancestors(*partition).contains(&table.oid()));
     let mut missing: FxHashSet<u64> = NOTES.with_borrow_mut(|notes| {

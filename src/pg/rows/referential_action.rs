@@ -88,7 +88,7 @@ impl ReferenceQuery {
         Some(ReferenceQuery {
             columns: own.iter().map(catalog::stored).collect(),
             owner: catalog::owner(&referenced),
-            statement: Statement::new(sql, &Vec::from_iter(own.iter().map(|one| one.type_oid))),
+            statement: Statement::new(sql, &own.iter().map(|one| one.type_oid).collect::<Vec<_>>()),
         })
     }
 

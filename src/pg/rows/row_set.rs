@@ -150,7 +150,7 @@ impl RowSet {
                 let value = has_row.then(|| attribute(slot, column.number)).flatten();
                 DatumWithOid::new(value, column.type_oid)
             };
-            work(&Vec::from_iter(columns.iter().map(value)))
+            work(&columns.iter().map(value).collect::<Vec<_>>())
         })
     }
 

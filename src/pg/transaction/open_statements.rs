@@ -114,9 +114,9 @@ pub fn start(engine: &'static str, table: Oid, trigger: &PgTrigger) {
 pub fn is_followed(trigger: &PgTrigger) -> bool {
     let own = trigger.trigger().tgfoid;
     let is_per_row = trigger.trigger_data().tg_event & pg_sys::TRIGGER_EVENT_ROW != 0;
-    let later = Vec::from_iter(
-        after_triggers(trigger).skip_while(|function| !is_per_row && *function != own),
-    );
+    let later: Vec<_> = after_triggers(trigger)
+        .skip_while(|function| !is_per_row && *function != own)
+        .collect();
     later
         .into_iter()
         .any(|function| own_function(function).is_none())

@@ -28,10 +28,18 @@ pub fn under_view(view: Oid) -> Vec<Oid> {
 fn lock(tables: &[Oid]) -> Option<Oid> {
     let share = |tables: &[Oid]| {
         let mode = pg_sys::AccessShareLock as pg_sys::LOCKMODE;
-        table_lock::lock_all(&Vec::from_iter(tables.iter().map(|table| (*table, mode))));
+        table_lock::lock_all(
+            &tables
+                .iter()
+                .map(|table| (*table, mode))
+                .collect::<Vec<_>>(),
+        );
     };
     share(tables);
-    let partitions = Vec::from_iter(tables.iter().flat_map(|table| lookup::partitions(*table)));
+    let partitions: Vec<_> = tables
+        .iter()
+        .flat_map(|table| lookup::partitions(*table))
+        .collect();
     share(&partitions);
     let all = [[tables, &partitions].concat().into()];
     let files = || {

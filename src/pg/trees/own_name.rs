@@ -59,7 +59,7 @@ unsafe fn column(state: *mut ParseState, reference: &ColumnRef) -> Option<*mut N
         let fields = PgList::<Node>::from_pg(reference.fields);
         let names = fields.iter_ptr().map(name).collect::<Option<Vec<_>>>()?;
         let (column, qualifier) = names.split_last()?;
-        let qualifier = Vec::from_iter(qualifier.iter().filter_map(|name| text(*name)));
+        let qualifier: Vec<_> = qualifier.iter().filter_map(|name| text(*name)).collect();
         let own = [table.schema.clone(), table.relation.clone()];
         if qualifier.is_empty() || !own.ends_with(&qualifier) {
             return None;

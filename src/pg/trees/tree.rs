@@ -49,11 +49,10 @@ unsafe fn term(node: *mut Node) -> Term {
     unsafe {
         pg_sys::check_stack_depth();
         let terms = |list| {
-            Vec::from_iter(
-                PgList::<Node>::from_pg(list)
-                    .iter_ptr()
-                    .map(|one| term(one)),
-            )
+            PgList::<Node>::from_pg(list)
+                .iter_ptr()
+                .map(|one| term(one))
+                .collect::<Vec<_>>()
         };
         let call = |name, arguments| Term::Call(text(name).unwrap_or_default(), terms(arguments));
         match (*node).type_ {

@@ -29,8 +29,8 @@ impl TriggerCommand {
                 NodeTag::T_AlterTableStmt => {
                     let statement = &*node.cast::<pg_sys::AlterTableStmt>();
                     let parts = PgList::<pg_sys::AlterTableCmd>::from_pg(statement.cmds);
-                    let switches =
-                        Vec::from_iter(parts.iter_ptr().filter_map(|part| switch(&*part)));
+                    let switches: Vec<_> =
+                        parts.iter_ptr().filter_map(|part| switch(&*part)).collect();
                     switches.first()?;
                     (
                         statement.relation,

@@ -36,7 +36,7 @@ pub struct FilteredView {
 impl Inputs {
     /// Returns the tables and views that are read, the oldest first.
     pub fn relations(&self) -> Vec<Oid> {
-        let mut all = Vec::from_iter(self.columns.keys().copied());
+        let mut all: Vec<_> = self.columns.keys().copied().collect();
         all.sort_by_key(|relation| relation.to_u32());
         all
     }

@@ -43,11 +43,16 @@ fn split(list: &str) -> Vec<Vec<String>> {
         is_quoted ^= letter == '"';
         letter == ',' && !is_quoted
     });
-    Vec::from_iter(items.flat_map(|item| catalog::values("SELECT parse_ident($1)", &[item.into()])))
+    items
+        .flat_map(|item| catalog::values("SELECT parse_ident($1)", &[item.into()]))
+        .collect()
 }
 
 fn spell(item: &[String]) -> String {
-    Vec::from_iter(item.iter().map(|part| quote_ident(part))).join(".")
+    item.iter()
+        .map(|part| quote_ident(part))
+        .collect::<Vec<_>>()
+        .join(".")
 }
 
 fn items(log: Oid) -> Vec<Vec<String>> {
@@ -70,12 +75,11 @@ fn require_objects(log: Oid, former: Option<&str>) {
 }
 
 pub fn roles(log: Oid) -> Vec<String> {
-    Vec::from_iter(
-        items(log)
-            .into_iter()
-            .filter(|item| item.len() == 1)
-            .flatten(),
-    )
+    items(log)
+        .into_iter()
+        .filter(|item| item.len() == 1)
+        .flatten()
+        .collect()
 }
 
 /// Returns the present names of a table's accepted columns.

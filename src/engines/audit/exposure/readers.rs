@@ -10,15 +10,14 @@ use std::collections::BTreeSet;
 
 pub fn lapses(recordings: &[OwnRecording]) -> Vec<Lapse> {
     let logs: BTreeSet<_> = recordings.iter().map(|one| one.log.to_u32()).collect();
-    Vec::from_iter(
-        logs.into_iter()
-            .flat_map(|log| of_log(log.into(), recordings)),
-    )
+    logs.into_iter()
+        .flat_map(|log| of_log(log.into(), recordings))
+        .collect()
 }
 
 fn of_log(log: Oid, recordings: &[OwnRecording]) -> Vec<Lapse> {
     let recorded = recordings.iter().filter(|one| one.log == log);
-    let tables = Vec::from_iter(recorded.map(|one| one.table.oid));
+    let tables: Vec<_> = recorded.map(|one| one.table.oid).collect();
     let arguments = [log.into(), tables.into(), accepted::roles(log).into()];
     let enable = format!("ALTER TABLE {} ENABLE ROW LEVEL SECURITY", table_name(log));
     catalog::rows(include_str!("readers.sql"), &arguments, |row| {

@@ -59,7 +59,9 @@ fn with_present_names(log: &Table, all: Sightings) -> Sightings {
 
 pub fn lapses(recordings: &[OwnRecording]) -> Vec<Lapse> {
     let findings = CHECK.findings().into_iter();
-    let sightings = Vec::from_iter(findings.flat_map(|(log, all)| with_present_names(&log, all)));
+    let sightings: Vec<_> = findings
+        .flat_map(|(log, all)| with_present_names(&log, all))
+        .collect();
     let mut lapses = Vec::new();
     for one @ OwnRecording { table, spec, .. } in recordings {
         for (name, kind) in &sightings {

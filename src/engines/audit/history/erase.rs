@@ -115,7 +115,7 @@ fn earlier_entries(
     table: Oid,
     rows: &[Record],
 ) -> BTreeMap<String, BTreeSet<String>> {
-    let keys = Vec::from_iter(rows.iter().flat_map(|row| row.key.ids.clone()));
+    let keys: Vec<_> = rows.iter().flat_map(|row| row.key.ids.clone()).collect();
     let mut by_key = BTreeMap::<_, BTreeSet<_>>::new();
     let present = logged.timeline().former_keys.len();
     let found = earlier::entries(logged, &Table::existing(table), &keys).into_values();

@@ -162,7 +162,10 @@ fn images(change: &Entry) -> Option<ImagePair<'_>> {
 
 fn rearrange(changes: &mut [Entry], order: Vec<usize>) {
     if !order.is_sorted() {
-        let ordered = Vec::from_iter(order.into_iter().map(|place| changes[place].clone()));
+        let ordered: Vec<_> = order
+            .into_iter()
+            .map(|place| changes[place].clone())
+            .collect();
         changes.clone_from_slice(&ordered);
     }
 }

@@ -18,10 +18,9 @@ fn migrate(steps: &[(u8, u8)]) -> (Vec<Image>, ColumnHistory) {
         // Each note numbers the columns in its own way, as after a restore.
         let listed = |row: &Image| {
             let own = |value: &String| value.parse::<i16>().expect("values are numbers");
-            Vec::from_iter(
-                row.iter()
-                    .map(|(name, value)| (own(value) + number, name.clone())),
-            )
+            row.iter()
+                .map(|(name, value)| (own(value) + number, name.clone()))
+                .collect::<Vec<_>>()
         };
         let before = listed(&row);
         let [name, other] = [name, other].map(|name| format!("c{name}"));

@@ -287,7 +287,7 @@ impl Reader {
                 .map(|names| format!("{image} -> {}", quote_literal(&names[place])));
             format!("coalesce({})", Vec::from_iter(names).join(", "))
         };
-        match &Vec::from_iter((0..self.key.columns.len()).map(part))[..] {
+        match &(0..self.key.columns.len()).map(part).collect::<Vec<_>>()[..] {
             [one] => format!("({one} #>> '{{}}')"),
             parts => format!(
                 "CASE WHEN {} IS NOT NULL THEN jsonb_build_array({})::text END",

@@ -67,11 +67,10 @@ impl Record {
             DatumWithOid::from(JsonbText(Value::Object(key).to_string()))
         };
         let ids = DatumWithOid::from(self.key.ids.clone());
-        Vec::from_iter(
-            [ids]
-                .into_iter()
-                .chain(self.reader.key_names.iter().map(part)),
-        )
+        [ids]
+            .into_iter()
+            .chain(self.reader.key_names.iter().map(part))
+            .collect()
     }
 
     fn read(&self) -> Vec<Entry<StoredJsonb>> {
@@ -98,15 +97,18 @@ impl Record {
         let is_older = |change: &Entry<_>| {
             change.key.is_some() && timeline.key_period(change.moment) == period
         };
-        let mut older = Vec::from_iter(
-            changes
-                .iter()
-                .filter(|one| is_older(one))
-                .cloned()
-                .map(parsed),
-        );
+        let mut older: Vec<_> = changes
+            .iter()
+            .filter(|one| is_older(one))
+            .cloned()
+            .map(parsed)
+            .collect();
         older.sort_by_key(|change| change.moment);
-        let columns = Vec::from_iter(key.columns.iter().map(|column| column.name.clone()));
+        let columns: Vec<_> = key
+            .columns
+            .iter()
+            .map(|column| column.name.clone())
+            .collect();
         if !timeline.kept_key(&older, &columns) {
             changes.retain(|change| !is_older(change));
         }

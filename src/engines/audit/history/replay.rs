@@ -85,7 +85,7 @@ impl<'a> Replay<'a> {
             let is_whole = self.holds_whole(change, &change.old);
             // Retention leaves the old values out of an UPDATE, and all but the key out of a DELETE.
             let expected = match change.new.clone() {
-                Some(new) => Vec::from_iter(self.convert(new, change).into_keys()),
+                Some(new) => self.convert(new, change).into_keys().collect::<Vec<_>>(),
                 None if old.len() <= self.reader.key.columns.len() => self.lasting(change),
                 None => Vec::new(),
             };

@@ -61,7 +61,7 @@ fn key_in_table(record: &Record) -> Option<String> {
     let key = &record.reader.key.columns;
     record.reader.key.loose.iter().flatten().next()?;
     let of_row = |column: &Column| format!("r.{}", quote_ident(&column.name));
-    let texts = Vec::from_iter(key.iter().map(|column| of_row(column) + "::text"));
+    let texts: Vec<_> = key.iter().map(|column| of_row(column) + "::text").collect();
     let sql = format!(
         "SELECT {} FROM {} r WHERE {} LIMIT 1",
         match &texts[..] {

@@ -293,7 +293,9 @@ fn obstacle(reader: &Reader, at: TimestampWithTimeZone) -> Option<String> {
 fn has_earlier_chain(reader: &Reader, at: TimestampWithTimeZone) -> bool {
     let column = reader.recording.column_of(&[Source::Table]);
     let aliases = reader.timeline.aliases.iter();
-    let chains = Vec::from_iter(aliases.flat_map(|alias| lane::with_lanes(&alias.identity.name)));
+    let chains: Vec<_> = aliases
+        .flat_map(|alias| lane::with_lanes(&alias.identity.name))
+        .collect();
     let sql = reader.log.sql(log::statements::HAS_BEGUN);
     let found = || catalog::values::<bool>(&sql, &[chains.into(), at.into()]);
     column.is_some_and(|column| reader.log.spec.chain_by == [column.as_str()])
@@ -327,7 +329,7 @@ pub fn differences(table: Oid) -> impl Iterator<Item = (String, String, Vec<Stri
             let mut replay = Replay::new(&reader, reader.timeline.columns.present());
             let logged = replay.apply(&changes, false).then_some(replay.values);
             let columns = match (live, logged) {
-                (Some(live), _) if !latest.exists => Vec::from_iter(live.values.into_keys()),
+                (Some(live), _) if !latest.exists => live.values.into_keys().collect::<Vec<_>>(),
                 (Some(mut live), Some(logged)) => {
                     // An erasure puts pseudonyms in the place of people's ids.
                     live.values.retain(|name, now| {
@@ -336,12 +338,12 @@ pub fn differences(table: Oid) -> impl Iterator<Item = (String, String, Vec<Stri
                             .filter(|value| live.hashes.get(name) != Some(value));
                         value.is_some_and(|value| value != now && !order::has_pseudonym(value))
                     });
-                    Vec::from_iter(live.values.into_keys())
+                    live.values.into_keys().collect::<Vec<_>>()
                 }
                 (None, Some(logged))
                     if has_key(&reader, &logged) && !removals.explain(latest, &logged) =>
                 {
-                    Vec::from_iter(logged.into_keys())
+                    logged.into_keys().collect::<Vec<_>>()
                 }
                 _ => return None,
             };

@@ -57,7 +57,9 @@ impl Kind for AuditLog {
             check.refuse(errors::wrong_table(&log.name.to_string(), "inherits"));
         }
         let sides = self.side_tables.iter();
-        let sides = Vec::from_iter(sides.filter_map(|side| Table::named(&log.beside(&None, side))));
+        let sides: Vec<_> = sides
+            .filter_map(|side| Table::named(&log.beside(&None, side)))
+            .collect();
         for table in [log].into_iter().chain(&sides) {
             if !table.survives_a_crash() {
                 check.refuse(errors::wrong_table(

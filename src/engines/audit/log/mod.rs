@@ -228,7 +228,9 @@ impl Log {
     pub fn new(table: Oid, owner: Oid, schema: String, relation: String, spec: AuditLog) -> Log {
         let (names, bytes): (Vec<_>, Vec<_>) = columns::of(table).into_iter().unzip();
         let described = || names.iter().zip(&bytes);
-        let sent = Vec::from_iter(described().map(|(column, bytes)| bytes.sql(&column.name)));
+        let sent: Vec<_> = described()
+            .map(|(column, bytes)| bytes.sql(&column.name))
+            .collect();
         let is_naming = |name: &String| {
             names
                 .iter()

@@ -307,7 +307,7 @@ pub fn erase(
     let own = secrets
         .iter()
         .filter(|secret| !secret.inside && secret.is_of(person));
-    let emptied = Vec::from_iter(own.map(|secret| secret.column.clone()));
+    let emptied: Vec<_> = own.map(|secret| secret.column.clone()).collect();
     // A commitment to a whole document covers it with pseudonyms in the place of ids, so the ids come first.
     for inside in [true, false] {
         for place in 0..secrets.len() {

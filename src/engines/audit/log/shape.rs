@@ -40,9 +40,9 @@ impl Shape {
         let mut latest = Vec::from_iter(0..log.columns.len());
         latest.sort_by_key(|place| Reverse(log.columns[*place].number));
         let mut shape = Shape {
-            types: Vec::from_iter(
-                (0..=latest.len()).map(|count| types(&log.columns, &latest[..count])),
-            ),
+            types: (0..=latest.len())
+                .map(|count| types(&log.columns, &latest[..count]))
+                .collect(),
             fills: vec![None; latest.len()],
             latest,
             ..Shape::default()

@@ -60,7 +60,7 @@ pub fn entries(
         if former.is_rewritten {
             break;
         }
-        let mut rows = Vec::from_iter(rows.iter_mut().filter(|row| row.period > period));
+        let mut rows: Vec<_> = rows.iter_mut().filter(|row| row.period > period).collect();
         let mut former_keys = Vec::new();
         for row in &mut rows {
             let key = row.key_at(timeline, former);

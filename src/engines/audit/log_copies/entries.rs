@@ -150,7 +150,7 @@ pub fn erase(logged: &LoggedTable, rows: &BTreeMap<String, BTreeSet<String>>) ->
             log.key_type().sql(),
             logged.has_values()
         );
-        let entries = Vec::from_iter(rows.values().flatten().cloned());
+        let entries: Vec<_> = rows.values().flatten().cloned().collect();
         let kept = preferring_indexes(|| catalog::written::<i64>(&kept, &[entries.into()]));
         (erased, kept.into_iter().sum())
     })

@@ -31,7 +31,12 @@ pub struct LogScan<'a>(pub Vec<(&'a Table, &'a LoggedTable)>);
 impl LogScan<'_> {
     /// Returns SQL for the index of the table of entry `l`. A table that has given up a name had it before its successor.
     fn table_index(&self) -> String {
-        let mut tables = Vec::from_iter(self.0.iter().map(|(_, logged)| logged).enumerate());
+        let mut tables: Vec<_> = self
+            .0
+            .iter()
+            .map(|(_, logged)| logged)
+            .enumerate()
+            .collect();
         tables.sort_by_cached_key(|(_, logged)| {
             logged.timeline().aliases.first().map(|name| name.until)
         });
@@ -125,7 +130,7 @@ impl LogScan<'_> {
             preferring_indexes(|| subjects.seals(&logged.layout.log))
         });
         seals.retain(|seal| subjects.includes(&seal.subject, &seal.entry));
-        let entries = Vec::from_iter(seals.into_iter().map(|seal| seal.entry));
+        let entries: Vec<_> = seals.into_iter().map(|seal| seal.entry).collect();
         let sql = format!("{} AND {is_of_table}", logged.layout.sql(LISTED));
         let arguments = [entries.into(), logged.key_columns().to_vec().into()];
         let mut found = Vec::new();

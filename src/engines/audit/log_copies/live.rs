@@ -51,11 +51,10 @@ pub fn has_keys(table: &Table, columns: &[String], keys: &[String]) -> Vec<bool>
 
 /// Returns SQL for a key of row `t`, as entries spell it.
 pub(super) fn spelled(columns: &[String]) -> String {
-    match &Vec::from_iter(
-        columns
-            .iter()
-            .map(|name| format!("t.{}", quote_ident(name))),
-    )[..]
+    match &columns
+        .iter()
+        .map(|name| format!("t.{}", quote_ident(name)))
+        .collect::<Vec<_>>()[..]
     {
         [one] => format!("{one}::text"),
         parts => format!("jsonb_build_array({})::text", parts.join(", ")),
@@ -70,11 +69,10 @@ fn join(
     values: &str,
     read: &mut dyn FnMut(usize, &Record),
 ) {
-    let types = Vec::from_iter(
-        columns
-            .iter()
-            .filter_map(|name| Some(table.column(name)?.base_type)),
-    );
+    let types: Vec<_> = columns
+        .iter()
+        .filter_map(|name| Some(table.column(name)?.base_type))
+        .collect();
     if keys.is_empty() || types.len() < columns.len().max(1) {
         return;
     }
@@ -99,10 +97,10 @@ fn join(
         hashed_if("true", &whole)
     );
     let mut run = |test: &str| {
-        let keys = Vec::from_iter(
-            keys.iter()
-                .map(|key| may_fit(key, &types).then_some(key.as_str())),
-        );
+        let keys: Vec<_> = keys
+            .iter()
+            .map(|key| may_fit(key, &types).then_some(key.as_str()))
+            .collect();
         let sql = format!(
             "SELECT k.number{values} FROM unnest($1) WITH ORDINALITY k (key, number), {} t{test}",
             table.name

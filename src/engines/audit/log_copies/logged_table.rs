@@ -285,7 +285,12 @@ impl LoggedTable {
 
     /// Returns SQL for the images of entry `l`, as rows `image`.
     pub fn images(&self) -> String {
-        let images = Vec::from_iter(self.layout.filled(&IMAGES).iter().map(|name| of_log(name)));
+        let images: Vec<_> = self
+            .layout
+            .filled(&IMAGES)
+            .iter()
+            .map(|name| of_log(name))
+            .collect();
         format!("unnest(ARRAY[{}]::jsonb[]) image", images.join(", "))
     }
 

@@ -111,7 +111,7 @@ impl Recorded {
         if !exclude.contains(column) {
             return None;
         }
-        let others = Vec::from_iter(exclude.iter().filter(|other| *other != column));
+        let others: Vec<_> = exclude.iter().filter(|other| *other != column).collect();
         // Without a log, an empty list would keep the exclusions.
         let arguments = match others.is_empty() {
             true => format!(
@@ -168,7 +168,10 @@ impl Recorded {
 /// Returns SQL for the key of row `t`, as `erase_audit_record` takes it.
 pub fn row_key(table: &Table) -> String {
     let key = key_columns(table.oid);
-    let columns = Vec::from_iter(key.iter().map(|name| format!("t.{}", quote_ident(name))));
+    let columns: Vec<_> = key
+        .iter()
+        .map(|name| format!("t.{}", quote_ident(name)))
+        .collect();
     match &columns[..] {
         [] => "NULL::text".to_owned(),
         [column] => format!("concat({column})"),

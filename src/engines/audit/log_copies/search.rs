@@ -39,9 +39,12 @@ pub fn keys(wanted: &[EntrySearch], since: Option<TimestampWithTimeZone>) -> Vec
         for logged in one.logs {
             if latest_snapshot::is_needed() {
                 let table = logged.reader().map(|reader| reader.table);
-                rewrite::refuse(&Vec::from_iter(
-                    table.into_iter().chain([logged.layout.log.table]),
-                ));
+                rewrite::refuse(
+                    &table
+                        .into_iter()
+                        .chain([logged.layout.log.table])
+                        .collect::<Vec<_>>(),
+                );
             }
             let Some(key) = logged.logged_key() else {
                 continue;
@@ -71,7 +74,7 @@ pub fn keys(wanted: &[EntrySearch], since: Option<TimestampWithTimeZone>) -> Vec
     let lists = lists
         .into_iter()
         .map(|list| DatumWithOid::from(list.clone()));
-    let arguments = Vec::from_iter([since.into()].into_iter().chain(lists));
+    let arguments: Vec<_> = [since.into()].into_iter().chain(lists).collect();
     let mut keys = vec![BTreeSet::new(); wanted.len()];
     for ((log, role), scan) in scans {
         as_owner(role, || {

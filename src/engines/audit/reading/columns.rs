@@ -79,7 +79,12 @@ impl ColumnHistory {
     /// Returns the names of a version, given the present ones.
     pub fn names(&self, version: usize, present: &[String]) -> Vec<String> {
         match self.0.get(version) {
-            Some(next) => Vec::from_iter(next.change.before.iter().map(|(_, name)| name.clone())),
+            Some(next) => next
+                .change
+                .before
+                .iter()
+                .map(|(_, name)| name.clone())
+                .collect::<Vec<_>>(),
             None => present.to_vec(),
         }
     }

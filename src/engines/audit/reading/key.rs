@@ -50,12 +50,11 @@ impl KeyReader {
     /// Raises 22023 for a table without a primary key.
     pub fn of(table: &PgRelation) -> KeyReader {
         let name = catalog::qualified_name(table);
-        let columns = Vec::from_iter(
-            Identity::of(table)
-                .key
-                .iter()
-                .map(|column| catalog::column(table, column)),
-        );
+        let columns: Vec<_> = Identity::of(table)
+            .key
+            .iter()
+            .map(|column| catalog::column(table, column))
+            .collect();
         if columns.is_empty() {
             error::raise(error::audit::no_key(&name));
         }
@@ -125,7 +124,11 @@ impl KeyReader {
 
     fn split(&self, text: &str) -> Vec<String> {
         let wrong = || {
-            let names = Vec::from_iter(self.columns.iter().map(|column| column.name.as_str()));
+            let names: Vec<_> = self
+                .columns
+                .iter()
+                .map(|column| column.name.as_str())
+                .collect();
             error::raise(error::audit::wrong_key(
                 &self.table,
                 text,
@@ -136,11 +139,10 @@ impl KeyReader {
             return vec![text.to_owned()];
         }
         let values: Vec<Value> = serde_json::from_str(text).unwrap_or_default();
-        let texts = Vec::from_iter(
-            values
-                .iter()
-                .map(|value| value.as_str().map_or(value.to_string(), str::to_owned)),
-        );
+        let texts: Vec<_> = values
+            .iter()
+            .map(|value| value.as_str().map_or(value.to_string(), str::to_owned))
+            .collect();
         match texts.len() == self.columns.len() && !texts.iter().any(|text| text.contains('\0')) {
             true => texts,
             false => wrong(),
@@ -165,7 +167,7 @@ fn conversion(columns: &[Column]) -> String {
             "CASE {text}::{base} WHEN {stored}::{base} THEN {stored}::{base} ELSE {text}::{base} END"
         )
     };
-    let values = Vec::from_iter((1..).zip(columns).map(value));
+    let values: Vec<_> = (1..).zip(columns).map(value).collect();
     let array = format!("jsonb_build_array({})", values.join(", "));
     let id = if let [value] = &values[..] {
         value

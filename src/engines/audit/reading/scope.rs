@@ -39,11 +39,10 @@ pub struct ListedTable {
 impl ListedTable {
     fn new(table: Table, recording: Option<Recording>, notes: &Rc<[Note]>) -> Rc<ListedTable> {
         let members = recording::with_partitions(table.oid).into_iter();
-        let family = Vec::from_iter(
-            members
-                .filter_map(Table::of)
-                .map(|one| Alias::present(&one)),
-        );
+        let family: Vec<_> = members
+            .filter_map(Table::of)
+            .map(|one| Alias::present(&one))
+            .collect();
         Rc::new(ListedTable {
             oid: table.oid,
             name: table.name.to_string(),
@@ -125,7 +124,7 @@ impl LogScope {
             )],
         };
         let recordings = tables.iter().filter_map(|one| one.recording.as_ref());
-        let mut mappings = Vec::from_iter(recordings.map(|one| one.mapping.clone()));
+        let mut mappings: Vec<_> = recordings.map(|one| one.mapping.clone()).collect();
         if is_whole_log {
             mappings.extend(notes::former_mappings(&notes));
         } else if let Some(recording) = &tables[0].recording {

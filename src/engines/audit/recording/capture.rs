@@ -172,7 +172,7 @@ impl Recorder {
     fn write_one(&self, trigger: &PgTrigger, user: Option<pgrx::Uuid>) {
         self.inputs.each(trigger, false, |of_row, _| {
             let shared = arguments(user, self.has_other_actors);
-            let inputs = Vec::from_iter(shared.into_iter().chain(of_row));
+            let inputs: Vec<_> = shared.into_iter().chain(of_row).collect();
             let direct = self.direct.as_ref();
             if !direct.is_some_and(|entry| entry.write(&self.erasable, &inputs)) {
                 with_settings(&[SAFE_SEARCH_PATH], || {

@@ -101,7 +101,7 @@ impl Description {
             after: self.names(),
             fills: self.fills(table, before),
         });
-        let converted = Vec::from_iter(self.conversions(before, rewritten).into_keys());
+        let converted: Vec<_> = self.conversions(before, rewritten).into_keys().collect();
         let is_key = |number| {
             self.key
                 .iter()

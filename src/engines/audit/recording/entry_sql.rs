@@ -357,11 +357,11 @@ impl Entries {
         values: impl Iterator<Item = String>,
         bulk_ids: Option<&str>,
     ) -> String {
-        let mut columns = Vec::from_iter(
-            self.fields
-                .iter()
-                .map(|(field, _)| quote_ident(&field.name)),
-        );
+        let mut columns: Vec<_> = self
+            .fields
+            .iter()
+            .map(|(field, _)| quote_ident(&field.name))
+            .collect();
         let values = values
             .zip(&self.fields)
             .map(|(value, (field, _))| format!("({value})::{}", field.type_name));

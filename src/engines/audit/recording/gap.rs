@@ -167,7 +167,10 @@ pub fn may_have_truncation(log: &Log, table: &Identity, recording: &Recording) -
             until: i64::MAX,
         };
         let aliases = names::aliases(&note::all(log), vec![known]);
-        let names = Vec::from_iter(aliases.into_iter().map(|alias| alias.identity.name));
+        let names: Vec<_> = aliases
+            .into_iter()
+            .map(|alias| alias.identity.name)
+            .collect();
         log.owner_switch()
             .run(|| catalog::values::<bool>(&sql, &[names.into()]))
             == [true]

@@ -172,15 +172,14 @@ fn other_forms(columns: &[ImageColumn]) -> String {
 /// Returns a subquery with the image of each row of a table, as an entry would have it, and with [`other_forms`].
 pub fn of_table(table: &str, columns: &[ImageColumn]) -> String {
     let [whole, short] = [ImageColumn::whole, ImageColumn::logged].map(|value| {
-        Vec::from_iter(
-            columns
-                .iter()
-                .map(|column| format!("{} AS {}", value(column), column.quoted)),
-        )
-        .join(", ")
+        columns
+            .iter()
+            .map(|column| format!("{} AS {}", value(column), column.quoted))
+            .collect::<Vec<_>>()
+            .join(", ")
     });
     let sizes = columns.iter().filter_map(|column| column.size.as_deref());
-    let sizes = Vec::from_iter(sizes.chain(["0"])).join(", ");
+    let sizes = sizes.chain(["0"]).collect::<Vec<_>>().join(", ");
     let hashes = other_forms(columns);
     format!(
         r#"(SELECT r.*, CASE WHEN greatest({sizes}) > {LARGE} THEN to_jsonb("audit short") ELSE to_jsonb("audit whole") END AS "audit image",

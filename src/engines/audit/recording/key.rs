@@ -68,8 +68,11 @@ pub fn lapses(recordings: &[OwnRecording]) -> Vec<Lapse> {
         if !had_key || !table.primary_key().is_empty() {
             continue;
         }
-        let columns =
-            Vec::from_iter(key_columns(table.oid).iter().map(|name| quote_ident(name))).join(", ");
+        let columns = key_columns(table.oid)
+            .iter()
+            .map(|name| quote_ident(name))
+            .collect::<Vec<_>>()
+            .join(", ");
         let add = format!("ALTER TABLE {} ADD PRIMARY KEY", table.name);
         let (effect, hint) = match columns.is_empty() {
             true => (

@@ -58,7 +58,10 @@ impl Kind for Recording {
         self.exclude.extend(returned.cloned());
         names.marked(&mut self.exclude);
         names.uses.dropped.clear();
-        self.absent = Vec::from_iter(all.into_iter().filter(|name| !self.exclude.contains(name)));
+        self.absent = all
+            .into_iter()
+            .filter(|name| !self.exclude.contains(name))
+            .collect();
     }
 
     fn problems(&self, check: &mut Check) -> Option<()> {
@@ -120,7 +123,10 @@ impl Hooks for Recording {
         // Only this call hands on the mark of the schema.
         if self.covers_schema && self.erasable && self.changes_only {
             let name = &table.name.relation;
-            let excluded = Vec::from_iter(excluded.iter().map(|column| format!("{name}.{column}")));
+            let excluded: Vec<_> = excluded
+                .iter()
+                .map(|column| format!("{name}.{column}"))
+                .collect();
             return Some(format!(
                 "audit_tables({}, {}, exclude => {}, log => {log})",
                 text_array([name]),

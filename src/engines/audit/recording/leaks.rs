@@ -49,8 +49,14 @@ fn search(layout: &EntryLayout, table: &Table, column: Option<&str>) -> bool {
     let family = super::with_partitions(table.oid).into_iter();
     let family = family.filter_map(|one| Some(Alias::present(&Table::of(one)?)));
     let aliases = names::aliases(&notes, family.collect());
-    let tables = Vec::from_iter(aliases.iter().map(|one| one.identity.name.clone()));
-    let schemas = Vec::from_iter(aliases.iter().map(|one| one.identity.schema.clone()));
+    let tables: Vec<_> = aliases
+        .iter()
+        .map(|one| one.identity.name.clone())
+        .collect();
+    let schemas: Vec<_> = aliases
+        .iter()
+        .map(|one| one.identity.schema.clone())
+        .collect();
     let (columns, added) = column
         .map(|name| origin(&notes, table, name))
         .unwrap_or_default();
@@ -68,7 +74,10 @@ fn search(layout: &EntryLayout, table: &Table, column: Option<&str>) -> bool {
         if let Some(answer) = catalog::values(&layout.sql(HAS_VALUES), &arguments).pop() {
             return answer;
         }
-        let chains = Vec::from_iter(tables.iter().flat_map(|name| lane::with_lanes(name)));
+        let chains: Vec<_> = tables
+            .iter()
+            .flat_map(|name| lane::with_lanes(name))
+            .collect();
         log.spec.chain_by.is_empty()
             || log.spec.chain_by != layout.filled(&[Source::Table])
             || catalog::values::<bool>(&log.sql(statements::HAS_CHAIN), &[chains.into()]) == [true]
@@ -114,7 +123,9 @@ pub type RollupTest<'a> = dyn Fn(&Table, &str) -> bool + 'a;
 pub fn rollup_test(engines: &[&'static Engine]) -> impl Fn(&Table, &str) -> bool {
     let derived = LazyCell::new(|| {
         let all = store::on(engines, &trigger::tables());
-        Vec::from_iter(all.iter().flat_map(|one| one.spec.derives(&one.table)))
+        all.iter()
+            .flat_map(|one| one.spec.derives(&one.table))
+            .collect::<Vec<_>>()
     });
     move |table, column| derived.contains(&Derived::Column(table.oid, column.to_owned()))
 }

@@ -37,13 +37,15 @@ pub struct RowInputs {
 impl RowInputs {
     pub fn new(table: &pgrx::PgRelation, entries: Entries, recording: &Recording) -> RowInputs {
         let columns = &entries.columns;
-        let stored = Vec::from_iter(
+        let stored: Vec<_> = columns
+            .iter()
+            .map(|column| catalog::stored(&catalog::column(table, &column.name)))
+            .collect();
+        let are_among = |names: &[String]| {
             columns
                 .iter()
-                .map(|column| catalog::stored(&catalog::column(table, &column.name))),
-        );
-        let are_among = |names: &[String]| {
-            Vec::from_iter(columns.iter().map(|column| names.contains(&column.name)))
+                .map(|column| names.contains(&column.name))
+                .collect::<Vec<_>>()
         };
         let is_key = are_among(&entries.table.key);
         let recorded_keys = is_key.iter().filter(|is_key| **is_key).count();
@@ -84,17 +86,16 @@ impl RowInputs {
         mut take: impl FnMut(Vec<DatumWithOid>, usize),
     ) {
         let unfit = LazyCell::new(|| {
-            Vec::from_iter(
-                self.probes
-                    .iter()
-                    .flat_map(|probe| probe.unfit(trigger, count_rows(trigger))),
-            )
+            self.probes
+                .iter()
+                .flat_map(|probe| probe.unfit(trigger, count_rows(trigger)))
+                .collect::<Vec<_>>()
         });
         let is_update = self.entries.operation == Operation::Update;
         each_changed_row(trigger, &self.stored, |row| {
-            let changed = Vec::from_iter(
-                (0..self.stored.len()).map(|place| !is_update || row.is_changed(place)),
-            );
+            let changed: Vec<_> = (0..self.stored.len())
+                .map(|place| !is_update || row.is_changed(place))
+                .collect();
             if is_update && !changed.contains(&true) {
                 return;
             }

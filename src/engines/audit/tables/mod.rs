@@ -45,21 +45,23 @@ pub fn record(request: &TablesRequest, engines: &[&'static Engine]) -> Vec<Table
     let selection = Selection::of(request);
     let mut planner = Planner::new(&selection, engines, given);
     let mut steps = planner.steps();
-    let locks = Vec::from_iter(steps.iter().flat_map(|(table, step)| {
-        let family = [table.oid].into_iter().chain(lookup::partitions(table.oid));
-        family.filter_map(|member| Some((member, step.lock()?)))
-    }));
+    let locks: Vec<_> = steps
+        .iter()
+        .flat_map(|(table, step)| {
+            let family = [table.oid].into_iter().chain(lookup::partitions(table.oid));
+            family.filter_map(|member| Some((member, step.lock()?)))
+        })
+        .collect();
     if !locks.is_empty() {
         table_lock::lock_all(&locks);
         planner = Planner::new(&selection, engines, given);
         steps = planner.steps();
     }
-    let homeless = Vec::from_iter(
-        steps
-            .iter()
-            .filter(|(table, step)| step.needs_log(table))
-            .map(|(table, _)| *table),
-    );
+    let homeless: Vec<_> = steps
+        .iter()
+        .filter(|(table, step)| step.needs_log(table))
+        .map(|(table, _)| *table)
+        .collect();
     if !homeless.is_empty() && planner.log().is_none() {
         // The owner of the new log decides which tables it can take.
         planner = Planner::new(&selection, engines, shared_log::create(&homeless));

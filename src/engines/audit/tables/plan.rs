@@ -86,12 +86,11 @@ impl<'a> Planner<'a> {
     }
 
     pub fn steps(&self) -> Vec<(&'a Table, TableStep)> {
-        Vec::from_iter(
-            self.selection
-                .tables
-                .iter()
-                .map(|one| (&one.table, self.step(one))),
-        )
+        self.selection
+            .tables
+            .iter()
+            .map(|one| (&one.table, self.step(one)))
+            .collect()
     }
 
     fn step(&self, one: &Selected) -> TableStep {
@@ -183,11 +182,10 @@ impl<'a> Planner<'a> {
                 && !key.contains(name)
                 && !recording::secrets::is_accepted(table, recording, name)
         };
-        let columns = Vec::from_iter(
-            catalog::columns::all(table.oid)
-                .into_iter()
-                .map(|column| column.name),
-        );
+        let columns: Vec<_> = catalog::columns::all(table.oid)
+            .into_iter()
+            .map(|column| column.name)
+            .collect();
         let mut excluded = recording.exclude.clone();
         excluded.retain(|name| columns.contains(name));
         // Each excluded column makes suspects of its copies.
@@ -201,13 +199,12 @@ impl<'a> Planner<'a> {
                         || (self.is_rollup)(table, name))
                         && may_go(name)
             };
-            let added = Vec::from_iter(
-                columns
-                    .iter()
-                    .filter(is_unwanted)
-                    .filter(|name| !excluded.contains(name))
-                    .cloned(),
-            );
+            let added: Vec<_> = columns
+                .iter()
+                .filter(is_unwanted)
+                .filter(|name| !excluded.contains(name))
+                .cloned()
+                .collect();
             if added.is_empty() {
                 return excluded;
             }

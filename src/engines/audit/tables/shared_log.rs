@@ -38,10 +38,13 @@ pub fn in_use(schema: &str) -> Vec<Oid> {
         &lookup::members_of(schema, "pg_class"),
     );
     recordings.retain(|one| one.table.is_callers() && !module_tables::has(&one.table.name));
-    let mut logs = Vec::from_iter(recordings.iter().filter_map(|one| {
-        let recording = one.typed::<Recording>()?;
-        one.table.beside(&recording.schema, &recording.log).find()
-    }));
+    let mut logs: Vec<_> = recordings
+        .iter()
+        .filter_map(|one| {
+            let recording = one.typed::<Recording>()?;
+            one.table.beside(&recording.schema, &recording.log).find()
+        })
+        .collect();
     logs.sort_by_key(|log| log.to_u32());
     logs.dedup();
     logs
@@ -56,7 +59,7 @@ pub fn existing(schema: &str) -> Option<Oid> {
         [log] => Some(log),
         _ if default.is_some_and(|log| logs.contains(&log)) => default,
         _ => {
-            let names = Vec::from_iter(logs.into_iter().map(table_name));
+            let names: Vec<_> = logs.into_iter().map(table_name).collect();
             error::raise(errors::several_logs(schema, &names.join(", ")))
         }
     }

@@ -60,11 +60,10 @@ impl SkipReason {
     /// Returns the reason that the catalog gives, if any.
     pub fn of(table: &Table, engines: &[&Engine]) -> Option<SkipReason> {
         let name = table.name.relation.as_str();
-        let columns = Vec::from_iter(
-            columns::all(table.oid)
-                .into_iter()
-                .map(|column| column.name),
-        );
+        let columns: Vec<_> = columns::all(table.oid)
+            .into_iter()
+            .map(|column| column.name)
+            .collect();
         let mut shapes = engines.iter().flat_map(|engine| engine.creates);
         let reason = if lookup::is_partition(table.oid) {
             SkipReason::Partition

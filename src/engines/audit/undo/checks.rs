@@ -33,18 +33,17 @@ pub fn lock(target: &UndoTarget, writes: &mut [UndoWrite], constrained: &[String
     {
         columns.extend(write.expected.names().chain(write.wanted.names()));
     }
-    let columns = Vec::from_iter(columns.into_iter().map(str::to_owned));
+    let columns: Vec<_> = columns.into_iter().map(str::to_owned).collect();
     // The stronger lock keeps new children away.
     for (operation, lock) in [
         (Operation::Update, "FOR NO KEY UPDATE"),
         (Operation::Delete, "FOR UPDATE"),
     ] {
-        let own = Vec::from_iter(
-            writes
-                .iter_mut()
-                .filter(|write| write.operation == operation),
-        );
-        let keys = Vec::from_iter(own.iter().map(|write| &write.expected));
+        let own: Vec<_> = writes
+            .iter_mut()
+            .filter(|write| write.operation == operation)
+            .collect();
+        let keys: Vec<_> = own.iter().map(|write| &write.expected).collect();
         let rows = lock_visible(target, &keys, &columns, lock);
         for (write, row) in own.into_iter().zip(rows) {
             write.live = row.unwrap_or_default();
@@ -179,7 +178,9 @@ fn require_free_keys(target: &UndoTarget, writes: &[UndoWrite]) {
     let freed = HashSet::<PackedRow>::from_iter(
         moving(Operation::Insert).map(|write| target.key_of(&write.live)),
     );
-    let keys = Vec::from_iter(moving(Operation::Delete).map(|write| &write.wanted));
+    let keys: Vec<_> = moving(Operation::Delete)
+        .map(|write| &write.wanted)
+        .collect();
     let mut holders = target.rows(&keys, &target.key, "").into_iter().flatten();
     if let Some(holder) = holders.find(|holder| !freed.contains(holder)) {
         target.refuse(errors::changed_row, &holder, "its key is taken");
@@ -198,7 +199,7 @@ fn probe_deleted(target: &UndoTarget, writes: &[UndoWrite]) {
         }
     }
     for (name, writes) in by_column {
-        let rows = Vec::from_iter(writes.iter().map(|write| &write.expected));
+        let rows: Vec<_> = writes.iter().map(|write| &write.expected).collect();
         let found = bookkeeping::probe(target, &rows, std::slice::from_ref(name), name);
         if let Some(place) = found.iter().position(|is_set| !is_set) {
             refuse_later_change(target, writes[place], name);
@@ -221,7 +222,7 @@ pub fn require_no_new_children(key: &TargetLink, targets: &[UndoTarget], writes:
         &targets[place],
         writes.iter().filter(|write| write.table == place),
     );
-    let parents = Vec::from_iter(parents.filter(leaves));
+    let parents: Vec<_> = parents.filter(leaves).collect();
     if parents.is_empty() {
         return;
     }
@@ -263,11 +264,10 @@ pub fn require_no_new_children(key: &TargetLink, targets: &[UndoTarget], writes:
         Vec::from_iter(refers).join(" AND "),
         moved.len() + 1
     );
-    let values = Vec::from_iter(
-        parents
-            .iter()
-            .map(|write| parent.encode(&write.live, &key.parent_columns)),
-    );
+    let values: Vec<_> = parents
+        .iter()
+        .map(|write| parent.encode(&write.live, &key.parent_columns))
+        .collect();
     let mut referred = None;
     RoleSwitch::restricted(child.owner)
         .under(&ENTRY_SETTINGS)
@@ -296,11 +296,11 @@ pub fn require_no_new_children(key: &TargetLink, targets: &[UndoTarget], writes:
 pub fn read_back(target: &UndoTarget, writes: &[UndoWrite]) {
     let mut columns = BTreeSet::from_iter(&target.key);
     columns.extend(writes.iter().flat_map(|write| write.columns.iter()));
-    let columns = Vec::from_iter(columns.into_iter().cloned());
+    let columns: Vec<_> = columns.into_iter().cloned().collect();
     // Only the differences stay in memory, or the key of a row that should be gone.
     let mut rows = vec![None; writes.len()];
     target.each_image(
-        &Vec::from_iter(writes.iter().map(UndoWrite::row)),
+        &writes.iter().map(UndoWrite::row).collect::<Vec<_>>(),
         &columns,
         "",
         &mut |place, row| {
@@ -370,7 +370,7 @@ pub fn read_back(target: &UndoTarget, writes: &[UndoWrite]) {
         }
     }
     for (name, writes) in doubts {
-        let rows = Vec::from_iter(writes.iter().map(|write| &write.wanted));
+        let rows: Vec<_> = writes.iter().map(|write| &write.wanted).collect();
         for (write, is_set) in writes
             .into_iter()
             .zip(bookkeeping::is_set_by_trigger(target, &rows, name))

@@ -30,13 +30,14 @@ pub fn foreign_keys(targets: &[UndoTarget]) -> Vec<TargetLink> {
             .position(|target| target.relatives.contains(&table))
     };
     let keys = constraints::declared_foreign_keys(None).into_iter();
-    Vec::from_iter(keys.map(|key| TargetLink {
+    keys.map(|key| TargetLink {
         child_target: place(key.table),
         parent_target: place(key.referenced),
         child_columns: key.column_names(),
         parent_columns: key.referenced_names(),
         constraint: key,
-    }))
+    })
+    .collect()
 }
 
 /// Returns the values of the columns before and after a write that changes them. A list with a NULL counts as none.
@@ -153,7 +154,9 @@ impl UniqueIndex {
                     && write.changes(&self.columns)
                     && !is_cascade
             };
-            Vec::from_iter((0..writes.len()).filter(|place| is_concerned(&writes[*place])))
+            (0..writes.len())
+                .filter(|place| is_concerned(&writes[*place]))
+                .collect::<Vec<_>>()
         };
         let (freeing, taking) = (all_but(Operation::Insert), all_but(Operation::Delete));
         if freeing.is_empty() || taking.is_empty() || self.columns.is_empty() {

@@ -210,7 +210,7 @@ pub fn each_of_rows(
     take: &mut dyn FnMut(UndoEntry),
 ) {
     let sql = layout.sql(OF_ROWS) + &layout.is_named(&table.aliases);
-    let keys = Vec::from_iter(keys.iter().cloned());
+    let keys: Vec<_> = keys.iter().cloned().collect();
     layout.log.owner_switch().run(|| {
         each_row(&sql, &[keys.into()], |row| {
             let entry = Entry::read(layout, row, PackedRow::parse);

@@ -65,7 +65,7 @@ pub fn leave_out(
 /// Refuses an erased row that still exists, unless it has outlived its person through ON DELETE SET NULL. Returns the others.
 fn require_gone(writer: &UndoWriter, place: usize, keys: &[PackedRow]) -> Vec<GoneRow> {
     let target = &writer.targets[place];
-    let keys = Vec::from_iter(keys.iter().filter(|key| !key.is_empty()));
+    let keys: Vec<_> = keys.iter().filter(|key| !key.is_empty()).collect();
     let resets = writer.keys.iter().filter(|key| {
         key.child_target == Some(place)
             && key.constraint.on_delete == KeyAction::Reset
@@ -180,7 +180,7 @@ fn look_up(
     let target = UndoTarget::of(table, &Default::default(), &[]);
     let is_key =
         |key: &&PackedRow| !target.key.is_empty() && target.key.iter().all(|name| key.has(name));
-    let keys = Vec::from_iter(keys.iter().filter(is_key));
+    let keys: Vec<_> = keys.iter().filter(is_key).collect();
     let mut gone = HashMap::new();
     for (key, live) in keys.iter().zip(target.rows(&keys, &target.key, "")) {
         if live.is_none() {
@@ -224,11 +224,10 @@ fn spread(writer: &UndoWriter, gone: &mut [GoneRow]) -> Vec<bool> {
         keys,
         ..
     } = writer;
-    let mut is_left_out = Vec::from_iter(
-        writes
-            .iter()
-            .map(|write| names_erased(&targets[write.table], write)),
-    );
+    let mut is_left_out: Vec<_> = writes
+        .iter()
+        .map(|write| names_erased(&targets[write.table], write))
+        .collect();
     let inserted = |write: &UndoWrite| {
         (write.operation == Operation::Insert)
             .then(|| (targets[write.table].table.oid, write.wanted.clone()))
@@ -237,7 +236,7 @@ fn spread(writer: &UndoWriter, gone: &mut [GoneRow]) -> Vec<bool> {
         .iter()
         .zip(&is_left_out)
         .filter(|(_, is_left_out)| **is_left_out);
-    let mut lost = Vec::from_iter(unwritten.filter_map(|(write, _)| inserted(write)));
+    let mut lost: Vec<_> = unwritten.filter_map(|(write, _)| inserted(write)).collect();
     lost.extend(
         gone.iter()
             .filter(|one| one.is_lost)
@@ -250,11 +249,10 @@ fn spread(writer: &UndoWriter, gone: &mut [GoneRow]) -> Vec<bool> {
             let own = level.iter().filter(|(other, _)| *other == table);
             own.map(|(_, row)| row.part(columns)).collect()
         };
-        let lost_keys = Vec::from_iter(
-            targets
-                .iter()
-                .map(|target| lost_of(target.table.oid, &target.key)),
-        );
+        let lost_keys: Vec<_> = targets
+            .iter()
+            .map(|target| lost_of(target.table.oid, &target.key))
+            .collect();
         for (write, is_left_out) in writes.iter().zip(&mut is_left_out) {
             *is_left_out |= write.is_missing()
                 && lost_keys[write.table].contains(&targets[write.table].key_of(&write.expected));

@@ -141,12 +141,16 @@ impl<'a> Undo<'a> {
             errors::entry_or_key(entry, &table_name(table)).report(pgrx::PgLogLevel::WARNING);
         }
         let concerned = BTreeSet::from_iter(places(&tables, &entries)).into_iter();
-        table_lock::lock_all(&Vec::from_iter(concerned.map(|place| {
-            (
-                tables[place].oid,
-                pg_sys::RowExclusiveLock as pg_sys::LOCKMODE,
-            )
-        })));
+        table_lock::lock_all(
+            &concerned
+                .map(|place| {
+                    (
+                        tables[place].oid,
+                        pg_sys::RowExclusiveLock as pg_sys::LOCKMODE,
+                    )
+                })
+                .collect::<Vec<_>>(),
+        );
         // A migration or a cut may have ended meanwhile.
         let tables = log_tables::all(log);
         let times = entries.iter().map(|one| one.origin.time);

@@ -195,7 +195,7 @@ fn update(
         .filter(|name| target.columns[*name].bookkeeping == Some(Bookkeeping::TriggerVersion))
     {
         let trial = changed.with(overrides).with(&live.part(&[name.to_owned()]));
-        let columns = Vec::from_iter(trial.names().map(str::to_owned));
+        let columns: Vec<_> = trial.names().map(str::to_owned).collect();
         if bookkeeping::probe(target, &[&trial.with(&key)], &columns, name) == [true] {
             changed = changed.filter(|other, _| other != name);
         }

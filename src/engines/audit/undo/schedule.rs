@@ -160,7 +160,7 @@ impl<'a> Graph<'a> {
         let is_kept = |edge: &&usize| self.is_open[**edge] && counts(self.edges[**edge].bond);
         let count = |edges: &Vec<usize>| edges.iter().filter(is_kept).count();
         let [mut ins, mut outs] =
-            [&self.arriving, &self.leaving].map(|all| Vec::from_iter(all.iter().map(count)));
+            [&self.arriving, &self.leaving].map(|all| all.iter().map(count).collect::<Vec<_>>());
         let mut is_left = vec![true; self.groups.len()];
         let mut doubtful = Vec::from_iter(0..self.groups.len());
         while let Some(write) = doubtful.pop() {
@@ -176,6 +176,6 @@ impl<'a> Graph<'a> {
                 doubtful.push(self.edges[edge].first);
             }
         }
-        Vec::from_iter((0..is_left.len()).filter(|write| is_left[*write]))
+        (0..is_left.len()).filter(|write| is_left[*write]).collect()
     }
 }

@@ -74,7 +74,7 @@ pub fn apply(
                         }
                     })
                 };
-                run(&Vec::from_iter(parts.iter().filter_map(command)));
+                run(&parts.iter().filter_map(command).collect::<Vec<_>>());
                 order.extend(parts.concat());
             }
         }
@@ -96,11 +96,10 @@ fn groups(writes: &[UndoWrite], late: &[usize]) -> Vec<usize> {
     let mut all = BTreeSet::new();
     all.extend(writes.iter().map(group));
     let all = Vec::from_iter(all);
-    Vec::from_iter(
-        writes
-            .iter()
-            .map(|write| all.binary_search(&group(write)).unwrap_or_default()),
-    )
+    writes
+        .iter()
+        .map(|write| all.binary_search(&group(write)).unwrap_or_default())
+        .collect()
 }
 
 /// Returns values with which a row leaves its unique values: those by which the transaction did so, or else NULL.
@@ -193,8 +192,12 @@ impl UndoCommand<'_> {
                 false => format!("v.{}", quote_ident(name)),
             }
         };
-        let names = Vec::from_iter(columns.iter().map(|name| quote_ident(name))).join(", ");
-        let news = Vec::from_iter(columns.iter().map(value)).join(", ");
+        let names = columns
+            .iter()
+            .map(|name| quote_ident(name))
+            .collect::<Vec<_>>()
+            .join(", ");
+        let news = columns.iter().map(value).collect::<Vec<_>>().join(", ");
         let keys = target.keys(&rows);
         let values = target.record(r#"k."audit rest""#, "v", columns);
         let has_key = target.has_key();

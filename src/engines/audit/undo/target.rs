@@ -168,7 +168,7 @@ impl UndoTarget {
     pub fn record(&self, encoded: &str, alias: &str, columns: &[String]) -> String {
         let define =
             |name: &String| format!("{} {}", quote_ident(name), self.columns[name].type_name);
-        let definitions = Vec::from_iter(columns.iter().map(define)).join(", ");
+        let definitions = columns.iter().map(define).collect::<Vec<_>>().join(", ");
         format!(
             "pg_catalog.jsonb_to_record({encoded}::pg_catalog.jsonb) AS {alias} ({definitions})"
         )
@@ -189,7 +189,7 @@ impl UndoTarget {
             let (type_oid, name) = (self.columns[name].base_type, quote_ident(name));
             format!("r.{name} {} k.{name}", equal(type_oid, type_oid))
         };
-        Vec::from_iter(self.key.iter().map(test)).join(" AND ")
+        self.key.iter().map(test).collect::<Vec<_>>().join(" AND ")
     }
 
     /// Selects one `value` of the rows `r` that have these keys, with the current rights. Passes the place of each key to
@@ -215,7 +215,11 @@ impl UndoTarget {
         let sql = format!(r#"SELECT k."audit rest", {value} FROM {from}, {rows} {rest}"#);
         // The connection frees the argument.
         Spi::connect(|_| {
-            let keys = [Vec::from_iter(keys.iter().map(|key| self.encode(key, &self.key))).into()];
+            let keys = [keys
+                .iter()
+                .map(|key| self.encode(key, &self.key))
+                .collect::<Vec<_>>()
+                .into()];
             Statement::once(&sql, &keys)
                 .read(&keys, |row| read(row.value::<i64>(1) as usize - 1, row));
         });
@@ -231,8 +235,9 @@ impl UndoTarget {
     /// Returns SQL for some columns of row `r` as an image.
     pub fn image(&self, columns: &[String], value: fn(&ImageColumn) -> String) -> String {
         let images = columns.iter().map(|name| &self.columns[name].image);
-        let values =
-            Vec::from_iter(images.map(|image| format!("{} AS {}", value(image), image.quoted)));
+        let values: Vec<_> = images
+            .map(|image| format!("{} AS {}", value(image), image.quoted))
+            .collect();
         format!(
             "(SELECT to_jsonb(i.*) FROM (SELECT {}) i)",
             values.join(", ")
@@ -248,11 +253,11 @@ impl UndoTarget {
         lock: &str,
         read: &mut dyn FnMut(usize, PackedRow),
     ) {
-        let key = Vec::from_iter(
-            self.key
-                .iter()
-                .map(|name| format!("r.{}", quote_ident(name))),
-        );
+        let key: Vec<_> = self
+            .key
+            .iter()
+            .map(|name| format!("r.{}", quote_ident(name)))
+            .collect();
         let order = match lock {
             "" => String::new(),
             _ => format!("ORDER BY {} {lock} OF r", key.join(", ")),
@@ -343,5 +348,5 @@ fn hstore(pairs: &Map<String, Value>) -> String {
             value.as_str().map_or("NULL".to_owned(), quote)
         )
     };
-    Vec::from_iter(pairs.iter().map(pair)).join(",")
+    pairs.iter().map(pair).collect::<Vec<_>>().join(",")
 }

@@ -145,11 +145,10 @@ pub fn of_cascades(
             .filter(|write| write.was_deleted && write.operation != Operation::Delete)
             .map(|write| write.table),
     );
-    let mut parents = Vec::from_iter(
-        restored
-            .into_iter()
-            .flat_map(|table| targets[table].relatives.clone()),
-    );
+    let mut parents: Vec<_> = restored
+        .into_iter()
+        .flat_map(|table| targets[table].relatives.clone())
+        .collect();
     let (mut names, mut next) = (BTreeSet::new(), 0);
     while let Some(&parent) = parents.get(next) {
         next += 1;

@@ -73,8 +73,8 @@ impl UndoWriter {
                 .iter()
                 .filter(|key| key.parent_target == Some(table));
             let unique = self.indexes.iter().filter(|index| index.table == table);
-            let mut constrained =
-                Vec::from_iter(children.flat_map(|key| key.child_columns.clone()));
+            let mut constrained: Vec<_> =
+                children.flat_map(|key| key.child_columns.clone()).collect();
             constrained.extend(parents.flat_map(|key| key.parent_columns.clone()));
             constrained.extend(unique.flat_map(|index| index.columns.clone()));
             checks::lock(&self.targets[table], own, &constrained);
@@ -115,7 +115,9 @@ impl UndoWriter {
                 || keyless::count(&targets[table], own, |column| column.bookkeeping.is_none());
             targets[table].key.is_empty().then(count)
         };
-        let before = Vec::from_iter(by_table(writes).map(|(table, own)| equal_rows(table, own)));
+        let before: Vec<_> = by_table(writes)
+            .map(|(table, own)| equal_rows(table, own))
+            .collect();
         let order = consent::adding_none(&self.attachments, targets, writes, || {
             statements::apply(targets, writes, &edges, &self.indexes, &self.sources)
         });

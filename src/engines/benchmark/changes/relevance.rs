@@ -101,11 +101,10 @@ impl Relevance {
         let supplying =
             of_source.filter(|_| is_unknown || !bears_on_consent || may_hold_values(oid, source));
         let stored = |names: BTreeSet<String>| {
-            Vec::from_iter(
-                names
-                    .iter()
-                    .map(|name| catalog::stored(&catalog::column(table, name))),
-            )
+            names
+                .iter()
+                .map(|name| catalog::stored(&catalog::column(table, name)))
+                .collect::<Vec<_>>()
         };
         Relevance {
             answers,

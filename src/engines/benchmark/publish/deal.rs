@@ -33,7 +33,7 @@ pub fn evenly(
 ) -> Vec<Vec<usize>> {
     let mut order = Vec::from_iter(0..values.len());
     order.sort_by(|a, b| values[*b].exact.total_cmp(&values[*a].exact));
-    let fits = |block: &Vec<usize>| is_fit(&Vec::from_iter(block.iter().map(|i| values[*i])));
+    let fits = |block: &Vec<usize>| is_fit(&block.iter().map(|i| values[*i]).collect::<Vec<_>>());
     // Larger blocks are fit more easily, so this bisects. The first attempt usually succeeds.
     let (mut best, mut count) = (Vec::new(), values.len() / k);
     let mut too_many = count + 1;
@@ -60,7 +60,7 @@ fn spread(mut order: Vec<usize>, count: usize, seed: u64) -> Vec<Vec<usize>> {
 
 /// Returns the bucket of more than half of the values, and the number of values in other buckets.
 pub fn majority(values: &[Value]) -> Option<(f64, usize)> {
-    let mut buckets = Vec::from_iter(values.iter().map(|value| value.bucket));
+    let mut buckets: Vec<_> = values.iter().map(|value| value.bucket).collect();
     let middle = buckets.len().checked_sub(1)? / 2;
     let median = *buckets.select_nth_unstable_by(middle, f64::total_cmp).1;
     let others = buckets.iter().filter(|bucket| **bucket != median).count();
@@ -89,7 +89,7 @@ mod tests {
     fn all_people_enter_the_most_blocks_that_are_fit_or_none_do() {
         for rare in 0..=50 {
             let answers = (0..100).map(|person| f64::from(person < rare));
-            let values = Vec::from_iter(answers.map(Value::rounded));
+            let values: Vec<_> = answers.map(Value::rounded).collect();
             let blocks = evenly(&values, 5, 7, |block| shared_bucket(block).is_none());
             assert_eq!(blocks.len(), (rare / 2).min(20), "{rare} rare answers");
             let mut dealt = blocks.concat();

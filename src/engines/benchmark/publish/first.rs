@@ -62,7 +62,7 @@ pub fn fill(blocks: &Blocks) -> Option<Vec<Subject>> {
     let (mut combinations, tied) = with_settings(&[WITHOUT_ROW_COST], || read_source(blocks))?;
     blocks.usual.get_or_init(|| {
         let people = combinations.iter().flat_map(|(_, people)| people);
-        let usual = deal::majority(&Vec::from_iter(people.map(|one| one.value)));
+        let usual = deal::majority(&people.map(|one| one.value).collect::<Vec<_>>());
         FxHashMap::from_iter(usual.map(|(bucket, _)| (None, bucket)))
     });
     let (mut dealer, mut people) = (Dealer::new(blocks), Vec::new());
@@ -72,7 +72,7 @@ pub fn fill(blocks: &Blocks) -> Option<Vec<Subject>> {
         candidates.sort_by_cached_key(|one| deal::lot(dealer.seed, &one.subject));
         dealer.form((&None, label), candidates, &Vec::from_iter(0..count));
         let dealt = candidates.iter().filter(|one| one.block.is_some());
-        let mut buckets = Vec::from_iter(dealt.map(|one| one.value.bucket));
+        let mut buckets: Vec<_> = dealt.map(|one| one.value.bucket).collect();
         buckets.sort_unstable_by(f64::total_cmp);
         let bins = Vec::from_iter(buckets.chunk_by(f64::eq));
         let buckets = array(&bins, |bin| bin[bin.len() - 1]);
@@ -87,11 +87,10 @@ pub fn fill(blocks: &Blocks) -> Option<Vec<Subject>> {
     }
     // Sorts by primary key, which speeds up the index inserts.
     people.sort_unstable_by(|a, b| a.0.subject.order(&b.0.subject));
-    let labels = Vec::from_iter(
-        combinations
-            .iter()
-            .map(|(label, _)| typed_datum::text_array(label)),
-    );
+    let labels: Vec<_> = combinations
+        .iter()
+        .map(|(label, _)| typed_datum::text_array(label))
+        .collect();
     insert_all(
         name.required("people"),
         PERSON_COLUMNS,

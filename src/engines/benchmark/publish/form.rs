@@ -97,7 +97,7 @@ impl<'a> Dealer<'a> {
         share: &[usize],
     ) -> bool {
         let blocks = self.blocks;
-        let values = Vec::from_iter(share.iter().map(|one| people[*one].value));
+        let values: Vec<_> = share.iter().map(|one| people[*one].value).collect();
         let is_fit = |block: &[Value]| blocks.is_fit(series, block);
         let dealt = deal::evenly(&values, blocks.k as usize, self.seed, is_fit);
         if dealt.is_empty() {

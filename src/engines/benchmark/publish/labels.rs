@@ -224,7 +224,7 @@ impl Census {
         while let Some(Reverse((_, label))) = turns.pop() {
             let left = candidates.entry(label).or_default();
             let free = std::iter::from_fn(|| left.pop()).filter(|one| !is_taken[*one]);
-            let members = Vec::from_iter(free.take(self.k as usize));
+            let members: Vec<_> = free.take(self.k as usize).collect();
             if members.len() == self.k as usize {
                 members.iter().for_each(|one| is_taken[*one] = true);
                 let share = shares.entry(label).or_default();

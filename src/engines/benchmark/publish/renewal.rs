@@ -123,7 +123,10 @@ pub fn renew(blocks: &Blocks, touched: Vec<i32>) {
         let is_fit = |one: &Outdated| blocks.is_fit(&one.series, &one.values);
         let settled = || label.iter().filter(|one| one.is_reviewed);
         let settled_changes: i64 = settled().map(|one| one.changed).sum();
-        let is_joint = may_renew(blocks, &Vec::from_iter(settled().filter(|one| is_fit(one))));
+        let is_joint = may_renew(
+            blocks,
+            &settled().filter(|one| is_fit(one)).collect::<Vec<_>>(),
+        );
         for one in label {
             let is_fit = is_fit(one);
             // An unfit block that retired for fewer changes would tell their values.

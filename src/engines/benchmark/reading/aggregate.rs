@@ -168,7 +168,9 @@ fn k_anonymous_percentile_result(people: Internal) -> Option<AnyNumeric> {
     let mut windows = windows(values.len() as i64, people.fraction?, people.k as i64)?.to_vec();
     windows.dedup();
     let places = windows.into_iter().flatten();
-    Some(mean(&Vec::from_iter(
-        places.map(|place| values[place as usize]),
-    )))
+    Some(mean(
+        &places
+            .map(|place| values[place as usize])
+            .collect::<Vec<_>>(),
+    ))
 }

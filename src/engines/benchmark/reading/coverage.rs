@@ -82,7 +82,11 @@ pub fn coverage(name: &str) -> Vec<Coverage> {
 fn groups(benchmark: &Benchmark, with_unanimous: bool) -> BTreeMap<Label, CoveredGroup> {
     let mut groups: BTreeMap<Label, CoveredGroup> = BTreeMap::new();
     each_row(&benchmark.sql(PEOPLE), &[with_unanimous.into()], |row| {
-        let tried = Vec::from_iter(row.value::<Vec<f64>>(5).into_iter().map(Value::rounded));
+        let tried: Vec<_> = row
+            .value::<Vec<f64>>(5)
+            .into_iter()
+            .map(Value::rounded)
+            .collect();
         for group in benchmark.groups_of(&row.value(1)) {
             let group = groups.entry(group).or_default();
             group.people += row.value::<i64>(2);

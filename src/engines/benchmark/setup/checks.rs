@@ -127,7 +127,7 @@ fn overlap(
     let own = origins.get(name)?;
     let others = origins.iter();
     let others = others.filter(|(other, columns)| *other != name && !own.is_disjoint(columns));
-    let others = Vec::from_iter(others.map(|(other, _)| other.view()));
+    let others: Vec<_> = others.map(|(other, _)| other.view()).collect();
     (!others.is_empty()).then(|| Warning {
         check: "benchmark_overlap",
         benchmark: name.view(),

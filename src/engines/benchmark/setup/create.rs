@@ -224,7 +224,12 @@ fn tables_under_view(definition: &Definition, view: &PgRelation, id_type: IdType
 
 /// Finds a table of `watch` by its name in SQL, or else by its name as it is stored, such as `User`.
 fn find_watched(name: &str) -> Option<pg_sys::Oid> {
-    let quoted = || Vec::from_iter(name.splitn(2, '.').map(quote_ident)).join(".");
+    let quoted = || {
+        name.splitn(2, '.')
+            .map(quote_ident)
+            .collect::<Vec<_>>()
+            .join(".")
+    };
     find_table(name).or_else(|| find_table(&quoted()))
 }
 

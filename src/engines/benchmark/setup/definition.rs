@@ -103,7 +103,7 @@ pub fn defaults(name: &BenchmarkName) -> Option<String> {
         let value = catalog::defaults::own(table, column).unwrap_or_else(null);
         format!("{value} AS {}", catalog::quote_ident(&column.name))
     };
-    Some(Vec::from_iter(all.iter().map(item)).join(", "))
+    Some(all.iter().map(item).collect::<Vec<_>>().join(", "))
 }
 
 /// Inserts the definition's row if it is missing.

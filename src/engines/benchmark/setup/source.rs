@@ -51,9 +51,9 @@ impl SourceColumns {
     pub fn require(&self, label: &[String]) -> Vec<pg_sys::Oid> {
         let needed = FIXED.into_iter().chain(label.iter().map(String::as_str));
         let missing = needed.clone().filter(|name| self.type_of(name).is_none());
-        let missing = Vec::from_iter(missing.map(quote_ident)).join(", ");
+        let missing = missing.map(quote_ident).collect::<Vec<_>>().join(", ");
         if !missing.is_empty() {
-            let found = Vec::from_iter(self.0.iter().map(|(name, _)| quote_ident(name)));
+            let found: Vec<_> = self.0.iter().map(|(name, _)| quote_ident(name)).collect();
             let label =
                 String::from_iter(label.iter().map(|name| format!(", {}", quote_ident(name))));
             error::raise(errors::source_lacks_columns(

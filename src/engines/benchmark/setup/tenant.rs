@@ -36,7 +36,7 @@ pub fn require_same(view: &str, former: &BTreeSet<String>, present: &BTreeSet<St
 /// in its place a schema with tables of the same names.
 pub fn require_own(view: &str, source: Option<Oid>, path: &[String]) {
     let read = catalog::values(READ, &[source.into()]).into_iter();
-    let read = Vec::from_iter(read.filter_map(lookup::Name::of));
+    let read: Vec<_> = read.filter_map(lookup::Name::of).collect();
     let schemas: BTreeSet<_> = read.iter().map(|table| &table.schema).collect();
     for theirs in schemas.iter().filter(|schema| !path.contains(schema)) {
         let replaces = |own: &&String| {

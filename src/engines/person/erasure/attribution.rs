@@ -103,7 +103,7 @@ impl<'a> Attribution<'a> {
     /// Returns the one whom a link names before or after a change. So the entry that hands a row to the person is the person's.
     pub fn holder_of(&self, link_index: usize, rows: &LoggedRows, version: &RowVersion) -> Holder {
         let indexes = rows.column_indexes(&self.discovery.links[link_index].columns());
-        let mut values = Vec::from_iter(version.values(&indexes).into_iter().flatten());
+        let mut values: Vec<_> = version.values(&indexes).into_iter().flatten().collect();
         values.dedup();
         let holders = values
             .into_iter()
@@ -225,7 +225,7 @@ impl<'a> Attribution<'a> {
                 true if self.was_handed_on(link, rows, history) => {
                     return Some(ParentState::Known(Holder::Other));
                 }
-                true => leading.push(Vec::from_iter(then.map(|value| (link_index, value)))),
+                true => leading.push(then.map(|value| (link_index, value)).collect::<Vec<_>>()),
                 false => others.extend(then.map(|value| self.names_other(link_index, &value))),
             }
         }
@@ -251,7 +251,7 @@ impl<'a> Attribution<'a> {
         let condition = |link: &Link, link_index: usize| {
             search::condition(
                 link,
-                &Vec::from_iter(self.values[link_index].iter().cloned()),
+                &self.values[link_index].iter().cloned().collect::<Vec<_>>(),
                 &Person::default(),
             )
         };

@@ -83,12 +83,11 @@ pub fn note(source: DeletedFrom, old: impl Fn(&str) -> Option<String>) {
             return search::read_table(visit, &person);
         }
         let value = |key: &[String]| key.iter().map(|column| old(column)).collect();
-        Vec::from_iter(
-            visit
-                .keys
-                .iter()
-                .map(|key| Vec::from_iter::<Option<_>>(value(key))),
-        )
+        visit
+            .keys
+            .iter()
+            .map(|key| Vec::from_iter::<Option<_>>(value(key)))
+            .collect::<Vec<_>>()
     };
     // The audit engine is about to erase the entries that name an account, and they lead to the rows behind them.
     let logs_of_parent = |table: &Table| match links.iter().any(|link| link.is_child_of(table)) {
@@ -101,7 +100,7 @@ pub fn note(source: DeletedFrom, old: impl Fn(&str) -> Option<String>) {
         .then(|| Discovery::new(&links, Reason::Deletion, logs_of_parent));
     let mut discovery = discovery.filter(|discovery| !discovery.tables.is_empty());
     search::descend_by_level(&links, &mut values, |visits| {
-        let mut found = Vec::from_iter(visits.iter().map(read));
+        let mut found: Vec<_> = visits.iter().map(read).collect();
         let logged = discovery
             .iter_mut()
             .flat_map(|discovery| discovery.read_logs(visits));

@@ -137,16 +137,17 @@ impl<'a> Discovery<'a> {
 
     /// Notes the rows of each link, and returns the values to which its children refer.
     pub fn read_logs(&mut self, visits: &[Visit]) -> Vec<Referenced> {
-        let wanted = Vec::from_iter(visits.iter().map(|Visit { link, values, .. }| {
-            EntrySearch {
+        let wanted: Vec<_> = visits
+            .iter()
+            .map(|Visit { link, values, .. }| EntrySearch {
                 logs: self
                     .tables
                     .get(&link.table.name)
                     .map_or(&[], |rows| &rows.logs),
                 column: link.columns().into_iter().next(),
                 values: search::texts(values, 0),
-            }
-        }));
+            })
+            .collect();
         let reason = self.reason;
         let find = |wanted| log_search::keys(wanted, reason.since());
         // One broken recording must not hide the rows of the others.
@@ -264,7 +265,7 @@ fn is_wanted(link: &Link, wanted: &BTreeSet<Value>, last: &Value, history: &RowH
         let near = wanted
             .range(last[..1].to_vec()..)
             .take_while(|value| value.first() == last.first());
-        let near = Vec::from_iter(near.cloned());
+        let near: Vec<_> = near.cloned().collect();
         !near.is_empty()
             && link.ended.is_none()
             && search::has_whole_key(link, &near).is_some_and(|test| meets(&test))

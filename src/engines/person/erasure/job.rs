@@ -91,12 +91,11 @@ pub fn links(people: Option<Oid>) -> Vec<Link> {
 /// Returns the logs of a table's erasable recording, which its owner reads.
 pub fn erasable_logs(table: &Table, reason: Reason) -> Vec<LoggedTable> {
     let read = |recorded: Recorded| {
-        Vec::from_iter(
-            recorded
-                .in_each_log()
-                .into_iter()
-                .filter(LoggedTable::is_in_reach),
-        )
+        recorded
+            .in_each_log()
+            .into_iter()
+            .filter(LoggedTable::is_in_reach)
+            .collect::<Vec<_>>()
     };
     let recorded = Recorded::erasable(table.oid);
     recorded.map_or_else(Vec::new, |recorded| {

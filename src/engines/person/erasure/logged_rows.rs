@@ -38,11 +38,10 @@ impl LoggedRows {
     /// Adds the logs that the table's former links remember to those of its recording.
     pub fn new(table: &Table, mut logs: Vec<LoggedTable>, links: &[Link]) -> LoggedRows {
         let own = || links.iter().filter(|link| link.table.name == table.name);
-        let mut remembered = Vec::from_iter(
-            own()
-                .flat_map(|link| &link.ended)
-                .flat_map(|ended| &ended.logs),
-        );
+        let mut remembered: Vec<_> = own()
+            .flat_map(|link| &link.ended)
+            .flat_map(|ended| &ended.logs)
+            .collect();
         remembered.sort_by_key(|logged| -logged.until);
         for logged in remembered {
             if logs.iter().all(|known| known.log().oid != logged.log().oid) {
@@ -155,18 +154,21 @@ impl LoggedRows {
         // This query may scan the table, so it serves all portions.
         let mut live = entries::live_rows(&self.table, &missing, &self.columns);
         for keys in missing.chunks(PORTION) {
-            let mut logged = Vec::from_iter(self.logs.iter().map(|log| entries::read(log, keys)));
+            let mut logged: Vec<_> = self
+                .logs
+                .iter()
+                .map(|log| entries::read(log, keys))
+                .collect();
             let mut earlier = self
                 .logs
                 .first()
                 .map_or_else(HashMap::new, |log| earlier::entries(log, &self.table, keys));
             for key in keys {
-                let mut entries_by_log = Vec::from_iter(
-                    logged
-                        .iter_mut()
-                        .map(|log| log.remove(key).unwrap_or_default())
-                        .enumerate(),
-                );
+                let mut entries_by_log: Vec<_> = logged
+                    .iter_mut()
+                    .map(|log| log.remove(key).unwrap_or_default())
+                    .enumerate()
+                    .collect();
                 entries_by_log.sort_by_key(|(_, entries)| entries.last().map(|last| last.moment));
                 let histories = self.split_periods(
                     entries_by_log,

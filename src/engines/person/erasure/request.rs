@@ -44,7 +44,9 @@ pub fn erase_person(people: Oid, id: &str) -> Vec<(String, i64, i64)> {
             .report(pgrx::PgLogLevel::WARNING);
     }
     let counts = job.counts.into_iter();
-    Vec::from_iter(counts.map(|(table, (erased, kept))| (table, erased, kept)))
+    counts
+        .map(|(table, (erased, kept))| (table, erased, kept))
+        .collect()
 }
 
 /// Searches for all noted people, those of one table together. The first searches after a hold run apart from the others.
@@ -59,7 +61,7 @@ pub fn search_again() {
 fn search_table(noted: &[ErasureNote]) {
     let (people, ids) = (
         noted[0].people,
-        Vec::from_iter(noted.iter().map(|note| note.id.clone())),
+        noted.iter().map(|note| note.id.clone()).collect::<Vec<_>>(),
     );
     let (key, declared) = match store::read(people) {
         Some(People { key }) => (key, Some(people)),
@@ -71,7 +73,7 @@ fn search_table(noted: &[ErasureNote]) {
     let (returned, noted): (Vec<_>, Vec<_>) = noted
         .iter()
         .partition(|note| !note.row_stays && present.contains(&note.id));
-    let ids = |notes: &[&ErasureNote]| Vec::from_iter(notes.iter().map(|note| note.id.clone()));
+    let ids = |notes: &[&ErasureNote]| notes.iter().map(|note| note.id.clone()).collect::<Vec<_>>();
     notes::forget(people, ids(&returned));
     let Some(earliest) = noted.first() else {
         return;

@@ -90,12 +90,11 @@ fn logs_of(table: &Table) -> Vec<LoggedTable> {
 /// Lets a column that has only lost its foreign key, or the one above it, speak of its later entries too. No erasure takes them.
 fn resume_links(links: &mut [Link]) {
     let keys = ForeignKeys::read();
-    let present = Vec::from_iter(
-        links
-            .iter()
-            .filter(|link| link.ended.is_none())
-            .map(|link| link.column.clone()),
-    );
+    let present: Vec<_> = links
+        .iter()
+        .filter(|link| link.ended.is_none())
+        .map(|link| link.column.clone())
+        .collect();
     for link in links {
         let (Some(ended), column) = (&mut link.ended, &link.column) else {
             continue;
@@ -162,7 +161,8 @@ impl Trails<'_> {
         let mut open = vec![(rows, keys.to_vec())];
         while let Some((rows, keys)) = open.pop() {
             for (index, link) in self.links_of(rows) {
-                let mut values = Vec::from_iter(rows.values_of(&keys, &link.columns()).into_keys());
+                let mut values: Vec<_> =
+                    rows.values_of(&keys, &link.columns()).into_keys().collect();
                 values.retain(|value| seen.insert((index, value.clone())));
                 let mut parent_keys = Vec::new();
                 for (value, keys) in self.find_gone(index, values) {
@@ -186,10 +186,13 @@ impl Trails<'_> {
                 vec![self.people[index].name.clone()],
             ),
         };
-        let texts = Vec::from_iter(values.iter().map(|value| match &value[..] {
-            [one] => one.clone(),
-            _ => argument::write(value),
-        }));
+        let texts: Vec<_> = values
+            .iter()
+            .map(|value| match &value[..] {
+                [one] => one.clone(),
+                _ => argument::write(value),
+            })
+            .collect();
         let is_live = Table::of(table).map_or(vec![false; texts.len()], |table| {
             live::has_keys(&table, &columns, &texts)
         });
@@ -197,7 +200,7 @@ impl Trails<'_> {
             .into_iter()
             .zip(is_live)
             .filter(|(_, is_live)| !is_live);
-        let mut gone = Vec::from_iter(missing.map(|(value, _)| (value, Vec::new())));
+        let mut gone: Vec<_> = missing.map(|(value, _)| (value, Vec::new())).collect();
         let Some(rows) = self.rows_above(index) else {
             return gone;
         };

@@ -141,8 +141,9 @@ pub fn lapses() -> Vec<(Lapse, i64)> {
 pub fn settle(table_name: &str, settlement: Settlement) -> i64 {
     // A dropped table has only its name, so the caller's search path is tried by hand.
     let schemas = unpinned::search_path().into_iter();
-    let mut names =
-        Vec::from_iter(schemas.map(|schema| format!("{}.{table_name}", quote_ident(&schema))));
+    let mut names: Vec<_> = schemas
+        .map(|schema| format!("{}.{table_name}", quote_ident(&schema)))
+        .collect();
     names.push(table_name.to_owned());
     leads::with_trails(|trails| {
         let tables = &trails.discovery.tables;
@@ -188,7 +189,7 @@ fn settle_in(trails: &Trails, rows: &LoggedRows, log_index: usize, settlement: S
 }
 
 fn write_marks(sql: &str, log: &Table, leftovers: &[Leftover], settlement: Settlement) {
-    let entries = Vec::from_iter(leftovers.iter().map(|one| one.entry.as_str()));
+    let entries: Vec<_> = leftovers.iter().map(|one| one.entry.as_str()).collect();
     let is_accepted = settlement == Settlement::AcceptUnknown;
     let arguments = [log.oid.into(), entries.into(), is_accepted.into()];
     if state::as_owner_of(search::MARKS, || written::<bool>(sql, &arguments)).is_none() {

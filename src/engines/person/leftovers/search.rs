@@ -54,7 +54,12 @@ pub fn leftovers<'a>(trails: &'a Trails, log: &Table) -> Vec<Leftover<'a>> {
     if searches.is_empty() {
         return Vec::new();
     }
-    let mut tables = Vec::from_iter(trails.discovery.links.iter().map(|link| link.table.oid));
+    let mut tables: Vec<_> = trails
+        .discovery
+        .links
+        .iter()
+        .map(|link| link.table.oid)
+        .collect();
     tables.extend(trails.people.iter().map(|key| key.table).chain([log.oid]));
     tables.retain(|table| *table != Oid::INVALID);
     latest_snapshot::reading(|| {

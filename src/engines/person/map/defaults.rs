@@ -105,12 +105,11 @@ pub fn add(links: &mut Vec<Link>, all: &[Declared], keys: &ForeignKeys) {
             }
         }
     }
-    let freed = Vec::from_iter(
-        links
-            .iter()
-            .filter(|link| link.frees_table())
-            .map(|link| link.table.oid),
-    );
+    let freed: Vec<_> = links
+        .iter()
+        .filter(|link| link.frees_table())
+        .map(|link| link.table.oid)
+        .collect();
     for link in links
         .iter()
         .filter(|link| link.entry.holds == Holds::Nobody)
@@ -140,7 +139,7 @@ fn by_type(link: &Link, all: &[Declared], holders: &[HashSet<ColumnRef>]) -> Vec
     let fits = |people: &&Declared| {
         people.table.owner == link.table.owner && (own == Some(Id::Text) || own == people.id)
     };
-    let mut fitting = Vec::from_iter(all.iter().filter(fits));
+    let mut fitting: Vec<_> = all.iter().filter(fits).collect();
     if fitting
         .iter()
         .filter(|people| people.id != Some(Id::Uuid))
@@ -162,7 +161,11 @@ fn by_type(link: &Link, all: &[Declared], holders: &[HashSet<ColumnRef>]) -> Vec
             &has_namesake,
         ];
         let named = tests.iter().find_map(|test| {
-            match Vec::from_iter(fitting.iter().filter(|people| test(people)))[..] {
+            match fitting
+                .iter()
+                .filter(|people| test(people))
+                .collect::<Vec<_>>()[..]
+            {
                 [people] => Some(people.table.oid),
                 _ => None,
             }
@@ -220,8 +223,11 @@ impl Defaults<'_> {
             let keys = Table::of(column.table).map(|table| table.unique_keys(None));
             keys.is_some_and(|keys| keys.iter().any(|key| key.iter().eq([&column.name])))
         };
-        let identities =
-            Vec::from_iter(holders.iter().filter(is_unique).map(|column| column.table));
+        let identities: Vec<_> = holders
+            .iter()
+            .filter(is_unique)
+            .map(|column| column.table)
+            .collect();
         let keys = self
             .keys
             .iter()
@@ -236,7 +242,9 @@ impl Defaults<'_> {
         let (people, mut has_grown) = (self.people.table.oid, false);
         let reached = self.links.iter().filter(|link| link.serves(Some(people)));
         let is_deleted = |link: &Link| link.takes_children() || link.table.oid == people;
-        let reached = Vec::from_iter(reached.map(|link| (link.table.oid, is_deleted(link))));
+        let reached: Vec<_> = reached
+            .map(|link| (link.table.oid, is_deleted(link)))
+            .collect();
         for link in self
             .links
             .iter_mut()

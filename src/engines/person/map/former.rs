@@ -216,7 +216,11 @@ pub fn of_people(people: Option<Oid>) -> Vec<Link> {
             catalog::find("community_state", TABLE),
         ],
     };
-    let owners = Vec::from_iter(tables.into_iter().flatten().filter_map(lookup::owner));
+    let owners: Vec<_> = tables
+        .into_iter()
+        .flatten()
+        .filter_map(lookup::owner)
+        .collect();
     let own = read()
         .into_iter()
         .filter(|stored| stored.link.serves(people));
@@ -264,12 +268,11 @@ pub fn forget_people(people: Oid) {
 }
 
 fn forget_if(is_meant: impl Fn(&FormerLink) -> bool) -> bool {
-    let ids = Vec::from_iter(
-        read()
-            .iter()
-            .filter(|stored| is_meant(&stored.link))
-            .map(|stored| stored.id),
-    );
+    let ids: Vec<_> = read()
+        .iter()
+        .filter(|stored| is_meant(&stored.link))
+        .map(|stored| stored.id)
+        .collect();
     !ids.is_empty()
         && state::as_owner_of(TABLE, || written::<bool>(DELETE, &[ids.into()])).is_some()
 }

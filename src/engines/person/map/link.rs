@@ -147,7 +147,7 @@ impl Link {
     /// Returns the call that declares the column. An entry replaces the whole default, so the call repeats its secrets.
     pub fn call(&self, exported: bool) -> String {
         let secrets = self.entry.columns_with(Role::Excluded);
-        let names = Vec::from_iter(secrets.iter().map(|name| quote_literal(name)));
+        let names: Vec<_> = secrets.iter().map(|name| quote_literal(name)).collect();
         match exported {
             false => self.call_with(", exported => false"),
             true if names.is_empty() => self.call_with(""),

@@ -58,11 +58,15 @@ pub fn links() -> Vec<Link> {
             as_modules_owner(read).into_iter().flatten(),
             ForeignKeys::read(),
         );
-        let mut links =
-            Vec::from_iter(entries.map(|(table, entry)| Link::new(table, entry, &keys)));
-        links.extend(Vec::from_iter(
-            links.iter().filter_map(|link| link.to_owned_rows(&keys)),
-        ));
+        let mut links: Vec<_> = entries
+            .map(|(table, entry)| Link::new(table, entry, &keys))
+            .collect();
+        links.extend(
+            links
+                .iter()
+                .filter_map(|link| link.to_owned_rows(&keys))
+                .collect::<Vec<_>>(),
+        );
         let people = defaults::declared();
         if !people.is_empty() {
             defaults::add(&mut links, &people, &keys);

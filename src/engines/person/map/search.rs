@@ -86,7 +86,7 @@ pub fn descend_by_level(
         }
     };
     while !open.is_empty() {
-        let visits = Vec::from_iter(std::mem::take(&mut open).into_iter().map(visit));
+        let visits: Vec<_> = std::mem::take(&mut open).into_iter().map(visit).collect();
         for (visit, referenced) in visits.iter().zip(read(&visits)) {
             for (child, mut found) in visit.children.iter().zip(referenced) {
                 found.retain(|value| values[*child].insert(value.clone()));
@@ -152,7 +152,7 @@ pub fn condition(link: &Link, values: &[Value], person: &Person) -> String {
         has_whole_key(link, values),
         link.entry.condition.clone(),
     ];
-    let conditions = Vec::from_iter(conditions.into_iter().flatten());
+    let conditions: Vec<_> = conditions.into_iter().flatten().collect();
     format!("({})", conditions.join(") AND ("))
 }
 

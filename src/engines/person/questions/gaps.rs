@@ -49,7 +49,7 @@ pub struct Gaps {
 /// Returns the application's tables, but for those that are declared to have nobody's rows.
 fn tables(links: &[Link]) -> Vec<Oid> {
     let mut tables = as_modules_owner(|| catalog::values::<Oid>(TABLES, &[]));
-    let nobodys = Vec::from_iter(links.iter().filter(|link| link.frees_table()));
+    let nobodys: Vec<_> = links.iter().filter(|link| link.frees_table()).collect();
     tables.retain(|table| nobodys.iter().all(|link| link.table.oid != *table));
     tables
 }
@@ -110,12 +110,11 @@ pub fn all(engines: &[&'static Engine]) -> Vec<Gaps> {
     let links = map::links();
     let keys = ForeignKeys::read();
     let side_tables = side_tables(engines);
-    let mut tables = Vec::from_iter(
-        tables(&links)
-            .into_iter()
-            .filter(|table| !side_tables.contains(table))
-            .filter_map(Table::of),
-    );
+    let mut tables: Vec<_> = tables(&links)
+        .into_iter()
+        .filter(|table| !side_tables.contains(table))
+        .filter_map(Table::of)
+        .collect();
     tables.sort_by_cached_key(|table| table.name.to_string());
     let survey = |people| MapSurvey {
         people,
@@ -124,7 +123,10 @@ pub fn all(engines: &[&'static Engine]) -> Vec<Gaps> {
         keys: &keys,
         tables: &tables,
     };
-    let mut all = Vec::from_iter(declared.iter().map(|people| survey(people).gaps()));
+    let mut all: Vec<_> = declared
+        .iter()
+        .map(|people| survey(people).gaps())
+        .collect();
     if let Some(accounts) = accounts {
         let people = accounts.name.to_string();
         let questions = accounts::questions(&accounts, tables, &links, &keys, engines);
@@ -174,9 +176,10 @@ impl MapSurvey<'_> {
     fn gaps(&self) -> Gaps {
         let mut alike = look_alikes(self.people, self.links);
         alike.retain(|link| self.own(link.table.oid).is_some());
-        let mut questions = Vec::from_iter(alike.iter().map(|link| {
-            Question::of_look_alike(link.clone(), self.people, self.keys, self.engines)
-        }));
+        let mut questions: Vec<_> = alike
+            .iter()
+            .map(|link| Question::of_look_alike(link.clone(), self.people, self.keys, self.engines))
+            .collect();
         let own = || {
             self.mapped()
                 .filter(|link| self.own(link.table.oid).is_some())
@@ -197,12 +200,14 @@ impl MapSurvey<'_> {
             &former::of_people(Some(people)),
         ));
         let children = own().filter(|link| link.withheld == Some(Withheld::Indirect));
-        let mut left_out = Vec::from_iter(children.map(|link| {
-            about(
-                link,
-                "is not exported, and only its deleted rows are erased",
-            )
-        }));
+        let mut left_out: Vec<_> = children
+            .map(|link| {
+                about(
+                    link,
+                    "is not exported, and only its deleted rows are erased",
+                )
+            })
+            .collect();
         left_out.extend(
             self.keys
                 .iter()
@@ -358,11 +363,11 @@ impl MapSurvey<'_> {
         alike: &[Link],
     ) -> Option<Vec<(&'static str, String)>> {
         let mut calls = Vec::new();
-        let referring = Vec::from_iter(
-            self.keys
-                .iter()
-                .filter(|key| key.parent.table == table.oid && key.child.table != table.oid),
-        );
+        let referring: Vec<_> = self
+            .keys
+            .iter()
+            .filter(|key| key.parent.table == table.oid && key.child.table != table.oid)
+            .collect();
         let mut joining = referring.clone();
         joining.retain(|key| {
             self.owning(key.child.table)
@@ -392,7 +397,9 @@ impl MapSurvey<'_> {
         );
         let id = |table: &Table, column: &str| Id::of(table.column(column)?.base_type);
         let parents = self.mapped().filter(|link| !link.is_acting()).chain(alike);
-        let parents = Vec::from_iter(parents.filter_map(|link| self.own(link.table.oid)));
+        let parents: Vec<_> = parents
+            .filter_map(|link| self.own(link.table.oid))
+            .collect();
         for column in columns::all(table.oid)
             .into_iter()
             .map(|column| column.name)

@@ -66,11 +66,11 @@ pub fn excluded_link(link: &Link, people: Oid) -> Option<Question> {
         return None;
     }
     Recorded::erasable(link.table.oid)?;
-    let mut ends = Vec::from_iter(
-        link.columns()
-            .into_iter()
-            .map(|column| (link.table.oid, column.name)),
-    );
+    let mut ends: Vec<_> = link
+        .columns()
+        .into_iter()
+        .map(|column| (link.table.oid, column.name))
+        .collect();
     // A deletion has the person's own row.
     if let Some(key) = link.parent.as_ref().filter(|key| key.table != people) {
         ends.extend(key.referenced.iter().map(|name| (key.table, name.clone())));
@@ -105,12 +105,18 @@ pub fn lost_exports(links: &[&Link], former: &[Link]) -> Vec<Question> {
         let lost = former
             .iter()
             .rfind(|link| link.table.oid == table.oid && named_the_owner(link));
-        let children = Vec::from_iter(own.iter().filter(|link| link.case == LinkCase::Child));
+        let children: Vec<_> = own
+            .iter()
+            .filter(|link| link.case == LinkCase::Child)
+            .collect();
         if is_withheld
             && let Some(lost) = lost
             && let Some(first) = children.first()
         {
-            let mut calls = Vec::from_iter(children.iter().map(|link| (IS_CHILD, link.call(true))));
+            let mut calls: Vec<_> = children
+                .iter()
+                .map(|link| (IS_CHILD, link.call(true)))
+                .collect();
             calls.push((OTHERWISE, first.call(false)));
             let doubt = "once led to a person, and now no column exports the rows";
             questions.push(Question::choice(about(lost, doubt), calls));

@@ -139,7 +139,7 @@ impl LogSearch<'_> {
             return;
         }
         // `erase_person` moves the time of the note, so the person's own entry counts too.
-        let mut starts = Vec::from_iter(self.note.iter().map(|note| note.erased_at));
+        let mut starts: Vec<_> = self.note.iter().map(|note| note.erased_at).collect();
         for log in self.logs {
             for (name, logged) in log.own(recorded) {
                 if *name == self.people.name {
@@ -174,7 +174,7 @@ impl LogSearch<'_> {
                 .collect();
             rows.read(&noted);
             let table = link.table.name.to_string();
-            let logs = Vec::from_iter(rows.logs.iter().map(|logged| logged.log().oid));
+            let logs: Vec<_> = rows.logs.iter().map(|logged| logged.log().oid).collect();
             for key in found.keys.union(&noted) {
                 let named_person = |history: &&RowHistory| {
                     history.status == RowStatus::Live && found.live.contains(key)
@@ -219,11 +219,11 @@ impl LogSearch<'_> {
             )
         };
         let id = quote_literal(&self.id);
-        let mut hits = Vec::from_iter(
-            log.text_tests
-                .iter()
-                .map(|(column, test)| label(column, "log", test)),
-        );
+        let mut hits: Vec<_> = log
+            .text_tests
+            .iter()
+            .map(|(column, test)| label(column, "log", test))
+            .collect();
         let mut actors = BTreeSet::from_iter(Recorded::actor_columns(&log.table));
         let mut table = String::new();
         for (name, logged) in recorded {
@@ -240,7 +240,7 @@ impl LogSearch<'_> {
                 .filter(|(link, _)| link.table.name == *name)
             {
                 let column = &link.columns()[0];
-                let texts = search::texts(&Vec::from_iter(values.iter().cloned()), 0);
+                let texts = search::texts(&values.iter().cloned().collect::<Vec<_>>(), 0);
                 let texts = format!("{}::text[]", search::array(&texts));
                 let has_value = format!(
                     "{} OR {}",

@@ -73,11 +73,14 @@ pub fn verify(people: Oid, id: &str, texts: &[String]) -> Vec<Finding> {
         values,
         pattern,
     };
-    let logs = Vec::from_iter(logs.into_iter().map(|table| SearchedLog {
-        owner: is_callers(&table).then_some(table.owner),
-        text_tests: search.text_tests(&table, "l"),
-        table,
-    }));
+    let logs: Vec<_> = logs
+        .into_iter()
+        .map(|table| SearchedLog {
+            owner: is_callers(&table).then_some(table.owner),
+            text_tests: search.text_tests(&table, "l"),
+            table,
+        })
+        .collect();
     let in_logs = LogSearch {
         people: Table::existing(people),
         id: search.person.ids.concat(),
@@ -86,7 +89,7 @@ pub fn verify(people: Oid, id: &str, texts: &[String]) -> Vec<Finding> {
         note,
         logs: &logs,
     };
-    let locked = Vec::from_iter(logs.iter().map(|log| log.table.oid));
+    let locked: Vec<_> = logs.iter().map(|log| log.table.oid).collect();
     let mut findings = rewrite::reading(&locked, || in_logs.findings(&mut search.values));
     for table in tables {
         findings.extend(rewrite::reading(&[table.oid], || {
@@ -255,8 +258,11 @@ impl RemainsSearch {
             // The owner's condition must not run with the caller's rights.
             let mut link = link.clone();
             link.entry.condition = None;
-            let test =
-                search::condition(&link, &Vec::from_iter(values.iter().cloned()), &self.person);
+            let test = search::condition(
+                &link,
+                &values.iter().cloned().collect::<Vec<_>>(),
+                &self.person,
+            );
             match tests.iter_mut().find(|(name, _)| *name == link.column.name) {
                 Some((_, other)) => *other += &format!(" OR {test}"),
                 None => tests.push((link.column.name, test)),
@@ -265,11 +271,10 @@ impl RemainsSearch {
         if tests.is_empty() {
             return Vec::new();
         }
-        let counts = Vec::from_iter(
-            tests
-                .iter()
-                .map(|(_, test)| format!("count(*) FILTER (WHERE {test})")),
-        );
+        let counts: Vec<_> = tests
+            .iter()
+            .map(|(_, test)| format!("count(*) FILTER (WHERE {test})"))
+            .collect();
         let sql = format!(
             "SELECT ARRAY[{}] FROM {} t WHERE {}",
             counts.join(", "),
@@ -281,8 +286,8 @@ impl RemainsSearch {
             .into_iter()
             .zip(counts.concat())
             .filter(|(_, count)| *count > 0);
-        Vec::from_iter(found.map(|((column, _), count)| {
-            (table.name.to_string(), column, "table".to_owned(), count)
-        }))
+        found
+            .map(|((column, _), count)| (table.name.to_string(), column, "table".to_owned(), count))
+            .collect()
     }
 }

@@ -78,7 +78,9 @@ impl Delta<'_> {
     /// Returns `d`. Parents whose figures cannot change are left out.
     fn changes(self) -> String {
         let group = self.0;
-        let amounts = Vec::from_iter((0..group.figures.len()).flat_map(|i| self.amounts(i)));
+        let amounts: Vec<_> = (0..group.figures.len())
+            .flat_map(|i| self.amounts(i))
+            .collect();
         let children = group.keys(|_, key| format!("t.{}", key.child));
         let parts = each(&self.sides(), " UNION ALL ", |_, (rows, sign)| {
             let keys = group.keys(|i, key| format!("t.{} AS k{i}", key.child));

@@ -59,7 +59,7 @@ impl Siblings<'_> {
             Some((column, range)) if column == i => range.to_owned(),
             _ => own.equality(),
         });
-        let conditions = Vec::from_iter(key.chain(self.condition.map(str::to_owned)));
+        let conditions: Vec<_> = key.chain(self.condition.map(str::to_owned)).collect();
         format!(
             "FROM {} AS t WHERE {}",
             self.table,
@@ -106,7 +106,7 @@ impl Siblings<'_> {
 }
 
 fn order_by<'a>(keys: impl IntoIterator<Item = &'a Sort>) -> String {
-    let keys = Vec::from_iter(keys.into_iter().map(|key| key.sql(false)));
+    let keys: Vec<_> = keys.into_iter().map(|key| key.sql(false)).collect();
     match keys.is_empty() {
         true => String::new(),
         false => format!(" ORDER BY {}", keys.join(", ")),

@@ -55,11 +55,13 @@ impl<'a> OneChild<'a> {
     /// Checks whether the child counts for one of the figures that `is_wanted` accepts.
     fn counts(&self, is_wanted: impl Fn(&Figure) -> bool) -> String {
         let wanted = self.group.figures.iter().filter(|one| is_wanted(one));
-        let all = Vec::from_iter(wanted.map(|one| match &one.condition {
-            None if one.kind.picks() || one.value == "*" => "true".to_owned(),
-            Some(condition) if one.kind.picks() => condition.clone(),
-            _ => format!("{} <> 0", amount(one)),
-        }));
+        let all: Vec<_> = wanted
+            .map(|one| match &one.condition {
+                None if one.kind.picks() || one.value == "*" => "true".to_owned(),
+                Some(condition) if one.kind.picks() => condition.clone(),
+                _ => format!("{} <> 0", amount(one)),
+            })
+            .collect();
         match all.iter().any(|one| one == "true") {
             false if !all.is_empty() => format!("({})", all.join(" OR ")),
             always => always.to_string(),

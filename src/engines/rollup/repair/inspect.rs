@@ -57,7 +57,9 @@ pub fn parents_of_caller() -> Vec<pg_sys::Oid> {
     let counters = of_caller(None)
         .into_iter()
         .flat_map(|(_, spec)| spec.counters);
-    let mut parents = Vec::from_iter(counters.filter_map(|counter| find_table(&counter.parent)));
+    let mut parents: Vec<_> = counters
+        .filter_map(|counter| find_table(&counter.parent))
+        .collect();
     parents.sort_by_key(|parent| parent.to_u32());
     parents.dedup();
     parents
@@ -77,7 +79,12 @@ pub fn lock(child: &Table, spec: &Rollups) -> bool {
         return false;
     };
     let mode = pg_sys::AccessShareLock as pg_sys::LOCKMODE;
-    lock_all(&Vec::from_iter(tables.iter().map(|table| (*table, mode))));
+    lock_all(
+        &tables
+            .iter()
+            .map(|table| (*table, mode))
+            .collect::<Vec<_>>(),
+    );
     tables.into_iter().all(lookup::is_table)
 }
 
@@ -118,7 +125,7 @@ pub fn each_counted_if(
         |group| {
             if !awaits_recount(&group.parent) {
                 let tables = [Some(group.child_oid), find_table(&group.parent)];
-                rewrite::reading(&Vec::from_iter(tables.into_iter().flatten()), || {
+                rewrite::reading(&tables.into_iter().flatten().collect::<Vec<_>>(), || {
                     work(group)
                 });
             }

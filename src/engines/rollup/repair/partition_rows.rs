@@ -22,7 +22,7 @@ use pgrx::prelude::*;
 /// Returns `None` if the owner cannot read them all: the table was dropped, is another role's, or the snapshot is old.
 fn rows(table: &Table, moved: &[Oid]) -> Option<String> {
     let is_top = |one: &&Oid| !lookup::ancestors(**one).iter().any(|up| moved.contains(up));
-    let [top] = Vec::from_iter(moved.iter().filter(is_top))[..] else {
+    let [top] = moved.iter().filter(is_top).collect::<Vec<_>>()[..] else {
         return None;
     };
     let top = Table::of(*top).filter(|top| top.owner == table.owner)?;
@@ -58,7 +58,7 @@ pub fn of_child(child: &Table, spec: &Rollups, moved: &[Oid], is_added: bool) ->
     as_owner(child.owner, || {
         let all = groups(spec, &open(child.oid));
         for same in all.chunk_by(|a, b| a.parent_oid == b.parent_oid) {
-            let deltas = Vec::from_iter(same.iter().map(|group| Delta(group, sets)));
+            let deltas: Vec<_> = same.iter().map(|group| Delta(group, sets)).collect();
             let lock = statement(changes::lock(&deltas));
             Spi::connect_mut(|client| target::lock_all(client, &lock, 0, &same[0].parent));
             for delta in deltas {

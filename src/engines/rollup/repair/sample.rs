@@ -56,7 +56,11 @@ pub fn indexed(parents: i32) -> (Vec<Drift>, Vec<Unindexed>) {
 }
 
 fn unindexed(child: &Table, counter: &Rollup) -> Option<Unindexed> {
-    let key = Vec::from_iter(counter.key.iter().map(|(column, _)| column.clone()));
+    let key: Vec<_> = counter
+        .key
+        .iter()
+        .map(|(column, _)| column.clone())
+        .collect();
     let lacks_index = affordable_percent(child.oid, key).is_some()
         && check::is_resolved(child.oid, &Rollups::of(counter.clone()))
         && !Indexes::of(counter, &open(child.oid)).has_key();

@@ -67,7 +67,12 @@ impl Pending {
     pub fn step(&self, after: &[String]) -> ValidationStep {
         let Pending { child, spec } = self;
         let mut step = ValidationStep {
-            title: Vec::from_iter(spec.counters.iter().map(Rollup::title)).join(" and "),
+            title: spec
+                .counters
+                .iter()
+                .map(Rollup::title)
+                .collect::<Vec<_>>()
+                .join(" and "),
             ..ValidationStep::default()
         };
         let description = describe(child, spec);
@@ -222,5 +227,5 @@ pub fn parents() -> Vec<Table> {
         .flat_map(|(_, spec)| spec.counters);
     let names = counters.filter(|one| one.pending).map(|one| one.parent);
     let names = BTreeSet::from_iter(names);
-    Vec::from_iter(names.iter().filter_map(|name| Table::parse(name)))
+    names.iter().filter_map(|name| Table::parse(name)).collect()
 }

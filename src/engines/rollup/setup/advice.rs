@@ -121,7 +121,7 @@ pub fn warn_of_lock_order(counter: &Rollup, child: Oid, parent: Oid) {
         && let Some(path) = path(parent, child, &mut Vec::new())
     {
         let tables = [child].into_iter().chain(path).filter_map(Name::of);
-        let tables = Vec::from_iter(tables.map(|name| name.to_string()));
+        let tables: Vec<_> = tables.map(|name| name.to_string()).collect();
         errors::circle(&title, &tables.join(" -> ")).report(PgLogLevel::WARNING);
     }
 }

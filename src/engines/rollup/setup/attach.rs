@@ -95,7 +95,12 @@ pub fn create(child: pg_sys::Oid, parent: pg_sys::Oid, counters: Vec<Rollup>, ca
 
 /// Corrects the figures of new counters, and says how many parents had others, if any.
 fn count(child: pg_sys::Oid, new: &Rollups) {
-    let titles = Vec::from_iter(new.counters.iter().map(Rollup::title)).join(" and ");
+    let titles = new
+        .counters
+        .iter()
+        .map(Rollup::title)
+        .collect::<Vec<_>>()
+        .join(" and ");
     if let Some(pending) = new.counters.iter().find(|counter| counter.pending) {
         for group in groups(new, &open(child)) {
             // Two arrays or enums share an operator class, and may still have no `=`.
@@ -209,7 +214,12 @@ fn write_triggers(child: pg_sys::Oid, parent: pg_sys::Oid, spec: &Rollups) {
 fn refuse_second_counter(new: &Rollup, child: pg_sys::Oid, parent: pg_sys::Oid) {
     for (other, old) in registry::of_parent(parent) {
         if old.column == new.column && (other != child || old.key != new.key) {
-            let key = Vec::from_iter(old.key.iter().map(|(child, _)| child.as_str())).join(", ");
+            let key = old
+                .key
+                .iter()
+                .map(|(child, _)| child.as_str())
+                .collect::<Vec<_>>()
+                .join(", ");
             error::raise(errors::counted_already(
                 &new.column,
                 &new.parent,

@@ -155,7 +155,7 @@ fn expression(check: &mut Check, sql: &str) -> Option<Expression> {
 
 /// Checks that the parent's key is unique at the end of each row.
 fn key(check: &mut Check, counter: &Rollup, parent: &Table) -> Option<()> {
-    let key = Vec::from_iter(counter.key.iter().map(|(_, key)| key.clone()));
+    let key: Vec<_> = counter.key.iter().map(|(_, key)| key.clone()).collect();
     let mut foreign_keys = constraints::foreign_keys(check.table.oid).into_iter();
     if let Some(temporal) = foreign_keys.find(|one| {
         one.is_temporal

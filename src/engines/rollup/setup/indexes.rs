@@ -52,7 +52,7 @@ impl<'a> Indexes<'a> {
         let (text, key) = (text.unwrap_or_default(), key(counter));
         let read = filter.iter().flat_map(|filter| &filter.columns);
         let read = read.filter_map(|number| lookup::column_name(child.oid(), *number));
-        let mut read = Vec::from_iter(read.map(|name| quote_ident(&name)));
+        let mut read: Vec<_> = read.map(|name| quote_ident(&name)).collect();
         read.retain(|name| !key.contains(name));
         let mut known = conjuncts(&text);
         known.extend(key.iter().map(|name| format!("({name} IS NOT NULL)")));
@@ -78,7 +78,7 @@ impl<'a> Indexes<'a> {
                 descending: option & 1 != 0,
                 nulls_first: option & 2 != 0,
             });
-            let mut columns = Vec::from_iter(columns.filter(|column| !is_fixed(column)));
+            let mut columns: Vec<_> = columns.filter(|column| !is_fixed(column)).collect();
             let is_read = |column: &&Sort| read.contains(&column.expression);
             let skipped = columns.iter().take_while(is_read).count();
             let mut collations = zip(row.required::<Vec<i16>>(5)?, row.required::<Vec<Oid>>(6)?);
@@ -138,7 +138,7 @@ impl<'a> Indexes<'a> {
         }
         let sorted = self.as_in_an_index(&order);
         let sorted = sorted.iter().map(|sort| sort.sql(false));
-        let columns = Vec::from_iter(key(counter).into_iter().chain(sorted));
+        let columns: Vec<_> = key(counter).into_iter().chain(sorted).collect();
         let filter = counter.filter.as_ref().filter(|_| !order.is_empty());
         let filter = filter.map_or(String::new(), |sql| format!(" WHERE {}", self.written(sql)));
         // PostgreSQL cannot index a partitioned table concurrently.
@@ -155,10 +155,13 @@ impl<'a> Indexes<'a> {
     }
 
     fn as_in_an_index(&self, order: &[Sort]) -> Vec<Sort> {
-        Vec::from_iter(order.iter().map(|sort| Sort {
-            expression: self.written(&sort.expression),
-            ..sort.clone()
-        }))
+        order
+            .iter()
+            .map(|sort| Sort {
+                expression: self.written(&sort.expression),
+                ..sort.clone()
+            })
+            .collect()
     }
 
     fn written(&self, sql: &str) -> String {
@@ -198,7 +201,11 @@ impl Index {
 }
 
 fn key(counter: &Rollup) -> Vec<String> {
-    Vec::from_iter(counter.key.iter().map(|(child, _)| quote_ident(child)))
+    counter
+        .key
+        .iter()
+        .map(|(child, _)| quote_ident(child))
+        .collect()
 }
 
 /// Returns the name in `t.name` or `(t.name)`, if it needs no quotes.
@@ -214,7 +221,10 @@ pub fn varying(
     counter: &Rollup,
     child: &PgRelation,
 ) -> Vec<Sort> {
-    let mut seen = Vec::from_iter(key(counter).iter().map(|name| format!("t.{name}")));
+    let mut seen: Vec<_> = key(counter)
+        .iter()
+        .map(|name| format!("t.{name}"))
+        .collect();
     let mut order = Vec::from_iter(order);
     order.retain(|Sort { expression, .. }| {
         let varies = !seen.contains(expression)

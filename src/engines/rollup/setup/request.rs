@@ -154,7 +154,7 @@ impl Request {
 }
 
 fn array_argument(name: &str, columns: &[String]) -> String {
-    let columns = Vec::from_iter(columns.iter().map(|column| quote_literal(column)));
+    let columns: Vec<_> = columns.iter().map(|column| quote_literal(column)).collect();
     format!("{name} => ARRAY[{}]", columns.join(", "))
 }
 

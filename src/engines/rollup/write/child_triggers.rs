@@ -42,11 +42,13 @@ fn after_statement(plan: &Plan, trigger: &PgTrigger) {
         .iter()
         .filter(|target| target.is_affected(changes))
         .filter(|target| plan.targets.len() == 1 || !target.is_bypassed(changes));
-    let mut steps = Vec::from_iter(targets.map(|target| ChildRows {
-        plan,
-        target,
-        changes,
-    }));
+    let mut steps: Vec<_> = targets
+        .map(|target| ChildRows {
+            plan,
+            target,
+            changes,
+        })
+        .collect();
     if steps.is_empty() && held_rows::is_unused() && !levels::is_running() {
         return;
     }

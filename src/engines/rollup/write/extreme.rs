@@ -30,7 +30,9 @@ pub fn all(
     child: &PgRelation,
     parent: &PgRelation,
 ) -> Vec<Extreme> {
-    let picking = Vec::from_iter((0..counters.len()).filter(|i| counters[*i].kind.picks()));
+    let picking: Vec<_> = (0..counters.len())
+        .filter(|i| counters[*i].kind.picks())
+        .collect();
     // The application may have written an unprotected figure.
     if picking
         .iter()

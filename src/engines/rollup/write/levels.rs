@@ -112,7 +112,9 @@ pub fn apply(extent: HeldExtent, mut steps: Vec<ChildRows>) {
         held.sort_by_key(|(_, key)| key.table.to_u32());
         held.dedup_by_key(|(_, key)| key.table);
         let children = own.iter().chain(&steps).map(|step| step.plan.child);
-        let children = Vec::from_iter(children.chain(held.iter().map(|(_, key)| key.table)));
+        let children: Vec<_> = children
+            .chain(held.iter().map(|(_, key)| key.table))
+            .collect();
         for child in &children {
             add_child(*child);
         }
@@ -208,7 +210,7 @@ fn visit_with_held(own: Vec<ChildRows>, held: &[(bool, HeldKey)]) {
             changes,
         })
     });
-    visit(&Vec::from_iter(own.into_iter().chain(taken)));
+    visit(&own.into_iter().chain(taken).collect::<Vec<_>>());
 }
 
 /// Applies the steps of one table of parents.

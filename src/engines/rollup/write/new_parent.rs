@@ -161,8 +161,12 @@ impl ChildRollups {
         memory: &OwnMemory,
     ) -> ChildRollups {
         let keys: BTreeSet<_> = counters.iter().map(|counter| &counter.key).collect();
-        let mut key_names =
-            Vec::from_iter(keys.iter().copied().flatten().map(|(_, key)| key.clone()));
+        let mut key_names: Vec<_> = keys
+            .iter()
+            .copied()
+            .flatten()
+            .map(|(_, key)| key.clone())
+            .collect();
         key_names.sort_by(Ord::cmp);
         key_names.dedup();
         let figure = |counter: &Rollup| {

@@ -36,8 +36,11 @@ impl Single {
         let mut names = Vec::from_iter(&group.reads);
         names.sort_by_key(|name| (place(name).unwrap_or(usize::MAX), *name));
         names.dedup();
-        let columns = Vec::from_iter(names.iter().map(|name| catalog::column(&rows.table, name)));
-        let types = Vec::from_iter(columns.iter().map(|column| column.type_oid));
+        let columns: Vec<_> = names
+            .iter()
+            .map(|name| catalog::column(&rows.table, name))
+            .collect();
+        let types: Vec<_> = columns.iter().map(|column| column.type_oid).collect();
         let child = OneChild::of(group, &columns, sets.has_new)?;
         let statement = |sql| Statement::new(sql, &types);
         let look = (!group.only_adds()).then(|| group.statement(child.look(), &types));

@@ -144,7 +144,7 @@ impl Target {
         client: &mut SpiClient,
         all: impl Iterator<Item = (&'a Target, &'a Changes)>,
     ) {
-        let all = Vec::from_iter(all.filter(|(_, changes)| changes.count() > 0));
+        let all: Vec<_> = all.filter(|(_, changes)| changes.count() > 0).collect();
         let [(first, _), _, ..] = all[..] else {
             return;
         };
@@ -278,9 +278,9 @@ impl Target {
             return locked;
         }
         let all = work.updates.iter().zip(&self.groups);
-        let all = Vec::from_iter(
-            all.filter_map(|(one, group)| group.child_first.then_some(&one.orphans)),
-        );
+        let all: Vec<_> = all
+            .filter_map(|(one, group)| group.child_first.then_some(&one.orphans))
+            .collect();
         let missing = orphans::lock(client, self.first().parent_oid, &all, rows);
         for (orphans, missing) in all.iter().zip(missing) {
             if missing > 0

@@ -197,7 +197,7 @@ fn warn_if_empty(argument: &str, value: &str) {
 
 /// Returns an operation as entries spell it. Only a log of the application's own can have words of its own.
 fn spelled<'a>(log: &Log, word: &'a str) -> &'a str {
-    let columns = Vec::from_iter(log.column_types().into_keys());
+    let columns: Vec<_> = log.column_types().into_keys().collect();
     if !AuditLog::engine()
         .creates
         .iter()

@@ -123,11 +123,10 @@ impl FeedQuery {
         self.branches.clear();
         if record.has_unkeyed() || !record.reader.timeline.former_keys.is_empty() {
             // Only the row's whole history tells which bulk entries, TRUNCATEs and entries under a former key concern it.
-            let entries = Vec::from_iter(
-                order::changes(record)
-                    .iter()
-                    .map(|change| quote_literal(&change.id)),
-            );
+            let entries: Vec<_> = order::changes(record)
+                .iter()
+                .map(|change| quote_literal(&change.id))
+                .collect();
             let [id, id_type] = ["<entry_id>", "<id_type>"].map(|hole| self.scope.layout.sql(hole));
             let list = format!("ARRAY[{}]::{id_type}[]", entries.join(", "));
             self.branches.push(format!("{id} {IS} ANY ({list})"));

@@ -168,12 +168,11 @@ fn broken(table: Oid, marks: &[Mark], chain: Option<&str>) -> Vec<Fault> {
             };
             hash.is_none_or(|hash| !hex::encode(hash).eq_ignore_ascii_case(&mark.hash))
         };
-        let mut faults = Vec::from_iter(
-            wanted
-                .clone()
-                .filter(is_broken)
-                .map(|mark| fault(mark, &notes)),
-        );
+        let mut faults: Vec<_> = wanted
+            .clone()
+            .filter(is_broken)
+            .map(|mark| fault(mark, &notes))
+            .collect();
         let mut later = later_cuts(marks, &notes);
         later.retain(|cut| scope.has_whole(&cut.range.chain));
         faults.extend(cut_notes::forbidden(&log, &later, "the checkpoint"));

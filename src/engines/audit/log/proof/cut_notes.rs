@@ -67,8 +67,8 @@ impl Cuts {
     /// Returns the chains and their ends as two arrays.
     pub fn arguments(&self) -> [DatumWithOid<'static>; 2] {
         [
-            Vec::from_iter(self.ends.keys().cloned()).into(),
-            Vec::from_iter(self.ends.values().copied()).into(),
+            self.ends.keys().cloned().collect::<Vec<_>>().into(),
+            self.ends.values().copied().collect::<Vec<_>>().into(),
         ]
     }
 }
@@ -100,7 +100,7 @@ pub fn forbidden(log: &Log, cuts: &[Cut], source: &str) -> Vec<Fault> {
     if cuts.is_empty() {
         return Vec::new();
     }
-    let ranges = Vec::from_iter(cuts.iter().map(|cut| cut.range.clone()));
+    let ranges: Vec<_> = cuts.iter().map(|cut| cut.range.clone()).collect();
     let times = latest_times(log, &ranges);
     // A forged note can claim a time that has not come yet.
     let now = clock_timestamp().into_inner();

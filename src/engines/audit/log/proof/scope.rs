@@ -79,8 +79,20 @@ impl Scope {
 /// Returns ranges as three arrays.
 pub fn arguments(ranges: &[Range]) -> [DatumWithOid<'static>; 3] {
     [
-        Vec::from_iter(ranges.iter().map(|range| range.chain.clone())).into(),
-        Vec::from_iter(ranges.iter().map(|range| range.after)).into(),
-        Vec::from_iter(ranges.iter().map(|range| range.until)).into(),
+        ranges
+            .iter()
+            .map(|range| range.chain.clone())
+            .collect::<Vec<_>>()
+            .into(),
+        ranges
+            .iter()
+            .map(|range| range.after)
+            .collect::<Vec<_>>()
+            .into(),
+        ranges
+            .iter()
+            .map(|range| range.until)
+            .collect::<Vec<_>>()
+            .into(),
     ]
 }

@@ -32,7 +32,7 @@ pub fn verify(
     checkpoint: Option<Checkpoint>,
 ) -> Vec<Fault> {
     let of_log = |table: &Oid| verify_log(*table, |_| Scope::of_chain(chain));
-    let mut faults = Vec::from_iter(logs.iter().flat_map(of_log));
+    let mut faults: Vec<_> = logs.iter().flat_map(of_log).collect();
     let chosen = logs.first().copied().filter(|_| is_chosen);
     if let Some(chain) = chain
         && !logs
@@ -233,22 +233,20 @@ fn links(log: &Log, scope: &Scope, cuts: &Cuts, matched: &mut Matched) -> Vec<Fa
             chain.take(seal, entry);
         }
     });
-    let mut chains = Vec::from_iter(
-        chains
-            .into_iter()
-            .map(|chain| (heads.remove(&chain.name), chain)),
-    );
+    let mut chains: Vec<_> = chains
+        .into_iter()
+        .map(|chain| (heads.remove(&chain.name), chain))
+        .collect();
     // A chain whose seals are all gone is truncated.
     chains.extend(
         heads
             .into_iter()
             .map(|(name, head)| (Some(head), start(name))),
     );
-    let waiting = Vec::from_iter(
-        unsealed::portions(log.table)
-            .flatten()
-            .filter(|item| item.order.is_some()),
-    );
+    let waiting: Vec<_> = unsealed::portions(log.table)
+        .flatten()
+        .filter(|item| item.order.is_some())
+        .collect();
     let mut faults = Vec::new();
     for (head, mut chain) in chains {
         let name = chain.name.clone();

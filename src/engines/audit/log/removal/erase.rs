@@ -88,8 +88,8 @@ fn erase_portion<'a>(
     seals: &[&'a FoundSeal],
     orders: &mut BTreeMap<&'a str, Order>,
 ) {
-    let chains = Vec::from_iter(seals.iter().map(|seal| seal.chain.as_str()));
-    let sequences = Vec::from_iter(seals.iter().map(|seal| seal.sequence));
+    let chains: Vec<_> = seals.iter().map(|seal| seal.chain.as_str()).collect();
+    let sequences: Vec<_> = seals.iter().map(|seal| seal.sequence).collect();
     let mut arguments = vec![chains.into(), sequences.into()];
     let mut locked = Vec::new();
     let mut entries = Vec::new();
@@ -197,7 +197,7 @@ fn each_entry(
     entries: &mut [ErasedEntry],
     mut read: impl FnMut(usize, &mut ErasedEntry, &Values),
 ) {
-    let ids = Vec::from_iter(entries.iter().map(|entry| entry.id.clone()));
+    let ids: Vec<_> = entries.iter().map(|entry| entry.id.clone()).collect();
     log.by_keys.read(&[ids.into()], |row| {
         let index = row.required::<i64>(1) as usize;
         read(index, &mut entries[index], &log.values(row, 2));

@@ -36,7 +36,7 @@ pub fn refuse(log: &Log) -> ! {
 
 /// Notes that a person or a record is to be erased, from all entries or from these. Refuses before ALTER EXTENSION UPDATE.
 pub fn add(log: &Log, subject: &str, only: Option<&BTreeSet<String>>) {
-    let entries = only.map(|entries| Vec::from_iter(entries.iter().cloned()));
+    let entries = only.map(|entries| entries.iter().cloned().collect::<Vec<_>>());
     let insert = || written::<bool>(ADD, &[log.table.into(), subject.into(), entries.into()]);
     state::as_owner_of(TABLE, insert).unwrap_or_else(|| refuse(log));
 }
@@ -65,7 +65,7 @@ pub fn carry_out() {
             })
         };
         let mut next = state::as_owner_of(TABLE, read).unwrap_or_default();
-        let done = Vec::from_iter(next.iter().map(|(subject, _)| subject.clone()));
+        let done: Vec<_> = next.iter().map(|(subject, _)| subject.clone()).collect();
         if let Ok(log) = Log::look_up(table) {
             // The owner of the database can write these rows. In another owner's log, that role may only erase accounts.
             next.retain(|(subject, _)| access::owns(table) || claims::uuid(subject).is_some());

@@ -97,7 +97,10 @@ impl Subjects<'_> {
     pub fn has_newer_entry(&self, log: &Log, visible: &BTreeSet<FoundSeal>) -> bool {
         latest_snapshot::reading(|| {
             let latest = self.seals(log);
-            let newer = Vec::from_iter(latest.difference(visible).map(|seal| seal.entry.as_str()));
+            let newer: Vec<_> = latest
+                .difference(visible)
+                .map(|seal| seal.entry.as_str())
+                .collect();
             let Subjects::Chosen { is_of_table, .. } = self else {
                 return !newer.is_empty();
             };

@@ -68,7 +68,7 @@ impl Heads {
     pub fn lock(&mut self, log: &Log, wanted: Wanted) {
         for (chain, needed) in wanted {
             let wait = |lane| self.lock_lane(&chain, lane, IfBusy::Wait);
-            let mut lanes = Vec::from_iter(needed.into_iter().filter_map(wait));
+            let mut lanes: Vec<_> = needed.into_iter().filter_map(wait).collect();
             if lanes.is_empty() {
                 lanes.extend(self.lock_any(log, &chain));
             }

@@ -20,7 +20,7 @@ pub fn split(name: &str) -> (&str, u8) {
 
 /// Returns a name and all names that lanes of such a chain can have.
 pub fn with_lanes(chain: &str) -> Vec<String> {
-    let mut names = Vec::from_iter((1..=MOST).map(|lane| name(chain, lane)));
+    let mut names: Vec<_> = (1..=MOST).map(|lane| name(chain, lane)).collect();
     if names[0] != chain {
         names.push(chain.to_owned());
     }

@@ -45,7 +45,7 @@ fn find(log: &Log) -> Vec<(Stored, Stamp)> {
         Some(column) => (column, Stamp::Start),
         None => error::raise(error::undefined_column(&log.name(), name)),
     };
-    let mut stamps = Vec::from_iter(log.spec.times.iter().map(start));
+    let mut stamps: Vec<_> = log.spec.times.iter().map(start).collect();
     if is_ready_made(log) {
         if !log.spec.times.iter().any(|name| name == HAPPENED_AT) {
             let clock = typed(HAPPENED_AT, pg_sys::TIMESTAMPTZOID);

@@ -139,8 +139,10 @@ impl Noted {
     fn spill(&mut self) {
         let spool = self.spool.get_or_insert_with(Spool::create);
         while let Some(portion) = self.items.get(..PORTION) {
-            let stored =
-                Vec::from_iter(portion.iter().map(|(by, item)| (by.into_inner(), &**item)));
+            let stored: Vec<_> = portion
+                .iter()
+                .map(|(by, item)| (by.into_inner(), &**item))
+                .collect();
             let extent = spool.append(argument::write(&stored).as_bytes());
             let mut people = BTreeSet::new();
             for (_, item) in self.items.drain(..PORTION) {
@@ -173,11 +175,10 @@ impl Noted {
             Some((spilled, spool)) => {
                 let stored: Vec<(u32, Item)> = serde_json::from_slice(&spool.read(spilled.extent))
                     .unwrap_or_else(|_| error::raise(error::audit::unreadable_spool()));
-                &Vec::from_iter(
-                    stored
-                        .into_iter()
-                        .map(|(by, item)| (TransactionId::from_inner(by), Rc::new(item))),
-                )
+                &stored
+                    .into_iter()
+                    .map(|(by, item)| (TransactionId::from_inner(by), Rc::new(item)))
+                    .collect::<Vec<_>>()
             }
         };
         let start = self.sealed_length(log).saturating_sub(number * PORTION);

@@ -63,13 +63,12 @@ pub fn create(table: Oid, chain_by: Option<Vec<String>>, erasable: Option<Vec<St
             |before, given| before.iter().all(|column| given.contains(column)),
         ),
         times: match known {
-            Some(known) => Vec::from_iter(
-                known
-                    .times
-                    .iter()
-                    .filter(|time| catalog::has_column(&relation, time))
-                    .cloned(),
-            ),
+            Some(known) => known
+                .times
+                .iter()
+                .filter(|time| catalog::has_column(&relation, time))
+                .cloned()
+                .collect::<Vec<_>>(),
             None => times(table),
         },
     };
