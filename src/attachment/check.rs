@@ -115,9 +115,10 @@ fn run(check: &mut Check, engine: &Engine, spec: &dyn Kind, is_creating: bool) {
 /// Finds missing and disabled triggers, on the table and on its partitions.
 fn triggers(check: &mut Check, part: &Attachment) {
     let partitions = lookup::partitions(part.table.oid);
-    let triggers = match partitions.is_empty() {
-        true => Vec::new(),
-        false => trigger::on(&partitions),
+    let triggers = if partitions.is_empty() {
+        Vec::new()
+    } else {
+        trigger::on(&partitions)
     };
     let mut wanted = part.spec.triggers();
     // An old dump has the trigger for moved rows nowhere, and that is no problem.

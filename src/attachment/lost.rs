@@ -125,9 +125,10 @@ impl Namesakes {
                     part.engine.noun,
                     part.label()?
                 ),
-                table: match lookup::is_table(relation.oid) {
-                    true => relation.clone(),
-                    false => part.table.clone(),
+                table: if lookup::is_table(relation.oid) {
+                    relation.clone()
+                } else {
+                    part.table.clone()
                 },
                 relation,
             })

@@ -74,9 +74,10 @@ impl<'a> Names<'a> {
     pub fn optional_table(&mut self, name: &Name) -> Option<Table> {
         let known = self.memory.tables.get(name).copied().and_then(Table::of);
         let named = name.find_table().and_then(Table::of);
-        let found = match self.then.name == self.now.name {
-            true => named.or(known),
-            false => known.or(named),
+        let found = if self.then.name == self.now.name {
+            named.or(known)
+        } else {
+            known.or(named)
         }?;
         self.memory.tables.insert(name.clone(), found.oid);
         self.uses.relations.push(found.oid);

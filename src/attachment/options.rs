@@ -91,9 +91,10 @@ fn write(relation: Oid, options: &BTreeMap<String, String>) {
         return trigger::drop(&name, TRIGGER);
     }
     // A view cannot have a trigger on TRUNCATE.
-    let events = match lookup::is_table(relation) {
-        true => "BEFORE TRUNCATE",
-        false => "BEFORE DELETE",
+    let events = if lookup::is_table(relation) {
+        "BEFORE TRUNCATE"
+    } else {
+        "BEFORE DELETE"
     };
     Definition::per_statement(TRIGGER, events, FUNCTION).create(&name, &argument::write(options));
 }

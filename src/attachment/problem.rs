@@ -164,9 +164,10 @@ impl Check<'_> {
     /// Warns of the application's triggers that fail when the engine writes their table.
     pub fn writes(&mut self, table: &Table, write: Write) {
         if self.wants_warnings {
-            let found = match self.is_creating {
-                true => unpinned::find_all(table.oid, write),
-                false => unpinned::find(table.oid, write),
+            let found = if self.is_creating {
+                unpinned::find_all(table.oid, write)
+            } else {
+                unpinned::find(table.oid, write)
             };
             for trigger in found {
                 self.add(Cause::Unpinned(trigger), Level::Warns);

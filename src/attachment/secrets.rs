@@ -137,9 +137,10 @@ pub fn report(check: &mut Check, target: &str, unaccepted: impl Fn(NameLists) ->
     if check.wants_warnings {
         for column in unaccepted(NameLists::All) {
             let text = describe(check.table, &column, target);
-            match unaccepted(NameLists::First).contains(&column) {
-                true => check.note(text, Level::Warns),
-                false => check.add(Cause::Doubt(text), Level::Warns),
+            if unaccepted(NameLists::First).contains(&column) {
+                check.note(text, Level::Warns)
+            } else {
+                check.add(Cause::Doubt(text), Level::Warns)
             }
         }
     }

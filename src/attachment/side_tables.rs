@@ -56,9 +56,10 @@ pub fn all() -> Vec<Named> {
                 .any(|one| one.name == name)
             {
                 all.push(Named {
-                    found: match is_apart {
-                        true => side_table::find_apart(&place, table.owner),
-                        false => side_table::find(table.oid, &side),
+                    found: if is_apart {
+                        side_table::find_apart(&place, table.owner)
+                    } else {
+                        side_table::find(table.oid, &side)
                     },
                     is_apart,
                     table: table.clone(),

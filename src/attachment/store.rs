@@ -186,12 +186,13 @@ pub fn take<K: Kind + Clone + Default>(table: Oid) -> Option<K> {
 }
 
 fn copies(engine: &'static Engine, table: &Table) -> Vec<Table> {
-    match engine.is_copied {
-        true => lookup::partitions(table.oid)
+    if engine.is_copied {
+        lookup::partitions(table.oid)
             .into_iter()
             .filter_map(Table::of)
-            .collect::<Vec<_>>(),
-        false => Vec::new(),
+            .collect::<Vec<_>>()
+    } else {
+        Vec::new()
     }
 }
 

@@ -86,9 +86,10 @@ impl TermIndex {
             is_for_bare,
             ..TermIndex::default()
         };
-        index.add(&match is_for_bare {
-            true => trigger::tables_calling(&functions(|engine| engine.names_bare_tables)),
-            false => trigger::tables(),
+        index.add(&if is_for_bare {
+            trigger::tables_calling(&functions(|engine| engine.names_bare_tables))
+        } else {
+            trigger::tables()
         });
         index
     }

@@ -60,9 +60,10 @@ fn lock_and_set(relation: &Regclass, name: &str, value: Option<&str>) {
                 &known.join(", "),
             ));
         }
-        error::raise(match known.is_empty() {
-            true => errors::no_options(&relation),
-            false => errors::unknown_option(name, &relation, &known.join(", ")),
+        error::raise(if known.is_empty() {
+            errors::no_options(&relation)
+        } else {
+            errors::unknown_option(name, &relation, &known.join(", "))
         })
     };
     for (name, value) in options_in_data(relation.oid()) {

@@ -83,9 +83,10 @@ impl SourceView {
 impl ViewColumn {
     fn is_replaced(&self) -> bool {
         // A view can keep the former name of a table for older clients.
-        let namesake = match lookup::is_view(self.object.0) {
-            true => self.table.find(),
-            false => self.table.find_table(),
+        let namesake = if lookup::is_view(self.object.0) {
+            self.table.find()
+        } else {
+            self.table.find_table()
         };
         let Some(table) = namesake else {
             return false;

@@ -52,9 +52,10 @@ fn problems(
         let problems = check::damage(part, None).into_iter().filter(&counts);
         all.extend(problems.map(|problem| (i, problem.cause.to_string())));
     }
-    let missing = match all.is_empty() {
-        true => 0,
-        false => attachment.missing(),
+    let missing = if all.is_empty() {
+        0
+    } else {
+        attachment.missing()
     };
     ((missing, all.len()), all)
 }
@@ -249,9 +250,10 @@ impl Watch {
         });
         let (part, problem) = problems.last().filter(|_| damage > self.tolerated)?;
         let (first, present) = (self.first.parts(), now.parts());
-        let parts = match first.len() == present.len() {
-            true => first,
-            false => present,
+        let parts = if first.len() == present.len() {
+            first
+        } else {
+            present
         };
         Some((parts.get(*part)?.clone(), problem.clone()))
     }
@@ -297,9 +299,10 @@ impl Watch {
         let Some(successor) = name.find_table().filter(|table| *table != first.table.oid) else {
             return;
         };
-        let is_swap = match self.is_dropped {
-            true => renamed.contains(&successor) || self.last.table.name != *name,
-            false => self.last.reload().is_some(),
+        let is_swap = if self.is_dropped {
+            renamed.contains(&successor) || self.last.table.name != *name
+        } else {
+            self.last.reload().is_some()
         };
         let is_same = |other: &Attachment| other.triggers[0].name == first.triggers[0].name;
         if is_swap

@@ -182,9 +182,10 @@ fn restore_row(
         key: &required(key, "key"),
         entry: &required(entry, "entry"),
         overrides: &required(overrides, "overrides").text(16 * MB),
-        side: match required(before, "before") {
-            true => Side::Old,
-            false => Side::New,
+        side: if required(before, "before") {
+            Side::Old
+        } else {
+            Side::New
         },
     };
     JsonbText(restore::restore(&request, &all()))

@@ -25,10 +25,10 @@ FROM pg_extension WHERE extname = 'community_core'";
 
 /// Replaces the hint of an error about a trigger, if a later release than this library has written the triggers.
 pub fn explain(error: ErrorReport) -> ErrorReport {
-    match catalog::latest::<bool>(IS_OUTDATED, &[env!("CARGO_PKG_VERSION").into()]) == [true] {
-        true => error.set_hint(
-            "Reconnect: this session has the library from before ALTER EXTENSION UPDATE.",
-        ),
-        false => error,
+    if catalog::latest::<bool>(IS_OUTDATED, &[env!("CARGO_PKG_VERSION").into()]) == [true] {
+        error
+            .set_hint("Reconnect: this session has the library from before ALTER EXTENSION UPDATE.")
+    } else {
+        error
     }
 }

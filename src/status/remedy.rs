@@ -76,13 +76,12 @@ fn best<'a>(own: &Row, rows: &'a [Row]) -> Option<&'a Row> {
     // Enabling a trigger is no remedy for an engine that has lost its log, too.
     let of_damage = || {
         let mut related = ABOUT_ATTACHMENTS.into_iter().flat_map(of).filter(shares);
-        related.find(|other| match is_only_off(own) {
-            true => {
+        related.find(|other| {
+            if is_only_off(own) {
                 own.check == "trigger_off"
                     && !is_only_off(other)
                     && other.causes.iter().all(|cause| cause.remedy().is_none())
-            }
-            false => {
+            } else {
                 own.check == "attachment"
                     && (other.causes == own.causes || other.check == "audit_protection")
             }

@@ -96,9 +96,10 @@ impl Term<'_> {
         let sequence = |lexemes: &Vec<(String, u16)>| {
             let mut text = format!("'{}'", lexemes.first()?.0);
             for ((_, before), (lexeme, position)) in lexemes.iter().zip(&lexemes[1..]) {
-                text += &match is_phrase {
-                    true => format!(" <{}> '{lexeme}'", position.saturating_sub(*before)),
-                    false => format!(" & '{lexeme}'"),
+                text += &if is_phrase {
+                    format!(" <{}> '{lexeme}'", position.saturating_sub(*before))
+                } else {
+                    format!(" & '{lexeme}'")
                 };
             }
             Some(text)

@@ -148,9 +148,10 @@ impl Hooks for Benchmark {
     }
 
     fn owned_relations(&self, table: &Table) -> Vec<Oid> {
-        match self.is_main() {
-            true => self.relations_of_owner(table),
-            false => Vec::new(),
+        if self.is_main() {
+            self.relations_of_owner(table)
+        } else {
+            Vec::new()
         }
     }
 
@@ -213,14 +214,15 @@ impl Hooks for Benchmark {
                 "people whom benchmark {view} published under \"{label}\" rest for 30 days"
             );
         }
-        match step
+        if step
             .uses
             .relations
             .iter()
             .any(|used| step.relations.contains(used))
         {
-            true => Unseen::Values,
-            false => Unseen::Nothing,
+            Unseen::Values
+        } else {
+            Unseen::Nothing
         }
     }
 

@@ -87,9 +87,10 @@ pub fn inspect(table: &Table, pair: &CanonicalPair, less: &str) {
         let mut others = other_columns(table, pair);
         let key = table.primary_key();
         others.retain(|column| !key.contains(column));
-        let warning = match others.is_empty() {
-            true => errors::rows_turn(&name, &found),
-            false => errors::columns_stay(&name, &found, &listed(&others)),
+        let warning = if others.is_empty() {
+            errors::rows_turn(&name, &found)
+        } else {
+            errors::columns_stay(&name, &found, &listed(&others))
         };
         warning.report(PgLogLevel::WARNING);
     }

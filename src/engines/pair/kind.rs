@@ -185,9 +185,10 @@ impl Hooks for MutualChoice {
     /// Nothing binds a side table in another schema. People's choices must not stop making matches unnoticed.
     fn on_loss(&self, table: &Table) -> Loss {
         let has_matches = table.beside(&self.schema, &self.matches).find().is_some();
-        match has_matches && self.side(table).is_none() {
-            true => Loss::Suspend,
-            false => Loss::Detach,
+        if has_matches && self.side(table).is_none() {
+            Loss::Suspend
+        } else {
+            Loss::Detach
         }
     }
 

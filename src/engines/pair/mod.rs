@@ -60,9 +60,10 @@ fn rebuild_mutual_choice(
     make_matches: default!(Option<bool>, "true"),
 ) -> bool {
     let choices = required(choices, "choices").oid();
-    let matching = match required(make_matches, "make_matches") {
-        true => mutual_choice::Matching::All,
-        false => mutual_choice::Matching::Nothing,
+    let matching = if required(make_matches, "make_matches") {
+        mutual_choice::Matching::All
+    } else {
+        mutual_choice::Matching::Nothing
     };
     mutual_choice::rebuild(choices, matching)
 }

@@ -145,9 +145,10 @@ fn match_before_rebuild(
         latest_snapshot::run(&insert_matches(names, pairs));
     }
     let said = source(names, &names.choices, "true");
-    match unseen.is_some() || matching == Matching::Nothing {
-        true => set_flags(names, &said),
-        false => upsert(names, &said),
+    if unseen.is_some() || matching == Matching::Nothing {
+        set_flags(names, &said)
+    } else {
+        upsert(names, &said)
     }
 }
 

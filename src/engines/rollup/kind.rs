@@ -30,9 +30,10 @@ impl Kind for Rollups {
     }
 
     fn triggers(&self) -> Vec<Definition> {
-        match self.counters.is_empty() {
-            true => Vec::new(),
-            false => Definition::around_all_writes(CHILD),
+        if self.counters.is_empty() {
+            Vec::new()
+        } else {
+            Definition::around_all_writes(CHILD)
         }
     }
 

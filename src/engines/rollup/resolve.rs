@@ -124,9 +124,10 @@ fn key(child: &PgRelation, reference: &str, parent: &PgRelation, key: &str) -> K
         })
     };
     // Equal keys are one group of children only if they compare as the parent's do.
-    let collation = match key.collation == reference.collation {
-        true => String::new(),
-        false => collate(key.collation),
+    let collation = if key.collation == reference.collation {
+        String::new()
+    } else {
+        collate(key.collation)
     };
     let hash = |column: &Column| match catalog::base_type(column.type_oid) {
         base if INTEGERS.contains(&base) => pg_sys::INT8OID,
@@ -239,20 +240,21 @@ fn figure(
             }
             _ => Method::Look,
         },
-        children: match kind.picks() {
-            true => siblings.first(&scan, fit(&scan)),
-            false => siblings.all(),
+        children: if kind.picks() {
+            siblings.first(&scan, fit(&scan))
+        } else {
+            siblings.all()
         },
         filter: counter.filter.clone(),
         condition,
-        order: match scan.is_empty() {
+        order: if scan.is_empty() {
             // All children of a parent have the same value.
-            true => format!("t.{}", keys[0].child),
-            false => scan
-                .iter()
+            format!("t.{}", keys[0].child)
+        } else {
+            scan.iter()
                 .map(|key| key.sql(false))
                 .collect::<Vec<_>>()
-                .join(", "),
+                .join(", ")
         },
         inputs: [&value].into_iter().chain(order_inputs).cloned().collect(),
         start: start_of(counter, parent),
@@ -358,9 +360,10 @@ pub fn constant_default(parent: &PgRelation, column: &str) -> Option<String> {
 
 /// Returns the figure of a parent without children, unless it is NULL.
 pub fn start_of(counter: &Rollup, parent: &PgRelation) -> Option<String> {
-    match counter.kind.starts_at_zero() {
-        true => Some("0".to_owned()),
-        false => constant_default(parent, &counter.column),
+    if counter.kind.starts_at_zero() {
+        Some("0".to_owned())
+    } else {
+        constant_default(parent, &counter.column)
     }
 }
 

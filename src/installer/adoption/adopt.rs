@@ -148,9 +148,10 @@ impl Former {
             .find(|grant| grant.privilege == "SELECT" && grant.is_for_app_role());
         let grantee = reading.map(|grant| grant.role);
         let leak = addresses::leak(module, usage, grantee)?;
-        let effect = match grantee.is_some() || self.is_new(usage) {
-            true => Effect::Stop(PgSqlErrorCode::ERRCODE_INSUFFICIENT_PRIVILEGE),
-            false => Effect::Warn,
+        let effect = if grantee.is_some() || self.is_new(usage) {
+            Effect::Stop(PgSqlErrorCode::ERRCODE_INSUFFICIENT_PRIVILEGE)
+        } else {
+            Effect::Warn
         };
         let column = FactKey::of(ObjectKind::Column, usage.table, addresses::COLUMN);
         Some(effect.of(&column, format!("{leak}. {}", addresses::REMEDY)))

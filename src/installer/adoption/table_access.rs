@@ -44,9 +44,10 @@ impl Access {
     }
 
     pub fn default_for(usage: TableUsage) -> Access {
-        match own_columns(usage).is_empty() {
-            true => Access::Given,
-            false => Access::Withheld,
+        if own_columns(usage).is_empty() {
+            Access::Given
+        } else {
+            Access::Withheld
         }
     }
 
@@ -100,9 +101,10 @@ pub fn decide(
             definition: made,
             ..usage
         };
-        match earlier.openings().is_empty() {
-            true => Access::default_for(usage),
-            false => Access::Given,
+        if earlier.openings().is_empty() {
+            Access::default_for(usage)
+        } else {
+            Access::Given
         }
     });
     let names: Vec<_> = openings.iter().map(|key| key.to_string()).collect();
@@ -183,11 +185,10 @@ pub fn exposure(usage: TableUsage, before: &Description) -> Option<String> {
 
 /// Returns the end of a sentence about tenancy's `profiles`, whose column `role` the application may use for its own admins.
 pub fn admin_warning(usage: TableUsage) -> &'static str {
-    match usage.table == "profiles" && usage.is_of_tenancy() {
-        true => {
-            "; while the table is open, anybody can get the role admin in it by creating an organization"
-        }
-        false => "",
+    if usage.table == "profiles" && usage.is_of_tenancy() {
+        "; while the table is open, anybody can get the role admin in it by creating an organization"
+    } else {
+        ""
     }
 }
 

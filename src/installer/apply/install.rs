@@ -36,9 +36,10 @@ pub fn install(module: &'static Module, schema: &str, part: Option<&str>) {
         let installed = prepare(module, schema);
         registry::lock(schema);
         let parts = wanted_parts(module, installed, wanted);
-        let module_run = match installed == Some(parts) {
-            true => migration::start_run(module, schema, parts),
-            false => Some(ModuleRun::start(schema, RunKind::Installation)),
+        let module_run = if installed == Some(parts) {
+            migration::start_run(module, schema, parts)
+        } else {
+            Some(ModuleRun::start(schema, RunKind::Installation))
         };
         bring_about(module, schema, parts);
         if let Some(module_run) = module_run {

@@ -142,18 +142,21 @@ impl Description {
         let in_json = |identifier: &str| identifier.replace('"', "\\\"");
         let [old_private, new_private] = [from, to].map(|names| in_json(&names.private));
         let [old_identifier, new_identifier] = [from, to].map(|names| in_json(&names.identifier));
-        let replace = |text: String, name: &str| match text.contains(&from.raw) {
-            true => holes::substitute(
-                &text,
-                &[
-                    (&from.private, &to.private),
-                    (&from.identifier, &to.identifier),
-                    (&old_private, &new_private),
-                    (&old_identifier, &new_identifier),
-                    (&from.raw, name),
-                ],
-            ),
-            false => text,
+        let replace = |text: String, name: &str| {
+            if text.contains(&from.raw) {
+                holes::substitute(
+                    &text,
+                    &[
+                        (&from.private, &to.private),
+                        (&from.identifier, &to.identifier),
+                        (&old_private, &new_private),
+                        (&old_identifier, &new_identifier),
+                        (&from.raw, name),
+                    ],
+                )
+            } else {
+                text
+            }
         };
         let bare = |text| replace(text, &to.raw);
         let literal = to.raw.replace('\'', "''");

@@ -37,9 +37,10 @@ impl Script {
         let (mut tables, mut private_tables) = (Vec::new(), Vec::new());
         for statement in &statements {
             if let StatementKind::CreateTable { table, schema } = &statement.kind {
-                match quote_ident(schema) == names.private {
-                    true => private_tables.push(table.clone()),
-                    false => tables.push(table.clone()),
+                if quote_ident(schema) == names.private {
+                    private_tables.push(table.clone())
+                } else {
+                    tables.push(table.clone())
                 }
             }
         }

@@ -72,9 +72,10 @@ fn first_batch() -> bool {
         record,
         &[schema.as_str().into(), ordinal.into(), position.into()],
     );
-    module_run.end(match pending(&schema).is_empty() {
-        true => Ending::Finished,
-        false => Ending::Paused,
+    module_run.end(if pending(&schema).is_empty() {
+        Ending::Finished
+    } else {
+        Ending::Paused
     });
     true
 }

@@ -168,9 +168,10 @@ impl OwnChanges {
     /// Names the objects that both the owner and the release have changed.
     pub fn warn(&self, module: &str, schema: &str) {
         for key in &self.contested {
-            let warning = match self.kept.contains(key) {
-                true => error::module::own_change_kept(&key.to_string(), module, schema),
-                false => error::module::own_change_replaced(&key.to_string(), schema),
+            let warning = if self.kept.contains(key) {
+                error::module::own_change_kept(&key.to_string(), module, schema)
+            } else {
+                error::module::own_change_replaced(&key.to_string(), schema)
             };
             warning.report(PgLogLevel::WARNING);
         }

@@ -40,9 +40,10 @@ pub fn own(table: Oid, column: &Column) -> Option<String> {
 
 /// Returns the default of a column, or else that of its domain, as SQL.
 pub fn effective(table: Oid, column: &Column) -> Option<String> {
-    match column.has_default {
-        true => own(table, column),
-        false => latest(DOMAIN_DEFAULT, &[column.type_oid.into()]).pop(),
+    if column.has_default {
+        own(table, column)
+    } else {
+        latest(DOMAIN_DEFAULT, &[column.type_oid.into()]).pop()
     }
 }
 

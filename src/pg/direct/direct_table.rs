@@ -101,9 +101,10 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
         // SAFETY: `write` has filled the slot with a row of the table. The setting has no hook.
         self.write(row, default, || unsafe {
             let insert = || pg_sys::ExecSimpleRelationInsert(target, state, new);
-            match self.is_plain() {
-                true => with_variable(&raw mut pg_sys::gin_pending_list_limit, PENDING_KB, insert),
-                false => insert(),
+            if self.is_plain() {
+                with_variable(&raw mut pg_sys::gin_pending_list_limit, PENDING_KB, insert)
+            } else {
+                insert()
             }
         });
     }

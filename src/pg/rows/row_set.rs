@@ -124,11 +124,12 @@ impl RowSet {
             let size = size_of::<pg_sys::EphemeralNamedRelationData>();
             let relation = pg_sys::palloc0(size).cast::<pg_sys::EphemeralNamedRelationData>();
             (*relation).md.name = pg_sys::pnstrdup(name.as_ptr().cast(), name.len());
-            match self.is_own {
+            if self.is_own {
                 // Copied rows have NULLs in NOT NULL columns. JIT-compiled code trusts that constraint, and would read the
                 // later columns at wrong offsets. The copy of a descriptor has no constraints.
-                true => (*relation).md.tupdesc = pg_sys::CreateTupleDescCopy(self.table.rd_att),
-                false => (*relation).md.reliddesc = self.table.oid(),
+                (*relation).md.tupdesc = pg_sys::CreateTupleDescCopy(self.table.rd_att)
+            } else {
+                (*relation).md.reliddesc = self.table.oid()
             }
             (*relation).md.enrtype = pg_sys::EphemeralNameRelationType::ENR_NAMED_TUPLESTORE;
             (*relation).md.enrtuples = self.count() as f64;
@@ -199,10 +200,11 @@ pub(in crate::pg) struct Copier {
 
 impl Copier {
     pub fn new(from: &PgRelation, to: pg_sys::Oid, columns: &[String]) -> Copier {
-        let to = match to == from.oid() {
+        let to = if to == from.oid() {
             // SAFETY: the relation is open, so it exists and is locked. Locking it again would cost more than to copy a row.
-            true => unsafe { PgRelation::open(to) },
-            false => catalog::open(to),
+            unsafe { PgRelation::open(to) }
+        } else {
+            catalog::open(to)
         };
         let column = |name: &String| {
             let copy = catalog::stored(&catalog::column(&to, name));
@@ -215,9 +217,10 @@ impl Copier {
     /// Copies the new row of an AFTER ROW trigger on the source.
     pub fn copy_new_row(&self, trigger: &PgTrigger) -> Vec<u8> {
         let data = trigger.trigger_data();
-        let slot = match data.tg_newslot.is_null() {
-            true => data.tg_trigslot,
-            false => data.tg_newslot,
+        let slot = if data.tg_newslot.is_null() {
+            data.tg_trigslot
+        } else {
+            data.tg_newslot
         };
         // SAFETY: the slots of a row trigger hold rows of its table.
         unsafe { self.copy(slot) }

@@ -26,16 +26,18 @@ pub fn run_trigger(
         error::raise(error::protect::not_a_trigger());
     };
     let event = trigger.event();
-    let mark = match event.fired_before() && event.fired_by_insert() {
-        true => std::ptr::dangling_mut(),
-        false => std::ptr::null_mut(),
+    let mark = if event.fired_before() && event.fired_by_insert() {
+        std::ptr::dangling_mut()
+    } else {
+        std::ptr::null_mut()
     };
     // SAFETY: `ExecCallTriggerFunc` passes an `flinfo` of the result relation. Its `fn_extra` starts as NULL and belongs to
     // the called function. Nothing dereferences the mark.
     let previous = unsafe { std::mem::replace(&mut (*(*call).flinfo).fn_extra, mark) };
-    let kind = match event.fired_by_update() && !previous.is_null() {
-        true => WriteKind::Upsert,
-        false => WriteKind::Plain,
+    let kind = if event.fired_by_update() && !previous.is_null() {
+        WriteKind::Upsert
+    } else {
+        WriteKind::Plain
     };
     let row = work(&trigger, kind).and_then(PgHeapTuple::into_trigger_datum);
     // A trigger returns no row as a null pointer, never as SQL's NULL.

@@ -46,9 +46,10 @@ fn push(engine: &'static str, table: Oid, statement: Option<(Oid, u32)>) {
 pub fn command() -> CommandId {
     // SAFETY: the active snapshot is read only if there is one.
     unsafe {
-        match pg_sys::ActiveSnapshotSet() {
-            true => (*pg_sys::GetActiveSnapshot()).curcid,
-            false => pg_sys::GetCurrentCommandId(false),
+        if pg_sys::ActiveSnapshotSet() {
+            (*pg_sys::GetActiveSnapshot()).curcid
+        } else {
+            pg_sys::GetCurrentCommandId(false)
         }
     }
 }

@@ -324,9 +324,10 @@ unsafe fn object(kind: Object::Type, name: *mut Node) -> Option<Target> {
                 last_name((*name.cast::<pg_sys::ObjectWithArgs>()).objname).map(Target::Function)
             }
             Object::OBJECT_TYPE | Object::OBJECT_DOMAIN => {
-                let name = match is_a(name, NodeTag::T_TypeName) {
-                    true => name.cast(),
-                    false => pg_sys::makeTypeNameFromNameList(name.cast()),
+                let name = if is_a(name, NodeTag::T_TypeName) {
+                    name.cast()
+                } else {
+                    pg_sys::makeTypeNameFromNameList(name.cast())
                 };
                 let oid = pg_sys::LookupTypeNameOid(null_mut(), name, true);
                 (oid != Oid::INVALID).then_some(Target::Type(oid))

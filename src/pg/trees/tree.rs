@@ -88,12 +88,13 @@ unsafe fn term(node: *mut Node) -> Term {
                 }
                 let is_equality = is_builtin(test.opno)
                     && text(pg_sys::get_opname(test.opno)).as_deref() == Some("=");
-                match test.useOr && is_equality && is_a(list, NodeTag::T_ArrayExpr) {
-                    true => Term::OneOf(
+                if test.useOr && is_equality && is_a(list, NodeTag::T_ArrayExpr) {
+                    Term::OneOf(
                         Box::new(term(arguments[0])),
                         terms((*list.cast::<pg_sys::ArrayExpr>()).elements),
-                    ),
-                    false => Term::Other,
+                    )
+                } else {
+                    Term::Other
                 }
             }
             NodeTag::T_BoolExpr => match &*node.cast::<pg_sys::BoolExpr>() {

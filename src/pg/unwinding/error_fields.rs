@@ -32,9 +32,10 @@ const ESCAPED: &AsciiSet = &CONTROLS.add(b'%').add(SEPARATOR);
 
 fn pack(error: &mut ErrorData) -> CString {
     // pgrx would send a detail that stays in the error.
-    let row = match row_detail::is_printed_as_owner(error) {
-        true => std::mem::take(&mut error.detail),
-        false => null_mut(),
+    let row = if row_detail::is_printed_as_owner(error) {
+        std::mem::take(&mut error.detail)
+    } else {
+        null_mut()
     };
     let fields = [
         ('R', error.funcname),

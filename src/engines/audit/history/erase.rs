@@ -93,10 +93,11 @@ pub fn all_readers(table: Oid) -> Vec<Rc<Reader>> {
         .filter(|log| Some(*log) != present)
         .filter(has_left);
     readers.extend(former.map(|log| Reader::new(table, Some(log), &names).into()));
-    match readers.is_empty() {
+    if readers.is_empty() {
         // This raises the error that the table is not recorded.
-        true => vec![Reader::of(table, None)],
-        false => readers,
+        vec![Reader::of(table, None)]
+    } else {
+        readers
     }
 }
 

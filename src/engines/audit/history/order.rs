@@ -68,9 +68,10 @@ fn in_order(record: &Record, mut changes: Vec<Entry>) -> Vec<Entry> {
 pub fn order(reader: &Reader, changes: &mut [Entry], end: Option<Option<&Image>>) {
     // A sequence numbers an entry while the row is locked. A time can be only the start of a transaction.
     let is_numbered = reader.log.key_type() == KeyType::Integer;
-    match is_numbered {
-        true => changes.sort_by_cached_key(|change| change.id.parse::<i64>().ok()),
-        false => changes.sort_by_key(|change| change.origin.time),
+    if is_numbered {
+        changes.sort_by_cached_key(|change| change.id.parse::<i64>().ok())
+    } else {
+        changes.sort_by_key(|change| change.origin.time)
     }
     // Partial images cannot link transactions. The numbers or exact times of their entries order those.
     if reader.partial_until().is_some() && (is_numbered || reader.layout.has_exact_times()) {

@@ -264,9 +264,12 @@ impl Reader {
     }
 
     fn is_wanted(&self) -> String {
-        let test = |source: Source| match self.can_compare(source.clone()) {
-            true => self.layout.is_among(source),
-            false => "false".to_owned(),
+        let test = |source: Source| {
+            if self.can_compare(source.clone()) {
+                self.layout.is_among(source)
+            } else {
+                "false".to_owned()
+            }
         };
         [Source::Key, Source::OldKey].map(test).join(" OR ")
     }

@@ -34,9 +34,10 @@ impl Record {
     pub fn unparsed_changes(&self) -> Vec<Entry<StoredJsonb>> {
         let changes = self.read();
         // A log that was rewritten after the snapshot looks empty, so only an empty result is in doubt.
-        match changes.is_empty() {
-            true => rewrite::reading(&[self.reader.log.table], || self.read()),
-            false => changes,
+        if changes.is_empty() {
+            rewrite::reading(&[self.reader.log.table], || self.read())
+        } else {
+            changes
         }
     }
 

@@ -46,9 +46,10 @@ impl Bytes {
             || kind == pg_sys::TYPTYPE_DOMAIN
                 && first_argument
                     .is_some_and(|taken| PgType::of(taken).kind == pg_sys::TYPTYPE_PSEUDO);
-        match writes_oids || cannot_send {
-            true => Bytes::Text,
-            false => Bytes::Sent(send, quote_qualified(&schema, &name)),
+        if writes_oids || cannot_send {
+            Bytes::Text
+        } else {
+            Bytes::Sent(send, quote_qualified(&schema, &name))
         }
     }
 

@@ -112,9 +112,10 @@ impl Shape {
                 else {
                     return;
                 };
-                match is_typed {
-                    true => lacking_in_typed = lacking_in_typed.max(count),
-                    false => self.has_untyped_entries = true,
+                if is_typed {
+                    lacking_in_typed = lacking_in_typed.max(count)
+                } else {
+                    self.has_untyped_entries = true
                 }
                 for &place in &self.latest[..count] {
                     let value = values[place]

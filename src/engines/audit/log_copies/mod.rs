@@ -113,13 +113,14 @@ impl Recorded {
         }
         let others: Vec<_> = exclude.iter().filter(|other| *other != column).collect();
         // Without a log, an empty list would keep the exclusions.
-        let arguments = match others.is_empty() {
-            true => format!(
+        let arguments = if others.is_empty() {
+            format!(
                 "{}, mapping => {}",
                 quote_literal(&self.table.beside(schema, log).to_string()),
                 document(mapping)
-            ),
-            false => format!("exclude => {}", text_array(others)),
+            )
+        } else {
+            format!("exclude => {}", text_array(others))
         };
         Some(format!(
             "audit_changes({}, {arguments})",

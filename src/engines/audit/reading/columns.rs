@@ -44,13 +44,14 @@ impl ColumnHistory {
     /// Returns the name that a column of one version has in another.
     pub fn name(&self, name: String, from: usize, to: usize) -> Option<String> {
         let mut changes = self.0[from.min(to)..from.max(to)].iter();
-        match from < to {
-            true => changes.try_fold(name, |name, Migration { change, .. }| {
+        if from < to {
+            changes.try_fold(name, |name, Migration { change, .. }| {
                 follow(name, &change.before, &change.after)
-            }),
-            false => changes.try_rfold(name, |name, Migration { change, .. }| {
+            })
+        } else {
+            changes.try_rfold(name, |name, Migration { change, .. }| {
                 follow(name, &change.after, &change.before)
-            }),
+            })
         }
     }
 

@@ -143,9 +143,10 @@ impl KeyReader {
             .iter()
             .map(|value| value.as_str().map_or(value.to_string(), str::to_owned))
             .collect();
-        match texts.len() == self.columns.len() && !texts.iter().any(|text| text.contains('\0')) {
-            true => texts,
-            false => wrong(),
+        if texts.len() == self.columns.len() && !texts.iter().any(|text| text.contains('\0')) {
+            texts
+        } else {
+            wrong()
         }
     }
 }

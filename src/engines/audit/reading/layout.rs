@@ -155,9 +155,10 @@ impl EntryLayout {
         let Some(name) = self.time_column() else {
             return "NULL::pg_catalog.timestamptz".to_owned();
         };
-        match self.is_recorded && self.log.type_of(name) == Some("timestamp without time zone") {
-            true => format!("({} AT TIME ZONE 'UTC')", of_log(name)),
-            false => format!("{}::pg_catalog.timestamptz", of_log(name)),
+        if self.is_recorded && self.log.type_of(name) == Some("timestamp without time zone") {
+            format!("({} AT TIME ZONE 'UTC')", of_log(name))
+        } else {
+            format!("{}::pg_catalog.timestamptz", of_log(name))
         }
     }
 

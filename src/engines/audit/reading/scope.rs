@@ -115,13 +115,14 @@ impl LogScope {
         let is_whole_log = log.table == target;
         let last_note = note::last(&log);
         let notes = notes::of(&log);
-        let tables = match is_whole_log {
-            true => all_tables(&log, &notes),
-            false => vec![ListedTable::new(
+        let tables = if is_whole_log {
+            all_tables(&log, &notes)
+        } else {
+            vec![ListedTable::new(
                 Table::existing(target),
                 store::read(target),
                 &notes,
-            )],
+            )]
         };
         let recordings = tables.iter().filter_map(|one| one.recording.as_ref());
         let mut mappings: Vec<_> = recordings.map(|one| one.mapping.clone()).collect();

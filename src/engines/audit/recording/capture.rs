@@ -261,12 +261,13 @@ fn settings(table: &PgRelation) -> Vec<(&'static CStr, &'static str)> {
         pg_sys::TIMESTAMPOID,
         pg_sys::TIMESTAMPTZOID,
     ];
-    match columns::all(table.oid())
+    if columns::all(table.oid())
         .iter()
         .all(|column| COMMON.contains(&column.type_oid))
     {
-        true => DATE_SETTINGS.to_vec(),
-        false => ENTRY_SETTINGS.clone(),
+        DATE_SETTINGS.to_vec()
+    } else {
+        ENTRY_SETTINGS.clone()
     }
 }
 

@@ -108,9 +108,10 @@ impl Description {
                 .chain(&before.key)
                 .any(|(own, _)| own == number)
         };
-        let converted = match converted.len() == gaps.len() && !converted.iter().any(is_key) {
-            true => lookup::column_names(table, &converted),
-            false => Vec::new(),
+        let converted = if converted.len() == gaps.len() && !converted.iter().any(is_key) {
+            lookup::column_names(table, &converted)
+        } else {
+            Vec::new()
         };
         let details = gaps.into_iter().map(|(_, detail)| detail).chain(renames);
         let detail = Vec::from_iter(details).join(", ");

@@ -317,9 +317,10 @@ impl Entries {
         if let Some(length) = field.length.filter(|length| *length >= HASH_LENGTH) {
             limits.push(format!("length(({key})::text) > {length}"));
         }
-        match !limits.is_empty() && self.columns.iter().any(may_be_long) {
-            true => hashed_if(&limits.join(" OR "), &key),
-            false => key,
+        if !limits.is_empty() && self.columns.iter().any(may_be_long) {
+            hashed_if(&limits.join(" OR "), &key)
+        } else {
+            key
         }
     }
 
@@ -332,9 +333,10 @@ impl Entries {
                     Input::Image(own, source) if *own == side => format!("\"audit {source}\""),
                     _ => return None,
                 };
-                Some(match variant.is_one {
-                    true => format!("${} AS {name}", ARGUMENTS + number),
-                    false => format!("c.p{number} AS {name}"),
+                Some(if variant.is_one {
+                    format!("${} AS {name}", ARGUMENTS + number)
+                } else {
+                    format!("c.p{number} AS {name}")
                 })
             });
             format!(
@@ -343,12 +345,13 @@ impl Entries {
                 alias(side)
             )
         });
-        match variant.is_one {
-            true => format!("FROM {old}, {new}"),
-            false => format!(
+        if variant.is_one {
+            format!("FROM {old}, {new}")
+        } else {
+            format!(
                 "FROM {} c, LATERAL {old}, LATERAL {new}",
                 ROWS.to_string_lossy()
-            ),
+            )
         }
     }
 

@@ -55,12 +55,13 @@ impl GeometryType {
     }
 
     fn any(&self, value: &str, test: impl Fn(&str) -> String) -> String {
-        match self.is_array {
-            true => format!(
+        if self.is_array {
+            format!(
                 "EXISTS (SELECT FROM unnest({value}) g (shape) WHERE {})",
                 test("g.shape")
-            ),
-            false => test(value),
+            )
+        } else {
+            test(value)
         }
     }
 }

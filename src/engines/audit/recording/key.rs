@@ -74,12 +74,13 @@ pub fn lapses(recordings: &[OwnRecording]) -> Vec<Lapse> {
             .collect::<Vec<_>>()
             .join(", ");
         let add = format!("ALTER TABLE {} ADD PRIMARY KEY", table.name);
-        let (effect, hint) = match columns.is_empty() {
-            true => (
+        let (effect, hint) = if columns.is_empty() {
+            (
                 "its entries cannot name their rows",
                 "SELECT 'Add a primary key.'".to_owned(),
-            ),
-            false => ("its changes cannot be undone", format!("{add} ({columns})")),
+            )
+        } else {
+            ("its changes cannot be undone", format!("{add} ({columns})"))
         };
         lapses.push(Lapse {
             object: table.name.to_string(),

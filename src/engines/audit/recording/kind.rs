@@ -176,9 +176,10 @@ impl Hooks for Recording {
     }
 
     fn before_switch(&self, table: &Table, triggers: &[&str], is_on: bool) {
-        let (cause, state) = match is_on {
-            true => (Cause::TriggersOn, "on"),
-            false => (Cause::TriggersOff, "off"),
+        let (cause, state) = if is_on {
+            (Cause::TriggersOn, "on")
+        } else {
+            (Cause::TriggersOff, "off")
         };
         gap::seal(
             table,

@@ -155,9 +155,10 @@ pub fn attach(table: Oid, request: RecordingRequest, is_rollup: &leaks::RollupTe
         catalog::require_owner(&catalog::open(table));
     }
     let write = || store::write(table, &recording);
-    match is_continued {
-        true => description::noting(table, write),
-        false => gap::quietly(write),
+    if is_continued {
+        description::noting(table, write)
+    } else {
+        gap::quietly(write)
     }
     leaks::warn_of_late_exclusions(&Table::existing(table), before, is_rollup);
 }

@@ -45,9 +45,10 @@ impl Bookkeeping {
         let mut words = words(name);
         if is_timestamp || base_type == pg_sys::DATEOID {
             words.retain(|word| !["at", "on", "date", "time", "last"].contains(&word.as_str()));
-            return match words == ["updated"] || words == ["modified"] {
-                true => Some(Bookkeeping::SaveTime),
-                false => is_timestamp.then_some(Bookkeeping::TriggerTime),
+            return if words == ["updated"] || words == ["modified"] {
+                Some(Bookkeeping::SaveTime)
+            } else {
+                is_timestamp.then_some(Bookkeeping::TriggerTime)
             };
         }
         if words == ["lock", "version"] && INTEGERS.contains(&base_type) {

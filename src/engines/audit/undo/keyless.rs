@@ -33,15 +33,14 @@ pub fn count(
             || base_type == pg_sys::UUIDOID
             || mapping::is_string(base_type);
         // An index can serve the first form. The second suits every type and NULL, and a hash join can serve it.
-        match is_simple
+        if is_simple
             && writes
                 .iter()
                 .all(|write| write.wanted.get(name) != Some("null"))
         {
-            true => format!("r.{quoted} = k.{quoted}"),
-            false => {
-                format!("coalesce(r.{quoted}::text, 'null') = coalesce(k.{quoted}::text, 'null')")
-            }
+            format!("r.{quoted} = k.{quoted}")
+        } else {
+            format!("coalesce(r.{quoted}::text, 'null') = coalesce(k.{quoted}::text, 'null')")
         }
     };
     let mut sql = format!("SELECT count(*) FROM {} r", target.name);

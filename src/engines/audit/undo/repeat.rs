@@ -38,9 +38,10 @@ pub fn remember(log: Oid, name: TransactionName) {
             undone.by.clear();
         }
         // A transaction that undoes itself takes its earlier undos back. It may write more, and undo that too.
-        match is_running {
-            true => undone.by.retain(|(other, _), _| *other != log),
-            false => undone.by.extend([((log, name), by)]),
+        if is_running {
+            undone.by.retain(|(other, _), _| *other != log)
+        } else {
+            undone.by.extend([((log, name), by)])
         }
     });
 }

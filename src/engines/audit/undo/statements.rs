@@ -187,9 +187,10 @@ impl UndoCommand<'_> {
         let value = |name: &String| {
             let column = &target.columns[name];
             // An image has the same null for both kinds.
-            match column.is_json() && !column.is_nullable {
-                true => format!("coalesce(v.{}, 'null')", quote_ident(name)),
-                false => format!("v.{}", quote_ident(name)),
+            if column.is_json() && !column.is_nullable {
+                format!("coalesce(v.{}, 'null')", quote_ident(name))
+            } else {
+                format!("v.{}", quote_ident(name))
             }
         };
         let names = columns

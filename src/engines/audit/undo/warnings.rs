@@ -33,9 +33,10 @@ pub fn of_fills(target: &UndoTarget, writes: &[UndoWrite], overrides: &PackedRow
         .filter(|(name, column)| !column.is_computed() && !overrides.has(name))
     {
         if inserts().any(|write| !write.wanted.has(name)) {
-            let reason = match column.is_excluded {
-                true => "it is excluded from the recording",
-                false => "the entries are older than the column or its recording",
+            let reason = if column.is_excluded {
+                "it is excluded from the recording"
+            } else {
+                "the entries are older than the column or its recording"
             };
             errors::default_taken(&target.name, name, reason).report(PgLogLevel::WARNING);
         } else if column.is_excluded && !column.is_stamp() && inserts().next().is_some() {

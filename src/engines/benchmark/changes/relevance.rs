@@ -80,9 +80,12 @@ impl Relevance {
         };
         let is_consent_table = spec.holds == Holds::Consent;
         let mut of_source = consent.and_then(|consent| consent.source_inputs.columns_of(oid));
-        let of_consent = consent.and_then(|consent| match consent.inputs.is_opaque {
-            true => Some(all()),
-            false => consent.inputs.columns_of(oid),
+        let of_consent = consent.and_then(|consent| {
+            if consent.inputs.is_opaque {
+                Some(all())
+            } else {
+                consent.inputs.columns_of(oid)
+            }
         });
         let bears_on_consent = of_consent.is_some();
         // `watch` can name a table that the source reads in a way that its query does not show.

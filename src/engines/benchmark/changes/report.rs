@@ -200,9 +200,10 @@ impl Reporter {
             ),
             hide: Statement::new(sql(HIDE), &[id_type.oid()]),
             hide_if_outdated: Statement::new(
-                sql(match benchmark.has_series() {
-                    true => HIDE_IF_OUTDATED_IN_SERIES,
-                    false => HIDE_IF_OUTDATED,
+                sql(if benchmark.has_series() {
+                    HIDE_IF_OUTDATED_IN_SERIES
+                } else {
+                    HIDE_IF_OUTDATED
                 }),
                 &[id_type.oid(), pg_sys::BOOLOID],
             ),

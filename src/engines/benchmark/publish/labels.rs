@@ -180,9 +180,10 @@ impl Census {
         if is_monthly && self.dimensions > 2 {
             passes.push(Pass::FirstBlocksFromAny(0));
         }
-        match is_monthly {
-            true => passes.extend((1..self.dimensions).rev().map(Pass::Deserved)),
-            false => passes.push(Pass::FirstBlocks),
+        if is_monthly {
+            passes.extend((1..self.dimensions).rev().map(Pass::Deserved))
+        } else {
+            passes.push(Pass::FirstBlocks)
         }
         passes.push(Pass::FirstBlocksFromAny(2 * self.k));
         let people = self.group(Label::default()).people;

@@ -151,9 +151,10 @@ impl Refresh<'_> {
         let people = checks::ambiguous_people(name);
         if people > 0 {
             // A warning at every refresh would fill the server's log.
-            let level = match found.is_empty() {
-                true => PgLogLevel::NOTICE,
-                false => PgLogLevel::WARNING,
+            let level = if found.is_empty() {
+                PgLogLevel::NOTICE
+            } else {
+                PgLogLevel::WARNING
             };
             error::benchmark::ambiguous_people(&name.view(), people).report(level);
         }

@@ -130,9 +130,10 @@ pub fn renew(blocks: &Blocks, touched: Vec<i32>) {
         for one in label {
             let is_fit = is_fit(one);
             // An unfit block that retired for fewer changes would tell their values.
-            let changes = match one.is_reviewed {
-                true => settled_changes,
-                false => one.changed,
+            let changes = if one.is_reviewed {
+                settled_changes
+            } else {
+                one.changed
             };
             if !is_fit && changes >= blocks.k {
                 unfit.push(one.block);

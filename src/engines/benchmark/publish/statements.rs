@@ -155,8 +155,9 @@ WHERE buckets <> '{}' AND (released_at IS NULL OR reviewed_at IS NULL OR reviewe
 
 /// Returns the statement that dates the changed labels of a benchmark.
 pub fn date(name: &BenchmarkName) -> &'static str {
-    match name.layout() >= Layout::V0_3 {
-        true => DATE,
-        false => DATE_WITHOUT_REVIEW,
+    if name.layout() >= Layout::V0_3 {
+        DATE
+    } else {
+        DATE_WITHOUT_REVIEW
     }
 }

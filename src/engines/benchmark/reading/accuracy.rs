@@ -104,17 +104,16 @@ fn true_values(benchmark: &Benchmark, full: bool) -> BTreeMap<Label, Vec<(f64, i
             row.value::<Vec<i64>>(3),
         )
     };
-    let combinations = match full {
-        true => {
-            let tables = name
-                .oid(SOURCE)
-                .map(rewrite::under_view)
-                .unwrap_or_default();
-            rewrite::reading(&tables, || {
-                name.rows(&anonymous::leave_out(name, NOW), &[], read)
-            })
-        }
-        false => name.indexed_rows(AT_LAST_REFRESH, &[], read),
+    let combinations = if full {
+        let tables = name
+            .oid(SOURCE)
+            .map(rewrite::under_view)
+            .unwrap_or_default();
+        rewrite::reading(&tables, || {
+            name.rows(&anonymous::leave_out(name, NOW), &[], read)
+        })
+    } else {
+        name.indexed_rows(AT_LAST_REFRESH, &[], read)
     };
     let mut groups: BTreeMap<Label, Vec<_>> = BTreeMap::new();
     for (label, values, counts) in combinations {

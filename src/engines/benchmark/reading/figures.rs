@@ -111,9 +111,10 @@ impl Histogram {
     /// Returns the mean of the values around a quantile.
     pub fn quantile(&self, fraction: f64, k: i64) -> Option<f64> {
         let [one, other] = windows(self.people(), fraction, k)?;
-        Some(match one == other {
-            true => self.mean(one),
-            false => (self.mean(one) + self.mean(other)) / 2.0,
+        Some(if one == other {
+            self.mean(one)
+        } else {
+            (self.mean(one) + self.mean(other)) / 2.0
         })
     }
 }
@@ -136,9 +137,10 @@ fn window(people: i64, fraction: f64, k: i64) -> Option<Range<i64>> {
         return Some(median);
     }
     let centred = ((people - 1) as f64 * fraction - (k - 1) as f64 / 2.0) as i64;
-    let start = match fraction < 0.5 {
-        true => centred.min(median.start - k),
-        false => centred.max(median.end),
+    let start = if fraction < 0.5 {
+        centred.min(median.start - k)
+    } else {
+        centred.max(median.end)
     };
     let beyond = fraction.min(1.0 - fraction) * people as f64;
     (beyond >= k as f64 && start >= 0 && start + k <= people).then_some(start..start + k)

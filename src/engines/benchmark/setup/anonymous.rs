@@ -33,8 +33,9 @@ pub fn are_left_out(name: &BenchmarkName) -> bool {
 
 /// Makes `<consenting>` in a statement stand for the people who count.
 pub fn leave_out(name: &BenchmarkName, statement: &str) -> String {
-    match are_left_out(name) {
-        true => with_part(statement, "consenting", PERMANENT),
-        false => statement.to_owned(),
+    if are_left_out(name) {
+        with_part(statement, "consenting", PERMANENT)
+    } else {
+        statement.to_owned()
     }
 }

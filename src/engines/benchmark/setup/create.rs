@@ -30,18 +30,20 @@ pub fn create(definition: &Definition) {
             .unwrap_or_else(|| error::raise(error::benchmark::no_consent_table(&table)))
     });
     let is_view = lookup::is_view(consent);
-    let consent = match is_view {
-        true => catalog::open_relation(consent, pg_sys::AccessShareLock as _),
-        false => catalog::open(consent),
+    let consent = if is_view {
+        catalog::open_relation(consent, pg_sys::AccessShareLock as _)
+    } else {
+        catalog::open(consent)
     };
     catalog::require_owner(&consent);
     let columns = triggers::consent_columns(&consent);
     columns.require(&consent);
     let id_type = id_type(&consent, &columns.subject);
     require_one_spelling(consent.oid(), &columns.subject);
-    let tables = match is_view {
-        true => tables_under_view(definition, &consent, id_type),
-        false => tables_beside(definition, &consent, &columns.subject, id_type),
+    let tables = if is_view {
+        tables_under_view(definition, &consent, id_type)
+    } else {
+        tables_beside(definition, &consent, &columns.subject, id_type)
     };
     let is_unqualified = schema.is_none();
     let name = BenchmarkName {
@@ -247,9 +249,10 @@ fn watched(definition: &Definition, consent: &PgRelation, id_type: IdType) -> Ve
         let found = catalog::column(&table, subject).type_oid;
         require_id(name, subject, found, id_type);
         let mut dimensions = definition.dimensions.iter();
-        let holds = match dimensions.any(|column| catalog::has_column(&table, column)) {
-            true => Holds::Group,
-            false => Holds::Value,
+        let holds = if dimensions.any(|column| catalog::has_column(&table, column)) {
+            Holds::Group
+        } else {
+            Holds::Value
         };
         tables.push(Watched::new(&table, subject, holds));
     }

@@ -44,12 +44,13 @@ pub fn create_source(
     let series = "source.series::pg_catalog.text COLLATE pg_catalog.\"C\"";
     let dimensions =
         (definition.has_series.then(|| series.to_owned()).into_iter()).chain(dimensions);
-    let (series, is_valid) = match definition.has_series {
-        true => (
+    let (series, is_valid) = if definition.has_series {
+        (
             format!(", {series} AS series"),
             format!("{is_valid} AND pg_catalog.octet_length({series}) OPERATOR(pg_catalog.<=) 256"),
-        ),
-        false => (String::new(), is_valid.to_owned()),
+        )
+    } else {
+        (String::new(), is_valid.to_owned())
     };
     // A numeric that is too large or too small for float8 must not stop the refresh. Integers compare faster as float8.
     let rounded = "pg_catalog.round(source.value::pg_catalog.numeric, 40)::pg_catalog.float8";

@@ -191,9 +191,10 @@ impl<'a> Attribution<'a> {
                 .entry(value.concat())
                 .or_insert_with(|| !search::present(self.people, value.clone()).is_empty())
         };
-        match link.parent.is_some() || exists() {
-            true => Holder::Other,
-            false => Holder::Nobody,
+        if link.parent.is_some() || exists() {
+            Holder::Other
+        } else {
+            Holder::Nobody
         }
     }
 

@@ -90,9 +90,12 @@ pub fn note(source: DeletedFrom, old: impl Fn(&str) -> Option<String>) {
             .collect::<Vec<_>>()
     };
     // The audit engine is about to erase the entries that name an account, and they lead to the rows behind them.
-    let logs_of_parent = |table: &Table| match links.iter().any(|link| link.is_child_of(table)) {
-        true => job::erasable_logs(table, Reason::Deletion),
-        false => Vec::new(),
+    let logs_of_parent = |table: &Table| {
+        if links.iter().any(|link| link.is_child_of(table)) {
+            job::erasable_logs(table, Reason::Deletion)
+        } else {
+            Vec::new()
+        }
     };
     let discovery = source
         .people

@@ -48,12 +48,13 @@ impl Reason {
             work()
         };
         match self {
-            Reason::Deletion => {
-                attempt(work).map_err(|failure| match is_passing(sql_error_code(&failure)) {
-                    true => failure.rethrow(),
-                    false => message(&failure),
-                })
-            }
+            Reason::Deletion => attempt(work).map_err(|failure| {
+                if is_passing(sql_error_code(&failure)) {
+                    failure.rethrow()
+                } else {
+                    message(&failure)
+                }
+            }),
             _ => Ok(work()),
         }
     }
@@ -168,9 +169,10 @@ impl<'a> Discovery<'a> {
         };
         let takes = self.reason.since().map_or(link.takes(), |_| Takes::Deleted);
         let counts_live = matches!(self.reason, Reason::Request | Reason::Verification);
-        let live = match link.ended.is_none() && (takes != Takes::Deleted || counts_live) {
-            true => live_keys(visit, rows),
-            false => BTreeSet::new(),
+        let live = if link.ended.is_none() && (takes != Takes::Deleted || counts_live) {
+            live_keys(visit, rows)
+        } else {
+            BTreeSet::new()
         };
         keys.extend(live.iter().cloned());
         rows.read(&keys);

@@ -160,9 +160,10 @@ impl<'a> Job<'a> {
             let link = visit.link;
             let only_mentions =
                 link.action.is_some() && link.parent.is_none() && link.takes() == Takes::Deleted;
-            match link.is_acting() || only_mentions {
-                true => Vec::new(),
-                false => search::read_table(visit, person),
+            if link.is_acting() || only_mentions {
+                Vec::new()
+            } else {
+                search::read_table(visit, person)
             }
         });
         FoundKeys::of(links, values)

@@ -249,9 +249,10 @@ impl LoggedRows {
         let mut present = Vec::new();
         let mut periods = BTreeMap::<_, Vec<_>>::new();
         for (period, entries) in earlier {
-            let list = match period == self.logs[0].timeline().former_keys.len() {
-                true => &mut present,
-                false => periods.entry((0, period)).or_default(),
+            let list = if period == self.logs[0].timeline().former_keys.len() {
+                &mut present
+            } else {
+                periods.entry((0, period)).or_default()
             };
             list.extend(entries.into_iter().map(|entry| (0, entry)));
         }

@@ -28,9 +28,10 @@ pub fn erase_person(people: Oid, id: &str) -> Vec<(String, i64, i64)> {
     let id = person.ids.concat();
     let noted = notes::read(Some((people, &id))).pop();
     // The note of a deleted person still ends when the id returns.
-    let kind = match search::present(&key, person.ids.clone()).is_empty() {
-        true => NoteKind::Deleted,
-        false => NoteKind::RowStays,
+    let kind = if search::present(&key, person.ids.clone()).is_empty() {
+        NoteKind::Deleted
+    } else {
+        NoteKind::RowStays
     };
     let is_first_call = noted.is_none();
     let noted = noted.map(|note| note.parents).unwrap_or_default();
@@ -78,9 +79,10 @@ fn search_table(noted: &[ErasureNote]) {
     let Some(earliest) = noted.first() else {
         return;
     };
-    let reason = match earliest.since.is_finite() {
-        true => Reason::Repetition(earliest.since),
-        false => Reason::Deletion,
+    let reason = if earliest.since.is_finite() {
+        Reason::Repetition(earliest.since)
+    } else {
+        Reason::Deletion
     };
     let links = job::links(declared);
     let mut job = Job::new(&links, key, reason);

@@ -317,9 +317,10 @@ impl GoneParents<'_> {
                 .any(|(one, _)| one == value)
         });
         let mut conditions = link.entry.condition.iter();
-        match is_replaced || conditions.any(|sql| !discovery::meets(link, history, sql)) {
-            true => Err(Lead::Nobody),
-            false => Ok(value),
+        if is_replaced || conditions.any(|sql| !discovery::meets(link, history, sql)) {
+            Err(Lead::Nobody)
+        } else {
+            Ok(value)
         }
     }
 

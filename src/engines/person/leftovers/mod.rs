@@ -33,9 +33,12 @@ const UNMARK: &str =
 
 pub static CHECK: DailyCheck = DailyCheck {
     name: "find_leftovers",
-    subjects: || match defaults::all_people().is_empty() {
-        true => Vec::new(),
-        false => log_copies::logs(),
+    subjects: || {
+        if defaults::all_people().is_empty() {
+            Vec::new()
+        } else {
+            log_copies::logs()
+        }
     },
     run: count,
 };

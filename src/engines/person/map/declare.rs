@@ -71,13 +71,15 @@ fn warn_of_replaced(link: &Link) {
 /// Returns the link by which an export would read the entry's rows.
 fn link_of(table: Oid, entry: &Entry) -> Link {
     // A module's entries are about accounts, so their check needs none of the application's foreign keys.
-    let people = match module_script::is_running() {
-        true => Vec::new(),
-        false => defaults::declared(),
+    let people = if module_script::is_running() {
+        Vec::new()
+    } else {
+        defaults::declared()
     };
-    let keys = match people.is_empty() {
-        true => ForeignKeys::of_table(table),
-        false => ForeignKeys::read(),
+    let keys = if people.is_empty() {
+        ForeignKeys::of_table(table)
+    } else {
+        ForeignKeys::read()
     };
     let mut link = Link::new(Table::existing(table), entry.clone(), &keys);
     if entry.holds == Holds::Owned {

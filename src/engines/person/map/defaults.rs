@@ -205,9 +205,10 @@ impl Defaults<'_> {
                 .filter(|other| other.table == column.table)
                 .count();
             let is_shared = self.parties_of(column.table) + others > 1 && !is_own_row();
-            match is_shared {
-                true => self.add(column, holds, LinkCase::OneOfSeveral),
-                false => self.add(column, holds, LinkCase::LoneKey),
+            if is_shared {
+                self.add(column, holds, LinkCase::OneOfSeveral)
+            } else {
+                self.add(column, holds, LinkCase::LoneKey)
             };
         }
         for column in &indirect {

@@ -274,8 +274,8 @@ impl MapSurvey<'_> {
         }
         let link = Link::of_default(table.clone(), &key.child.name, Holds::Parent, self.keys);
         let parent = &parent.table.name;
-        Some(match key.is_temporal {
-            true => Question::choice(
+        Some(if key.is_temporal {
+            Question::choice(
                 about(
                     &link,
                     &format!(
@@ -286,8 +286,9 @@ impl MapSurvey<'_> {
                     "add a plain key for a person's rows, and then",
                     dismissal(&link.table, &link.column.name),
                 )],
-            ),
-            false => Question::choice(
+            )
+        } else {
+            Question::choice(
                 about(
                     &link,
                     &format!(
@@ -298,7 +299,7 @@ impl MapSurvey<'_> {
                     (IS_CHILD, link.call(true)),
                     (OTHERWISE, dismissal(&link.table, &link.column.name)),
                 ],
-            ),
+            )
         })
     }
 
@@ -429,10 +430,11 @@ impl MapSurvey<'_> {
             return None;
         }
         let nobody = holds_call(table, table.primary_key().first()?, "nobody");
-        match joining.is_empty() {
-            true => calls.push(("if no row is a person's", nobody)),
+        if joining.is_empty() {
+            calls.push(("if no row is a person's", nobody))
+        } else {
             // `owned` would export a shared row to each of its people.
-            false => calls.insert(0, ("if people share the rows", nobody)),
+            calls.insert(0, ("if people share the rows", nobody))
         }
         Some(calls)
     }

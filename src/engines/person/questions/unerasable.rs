@@ -30,9 +30,10 @@ fn find(related: Option<Oid>) -> Vec<(Table, ErrorReport)> {
     });
     links.dedup_by_key(|link| link.table.oid);
     let described = links.into_iter().map(|link| {
-        let warning = match link.table.primary_key().is_empty() {
-            true => error::audit::unerasable_without_key,
-            false => error::audit::unerasable_people,
+        let warning = if link.table.primary_key().is_empty() {
+            error::audit::unerasable_without_key
+        } else {
+            error::audit::unerasable_people
         };
         let warning = warning(&link.table.name.to_string(), &link.table.literal());
         (link.table, warning)

@@ -92,9 +92,10 @@ impl Question {
             }
             Some(Withheld::Acting) => {
                 let keeps = link.takes() == Takes::Nothing && link.action != Some(KeyAction::Reset);
-                let harmless = match keeps {
-                    true => link.call_that_keeps(),
-                    false => link.call(false),
+                let harmless = if keeps {
+                    link.call_that_keeps()
+                } else {
+                    link.call(false)
                 };
                 return Some(Question::of_actor(link, harmless, engines));
             }
@@ -114,9 +115,10 @@ impl Question {
             Some(Withheld::Secret) => "if no exported column is secret",
             _ => IS_OWN,
         };
-        let calls = match is_hidden_from_person(link, engines) {
-            true => vec![("to keep each choice secret", link.call(false))],
-            false => vec![(case, link.call(true)), (OTHERWISE, link.call(false))],
+        let calls = if is_hidden_from_person(link, engines) {
+            vec![("to keep each choice secret", link.call(false))]
+        } else {
+            vec![(case, link.call(true)), (OTHERWISE, link.call(false))]
         };
         Some(Question::choice(about(link, doubt), calls))
     }
@@ -146,12 +148,13 @@ impl Question {
             ));
         }
         defaults::assign(std::slice::from_mut(&mut link), &defaults::declared(), keys);
-        let mut calls = match link.serves(Some(people.table.oid)) {
-            true => vec![(IS_OWN, link.call(true)), (ONLY_MENTIONS, link.call(false))],
-            false => vec![(
+        let mut calls = if link.serves(Some(people.table.oid)) {
+            vec![(IS_OWN, link.call(true)), (ONLY_MENTIONS, link.call(false))]
+        } else {
+            vec![(
                 IS_OWN,
                 parent_call(&link.table, &link.column.name, &people.table),
-            )],
+            )]
         };
         calls.retain(|(case, _)| *case != IS_OWN || !is_hidden_from_person(&link, engines));
         calls.push(dismissal);

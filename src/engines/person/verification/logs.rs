@@ -178,16 +178,13 @@ impl LogSearch<'_> {
             for key in found.keys.union(&noted) {
                 let named_person = |history: &&RowHistory| {
                     history.status == RowStatus::Live && found.live.contains(key)
-                        || history
-                            .versions
-                            .iter()
-                            .any(|version| match version.is_erased {
-                                true => noted.contains(key),
-                                false => {
-                                    attribution.holder_of(link_index, rows, version)
-                                        == Holder::Person
-                                }
-                            })
+                        || history.versions.iter().any(|version| {
+                            if version.is_erased {
+                                noted.contains(key)
+                            } else {
+                                attribution.holder_of(link_index, rows, version) == Holder::Person
+                            }
+                        })
                 };
                 let histories = rows.histories(key);
                 let versions = histories

@@ -93,9 +93,10 @@ pub fn verify(people: Oid, id: &str, texts: &[String]) -> Vec<Finding> {
     let mut findings = rewrite::reading(&locked, || in_logs.findings(&mut search.values));
     for table in tables {
         findings.extend(rewrite::reading(&[table.oid], || {
-            match is_callers(&table) {
-                true => as_owner(table.owner, || search.in_table(&table)),
-                false => search.in_table(&table),
+            if is_callers(&table) {
+                as_owner(table.owner, || search.in_table(&table))
+            } else {
+                search.in_table(&table)
             }
         }));
     }
@@ -131,9 +132,10 @@ fn readable_tables() -> (Vec<Table>, Vec<Table>) {
         if is_filtered && !is_callers(&table) {
             errors::partly_verified(&table.name.to_string()).report(PgLogLevel::WARNING);
         }
-        match is_log {
-            true => logs.push(table),
-            false => others.push(table),
+        if is_log {
+            logs.push(table)
+        } else {
+            others.push(table)
         }
     }
     (logs, others)
@@ -232,18 +234,17 @@ impl RemainsSearch {
         };
         let tests = columns::all(table.oid).into_iter().filter_map(|columns::Column { name, type_oid, .. }| {
             let column = format!("{alias}.{}", quote_ident(&name));
-            let test = match is_nested_text(type_oid)? {
-                // `json` accepts a NUL and half a surrogate pair, which `jsonb` refuses.
-                true => format!(
+            let test = if is_nested_text(type_oid)? {
+// `json` accepts a NUL and half a surrogate pair, which `jsonb` refuses.
+format!(
                     r#"EXISTS (SELECT FROM jsonb_path_query(regexp_replace(replace(to_json({column})::text, '\u0000', '\u0020'),
                                    '(\\\\|\\ud[89ab]..\\ud[c-f]..)|\\ud[89a-f]..', '\1', 'gi')::jsonb, 'strict $.**') v
                                WHERE CASE jsonb_typeof(v) WHEN 'array' THEN false
                                      WHEN 'object' THEN EXISTS (SELECT FROM jsonb_object_keys(v) k WHERE k ~ {pattern})
                                      ELSE v #>> '{{}}' ~ {pattern} END)"#
-                ),
-                // An output function runs no cast of another role.
-                false => format!("concat({column}) COLLATE \"C\" ~ {pattern}"),
-            };
+                )} else {
+// An output function runs no cast of another role.
+format!("concat({column}) COLLATE \"C\" ~ {pattern}")};
             Some((name, test))
         });
         tests.collect()

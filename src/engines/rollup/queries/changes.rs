@@ -93,9 +93,10 @@ impl Delta<'_> {
             )
         });
         let keys = group.keys(|i, _| format!("t.k{i}"));
-        let (sum, grouped) = match self.has_both_sides() {
-            true => ("sum", format!("GROUP BY {keys} HAVING")),
-            false => ("", "WHERE".to_owned()),
+        let (sum, grouped) = if self.has_both_sides() {
+            ("sum", format!("GROUP BY {keys} HAVING"))
+        } else {
+            ("", "WHERE".to_owned())
         };
         let sums = each(&amounts, ", ", |_, (name, _)| {
             format!("COALESCE({sum}(t.{name}), 0) AS {name}")

@@ -107,8 +107,9 @@ impl Siblings<'_> {
 
 fn order_by<'a>(keys: impl IntoIterator<Item = &'a Sort>) -> String {
     let keys: Vec<_> = keys.into_iter().map(|key| key.sql(false)).collect();
-    match keys.is_empty() {
-        true => String::new(),
-        false => format!(" ORDER BY {}", keys.join(", ")),
+    if keys.is_empty() {
+        String::new()
+    } else {
+        format!(" ORDER BY {}", keys.join(", "))
     }
 }

@@ -320,9 +320,10 @@ impl Group {
             _ => format!("ROW({keys})"),
         };
         let figures = self.figures(|i, figure| {
-            let numbers = match figure.is_number {
-                true => format!("w.s{i}::numeric, w.a{i}::numeric"),
-                false => "NULL::numeric, NULL::numeric".to_owned(),
+            let numbers = if figure.is_number {
+                format!("w.s{i}::numeric, w.a{i}::numeric")
+            } else {
+                "NULL::numeric, NULL::numeric".to_owned()
             };
             let name = quote_literal(&figure.name);
             format!(

@@ -62,9 +62,10 @@ pub fn of_child(child: &Table, spec: &Rollups, moved: &[Oid], is_added: bool) ->
             let lock = statement(changes::lock(&deltas));
             Spi::connect_mut(|client| target::lock_all(client, &lock, 0, &same[0].parent));
             for delta in deltas {
-                let sql = match delta.0.is_indexed {
-                    true => delta.apply(),
-                    false => delta.0.correct(&delta.parents()),
+                let sql = if delta.0.is_indexed {
+                    delta.apply()
+                } else {
+                    delta.0.correct(&delta.parents())
                 };
                 let update = statement(sql).planned_under(delta.0.planner_settings());
                 with_settings(&[ALL_DIGITS], || {

@@ -21,9 +21,10 @@ backend_state! {
 
 /// Changes are applied within the client's message, or else within the transaction.
 fn period(at_commit: bool) -> pg_sys::TimestampTz {
-    match at_commit {
-        true => transaction::start(),
-        false => message_start(),
+    if at_commit {
+        transaction::start()
+    } else {
+        message_start()
     }
 }
 

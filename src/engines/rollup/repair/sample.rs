@@ -98,9 +98,12 @@ impl Sample {
         let affordable = wanted * CHILDREN_EACH * all / rows(group.child_oid);
         Sample {
             percent: 100.0 * wanted / all.max(wanted),
-            most: (affordable < wanted).then(|| match affordable * MOST_EXCESS < 1.0 {
-                true => 0,
-                false => affordable.ceil() as i64,
+            most: (affordable < wanted).then(|| {
+                if affordable * MOST_EXCESS < 1.0 {
+                    0
+                } else {
+                    affordable.ceil() as i64
+                }
             }),
         }
     }

@@ -188,9 +188,12 @@ fn due(extent: HeldExtent, is_nested: bool) -> Vec<(bool, HeldKey)> {
 /// Returns the table that is visited first.
 fn first(tables: impl Iterator<Item = Oid>) -> Option<Oid> {
     let level = |table| LEVELS.with(|levels| levels.get(table, || TableLevel::of(table)));
-    tables.reduce(|a, b| match a != b && level(b).rank() < level(a).rank() {
-        true => b,
-        false => a,
+    tables.reduce(|a, b| {
+        if a != b && level(b).rank() < level(a).rank() {
+            b
+        } else {
+            a
+        }
     })
 }
 

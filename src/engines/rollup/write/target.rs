@@ -207,9 +207,10 @@ impl Target {
     pub fn apply(&self, client: &mut SpiClient, changes: &Changes, can_add: bool) {
         if let Some(rows) = changes.new.as_ref().or(changes.old.as_ref()) {
             let mut apply = || self.apply_children(client, changes, rows, can_add);
-            match self.groups.iter().all(Group::only_adds) {
-                true => apply(),
-                false => with_settings(&[ALL_DIGITS], apply),
+            if self.groups.iter().all(Group::only_adds) {
+                apply()
+            } else {
+                with_settings(&[ALL_DIGITS], apply)
             }
         }
         if let Some(parents) = self.new_parents(changes) {

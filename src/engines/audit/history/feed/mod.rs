@@ -144,9 +144,10 @@ impl Feed {
                 .as_ref()
                 .map(|name| quote_qualified(schema, name)),
         };
-        let entries = match item.is_bulk {
-            true => self.reading(|| self.query.bulk_rows(&item.entry.id)),
-            false => vec![item.entry],
+        let entries = if item.is_bulk {
+            self.reading(|| self.query.bulk_rows(&item.entry.id))
+        } else {
+            vec![item.entry]
         };
         let virtual_columns = table.map_or(&[][..], |table| &table.virtual_columns);
         let mut lines = Vec::new();

@@ -20,9 +20,10 @@ pub fn erase_from(logs: Vec<Oid>, person: &str) -> Vec<(String, i64)> {
         // A log that cannot be written to must not keep an account from being deleted.
         let result = attempt(|| {
             let log = Log::open(table);
-            let entries = match log.spec.erasable.is_empty() {
-                true => 0,
-                false => erase_subjects(&log, &Subjects::Everywhere(person)),
+            let entries = if log.spec.erasable.is_empty() {
+                0
+            } else {
+                erase_subjects(&log, &Subjects::Everywhere(person))
             };
             (log.name(), entries)
         });
