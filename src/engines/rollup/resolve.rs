@@ -238,7 +238,14 @@ fn figure(
             RollupKind::Distinct if !counter.pending => {
                 operators::equal(value_type.0, value_type.0).map_or(Method::Look, distinct)
             }
-            _ => Method::Look,
+            RollupKind::Count
+            | RollupKind::Sum
+            | RollupKind::Average
+            | RollupKind::Distinct
+            | RollupKind::Min
+            | RollupKind::Max
+            | RollupKind::First
+            | RollupKind::Last => Method::Look,
         },
         children: if kind.picks() {
             siblings.first(&scan, fit(&scan))
@@ -293,7 +300,9 @@ fn order(counter: &Rollup, value: &str, child: &PgRelation) -> Vec<Sort> {
                 .chain(ties.into_iter().map(Sort::ascending))
                 .collect()
         }
-        _ => Vec::new(),
+        RollupKind::Count | RollupKind::Sum | RollupKind::Average | RollupKind::Distinct => {
+            Vec::new()
+        }
     }
 }
 

@@ -104,7 +104,9 @@ impl RollupKind {
         match self {
             RollupKind::Average => "average",
             RollupKind::Distinct => "distinct",
-            _ => self.function(),
+            Self::Count | Self::Sum | Self::Min | Self::Max | Self::First | Self::Last => {
+                self.function()
+            }
         }
     }
 
@@ -122,12 +124,17 @@ impl RollupKind {
 
     /// Checks whether the figure is the value of one child.
     pub fn picks(self) -> bool {
-        use RollupKind::{First, Last, Max, Min};
-        matches!(self, Min | Max | First | Last)
+        match self {
+            Self::Min | Self::Max | Self::First | Self::Last => true,
+            Self::Count | Self::Sum | Self::Average | Self::Distinct => false,
+        }
     }
 
     pub fn starts_at_zero(self) -> bool {
-        !self.picks() && self != RollupKind::Average
+        match self {
+            Self::Count | Self::Sum | Self::Distinct => true,
+            Self::Average | Self::Min | Self::Max | Self::First | Self::Last => false,
+        }
     }
 }
 

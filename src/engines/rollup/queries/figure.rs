@@ -84,7 +84,16 @@ impl Figure {
                     self.call("count", &self.value),
                 ]
             }
-            _ => vec![self.aggregate()],
+            (
+                _,
+                RollupKind::Count
+                | RollupKind::Sum
+                | RollupKind::Distinct
+                | RollupKind::Min
+                | RollupKind::Max
+                | RollupKind::First
+                | RollupKind::Last,
+            ) => vec![self.aggregate()],
         }
     }
 

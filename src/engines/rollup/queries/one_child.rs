@@ -188,7 +188,16 @@ fn amount(figure: &Figure) -> String {
     let amount = match (figure.kind, figure.value.as_str()) {
         (_, "*") => "1".to_owned(),
         (RollupKind::Count, value) => format!("num_nonnulls({value})"),
-        (_, value) => format!("COALESCE({value}, 0)"),
+        (
+            RollupKind::Sum
+            | RollupKind::Average
+            | RollupKind::Distinct
+            | RollupKind::Min
+            | RollupKind::Max
+            | RollupKind::First
+            | RollupKind::Last,
+            value,
+        ) => format!("COALESCE({value}, 0)"),
     };
     match &figure.condition {
         Some(condition) => format!("CASE WHEN {condition} THEN {amount} ELSE 0 END"),

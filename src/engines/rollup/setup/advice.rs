@@ -151,7 +151,12 @@ pub fn tell_of_recounts(counter: &Rollup, groups: &[Group]) {
     let remedy = match counter.kind {
         RollupKind::Average => "keep a sum and a count of the same value beside it",
         RollupKind::Sum => "give it a type that holds the sum without rounding",
-        _ => return,
+        RollupKind::Count
+        | RollupKind::Distinct
+        | RollupKind::Min
+        | RollupKind::Max
+        | RollupKind::First
+        | RollupKind::Last => return,
     };
     pgrx::notice!(
         "each write recounts {} from all children of its parent; to avoid that, {remedy}",

@@ -118,15 +118,17 @@ fn argument(check: &mut Check, counter: &Rollup, column: &TableColumn) -> Option
         }
     };
     match counter.kind {
-        RollupKind::Sum | RollupKind::Average if !EXACT.contains(&base) => {
-            check.refuse(errors::value_type(&title, &type_name));
+        RollupKind::Sum | RollupKind::Average => {
+            if !EXACT.contains(&base) {
+                check.refuse(errors::value_type(&title, &type_name));
+            }
         }
-        RollupKind::Distinct | RollupKind::Min | RollupKind::Max
-            if operators::equal(base, base).is_none() =>
-        {
-            check.refuse(errors::value_unordered(&title, &type_name));
+        RollupKind::Distinct | RollupKind::Min | RollupKind::Max => {
+            if operators::equal(base, base).is_none() {
+                check.refuse(errors::value_unordered(&title, &type_name));
+            }
         }
-        _ => (),
+        RollupKind::Count | RollupKind::First | RollupKind::Last => (),
     }
     if counter.kind.picks() && base != column.base_type {
         let category = |of: Oid| catalog::latest::<String>(CATEGORY, &[of.into()]).concat();

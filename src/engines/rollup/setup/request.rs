@@ -100,11 +100,16 @@ impl Request {
         let column_type = match (kind, value) {
             (RollupKind::Sum, _) => "numeric NOT NULL DEFAULT 0".to_owned(),
             (RollupKind::Average, _) => "numeric".to_owned(),
-            (_, Some(value)) if kind.picks() => {
+            (
+                RollupKind::Min | RollupKind::Max | RollupKind::First | RollupKind::Last,
+                Some(value),
+            ) => {
                 let value = Expression::resolve(value, &open(self.child));
                 catalog::short_type_name(value.type_oid, value.type_mod)
             }
-            _ => "integer NOT NULL DEFAULT 0".to_owned(),
+            (RollupKind::Count | RollupKind::Distinct, _) | (_, None) => {
+                "integer NOT NULL DEFAULT 0".to_owned()
+            }
         };
         let definition = format!("{} {column_type}", quote_ident(bare));
         error::raise(errors::figure_missing(&self.column, &parent, &definition));

@@ -83,9 +83,12 @@ fn follows(counter: &Rollup, extreme: &Rollup, child: &PgRelation) -> bool {
 impl Extreme {
     fn of(figure: &Figure, less: &str, figures: Vec<usize>) -> Extreme {
         let (stored, value) = (figure.stored(), figure.cast(&figure.value));
-        let is_beyond = |a: &str, b: &str| match figure.kind {
-            RollupKind::Max => format!("{b} {less} {a}"),
-            _ => format!("{a} {less} {b}"),
+        let is_beyond = |a: &str, b: &str| {
+            if figure.kind == RollupKind::Max {
+                format!("{b} {less} {a}")
+            } else {
+                format!("{a} {less} {b}")
+            }
         };
         let filtered = |condition: String, otherwise: bool| match &figure.filter {
             Some(filter) => format!("CASE WHEN {filter} THEN {condition} ELSE {otherwise} END"),
