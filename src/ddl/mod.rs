@@ -90,7 +90,7 @@ fn attachments(
             cause::line(&one.causes),
         )
     });
-    TableIterator::new(Vec::from_iter(rows))
+    TableIterator::new(rows.collect::<Vec<_>>())
 }
 
 #[pg_extern]

@@ -48,8 +48,8 @@ fn after_create(call: pg_sys::FunctionCallInfo) {
         for object in created() {
             if recognition::is_landmark(&object.name) {
                 let is_near = |other: &mut Object| other.schema.starts_with(&object.schema);
-                let earlier =
-                    LEFT_OPEN.with_borrow_mut(|all| Vec::from_iter(all.extract_if(.., is_near)));
+                let earlier = LEFT_OPEN
+                    .with_borrow_mut(|all| all.extract_if(.., is_near).collect::<Vec<_>>());
                 earlier.into_iter().for_each(close_if_ours);
             }
             close_if_ours(object);

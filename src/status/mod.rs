@@ -144,7 +144,9 @@ fn status() -> TableIterator<
         }
         rows.extend(guarded("rule_lost", || lapses::lost_rules(&rows)));
     });
-    let mut lost = Vec::from_iter(rows.extract_if(.., |row| row.check == "triggers_lost"));
+    let mut lost: Vec<_> = rows
+        .extract_if(.., |row| row.check == "triggers_lost")
+        .collect();
     rows.extend(guarded("triggers_lost", || {
         lost.retain(|row| {
             !row.object

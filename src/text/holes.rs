@@ -23,7 +23,7 @@ pub fn substitute(template: &str, values: &[(&str, &str)]) -> String {
             .match_indices(hole)
             .map(move |(start, _)| (start..start + hole.len(), *value))
     });
-    let mut places = Vec::from_iter(places);
+    let mut places: Vec<_> = places.collect();
     places.sort_by_key(|(place, _)| place.start);
     let mut filled = String::with_capacity(template.len());
     let mut done = 0;

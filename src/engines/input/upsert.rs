@@ -108,7 +108,7 @@ impl ConflictQuery {
                 let (name, place) = argument(name);
                 format!("${place} AS {name}")
             });
-            let new = Vec::from_iter(values).join(", ");
+            let new = values.collect::<Vec<_>>().join(", ");
             // Two rows conflict only if the index holds both.
             conditions.push(format!(
                 "({predicate}) AND (SELECT {predicate} FROM (SELECT {new}) n)"

@@ -167,7 +167,7 @@ pub fn yes_keys(table: &Table, choice: &MutualChoice, rows: ColumnTexts) -> Vec<
     let known = choice
         .choice_key()
         .filter_map(|name| Some((columns::named(table.oid, name)?, rows(name)?)));
-    let known = Vec::from_iter(known);
+    let known: Vec<_> = known.collect();
     as_owner(table.owner, || {
         let mut some = all.clone();
         let mut arguments = Vec::new();

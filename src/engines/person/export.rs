@@ -187,7 +187,7 @@ fn query(mut conditions: Vec<(&Link, String)>) -> String {
     };
     format!(
         "SELECT (to_jsonb(t.*) - CASE {} END)::text FROM {} t WHERE {}",
-        Vec::from_iter(conditions.iter().map(case)).join(" "),
+        conditions.iter().map(case).collect::<Vec<_>>().join(" "),
         catalog::qualified_name(&table),
         any_of(conditions.iter().map(|(_, condition)| condition.clone()))
     )

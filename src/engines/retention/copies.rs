@@ -117,7 +117,7 @@ impl Copies {
             let recorded = Recorded::of(table)?;
             Some((keys(&recorded, &rows), recorded, rows))
         });
-        let reached = Vec::from_iter(reached);
+        let reached: Vec<_> = reached.collect();
         let result = treat();
         for (mut treated, recorded, rows) in reached {
             // A trigger may have kept a row as it was.

@@ -87,7 +87,7 @@ impl Kind for Rollups {
                 table.literal()
             )
         });
-        Vec::from_iter(calls).join(", community_core.")
+        calls.collect::<Vec<_>>().join(", community_core.")
     }
 }
 

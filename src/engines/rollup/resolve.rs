@@ -51,7 +51,7 @@ fn group(counters: &[&Rollup], child: &PgRelation) -> Group {
     let figures = counters
         .iter()
         .map(|counter| figure(counter, child, &parent, &keys, &mut reads));
-    let mut figures = Vec::from_iter(figures);
+    let mut figures: Vec<_> = figures.collect();
     for i in 0..figures.len() {
         if let Some(method) = quotient(counters[i], counters, &figures, child) {
             figures[i].method = method;

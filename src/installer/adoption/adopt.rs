@@ -185,7 +185,11 @@ impl Former {
         let detail = format!(
             "table {} is closed, so app roles can no longer call {}{}; to open it, run {}",
             usage.table,
-            Vec::from_iter(grants.iter().map(|key| key.bare_name())).join(", "),
+            grants
+                .iter()
+                .map(|key| key.bare_name())
+                .collect::<Vec<_>>()
+                .join(", "),
             table_access::admin_warning(usage),
             table_access::choice(usage, Access::On)
         );

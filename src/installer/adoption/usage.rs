@@ -140,7 +140,7 @@ impl<'a> TableUsage<'a> {
             .collect();
         let is_used =
             |text: &str| text.contains(self.table) && names_in(text).any(|name| name == self.table);
-        let mut found = Vec::from_iter(others.extract_if(.., |(_, text)| is_used(text)));
+        let mut found: Vec<_> = others.extract_if(.., |(_, text)| is_used(text)).collect();
         let mut names = BTreeSet::new();
         while let Some((key, _)) = found.pop() {
             if key.kind == ObjectKind::Function {

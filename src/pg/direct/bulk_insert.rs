@@ -34,7 +34,7 @@ pub fn insert_all<'a, T, const COLUMNS: usize>(
             .map(|item| insert.row(&values(item), &evaluator));
         insert
             .table
-            .write_row(|| insert.store(&mut Vec::from_iter(rows)));
+            .write_row(|| insert.store(&mut rows.collect::<Vec<_>>()));
     }
     insert.table.close();
 }

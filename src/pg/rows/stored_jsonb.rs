@@ -23,7 +23,7 @@ impl StoredJsonb {
             .iter()
             .flatten()
             .flat_map(|object| jsonb_format::members(&object.0));
-        let mut members = Vec::from_iter(members);
+        let mut members: Vec<_> = members.collect();
         members.sort_unstable_by_key(|(key, _)| *key);
         let keys = members.chunk_by(|one, other| one.0 == other.0);
         let differing = keys.filter(|same_key| !matches!(same_key, [one, other] if one == other));

@@ -50,7 +50,7 @@ pub fn erase_records(readers: &[Rc<Reader>], keys: &[String]) -> (i64, i64) {
         let records = records
             .map(spelling::as_in_table)
             .flat_map(spelling::as_in_log);
-        let records = Vec::from_iter(records);
+        let records: Vec<_> = records.collect();
         let logged = LoggedTable::of(reader.clone());
         let earlier = earlier_entries(&logged, reader.table, &records);
         if postponed::must_wait(&reader.log) {

@@ -135,7 +135,7 @@ impl Secret {
         let present = values
             .iter()
             .filter_map(|(key, value)| Some((key.as_bytes(), (*value)?)));
-        jsonb_format::object(&Vec::from_iter(present))
+        jsonb_format::object(&present.collect::<Vec<_>>())
     }
 
     pub fn is_of(&self, person: &str) -> bool {

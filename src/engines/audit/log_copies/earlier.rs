@@ -116,9 +116,9 @@ fn first_rows(logged: &LoggedTable, table: &Table, keys: &[String]) -> Vec<Follo
         let mut all = found.remove(key).unwrap_or_default();
         let mut live = live.remove(key);
         for period in (1..=timeline.former_keys.len()).rev() {
-            let entries = Vec::from_iter(
-                all.extract_if(.., |entry| timeline.key_period(entry.moment) == period),
-            );
+            let entries: Vec<_> = all
+                .extract_if(.., |entry| timeline.key_period(entry.moment) == period)
+                .collect();
             let is_last = |entry: &Entry| !entry.exists || !timeline.has_former_key(entry.moment);
             if live.is_some() || entries.iter().any(is_last) {
                 rows.push(FollowedRow {

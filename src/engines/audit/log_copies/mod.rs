@@ -178,7 +178,11 @@ pub fn row_key(table: &Table) -> String {
         [column] => format!("concat({column})"),
         _ => format!(
             "jsonb_build_array({})::text",
-            Vec::from_iter(columns.iter().map(|column| format!("concat({column})"))).join(", ")
+            columns
+                .iter()
+                .map(|column| format!("concat({column})"))
+                .collect::<Vec<_>>()
+                .join(", ")
         ),
     }
 }

@@ -114,7 +114,7 @@ impl Description {
             Vec::new()
         };
         let details = gaps.into_iter().map(|(_, detail)| detail).chain(renames);
-        let detail = Vec::from_iter(details).join(", ");
+        let detail = details.collect::<Vec<_>>().join(", ");
         if !detail.is_empty() {
             let event = Event::Gap {
                 table: gap::identity(&target),

@@ -186,7 +186,10 @@ impl Entries {
             Input::Value(_, place) => format!("r.{} AS p{number}", self.columns[*place].quoted),
             Input::Image(..) => format!("NULL::jsonb AS p{number}"),
         });
-        let (name, inputs) = (ROWS.to_string_lossy(), Vec::from_iter(inputs).join(", "));
+        let (name, inputs) = (
+            ROWS.to_string_lossy(),
+            inputs.collect::<Vec<_>>().join(", "),
+        );
         format!("WITH {name} AS MATERIALIZED (SELECT {inputs} FROM ONLY {table} r)")
     }
 

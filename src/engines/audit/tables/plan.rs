@@ -161,7 +161,7 @@ impl<'a> Planner<'a> {
         let returned = choices
             .absent
             .extract_if(.., |name| one.table.column(name).is_some());
-        add_missing(&mut choices.exclude, &Vec::from_iter(returned));
+        add_missing(&mut choices.exclude, &returned.collect::<Vec<_>>());
         choices.exclude.retain(|name| !key.contains(name));
         let former = Recording {
             exclude: choices.exclude.clone(),

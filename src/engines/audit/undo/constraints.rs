@@ -190,7 +190,10 @@ impl UniqueIndex {
         } else {
             Bond::Unique
         };
-        let arguments = [Vec::from_iter(before).into(), Vec::from_iter(after).into()];
+        let arguments = [
+            before.collect::<Vec<_>>().into(),
+            after.collect::<Vec<_>>().into(),
+        ];
         RoleSwitch::restricted(target.table.owner)
             .under(&ENTRY_SETTINGS)
             .run(|| {

@@ -48,7 +48,7 @@ pub fn count(
         sql += &format!(
             " WHERE EXISTS (SELECT FROM unnest($1) u (image), {} WHERE {})",
             target.record("u.image", "k", &columns),
-            Vec::from_iter(columns.iter().map(test)).join(" AND ")
+            columns.iter().map(test).collect::<Vec<_>>().join(" AND ")
         );
     }
     let found = RoleSwitch::restricted(target.table.owner)

@@ -127,7 +127,7 @@ pub fn run(commands: &[UndoCommand]) {
         .iter()
         .enumerate()
         .map(|(place, command)| command.sql(place, commands.len()));
-    let sql = match &Vec::from_iter(texts)[..] {
+    let sql = match &texts.collect::<Vec<_>>()[..] {
         [] => return,
         [one] => one.clone(),
         texts => {
@@ -135,7 +135,7 @@ pub fn run(commands: &[UndoCommand]) {
                 .iter()
                 .enumerate()
                 .map(|(place, text)| format!("part{place} AS ({text} RETURNING 1)"));
-            let named = Vec::from_iter(named).join(", ");
+            let named = named.collect::<Vec<_>>().join(", ");
             format!(
                 "WITH {named} SELECT pg_catalog.count(*) FROM part{}",
                 texts.len() - 1

@@ -126,7 +126,7 @@ impl UndoTarget {
     /// Returns the key in an image as `audit_history` takes it.
     pub fn key_text(&self, image: &PackedRow) -> String {
         let values = self.key.iter().filter_map(|name| image.get(name));
-        key::text_of(&Vec::from_iter(values))
+        key::text_of(&values.collect::<Vec<_>>())
     }
 
     /// Returns the words that follow "cannot" in an error about the row whose key the image has.

@@ -188,7 +188,7 @@ impl Benchmark {
             };
             Some((label, hidden.map_or(Ok(figures), Err)))
         });
-        let mut figures = Vec::from_iter(groups);
+        let mut figures: Vec<_> = groups.collect();
         figures.sort_by_key(|(label, _)| Reverse(label.iter().flatten().count()));
         figures
     }

@@ -150,7 +150,7 @@ fn cached_links(people: Option<Oid>) -> Rc<[Link]> {
 fn erase_noted() {
     let is_due = |one: &mut Deleted| one.is_early || !deferred::is_finishing(Stage::Erasure);
     let mut deleted =
-        NOTED.with_borrow_mut(|noted| Vec::from_iter(noted.deleted.extract_if(.., is_due)));
+        NOTED.with_borrow_mut(|noted| noted.deleted.extract_if(.., is_due).collect::<Vec<_>>());
     deleted.retain(|one| !transaction::is_rolled_back(one.by));
     while let Some(source) = deleted.first().map(|one| one.source.clone()) {
         let (own, others) = deleted.into_iter().partition(|one| one.source == source);

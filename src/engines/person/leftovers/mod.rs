@@ -173,7 +173,7 @@ fn settle_in(trails: &Trails, rows: &LoggedRows, log_index: usize, settlement: S
         *one.table == rows.table.name
             && (one.lead == Lead::Departed) == (settlement == Settlement::EraseDeparted)
     };
-    let chosen = Vec::from_iter(leftovers.extract_if(.., is_chosen));
+    let chosen: Vec<_> = leftovers.extract_if(.., is_chosen).collect();
     remember(&log, &leftovers);
     if settlement == Settlement::AcceptUnknown {
         write_marks(MARK, &log, &chosen, settlement);

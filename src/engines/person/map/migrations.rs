@@ -121,7 +121,7 @@ pub fn follow_renames(renamed: &[[Table; 2]]) {
         let names = renamed
             .iter()
             .map(|[former, now]| (former.name.clone(), now.name.clone()));
-        former::follow_renames(&Vec::from_iter(names));
+        former::follow_renames(&names.collect::<Vec<_>>());
     }
 }
 

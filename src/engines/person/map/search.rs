@@ -121,7 +121,7 @@ pub fn read_table(visit: &Visit, person: &Person) -> Referenced {
         let texts = key
             .iter()
             .map(|column| format!("t.{}::text", quote_ident(column)));
-        let texts = Vec::from_iter(texts).join(", ");
+        let texts = texts.collect::<Vec<_>>().join(", ");
         let sql = format!(
             "SELECT ARRAY[{texts}] FROM {} t WHERE {} AND ROW({texts}) IS NOT NULL",
             link.table.name,
@@ -272,7 +272,7 @@ pub fn array(values: &[String]) -> String {
         |value: &String| format!("\"{}\"", value.replace('\\', "\\\\").replace('"', "\\\""));
     quote_literal(&format!(
         "{{{}}}",
-        Vec::from_iter(values.iter().map(quoted)).join(",")
+        values.iter().map(quoted).collect::<Vec<_>>().join(",")
     ))
 }
 

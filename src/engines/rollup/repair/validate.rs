@@ -180,7 +180,7 @@ fn compare(group: &Group, key: &[String], is_after: bool) -> String {
             format!("p.{}", own.parent),
         )
     });
-    let parts = Vec::from_iter(parts);
+    let parts: Vec<_> = parts.collect();
     if parts.iter().all(|(_, less, _)| less == "<") {
         let values = each(&parts, ", ", |_, part| part.0.clone());
         let columns = each(&parts, ", ", |_, part| part.2.clone());

@@ -98,7 +98,7 @@ pub fn apply(extent: HeldExtent, mut steps: Vec<ChildRows>) {
     }
     for round in 0.. {
         // Rows of one child and parent are applied together.
-        let joining = Vec::from_iter(steps.extract_if(.., |step| step.is_held()));
+        let joining: Vec<_> = steps.extract_if(.., |step| step.is_held()).collect();
         joining.iter().for_each(ChildRows::hold);
         let mut held = due(extent, outer.is_some());
         let parents = held.iter().map(|(_, key)| key.target);
@@ -106,7 +106,9 @@ pub fn apply(extent: HeldExtent, mut steps: Vec<ChildRows>) {
             break;
         };
         held_rows::require_progress(round, parent);
-        let own = Vec::from_iter(steps.extract_if(.., |step| step.parent() == parent));
+        let own: Vec<_> = steps
+            .extract_if(.., |step| step.parent() == parent)
+            .collect();
         // The rows of a child have one name in SQL, so its second timing gets a visit of its own.
         held.retain(|(_, key)| key.target == parent && own.iter().all(|step| step.key() != *key));
         held.sort_by_key(|(_, key)| key.table.to_u32());

@@ -151,7 +151,7 @@ impl Target {
         let combination = all.iter().map(|(one, changes)| (one.id, one.sets(changes)));
         let new = || {
             let deltas = all.iter().flat_map(|(one, changes)| one.deltas(changes));
-            Rc::new(statement(changes::lock(&Vec::from_iter(deltas))))
+            Rc::new(statement(changes::lock(&deltas.collect::<Vec<_>>())))
         };
         let mut locks = first.joint_locks.take();
         if locks.len() > MOST_JOINT_LOCKS {

@@ -95,7 +95,7 @@ impl Feed {
             let record = spelling::as_in_table(Record::new(Reader::of(target, None), key));
             preferring_indexes(|| query.require_row(&record));
             let values = record.key.values.iter().map(ToString::to_string);
-            key::text_of(&Vec::from_iter(values))
+            key::text_of(&values.collect::<Vec<_>>())
         });
         if let Some(entry) = request.before.filter(|entry| !query.can_place(entry)) {
             error::raise(errors::wrong_cursor(&scope.layout.log.name(), entry));

@@ -63,5 +63,5 @@ pub fn unpack(chain: &str, row: &Record) -> impl Iterator<Item = Link> + use<> {
         );
         Some(*last)
     });
-    std::iter::once(first).chain(Vec::from_iter(others))
+    std::iter::once(first).chain(others.collect::<Vec<_>>())
 }
