@@ -364,6 +364,9 @@ mod tests {
         let found = row("backup_role", "dumper");
         assert!(found.starts_with("warn"), "{found}");
         run(found.split_once(" | ").expect("a hint").1);
+        assert_eq!(row("backup_role", "dumper"), found);
+        let choice = found.split_once("every row: ").expect("a choice").1;
+        run(choice.split_once(';').expect("a statement").0);
         assert_eq!(row("backup_role", "dumper"), "");
     }
 }

@@ -108,15 +108,34 @@ Example:
 SELECT * FROM community_core.note_lost_commits('Promoted db2 at 03:12 UTC; about 4 seconds of commits are lost.');
 $$;
 
+COMMENT ON FUNCTION doctor() IS
+$$Returns a health report for people, one row for each line.
+
+It runs the checks of `status()`, with the same privileges, and describes each problem once, errors first. Only SQL is
+indented by four spaces or more, and it can be copied from psql. Read the line above a statement before you run it, because
+some statements are alternatives. The wording may change between releases, so programs should read `status()`.
+
+Returns: The lines of the report. A healthy database has the single line `No problems found.`
+
+Errors: None.
+
+Example:
+CALL community_core.maintain();
+CREATE TABLE visits (page text);
+CREATE PUBLICATION analytics FOR TABLE visits;
+SELECT community_core.doctor();
+$$;
+
 COMMENT ON FUNCTION status() IS
-$$Lists the checks that an administrator watches, one row each.
+$$Runs the health checks, and returns one row for each check and object.
 
-They cover versions, missing or disabled rules, publications that stop writes, queues, audit logs, benchmarks,
-retention, counters and the last maintenance. Objects that the caller does not own are left out. It runs on a standby,
-and skips a check whose table stays locked for 250 ms. After that, the other checks wait only 5 ms for a lock.
+The checks cover versions, missing or disabled triggers, publications that make writes fail, queues, audit logs, benchmarks,
+retention, counters and maintenance. Objects that the caller does not own are omitted. The function also runs on a standby.
+It skips a table that remains locked for 250 ms, and from then on waits only 5 ms for each lock.
 
-Returns: `check_name` and `object` name the subject. `level` is `ok`, `warn` or `error`. `value` and `unit` give the
-figure, and `detail` gives it in words. `hint` is one thing to do.
+Returns: `check_name` and `object` identify the subject. `level` is `ok`, `warn` or `error`. `value` and `unit` are the
+measurement, and `detail` describes it. `hint` is SQL that is safe to run unchanged, one statement at a time. Its comments
+contain advice, and the statements that need your decision.
 
 Errors: None.
 

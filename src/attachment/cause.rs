@@ -1,5 +1,6 @@
 //! The cause of a problem. Code decides by the variant, and the sentence is written last.
 
+use super::fix::Fix;
 use crate::pg::catalog::lookup::Name;
 use crate::pg::catalog::unpinned::Unpinned;
 use std::fmt;
@@ -8,6 +9,19 @@ use std::fmt;
 pub struct TriggerName {
     pub table: Name,
     pub name: String,
+}
+
+/// A column that looks like a secret, and that the owner has neither excluded nor accepted.
+#[derive(Clone, PartialEq)]
+pub struct ExposedSecret {
+    pub sentence: String,
+    /// The qualified name.
+    pub column: String,
+    /// Either "the audit log" or "the export".
+    pub target: &'static str,
+    /// The name is only weak evidence, so `status()` reports a warning and not an error.
+    pub is_doubt: bool,
+    pub fixes: Vec<Fix>,
 }
 
 #[derive(Clone, PartialEq)]
@@ -23,8 +37,7 @@ pub enum Cause {
         sentence: String,
         remedy: String,
     },
-    /// A guess, which `status()` reports as a warning and not as an error.
-    Doubt(String),
+    Secret(ExposedSecret),
     /// A cause without a remedy of its own, as a sentence.
     Other(String),
 }
@@ -42,14 +55,37 @@ impl Cause {
         }
     }
 
-    /// Returns the statement that ends this cause, whichever engine reports it.
-    pub fn remedy(&self) -> Option<&str> {
+    pub fn secret(&self) -> Option<&ExposedSecret> {
         match self {
-            Cause::Unpinned(trigger) => Some(&trigger.remedy),
-            Cause::Flaw { remedy, .. } => Some(remedy),
+            Cause::Secret(secret) => Some(secret),
             _ => None,
         }
     }
+
+    pub fn is_doubt(&self) -> bool {
+        self.secret().is_some_and(|secret| secret.is_doubt)
+    }
+}
+
+/// Returns the fixes that belong to the causes themselves, whichever check reports them.
+pub fn fixes(causes: &[Cause]) -> Vec<Fix> {
+    let own = causes.iter().flat_map(|cause| match cause {
+        Cause::Unpinned(Unpinned { remedy, .. }) | Cause::Flaw { remedy, .. } => {
+            vec![Fix::repair("to fix it", remedy)]
+        }
+        Cause::Secret(secret) => secret.fixes.clone(),
+        Cause::DisabledTrigger(_)
+        | Cause::MissingTrigger(_)
+        | Cause::BarePartition(_)
+        | Cause::Other(_) => Vec::new(),
+    });
+    let mut distinct = Vec::new();
+    for fix in own {
+        if !distinct.contains(&fix) {
+            distinct.push(fix);
+        }
+    }
+    distinct
 }
 
 impl fmt::Display for Cause {
@@ -66,7 +102,9 @@ impl fmt::Display for Cause {
             }
             Cause::Unpinned(trigger) => trigger.fmt(out),
             Cause::Flaw { sentence, remedy } => write!(out, "{sentence}: {remedy}"),
-            Cause::Doubt(sentence) | Cause::Other(sentence) => out.write_str(sentence),
+            Cause::Secret(ExposedSecret { sentence, .. }) | Cause::Other(sentence) => {
+                out.write_str(sentence)
+            }
         }
     }
 }

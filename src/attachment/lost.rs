@@ -1,8 +1,9 @@
 //! Compares the [`remembered`] rules with the triggers. A rule is lost where a table of its present or a former name lacks it,
 //! or where it leaves out a column or a source that has the former name of one of its own.
 
+use super::finding::Finding;
+use super::fix::Fix;
 use super::kind::{Engine, Kind};
-use super::lapse::{CHOOSE, Lapse, offer};
 use super::remembered::{self, RememberedRule, RuleKey};
 use super::store::{self, Attachment};
 use super::table::Table;
@@ -227,10 +228,10 @@ fn with_engines<'a>(
 }
 
 /// Returns a warning for each table of the caller that lacks rules. `is_named` accepts the losses that another check reports.
-pub fn lapses(
+pub fn findings(
     engines: &[&'static Engine],
     is_named: impl Fn(&Engine, &Table) -> bool,
-) -> Vec<Lapse> {
+) -> Vec<Finding> {
     let mut by_table = BTreeMap::<String, Vec<LostRule>>::new();
     for (engine, rule) in with_engines(engines, &remembered::all()) {
         let namesakes = Namesakes::of(engine, rule);
@@ -257,29 +258,26 @@ pub fn lapses(
     }
     by_table
         .values()
-        .map(|lost| lapse(&lost[0].table, lost))
+        .map(|lost| finding(&lost[0].table, lost))
         .collect()
 }
 
-fn lapse(table: &Table, lost: &[LostRule]) -> Lapse {
+fn finding(table: &Table, lost: &[LostRule]) -> Finding {
     let sentences: Vec<_> = lost.iter().map(|rule| rule.sentence.clone()).collect();
     let calls: Vec<_> = lost.iter().flat_map(|rule| rule.calls.clone()).collect();
-    let mut hint = CHOOSE.to_owned();
-    if lost.iter().any(|rule| rule.calls.is_empty()) {
-        hint = "SELECT 'Repeat the create calls that the detail asks for, or run the calls of one comment.'".to_owned();
-    }
+    let mut fixes = Vec::new();
     if !calls.is_empty() {
-        hint += &offer(
-            "to create the rules here, or move them here, in one transaction",
-            &joined(calls),
-        );
+        let condition = "to set the features up here, or move them here, in one transaction";
+        fixes.push(Fix::choice(condition, joined(calls)));
     }
     let forget = format!("SELECT community_core.forget_rules({})", table.literal());
-    Lapse {
-        object: table.name.to_string(),
-        detail: joined(sentences),
-        hint: hint + &offer("if the table needs none of them", &forget),
+    fixes.push(Fix::choice("if the table needs none of them", forget));
+    if lost.iter().any(|rule| rule.calls.is_empty()) {
+        fixes.push(Fix::advice(
+            "Otherwise repeat the create calls that the description asks for.",
+        ));
     }
+    Finding::warning(&table.name, joined(sentences)).with_fixes(fixes)
 }
 
 /// Joins texts by semicolons, without repeats.

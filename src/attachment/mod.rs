@@ -6,15 +6,19 @@
 //! [`check`] the same description.
 //!
 //! Two parts depend on no trigger: [`lost`] finds the [`remembered`] rules that a table lacks, and [`daily`] checks read the data.
+//! A health check reports each problem as a [`finding`], with a [`fix`] for it.
 
 pub mod argument;
 pub mod cause;
 pub mod check;
 pub mod compat;
 pub mod daily;
+pub mod finding;
+pub mod fix;
+pub mod guard;
 pub mod kind;
-pub mod lapse;
 pub mod listing;
+pub mod literal;
 pub mod lost;
 pub mod module_script;
 pub mod names;

@@ -1,7 +1,8 @@
 //! Looks for columns that may be secrets, for the engines that copy whole rows. A create call accepts those that exist,
 //! and a later one is a reported problem until the call is repeated.
 
-use super::cause::Cause;
+use super::cause::{Cause, ExposedSecret};
+use super::fix::Fix;
 use super::kind::Engine;
 use super::names::Names;
 use super::problem::{Check, Level};
@@ -9,6 +10,7 @@ use super::table::Table;
 use super::{partitions, store, trigger};
 use crate::pg::catalog::columns;
 use crate::pg::catalog::defaults;
+use crate::pg::catalog::quote_ident;
 use crate::pg::catalog::types::PgType;
 use crate::pg::catalog::{self, lookup};
 use crate::state::module_tables;
@@ -133,15 +135,22 @@ fn describe(table: &Table, column: &str, target: &str) -> String {
 }
 
 /// Notes the columns that `unaccepted` finds as problems that refuse nothing.
-pub fn report(check: &mut Check, target: &str, unaccepted: impl Fn(NameLists) -> Vec<String>) {
+pub fn report(
+    check: &mut Check,
+    target: &'static str,
+    unaccepted: impl Fn(NameLists) -> Vec<String>,
+    fixes: impl Fn(&str) -> Vec<Fix>,
+) {
     if check.wants_warnings {
         for column in unaccepted(NameLists::All) {
-            let text = describe(check.table, &column, target);
-            if unaccepted(NameLists::First).contains(&column) {
-                check.note(text, Level::Warns)
-            } else {
-                check.add(Cause::Doubt(text), Level::Warns)
-            }
+            let secret = ExposedSecret {
+                sentence: describe(check.table, &column, target),
+                column: format!("{}.{}", check.table.name, quote_ident(&column)),
+                target,
+                is_doubt: !unaccepted(NameLists::First).contains(&column),
+                fixes: fixes(&column),
+            };
+            check.add(Cause::Secret(secret), Level::Warns);
         }
     }
 }

@@ -8,6 +8,8 @@ use super::compare::kind::ObjectKind;
 use super::registry::{self, Origin, objects, record_objects};
 use super::upgrading::migration;
 use super::upgrading::upgrade::Upgrade;
+use crate::attachment::finding::{Finding, Severity};
+use crate::attachment::fix::{Action, Fix};
 use crate::attachment::options::Known;
 use crate::error;
 use crate::pg::catalog::lookup::Name;
@@ -109,17 +111,16 @@ pub fn set_access(table: Oid, value: Option<&str>) {
     });
 }
 
-/// A row of `status()` about an adopted or extended table.
-pub struct Observation {
-    pub check: &'static str,
-    pub object: String,
-    pub detail: String,
-    /// `None` if all is well.
-    pub remedy: Option<String>,
+/// The results of the checks `module_access`, `open_addresses` and `trigger_path`.
+#[derive(Default)]
+pub struct AdoptionFindings {
+    pub access: Vec<Finding>,
+    pub addresses: Vec<Finding>,
+    pub triggers: Vec<Finding>,
 }
 
 /// Names the open columns that the application has added to tables which a module created.
-fn added_columns() -> Vec<Observation> {
+fn added_columns() -> Vec<Finding> {
     let tables: Vec<(Name, Vec<String>)> =
         catalog::rows(include_str!("adoption/added_columns.sql"), &[], |row| {
             let name = Name {
@@ -138,14 +139,10 @@ fn added_columns() -> Vec<Observation> {
                 table: &name.relation,
                 definition,
             };
-            all.extend(open_columns::describe(usage, own).map(|detail| Observation {
-                check: MODULE_ACCESS.name,
-                object: quote_qualified(schema, usage.table),
-                detail,
-                remedy: Some(format!(
-                    "SELECT 'Move private and server-only columns to a separate table.' /* Then accept the others: {} */",
-                    table_access::choice(usage, Access::On)
-                )),
+            all.extend(open_columns::describe(usage, own).map(|detail| {
+                Finding::warning(quote_qualified(schema, usage.table), detail).with_fix(Fix::choice(
+"move private and server-only columns to a separate table, and then accept the others",
+table_access::choice(usage, Access::On)))
             }));
         }
     }
@@ -153,9 +150,12 @@ fn added_columns() -> Vec<Observation> {
 }
 
 /// Checks the adopted and extended tables of all modules. The caller acts as the state's owner.
-pub fn observations() -> Vec<Observation> {
+pub fn findings() -> AdoptionFindings {
     let schemas = "SELECT schema FROM community_state.module WHERE adopted <> '{}' AND removed_at IS NULL ORDER BY schema";
-    let mut all = added_columns();
+    let mut all = AdoptionFindings {
+        access: added_columns(),
+        ..AdoptionFindings::default()
+    };
     for schema in &catalog::values::<String>(schemas, &[]) {
         let module = registry::require(schema).module;
         let before = objects(schema, Origin::Before);
@@ -165,49 +165,37 @@ pub fn observations() -> Vec<Observation> {
                 continue;
             };
             let table = quote_qualified(schema, usage.table);
-            let mut add = |check, object, detail, remedy| {
-                all.push(Observation {
-                    check,
-                    object,
-                    detail,
-                    remedy,
-                })
-            };
             match Access::recorded(&before, usage.table) {
                 Some(Access::Given) => {
                     if let Some(detail) = table_access::exposure(usage, &before) {
-                        add(
-                            MODULE_ACCESS.name,
-                            table.clone(),
-                            detail,
-                            Some(table_access::both_choices(usage)),
-                        );
+                        let [close, accept] = [Access::Off, Access::On]
+                            .map(|access| table_access::choice(usage, access));
+                        all.access
+                            .push(Finding::warning(&table, detail).with_fixes([
+                                Fix::repair("to close the table", close),
+                                Fix::Alternative(Action::new("or accept it", accept)),
+                            ]));
                     }
                 }
                 Some(Access::Withheld)
                     if table_access::with_openings(&before).contains(&usage.table) =>
                 {
                     let detail = "the table has columns of your own, so the module gives app roles no access until its option module_access is on";
-                    add(
-                        MODULE_ACCESS.name,
-                        table.clone(),
-                        detail.to_owned() + table_access::admin_warning(usage),
-                        None,
-                    );
+                    let detail = detail.to_owned() + table_access::admin_warning(usage);
+                    all.access.push(Finding::new(Severity::Ok, &table, detail));
                 }
                 _ => (),
             }
             if let Some(detail) = addresses::leak(module, usage, None) {
-                add(
-                    "open_addresses",
-                    table.clone(),
-                    detail,
-                    Some(addresses::REMEDY.to_owned()),
+                all.addresses.push(
+                    Finding::warning(&table, detail).with_fix(Fix::advice(addresses::REMEDY)),
                 );
             }
             for found in usage.unpinned_triggers(oid, unpinned::find) {
                 let object = format!("{} ON {table}", quote_ident(&found.trigger));
-                add("trigger_path", object, found.reason, Some(found.remedy));
+                let fix = Fix::repair("to give its function a search path", found.remedy);
+                all.triggers
+                    .push(Finding::warning(object, found.reason).with_fix(fix));
             }
         }
     }

@@ -1,39 +1,81 @@
-//! The checks whose rows carry the causes of an engine's problems.
+//! The checks that concern all features alike: damaged attachments, lost triggers and unfinished tasks.
 
-use super::row::{self, Row, Severity, Subject};
-use crate::attachment::cause::Cause;
+use super::check::{Inspection, Row};
+use super::progress::Obstacle;
+use super::query;
+use crate::attachment::cause::{self, Cause};
+use crate::attachment::finding::{Finding, Severity, Subject};
+use crate::attachment::fix::{Fix, select};
+use crate::attachment::kind::{Engine, Kind};
+use crate::attachment::listing::{self, Listed};
+use crate::attachment::lost;
 use crate::attachment::store::Attachment;
-use crate::attachment::{cause, listing};
-use crate::engines;
-use crate::engines::audit::log::proof::verify;
+use crate::attachment::table::Table;
 use crate::engines::audit::spec::Recording;
 use crate::engines::rollup::spec::Rollups;
-use crate::pg::catalog::lookup::Name;
+use crate::engines::{self, audit};
+use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
+use crate::pg::owner_rights::{as_state_owner, is_state_owner};
+use crate::pg::transaction::subtransaction::attempt;
 
-pub fn attachments() -> Vec<Row> {
-    let broken = |one: listing::Listed| {
-        let problems = cause::line(&one.causes)?;
-        let arguments = [
-            one.table.into(),
-            one.engine.into(),
-            one.name.into(),
-            problems.into(),
-            one.detach_call.into(),
-        ];
-        let mut row = row::query(include_str!("attachments.sql"), &arguments).pop()?;
-        if one.causes.iter().all(|one| matches!(one, Cause::Doubt(_))) {
-            row.level = Severity::Warn;
-        }
-        Some(Row {
-            causes: one.causes,
-            subject: one.part.as_ref().and_then(subject),
-            ..row
-        })
+pub fn attachments() -> Vec<Finding> {
+    with_settings(&[SAFE_SEARCH_PATH], || {
+        let all = listing::all(&engines::all());
+        all.into_iter().filter_map(damaged).collect()
+    })
+}
+
+fn damaged(one: Listed) -> Option<Finding> {
+    let problems = cause::line(&one.causes)?;
+    let level = if one.causes.iter().all(Cause::is_doubt) {
+        Severity::Warn
+    } else {
+        Severity::Error
     };
-    listing::all(&engines::all())
-        .into_iter()
-        .filter_map(broken)
-        .collect()
+    let names = [
+        Some(one.table.as_str()),
+        Some(one.engine),
+        one.name.as_deref(),
+    ];
+    let object = names.into_iter().flatten().collect::<Vec<_>>().join(" ");
+    // A create call also accepts secrets and makes matches, so the unchanged hint does not repeat it.
+    let create_call = |part: &Attachment| attempt(|| part.spec.create_call(&part.table)).ok()?;
+    let create = match one.part.as_ref().and_then(create_call) {
+        Some(call) => Fix::choice(
+            "remove the cause, and set the feature up again",
+            select(&call),
+        ),
+        None => Fix::advice("Remove the cause, and repeat the call that set the feature up."),
+    };
+    let mut finding = Finding::new(level, object, problems)
+        .with_fix(create)
+        .with_fix(Fix::choice(
+            "only if the table no longer needs the feature",
+            &one.detach_call,
+        ));
+    if let Some(secrets) = one
+        .causes
+        .iter()
+        .map(Cause::secret)
+        .collect::<Option<Vec<_>>>()
+    {
+        let columns: Vec<_> = secrets
+            .iter()
+            .map(|secret| secret.column.as_str())
+            .collect();
+        finding = finding
+            .with_heading(&format!(
+                "A secret may be reaching {}.",
+                secrets.first()?.target
+            ))
+            .with_explanation(format!(
+                "The name of {} suggests a secret.",
+                columns.join(" and of ")
+            ));
+    }
+    finding.subject = one.part.as_ref().and_then(subject);
+    finding.causes = one.causes;
+    Some(finding)
 }
 
 fn subject(part: &Attachment) -> Option<Subject> {
@@ -47,15 +89,29 @@ fn subject(part: &Attachment) -> Option<Subject> {
     )))
 }
 
-pub fn logs() -> Vec<Row> {
-    let mut rows = row::query(include_str!("audit_protection.sql"), &[]);
-    for row in rows.iter_mut().filter(|row| row.level != Severity::Ok) {
-        let log = row
-            .object
-            .as_deref()
-            .and_then(Name::parse)
-            .and_then(|name| name.find());
-        row.causes = log.map(verify::weaknesses).unwrap_or_default();
+/// Omits the recordings that `recording_lost` has reported, so that one fault has one hint.
+pub fn lost_rules(run: &Inspection) -> Vec<Finding> {
+    lost::findings(&engines::all(), |engine: &Engine, table: &Table| {
+        let object = table.name.to_string();
+        let reports =
+            |row: &Row| row.check.name == "recording_lost" && row.finding.object == object;
+        std::ptr::eq(engine, Recording::engine()) && run.rows.iter().any(reports)
+    })
+}
+
+/// The query reads the registry of modules, but only the caller may be able to read the logs that it returns.
+pub fn lost_triggers() -> Vec<Finding> {
+    if !crate::state::has("module_object") || !is_state_owner() {
+        return Vec::new();
     }
-    rows
+    let mut lost = as_state_owner(|| query::once(include_str!("queries/triggers_lost.sql")));
+    lost.retain(|finding| !audit::findings::was_ended(&finding.object));
+    lost
+}
+
+pub fn late_tasks() -> Vec<Finding> {
+    query::findings(
+        include_str!("queries/maintenance_late.sql"),
+        &[Obstacle::Lock.stored().into()],
+    )
 }

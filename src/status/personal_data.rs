@@ -1,84 +1,50 @@
-//! The checks of the map of personal data, and of expired values in logs.
+//! The checks of the personal data map.
 
-use super::row::{Row, Severity};
-use crate::engines::{self, person, retention};
+use super::check::Inspection;
+use crate::attachment::finding::{Finding, Severity};
+use crate::attachment::fix::Fix;
+use crate::engines::person::erasure::indexes::missing_indexes;
+use crate::engines::person::questions::{questionnaire, wording};
 
-/// Returns for each table of people a warning with its open questions, and a row on what the defaults leave out.
-pub fn gaps() -> Vec<Row> {
-    let mut rows = Vec::new();
-    for person::questions::gaps::Gaps {
-        people,
-        questions,
-        left_out,
-    } in person::questions::gaps::all(&engines::all())
-    {
-        if !questions.is_empty() {
-            let texts: Vec<_> = questions
-                .iter()
-                .map(|question| question.text.as_str())
-                .collect();
-            let row = Row::warning("personal_data", people.clone(), texts.join("; "));
-            rows.push(
-                row.with_value(texts.len() as i64, "columns")
-                    .with_hint(person::questions::wording::hint(&questions)),
-            );
+/// Returns one warning for each table of people with open questions.
+pub fn questions(run: &Inspection) -> Vec<Finding> {
+    let open = run.gaps().iter().filter(|gaps| !gaps.questions.is_empty());
+    open.map(|gaps| {
+        let texts: Vec<_> = gaps
+            .questions
+            .iter()
+            .map(|question| question.text.as_str())
+            .collect();
+        Finding {
+            fixes: wording::fixes(&gaps.questions),
+            parts: questionnaire::next_round(&gaps.questions),
+            ..Finding::warning(&gaps.people, texts.join("; ")).with_value(texts.len() as i64)
         }
-        if !left_out.is_empty() {
-            let row = Row::new(
-                Severity::Ok,
-                "personal_data_left_out",
-                people,
-                left_out.join("; "),
-            );
-            rows.push(row.with_value(left_out.len() as i64, "columns"));
-        }
-    }
-    rows
+    })
+    .collect()
 }
 
-/// Returns one row for each large log that an erasure would read whole.
-pub fn indexes() -> Vec<Row> {
-    let rows = person::erasure::indexes::missing_indexes()
-        .into_iter()
-        .map(|(log, statements)| {
-            let detail = "each erasure of a person reads the whole log".to_owned();
-            warning(
-                "erasure_index",
-                log,
-                "indexes",
-                detail,
-                statements.into_iter().collect(),
-            )
-        });
-    rows.collect()
+/// Lists the tables that the defaults exclude, for each table of people.
+pub fn left_out(run: &Inspection) -> Vec<Finding> {
+    let partial = run.gaps().iter().filter(|gaps| !gaps.left_out.is_empty());
+    partial
+        .map(|gaps| {
+            Finding::new(Severity::Ok, &gaps.people, gaps.left_out.join("; "))
+                .with_value(gaps.left_out.len() as i64)
+        })
+        .collect()
 }
 
-/// Returns one row for each table whose log has values that a policy has removed.
-pub fn expired_copies() -> Vec<Row> {
-    let rows = retention::expired::all().into_iter().map(|one| {
-        let detail = format!(
-            "expired values of at least {} rows stay in the log of {}",
-            one.rows, one.table
-        );
-        warning(
-            "retention_copies",
-            one.table,
-            "tables",
-            detail,
-            vec![one.remedy],
-        )
-    });
-    rows.collect()
-}
-
-fn warning(
-    check: &str,
-    object: String,
-    unit: &str,
-    detail: String,
-    statements: Vec<String>,
-) -> Row {
-    Row::warning(check, object, detail)
-        .with_value(statements.len() as i64, unit)
-        .with_hint(statements.join("; "))
+/// Returns one warning for each large log that an erasure would read in full.
+pub fn indexes() -> Vec<Finding> {
+    let logs = missing_indexes().into_iter();
+    logs.map(|(log, statements)| {
+        Finding::warning(log, "each erasure of a person reads the whole log")
+            .with_value(statements.len() as i64)
+            .with_fix(Fix::repair(
+                "to create the indexes",
+                Vec::from_iter(statements).join("; "),
+            ))
+    })
+    .collect()
 }

@@ -1,6 +1,6 @@
 //! Reads the jobs, queues and checks that each module declares in `sql/<module>/recurring/`.
 
-use crate::pg::catalog;
+use crate::pg::catalog::{self, Required};
 use crate::sql_files;
 
 /// Returns the queries that list the statements of `maintain`.
@@ -11,17 +11,25 @@ pub fn task_queries() -> String {
 /// Returns one check of `status` for each queue.
 pub fn queue_checks() -> Vec<String> {
     catalog::values(
-        &with_declared(include_str!("queues.sql"), "queues.sql"),
+        &with_declared(include_str!("queries/queues.sql"), "queues.sql"),
         &[],
     )
 }
 
-/// Returns the checks of `status` that modules define as functions.
-pub fn module_checks() -> Vec<String> {
-    catalog::values(
-        &with_declared(include_str!("module_checks.sql"), "checks.sql"),
-        &[],
-    )
+/// A check that a module defines as a function.
+pub struct ModuleCheck {
+    pub name: String,
+    pub query: String,
+}
+
+pub fn module_checks() -> Vec<ModuleCheck> {
+    let query = with_declared(include_str!("queries/module_checks.sql"), "checks.sql");
+    catalog::rows(&query, &[], |row| {
+        Ok(ModuleCheck {
+            name: row.required(1)?,
+            query: row.required(2)?,
+        })
+    })
 }
 
 /// Replaces `@declared@` by the rows of every module's `file`, after the module's name.

@@ -1,66 +1,73 @@
-//! Gives all rows about one fault the same hint. Several checks can see a fault, and the one that knows most names the remedy.
+//! Gives all rows about one fault the same fixes. Several checks can see a fault, and the one that knows most supplies them.
 
-use super::row::{Row, Severity, Subject};
-use crate::attachment::cause::Cause;
+use super::check::Row;
+use crate::attachment::cause::{self, Cause};
+use crate::attachment::finding::{Finding, Severity, Subject};
+use crate::attachment::fix::Fix;
 
 /// The checks that list an attachment's problems, the one with the best hint first.
 const ABOUT_ATTACHMENTS: [&str; 3] = ["counter_problem", "audit_protection", "attachment"];
 
 pub fn unify(rows: &mut [Row]) {
     complete_causes(rows);
-    let hints: Vec<_> = rows
+    let better: Vec<_> = rows
         .iter()
-        .map(|row| best(row, rows).unwrap_or(row).hint.clone())
+        .map(|row| Some(best(row, rows)?.finding.fixes.clone()))
         .collect();
-    for (row, hint) in rows.iter_mut().zip(hints) {
-        row.hint = hint;
+    for (row, fixes) in rows.iter_mut().zip(better) {
+        if let Some(fixes) = fixes {
+            row.is_symptom = fixes != row.finding.fixes;
+            row.finding.fixes = fixes;
+        }
     }
 }
 
-/// Gives the rows of SQL checks their causes, and prefers a cause's own remedy to the check's hint.
+/// Gives the rows of SQL checks their causes, and prefers the fixes of a cause to those of the check.
 fn complete_causes(rows: &mut [Row]) {
     let rollups: Vec<_> = rows
         .iter()
-        .filter_map(|row| match &row.subject {
-            Some(Subject::Rollup(name)) => Some((name.clone(), row.causes.clone())),
+        .filter_map(|row| match &row.finding.subject {
+            Some(Subject::Rollup(name)) => Some((name.clone(), row.finding.causes.clone())),
             _ => None,
         })
         .collect();
-    for row in rows {
-        if row.check == "trigger_off" {
-            row.causes = row
-                .triggers
-                .iter()
-                .cloned()
-                .map(Cause::DisabledTrigger)
-                .collect();
-        } else if row.check == "counter_problem"
-            && let Some((_, causes)) = rollups
-                .iter()
-                .find(|(name, _)| row.object.as_ref() == Some(name))
+    for Row { check, finding, .. } in rows {
+        if check.name == "trigger_off" {
+            let triggers = finding.triggers.iter().cloned();
+            finding.causes = triggers.map(Cause::DisabledTrigger).collect();
+        } else if check.name == "counter_problem"
+            && let Some((_, causes)) = rollups.iter().find(|(name, _)| finding.object == *name)
         {
-            row.causes.clone_from(causes);
+            finding.causes.clone_from(causes);
         }
-        if let Some(remedy) = row.causes.iter().find_map(Cause::remedy) {
-            row.hint = Some(remedy.to_owned());
+        let fixes = cause::fixes(&finding.causes);
+        if !fixes.is_empty() {
+            finding.fixes = fixes;
         }
     }
 }
 
-/// Returns the row whose hint ends the fault.
-fn best<'a>(own: &Row, rows: &'a [Row]) -> Option<&'a Row> {
+/// Returns the row whose fixes remove the fault.
+fn best<'a>(row: &Row, rows: &'a [Row]) -> Option<&'a Row> {
+    let own = &row.finding;
     if own.causes.is_empty() {
         return None;
     }
     let of = |check: &'static str| {
         rows.iter()
-            .filter(move |row| row.check == check && row.level != Severity::Ok)
+            .filter(move |row| row.check.name == check && row.finding.level != Severity::Ok)
     };
-    let shares = |other: &&Row| other.causes.iter().any(|cause| own.causes.contains(cause));
-    let is_only_off = |row: &Row| row.causes.iter().all(Cause::is_disabled_trigger);
-    let of_module = of("rules").find(|rules| {
+    let shares = |other: &&Row| {
+        own.causes
+            .iter()
+            .any(|cause| other.finding.causes.contains(cause))
+    };
+    let is_only_off = |finding: &Finding| finding.causes.iter().all(Cause::is_disabled_trigger);
+    let of_module = of("rules").find(|Row { finding: rules, .. }| {
         let mut triggers = own.causes.iter().map(Cause::trigger);
-        triggers.all(|trigger| trigger.is_some_and(|trigger| rules.triggers.contains(trigger)))
+        matches!(rules.fixes[..], [Fix::Repair(_)])
+            && triggers
+                .all(|trigger| trigger.is_some_and(|trigger| rules.triggers.contains(trigger)))
     });
     let of_partitions = || match &own.subject {
         Some(Subject::Recording(table))
@@ -69,21 +76,21 @@ fn best<'a>(own: &Row, rows: &'a [Row]) -> Option<&'a Row> {
                 .iter()
                 .all(|cause| matches!(cause, Cause::BarePartition(_))) =>
         {
-            of("audit_unrecorded").find(|other| other.object.as_ref() == Some(table))
+            of("audit_unrecorded").find(|other| other.finding.object == *table)
         }
         _ => None,
     };
     // Enabling a trigger is no remedy for an engine that has lost its log, too.
     let of_damage = || {
         let mut related = ABOUT_ATTACHMENTS.into_iter().flat_map(of).filter(shares);
-        related.find(|other| {
+        related.find(|Row { check, finding, .. }| {
             if is_only_off(own) {
-                own.check == "trigger_off"
-                    && !is_only_off(other)
-                    && other.causes.iter().all(|cause| cause.remedy().is_none())
+                row.check.name == "trigger_off"
+                    && !is_only_off(finding)
+                    && cause::fixes(&finding.causes).is_empty()
             } else {
-                own.check == "attachment"
-                    && (other.causes == own.causes || other.check == "audit_protection")
+                row.check.name == "attachment"
+                    && (finding.causes == own.causes || check.name == "audit_protection")
             }
         })
     };

@@ -10,6 +10,7 @@ pub mod phone;
 pub mod query;
 pub mod redact;
 pub mod secret;
+pub mod sql_layout;
 pub mod terms;
 pub mod words;
 

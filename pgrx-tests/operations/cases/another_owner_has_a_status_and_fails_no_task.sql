@@ -33,5 +33,6 @@ GRANT case_shop_owner TO case_keeper;
 CREATE TABLE journal (id bigint PRIMARY KEY);
 SELECT community_core.create_audit_log('journal');
 SELECT test.equal((TABLE left_out),
-    'warn: maintain() acts as case_keeper, and leaves out public.journal: ALTER TABLE public.journal OWNER TO case_keeper, for each of them.');
+    'warn: maintain() acts as case_keeper, and leaves out public.journal: SELECT ''Run the calls of one comment.''
+/* if that role may own them: ALTER TABLE public.journal OWNER TO case_keeper; */');
 ROLLBACK;

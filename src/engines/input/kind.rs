@@ -3,7 +3,7 @@
 use super::rule::Rule;
 use super::spec::{Quota, Sentences, ValueRules};
 use crate::attachment::kind::{Engine, Hooks, Kind};
-use crate::attachment::lapse::{document, nullable};
+use crate::attachment::literal::{document, nullable};
 use crate::attachment::names::Names;
 use crate::attachment::problem::{Check, Level};
 use crate::attachment::remembered::definitions;

@@ -6,8 +6,8 @@
 mod attach;
 mod checks;
 mod clause;
+pub mod findings;
 mod kind;
-pub mod lapses;
 mod quota;
 pub mod quota_settings;
 mod rule;

@@ -34,7 +34,7 @@ backend_state! {
     static CACHE: &'static Registry<TableRules> = Registry::leak();
 }
 
-/// Returns the columns that have a rule. A rule lapses while its column has a type that it does not fit.
+/// Returns the columns that have a rule. A rule findings while its column has a type that it does not fit.
 pub fn columns(table: &PgRelation, spec: ValueRules) -> Vec<RuledColumn> {
     spec.columns
         .into_iter()

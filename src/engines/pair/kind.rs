@@ -6,7 +6,7 @@ use super::{canonical, checks, mutual_choice};
 use crate::attachment::kind::{
     Advice, ColumnTexts, Consent, Derived, Engine, Hooks, Kind, Loss, Shape, Unseen,
 };
-use crate::attachment::lapse::text_array;
+use crate::attachment::literal::text_array;
 use crate::attachment::names::Names;
 use crate::attachment::problem::Check;
 use crate::attachment::table::Table;

@@ -3,8 +3,9 @@
 use super::choice_rows::{ChoiceNames, unmatched_pairs, withdrawn_choices};
 use super::spec::MutualChoice;
 use crate::attachment::daily::DailyCheck;
+use crate::attachment::finding::Finding;
+use crate::attachment::fix::Fix;
 use crate::attachment::kind::Hooks;
-use crate::attachment::lapse::{CHOOSE, Lapse, offer};
 use crate::attachment::table::Table;
 use crate::attachment::{check, store};
 use crate::pg::catalog::{self, Required};
@@ -63,14 +64,14 @@ fn count(choices: &Table) -> Option<MissedChoices> {
 }
 
 /// Returns each warning with its number of pairs.
-pub fn lapses() -> Vec<(Lapse, i64)> {
+pub fn findings() -> Vec<Finding> {
     let findings = CHECK.findings().into_iter();
     findings
-        .filter_map(|(choices, missed)| lapse(&choices, &missed))
+        .filter_map(|(choices, missed)| finding(&choices, &missed))
         .collect()
 }
 
-fn lapse(choices: &Table, missed: &MissedChoices) -> Option<(Lapse, i64)> {
+fn finding(choices: &Table, missed: &MissedChoices) -> Option<Finding> {
     let MissedChoices {
         unmatched,
         withdrawn,
@@ -96,12 +97,9 @@ fn lapse(choices: &Table, missed: &MissedChoices) -> Option<(Lapse, i64)> {
         "SELECT community_core.rebuild_mutual_choice({}, make_matches => false)",
         choices.literal()
     );
-    let lapse = Lapse {
-        object: choices.name.to_string(),
-        detail: sentences.join("; "),
-        hint: CHOOSE.to_owned()
-            + &offer("to make the missing matches", &create)
-            + &offer("to make none", &rebuild),
-    };
-    Some((lapse, unmatched + withdrawn))
+    let finding = Finding::warning(&choices.name, sentences.join("; "))
+        .with_value(unmatched + withdrawn)
+        .with_fix(Fix::choice("to make the missing matches", create))
+        .with_fix(Fix::choice("to make none", rebuild));
+    Some(finding)
 }

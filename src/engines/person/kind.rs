@@ -6,8 +6,9 @@ use super::map::foreign_keys::{ColumnRef, ForeignKeys};
 use super::map::link::Link;
 use super::spec::Role;
 use super::spec::{Entry, Holds, Id, People};
+use crate::attachment::fix::{Fix, select};
 use crate::attachment::kind::{Advice, Engine, Hooks, Kind};
-use crate::attachment::lapse::{nullable, text_array};
+use crate::attachment::literal::{nullable, text_array};
 use crate::attachment::names::Names;
 use crate::attachment::problem::{Check, Level, are_comparable};
 use crate::attachment::secrets::{self, NameLists};
@@ -60,7 +61,12 @@ impl Kind for Entry {
 
     fn problems(&self, check: &mut Check) -> Option<()> {
         let table = check.table;
-        secrets::report(check, "the export", |lists| self.unaccepted(table, lists));
+        secrets::report(
+            check,
+            "the export",
+            |lists| self.unaccepted(table, lists),
+            |_| self.secret_fixes(table),
+        );
         let key = check.table.column(&self.key()).filter(|_| self.exported)?;
         let title = format!("column \"{}\" of {}", key.name, key.table);
         let (id, is_stored) = (Id::of(key.base_type), || {
@@ -129,6 +135,27 @@ impl Entry {
             roles.retain(|own| *own != role || Some(name) == kept);
             !roles.is_empty()
         });
+    }
+
+    /// Repeating the declaration accepts every column that it does not exclude, so one call covers all new secrets.
+    fn secret_fixes(&self, table: &Table) -> Vec<Fix> {
+        let mut excluding = self.clone();
+        for column in self.unaccepted(table, NameLists::All) {
+            excluding
+                .columns
+                .entry(column)
+                .or_default()
+                .push(Role::Excluded);
+        }
+        let mut offers = vec![("to keep it out of the export", &excluding)];
+        // `declare_parent` always excludes secrets.
+        if self.parent.is_none() {
+            offers.push(("if the person may read it", self));
+        }
+        let fix = |(condition, entry): (&str, &Entry)| {
+            Some(Fix::choice(condition, select(&entry.create_call(table)?)))
+        };
+        offers.into_iter().filter_map(fix).collect()
     }
 
     fn unaccepted(&self, table: &Table, lists: NameLists) -> Vec<String> {

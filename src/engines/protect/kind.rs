@@ -2,7 +2,7 @@
 
 use super::spec::Protection;
 use crate::attachment::kind::{Engine, Hooks, Kind};
-use crate::attachment::lapse::{document, text_array};
+use crate::attachment::literal::{document, text_array};
 use crate::attachment::names::Names;
 use crate::attachment::problem::{Check, Level};
 use crate::attachment::table::Table;

@@ -5,8 +5,8 @@
 
 mod attach;
 mod columns;
+pub mod findings;
 mod kind;
-pub mod lapses;
 pub mod spec;
 
 use crate::error::required;

@@ -2,10 +2,14 @@
 
 use super::batch::Batch;
 use super::policy::{self, Policy, safely};
+use crate::attachment::finding::Finding;
+use crate::attachment::fix::Fix;
+use crate::attachment::guard;
 use crate::pg::catalog::{self, quote_ident};
 use crate::pg::role_switch::RoleSwitch;
 use crate::pg::transaction::subtransaction::rehearse;
 use crate::pg::trees::unindexed::affordable_percent;
+use pgrx::PgRelation;
 use pgrx::prelude::*;
 
 #[derive(Clone, Copy)]
@@ -22,14 +26,27 @@ pub struct Due {
     pub cutoff: TimestampWithTimeZone,
     pub rows: i64,
     pub oldest: Option<TimestampWithTimeZone>,
-    /// If the figures are those of a sample: the statement that creates the index.
-    pub missing_index: Option<String>,
+    pub is_sample: bool,
 }
 
 pub fn all(now: TimestampWithTimeZone, at_most: Option<i64>, reading: Reading) -> Vec<Due> {
-    let due = |policy: Policy| {
-        let lock = pg_sys::AccessShareLock as pg_sys::LOCKMODE;
-        let table = catalog::open_table(policy.table, lock);
+    // The rollback gives the locks back, so many policies need no more of them than one.
+    let briefly = |policy| rehearse(|| of(policy, now, at_most, reading));
+    policy::all(None).into_iter().map(briefly).collect()
+}
+
+fn open(policy: &Policy) -> PgRelation {
+    catalog::open_table(policy.table, pg_sys::AccessShareLock as pg_sys::LOCKMODE)
+}
+
+pub fn of(
+    policy: Policy,
+    now: TimestampWithTimeZone,
+    at_most: Option<i64>,
+    reading: Reading,
+) -> Due {
+    safely(|| {
+        let table = open(&policy);
         let (cutoff, column) = (policy.cutoff(now), &policy.spec.age_column);
         let percent = match reading {
             Reading::Whole => None,
@@ -37,15 +54,8 @@ pub fn all(now: TimestampWithTimeZone, at_most: Option<i64>, reading: Reading) -
         };
         let count = || Batch::of(&table, &policy, cutoff).due(at_most, percent);
         let (rows, oldest) = RoleSwitch::restricted(catalog::owner(&table)).run(count);
-        // PostgreSQL cannot index a partitioned table concurrently.
-        let mode = if table.is_partitioned_table() {
-            ""
-        } else {
-            " CONCURRENTLY"
-        };
-        let (name, column) = (&policy.table_name, quote_ident(column));
         Due {
-            missing_index: percent.map(|_| format!("CREATE INDEX{mode} ON {name} ({column})")),
+            is_sample: percent.is_some(),
             table_name: policy.table_name,
             policy: policy.spec.name,
             action: policy.spec.action,
@@ -53,9 +63,24 @@ pub fn all(now: TimestampWithTimeZone, at_most: Option<i64>, reading: Reading) -
             rows,
             oldest,
         }
-    };
-    // The rollback gives the locks back, so many policies need no more of them than one.
-    let briefly = |policy| rehearse(|| due(policy));
-    let policies = policy::all(None).into_iter();
-    safely(|| policies.map(briefly).collect())
+    })
+}
+
+/// Reports the large tables that have no index on the age column of a policy.
+pub fn missing_indexes() -> Vec<Finding> {
+    guard::each(policy::all(None), |policy| {
+        let table = open(&policy);
+        let (name, column) = (&policy.table_name, &policy.spec.age_column);
+        affordable_percent(policy.table, vec![column.clone()])?;
+        // PostgreSQL cannot index a partitioned table concurrently.
+        let mode = if table.is_partitioned_table() {
+            ""
+        } else {
+            " CONCURRENTLY"
+        };
+        let create = format!("CREATE INDEX{mode} ON {name} ({})", quote_ident(column));
+        let detail = "the age column has no index, so maintain() reads the whole table, and status() only a sample";
+        let finding = Finding::warning(format!("{name} {}", policy.spec.name), detail);
+        Some(finding.with_fix(Fix::repair("to create it", create)))
+    })
 }

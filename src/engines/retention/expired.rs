@@ -1,6 +1,9 @@
 //! Searches a sample of the log for expired values that have left their table, and that an erasure can still take.
 
 use super::policy::{self, Policy, safely};
+use crate::attachment::finding::Finding;
+use crate::attachment::fix::Fix;
+use crate::attachment::guard;
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::logged_table::LoggedTable;
 use crate::engines::audit::log_copies::{NEW, OLD, Recorded, Source};
@@ -15,14 +18,6 @@ use std::collections::HashSet;
 const PERCENT: &str = "
 SELECT least(100, 100.0 * 200 * current_setting('block_size')::int / greatest(pg_relation_size($1::oid), 1))::float8";
 
-pub struct Expired {
-    pub table: String,
-    /// The number of rows in the sample whose values stay.
-    pub rows: i64,
-    /// The statement that erases them from the whole log.
-    pub remedy: String,
-}
-
 /// Lists the table of a policy and those to which its deletions cascade.
 fn reached(policy: &Policy) -> Vec<Oid> {
     let mut tables = vec![policy.table];
@@ -35,7 +30,7 @@ fn reached(policy: &Policy) -> Vec<Oid> {
 }
 
 /// Checks the current user's tables that a policy treats, by itself or by cascade.
-pub fn all() -> Vec<Expired> {
+pub fn findings() -> Vec<Finding> {
     let (erasable, policies) = (Recorded::tables(), policy::all(None));
     if erasable.is_empty() {
         return Vec::new();
@@ -57,14 +52,14 @@ pub fn all() -> Vec<Expired> {
         // An old entry can have a value that the column's present type refuses.
         try_with(&own).or_else(|_| try_with(&[])).ok()?
     };
-    safely(|| tables.into_iter().filter_map(check).collect())
+    safely(|| guard::each(tables, check))
 }
 
 fn deletes(policy: &Policy) -> bool {
     policy.spec.columns.is_empty() || policy.spec.summary.is_some()
 }
 
-fn search(table: Oid, policies: &[&Policy]) -> Option<Expired> {
+fn search(table: Oid, policies: &[&Policy]) -> Option<Finding> {
     let recorded = Recorded::of(table)?;
     let table = &recorded.table;
     let logs = recorded.searchable();
@@ -87,10 +82,13 @@ fn search(table: Oid, policies: &[&Policy]) -> Option<Expired> {
             "community_core.erase_audit_record({}, k.key)",
             table.literal()
         );
-        (rows > 0).then(|| Expired {
-            table: table.name.to_string(),
-            rows,
-            remedy: format!("SELECT sum(e.erased) FROM ({all}) k (key), {call} e"),
+        (rows > 0).then(|| {
+            let detail = format!(
+                "expired values of at least {rows} rows stay in the log of {}",
+                table.name
+            );
+            let erase = format!("SELECT sum(e.erased) FROM ({all}) k (key), {call} e");
+            Finding::warning(&table.name, detail).with_fix(Fix::repair("to erase them", erase))
         })
     })
 }

@@ -3,7 +3,7 @@
 use super::copies::ERASE_LOG;
 use super::spec::{LOGGED, Retention, TRIGGER};
 use crate::attachment::kind::{Engine, Hooks, Kind, Loss, Shape};
-use crate::attachment::lapse::{document, nullable};
+use crate::attachment::literal::{document, nullable};
 use crate::attachment::names::Names;
 use crate::attachment::names::parse;
 use crate::attachment::problem::{Check, Level, accepts};

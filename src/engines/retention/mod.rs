@@ -10,7 +10,7 @@ pub mod due;
 pub mod expired;
 mod idle;
 mod kind;
-mod policy;
+pub mod policy;
 pub mod spec;
 
 use self::spec::Retention;

@@ -178,6 +178,11 @@ pub fn values<T: FromDatum + IntoDatum>(sql: impl Query, arguments: &[DatumWithO
     values.into_iter().flatten().collect()
 }
 
+/// Runs a query of the catalog that returns one boolean. NULL and a missing row count as false.
+pub fn is_true(sql: impl Query, arguments: &[DatumWithOid]) -> bool {
+    values::<bool>(sql, arguments) == [true]
+}
+
 /// Runs a query of the catalog and returns what `read` makes of each row.
 pub fn rows<T>(
     sql: impl Query,

@@ -1,21 +1,22 @@
 //! Names the roles to which a log shows rows that the row security of a recorded table hides.
 
 use super::accepted;
-use crate::attachment::lapse::{CHOOSE, Lapse, offer};
+use crate::attachment::finding::Finding;
+use crate::attachment::fix::Fix;
 use crate::engines::audit::log::table_name;
 use crate::engines::audit::recording::OwnRecording;
 use crate::pg::catalog::{self, Required};
 use pgrx::pg_sys::Oid;
 use std::collections::BTreeSet;
 
-pub fn lapses(recordings: &[OwnRecording]) -> Vec<Lapse> {
+pub fn findings(recordings: &[OwnRecording]) -> Vec<Finding> {
     let logs: BTreeSet<_> = recordings.iter().map(|one| one.log.to_u32()).collect();
     logs.into_iter()
         .flat_map(|log| of_log(log.into(), recordings))
         .collect()
 }
 
-fn of_log(log: Oid, recordings: &[OwnRecording]) -> Vec<Lapse> {
+fn of_log(log: Oid, recordings: &[OwnRecording]) -> Vec<Finding> {
     let recorded = recordings.iter().filter(|one| one.log == log);
     let tables: Vec<_> = recorded.map(|one| one.table.oid).collect();
     let arguments = [log.into(), tables.into(), accepted::roles(log).into()];
@@ -24,14 +25,12 @@ fn of_log(log: Oid, recordings: &[OwnRecording]) -> Vec<Lapse> {
         let grantee: String = row.required(1)?;
         let role: String = row.required(2)?;
         let tables: String = row.required(3)?;
-        Ok(Lapse {
-            object: format!("{} {grantee}", table_name(log)),
-            detail: format!(
-                "role {role} reads all entries, but row security limits it on {tables}"
-            ),
-            hint: CHOOSE.to_owned()
-                + &offer("to show only what the log's policies allow", &enable)
-                + &offer("if it may read all", &accepted::call(log, &grantee)),
-        })
+        let object = format!("{} {grantee}", table_name(log));
+        let detail =
+            format!("role {role} reads all entries, but row security limits it on {tables}");
+        Ok(Finding::warning(object, detail).with_fixes([
+            Fix::choice("to show only what the log's policies allow", &enable),
+            Fix::choice("if it may read all", accepted::call(log, &grantee)),
+        ]))
     })
 }

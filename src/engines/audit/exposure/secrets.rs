@@ -1,15 +1,13 @@
 //! Names the recorded columns that look secret by their values, or by a name that earlier releases let pass.
 
-use super::accepted;
 use crate::attachment::daily::DailyCheck;
-use crate::attachment::kind::Kind;
-use crate::attachment::lapse::{CHOOSE, Lapse, offer, text_array};
+use crate::attachment::finding::Finding;
 use crate::attachment::secrets::NameLists;
 use crate::attachment::table::Table;
 use crate::engines::audit::log::{Log, find};
 use crate::engines::audit::reading::column_name::ColumnName;
 use crate::engines::audit::recording::{OwnRecording, secrets};
-use crate::pg::catalog::{self, Required, columns, quote_ident, quote_literal};
+use crate::pg::catalog::{self, Required, columns, quote_ident};
 use pgrx::pg_sys::{JSONBOID, TEXTOID};
 use std::collections::BTreeMap;
 
@@ -57,12 +55,13 @@ fn with_present_names(log: &Table, all: Sightings) -> Sightings {
     )
 }
 
-pub fn lapses(recordings: &[OwnRecording]) -> Vec<Lapse> {
-    let findings = CHECK.findings().into_iter();
-    let sightings: Vec<_> = findings
+pub fn findings(recordings: &[OwnRecording]) -> Vec<Finding> {
+    let sightings: Vec<_> = CHECK
+        .findings()
+        .into_iter()
         .flat_map(|(log, all)| with_present_names(&log, all))
         .collect();
-    let mut lapses = Vec::new();
+    let mut findings = Vec::new();
     for one @ OwnRecording { table, spec, .. } in recordings {
         for (name, kind) in &sightings {
             if name.find() == Some(table.oid)
@@ -70,39 +69,21 @@ pub fn lapses(recordings: &[OwnRecording]) -> Vec<Lapse> {
                 && !secrets::is_accepted(table, spec, &name.column)
             {
                 let reason = format!("has a value that looks like {kind}");
-                lapses.push(lapse(one, &name.column, &reason));
+                findings.push(finding(one, &name.column, &reason));
             }
         }
         for column in secrets::unaccepted(table, spec, NameLists::All) {
             // The check of the attachment reports the names of the first lists.
             if !secrets::unaccepted(table, spec, NameLists::First).contains(&column) {
-                lapses.push(lapse(one, &column, "looks like a secret"));
+                findings.push(finding(one, &column, "looks like a secret"));
             }
         }
     }
-    lapses
+    findings
 }
 
-fn lapse(OwnRecording { table, log, spec }: &OwnRecording, column: &str, reason: &str) -> Lapse {
+fn finding(OwnRecording { table, log, .. }: &OwnRecording, column: &str, reason: &str) -> Finding {
     let object = format!("{}.{}", table.name, quote_ident(column));
-    let mut exclude = format!(
-        "SELECT community_core.audit_tables({}, {}, exclude => {})",
-        text_array([&table.name.relation]),
-        quote_literal(&table.name.schema),
-        text_array([&format!("{}.{column}", table.name.relation)])
-    );
-    // Entries cannot do without the primary key.
-    if table.primary_key().iter().any(|key| key == column) {
-        exclude = format!("SELECT community_core.{}", spec.detach_call(table));
-    }
-    Lapse {
-        detail: format!("column \"{column}\" {reason}, and reaches the audit log"),
-        hint: CHOOSE.to_owned()
-            + &offer(
-                "to keep it out of new entries, but not out of older ones or the export",
-                &exclude,
-            )
-            + &offer("if the log may hold it", &accepted::call(*log, &object)),
-        object,
-    }
+    let detail = format!("column \"{column}\" {reason}, and reaches the audit log");
+    Finding::warning(object, detail).with_fixes(secrets::fixes(table, *log, column))
 }

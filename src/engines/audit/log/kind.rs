@@ -5,7 +5,7 @@ use super::options::OPTIONS;
 use super::setup::follow;
 use super::setup::protection::CHANGES;
 use crate::attachment::kind::{Engine, Hooks, Kind, Shape};
-use crate::attachment::lapse::text_array;
+use crate::attachment::literal::text_array;
 use crate::attachment::names::Names;
 use crate::attachment::problem::Check;
 use crate::attachment::table::Table;

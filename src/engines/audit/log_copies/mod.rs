@@ -21,7 +21,7 @@ use self::logged_table::LoggedTable;
 use super::history::erase;
 use super::history::reader::Reader;
 use super::spec::{AuditLog, Recording};
-use crate::attachment::lapse::{document, text_array};
+use crate::attachment::literal::{document, text_array};
 use crate::attachment::table::Table;
 use crate::attachment::{store, trigger};
 use crate::pg::catalog::quote_ident;
@@ -97,6 +97,11 @@ impl Recorded {
             table: Table::of(table)?,
             readers: OnceCell::new(),
         })
+    }
+
+    /// Checks whether new entries contain the column.
+    pub fn records(&self, column: &str) -> bool {
+        self.spec.records(column)
     }
 
     /// Returns the call that ends the exclusion of a column, if it is excluded.

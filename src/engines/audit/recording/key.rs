@@ -4,7 +4,8 @@
 //! another key is added. The recording's description then seals a note, from which readers learn the former columns.
 
 use super::{OwnRecording, mapping};
-use crate::attachment::lapse::Lapse;
+use crate::attachment::finding::Finding;
+use crate::attachment::fix::Fix;
 use crate::attachment::{partitions, store};
 use crate::engines::audit::log::Log;
 use crate::engines::audit::reading::layout::EntryLayout;
@@ -61,8 +62,8 @@ pub fn require_erasable(table: &PgRelation, recording: &Recording) {
 }
 
 /// Returns the recorded tables that have lost their primary key.
-pub fn lapses(recordings: &[OwnRecording]) -> Vec<Lapse> {
-    let mut lapses = Vec::new();
+pub fn findings(recordings: &[OwnRecording]) -> Vec<Finding> {
+    let mut findings = Vec::new();
     for OwnRecording { table, spec, .. } in recordings {
         let had_key = spec.erasable || !spec.dropped_key.is_empty();
         if !had_key || !table.primary_key().is_empty() {
@@ -74,19 +75,19 @@ pub fn lapses(recordings: &[OwnRecording]) -> Vec<Lapse> {
             .collect::<Vec<_>>()
             .join(", ");
         let add = format!("ALTER TABLE {} ADD PRIMARY KEY", table.name);
-        let (effect, hint) = if columns.is_empty() {
+        let (effect, fix) = if columns.is_empty() {
             (
                 "its entries cannot name their rows",
-                "SELECT 'Add a primary key.'".to_owned(),
+                Fix::advice("Add a primary key."),
             )
         } else {
-            ("its changes cannot be undone", format!("{add} ({columns})"))
+            (
+                "its changes cannot be undone",
+                Fix::repair("to add it again", format!("{add} ({columns})")),
+            )
         };
-        lapses.push(Lapse {
-            object: table.name.to_string(),
-            detail: format!("the recorded table has lost its primary key, so {effect}"),
-            hint,
-        });
+        let detail = format!("the recorded table has lost its primary key, so {effect}");
+        findings.push(Finding::warning(&table.name, detail).with_fix(fix));
     }
-    lapses
+    findings
 }

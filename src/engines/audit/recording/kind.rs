@@ -2,7 +2,7 @@
 
 use super::{follow, gap, mapping};
 use crate::attachment::kind::{Engine, Hooks, Kind, Loss, Step, Unseen};
-use crate::attachment::lapse::{document, text_array};
+use crate::attachment::literal::{document, text_array};
 use crate::attachment::names::Names;
 use crate::attachment::problem::{Check, are_comparable};
 use crate::attachment::secrets::{self, NameLists};
@@ -103,9 +103,12 @@ impl Kind for Recording {
         }
         check.writes(&log, Write::Insert);
         // The check `audit_secret` reports the other names.
-        secrets::report(check, "the audit log", |_| {
-            super::secrets::unaccepted(table, self, NameLists::First)
-        });
+        secrets::report(
+            check,
+            "the audit log",
+            |_| super::secrets::unaccepted(table, self, NameLists::First),
+            |column| super::secrets::fixes(table, log.oid, column),
+        );
         Some(())
     }
 

@@ -1,8 +1,10 @@
 //! Tells the owner of excluded columns whose values are in the log: a late exclusion, or a copy that was recorded.
 
 use super::{OwnRecording, exclusions};
+use crate::attachment::finding::Finding;
+use crate::attachment::fix::Fix;
 use crate::attachment::kind::{Derived, Engine, Kind};
-use crate::attachment::lapse::{CHOOSE, Lapse, offer, text_array};
+use crate::attachment::literal::text_array;
 use crate::attachment::table::Table;
 use crate::attachment::{module_script, partitions, store, trigger};
 use crate::engines::audit::log::note::{self, Event, Note};
@@ -177,9 +179,9 @@ pub fn follow(table: &Table, former_table: &note::Identity, recorded: &[(i16, St
     }
 }
 
-pub fn lapses(recordings: &[OwnRecording], engines: &[&'static Engine]) -> Vec<Lapse> {
+pub fn findings(recordings: &[OwnRecording], engines: &[&'static Engine]) -> Vec<Finding> {
     let is_rollup = rollup_test(engines);
-    let mut lapses = Vec::new();
+    let mut findings = Vec::new();
     for OwnRecording { table, spec, .. } in recordings {
         let mut leaked = spec.leaked.clone();
         leaked.retain(|name| !is_rollup(table, name));
@@ -194,15 +196,12 @@ pub fn lapses(recordings: &[OwnRecording], engines: &[&'static Engine]) -> Vec<L
             "SELECT community_core.audit_changes({}, exclude => {exclude})",
             table.literal()
         );
-        lapses.push(Lapse {
-            object: table.name.to_string(),
-            detail: format!(
-                "a copy was recorded, so entries may have excluded values: {}",
-                leaked.join(", ")
-            ),
-            hint: CHOOSE.to_owned()
-                + &offer("after you have erased or accepted those entries", &call),
-        });
+        let detail = format!(
+            "a copy was recorded, so entries may have excluded values: {}",
+            leaked.join(", ")
+        );
+        let fix = Fix::choice("after you have erased or accepted those entries", call);
+        findings.push(Finding::warning(&table.name, detail).with_fix(fix));
     }
-    lapses
+    findings
 }

@@ -1,12 +1,14 @@
 //! Finds the recorded columns that may be secrets.
 
+use crate::attachment::fix::{Fix, select};
+use crate::attachment::literal::text_array;
 use crate::attachment::secrets::NameLists;
 use crate::attachment::table::Table;
 use crate::attachment::{secrets, store};
 use crate::engines::audit::exposure::accepted;
 use crate::engines::audit::spec::Recording;
 use crate::error;
-use crate::pg::catalog::{Column, columns};
+use crate::pg::catalog::{Column, columns, quote_ident, quote_literal};
 use pgrx::PgLogLevel;
 use pgrx::pg_sys::Oid;
 
@@ -58,4 +60,26 @@ pub fn warn(table: &Table, is_doubtful: fn(&str) -> bool) {
                 .report(PgLogLevel::WARNING);
         }
     }
+}
+
+/// Offers to exclude a column that looks like a secret, or to accept it.
+pub fn fixes(table: &Table, log: Oid, column: &str) -> Vec<Fix> {
+    let exclude = if table.primary_key().iter().any(|key| key == column) {
+        Fix::choice(
+            "entries need the primary key, so to keep it out of the log, stop auditing the table",
+            select(&format!("stop_audit_changes({})", table.literal())),
+        )
+    } else {
+        Fix::choice(
+            "to keep it out of new entries, but not out of older ones or the export",
+            format!(
+                "SELECT community_core.audit_tables({}, {}, exclude => {})",
+                text_array([&table.name.relation]),
+                quote_literal(&table.name.schema),
+                text_array([&format!("{}.{column}", table.name.relation)])
+            ),
+        )
+    };
+    let accept = accepted::call(log, &format!("{}.{}", table.name, quote_ident(column)));
+    vec![exclude, Fix::choice("if the log may hold it", accept)]
 }

@@ -2,26 +2,28 @@
 
 use super::shared_log;
 use super::skip::SkipReason;
+use crate::attachment::finding::Finding;
+use crate::attachment::fix::Fix;
 use crate::attachment::kind::Engine;
-use crate::attachment::lapse::{CHOOSE, Lapse, offer, text_array};
+use crate::attachment::literal::text_array;
 use crate::attachment::table::Table;
 use crate::attachment::{remembered, secrets, store};
 use crate::engines::audit::log::table_name;
 use crate::engines::audit::recording::OwnRecording;
 use crate::engines::audit::recording::exclusions::Precedents;
 use crate::engines::audit::spec::Recording;
-use crate::engines::audit::{access, lapses};
+use crate::engines::audit::{access, findings};
 use crate::pg::catalog::{lookup, quote_literal};
 use pgrx::pg_sys::Oid;
 use std::cell::LazyCell;
 use std::collections::BTreeMap;
 
-pub fn lapses(recordings: &[OwnRecording], engines: &[&Engine]) -> Vec<Lapse> {
+pub fn findings(recordings: &[OwnRecording], engines: &[&Engine]) -> Vec<Finding> {
     let marked = recordings
         .iter()
         .filter(|one| one.spec.covers_schema && access::owns(one.log));
-    let precedents = LazyCell::new(|| Precedents::of(lapses::notes_of_own_logs()));
-    let mut lapses = Vec::new();
+    let precedents = LazyCell::new(|| Precedents::of(findings::notes_of_own_logs()));
+    let mut findings = Vec::new();
     for (schema, log) in marked
         .map(|one| (&one.table.name.schema, one.log))
         .collect::<BTreeMap<_, _>>()
@@ -38,29 +40,33 @@ pub fn lapses(recordings: &[OwnRecording], engines: &[&Engine]) -> Vec<Lapse> {
                 && precedents.last_switch(&table).is_none()
                 && remembered::definitions::<Recording>(&table.name).is_empty()
             {
-                lapses.push(lapse(&table, log));
+                findings.push(finding(&table, log));
             }
         }
     }
-    lapses
+    findings
 }
 
-fn lapse(table: &Table, log: Oid) -> Lapse {
+fn finding(table: &Table, log: Oid) -> Finding {
     let name = text_array([&table.name.relation]);
     let schema = quote_literal(&table.name.schema);
     let log = quote_literal(&table_name(log));
     let skip = format!(
         "SELECT community_core.audit_tables('{{}}', {schema}, skip => {name}, log => {log})"
     );
-    let mut record = format!("SELECT community_core.audit_tables({name}, {schema}, log => {log})");
-    let mut detail = "is not recorded, unlike the other tables of its schema";
-    if table.primary_key().is_empty() {
-        detail = "is not recorded, because it has no primary key";
-        record = CHOOSE.to_owned() + &offer("to record entries that cannot be erased", &record);
-    }
-    Lapse {
-        object: table.name.to_string(),
-        detail: detail.to_owned(),
-        hint: record + &offer("to leave it out instead", &skip),
-    }
+    let record = format!("SELECT community_core.audit_tables({name}, {schema}, log => {log})");
+    let (detail, record) = if table.primary_key().is_empty() {
+        (
+            "is not recorded, because it has no primary key",
+            Fix::choice("to audit it with entries that cannot be erased", record),
+        )
+    } else {
+        (
+            "is not recorded, unlike the other tables of its schema",
+            Fix::repair("to audit it", record),
+        )
+    };
+    Finding::warning(&table.name, detail)
+        .with_explanation(format!("{} {detail}.", table.name))
+        .with_fixes([record, Fix::choice("to leave it out instead", skip)])
 }

@@ -6,7 +6,7 @@ use super::skip::SkipReason;
 use crate::attachment::kind::Engine;
 use crate::attachment::table::Table;
 use crate::attachment::{secrets, store};
-use crate::engines::audit::lapses;
+use crate::engines::audit::findings;
 use crate::engines::audit::log::note::Event;
 use crate::engines::audit::recording::exclusions::Precedents;
 use crate::engines::audit::recording::{self, leaks};
@@ -82,7 +82,7 @@ impl<'a> Planner<'a> {
 
     fn precedents(&self) -> &Precedents {
         self.precedents
-            .get_or_init(|| Precedents::of(lapses::notes_of_own_logs()))
+            .get_or_init(|| Precedents::of(findings::notes_of_own_logs()))
     }
 
     pub fn steps(&self) -> Vec<(&'a Table, TableStep)> {

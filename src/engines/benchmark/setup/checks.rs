@@ -1,86 +1,90 @@
 //! Finds sources that give wrong or revealing figures. `status()` reports them, and so does the call that meets them.
 
 use super::{consent_checks, triggers};
-use crate::attachment::lapse::Lapse;
+use crate::attachment::finding::Finding;
+use crate::attachment::fix::Fix;
+use crate::attachment::guard;
 use crate::engines::benchmark::compat::Layout;
 use crate::engines::benchmark::name::{BenchmarkName, SOURCE};
 use crate::pg::catalog;
-use crate::pg::transaction::subtransaction::rehearse;
 use crate::pg::trees::column_origin::{self, Origin};
 use crate::{error, pg::catalog::lookup};
+use pgrx::pg_sys::panic::ErrorReport;
 use pgrx::prelude::*;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// A warning of `status()`.
-pub struct Warning {
-    pub check: &'static str,
-    pub benchmark: String,
-    pub count: i64,
-    pub unit: &'static str,
-    pub report: pg_sys::panic::ErrorReport,
+/// Turns a warning whose hint is prose into a finding.
+fn finding(name: &BenchmarkName, report: &ErrorReport) -> Finding {
+    Finding::warning(name.view(), report.message()).with_fixes(report.hint().map(Fix::advice))
 }
 
-/// Returns the warnings about the current user's benchmarks.
-pub fn warnings() -> Vec<Warning> {
+pub fn groups() -> Vec<Finding> {
+    guard::each(own(triggers::benchmarks()), |name| {
+        let people = ambiguous_people(&name);
+        let report = error::benchmark::ambiguous_people(&name.view(), people);
+        (people > 0).then(|| finding(&name, &report).with_value(people))
+    })
+}
+
+pub fn overlaps() -> Vec<Finding> {
     let origins = own_origins(triggers::benchmarks());
-    let mut warnings = Vec::new();
-    for (name, values) in &origins {
-        let people = rehearse(|| ambiguous_people(name));
-        warnings.extend((people > 0).then(|| Warning {
-            check: "benchmark_groups",
-            benchmark: name.view(),
-            count: people,
-            unit: "people",
-            report: error::benchmark::ambiguous_people(&name.view(), people),
-        }));
-        warnings.extend(overlap(name, &origins));
-        warnings.extend(rehearse(|| {
-            name.owner_switch().run(|| of_consent(name, values))
-        }));
-    }
-    warnings
+    let of = |name| {
+        let (others, report) = overlap(name, &origins)?;
+        Some(finding(name, &report).with_value(others))
+    };
+    origins.keys().filter_map(of).collect()
 }
 
-/// Returns the gravest warning about a benchmark's consent.
-fn of_consent(name: &BenchmarkName, values: &BTreeSet<Origin>) -> Option<Warning> {
+pub fn unwatched_consents() -> Vec<Finding> {
+    guard::each(own(triggers::benchmarks()), |name| {
+        let search = || consent_checks::unwatched_table(&name, &name.consent()?);
+        Some(finding(&name, &name.owner_switch().run(search)?))
+    })
+}
+
+/// Finds benchmarks with contradictory consents, or without any.
+pub fn consents() -> Vec<Finding> {
+    guard::each(own(triggers::benchmarks()), |name| {
+        name.owner_switch().run(|| of_consent(&name))
+    })
+}
+
+fn of_consent(name: &BenchmarkName) -> Option<Finding> {
     let consent = name.consent()?;
-    let warning = |count, unit, report| Warning {
-        check: "benchmark_consent",
-        benchmark: name.view(),
-        count,
-        unit,
-        report,
-    };
-    if let Some(report) = consent_checks::unwatched_table(name, &consent) {
-        return Some(warning(1, "tables", report));
-    }
     if let Some((people, report)) = consent_checks::contradictions(name, &consent) {
-        return Some(warning(people, "people", report));
+        let fixes = [
+            Fix::repair(
+                "to create a view of each person's latest answer",
+                consent_checks::latest_answers(&consent),
+            ),
+            Fix::advice(
+                "If the latest answer should count, pass this view as consent to create_benchmark, and add its table to watch.",
+            ),
+        ];
+        let finding = Finding::warning(name.view(), report.message());
+        return Some(finding.with_value(people).with_fixes(fixes));
     }
-    consent_checks::nobody_consents(name, &consent, values)
-        .map(|report| warning(0, "people", report))
+    let report = consent_checks::nobody_consents(name, &consent, &value_origins(name)?)?;
+    Some(finding(name, &report).with_value(0))
 }
 
 /// Returns the current user's benchmarks in which all people rest, as after `note_lost_commits`.
-pub fn resting() -> Vec<Lapse> {
+pub fn resting() -> Vec<Finding> {
     let end = "SELECT to_char(rests_until AT TIME ZONE 'UTC', 'YYYY-MM-DD HH24:MI \"UTC\"') FROM <memory> WHERE person = <everybody>";
-    let lapse = |name: BenchmarkName| {
+    let finding = |name: BenchmarkName| {
         name.oid("memory")
             .filter(|table| lookup::owner(*table) == Some(catalog::current_user()))?;
-        let end: String = rehearse(|| name.rows(end, &[], |row| row.value(1))).pop()?;
+        let end: String = name.rows(end, &[], |row| row.value(1)).pop()?;
         let view = catalog::quote_literal(&name.view());
-        Some(Lapse {
-            object: name.view(),
-            detail: format!(
-                "publishes nothing until the first refresh after {end}, because it cannot tell whom it has published"
-            ),
-            hint: format!("SELECT community_core.refresh_benchmark({view}) -- after {end}"),
-        })
+        let detail = format!(
+            "publishes nothing until the first refresh after {end}, because it cannot tell whom it has published"
+        );
+        let refresh = format!("SELECT community_core.refresh_benchmark({view}) -- after {end}");
+        Some(
+            Finding::warning(name.view(), detail).with_fix(Fix::repair("after that time", refresh)),
+        )
     };
-    BTreeSet::from_iter(triggers::benchmarks())
-        .into_iter()
-        .filter_map(lapse)
-        .collect()
+    guard::each(BTreeSet::from_iter(triggers::benchmarks()), finding)
 }
 
 /// Returns the number of people who were in several groups, or had several latest rows, at the last refresh.
@@ -103,36 +107,43 @@ pub fn warn_at_creation(name: &BenchmarkName, tables: impl Iterator<Item = pg_sy
         report.report(PgLogLevel::WARNING);
     }
     let origins = own_origins(tables.flat_map(triggers::benchmarks_of).collect());
-    if let Some(warning) = overlap(name, &origins) {
-        warning.report.report(PgLogLevel::WARNING);
+    if let Some((_, report)) = overlap(name, &origins) {
+        report.report(PgLogLevel::WARNING);
     }
 }
 
-/// Returns the columns from which each benchmark of the current user takes its value.
-fn own_origins(names: Vec<BenchmarkName>) -> BTreeMap<BenchmarkName, BTreeSet<Origin>> {
-    let names = BTreeSet::from_iter(names).into_iter();
-    let own = |name: BenchmarkName| {
-        let is_own = lookup::owner(name.oid("benchmark")?)? == catalog::current_user();
-        let source = name.oid(SOURCE).filter(|_| is_own)?;
-        let value = lookup::column_number(source, "value")?;
-        Some((name, column_origin::of(source, value)))
+/// Returns those of the benchmarks that belong to the current user and have a source.
+fn own(names: Vec<BenchmarkName>) -> BTreeSet<BenchmarkName> {
+    let is_own = |name: &BenchmarkName| {
+        name.oid("benchmark").and_then(lookup::owner) == Some(catalog::current_user())
+            && name.oid(SOURCE).is_some()
     };
-    names.filter_map(own).collect()
+    names.into_iter().filter(is_own).collect()
 }
 
+/// Returns the columns from which a benchmark reads its value.
+fn value_origins(name: &BenchmarkName) -> Option<BTreeSet<Origin>> {
+    let source = name.oid(SOURCE)?;
+    Some(column_origin::of(
+        source,
+        lookup::column_number(source, "value")?,
+    ))
+}
+
+fn own_origins(names: Vec<BenchmarkName>) -> BTreeMap<BenchmarkName, BTreeSet<Origin>> {
+    let with_origins = |name| value_origins(&name).map(|origins| (name, origins));
+    own(names).into_iter().filter_map(with_origins).collect()
+}
+
+/// Returns the number of other benchmarks that publish the same column, and the warning.
 fn overlap(
     name: &BenchmarkName,
     origins: &BTreeMap<BenchmarkName, BTreeSet<Origin>>,
-) -> Option<Warning> {
+) -> Option<(i64, ErrorReport)> {
     let own = origins.get(name)?;
     let others = origins.iter();
     let others = others.filter(|(other, columns)| *other != name && !own.is_disjoint(columns));
     let others: Vec<_> = others.map(|(other, _)| other.view()).collect();
-    (!others.is_empty()).then(|| Warning {
-        check: "benchmark_overlap",
-        benchmark: name.view(),
-        count: others.len() as i64,
-        unit: "benchmarks",
-        report: error::benchmark::same_column(&name.view(), &others.join(", ")),
-    })
+    let report = error::benchmark::same_column(&name.view(), &others.join(", "));
+    (!others.is_empty()).then_some((others.len() as i64, report))
 }

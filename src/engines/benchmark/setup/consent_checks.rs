@@ -41,7 +41,7 @@ pub fn contradictions(
 }
 
 /// Returns the statement for a view of each person's latest answer. Among equally late ones, a no comes first.
-fn latest_answers(consent: &ConsentRelation) -> String {
+pub fn latest_answers(consent: &ConsentRelation) -> String {
     let table = &consent.relation;
     let view = Name::new(
         &table.name.schema,

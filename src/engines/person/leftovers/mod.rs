@@ -13,7 +13,8 @@ use super::erasure::logged_rows::LoggedRows;
 use super::erasure::{notes, request};
 use super::map::defaults;
 use crate::attachment::daily::DailyCheck;
-use crate::attachment::lapse::{self, Lapse};
+use crate::attachment::finding::Finding;
+use crate::attachment::fix::Fix;
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::{self, entries};
 use crate::error::{self, person as errors};
@@ -97,11 +98,11 @@ fn remember(log: &Table, leftovers: &[Leftover]) {
 }
 
 /// Returns a warning for each table in which the last search found leftover entries, with their number.
-pub fn lapses() -> Vec<(Lapse, i64)> {
-    let mut lapses = Vec::new();
+pub fn findings() -> Vec<Finding> {
+    let mut findings = Vec::new();
     for (log, tables) in CHECK.findings::<BTreeMap<String, LeftoverCounts>>() {
         for (object, LeftoverCounts { departed, unknown }) in tables {
-            let mut hint = lapse::CHOOSE.to_owned();
+            let mut fixes = Vec::new();
             for (count, case, action) in [
                 (
                     departed,
@@ -117,27 +118,20 @@ pub fn lapses() -> Vec<(Lapse, i64)> {
             ] {
                 if count > 0 {
                     let table = quote_literal(&object);
-                    hint += &lapse::offer(
-                        case,
-                        &format!("SELECT community_core.settle_leftovers({table}, '{action}')"),
-                    );
+                    let call =
+                        format!("SELECT community_core.settle_leftovers({table}, '{action}')");
+                    fixes.push(Fix::choice(case, call));
                 }
             }
             let detail = format!(
                 "entries of {} keep values of rows that are gone: {departed} of departed people, and {unknown} of unknown ones",
                 log.name
             );
-            lapses.push((
-                Lapse {
-                    object,
-                    detail,
-                    hint,
-                },
-                departed + unknown,
-            ));
+            let finding = Finding::warning(object, detail).with_value(departed + unknown);
+            findings.push(finding.with_fixes(fixes));
         }
     }
-    lapses
+    findings
 }
 
 /// Returns the number of entries that were erased or accepted.

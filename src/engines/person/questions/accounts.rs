@@ -1,8 +1,10 @@
 //! Asks about the keys to `auth.users`, and then about their tables' children. The accounts imply no defaults in an
 //! application's tables, so deleting one follows only declared columns.
 
-use super::paths;
-use super::wording::{IS_CHILD, OTHERWISE, Question, about, dismissal};
+use super::wording::{
+    IS_CHILD, OTHERWISE, Question, about, dismissal, exports_plainly, leads_primary_key,
+};
+use super::{form, mentions, paths};
 use crate::attachment::kind::Engine;
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::Recorded;
@@ -39,6 +41,7 @@ pub fn questions(
             && catalog::has_privileges_of(catalog::current_user(), table.owner)
     });
     let followed = followed_links(accounts.oid, &tables, links);
+    let personal = mentions::personal_tables(links);
     let holders = keys.holders(ColumnRef::new(accounts.oid, "id"));
     let decided = links
         .iter()
@@ -65,6 +68,7 @@ pub fn questions(
                 link.case = case.with_name(&key.child.name, link.action);
                 questions.push(Question::of_account_key(&link, engines));
             } else if let Some(Link { table: parent, .. }) = parent
+                && personal.contains(&parent.oid)
                 && parent.oid != table.oid
                 && parent.owner == table.owner
                 && key.action != KeyAction::Reset
@@ -78,7 +82,13 @@ pub fn questions(
                     (IS_CHILD, link.call(true)),
                     (OTHERWISE, dismissal(table, &key.child.name)),
                 ];
-                questions.push(Question::choice(about(&link, &doubt), calls));
+                let fits = exports_plainly(&link) && !leads_primary_key(table, &key.child.name);
+                let question = Question::choice(about(&link, &doubt), calls);
+                questions.push(question.in_form(
+                    fits.then_some(&form::CHILD_OF_ACCOUNT),
+                    table,
+                    &key.child.name,
+                ));
             }
         }
     }

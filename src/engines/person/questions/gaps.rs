@@ -1,9 +1,10 @@
 //! Finds what the map does not know about a table of people, for `status()` and `verify_erasure`.
 
 use super::wording::{
-    IS_CHILD, OTHERWISE, Question, about, dismissal, holds_call, parent_call, type_column,
+    IS_CHILD, OTHERWISE, Question, about, dismissal, holds_call, leads_primary_key, parent_call,
+    type_column,
 };
-use super::{accounts, paths};
+use super::{accounts, form, mentions, paths};
 use crate::attachment::kind::Engine;
 use crate::attachment::table::Table;
 use crate::attachment::{store, trigger};
@@ -116,12 +117,14 @@ pub fn all(engines: &[&'static Engine]) -> Vec<Gaps> {
         .filter_map(Table::of)
         .collect();
     tables.sort_by_cached_key(|table| table.name.to_string());
+    let personal = mentions::personal_tables(&links);
     let survey = |people| MapSurvey {
         people,
         engines,
         links: &links,
         keys: &keys,
         tables: &tables,
+        personal: &personal,
     };
     let mut all: Vec<_> = declared
         .iter()
@@ -170,6 +173,8 @@ struct MapSurvey<'a> {
     keys: &'a ForeignKeys,
     /// The application's tables, of any owner.
     tables: &'a [Table],
+    /// The tables whose rows do more than mention a person.
+    personal: &'a HashSet<Oid>,
 }
 
 impl MapSurvey<'_> {
@@ -191,10 +196,15 @@ impl MapSurvey<'_> {
                 .iter()
                 .filter_map(|link| self.freed_despite_key(link)),
         );
-        let links = Vec::from_iter(own());
+        let is_personal = |link: &&Link| self.personal.contains(&link.table.oid);
+        let links: Vec<_> = own().filter(is_personal).collect();
         let people = self.people.table.oid;
         questions.extend(paths::unrecorded_parents(&links, people));
-        questions.extend(own().filter_map(|link| paths::excluded_link(link, people)));
+        questions.extend(
+            own()
+                .filter(|link| is_personal(link) || mentions::is_direct(link))
+                .filter_map(|link| paths::excluded_link(link, people)),
+        );
         questions.extend(paths::lost_exports(
             &links,
             &former::of_people(Some(people)),
@@ -228,7 +238,15 @@ impl MapSurvey<'_> {
         for table in unreached.filter_map(|table| self.own(table.oid)) {
             let text = format!("no erasure reaches the recording of {}", table.name);
             match self.calls_for_unreached(table, &alike) {
-                Some(calls) => questions.push(Question::choice(text, calls)),
+                Some(calls) => {
+                    // The call that declares the table to be nobody's is always among them.
+                    let form = (calls.len() == 1).then_some(&form::NOBODYS_TABLE);
+                    questions.push(Question::choice(text, calls).in_form(
+                        form,
+                        table,
+                        &table.primary_key()[0],
+                    ));
+                }
                 None => left_out.push(text),
             }
         }
@@ -254,7 +272,10 @@ impl MapSurvey<'_> {
     /// Returns the links that make a table's rows a person's.
     fn owning(&self, table: Oid) -> impl Iterator<Item = &Link> {
         self.mapped().filter(move |link| {
-            link.table.oid == table && !link.is_acting() && link.takes() != Takes::Nothing
+            link.table.oid == table
+                && self.personal.contains(&table)
+                && !link.is_acting()
+                && link.takes() != Takes::Nothing
         })
     }
 
@@ -274,6 +295,7 @@ impl MapSurvey<'_> {
         }
         let link = Link::of_default(table.clone(), &key.child.name, Holds::Parent, self.keys);
         let parent = &parent.table.name;
+        let form = (!leads_primary_key(table, &key.child.name)).then_some(&form::CHILD_OF_ANOTHER);
         Some(if key.is_temporal {
             Question::choice(
                 about(
@@ -300,6 +322,7 @@ impl MapSurvey<'_> {
                     (OTHERWISE, dismissal(&link.table, &link.column.name)),
                 ],
             )
+            .in_form(form, table, &key.child.name)
         })
     }
 

@@ -1,6 +1,7 @@
 //! Finds the recordings that hold people's rows and can never erase them.
 
-use crate::attachment::lapse::Lapse;
+use crate::attachment::finding::Finding;
+use crate::attachment::fix::Fix;
 use crate::attachment::module_script;
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::is_unerasable_by_default;
@@ -59,11 +60,27 @@ pub fn warn_of_table(table: Oid) {
     }
 }
 
-pub fn all() -> Vec<Lapse> {
-    let lapses = find(None).into_iter().map(|(table, warning)| Lapse {
-        object: table.name.to_string(),
-        detail: warning.message().to_owned(),
-        hint: warning.hint().unwrap_or_default().to_owned(),
-    });
-    lapses.collect()
+pub fn all() -> Vec<Finding> {
+    let finding = |(table, warning): (Table, ErrorReport)| {
+        let call = |erasable: bool| {
+            format!(
+                "SELECT community_core.audit_changes({}, erasable => {erasable})",
+                table.literal()
+            )
+        };
+        let keep = "to keep all entries on purpose";
+        let fixes = if table.primary_key().is_empty() {
+            [
+                Fix::repair(keep, call(false)),
+                Fix::advice("This keeps all entries. Otherwise add a primary key, and pass true."),
+            ]
+        } else {
+            [
+                Fix::repair("to make new entries erasable", call(true)),
+                Fix::choice(keep, call(false)),
+            ]
+        };
+        Finding::warning(&table.name, warning.message()).with_fixes(fixes)
+    };
+    find(None).into_iter().map(finding).collect()
 }

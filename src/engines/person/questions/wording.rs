@@ -2,6 +2,9 @@
 //!
 //! A hint is valid SQL. Run unchanged, it changes no export and no erasure: every call that would stands in a comment.
 
+use super::form::{self, Form};
+use super::mentions::Copies;
+use crate::attachment::fix::{Action, Fix, select};
 use crate::attachment::kind::Engine;
 use crate::attachment::table::Table;
 use crate::attachment::{store, trigger};
@@ -10,6 +13,7 @@ use crate::engines::person::map::column_names::{is_type_of, model_of, only_acts}
 use crate::engines::person::map::defaults::{self, Declared};
 use crate::engines::person::map::foreign_keys::ForeignKeys;
 use crate::engines::person::map::link::{Link, Withheld};
+use crate::engines::person::spec::{Holds, Role};
 use crate::pg::catalog::constraints::KeyAction;
 use crate::pg::catalog::{columns, quote_ident, quote_literal};
 
@@ -18,40 +22,88 @@ const ONLY_MENTIONS: &str = "if the rows only mention the person";
 pub(super) const IS_CHILD: &str = "if the rows belong to that parent";
 pub(super) const OTHERWISE: &str = "otherwise";
 
+/// The declaration that confirms the default of an acting key.
+enum ActorDefault {
+    KeepEntries,
+    NoExport,
+}
+
+#[derive(Default)]
 pub struct Question {
     pub text: String,
     /// A call that only confirms the default.
-    harmless: Option<String>,
+    pub(super) harmless: Option<String>,
     /// Calls of which the owner chooses one, each with its case.
     choices: Vec<(&'static str, String)>,
+    /// The column references a person itself. Its answer decides which other questions remain.
+    pub(super) is_direct: bool,
+    /// The statement that can answer the question together with others, and the table and column for it.
+    pub(super) form: Option<(&'static Form, [String; 2])>,
+    pub(super) copies: Option<Copies>,
 }
 
 impl Question {
     pub(super) fn choice(text: String, choices: Vec<(&'static str, String)>) -> Question {
         Question {
             text,
-            harmless: None,
             choices,
+            ..Question::default()
         }
     }
 
+    pub(super) fn in_form(
+        mut self,
+        form: Option<&'static Form>,
+        table: &Table,
+        column: &str,
+    ) -> Question {
+        self.form = form.map(|form| (form, [table.name.to_string(), column.to_owned()]));
+        self
+    }
+
+    fn direct(mut self, link: &Link, form: Option<&'static Form>) -> Question {
+        self.is_direct = true;
+        self.copies = Copies::beside(link);
+        let form = match link.entry.holds {
+            Holds::Person => form,
+            _ if form == Some(&form::OWNER) => Some(&form::INDIRECT_OWNER),
+            _ => None,
+        };
+        self.in_form(form, &link.table, &link.column.name)
+    }
+
+    pub(super) fn answers(&self) -> impl Iterator<Item = Action> {
+        self.choices
+            .iter()
+            .map(|(case, call)| Action::new(case, select(call)))
+    }
+
     /// Returns the question about an acting key. As a table's only key to people, it may well say whose the rows are.
-    fn of_actor(link: &Link, harmless: String, engines: &[&'static Engine]) -> Question {
-        let mut choices = Vec::new();
-        if link.case == LinkCase::LoneActor && !is_hidden_from_person(link, engines) {
-            choices.push(("if the rows are the person's after all", link.call(true)));
-        }
-        Question {
+    fn of_actor(link: &Link, default: ActorDefault, engines: &[&'static Engine]) -> Question {
+        let (harmless, confirmation, decision) = match default {
+            ActorDefault::KeepEntries => (
+                link.call_that_keeps(),
+                &form::EDITOR,
+                &form::OWNER_OR_EDITOR,
+            ),
+            ActorDefault::NoExport => (link.call(false), &form::MENTION, &form::OWNER),
+        };
+        let mut question = Question {
             text: about(link, "names a person who may only have acted on the row"),
             harmless: Some(harmless),
-            choices,
+            ..Question::default()
+        };
+        if link.case != LinkCase::LoneActor || is_hidden_from_person(link, engines) {
+            return question.direct(link, Some(confirmation));
         }
+        question.choices = vec![("if the rows are the person's after all", link.call(true))];
+        question.direct(link, exports_plainly(link).then_some(decision))
     }
 
     /// Returns the question about a key to `auth.users` that no erasure follows.
     pub(super) fn of_account_key(link: &Link, engines: &[&'static Engine]) -> Question {
         if link.case.is_actor() {
-            return Question::of_actor(link, link.call_that_keeps(), engines);
+            return Question::of_actor(link, ActorDefault::KeepEntries, engines);
         }
         let mut calls = vec![
             (ONLY_MENTIONS, link.call(false)),
@@ -64,6 +116,7 @@ impl Question {
             about(link, "refers to an account, but is not declared"),
             calls,
         )
+        .direct(link, undeclared_id_form(link, engines))
     }
 
     /// Returns the question about a link, unless the map is sure of it.
@@ -82,22 +135,25 @@ impl Question {
                     ),
                     (OTHERWISE, undeclare),
                 ];
-                return Some(Question::choice(
-                    about(
-                        link,
-                        "is declared as a person's id, but does not look like one",
-                    ),
-                    calls,
-                ));
+                return Some(
+                    Question::choice(
+                        about(
+                            link,
+                            "is declared as a person's id, but does not look like one",
+                        ),
+                        calls,
+                    )
+                    .direct(link, None),
+                );
             }
             Some(Withheld::Acting) => {
                 let keeps = link.takes() == Takes::Nothing && link.action != Some(KeyAction::Reset);
-                let harmless = if keeps {
-                    link.call_that_keeps()
+                let default = if keeps {
+                    ActorDefault::KeepEntries
                 } else {
-                    link.call(false)
+                    ActorDefault::NoExport
                 };
-                return Some(Question::of_actor(link, harmless, engines));
+                return Some(Question::of_actor(link, default, engines));
             }
             Some(Withheld::Several) => "names one of several parties",
             Some(Withheld::Secret) => {
@@ -115,12 +171,24 @@ impl Question {
             Some(Withheld::Secret) => "if no exported column is secret",
             _ => IS_OWN,
         };
-        let calls = if is_hidden_from_person(link, engines) {
-            vec![("to keep each choice secret", link.call(false))]
-        } else {
-            vec![(case, link.call(true)), (OTHERWISE, link.call(false))]
+        if is_hidden_from_person(link, engines) {
+            let calls = vec![("to keep each choice secret", link.call(false))];
+            return Some(
+                Question::choice(about(link, doubt), calls).direct(link, Some(&form::MENTION)),
+            );
+        }
+        let calls = vec![(case, link.call(true)), (OTHERWISE, link.call(false))];
+        let form = match link.withheld {
+            Some(Withheld::Secret) if link.entry.holds == Holds::Person => {
+                Some(&form::SECRET_TABLE)
+            }
+            Some(Withheld::Secret) => None,
+            _ => Some(&form::OWNER),
         };
-        Some(Question::choice(about(link, doubt), calls))
+        Some(
+            Question::choice(about(link, doubt), calls)
+                .direct(link, form.filter(|_| exports_plainly(link))),
+        )
     }
 
     /// Returns the question about a column that has no foreign key, and is named like a key to the people.
@@ -132,11 +200,12 @@ impl Question {
     ) -> Question {
         let text = about(&link, "looks like a person's id");
         if only_acts(&link.column.name) {
-            return Question {
+            let question = Question {
                 text,
                 harmless: Some(link.call_that_keeps()),
-                choices: Vec::new(),
+                ..Question::default()
             };
+            return question.direct(&link, Some(&form::EDITOR));
         }
         let dismissal = (OTHERWISE, dismissal(&link.table, &link.column.name));
         if let Some(kind) = type_column(&link.table, &link.column.name) {
@@ -148,7 +217,9 @@ impl Question {
             ));
         }
         defaults::assign(std::slice::from_mut(&mut link), &defaults::declared(), keys);
+        let mut form = None;
         let mut calls = if link.serves(Some(people.table.oid)) {
+            form = undeclared_id_form(&link, engines);
             vec![(IS_OWN, link.call(true)), (ONLY_MENTIONS, link.call(false))]
         } else {
             vec![(
@@ -158,33 +229,40 @@ impl Question {
         };
         calls.retain(|(case, _)| *case != IS_OWN || !is_hidden_from_person(&link, engines));
         calls.push(dismissal);
-        Question::choice(text, calls)
+        Question::choice(text, calls).direct(&link, form)
     }
 }
 
-/// Returns the SQL for the hint of `status()`.
-pub fn hint(questions: &[Question]) -> String {
-    let mut statements = Vec::new();
-    let mut comments = String::new();
+/// Returns the fixes for the hint of `status()`.
+pub fn fixes(questions: &[Question]) -> Vec<Fix> {
+    let mut fixes = Vec::new();
     for question in questions {
         if let Some(call) = &question.harmless {
-            statements.push(format!("SELECT community_core.{call}"));
+            fixes.push(Fix::repair("to confirm the default", select(call)));
         }
-        if !question.choices.is_empty() {
-            let text = &question.text;
-            let calls = question
-                .choices
-                .iter()
-                .map(|(case, call)| format!(" {case}: SELECT community_core.{call};"));
-            // No name of a table or column may open or close a comment.
-            let words = format!("{text};{}", String::from_iter(calls)).replace('*', " * ");
-            comments += &format!("\n/* {words} */");
+        let exclusion = question.copies.as_ref().map(Copies::exclusion);
+        let answers: Vec<_> = question.answers().chain(exclusion).collect();
+        if !answers.is_empty() {
+            fixes.push(Fix::Question(question.text.clone(), answers));
         }
     }
-    if statements.is_empty() {
-        statements.push("SELECT 'Run one call from each comment.'".to_owned());
-    }
-    statements.join("; ") + &comments
+    fixes
+}
+
+/// Checks that exporting the rows needs neither `exclude` nor `condition`, which a shared statement cannot pass.
+pub(super) fn exports_plainly(link: &Link) -> bool {
+    link.entry.condition.is_none() && link.entry.columns_with(Role::Excluded).is_empty()
+}
+
+fn undeclared_id_form(link: &Link, engines: &[&'static Engine]) -> Option<&'static Form> {
+    let fits = exports_plainly(link)
+        && !leads_primary_key(&link.table, &link.column.name)
+        && !is_hidden_from_person(link, engines);
+    fits.then_some(&form::UNDECLARED_ID)
+}
+
+pub(super) fn leads_primary_key(table: &Table, column: &str) -> bool {
+    table.primary_key().first().is_some_and(|key| key == column)
 }
 
 pub(super) fn about(link: &Link, doubt: &str) -> String {
@@ -210,7 +288,7 @@ pub(super) fn parent_call(table: &Table, column: &str, parent: &Table) -> String
 
 /// Returns the call which says that a column leads to no person. `nobody` on the primary key would say so of the whole table.
 pub(super) fn dismissal(table: &Table, column: &str) -> String {
-    let is_key = table.primary_key().first().is_some_and(|key| key == column);
+    let is_key = leads_primary_key(table, column);
     holds_call(table, column, if is_key { "copy" } else { "nobody" })
 }
 

@@ -90,11 +90,11 @@ pub fn lock(child: &Table, spec: &Rollups) -> bool {
 
 /// Calls `work` as their owner for the counters of [`of_caller`] that `is_wanted` accepts. Both run under the locks.
 pub fn each(
-    parent: Option<pg_sys::Oid>,
+    children: Vec<(Table, Rollups)>,
     mut is_wanted: impl FnMut(&Table, &Rollup) -> bool,
     mut work: impl FnMut(&Group),
 ) {
-    for (child, mut spec) in of_caller(parent) {
+    for (child, mut spec) in children {
         if !lock(&child, &spec) {
             continue;
         }
@@ -110,17 +110,17 @@ pub fn each(
 
 /// As [`each`], without the rollups that wait for `validate_rollups` or for the recount of an upgrade.
 pub fn each_counted(parent: Option<pg_sys::Oid>, work: impl FnMut(&Group)) {
-    each_counted_if(parent, |_, _| true, work);
+    each_counted_if(of_caller(parent), |_, _| true, work);
 }
 
 /// As [`each_counted`]. `is_wanted` also sees the rollups that wait.
 pub fn each_counted_if(
-    parent: Option<pg_sys::Oid>,
+    children: Vec<(Table, Rollups)>,
     mut is_wanted: impl FnMut(&Table, &Rollup) -> bool,
     mut work: impl FnMut(&Group),
 ) {
     each(
-        parent,
+        children,
         |child, counter| is_wanted(child, counter) && !counter.pending,
         |group| {
             if !awaits_recount(&group.parent) {
@@ -150,7 +150,7 @@ fn awaits_recount(parent: &str) -> bool {
 pub fn recount(parent: Option<pg_sys::Oid>, at_most: Option<i64>) -> i64 {
     let mut corrected = 0;
     each(
-        parent,
+        of_caller(parent),
         |_, _| true,
         |group| {
             let (left, parents) = (

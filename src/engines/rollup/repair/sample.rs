@@ -2,25 +2,19 @@
 
 use super::inspect;
 use crate::attachment::check;
+use crate::attachment::finding::Finding;
+use crate::attachment::fix::Fix;
+use crate::attachment::guard;
 use crate::attachment::table::Table;
 use crate::engines::rollup::queries::group::Group;
 use crate::engines::rollup::setup::indexes::Indexes;
 use crate::engines::rollup::spec::{Rollup, Rollups};
 use crate::pg::catalog::{self, open};
-use crate::pg::transaction::subtransaction::rehearse;
 use crate::pg::trees::unindexed::affordable_percent;
 use pgrx::pg_sys::{AccessShareLock, LOCKMODE, Oid};
 
 /// The parent, the column, the number of sampled parents, and the number of wrong ones.
 pub type Drift = (String, String, i64, i64);
-
-/// A rollup whose child is large and has no index on its key. Checking even one parent reads that child whole.
-pub struct Unindexed {
-    pub title: String,
-    pub child: String,
-    /// The statement that creates the index.
-    pub statement: String,
-}
 
 /// Samples about `parents` parents of each of the caller's rollups.
 pub fn all(parents: i32) -> Vec<Drift> {
@@ -31,31 +25,42 @@ pub fn all(parents: i32) -> Vec<Drift> {
     drifts
 }
 
-/// As [`all`], but lists the rollups that lack an index and does not sample them. It leaves out those whose parents
-/// are too large for a sample, which only `maintain` verifies.
-pub fn indexed(parents: i32) -> (Vec<Drift>, Vec<Unindexed>) {
-    let (mut drifts, mut skipped) = (Vec::new(), Vec::new());
-    let mut has_index = |child: &Table, counter: &Rollup| {
-        let found = unindexed(child, counter);
-        found.map(|one| skipped.push(one)).is_none()
-    };
-    // The rollback gives the locks back, so many parents need no more of them than one.
-    for parent in inspect::parents_of_caller() {
-        rehearse(|| {
-            if let Some(_kept) = catalog::try_open(parent, AccessShareLock as LOCKMODE) {
-                inspect::each_counted_if(Some(parent), &mut has_index, |group| {
-                    let sample = Sample::of(group, parents);
-                    if sample.most != Some(0) {
-                        drifts.extend(sample.drift(group));
-                    }
-                });
+/// As [`all`], for `status()`. It skips the rollups that lack an index, and those whose parents are too large for a sample,
+/// which only `maintain` verifies.
+pub fn check(parents: i32, judge: impl Fn(Drift) -> Vec<Finding>) -> Vec<Finding> {
+    let of_child = |child| {
+        let mut drifts = Vec::new();
+        let has_index = |child: &Table, counter: &Rollup| unindexed(child, counter).is_none();
+        inspect::each_counted_if(vec![child], has_index, |group| {
+            let sample = Sample::of(group, parents);
+            if sample.most != Some(0) {
+                drifts.extend(sample.drift(group));
             }
         });
-    }
-    (drifts, skipped)
+        drifts.into_iter().flat_map(&judge)
+    };
+    guard::each(inspect::parents_of_caller(), |parent| {
+        let Some(_locked) = catalog::try_open(parent, AccessShareLock as LOCKMODE) else {
+            return Vec::new();
+        };
+        guard::each(inspect::of_caller(Some(parent)), of_child)
+    })
 }
 
-fn unindexed(child: &Table, counter: &Rollup) -> Option<Unindexed> {
+pub fn missing_indexes() -> Vec<Finding> {
+    guard::each(inspect::of_caller(None), |(child, spec)| {
+        let Some(_locked) = catalog::try_open(child.oid, AccessShareLock as LOCKMODE) else {
+            return Vec::new();
+        };
+        let counters = spec.counters.iter();
+        counters
+            .filter_map(|counter| unindexed(&child, counter))
+            .collect()
+    })
+}
+
+/// Reports a rollup whose child is large and has no index on its key. Checking even one parent reads that child in full.
+fn unindexed(child: &Table, counter: &Rollup) -> Option<Finding> {
     let key: Vec<_> = counter
         .key
         .iter()
@@ -67,11 +72,12 @@ fn unindexed(child: &Table, counter: &Rollup) -> Option<Unindexed> {
     if !lacks_index {
         return None;
     }
-    Some(Unindexed {
-        title: counter.title(),
-        child: child.name.to_string(),
-        statement: Indexes::of(counter, &open(child.oid)).missing()?,
-    })
+    let detail = format!(
+        "the key of {} has no index, so maintain() reads that whole table, and status() samples no parent",
+        child.name
+    );
+    let create = Indexes::of(counter, &open(child.oid)).missing()?;
+    Some(Finding::warning(counter.title(), detail).with_fix(Fix::repair("to create it", create)))
 }
 
 /// Returns the estimated rows of table $1 with its partitions.

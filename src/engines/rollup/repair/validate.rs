@@ -103,7 +103,7 @@ pub fn recount_batch(parent: &str, position: Option<&str>) -> Option<String> {
     let (wanted, after): (usize, Vec<String>) = position.unwrap_or_default();
     let (mut number, mut end) = (0, None);
     inspect::each(
-        Some(find_table(parent)?),
+        inspect::of_caller(Some(find_table(parent)?)),
         |_, _| true,
         |group| {
             if number == wanted {

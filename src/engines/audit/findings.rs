@@ -1,0 +1,136 @@
+//! The health checks of whole logs: their protection, the recordings that have lost all triggers, and missing auditors.
+
+use super::access;
+use super::log::note::{self, Event, Note};
+use super::log::proof::verify;
+use super::log::setup::{auditor, create};
+use super::log::{Log, OpenLog, table_name};
+use super::reading::names;
+use super::spec::{AuditLog, Privacy, Recording};
+use crate::attachment::finding::{Finding, Severity};
+use crate::attachment::fix::{Fix, select};
+use crate::attachment::{guard, store};
+use crate::pg::catalog::lookup::Name;
+use crate::pg::catalog::{self, quote_literal};
+use crate::pg::transaction::latest_snapshot;
+use crate::pg::transaction::subtransaction::rehearse;
+
+/// Reads the notes of each of the caller's logs that has its seals. Keeps no lock.
+pub(super) fn notes_of_own_logs() -> impl Iterator<Item = (OpenLog, Vec<Note>)> {
+    access::owned(None).into_iter().filter_map(|log| {
+        let log = Log::look_up(log).ok()?;
+        Name::parse(&log.seal)?.find()?;
+        let notes = rehearse(|| latest_snapshot::reading(|| note::all(&log)));
+        Some((log, notes))
+    })
+}
+
+/// Checks the triggers and side tables of each of the caller's logs.
+pub fn protection() -> Vec<Finding> {
+    let mut findings = guard::each(access::owned(None), |log| {
+        let (name, _, entries, problem) = verify::summary(log);
+        let Some(problem) = problem else {
+            let detail = format!("{} entries are sealed", entries?);
+            return Some(Finding::new(Severity::Ok, name, detail).with_value(0));
+        };
+        let verify = format!(
+            "SELECT * FROM community_core.verify_audit({})",
+            quote_literal(&name)
+        );
+        let attachment = store::attachments::<AuditLog>(log).pop();
+        let create = match attachment.and_then(|one| one.spec.create_call(&one.table)) {
+            Some(call) => Fix::choice("afterwards, to protect the log again", select(&call)),
+            None => Fix::advice("Afterwards, repeat your call of create_audit_log."),
+        };
+        Some(Finding {
+            fixes: vec![Fix::repair("to look for modified entries", verify), create],
+            causes: verify::weaknesses(log),
+            ..Finding::new(Severity::Error, name, problem)
+        })
+    });
+    findings.sort_by(|one, other| one.object.cmp(&other.object));
+    findings
+}
+
+/// Returns the tables without a recording that the notes of the caller's logs still know as recorded.
+pub fn recordings() -> Vec<Finding> {
+    let mut findings = Vec::new();
+    for (log, notes) in notes_of_own_logs() {
+        let tables = names::noted_tables(&notes).into_iter();
+        for table in tables.filter(|one| !store::has::<Recording>(one.oid) && !one.is_part()) {
+            let privacy = match names::last_switch(&notes, &table).map(|note| &note.event) {
+                Some(Event::RecordingStarted { .. }) => None,
+                Some(Event::Gap { privacy, .. }) => privacy.as_ref(),
+                _ => continue,
+            };
+            let detail = format!(
+                "its recording in {} has lost all triggers, and with them its mapping",
+                log.name()
+            );
+            let call = format!(
+                "audit_changes({}, {}{})",
+                table.literal(),
+                quote_literal(&log.name()),
+                privacy.map(arguments).unwrap_or_default()
+            );
+            findings.push(Finding::warning(&table.name, detail).with_fixes([
+                Fix::repair("to audit it again", select(&call)),
+                Fix::advice("Add any other arguments that your original call had."),
+            ]));
+        }
+    }
+    findings.sort_by(|one, other| one.object.cmp(&other.object));
+    findings
+}
+
+/// Checks whether `drop_audit_log` has ended the log of this name. It keeps its side tables, as one that lost its triggers does.
+pub fn was_ended(log: &str) -> bool {
+    let table = Name::parse(log).and_then(|name| name.find_table());
+    table.is_some_and(|table| create::dropped_definition(&catalog::open(table)).is_some())
+}
+
+fn arguments(privacy: &Privacy) -> String {
+    let names = privacy
+        .exclude
+        .iter()
+        .map(|name| quote_literal(name))
+        .collect::<Vec<_>>()
+        .join(", ");
+    let exclude = (!names.is_empty()).then(|| format!(", exclude => ARRAY[{names}]"));
+    let erasable = privacy.erasable.then_some(", erasable => true");
+    exclude.unwrap_or_default() + erasable.unwrap_or_default()
+}
+
+/// Finds the roles that have an auditor's grant, but own no table, create no logs, and are none of the auditors $1.
+const RENAMED: &str = "
+SELECT r.rolname::text FROM pg_proc f, aclexplode(f.proacl) g JOIN pg_roles r ON r.oid = g.grantee
+WHERE (f.pronamespace, f.proname) = (to_regnamespace('community_core'), 'export_audit') AND g.grantee <> f.proowner
+  AND r.rolname !~ '^pg_' AND r.rolname::text <> ALL ($1) AND NOT EXISTS (SELECT FROM pg_class WHERE relowner = r.oid)
+  AND NOT EXISTS (SELECT FROM pg_proc o, aclexplode(o.proacl) WHERE (o.pronamespace, o.proname, grantee) = (f.pronamespace, 'create_audit_log', r.oid))";
+
+/// Returns the caller's logs whose option `auditor` names no role. A renamed role keeps its grants, which tells its new name.
+pub fn auditors() -> Vec<Finding> {
+    let named: Vec<_> = access::owned(None)
+        .into_iter()
+        .filter_map(|log| Some((log, auditor::name(log)?)))
+        .collect();
+    let finding = |(log, name): &(_, String)| {
+        let known: Vec<_> = named.iter().map(|(_, name)| name.clone()).collect();
+        let successor = match &catalog::values::<String>(RENAMED, &[known.into()])[..] {
+            [only] => quote_literal(only),
+            _ => "NULL".to_owned(),
+        };
+        let log = table_name(*log);
+        let call = format!(
+            "set_option({}, 'auditor', {successor})",
+            quote_literal(&log)
+        );
+        let detail = format!("its auditor {name} was renamed or dropped, and can verify nothing");
+        Finding::warning(log, detail).with_fix(Fix::repair("to update the option", select(&call)))
+    };
+    named
+        .iter()
+        .filter(|(_, name)| auditor::role(name).is_none())
+        .map(finding)
+        .collect()
+}

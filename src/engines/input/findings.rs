@@ -1,0 +1,31 @@
+//! Finds columns with a rule that were dropped and added again.
+
+use super::spec::ValueRules;
+use crate::attachment::finding::Finding;
+use crate::attachment::fix::Fix;
+use crate::attachment::store::{self, Attachment};
+use crate::pg::catalog::{self, lookup};
+
+pub fn columns() -> Vec<Finding> {
+    store::all::<ValueRules>()
+        .iter()
+        .filter_map(finding)
+        .collect()
+}
+
+fn finding(attachment: &Attachment) -> Option<Finding> {
+    let (table, spec) = (&attachment.table, attachment.typed::<ValueRules>()?);
+    let mut back = spec.dropped.clone();
+    back.retain(|name| {
+        lookup::column_number(table.oid, name).is_some() && !spec.columns.contains_key(name)
+    });
+    let is_callers = catalog::has_privileges_of(catalog::current_user(), table.owner);
+    (is_callers && !back.is_empty()).then(|| {
+        let detail = format!(
+            "dropped and added again, so they accept any value: {}",
+            back.join(", ")
+        );
+        let advice = format!("Repeat your call of create_value_rules for {}.", table.name);
+        Finding::warning(&table.name, detail).with_fix(Fix::advice(advice))
+    })
+}

@@ -1,0 +1,39 @@
+//! Finds protected columns that were dropped and added again.
+
+use super::spec::Protection;
+use crate::attachment::finding::Finding;
+use crate::attachment::fix::{Fix, select};
+use crate::attachment::kind::Hooks;
+use crate::attachment::store::{self, Attachment};
+use crate::pg::catalog::{self, lookup};
+
+pub fn columns() -> Vec<Finding> {
+    store::all::<Protection>()
+        .iter()
+        .filter_map(finding)
+        .collect()
+}
+
+fn finding(attachment: &Attachment) -> Option<Finding> {
+    let (table, spec) = (&attachment.table, attachment.typed::<Protection>()?);
+    let is_back = |name: &String| {
+        lookup::column_number(table.oid, name).is_some() && !spec.columns().any(|own| own == name)
+    };
+    let dropped = spec.dropped.as_ref()?;
+    let back: Vec<_> = dropped
+        .columns()
+        .filter(|name| is_back(name))
+        .cloned()
+        .collect();
+    if back.is_empty() || !catalog::has_privileges_of(catalog::current_user(), table.owner) {
+        return None;
+    }
+    let mut whole = spec.clone();
+    whole.copy_from(dropped, is_back);
+    let detail = format!(
+        "dropped and added again, so clients can write them: {}",
+        back.join(", ")
+    );
+    let fix = Fix::repair("to protect them again", select(&whole.create_call(table)?));
+    Some(Finding::warning(&table.name, detail).with_fix(fix))
+}

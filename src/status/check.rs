@@ -1,0 +1,151 @@
+//! Describes a health check, and runs a list of them.
+
+use super::recurring::{self, ModuleCheck};
+use crate::attachment::finding::Finding;
+use crate::attachment::guard;
+use crate::engines::audit::recording::{self, OwnRecording};
+use crate::engines::person::questions::gaps::{self, Gaps};
+use crate::installer::adopted::{self, AdoptionFindings};
+use crate::pg::catalog;
+use crate::pg::context::with_settings;
+use crate::pg::owner_rights::{as_owner, as_state_owner, engine_owners, is_state_owner};
+use crate::{engines, state};
+use std::cell::OnceCell;
+use std::collections::HashMap;
+
+pub struct Check {
+    pub name: &'static str,
+    /// The heading in `doctor()`.
+    pub title: &'static str,
+    pub probes: &'static [Probe],
+}
+
+/// One search for findings. A check that covers several kinds of objects has several.
+pub struct Probe {
+    pub role: CheckRole,
+    pub precondition: Precondition,
+    /// The unit of the findings' values. It is part of the name of the metric.
+    pub unit: &'static str,
+    pub find: fn(&Inspection) -> Vec<Finding>,
+}
+
+/// The role that a probe runs as, so that no code of an owner gets the privileges of a superuser.
+pub enum CheckRole {
+    /// The probe reads only the system catalogs, or switches roles itself.
+    Caller,
+    /// The owner of `community_state`. The probe is skipped for a caller without that role's privileges.
+    StateOwner,
+    /// Each owner of tables with the extension's triggers, if the caller has that role's privileges.
+    TableOwners,
+}
+
+/// The library also runs before ALTER EXTENSION UPDATE, when the tables and functions of later releases are missing.
+pub enum Precondition {
+    Always,
+    /// `community_state` has this table.
+    HasTable(&'static str),
+    /// The extension has this function, and the probe's role may call it.
+    MayCall(&'static str),
+}
+
+impl Precondition {
+    fn is_met(&self) -> bool {
+        let may_call =
+            "SELECT has_function_privilege(to_regproc('community_core.' || $1), 'EXECUTE')";
+        match *self {
+            Precondition::Always => true,
+            Precondition::HasTable(table) => state::has(table),
+            Precondition::MayCall(function) => catalog::is_true(may_call, &[function.into()]),
+        }
+    }
+}
+
+/// A row of `status()`.
+pub struct Row {
+    pub check: &'static Check,
+    pub unit: &'static str,
+    pub finding: Finding,
+    /// The row has the fixes of another row, which describes the same fault better.
+    pub is_symptom: bool,
+}
+
+/// One run of the checks: the rows so far, and the data that several checks share.
+#[derive(Default)]
+pub struct Inspection {
+    pub check_name: &'static str,
+    pub rows: Vec<Row>,
+    recordings: OnceCell<Vec<OwnRecording>>,
+    gaps: OnceCell<Vec<Gaps>>,
+    adoption: OnceCell<AdoptionFindings>,
+    module_checks: OnceCell<Vec<ModuleCheck>>,
+}
+
+impl Inspection {
+    pub fn recordings(&self) -> &[OwnRecording] {
+        self.recordings.get_or_init(recording::of_caller)
+    }
+
+    pub fn gaps(&self) -> &[Gaps] {
+        self.gaps.get_or_init(|| gaps::all(&engines::all()))
+    }
+
+    pub fn adoption(&self) -> &AdoptionFindings {
+        self.adoption.get_or_init(adopted::findings)
+    }
+
+    pub fn module_checks(&self) -> &[ModuleCheck] {
+        self.module_checks.get_or_init(recurring::module_checks)
+    }
+
+    /// Keeps one row for each object: the first of its most severe findings. Members of an owner's role see its objects, too.
+    fn add(&mut self, row: Row, places: &mut HashMap<String, usize>) {
+        let place = *places
+            .entry(row.finding.object.clone())
+            .or_insert(self.rows.len());
+        match self.rows.get_mut(place) {
+            Some(known) if known.finding.level < row.finding.level => *known = row,
+            Some(_) => (),
+            None => self.rows.push(row),
+        }
+    }
+}
+
+pub fn run_all(checks: &'static [Check]) -> Vec<Row> {
+    guard::reset_lock_timeout();
+    with_settings(&[(c"jit", "off")], || {
+        let has_state = state::has("module_object") && is_state_owner();
+        let owners = engine_owners();
+        let mut inspection = Inspection::default();
+        for check in checks {
+            inspection.check_name = check.name;
+            let mut places = HashMap::new();
+            for probe in check.probes {
+                let find = || {
+                    if !probe.precondition.is_met() {
+                        return Vec::new();
+                    }
+                    guard::run(|| (probe.find)(&inspection))
+                };
+                let findings = match probe.role {
+                    CheckRole::Caller => find(),
+                    CheckRole::StateOwner if has_state => as_state_owner(find),
+                    CheckRole::StateOwner => Vec::new(),
+                    CheckRole::TableOwners => owners
+                        .iter()
+                        .flat_map(|owner| as_owner(*owner, find))
+                        .collect(),
+                };
+                for finding in findings {
+                    let row = Row {
+                        check,
+                        unit: probe.unit,
+                        finding,
+                        is_symptom: false,
+                    };
+                    inspection.add(row, &mut places);
+                }
+            }
+        }
+        inspection.rows
+    })
+}

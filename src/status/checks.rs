@@ -1,0 +1,250 @@
+//! The list of all health checks, in the order of their rows in `status()`.
+//!
+//! An entry has the name of the check and its heading in `doctor()`. Each line below it is a [`Probe`]: the role, the
+//! precondition, the unit and the function. `scripts/list-api` reads the names and units from this file.
+
+use super::check::CheckRole::{Caller, StateOwner, TableOwners};
+use super::check::Precondition::{Always, HasTable, MayCall};
+use super::check::{Check, Probe};
+use super::{faults, modules, personal_data, query, samples};
+use crate::engines::benchmark::setup::checks as benchmark;
+use crate::engines::{self, audit, input, pair, person, protect, retention, rollup};
+
+macro_rules! checks {
+    ($($name:ident $title:literal { $($role:expr, $precondition:expr, $unit:literal, $find:expr;)+ })+) => {
+        pub static CHECKS: &[Check] = &[$(Check {
+            name: stringify!($name),
+            title: $title,
+            probes: &[$(Probe { role: $role, precondition: $precondition, unit: $unit, find: $find }),+],
+        }),+];
+    };
+}
+
+/// A function that runs a file of `queries/`.
+macro_rules! sql {
+    ($file:literal) => {
+        |_| query::once(include_str!(concat!("queries/", $file)))
+    };
+}
+
+checks! {
+    // The server
+    extension "The extension and its library have different versions." {
+        Caller, Always, "version", sql!("extension.sql");
+    }
+    owner "The modules and the database have different owners." {
+        Caller, Always, "schemas", sql!("owner.sql");
+    }
+    publication "A publication makes UPDATE and DELETE fail." {
+        Caller, Always, "tables", sql!("publication.sql");
+    }
+    backup_role "A role cannot make a complete backup." {
+        Caller, Always, "roles", sql!("backup_role.sql");
+    }
+    follow_ddl "The extension does not track schema changes." {
+        Caller, Always, "settings", sql!("follow_ddl.sql");
+    }
+    attachment "A feature is not working on a table." {
+        Caller, MayCall("attachments"), "engines", |_| faults::attachments();
+    }
+
+    // Modules
+    module "A module is outdated or has lost its schema." {
+        StateOwner, Always, "version", sql!("module.sql");
+    }
+    rules "Objects of a module are missing or disabled." {
+        StateOwner, Always, "objects", |_| modules::missing_objects();
+    }
+    grant "A grant bypasses the policies of a module." {
+        StateOwner, Always, "grants", sql!("grant.sql");
+    }
+    policy "An earlier policy exposes rows of a module." {
+        StateOwner, Always, "policies", sql!("policy.sql");
+    }
+    catch_up "An upgrade has unfinished steps." {
+        StateOwner, HasTable("catch_up"), "steps", sql!("catch_up.sql");
+    }
+    migration "The migration of a module failed." {
+        StateOwner, HasTable("module_run"), "rows", modules::migrations;
+    }
+    migration_start "A migration has started." {
+        StateOwner, HasTable("module_run"), "seconds", modules::migrations;
+    }
+    migration_end "A migration has ended." {
+        StateOwner, HasTable("module_run"), "seconds", modules::migrations;
+    }
+    module_access "A module exposes your own columns or rows." {
+        StateOwner, HasTable("module_run"), "objects", |run| run.adoption().access.clone();
+    }
+    open_addresses "Other users can read email addresses." {
+        StateOwner, HasTable("module_run"), "objects", |run| run.adoption().addresses.clone();
+    }
+    trigger_path "Your trigger fails when a module writes its table." {
+        StateOwner, HasTable("module_run"), "objects", |run| run.adoption().triggers.clone();
+    }
+    queue "A queue has overdue or failed rows." {
+        StateOwner, Always, "rows", |_| modules::queues();
+    }
+    adopted_rows "Rows of an adopted table are incomplete." {
+        StateOwner, Always, "rows", modules::declared;
+    }
+    encryption_key "An encryption key is more than a year old." {
+        StateOwner, Always, "days", modules::declared;
+    }
+    payment_gone "A purchase outlasts its refunded payment." {
+        StateOwner, Always, "rows", modules::declared;
+    }
+    payment_unknown "A payment has had no result for a day." {
+        StateOwner, Always, "rows", modules::declared;
+    }
+    payment_withheld "A payout is overdue." {
+        StateOwner, Always, "rows", modules::declared;
+    }
+    refund_due "Payments must be refunded." {
+        StateOwner, Always, "rows", modules::declared;
+    }
+
+    // Maintenance
+    maintenance "Maintenance has not run for more than a day." {
+        StateOwner, Always, "seconds", sql!("maintenance_age.sql");
+        StateOwner, Always, "tasks", sql!("maintenance_failed.sql");
+        StateOwner, Always, "tables", sql!("maintenance_owners.sql");
+        StateOwner, HasTable("maintenance_progress"), "tasks", |_| faults::late_tasks();
+    }
+    verification "Verifying all rows takes more than a day." {
+        StateOwner, HasTable("maintenance_progress"), "seconds", sql!("verification.sql");
+    }
+    index "A large table lacks an index." {
+        StateOwner, HasTable("catch_up"), "indexes", sql!("index_of_module.sql");
+        TableOwners, Always, "indexes", |_| retention::due::missing_indexes();
+        TableOwners, Always, "indexes", |_| rollup::repair::sample::missing_indexes();
+        TableOwners, MayCall("options"), "indexes", sql!("index_of_log.sql");
+    }
+
+    // Personal data
+    personal_data "The personal data map needs a decision." {
+        Caller, Always, "columns", personal_data::questions;
+    }
+    personal_data_left_out "Export or erasure excludes some tables." {
+        Caller, Always, "columns", personal_data::left_out;
+    }
+    audit_erasable "Personal data in an audit log cannot be erased." {
+        Caller, Always, "objects", |_| person::questions::unerasable::all();
+    }
+    personal_data_in_log "An audit log retains values of deleted rows." {
+        Caller, Always, "entries", |_| person::leftovers::findings();
+    }
+    erasure_index "Erasing a person is slow." {
+        Caller, Always, "indexes", |_| personal_data::indexes();
+    }
+
+    // Audit logs
+    audit_coverage "An unaudited table references an audited one." {
+        StateOwner, Always, "tables", sql!("audit_coverage.sql");
+    }
+    audit_key "An audited table has lost its primary key." {
+        Caller, Always, "objects", |run| audit::recording::key::findings(run.recordings());
+    }
+    audit_secret "A secret may be reaching the audit log." {
+        Caller, Always, "objects", |run| audit::exposure::secrets::findings(run.recordings());
+    }
+    audit_reader "An audit log bypasses row-level security." {
+        Caller, Always, "objects", |run| audit::exposure::readers::findings(run.recordings());
+    }
+    audit_exclusion "Excluded values may have reached the audit log." {
+        Caller, Always, "objects", |run| audit::recording::leaks::findings(run.recordings(), &engines::all());
+    }
+    audit_new_table "A table is not audited." {
+        Caller, Always, "objects", |run| audit::tables::new_tables::findings(run.recordings(), &engines::all());
+    }
+    audit_protection "An audit log is not protected against tampering." {
+        TableOwners, Always, "logs", |_| audit::findings::protection();
+    }
+    audit_unrecorded "Partitions of a table are not audited." {
+        TableOwners, Always, "partitions", sql!("audit_unrecorded.sql");
+    }
+    audit_guard "Some sessions can modify an audit log." {
+        TableOwners, Always, "triggers", sql!("audit_guard.sql");
+    }
+    audit_waits "The writers of an audit log wait for each other." {
+        TableOwners, MayCall("options"), "commits", sql!("audit_waits.sql");
+    }
+    recording_lost "A table is no longer audited." {
+        TableOwners, Always, "objects", |_| audit::findings::recordings();
+    }
+    auditor "The auditor role of a log no longer exists." {
+        TableOwners, Always, "objects", |_| audit::findings::auditors();
+    }
+
+    // Retention
+    retention_due "Rows are past their retention period." {
+        TableOwners, Always, "rows", |_| samples::retention();
+    }
+    retention_copies "An audit log retains expired values." {
+        TableOwners, Always, "tables", sql!("retention_copies.sql");
+        TableOwners, Always, "tables", |_| retention::expired::findings();
+    }
+    retention_cascade "A cascade deletes rows too early." {
+        TableOwners, MayCall("retention_policies"), "tables", sql!("retention_cascade.sql");
+    }
+
+    // Rollups
+    counter_drift "A counter or rollup has wrong values." {
+        TableOwners, Always, "rows", |_| samples::counters();
+    }
+    counter_problem "A counter or rollup is no longer updated." {
+        TableOwners, MayCall("rollups"), "counters", sql!("counter_problem.sql");
+    }
+    rollup_not_validated "A rollup has not been backfilled." {
+        TableOwners, MayCall("rollups"), "counters", sql!("rollup_not_validated.sql");
+    }
+
+    // Benchmarks
+    benchmark_age "A benchmark is out of date." {
+        TableOwners, Always, "seconds", sql!("benchmark_age.sql");
+    }
+    benchmark_groups "A benchmark has several rows for one person." {
+        TableOwners, Always, "people", |_| benchmark::groups();
+    }
+    benchmark_overlap "Two benchmarks publish the same column." {
+        TableOwners, Always, "benchmarks", |_| benchmark::overlaps();
+    }
+    benchmark_consent "The consents of a benchmark need attention." {
+        TableOwners, Always, "tables", |_| benchmark::unwatched_consents();
+        TableOwners, Always, "people", |_| benchmark::consents();
+    }
+    benchmark_rest "A benchmark is in its 30-day cooldown." {
+        TableOwners, Always, "objects", |_| benchmark::resting();
+    }
+    benchmark_accuracy "A published average is inaccurate." {
+        TableOwners, MayCall("benchmark_accuracy"), "groups", sql!("benchmark_accuracy.sql");
+    }
+    benchmark_source "A benchmark has lost a table." {
+        TableOwners, MayCall("benchmark_accuracy"), "benchmarks", sql!("benchmark_source.sql");
+    }
+
+    // Pairs and columns
+    match_missing "Matches do not agree with the choices." {
+        Caller, Always, "pairs", |_| pair::missing::findings();
+    }
+    column_unprotected "A column is no longer protected." {
+        TableOwners, Always, "objects", |_| protect::findings::columns();
+    }
+    column_without_rule "A column is no longer validated." {
+        TableOwners, Always, "objects", |_| input::findings::columns();
+    }
+
+    // All features. rule_lost reads the rows of recording_lost.
+    trigger_off "Triggers of the extension are disabled." {
+        TableOwners, Always, "triggers", sql!("trigger_off.sql");
+    }
+    side_table "An internal table is missing or unprotected." {
+        TableOwners, Always, "tables", sql!("side_table.sql");
+    }
+    rule_lost "A table has lost a feature." {
+        Caller, Always, "objects", faults::lost_rules;
+    }
+    triggers_lost "Triggers were dropped with the extension." {
+        Caller, Always, "tables", |_| faults::lost_triggers();
+    }
+}

@@ -1,0 +1,57 @@
+//! The checks of modules that need more than one query.
+
+use super::check::Inspection;
+use super::{query, recurring};
+use crate::attachment::finding::Finding;
+use crate::attachment::fix::Fix;
+use crate::attachment::guard;
+use crate::pg::catalog;
+use crate::pg::context::with_settings;
+
+/// `install_module` restores revoked grants together with the missing objects, so then the owner must decide.
+pub fn missing_objects() -> Vec<Finding> {
+    let mut findings = query::once(include_str!("queries/rules.sql"));
+    for finding in &mut findings {
+        let [Fix::Repair(repair)] = &finding.fixes[..] else {
+            continue;
+        };
+        let schema = [finding.object.as_str().into()];
+        let revoked =
+            catalog::values::<String>(include_str!("queries/revoked_grants.sql"), &schema);
+        if let Some(first) = revoked.first() {
+            let condition = format!(
+                "if the revoked grants may return too, such as {first} (verify_module() lists them all)"
+            );
+            finding.fixes = vec![Fix::choice(condition, &repair.sql)];
+        }
+    }
+    findings
+}
+
+pub fn migrations(run: &Inspection) -> Vec<Finding> {
+    query::findings(
+        include_str!("queries/migration.sql"),
+        &[run.check_name.into()],
+    )
+}
+
+pub fn queues() -> Vec<Finding> {
+    run_by_index(recurring::queue_checks().iter())
+}
+
+/// Calls the functions that modules declare for the running check.
+pub fn declared(run: &Inspection) -> Vec<Finding> {
+    let all = run.module_checks().iter();
+    run_by_index(
+        all.filter(|check| check.name == run.check_name)
+            .map(|check| &check.query),
+    )
+}
+
+/// The planner expects open rows all over a table, but they are at its end. Only an index scan stops at the LIMIT.
+fn run_by_index<'a>(queries: impl Iterator<Item = &'a String>) -> Vec<Finding> {
+    let by_index = [(c"enable_seqscan", "off"), (c"enable_bitmapscan", "off")];
+    with_settings(&by_index, || {
+        guard::each(queries, |text| query::findings(text, &[]))
+    })
+}

@@ -1,0 +1,66 @@
+//! Reads findings from the queries in `queries/`.
+//!
+//! The first four columns are the object, the level, the value and the detail. The others are optional, and found by name:
+//!
+//! - `repair` and `purpose`: a statement that is safe to run unchanged, and the words that introduce it in `doctor()`.
+//! - `advice`: sentences on a step without SQL.
+//! - `choices`: an array in which conditions alternate with their statements.
+//! - `hint`: all fixes in one text, as the functions of modules return them.
+//! - `heading`, `explanation` and `triggers`: the fields of [`Finding`]. A trigger is an array of schema, table and name.
+
+use crate::attachment::cause::TriggerName;
+use crate::attachment::finding::{Finding, Severity};
+use crate::attachment::fix::{self, Fix};
+use crate::pg::catalog::lookup::Name;
+use crate::pg::catalog::{self, Query, Required};
+use pgrx::datum::DatumWithOid;
+use pgrx::spi::{self, SpiHeapTupleData};
+use pgrx::{FromDatum, IntoDatum};
+
+/// Runs a query without caching its plan, which may contain the OIDs of roles and functions as constants.
+pub fn once(query: &'static str) -> Vec<Finding> {
+    findings(&catalog::with_triggers(query), &[])
+}
+
+pub fn findings(query: impl Query, arguments: &[DatumWithOid]) -> Vec<Finding> {
+    catalog::rows(query, arguments, |row| {
+        let names: Vec<String> = optional(&row, "triggers")?.unwrap_or_default();
+        let triggers = names.chunks_exact(3).map(|name| TriggerName {
+            table: Name::new(&name[0], &name[1]),
+            name: name[2].clone(),
+        });
+        Ok(Finding {
+            object: row.required(1)?,
+            level: Severity::parse(row.get::<String>(2)?.as_deref()),
+            value: row.get(3)?,
+            detail: row.required(4)?,
+            fixes: fixes(&row)?,
+            heading: optional(&row, "heading")?,
+            explanation: optional(&row, "explanation")?,
+            triggers: triggers.collect(),
+            ..Finding::default()
+        })
+    })
+}
+
+fn fixes(row: &SpiHeapTupleData) -> spi::Result<Vec<Fix>> {
+    let text = |name| optional::<String>(row, name);
+    let mut fixes = text("hint")?.map_or_else(Vec::new, |hint| fix::parse(&hint));
+    if let (Some(purpose), Some(sql)) = (text("purpose")?, text("repair")?) {
+        fixes.push(Fix::repair(purpose, sql));
+    }
+    fixes.extend(text("advice")?.map(Fix::Advice));
+    let choices: Vec<String> = optional(row, "choices")?.unwrap_or_default();
+    for choice in choices.chunks_exact(2) {
+        fixes.push(Fix::choice(&choice[0], &choice[1]));
+    }
+    Ok(fixes)
+}
+
+fn optional<T: FromDatum + IntoDatum>(
+    row: &SpiHeapTupleData,
+    name: &str,
+) -> spi::Result<Option<T>> {
+    row.get_datum_by_name(name)
+        .map_or(Ok(None), |column| column.value())
+}

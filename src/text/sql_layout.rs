@@ -1,0 +1,163 @@
+//! Wraps generated SQL and prose for a terminal. A quoted name or literal is never split, and its control characters are
+//! written as escapes, so that the SQL means the same when it is copied from the screen.
+
+const WIDTH: usize = 78;
+const SQL_INDENT: &str = "    ";
+
+/// A part of a text that no line break may split.
+#[derive(Default)]
+struct Word {
+    /// The white space before it.
+    gap: String,
+    text: String,
+}
+
+fn is_unprintable(character: char) -> bool {
+    character.is_control() || matches!(character, '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
+}
+
+fn width(text: &str) -> usize {
+    text.chars().count()
+}
+
+/// Returns the length of the quoted name or literal with which `text` begins. A doubled quote does not end it.
+fn quoted_length(text: &str) -> Option<usize> {
+    let mut end = usize::from(text.starts_with("E'"));
+    let quote = text[end..]
+        .chars()
+        .next()
+        .filter(|first| matches!(first, '\'' | '"'))?;
+    while text[end..].starts_with(quote) {
+        end += text[end + 1..].find(quote)? + 2;
+    }
+    Some(end)
+}
+
+fn escape_characters(text: &str, prefix: &str, is_escaped: impl Fn(char) -> bool) -> String {
+    let mut escaped = String::new();
+    for character in text.chars() {
+        if is_escaped(character) {
+            escaped += &format!("{prefix}{:04X}", u32::from(character));
+        } else {
+            escaped.push(character);
+        }
+    }
+    escaped
+}
+
+/// Spells a quoted name or literal without control characters, and without anything that opens or closes a comment.
+fn escape_quoted(quoted: &str) -> String {
+    let has_delimiter = quoted.contains("/*") || quoted.contains("*/");
+    let is_escaped = |character| is_unprintable(character) || has_delimiter && character == '*';
+    if !quoted.contains(is_escaped) {
+        return quoted.to_owned();
+    }
+    let doubled = quoted.replace('\\', "\\\\");
+    match quoted.chars().next() {
+        Some('"') => format!("U&{}", escape_characters(&doubled, "\\", is_escaped)),
+        Some('\'') => format!("E{}", escape_characters(&doubled, "\\u", is_escaped)),
+        _ => escape_characters(quoted, "\\u", is_escaped),
+    }
+}
+
+#[derive(Clone, Copy, PartialEq)]
+enum Language {
+    Sql,
+    Prose,
+}
+
+/// Splits a text into words. SQL loses its `--` comments, which a line break would turn into code.
+fn words(mut rest: &str, language: Language) -> Vec<Word> {
+    let is_sql = language == Language::Sql;
+    let mut words = Vec::new();
+    let mut word = Word::default();
+    while let Some(character) = rest.chars().next() {
+        let is_space = matches!(character, ' ' | '\n');
+        let opens_list = is_sql && word.text.ends_with('(') && character != ')';
+        if !word.text.is_empty() && (is_space || opens_list) {
+            words.push(std::mem::take(&mut word));
+        }
+        let mut length = character.len_utf8();
+        // The apostrophe of "the owner's table" opens no literal.
+        let is_inside_word = word.text.ends_with(char::is_alphanumeric);
+        if is_space {
+            word.gap.push(character);
+        } else if is_sql && rest.starts_with("--") {
+            length = rest.find('\n').unwrap_or(rest.len());
+        } else if !is_inside_word && let Some(quoted) = quoted_length(rest) {
+            length = quoted;
+            match language {
+                Language::Sql => word.text += &escape_quoted(&rest[..length]),
+                Language::Prose => word.text += &rest[..length],
+            }
+        } else {
+            word.text.push(character);
+        }
+        rest = &rest[length..];
+    }
+    if !word.text.is_empty() {
+        words.push(word);
+    }
+    words
+}
+
+/// Spells SQL so that none of its names and literals can end a comment around it.
+pub fn for_comment(sql: &str) -> String {
+    let words = words(sql, Language::Sql).into_iter();
+    words.map(|word| word.gap + &word.text).collect()
+}
+
+/// Wraps sentences. The first line begins with `indent`, and the others with two spaces.
+pub fn wrap_prose(text: &str, indent: &str) -> Vec<String> {
+    let mut lines: Vec<String> = Vec::new();
+    let printable = escape_characters(text, "\\u", is_unprintable);
+    for Word { text, .. } in words(&printable, Language::Prose) {
+        match lines.last_mut() {
+            Some(line) if width(line) + width(&text) < WIDTH => *line += &format!(" {text}"),
+            Some(_) => lines.push(format!("  {text}")),
+            None => lines.push(format!("{indent}{text}")),
+        }
+    }
+    lines
+}
+
+/// Wraps and indents statements, and ends them with a semicolon. It keeps their own line breaks.
+pub fn wrap_sql(sql: &str) -> Vec<String> {
+    let mut words = words(sql, Language::Sql);
+    if let Some(last) = words.last_mut().filter(|last| !last.text.ends_with(';')) {
+        last.text.push(';');
+    }
+    let continuation = SQL_INDENT.repeat(2);
+    let mut lines: Vec<String> = Vec::new();
+    for (place, Word { gap, text }) in words.iter().enumerate() {
+        let own_indent = gap.rsplit_once('\n').map(|(_, indent)| indent);
+        match lines.last_mut() {
+            Some(line) if own_indent.is_none() && !line.ends_with(';') => {
+                // An argument stays on one line if any line has room for it.
+                let mut needed = item_width(&words[place..]);
+                if !line.ends_with([',', '(']) || continuation.len() + needed > WIDTH {
+                    needed = gap.len() + width(text);
+                }
+                if width(line) + needed <= WIDTH {
+                    *line += &format!("{gap}{text}");
+                } else {
+                    lines.push(format!("{continuation}{text}"));
+                }
+            }
+            _ => lines.push(format!("{SQL_INDENT}{}{text}", own_indent.unwrap_or(""))),
+        }
+    }
+    lines
+}
+
+/// Returns the width of the words up to the next comma, semicolon or line break.
+fn item_width(words: &[Word]) -> usize {
+    let mut total = 0;
+    for word in words.iter().take_while(|word| !word.gap.contains('\n')) {
+        total += word.gap.len() + width(&word.text);
+        if word.text.ends_with([',', ';']) {
+            break;
+        }
+    }
+    total
+}
