@@ -1,46 +1,52 @@
 # Builds the packages and images of a tag, and attaches them to a draft release. It pushes to no registry.
+# A manual run on a branch only builds, and leaves the files as artifacts of the run.
 # Not run on GitHub yet: only actionlint has checked this file, through scripts/lint.
 name: Release
 
 on:
   push:
     tags: ["v*"]
+  workflow_dispatch:
 
 permissions:
   contents: read
 
 jobs:
   build:
-    runs-on: ubuntu-24.04
+    runs-on: ${{ matrix.arch == 'arm64' && 'ubuntu-24.04-arm' || 'ubuntu-24.04' }}
     timeout-minutes: 60
     strategy:
       matrix:
         major: [15, 16, 17, 18]
+        arch: [amd64, arm64]
     env:
       MAJOR: ${{ matrix.major }}
+      ARCH: ${{ matrix.arch }}
     steps:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
       - name: Compare the tag with the version
+        if: github.ref_type == 'tag'
         run: grep -qxF "version = \"${GITHUB_REF_NAME#v}\"" Cargo.toml
       - uses: docker/setup-buildx-action@v3
       - uses: actions/cache@v4
         with:
           path: ${{ runner.temp }}/layers
-          key: layers-${{ matrix.major }}-${{ github.sha }}
-          restore-keys: layers-${{ matrix.major }}-
+          key: layers-${{ matrix.major }}-${{ matrix.arch }}-${{ github.sha }}
+          restore-keys: layers-${{ matrix.major }}-${{ matrix.arch }}-
       # The Dockerfile calls scripts/setup, scripts/package and scripts/image-files.
       - name: Build the package and the images
         run: |
           files=$RUNNER_TEMP/files
+          version=v$(sed -n 's/^version = "\(.*\)"/\1/p' Cargo.toml)
           build() {
             docker buildx build -f examples/container/Dockerfile --build-arg "PG_MAJOR=$MAJOR" \
               --cache-from "type=local,src=$RUNNER_TEMP/layers" "$@" .
           }
           image() {
-            build --target "$1" --tag "community-core-$1:$MAJOR-$GITHUB_REF_NAME" \
-              --output "type=docker,dest=$files/community-core-$1-$MAJOR-$GITHUB_REF_NAME.tar"
+            build --target "$1" --tag "community-core-$1:$MAJOR-$version" \
+              --output "type=docker,dest=$files/community-core-$1-$MAJOR-$version-$ARCH.tar"
           }
           build --target package --output "type=local,dest=$files" --cache-to "type=local,dest=$RUNNER_TEMP/layers,mode=max"
           image server
@@ -48,7 +54,7 @@ jobs:
           if [ "$MAJOR" -ge 18 ]; then image extension; fi
       - uses: actions/upload-artifact@v4
         with:
-          name: files-${{ matrix.major }}
+          name: files-${{ matrix.major }}-${{ matrix.arch }}
           path: ${{ runner.temp }}/files
 
   clients:
@@ -66,6 +72,7 @@ jobs:
           path: target/packages
 
   draft:
+    if: github.ref_type == 'tag'
     needs: [build, clients]
     runs-on: ubuntu-24.04
     permissions:
