@@ -61,6 +61,7 @@ pub struct Finding {
 /// An attachment, identified by the object that the check of its own feature reports.
 #[derive(Clone)]
 pub enum Subject {
+    Benchmark(String),
     Recording(String),
     Rollup(String),
 }

@@ -12,6 +12,7 @@ use crate::attachment::lost;
 use crate::attachment::store::Attachment;
 use crate::attachment::table::Table;
 use crate::engines::audit::spec::Recording;
+use crate::engines::benchmark::spec::Benchmark;
 use crate::engines::rollup::spec::Rollups;
 use crate::engines::{self, audit};
 use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
@@ -81,6 +82,9 @@ fn damaged(one: Listed) -> Option<Finding> {
 fn subject(part: &Attachment) -> Option<Subject> {
     if part.typed::<Recording>().is_some() {
         return Some(Subject::Recording(part.table.name.to_string()));
+    }
+    if part.typed::<Benchmark>().is_some() {
+        return part.label().map(Subject::Benchmark);
     }
     let rollup = part.typed::<Rollups>()?.counters.first()?;
     Some(Subject::Rollup(format!(

@@ -69,7 +69,10 @@ fn best<'a>(row: &Row, rows: &'a [Row]) -> Option<&'a Row> {
             && triggers
                 .all(|trigger| trigger.is_some_and(|trigger| rules.triggers.contains(trigger)))
     });
-    let of_partitions = || match &own.subject {
+    let of_subject = || match &own.subject {
+        Some(Subject::Benchmark(name)) => {
+            of("benchmark_source").find(|other| other.finding.object == *name)
+        }
         Some(Subject::Recording(table))
             if own
                 .causes
@@ -96,7 +99,7 @@ fn best<'a>(row: &Row, rows: &'a [Row]) -> Option<&'a Row> {
     };
     let of_switch = || of("trigger_off").find(shares).filter(|_| is_only_off(own));
     of_module
-        .or_else(of_partitions)
+        .or_else(of_subject)
         .or_else(of_damage)
         .or_else(of_switch)
 }

@@ -52,7 +52,8 @@ pub const MENTION: Form = Form {
 
 pub const EDITOR: Form = Form {
     heading: "Did these users only edit or review the rows?",
-    explanation: "The rows are neither exported nor erased from the log with that user.",
+    explanation: "The rows are neither exported nor erased from the log with that user. \
+                  If a user owns the rows, call declare_personal_data(table, column) instead.",
     arguments: "exported => false, stays => true, erasure => 'The entries stay.'",
     ..MENTION
 };
@@ -86,7 +87,7 @@ pub const CHILD_OF_ACCOUNT: Form = Form {
 
 pub const NOBODYS_TABLE: Form = Form {
     heading: "Are these tables free of personal data?",
-    explanation: "No erasure reaches them.",
+    explanation: "No erasure reaches them, unless you link them to a user with declare_personal_data or declare_parent.",
     instruction: "remove any that hold such data, and confirm",
     arguments: "holds => 'nobody'",
     answer: None,

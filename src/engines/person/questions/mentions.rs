@@ -61,7 +61,6 @@ pub fn personal_tables(links: &[Link]) -> HashSet<Oid> {
 /// The audited columns that seem to copy values of the person whom a key references.
 pub struct Copies {
     table: Name,
-    /// Spelled as `table.column`, for `audit_tables`.
     columns: Vec<String>,
 }
 
@@ -87,7 +86,6 @@ impl Copies {
                 !stem.is_empty() && is_copy(name) && !link.table.primary_key().contains(name)
             })
             .filter(|name| Recorded::of(link.table.oid).is_some_and(|table| table.records(name)))
-            .map(|name| format!("{}.{name}", link.table.name.relation))
             .collect();
         (!columns.is_empty()).then(|| Copies {
             table: link.table.name.clone(),
@@ -96,6 +94,8 @@ impl Copies {
     }
 
     pub fn exclusion(&self) -> Action {
+        let qualified = |column| format!("{}.{column}", self.table.relation);
+        let columns: Vec<_> = self.columns.iter().map(qualified).collect();
         Action::new(
             "if the rows only mention the user, a copied name outlives an erasure. \
              To keep it out of the log (an undo then cannot restore it)",
@@ -103,7 +103,7 @@ impl Copies {
                 "SELECT community_core.audit_tables({}, {}, exclude => {})",
                 text_array([&self.table.relation]),
                 quote_literal(&self.table.schema),
-                text_array(&self.columns)
+                text_array(&columns)
             ),
         )
     }
@@ -126,7 +126,7 @@ pub fn exclusions(all: &[&Copies]) -> Vec<Fix> {
             "if a row only mentions a user, a copied name outlives an erasure. For these copies, \
              replace NULL with false to keep them out of the log (an undo then cannot restore them)",
             format!(
-                "SELECT community_core.audit_tables(ARRAY[t], {}, exclude => ARRAY[c])\n\
+                "SELECT community_core.audit_tables(ARRAY[t], {}, exclude => ARRAY[t || '.' || c])\n\
                  {} AS copies (t, c, audited) WHERE NOT audited::bool",
                 quote_literal(schema),
                 from_values(&rows, ", NULL")
