@@ -18,11 +18,7 @@ version=$(sed -n 's/^version = "\(.*\)"/\1/p' Cargo.toml | head -n 1)
 mapfile -t releases < <(basename -s .tar.gz pgrx-tests/releases/*.tar.gz | grep -vxF -e 0.2.0 -e "$version" | sort -V)
 
 # The rival is the update from 0.3.0 with the library of 0.4.0, which is built from its commit once.
-checkout=${XDG_CACHE_HOME:-$HOME/.cache}/community_core/release-0.4.0
-[ -e "$checkout/Cargo.toml" ] || { mkdir -p "$checkout" && git archive 7e359ca | tar -x -C "$checkout"; }
-major=$("$PG_CONFIG" --version | sed -E 's/^PostgreSQL ([0-9]+).*/\1/')
-former=$(scripts/copy-postgres "$(PG_CONFIG='' scripts/pg-config "$major")" "$cluster/former")
-env -u CARGO_TARGET_DIR "$checkout/scripts/install" "$former" >&2
+former=$(scripts/build-release 0.4.0 7e359ca "$PG_CONFIG" "$cluster/former")
 
 # Restarts the cluster with the PostgreSQL of a pg_config.
 run_with() {
