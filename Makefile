@@ -14,7 +14,7 @@ BUILT = target/built
 SOURCES = src sql scripts .cargo Cargo.toml Cargo.lock community_core.control
 
 .DEFAULT_GOAL := help
-.PHONY: help setup setup-build demo app screenshots clients check check-deep test test-long coverage faults types docs upgrade all install package bench clean
+.PHONY: help setup setup-build demo app screenshots clients check check-deep test test-all test-long coverage faults types docs upgrade all install package bench clean
 
 help: ## list these targets
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | awk -F ':.*## ' '{printf "  make %-12s %s\n", $$1, $$2}'
@@ -44,7 +44,10 @@ check: setup ## run format, clippy and the tests of the folders that changed; SI
 check-deep: setup ## run the checks for a release or a change in src/pg, on a server with assertions and under valgrind
 	@scripts/check-deep
 
-test: setup ## run the tests in their short form; TEST=name runs those whose name contains it
+test: $(if $(TEST),setup,setup-build) ## run the quick tests; TEST=name runs all tests whose name contains it
+	@scripts/test $(PG) $(or $(TEST),--quick)
+
+test-all: setup ## run all tests in their short form
 	@scripts/test $(PG) $(TEST)
 
 test-long: setup ## run every test in its long form: all seeds, rounds and stored releases

@@ -64,16 +64,26 @@ fn assert_opens_whole(version: &str, database: &Database, upgrade: &str) {
     }
 }
 
+/// Returns the stored releases before this version, newest first.
+fn earlier_versions() -> Vec<String> {
+    let is_earlier = |version: &String| version != env!("EXTENSION_VERSION");
+    versions().into_iter().filter(is_earlier).collect()
+}
+
+fn assert_update_opens_whole(version: &str) {
+    let update = "ALTER EXTENSION community_core UPDATE";
+    assert_opens_whole(version, &not_updated(version), update);
+}
+
+#[test]
+fn an_update_of_the_previous_release_keeps_the_rows_and_equals_a_fresh_installation() {
+    assert_update_opens_whole(&earlier_versions()[0]);
+}
+
 #[test]
 fn an_update_of_a_stored_release_keeps_the_rows_and_equals_a_fresh_installation() {
-    // There is no update from this version to itself.
-    let is_earlier = |version: &String| version != env!("EXTENSION_VERSION");
-    for version in versions().into_iter().filter(is_earlier) {
-        assert_opens_whole(
-            &version,
-            &not_updated(&version),
-            "ALTER EXTENSION community_core UPDATE",
-        );
+    for version in &earlier_versions()[1..] {
+        assert_update_opens_whole(version);
     }
 }
 
