@@ -68,7 +68,7 @@ fn the_rules_can_be_switched_off_without_the_library_and_on_again() {
 #[test]
 fn no_rule_stays_after_everything_is_removed() {
     let database = Database::after(Cluster::shared(), APPLICATION);
-    run_block(&database, MODULES, "## Remove everything", 0);
+    run_block(&database, MODULES, "## Uninstall the extension", 0);
     let mut client = database.connect();
     run(
         &mut client,
