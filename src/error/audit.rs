@@ -3,7 +3,7 @@
 errors! {
     append_only(table: &str, operation: &str) ERRCODE_INSUFFICIENT_PRIVILEGE,
         "{operation} of audit log {table} is not allowed",
-        "To correct an entry, insert another one. To erase a person, call community_core.erase_audit_subject(person).";
+        "An audit log is append-only. To erase a row's logged values, call community_core.erase_audit_record with the audited table and the row's key.";
     protected(table: &str, operation: &str) ERRCODE_INSUFFICIENT_PRIVILEGE,
         "{operation} of {table} is not allowed",
         "The audit engine maintains this table, which proves that the log is unchanged.";

@@ -6,7 +6,7 @@ errors! {
         "To keep such rows, leave out their parents with a condition.";
     audit_log(table: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "{table} is an audit log, and its rows stay",
-        "Erase people from it by community_core.erase_audit_subject(uuid).";
+        "To delete old entries, set the log's retention period (option \"keep\") with community_core.set_option.";
     invalid_action(action: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "action \"{action}\" does not exist or does not fit columns and summary",
         "Use delete without columns, null with a list of columns, anonymize with an object of columns and expressions, or summarize with the same and another table.";

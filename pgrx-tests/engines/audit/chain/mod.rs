@@ -127,7 +127,7 @@ fn nobody_changes_an_entry_while_the_triggers_stand() {
     assert!(
         error
             .hint()
-            .is_some_and(|hint| hint.contains("erase_audit_subject"))
+            .is_some_and(|hint| hint.contains("erase_audit_record"))
     );
 }
 
