@@ -59,51 +59,51 @@ const fn c_str(text: &'static str) -> &'static CStr {
 
 // The founders module shares this list, because the settings of both have no prefix.
 settings! { FORUM ""
-    "popular_downloads" = 100 from 1, "Downloads from which on a resource is popular.";
-    "new_days" = 30 from 0, "Days for which a published resource is new.";
-    "downloads_per_email" = 10 from 0, "Downloads in 24 hours for one email address of a guest.";
-    "downloads_per_address" = 30 from 0, "Downloads in 24 hours by guests from one network address.";
-    "trusted_proxies" = 1 from 0, "Proxies before the API that append to X-Forwarded-For; 0 ignores that header.";
+    "popular_downloads" = 100 from 1, "Number of downloads at which a resource is marked as popular.";
+    "new_days" = 30 from 0, "Days for which a published resource is marked as new.";
+    "downloads_per_email" = 10 from 0, "Maximum guest downloads per email address in 24 hours.";
+    "downloads_per_address" = 30 from 0, "Maximum guest downloads per IP address in 24 hours.";
+    "trusted_proxies" = 1 from 0, "Number of proxies in front of the API that append to X-Forwarded-For; 0 ignores that header.";
     "checkin_days_back" = -1 from -1, "Days by which a member of founders may backdate a check-in; -1 means no limit.";
 }
 
 settings! { LINKUP "linkup_"
-    "minimum_age" = 18 from 13, "Years of age from which a user is verified.";
-    "otp_attempts" = 5 from 1, "Guesses at a one-time code before it is void.";
-    "sms_attempts" = 5 from 1, "Attempts at sending a message before its job is failed.";
-    "sms_lease" = 300 from 1, "Seconds until a worker that has claimed a job is taken for dead.";
-    "sms_backoff" = 30 from 1, "Seconds until a failed job is tried again; doubled with each attempt.";
-    "offer_hours" = 12 from 1, "Hours that a free place after the lock is kept for the person who was asked.";
-    "grace_days" = 3 from 0, "Days that an entitlement outlives a paid period or a failed payment.";
-    "soft_hold_points" = 3 from 1, "Points of active strikes that put a soft hold.";
-    "hard_hold_points" = 6 from 1, "Points of active strikes that put a hard hold.";
+    "minimum_age" = 18 from 13, "Minimum age, in years, for a user to be verified.";
+    "otp_attempts" = 5 from 1, "Maximum attempts to enter a one-time code.";
+    "sms_attempts" = 5 from 1, "Maximum attempts to send a text message.";
+    "sms_lease" = 300 from 1, "Seconds until a worker's claim on an SMS job expires.";
+    "sms_backoff" = 30 from 1, "Seconds until a failed job is retried; doubled with each attempt.";
+    "offer_hours" = 12 from 1, "Hours for which a vacated place in a locked meetup is reserved for the person it was offered to.";
+    "grace_days" = 3 from 0, "Grace period, in days, for an entitlement after a paid period ends or a payment fails.";
+    "soft_hold_points" = 3 from 1, "Active strike points at which a user is put on soft hold.";
+    "hard_hold_points" = 6 from 1, "Active strike points at which a user is put on hard hold.";
     "soft_hold_days" = 14 from 1, "Days that a soft hold lasts.";
     "hard_hold_days" = 90 from 1, "Days that a hard hold lasts.";
 }
 
 settings! { SPACES "spaces_"
-    "comment_depth" = 20 from 1, "Comments below one another before an answer to the deepest is refused.";
-    "half_life_days" = 365 from 1, "Days in which earned reputation decays to its half.";
+    "comment_depth" = 20 from 1, "Maximum nesting depth of comments.";
+    "half_life_days" = 365 from 1, "Half-life of earned reputation, in days.";
     "accepted_answer_points" = 15 from 0, "Reputation for an answer that was accepted.";
     "up_vote_points" = 10 from 0, "Reputation for an up-vote.";
-    "down_vote_points" = 2 from 0, "Reputation that a down-vote takes.";
-    "notify_at_once" = 500 from 0, "Recipients that a transaction notifies itself; a job notifies a larger audience.";
-    "waitlist_hours" = 24 from 1, "Hours for which a place is kept for the first of a waitlist.";
-    "payment_minutes" = 30 from 1, "Minutes for which a ticket is held until it is paid.";
-    "reminder_hours" = 24 from 1, "Hours before an event begins in which its ticket holders are reminded.";
-    "charge_lease" = 600 from 1, "Seconds until a worker that has claimed a pledge's donation is taken for dead.";
-    "payout_attempts" = 5 from 1, "Attempts at a payout before its job is dead.";
-    "payout_lease" = 600 from 1, "Seconds until a worker that has claimed a payout is taken for dead.";
-    "payout_backoff" = 300 from 1, "Seconds until a failed payout is tried again; doubled with each attempt.";
-    "webhook_attempts" = 8 from 1, "Attempts at a webhook delivery before it is dead.";
-    "webhook_lease" = 60 from 1, "Seconds until a worker that has claimed a delivery is taken for dead.";
-    "webhook_backoff" = 30 from 1, "Seconds until a failed delivery is tried again; doubled with each attempt.";
+    "down_vote_points" = 2 from 0, "Reputation lost for a down-vote.";
+    "notify_at_once" = 500 from 0, "Maximum recipients notified within the transaction; a background job notifies larger audiences.";
+    "waitlist_hours" = 24 from 1, "Hours for which a place is reserved for the first person on a waitlist.";
+    "payment_minutes" = 30 from 1, "Minutes for which an unpaid ticket is reserved.";
+    "reminder_hours" = 24 from 1, "How many hours before an event its ticket holders are reminded.";
+    "charge_lease" = 600 from 1, "Seconds until a worker's claim on a pledged donation expires.";
+    "payout_attempts" = 5 from 1, "Maximum attempts to make a payout.";
+    "payout_lease" = 600 from 1, "Seconds until a worker's claim on a payout expires.";
+    "payout_backoff" = 300 from 1, "Seconds until a failed payout is retried; doubled with each attempt.";
+    "webhook_attempts" = 8 from 1, "Maximum attempts to deliver a webhook.";
+    "webhook_lease" = 60 from 1, "Seconds until a worker's claim on a webhook delivery expires.";
+    "webhook_backoff" = 30 from 1, "Seconds until a failed delivery is retried; doubled with each attempt.";
 }
 
 pub fn register() {
     GucRegistry::define_string_guc(
         c"community_core.modules",
-        c"Modules that CREATE EXTENSION community_core installs: all, none, or a comma list.",
+        c"Modules that CREATE EXTENSION community_core installs: all, none, or a comma-separated list.",
         c"Read when the extension is created. An unknown name is an error that lists the known ones.",
         &MODULES,
         GucContext::Userset,
@@ -111,7 +111,7 @@ pub fn register() {
     );
     GucRegistry::define_string_guc(
         c"community_core.consent_gates",
-        c"Consent categories that the database itself enforces, as a comma list.",
+        c"Consent categories that the database itself enforces, as a comma-separated list.",
         c"Superusers only: whoever can change it decides whose data others see.",
         &CONSENT_GATES,
         GucContext::Suset,
@@ -119,7 +119,7 @@ pub fn register() {
     );
     GucRegistry::define_int_guc(
         c"community_core.min_k",
-        c"The fewest contributors any published figure may be about.",
+        c"Minimum number of people in any published statistic.",
         c"No benchmark and no k_anonymous aggregate can go below it. Superusers only.",
         &MIN_K,
         2,
@@ -137,8 +137,8 @@ pub fn register() {
     );
     GucRegistry::define_string_guc(
         c"community_core.side_schema",
-        c"Schema for the tables that a create call adds beside your own: default logs, benchmarks and side tables of pairs.",
-        c"Empty means the schema of the table. A missing schema is created; one of PostgreSQL or the extension is refused. Existing engines and the modules ignore it.",
+        c"Schema for the tables that features create: default audit logs, benchmarks and the internal tables of mutual choices.",
+        c"Empty means the schema of the table. A missing schema is created; system and extension schemas are rejected. Features that are already configured and the modules ignore it.",
         &SIDE_SCHEMA,
         GucContext::Userset,
         GucFlags::IS_NAME,
@@ -153,8 +153,8 @@ pub fn register() {
     );
     GucRegistry::define_bool_guc(
         c"community_core.follow_ddl",
-        c"Makes engines follow migrations, and refuses those that would break one.",
-        c"Superusers only. status() names what broke while it was off.",
+        c"Updates the extension's triggers after schema migrations, and rejects migrations that would break them.",
+        c"Superusers only. status() reports what broke while it was off.",
         &FOLLOW_DDL,
         GucContext::Suset,
         GucFlags::default(),

@@ -10,13 +10,14 @@ JOIN pg_class c ON c.relnamespace = n.oid AND c.relkind IN ('r', 'p');
 
 SELECT $page$# Limits and quotas
 
-`make docs` writes this page from the database. [Values, limits and quotas](../input.md) explains the kinds and the settings.
+This page lists the modules' rate limits and size limits. [Validation and protected columns](../input.md) explains the kinds of values and how to change a quota.
+`make docs` generates this page from the database.
 
 ## Daily quotas
 
-Each module counts for itself. The service role and the owner are exempt.
+Usage is counted separately in each module. The service role and the owner are exempt.
 
-| setting | rows by one member | tables |
+| setting | rows per member and day | tables |
 |---|---|---|$page$;
 SELECT format('| `%s` | %s | %s |', s.name, s.boot_val,
               string_agg(format('`%s.%s`', t.schema, t.relname), ', ' ORDER BY t.schema, t.relname))
@@ -30,10 +31,10 @@ SELECT $page$
 | subject | limit | meaning |
 |---|---|---|
 | a search query | 500 | Characters that are read. |
-| a searched text | 400000 | Characters that are indexed, as far as their different words fit into 700 kB. |
+| a searched text | 400000 | Characters that are indexed, as long as their distinct words fit into 700 kB. |
 | an excerpt | 20000 | Characters at the start of the text from which it is taken. |
 | a name from the sign-up | 100 | Characters that are kept. |
-| a picture from the sign-up | 2000 | Characters of its address; a longer one is ignored. |
+| a picture from the sign-up | 2000 | Characters in its URL; a longer one is ignored. |
 | `spaces.log_staff_action` | 100000 | Bytes of `details`, in at most 32 levels. `entity_type` has at most 200 bytes. |$page$;
 SELECT format('| `%s` | %s | %s |', name, boot_val, short_desc) FROM pg_settings
 WHERE name ~ '^community_core\.(downloads_per_|spaces_comment_depth|linkup_otp_attempts)' ORDER BY name COLLATE "C";

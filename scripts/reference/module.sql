@@ -4,20 +4,20 @@
 
 \ir catalog.sql
 SELECT format(E'# Reference: %1$s\n\n<!-- Written by `make docs` from the catalogue. Change the comments in sql/%1$s/ instead. -->\n', :'schema');
-SELECT format(E'Purpose and use of the module are on [its page](../%s.md). Every table has row security on, and a policy that\nlets `service_role` do everything its grants allow; the others are listed.\n', :'schema');
+SELECT format(E'[The guide](../%s.md) explains how to use this module. Every table has row-level security enabled, with a policy that\nlets `service_role` do everything that its grants allow. All other policies are listed with their tables.\n', :'schema');
 SELECT :'topics' || E'\n';
 SELECT $$## Errors and examples
 
-Each function lists its own errors. These can come from any call that writes:
+Each function lists its own errors. In addition, any function that writes can raise these:
 
 | error | cause |
 |---|---|
-| 22xxx, 23502, 23514 | A value is missing, or breaks the [rule of its column](limits.md). |
-| 23503 | An id names no row. |
-| 40001, 40P01 | The transaction conflicts with another one. Repeat it. |
+| 22xxx, 23502, 23514 | A value is missing, or violates the [limits of its column](limits.md). |
+| 23503 | An id references a row that does not exist. |
+| 40001, 40P01 | The transaction conflicts with another one. Retry it. |
 | P0001 | A [daily quota](../input.md#daily-quotas) is used up. |
 
-A role that a function does not list as a caller gets 42501. A setting such as `spaces_webhook_lease` has the prefix `community_core.`.
+Each function lists the roles that can call it. Other roles get 42501. A setting such as `spaces_webhook_lease` has the prefix `community_core.`.
 
 Each example runs on [the rows below](#rows-of-the-examples), whose ids are in psql variables such as `:'ada'`. A line `-- As Ada:` stands for
 [the two settings](../connect.md) that make a request act as Ada. The service is the role `service_role`, and a guest is `anon`.

@@ -17,14 +17,15 @@ END;
 $$;
 
 COMMENT ON PROCEDURE cut_audit_log(regclass, timestamptz) IS
-$$Deletes the oldest entries of an audit log, as far as its option `keep` allows.
+$$Prunes (cuts) the entries of an audit log that are older than its retention period, the option `keep`.
 
-Each transaction verifies up to 10,000 entries, deletes them, and seals a note of it. Each chain is cut up to its first
-younger entry. The seals stay, so older checkpoints still match. `maintain` does this for every log with `keep`.
+Each transaction verifies up to 10,000 entries, deletes them, and records the deletion. In each hash chain, pruning stops
+at the first entry that is too recent. The hashes are retained, so older checkpoints still match. `maintain` prunes every
+log that has `keep` automatically.
 
 Arguments:
-- log: A log of the caller.
-- before: Entries of transactions that began before this time go. NULL means the time that `maintain` would choose.
+- log: A log owned by the caller.
+- before: Delete the entries of transactions that began before this time. NULL means the time that `maintain` would choose.
 
 Errors:
 - 22004: `log` is NULL.
@@ -32,7 +33,7 @@ Errors:
 - 25000: The isolation level is not READ COMMITTED.
 - 2D000: The call is inside a transaction block.
 - 42501: The caller does not own the table.
-- 55000: The table is not an audit log, has no `keep`, is on `hold`, or has a fault in the part to cut.
+- 55000: The table is not an audit log, has no `keep`, is on `hold`, or the entries to delete fail verification.
 
 Example:
 SELECT community_core.set_option('staff_actions', 'keep', '7 years');

@@ -3,26 +3,26 @@
 COMMENT ON FUNCTION audit_changes(regclass, regclass, jsonb, text[], boolean) IS
 $$Records INSERT, UPDATE, DELETE and TRUNCATE of a table in an audit log, with one entry for each row that changed.
 
-For an application's tables, call `audit_tables`, which has better defaults. This function is for a mapping of your own,
-and changes the choices of one recording.
+For an application's tables, call `audit_tables`, which has better defaults. Use this function to specify a custom mapping,
+or to change the settings of one table's audit triggers (its recording).
 
-Entries are written with the rights of the table's owner. An UPDATE that changes no recorded column writes none. A value
-of more than 1,000,000 bytes is recorded as its SHA-256 and its length. Virtual columns are left out.
+Entries are written with the privileges of the table's owner. An UPDATE that changes only excluded columns is not logged.
+A value larger than 1,000,000 bytes is logged as its SHA-256 hash and its length. Virtual columns are not logged.
 
-Calling it again with `log` replaces `mapping` and `exclude`. Without `log`, an empty `mapping` or `exclude` keeps its
-setting. The end of an exclusion raises a warning. So does a further exclusion if the table has entries, which keep their
-values. After `stop_audit_changes`, this call starts without the former exclusions.
+Calling it again with `log` replaces `mapping` and `exclude`. Without `log`, an empty `mapping` or `exclude` leaves that
+setting unchanged. Removing an exclusion raises a warning. Adding one also does if the table has entries, because they
+retain the column's values. After `stop_audit_changes`, this call does not restore the former exclusions.
 
 Arguments:
-- target: A table of the caller. Its owner needs INSERT on the log. Its partitions are recorded too.
-- log: A log made by `create_audit_log`. NULL means the table's present log, or else `audit_log` in its schema, which is
-  created if it is missing. The setting `community_core.side_schema` names another schema for a new one.
-- mapping: An object from log columns to their contents: `operation`, `table`, `schema`, `old`, `new`, `old.changed`,
+- target: A table owned by the caller. Its owner needs INSERT on the log. Its partitions are audited too.
+- log: A log made by `create_audit_log`. NULL means the table's current log, or else `audit_log` in its schema, which is
+  created if it is missing. The setting `community_core.side_schema` specifies another schema for a new log.
+- mapping: An object that maps log columns to their contents: `operation`, `table`, `schema`, `old`, `new`, `old.changed`,
   `new.changed`, `user`, `role`, `key`, `old.key`, `transaction`, `context`, `row.<column>` or `default.<text>`. NULL or
-  `{}` fills the columns by their names.
-- exclude: Columns that never reach the log.
-- erasable: Lets `erase_audit_record` erase the entries of one row. NULL keeps the setting, which is false at first.
-  An entry that was written without it can never be erased. If the table holds rows of declared people, this call and
+  `{}` chooses each column's contents by its name. Any other mapping must list every column to fill.
+- exclude: Columns to exclude from the log.
+- erasable: Lets `erase_audit_record` erase the entries of one row. NULL keeps the current setting, initially false.
+  An entry that was written without it can never be erased. If the table contains rows of declared people, this call and
   `status()` warn until you pass true or false.
 
 Errors:
@@ -42,16 +42,16 @@ COMMENT ON FUNCTION audit_record() IS
 'Trigger on a table: writes its changes into an audit log. Made by audit_changes.';
 
 COMMENT ON FUNCTION stop_audit_changes(regclass) IS
-$$Ends the recording of a table and its partitions, and seals a note of it into the log.
+$$Stops auditing a table and its partitions, and records that fact in the log.
 
-The entries stay.
+Existing entries are retained.
 
 Arguments:
-- target: A recorded table of the caller.
+- target: An audited table owned by the caller.
 
 Errors:
 - 22004: A required argument is NULL.
-- 22023: The table is not recorded.
+- 22023: The table is not audited.
 - 42501: The caller does not own the table.
 
 Example:
@@ -60,20 +60,20 @@ SELECT count(*) AS engines FROM community_core.attachments('customers');
 $$;
 
 COMMENT ON FUNCTION audit_history(regclass, text, regclass) IS
-$$Lists the recorded changes of one row, the oldest first.
+$$Lists the recorded changes of one row, oldest first.
 
 It reads the log with the caller's grants and policies.
 
 Arguments:
-- target: A recorded table with a primary key.
-- key: The row's primary key as text, or a JSON array for a key of several columns.
-- log: The log. It is needed only after the recording has ended.
+- target: An audited table with a primary key.
+- key: The row's primary key as text, or a JSON array for a composite key.
+- log: The log. It is required only if the table is no longer audited.
 
 Returns: One row for each change. A column that the log does not record is NULL.
 
 Errors:
 - 22004: `target` or `key` is NULL.
-- 22023: The table is not recorded, or the key is invalid.
+- 22023: The table is not audited, or the key is invalid.
 - 42501: The caller lacks SELECT on the log.
 
 Example:
@@ -83,72 +83,73 @@ $$;
 COMMENT ON FUNCTION audit_row_at(regclass, text, timestamptz, regclass) IS
 $$Returns the recorded columns of a row as they were at a given time.
 
-It warns if a gap in the recording lies between that time and the entry that answers, or if a cut may have removed
-entries that it needs.
+It warns if unaudited changes (a gap) may have occurred between that time and the entry that it uses, or if entries that
+it needs may have been pruned.
 
-The row has the columns of that time. A column that no entry holds comes from the live row, if the caller may read all
-rows of the table and the log. Otherwise a column that was added with a volatile default can be missing. A column
-that was dropped since and that no entry holds is left out, with a warning.
+The result has the columns that existed at that time. A column that appears in no entry is read from the current row,
+provided that the caller can read all rows of the table and the log. Otherwise, a column that was added with a volatile
+default can be missing. A column that has since been dropped and appears in no entry is omitted, with a warning.
 
 Arguments:
-- target: A recorded table with a primary key.
-- key: The row's primary key as text, or a JSON array for a key of several columns.
-- at: The time. At an entry's `changed_at`, the start of its transaction, the row does not have that change yet. At the
-  `version_at` of `audit_feed`, it has.
-- log: The log. It is needed only after the recording has ended.
+- target: An audited table with a primary key.
+- key: The row's primary key as text, or a JSON array for a composite key.
+- at: The point in time. Pass an entry's `changed_at` (the start of its transaction) to get the row before that change, or
+  its `version_at` from `audit_feed` to get the row afterwards.
+- log: The log. It is required only if the table is no longer audited.
 
 Returns: The row, or NULL if it did not exist then, was erased, or has no entry that the caller may read.
 
 Errors:
 - 22004: A required argument is NULL.
-- 22023: The table is not recorded, or the key is invalid.
-- 42501: The caller lacks SELECT on the log, or row security hides some of the row's entries.
-- 55000: The entries hold only changed columns, and neither a whole entry nor the live row supplies the others.
+- 22023: The table is not audited, or the key is invalid.
+- 42501: The caller lacks SELECT on the log, or row-level security hides some of the row's entries.
+- 55000: The entries contain only changed columns, and neither a complete entry nor the current row supplies the others.
 
 Example:
 SELECT community_core.audit_row_at('customers', '42', now());
 $$;
 
 COMMENT ON FUNCTION audit_table_at(regclass, timestamptz) IS
-$$Returns the rows that a recorded table had at a given time, also those that are older than the recording.
+$$Returns the rows that an audited table had at a given time, including rows created before auditing began.
 
-It undoes the later entries on the live rows. Each row has the columns of that time. Excluded columns are left out. So
-are columns that were dropped since and rows whose past was erased, with a warning.
+It starts from the current rows and reverses the later changes. Each row has the columns that existed at that time, except
+for excluded columns. Columns that have since been dropped, and rows whose history was erased, are omitted with a warning.
 
 Arguments:
-- target: A recorded table with a primary key.
+- target: An audited table with a primary key.
 - at: The time.
 
 Returns: One object for each row, in no particular order.
 
 Errors:
 - 22004: A required argument is NULL.
-- 22023: The table is not recorded or has no key, or its log lacks the times or the old rows.
+- 22023: The table is not audited or has no key, or its log lacks the times or the old rows.
 - 40001: Another transaction rewrote the table or the log after this one took its snapshot.
-- 42501: The caller lacks SELECT on the table or the log, or row security filters one of them.
-- 55000: The recording started later, or a gap, TRUNCATE or cut came later.
+- 42501: The caller lacks SELECT on the table or the log, or row-level security filters one of them.
+- 55000: The time is before the start of auditing, an unaudited change (a gap), a TRUNCATE or the pruning of entries.
 
 Example:
 SELECT * FROM community_core.audit_table_at('customers', now());
 $$;
 
 COMMENT ON FUNCTION verify_recording(regclass) IS
-$$Lists the rows of a recorded table that differ from their latest entry, or are gone without one.
+$$Lists the rows of an audited table that differ from their latest entry, or whose deletion was not logged.
 
-It compares the columns that both have, and skips rows without entries. A TRUNCATE, a cut or an erasure explains a missing
-row. So does a partition that left the table, for the rows within its bounds. If the log has no note of its bounds, or it
-left before the recording's last start, it explains every missing row whose latest entry is older.
+It compares the columns that exist in both the row and the entry, and skips rows without entries. A missing row is not
+reported if a TRUNCATE, pruning or an erasure explains it, or if it is within the bounds of a detached or dropped partition.
+If those bounds were not logged, or the partition was removed before auditing last started, all missing rows whose latest
+entry predates the removal are ignored.
 
 Arguments:
-- target: A recorded table with a primary key.
+- target: An audited table with a primary key.
 
 Returns: The row's `key`, the key of its latest `entry`, and the `columns` that differ. If the row is gone, or that
 entry removed it, these are all columns.
 
 Errors:
 - 22004: `target` is NULL.
-- 22023: The table is not recorded or has no key, or its log lacks the new rows.
-- 42501: The caller lacks SELECT on the table or the log, or row security filters one of them.
+- 22023: The table is not audited or has no key, or its log lacks the new rows.
+- 42501: The caller lacks SELECT on the table or the log, or row-level security filters one of them.
 
 Example:
 SET session_replication_role = replica;
@@ -157,24 +158,24 @@ SELECT key, columns FROM community_core.verify_recording('customers');
 $$;
 
 COMMENT ON FUNCTION erase_audit_record(regclass, text, regclass) IS
-$$Erases the values of one row from its entries, and adds a sealed record of the erasure.
+$$Erases the values of one row from its entries, and records the erasure in the hash chain.
 
-Key, time and actor stay. Delete the row first, because the deletion writes an entry too.
+The key, time and actor are retained. Delete the row first, because the deletion writes an entry too.
 
 Arguments:
-- target: A recorded table with a primary key.
-- key: The row's primary key as text, or a JSON array for a key of several columns.
-- log: One log to erase from. NULL means the table's log and those that it used before, with a warning for each of
-  another role.
+- target: An audited table with a primary key.
+- key: The row's primary key as text, or a JSON array for a composite key.
+- log: One log to erase from. NULL means the table's log and those that it used before, with a warning for any that
+  another role owns.
 
-Returns: The number of entries that were `erased`, and of those `kept` because they were sealed without the option
+Returns: The number of entries that were `erased`, and of those `kept` because they were written without the option
 `erasable` of `audit_changes`.
 
 Errors:
 - 22004: A required argument is NULL.
-- 22023: The table is not recorded, the key is invalid, or the log cannot erase records.
+- 22023: The table is not audited, the key is invalid, or the log cannot erase records.
 - 42501: The caller does not own the log.
-- 55000: A log is on hold with `on_hold = wait`.
+- 55000: A log is under a legal hold with `on_hold = wait`.
 
 Example:
 SELECT * FROM community_core.erase_audit_record('customers', '43');

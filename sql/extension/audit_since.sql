@@ -1,13 +1,13 @@
 -- The comments of the functions that work from a checkpoint on, and of the note that explains a failing one.
 
 COMMENT ON FUNCTION verify_audit_since(text) IS
-$$Verifies what was sealed after a checkpoint, and that the chains continue it.
+$$Verifies the entries added since a checkpoint (an externally stored digest), and that the hash chains extend it.
 
-The time depends on the number of new entries, and not on the size of the logs. It does not read older entries, and does
-not look for entries without a seal.
+Its running time depends on the number of new entries, not on the size of the logs. It does not read older entries, and
+does not search for entries that are missing from the hash chains.
 
 Arguments:
-- checkpoint: A text that `audit_checkpoint` returned earlier. The caller must own or audit the logs that it names.
+- checkpoint: A string that `audit_checkpoint` returned earlier. The caller must own or audit the logs in it.
 
 Returns: One row for each fault, as `verify_audit` does.
 
@@ -22,13 +22,13 @@ SELECT count(*) AS faults FROM community_core.verify_audit_since(:'checkpoint');
 $$;
 
 COMMENT ON FUNCTION export_audit_since(regclass, text) IS
-$$Exports what was sealed after a checkpoint, in the format of `export_audit`.
+$$Exports the entries added since a checkpoint, in the format of `export_audit`.
 
-Each chain and lane begins behind its line of the checkpoint, or at its start if it has none.
+Each chain and lane is exported from its position in the checkpoint, or from its start if the checkpoint does not list it.
 
 Arguments:
 - log: A log that the caller owns or audits.
-- checkpoint: A text that `audit_checkpoint` returned earlier.
+- checkpoint: A string that `audit_checkpoint` returned earlier.
 
 Errors:
 - 22004: A required argument is NULL.
@@ -42,13 +42,14 @@ SELECT count(*) AS lines FROM community_core.export_audit_since('staff_actions',
 $$;
 
 COMMENT ON FUNCTION seal_audit_note(regclass, text) IS
-$$Seals a note in your own words into an audit log, such as the reason why commits were lost.
+$$Adds your own note to an audit log's hash chain, for example to explain commits that were lost in a failover.
 
-A checkpoint that the log does not continue still fails, and both verifiers quote the latest note since its date. The call
-also moves the sequence of the log's key behind its entries, as a logical copy needs. A note cannot be erased.
+A checkpoint that does not match the log still fails, but both verifiers quote the latest note written since that
+checkpoint. The call also advances the log's id sequence past the existing entries, which is necessary after logical
+replication. A note cannot be erased.
 
 Arguments:
-- log: A log of the caller.
+- log: A log owned by the caller.
 - note: The text, of at most 10,000 bytes.
 
 Errors:

@@ -32,14 +32,15 @@ $$;
 COMMENT ON FUNCTION create_counter(regclass, text, regclass, text, text, text) IS
 $$Keeps a column of a parent table equal to the number of its child rows.
 
-Existing rows are counted too. Calling it again repairs the counter. Unlike `create_rollup`, it does not protect the column.
+Existing rows are counted too. Calling it again repairs the counter. Unlike `create_rollup`, it does not protect the column
+from direct writes.
 
 Arguments:
 - child: The table whose rows are counted.
 - child_key: The child's column that refers to the parent.
-- parent: The table that stores the figure.
+- parent: The table that stores the value.
 - counter: The parent's column for the count.
-- filter: A condition on the child's columns. Only rows for which it is true count. NULL counts all rows.
+- filter: A condition on the child's columns. Only matching rows are counted. NULL counts all rows.
 - parent_key: The unique column of the parent that `child_key` refers to.
 
 Errors:
@@ -61,14 +62,14 @@ SELECT id, comment_count FROM posts ORDER BY id;
 $$;
 
 COMMENT ON FUNCTION create_counter(regclass, text[], regclass, text, text[], text) IS
-$$Keeps a count for a key of several columns.
+$$Maintains a count for a composite key.
 
 Arguments:
-- child, parent, counter, filter: As for a key of one column.
+- child, parent, counter, filter: As for a single-column key.
 - child_keys, parent_keys: The columns of the key, in the same order on both sides. A child with a NULL in its key has
   no parent.
 
-Errors: Those of `create_counter` for a key of one column.
+Errors: Those of `create_counter` for a single-column key.
 
 Example:
 SELECT community_core.create_counter('points', ARRAY['org', 'person'], 'members', 'awards', ARRAY['org', 'person']);
@@ -78,7 +79,7 @@ $$;
 COMMENT ON FUNCTION create_sum(regclass, text, text, regclass, text, text, text) IS
 $$Keeps a column of a parent table equal to the sum of a column of its child rows.
 
-NULL values add nothing. Without children the sum is 0.
+NULL values are ignored. Without child rows, the sum is 0.
 
 Arguments:
 - child, child_key, parent, filter, parent_key: As for `create_counter`.
@@ -93,13 +94,13 @@ SELECT id, stars FROM posts ORDER BY id;
 $$;
 
 COMMENT ON FUNCTION create_sum(regclass, text[], text, regclass, text, text[], text) IS
-$$Keeps a sum for a key of several columns.
+$$Maintains a sum for a composite key.
 
 Arguments:
-- child, value, parent, sum, filter: As for a key of one column.
+- child, value, parent, sum, filter: As for a single-column key.
 - child_keys, parent_keys: The columns of the key, in the same order on both sides.
 
-Errors: Those of `create_sum` for a key of one column.
+Errors: Those of `create_sum` for a single-column key.
 
 Example:
 SELECT community_core.create_sum('points', ARRAY['org', 'person'], 'amount', 'members', 'total', ARRAY['org', 'person']);
@@ -109,14 +110,14 @@ $$;
 COMMENT ON FUNCTION create_average(regclass, text, text, regclass, text, text, text, text) IS
 $$Keeps a column of a parent table equal to the average of a column of its child rows.
 
-Without values the average is the column's default. Each change reads the parent's children again, unless the parent also
-keeps their sum and their count.
+If there are no values, the average is the column's default. Each change rereads the parent's child rows, unless the
+parent also stores their sum and count.
 
 Arguments:
 - child, child_key, parent, filter, parent_key: As for `create_counter`.
 - value: The child's column to average: smallint, integer, bigint or numeric.
 - average: The parent's column for the average.
-- count: The parent's column for the number of values. NULL keeps no count.
+- count: The parent's column for the number of values. If NULL, no count is stored.
 
 Errors: Those of `create_sum`.
 
@@ -126,10 +127,10 @@ SELECT id, rating, rating_count FROM posts ORDER BY id;
 $$;
 
 COMMENT ON FUNCTION create_average(regclass, text[], text, regclass, text, text[], text, text) IS
-$$Keeps an average for a key of several columns.
+$$Maintains an average for a composite key.
 
 Arguments:
-- child, value, parent, average, count, filter: As for a key of one column.
+- child, value, parent, average, count, filter: As for a single-column key.
 - child_keys, parent_keys: The columns of the key, in the same order on both sides.
 
 Errors: Those of `create_sum`.
@@ -140,7 +141,7 @@ SELECT org, person, mean FROM members;
 $$;
 
 COMMENT ON FUNCTION drop_counter(regclass, text, regclass, text) IS
-$$Stops keeping a counter, a sum or an average, and leaves its last value.
+$$Removes a counter, sum or average. The column keeps its last values.
 
 A call with a NULL argument does nothing.
 
@@ -158,7 +159,7 @@ SELECT count(*) FROM community_core.counters('posts');
 $$;
 
 COMMENT ON FUNCTION drop_counter(regclass, text[], regclass, text) IS
-$$Stops keeping a figure with a key of several columns.
+$$Removes a counter, sum or average that has a composite key.
 
 Arguments:
 - child, child_keys, parent: As in the call that created it.
@@ -177,7 +178,7 @@ COMMENT ON FUNCTION counters(regclass) IS
 $$Lists the counters, sums, averages and other rollups of a table.
 
 Arguments:
-- parent: The table that stores the figures. NULL means all tables.
+- parent: The table that stores the values. NULL means all tables.
 
 Returns: The tables and their keys, the column, its kind, value and filter. `problem` is NULL, or the reason why the
 counter cannot work.
@@ -189,12 +190,13 @@ SELECT child, child_key, counter, kind, problem FROM community_core.counters('po
 $$;
 
 COMMENT ON FUNCTION verify_counters(regclass) IS
-$$Returns one row for each figure that differs from a recount, and none if all are right.
+$$Returns one row for each stored value that differs from a recount, or no rows if all values are correct.
 
-It skips rollups that are not validated, and a table that `catch_up` has yet to recount. `stored` and `actual` are NULL for a figure that is not a number.
+It skips rollups that have not been validated, and tables that `catch_up` has yet to recount. `stored` and `actual` are
+NULL if the value is not a number.
 
 Arguments:
-- parent: The table that stores the figures. NULL means each table that the caller owns.
+- parent: The table that stores the values. NULL means each table that the caller owns.
 
 Errors:
 - 42501: The caller does not own the table.
@@ -204,13 +206,13 @@ SELECT * FROM community_core.verify_counters('posts');
 $$;
 
 COMMENT ON FUNCTION counter_drift(integer) IS
-$$Counts the parents with a wrong figure in a sample, for monitoring.
+$$Checks a sample of parent rows for monitoring, and counts those whose stored value is wrong.
 
-The sample consists of whole pages of the table, and of other pages each time.
+The sample consists of whole table pages, and each call chooses different pages.
 
 Arguments:
-- parents: About how many parents to check for each counter of the caller. It checks fewer if they have over 100
-  children on average, and none if one parent has over 10,000 times this number.
+- parents: The approximate sample size for each of the caller's counters. The sample is smaller if parents average more
+  than 100 child rows. Nothing is checked if one parent's child rows exceed 10,000 times this number.
 
 Errors:
 - 22004: A required argument is NULL.
@@ -221,13 +223,14 @@ SELECT * FROM community_core.counter_drift() WHERE wrong > 0;
 $$;
 
 COMMENT ON FUNCTION recount_counters(regclass, bigint) IS
-$$Corrects the figures that `verify_counters` returns, while other sessions go on writing.
+$$Corrects the values that `verify_counters` reports, while other sessions continue to write.
 
-It locks only the wrong parents, until its transaction ends. With very many, repeat it with `at_most` until it returns 0.
+It locks only the parent rows with wrong values, until the transaction ends. If there are many, call it repeatedly with
+`at_most` until it returns 0.
 
 Arguments:
-- parent: The table that stores the figures. NULL means each table that the caller owns.
-- at_most: The most parents to lock. NULL means all.
+- parent: The table that stores the values. NULL means each table that the caller owns.
+- at_most: The maximum number of parent rows to lock. NULL means all.
 
 Returns: The number of corrected parents.
 
@@ -242,4 +245,4 @@ $$;
 COMMENT ON FUNCTION maintain_counter() IS
 'Trigger function of a counter''s child. create_counter attaches it.';
 COMMENT ON FUNCTION maintain_new_parent() IS
-'Trigger function of a counter''s parent, which protects figures and recounts rows that are new or have a new key. create_counter attaches it.';
+'Trigger function of a counter''s parent, which protects rollup columns and recounts rows that are new or have a new key. create_counter attaches it.';

@@ -22,21 +22,21 @@ ALTER EVENT TRIGGER community_core_before_drop_trigger ENABLE ALWAYS;
 ALTER EVENT TRIGGER community_core_after_ddl ENABLE ALWAYS;
 
 COMMENT ON FUNCTION before_ddl() IS
-'Event trigger function. Notes the objects that the engines of the affected tables name. Errors: 0A000 DETACH PARTITION CONCURRENTLY, 2BP01 the statement breaks an engine.';
+'Event trigger function. Records which objects the features of the affected tables reference. Errors: 0A000 DETACH PARTITION CONCURRENTLY, 2BP01 the statement would break a feature.';
 COMMENT ON FUNCTION after_ddl() IS
-'Event trigger function. Gives engines the present names, equips partitions and corrects figures. Error at the commit: 2BP01 the transaction leaves an engine broken.';
+'Event trigger function. Updates the names stored in triggers, adds triggers to new partitions and corrects stored values. Error at commit: 2BP01 the transaction leaves a feature broken.';
 
 COMMENT ON FUNCTION attachments(regclass) IS
-$$Lists the engines that use a table.
+$$Lists the features that are configured on a table (its attachments), such as rollups and audit triggers.
 
-Engines on tables of other roles are left out. It takes no transaction id.
+Tables owned by other roles are omitted. The function needs no transaction id.
 
 Arguments:
 - table: The table. NULL means all tables of the caller.
 
-Returns: `table_name` has the engine's triggers. `name` is the counter's column, the log, the table of matches, the
-policy or the benchmark. `undo` is the statement that removes the engine and leaves the rows. `problem` is NULL, or the
-reason why the engine cannot work.
+Returns: `table_name` is the table that has the triggers, and `engine` is the type of feature. `name` is the counter's
+column, the log, the matches table, the policy or the benchmark. `undo` is the statement that removes the feature without
+deleting rows. `problem` is NULL, or the reason why the feature cannot work.
 
 Errors: None.
 
@@ -45,19 +45,20 @@ SELECT engine, name, undo, problem FROM community_core.attachments('likes');
 $$;
 
 COMMENT ON FUNCTION forget_rules(regclass) IS
-$$Ends the warning `rule_lost` of a table that does not need the rules of an earlier table with its name.
+$$Dismisses the `rule_lost` warning for a table that no longer needs the features it has lost.
 
-It detaches nothing. The rules that the table has stay remembered, and so do those that a renamed table took along.
+Use it when a new table reuses the name of an unrelated one, for example. It removes no triggers. Features that the table
+still has, and features that moved with a renamed table, continue to be monitored.
 
 Arguments:
-- target: A table of the caller.
+- target: A table owned by the caller.
 
-Returns: The number of rules that the table lacked.
+Returns: The number of lost features that were dismissed.
 
 Errors:
 - 22004: The argument is NULL.
 - 42501: The caller does not own the table.
-- 42809: The relation is no table.
+- 42809: The relation is not a table.
 
 Example:
 DROP TABLE likes;

@@ -5,7 +5,7 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE
 RETURN CASE WHEN jsonb_typeof(metadata -> key) = 'string' THEN nullif(btrim(metadata ->> key, E' \t\n\r'), '') END;
 
 COMMENT ON FUNCTION signup_field(jsonb, text) IS
-$$Returns the trimmed text under a key of the sign-up metadata, or NULL if it is blank or not a text.
+$$Returns the trimmed text under a key of the sign-up metadata, or NULL if it is blank or not a string.
 
 Arguments:
 - metadata: The column `raw_user_meta_data` of `auth.users`.
@@ -44,9 +44,9 @@ COMMENT ON FUNCTION signup_name_field(jsonb, text) IS
 'Internal. As signup_field, but NULL for a text with an e-mail address, which some providers send as the name.';
 
 COMMENT ON FUNCTION signup_name(jsonb) IS
-$$Returns the name that a person gave at sign-up, cut to 100 characters, or NULL.
+$$Returns the name that a person gave at sign-up, truncated to 100 characters, or NULL.
 
-A text with an e-mail address is no name.
+A value that contains an email address is ignored.
 
 Arguments:
 - metadata: The column `raw_user_meta_data` of `auth.users`.
@@ -58,7 +58,7 @@ SELECT community_core.signup_name('{"full_name": "Ada"}');
 $$;
 
 COMMENT ON FUNCTION signup_picture(jsonb) IS
-$$Returns the address of the picture that a person gave at sign-up, or NULL if there is none or it would run code.
+$$Returns the URL of the picture that a person gave at sign-up, or NULL if there is none or it would run code.
 
 Arguments:
 - metadata: The column `raw_user_meta_data` of `auth.users`.
@@ -76,7 +76,7 @@ GRANT EXECUTE ON FUNCTION signup_field, signup_name_field, signup_name, signup_p
 COMMENT ON FUNCTION is_service() IS
 $$Checks whether the caller has the privileges of `service_role` or of the modules' owner.
 
-Within a SECURITY DEFINER function it still judges the caller.
+Within a SECURITY DEFINER function it still checks the original caller.
 
 Errors: None.
 
@@ -98,7 +98,7 @@ SELECT community_core.request_claims();
 $$;
 
 COMMENT ON FUNCTION request_user() IS
-$$Returns the claim `sub` of the request if it is a uuid in the spelling of RFC 9562, or else NULL.
+$$Returns the claim `sub` of the request if it is a uuid in the format of RFC 9562, or else NULL.
 
 Errors: None.
 

@@ -2,24 +2,24 @@
 
 CREATE FUNCTION apply_value_rules() RETURNS trigger LANGUAGE c AS 'MODULE_PATHNAME', 'apply_value_rules';
 COMMENT ON FUNCTION apply_value_rules() IS
-'Row trigger of create_value_rules: cleans new and changed values. Errors: 23514 for a value that breaks its rule.';
+'Row trigger of create_value_rules: normalizes new and changed values. Errors: 23514 for a value that breaks its rule.';
 CREATE FUNCTION explain_checks() RETURNS trigger LANGUAGE c AS 'MODULE_PATHNAME', 'explain_checks';
 COMMENT ON FUNCTION explain_checks() IS
-'Row trigger of create_value_rules: names the column and the rule of a CHECK constraint that the row breaks. Errors: 23514.';
+'Row trigger of create_value_rules: reports a violated CHECK constraint with its column and a readable message. Errors: 23514.';
 COMMENT ON FUNCTION count_quota() IS
 'Statement trigger of create_value_rules: counts a member''s new rows in quota_usage. Errors: P0001 above the quota.';
 
 COMMENT ON FUNCTION create_value_rules(regclass, jsonb, jsonb, text) IS
-$$Declares the values that the columns of a table accept.
+$$Declares how the columns of a table are validated and normalized.
 
 Calling it again replaces the declaration.
 
 Arguments:
-- table: An ordinary or partitioned table of the caller.
-- columns: An object from columns to rules. A rule is a kind with an optional limit, such as `text 300`. The kinds are
+- table: An ordinary or partitioned table owned by the caller.
+- columns: An object that maps columns to rules. A rule is a kind with an optional limit, such as `text 300`. The kinds are
   `text`, `name`, `code`, `slug`, `tag`, `currency`, `zone`, `email`, `phone`, `link`, `list`, `json` and `finite`.
-- checks: An object from CHECK constraints to the sentences of their refusals, each beginning with a column. Value
-  lists, ranges and lengths need none.
+- checks: An object that maps CHECK constraints to error messages, each beginning with a column name. Messages for
+  value lists, ranges and lengths are generated automatically.
 - quota: The daily quota that a member's new rows count against. The table must be in a module's schema.
 
 Errors:
@@ -40,7 +40,7 @@ COMMENT ON FUNCTION drop_value_rules(regclass) IS
 $$Removes the value rules and the quota of a table.
 
 Arguments:
-- table: A table of the caller.
+- table: A table owned by the caller.
 
 Errors:
 - 22004: A required argument is NULL.
@@ -52,10 +52,10 @@ SELECT count(*) FROM community_core.value_rules('contacts');
 $$;
 
 COMMENT ON FUNCTION value_rules(regclass) IS
-$$Lists the declared limits of a table with their kind, and its explained constraints with their name.
+$$Lists a table's value rules with their kinds and limits, and the CHECK constraints that have readable error messages.
 
 Arguments:
-- table: The table. NULL gives no rows.
+- table: The table. If NULL, no rows are returned.
 
 Errors:
 - 42809: The relation is not a table.
@@ -65,11 +65,11 @@ SELECT column_name, kind, requirement FROM community_core.value_rules('contacts'
 $$;
 
 COMMENT ON FUNCTION clean_value(text, text) IS
-$$Returns a value as a column with the given rule stores it, or NULL if the rule refuses it.
+$$Normalizes a value according to a rule. Returns NULL if the rule rejects the value.
 
 Arguments:
 - rule: A rule of `create_value_rules`.
-- value: The text. NULL gives NULL.
+- value: The text. If NULL, the result is NULL.
 
 Errors:
 - 22001: `value` has more than 4 MB.
@@ -84,7 +84,7 @@ $$Returns the spellings of an e-mail address that reach the same mailbox: as giv
 ASCII.
 
 Arguments:
-- address: The address. NULL gives NULL.
+- address: The address. If NULL, the result is NULL.
 
 Errors:
 - 22001: `address` has more than 64 kB.

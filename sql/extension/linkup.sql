@@ -1,11 +1,11 @@
 -- The comments of the native functions of the linkup module.
 
 COMMENT ON FUNCTION linkup_document_fault(text, text) IS
-$$Returns where and how a JSON document departs from the shape of its kind, or NULL if it has that shape.
+$$Validates a JSON document against the schema for its kind. Returns the error and its location, or NULL if it is valid.
 
 Arguments:
 - kind: `fingerprint`, `activity_patterns`, `boundaries` or `brief`.
-- document: JSON text. NULL is a fault.
+- document: JSON text. NULL is invalid.
 
 Errors:
 - 22001: `document` has more than 4 MB.

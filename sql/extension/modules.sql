@@ -3,9 +3,9 @@
 COMMENT ON FUNCTION install_module(text, text, text) IS
 $$Installs a module in a schema, or repairs it if it is installed already.
 
-Everything happens in the caller's transaction. A table that exists under a name of the module is adopted with its rows,
-and the roles that could use it keep their access to all rows. If objects prevent the installation, one error names them
-all. A warning names each danger to the application. `plan_module` lists both beforehand.
+Everything happens in the caller's transaction. An existing table with the same name as one of the module's is adopted: it
+keeps its rows, and roles that could use it keep their access to all rows. If any objects prevent the installation, a single
+error lists them all. Each risk to your application raises a warning. `plan_module` previews both.
 
 If an adopted table has columns of your own, the module gives app roles no access to it until you set its option
 `module_access` to `on`.
@@ -20,28 +20,28 @@ Returns: The schema.
 Errors:
 - 22004: `module` is NULL.
 - 22023: The module or part is unknown, or the schema is reserved.
-- 23502, 23503, 23505, 23514: Stored rows break a rule of the module.
+- 23502, 23503, 23505, 23514: Stored rows violate a constraint of the module.
 - 42501: Another role can create objects in the schema, or strangers could read the addresses that `tenancy` copies into `profiles`.
-- 42710, 42804, 42809: Objects are in the way.
-- 55000: The schema holds another module, or schema `auth` lacks something that the module needs.
+- 42710, 42804, 42809: Existing objects conflict with the module's.
+- 55000: The schema contains another module, or schema `auth` lacks something that the module needs.
 
 Example:
 SELECT community_core.install_module('founders', schema => 'tenant_a');
 $$;
 
 COMMENT ON FUNCTION plan_module(text, text, text) IS
-$$Lists what `install_module` would add, replace, overwrite, leave out or be stopped by, and changes nothing.
+$$Performs a dry run of `install_module`: lists what it would add, replace, overwrite or omit, and what would prevent it.
 
-It reads the tables that would be adopted. It installs the module in a scratch schema and rolls that back, so it needs the
-primary.
+It reads the tables that would be adopted. It installs the module in a scratch schema and rolls that back, so it cannot
+run on a standby.
 
 Arguments:
 - module, schema, part: As for `install_module`.
 
 Returns: One row for each object. `effect` is `stop` for an obstacle, `warn` for a danger to the application, `overwrite` for
-stored values that change, `omit` for a policy or grant that would open your own columns, `replace` or `add`.
-`kind`, `relation` and `name` name the object as in `verify_module`. The row
-of a new table stands for its parts, too.
+stored values that change, `omit` for a policy or grant that would expose your own columns, `replace` or `add`.
+`kind`, `relation` and `name` identify the object as in `verify_module`. A new table has a single row, which also covers
+the objects that belong to it.
 
 Errors:
 - 22004: `module` is NULL.
@@ -56,12 +56,13 @@ $$;
 COMMENT ON FUNCTION remove_module(text, boolean, text) IS
 $$Removes the triggers, policies, views and functions of a module, and on request its tables.
 
-Adopted tables stay as they were before. Other tables lose the defaults, CHECKs and indexes that call a function of the
-module or of the extension, so they work without both. Their ids are random from then on. A notice says what is dropped.
+Adopted tables are left as they were before the installation. Other tables lose the defaults, CHECK constraints and indexes
+that call a function of the module or the extension, so that they work without either. Their new ids are then random. A
+notice lists what is dropped.
 
 Arguments:
-- schema: A schema that holds a module.
-- drop_data: Also drops the tables, and the schema if it is then empty. Otherwise the tables stay, and app roles see
+- schema: A schema that contains a module.
+- drop_data: Also drops the tables, and the schema if it is then empty. Otherwise the tables are retained, and app roles see
   none of their rows. NULL is false.
 - part: Removes only this part, which must be the last installed one. NULL means the whole module.
 
@@ -91,15 +92,15 @@ COMMENT ON FUNCTION verify_module(text) IS
 $$Lists the differences between a module's definition and its schema.
 
 It finds missing or changed tables, columns, constraints, indexes, triggers, policies, views, functions and grants, as
-well as disabled triggers and rewrite rules. Objects that the application added, and longer lists of values, do not
-count. It only reads the catalogue.
+well as disabled triggers and rewrite rules. Objects that the application added, and extended lists of allowed values, are
+ignored. It only reads the catalogue.
 
 Arguments:
-- schema: A schema that holds a module. NULL means all of them.
+- schema: A schema that contains a module. NULL means all of them.
 
 Errors:
 - 25006: The definition is recorded for another version; `migrate_modules()` records it again.
-- 42704: The schema holds no module.
+- 42704: The schema contains no module.
 
 Example:
 ALTER TABLE tenant_b.customers DISABLE ROW LEVEL SECURITY;
@@ -107,19 +108,20 @@ SELECT kind, relation, name, difference FROM community_core.verify_module('tenan
 $$;
 
 COMMENT ON FUNCTION migrate_modules() IS
-$$Brings every installed module to this version of the extension, and records its definition again.
+$$Upgrades every installed module to this version of the extension, and records its new definition.
 
-It changes only what the release changed. Rights, policies, defaults and engine calls that you changed stay as they are.
-A warning names each object that both you and the release have changed. `catch_up()` does the work that grows with the data.
+It changes only what the release changed. Privileges, policies, defaults and feature settings that you customized are
+preserved. A warning reports each object that both you and the release have changed. Work that grows with the amount of
+data is left for `catch_up()`.
 
-If the modules belong to another role than the database, as in a copy of a template, a superuser's call first gives them to
-the owner of the database. Your own objects in their schemas go along, and none of their code runs as a superuser. An owner
-who is a superuser gets nothing.
+In a copy of a template, the modules can belong to a role other than the database owner. A superuser's call then first
+transfers them to the database owner, together with your own objects in their schemas. None of their code runs as a
+superuser. Nothing is transferred if the database owner is a superuser.
 
-Returns: One row for each module. A module that fails stays as it was, and its row has the error.
+Returns: One row for each module. A module that fails is left unchanged, and its row has the error.
 
 Errors:
-- 55P03: A table was not free within `lock_timeout`, and nothing has changed.
+- 55P03: A table could not be locked within `lock_timeout`, and nothing has changed.
 
 Example:
 SELECT module, schema, error FROM community_core.migrate_modules();
@@ -142,12 +144,12 @@ END;
 $$;
 
 COMMENT ON PROCEDURE @extschema@.catch_up() IS
-$$Does the recounts and backfills that an upgrade has left, while other sessions read and write.
+$$Runs the recounts and backfills that remain after an upgrade, while other sessions continue to read and write.
 
 Then it validates the caller's rollups that were created with `validate => false`.
 
-It commits after each batch, so an interrupted call loses nothing and the next one goes on. `maintain()` does the same
-work, and `status()` lists what is left. A batch that meets a lock gives its own locks back, and tries again after a pause.
+It commits after each batch, so an interrupted call loses nothing and the next one resumes. `maintain()` does the same
+work, and `status()` lists what is left. A batch that is blocked by a lock releases its own locks, and retries after a pause.
 
 Errors:
 - 2D000: Work is left, and the call is inside a transaction block.
@@ -166,7 +168,7 @@ COMMENT ON FUNCTION install_chosen_modules() IS
 COMMENT ON FUNCTION upgrade_modules() IS
 'Internal. The last step of ALTER EXTENSION UPDATE: brings every installed module to this version. If one fails, nothing is upgraded. Volatile. Errors: those of install_module. Example: SELECT community_core.upgrade_modules()';
 COMMENT ON FUNCTION update_updated_at_column() IS
-'Row trigger BEFORE UPDATE: sets updated_at to now(), except where the counter engine keeps a counter. Error: 42703.';
+'Row trigger BEFORE UPDATE: sets updated_at to now(), unless a rollup made the update. Error: 42703.';
 
 -- Keeps default privileges from opening restored objects. ALTER TABLE creates identity sequences.
 CREATE EVENT TRIGGER community_core_after_create ON ddl_command_end
@@ -175,4 +177,4 @@ CREATE EVENT TRIGGER community_core_after_create ON ddl_command_end
 ALTER EVENT TRIGGER community_core_after_create ENABLE ALWAYS;
 
 COMMENT ON FUNCTION after_create() IS
-'Event trigger function. In a restore, revokes default privileges on a new object of an engine or a module. Errors: None.';
+'Event trigger function. In a restore, revokes default privileges on a new object of a feature or a module. Errors: None.';

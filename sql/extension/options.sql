@@ -1,14 +1,16 @@
 -- The comments of the functions for options.
 
 COMMENT ON FUNCTION set_option(regclass, text, text) IS
-$$Sets an option of an audit log, of a recorded table, of a benchmark, of an adopted table, or of a table's retention policies.
+$$Sets an option of an audit log, of an audited table, of a benchmark, of an adopted table, or of a table's retention policies.
 
-A dump carries the option, and a repeated create call keeps it. The undo call removes it. The call waits for the
-transactions that are writing the relation. New writers wait behind it for a little longer than `deadlock_timeout`.
-It then lets them pass and tries again, except for `module_access`.
+Options are included in dumps, and are preserved when you repeat a feature's create call. Removing the feature removes
+its options.
+
+The call waits for transactions that are writing to the relation. It blocks new writers for slightly longer than
+`deadlock_timeout`, then lets them proceed and retries. Setting `module_access` does not back off in this way.
 
 Arguments:
-- relation: A log, a benchmark's view, an adopted table, or a table with a recording or a retention policy. It must belong to the caller.
+- relation: A log, a benchmark's view, an adopted table, an audited table, or a table with a retention policy. It must belong to the caller.
 - name: One of the names that `options` lists for the relation.
 - value: The new value. NULL resets the option to its default.
 
@@ -16,7 +18,7 @@ Errors:
 - 22004: The relation or the name is NULL.
 - 22023: The relation has no such option, or the value is invalid. The message lists the valid ones.
 - 42501: The caller does not own the relation, or `module_access` would show the addresses of accounts to strangers.
-- 55P03: The relation was not free within `lock_timeout`.
+- 55P03: The relation could not be locked within `lock_timeout`.
 
 Example:
 SELECT community_core.set_option('staff_actions', 'lanes', '16');
@@ -27,10 +29,10 @@ COMMENT ON FUNCTION options(regclass) IS
 $$Lists the options that a relation has, with their values.
 
 Arguments:
-- relation: A log, a benchmark's view, an adopted table, or a table with a recording or a retention policy. Any other relation has no options.
+- relation: A log, a benchmark's view, an adopted table, an audited table, or a table with a retention policy. Any other relation has no options.
 
-Returns: One row for each option. `value` is the value in force, `is_set` is false if that is the default, and `accepts`
-names the valid values.
+Returns: One row for each option. `value` is the effective value, `is_set` is false if that is the default, and `accepts`
+describes the valid values.
 
 Errors: None.
 
@@ -39,7 +41,7 @@ SELECT name, value, is_set FROM community_core.options('staff_actions');
 $$;
 
 COMMENT ON FUNCTION known_options() IS
-'Internal. Lists the options of all engines, for the reference.';
+'Internal. Lists the options of all features, for the reference.';
 
 COMMENT ON FUNCTION stored_options() IS
 'Trigger that does nothing. Its argument stores the options of its relation.';

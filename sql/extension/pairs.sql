@@ -7,7 +7,7 @@ COMMENT ON FUNCTION canonical_pair(uuid, uuid) IS
 $$Returns two uuids in the order of a canonical pair, `low` before `high`.
 
 Arguments:
-- a, b: The two ids. NULL gives NULL.
+- a, b: The two ids. If NULL, the result is NULL.
 
 Errors: None.
 
@@ -18,14 +18,14 @@ $$;
 COMMENT ON FUNCTION create_canonical_pair(regclass, text, text) IS
 $$Stores each pair of a table in one order: a trigger turns (b, a) into (a, b), and a CHECK enforces a < b.
 
-It turns the existing rows, and warns that they lose their direction. It also warns of columns that are named after one
-side, and of a missing unique key. It sets both columns NOT NULL, but for one whose foreign key is ON DELETE SET NULL or
-SET DEFAULT, or deferrable without an action. An error about existing rows has a statement that lists them as its hint.
-Calling it again repairs the pair.
+It swaps the ids of existing rows where necessary, and warns that their direction is lost. It also warns about a missing
+unique key, and about columns whose names refer to one side of the pair. It sets both columns NOT NULL, unless the column's
+foreign key is ON DELETE SET NULL or SET DEFAULT, or is deferrable without an action. If existing rows cause an error, its
+hint contains a query that lists them. Calling it again repairs the trigger and the constraint.
 
 Arguments:
-- table: An ordinary or partitioned table of the caller.
-- a, b: Two columns of one type that has an order.
+- table: An ordinary or partitioned table owned by the caller.
+- a, b: Two columns of the same sortable type.
 
 Errors:
 - 22004: A required argument is NULL.
@@ -34,7 +34,7 @@ Errors:
 - 42501: The caller does not own the table.
 - 42703: A column does not exist.
 - 42804: The columns have different types.
-- 42883: The type has no order.
+- 42883: The type is not sortable.
 
 Example:
 SELECT community_core.create_canonical_pair('friendships', 'a', 'b');
@@ -44,29 +44,30 @@ $$;
 COMMENT ON FUNCTION create_mutual_choice(regclass, text[], text, text, text, regclass) IS
 $$Inserts a match exactly when two people have said yes to each other in the same scope.
 
-The match appears in the transaction of the second yes. A yes can be taken back until then, and a match is never undone.
-Existing choices count. Open choices are kept in a side table that only the owner reads. Calling it again repairs the
-engine, also after a rename, and brings no deleted match back.
+The transaction that stores the second yes inserts the match. Until then, a yes can be withdrawn. The extension never
+deletes a match. Choices that already exist are included. The state of each pair is stored in an internal table (the side
+table) that only the owner can read. Calling it again repairs the triggers, including after a rename, and does not
+recreate deleted matches.
 
 A later choice fails with 23514 if a person chooses themself. Under REPEATABLE READ and SERIALIZABLE, it fails with
 40001 if the other person chose at the same time.
 
 Arguments:
-- choices: An ordinary table of the caller, unique on (scope, chooser, target).
-- scope: Columns of both tables within which a match is made. The list may be empty.
+- choices: An ordinary table owned by the caller, unique on (scope, chooser, target).
+- scope: Columns of both tables that must be equal in the two choices, such as an event's id. Pass `'{}'` for none.
 - chooser: The column of the person who chooses.
 - target: The column of the chosen person.
 - choice: A boolean column, in which true means yes.
 - matches: A table of the same owner, unique on (scope, a, b). A CHECK, such as that of `create_canonical_pair`, must
-  keep a below b.
+  enforce a < b.
 
 Errors:
 - 22004: A required argument is NULL.
 - 42501: The caller does not own the table.
 - 42703: A column does not exist.
-- 42804: The types do not fit.
+- 42804: The column types are incompatible.
 - 42P07: The name of the side table is taken.
-- 42P16: A column may be NULL.
+- 42P16: A column is nullable.
 - 55000: A constraint is missing, or `choices` has partitions or children.
 
 Example:
@@ -78,10 +79,10 @@ $$;
 COMMENT ON FUNCTION drop_canonical_pair(regclass) IS
 $$Drops the trigger and the CHECK that `create_canonical_pair` added.
 
-Rows and NOT NULL stay.
+The rows and the NOT NULL constraints are retained.
 
 Arguments:
-- table: A table of the caller.
+- table: A table owned by the caller.
 
 Returns: True if the table had a canonical pair.
 
@@ -96,10 +97,10 @@ $$;
 COMMENT ON FUNCTION drop_mutual_choice(regclass) IS
 $$Drops the triggers and the side table of `create_mutual_choice`.
 
-Choices and matches stay.
+The choices and matches are retained.
 
 Arguments:
-- choices: A table of the caller.
+- choices: A table owned by the caller.
 
 Returns: True if the table had a mutual choice.
 
@@ -112,12 +113,12 @@ SELECT community_core.drop_mutual_choice('choices');
 $$;
 
 COMMENT ON FUNCTION rebuild_mutual_choice(regclass, boolean) IS
-$$Builds the side table of a mutual choice again from the choices.
+$$Rebuilds the internal side table of a mutual choice from the choices.
 
 The event triggers call it after a change of types.
 
 Arguments:
-- choices: A table of the caller.
+- choices: A table owned by the caller.
 - make_matches: Also inserts the missing matches of pairs in which both people say yes, including deleted ones.
 
 Returns: True if there was a side table.

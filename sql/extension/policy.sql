@@ -3,11 +3,11 @@
 COMMENT ON FUNCTION memoized(regprocedure, uuid) IS
 $$Returns `condition(key)`, and calls the condition once for each distinct key in a query.
 
-A policy uses it to judge many rows by a parent that they share.
+Use it in a row-level security policy to avoid repeating the same check for rows that share a parent.
 
 Arguments:
 - condition: A stable or immutable function from uuid to boolean.
-- key: A column, or an expression with one. NULL gives NULL.
+- key: A column, or an expression with one. If NULL, the result is NULL.
 
 Errors:
 - 22023: The condition is another kind of function.

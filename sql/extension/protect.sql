@@ -1,23 +1,23 @@
 -- The comments of the protect engine.
 
 COMMENT ON FUNCTION protect_columns(regclass, text[], text[], text[], text[], jsonb) IS
-$$Protects columns of a table from clients, which may still send whole rows.
+$$Makes columns read-only for clients, while still allowing clients such as ORMs to send whole rows.
 
 Calling it again replaces the lists, and a call without lists removes the protection. Roles with the owner's privileges,
-superusers included, can write every column. On a module's table, a warning names the module's columns that lose their protection.
+superusers included, can write every column. On a module's table, a warning lists the module's columns that lose their protection.
 
 A primary key of one column keeps its value on UPDATE without being listed, so an upsert by another unique key can send
 it. A generated column may be listed; PostgreSQL itself keeps clients from writing it.
 
 Arguments:
-- table: An ordinary or partitioned table of the caller.
+- table: An ordinary or partitioned table owned by the caller.
 - maintained: Columns that only the owner writes, such as counters. An INSERT gets the default and an UPDATE keeps the
   value, without an error.
-- immutable: Columns whose change after the INSERT is an error.
-- server: Columns that `service_role` writes. For other roles they are maintained.
+- immutable: Columns that cannot be changed after the INSERT. A change raises an error.
+- server: Columns that `service_role` writes. For other roles, they behave like `maintained` columns.
 - initial: Columns that start at their default, except for `service_role`, and may change later.
-- functions: An object from columns to the calls that change them. `service_role` may change them directly; other roles
-  get an error whose hint names the call. A client's new row must have the default. If a trigger chooses the first
+- functions: An object that maps columns to the calls that change them. `service_role` may change them directly; other roles
+  get an error whose hint suggests that call. A client's new row must have the default. If a trigger chooses the first
   value, list the column in `server` too. An upsert may send the default, which is ignored.
 
 Errors:
@@ -36,7 +36,7 @@ COMMENT ON FUNCTION unprotect_columns(regclass) IS
 $$Undoes `protect_columns`, so clients can write every column that their grants allow.
 
 Arguments:
-- table: A table of the caller.
+- table: A table owned by the caller.
 
 Returns: True if the table was protected.
 

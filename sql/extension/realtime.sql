@@ -25,10 +25,10 @@ $$;
 COMMENT ON FUNCTION publish_realtime(regclass[]) IS
 $$Adds tables to the publication `supabase_realtime`, if it exists.
 
-A missing right raises a warning.
+If the caller lacks the necessary privileges, it raises a warning.
 
 Arguments:
-- tables: Tables of the caller.
+- tables: Tables owned by the caller.
 
 Returns: The number of tables that were added.
 

@@ -16,14 +16,14 @@ END;
 $$;
 
 COMMENT ON FUNCTION refuse(oid, text, text) IS
-$$Raises an error that names the broken rule, in place of a policy's own error.
+$$Raises an error with your own message, instead of PostgreSQL's generic row-level security error.
 
 Write `WITH CHECK (… OR community_core.refuse(tableoid, …))`.
 
 Arguments:
 - table_id: The policy's table. If it has another policy for INSERT that may accept the row, the function returns false.
-- rule: The rule that the row breaks, without information about other people.
-- hint: One thing to do.
+- rule: The error message. It should not reveal information about other people.
+- hint: The error's hint, which should suggest one action.
 
 Errors:
 - 42501: The row is refused.
@@ -42,11 +42,11 @@ LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
 $$;
 
 COMMENT ON FUNCTION refuse_other_person(oid, text) IS
-$$Refuses a row that names another person than the caller, as `refuse` does.
+$$Rejects a row that references someone other than the caller, as `refuse` does.
 
 Arguments:
 - table_id: As for `refuse`.
-- column_name: The column that names the person.
+- column_name: The column that references the person.
 
 Errors:
 - 42501: The row is refused.

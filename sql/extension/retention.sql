@@ -79,13 +79,13 @@ $$;
 COMMENT ON PROCEDURE apply_retention(int, timestamptz, jsonb) IS
 $$Applies the retention policies of the caller's tables, with one transaction for each batch of rows.
 
-Each batch adds an entry to the policy's log. A policy that fills a batch reports its progress in notices, with an
-estimated total. Rows that cannot be changed stay, with a warning.
+Each batch adds an entry to the policy's log. If a policy has at least a full batch of rows, notices report its progress and
+an estimated total. Rows that cannot be processed are retained, with a warning.
 After a crash, the next call continues the work.
 
 Arguments:
 - batch: The number of rows in a transaction.
-- now: The time by which rows are due.
+- now: The time used to decide which rows have expired.
 - counts: Returns the number of rows of each policy, or the reason why it failed.
 
 Errors:
@@ -96,32 +96,32 @@ CALL community_core.apply_retention();
 $$;
 
 COMMENT ON FUNCTION create_retention_policy(regclass, text, interval, text, jsonb, regclass, text, text, text) IS
-$$Deletes or empties the rows of a table once they are old enough.
+$$Creates a policy that deletes, clears, anonymizes or summarizes rows after a retention period.
 
-Calling it again with the same name changes the policy. It warns if that replaces another condition or other columns,
+Calling it again with the same name changes the policy. It warns if that changes the condition or the columns,
 and if `keep` is under an hour.
 
 Arguments:
-- target: An ordinary or partitioned table of the caller that is not an audit log.
-- age_column: A column of type timestamptz, timestamp (read as UTC) or date. A row without an age stays.
-- keep: How long a row stays.
+- target: An ordinary or partitioned table owned by the caller that is not an audit log.
+- age_column: A column of type timestamptz, timestamp (read as UTC) or date. Rows in which it is NULL never expire.
+- keep: The retention period.
 - action: `delete`, `null`, `anonymize` or `summarize`.
-- columns: For `null`, a list of columns. For `anonymize`, an object from columns to SQL expressions. For `summarize`,
-  an object from columns of `summary` to SQL expressions: count, sum, min and max are accumulated, and the others are
+- columns: For `null`, a list of columns. For `anonymize`, an object that maps columns to SQL expressions. For `summarize`,
+  an object that maps columns of `summary` to SQL expressions: count, sum, min and max are accumulated, and the others are
   the unique key.
 - summary: The table that `summarize` writes.
 - condition: An SQL condition that a row must also meet. Names in expressions are resolved by this call.
 - log: The audit log, in the table's schema, that records each batch. It is created if it is missing.
-- name: The policy's name among those of the table, of 1 to 53 bytes. NULL means `<action>_<age_column>`.
+- name: The policy's name, 1 to 53 bytes long and unique within the table. NULL means `<action>_<age_column>`.
 
 Returns: The policy's name.
 
 Errors:
 - 22004: A required argument is NULL.
-- 22023: The arguments do not fit together.
+- 22023: The combination of arguments is invalid.
 - 42501: The caller does not own the table.
 - 42703: A column does not exist.
-- 42804: The age column has another type.
+- 42804: The age column has an unsupported type.
 - 42809: The relation is not a table.
 - 55000: The table is an audit log.
 
@@ -130,10 +130,10 @@ SELECT community_core.create_retention_policy('messages', 'created_at', '90 days
 $$;
 
 COMMENT ON FUNCTION drop_retention_policy(regclass, text) IS
-$$Drops a retention policy, and leaves its log.
+$$Drops a retention policy. Its log is retained.
 
 Arguments:
-- target: A table of the caller.
+- target: A table owned by the caller.
 - policy: The name that `create_retention_policy` returned.
 
 Returns: True if the policy existed.
@@ -150,7 +150,7 @@ COMMENT ON FUNCTION has_retention_policy(regclass, text) IS
 $$Checks whether a table has a retention policy of the given name.
 
 Arguments:
-- target: The table. NULL gives NULL.
+- target: The table. If NULL, the result is NULL.
 - policy: The name that `create_retention_policy` returned.
 
 Errors: None.
@@ -169,11 +169,11 @@ SELECT table_name, policy, keep, action FROM community_core.retention_policies()
 $$;
 
 COMMENT ON FUNCTION retention_due(timestamptz, bigint) IS
-$$Counts the rows that are due, for each retention policy of the caller's tables.
+$$Counts the rows that are past their retention period, for each retention policy of the caller's tables.
 
 Arguments:
-- now: The time by which rows are due.
-- at_most: Counting ends at this number of rows. NULL counts all.
+- now: The time used to decide which rows have expired.
+- at_most: Stop counting at this number of rows. NULL counts all.
 
 Errors:
 - 22004: `now` is NULL.
@@ -186,18 +186,18 @@ $$;
 COMMENT ON FUNCTION apply_retention_batch(regclass, text, int, timestamptz, uuid, text) IS
 $$Applies a retention policy to one batch of rows and records it, in the caller's transaction.
 
-Rows that other sessions have locked wait for the next run.
+Rows that other sessions have locked are skipped until the next run.
 
 Arguments:
-- target: A table of the caller.
+- target: A table owned by the caller.
 - policy: The name that `create_retention_policy` returned.
-- batch: The most rows to treat.
-- now: The time by which rows are due.
-- run: An id that the records of one run share.
+- batch: The maximum number of rows to process.
+- now: The time used to decide which rows have expired.
+- run: An id that groups the log entries of one run.
 - after: The result `last` of the previous batch. NULL begins with the oldest row.
 
-Returns: The number of rows that were deleted or changed, and of those that stayed. `last` is NULL if no row was due.
-`failure` says why rows stayed or the policy failed.
+Returns: The number of rows that were deleted or changed, and the number that could not be. `last` is NULL if no row had
+expired. `failure` explains why rows were retained or the policy failed.
 
 Errors:
 - 22004: A required argument is NULL.

@@ -44,29 +44,31 @@ $$;
 COMMENT ON FUNCTION create_rollup(regclass, text, text, regclass, text[], text[], text, boolean, boolean, boolean) IS
 $$Keeps a column of a parent table equal to an aggregate over its child rows.
 
-If it replaces stored figures, a NOTICE says how many. Calling it again repairs or changes the rollup. Child and parent have
-one owner, who makes the call. Clients need no right to the parent.
+The caller must own both tables. Clients that write to the child need no privileges on the parent. A notice reports how
+many stored values were replaced. Call the function again to repair or change the rollup.
 
-A WARNING names a missing index, a trigger that writes the column too, and a trigger of the parent without a search path.
-It also names a unique index on the column, a foreign key on it without ON DELETE SET NULL or SET DEFAULT, a circle of
-tables, an average in an integer column, and a rollup of the same parent with another `at_commit`.
+It warns about a missing index, another trigger that writes the column, and a trigger on the parent that needs a search
+path. It also warns if the column has a unique index, has a foreign key without ON DELETE SET NULL or SET DEFAULT, or is an
+integer column that stores an average. Finally, it warns if rollups form a cycle of tables, or if the parent's rollups
+differ in `at_commit`.
 
 Arguments:
-- parent: The table that stores the figure.
-- column: The parent's column for the figure. Without children, a count or a sum is 0. Any other figure is then the
-  column's default if that is a constant, or else NULL.
+- parent: The table that stores the value.
+- column: The parent's column that stores the value. Without child rows, a count or sum is 0. Other aggregates use the
+  column's default if it is a constant, and NULL otherwise.
 - aggregate: `count(*)`, `count(x)`, `count(DISTINCT x)`, `sum(x)`, `avg(x)`, `min(x)`, `max(x)`, `first(x ORDER BY y)` or
   `last(x ORDER BY y)`. `x` and `y` are immutable expressions over the child's columns. `first` and `last` give the value
   of that row, even if it is NULL, and the child's primary key breaks ties.
 - child: The table whose rows are aggregated.
 - child_key, parent_key: The columns by which a child refers to its parent. NULL means those of the one foreign key
   between the tables. Without a foreign key, `parent_key` defaults to the primary key.
-- filter: A condition on the child's columns. Only rows for which it is true count. NULL counts all rows.
-- protect: Ignore the values that an INSERT or UPDATE gives the column, the owner's too. The actions of foreign keys pass.
-- at_commit: Apply a transaction's changes right before it commits. Until then the transaction reads the old figure.
-  It gains nothing where each statement is its own transaction.
-- validate: Count the existing rows now, while writers wait. With false, `validate_rollups` counts them later. Until
-  then each write recounts its own parents, `status()` names the rollup, and `verify_counters` skips it.
+- filter: A condition on the child's columns. Only matching rows are included. NULL includes all rows.
+- protect: Ignore any value that an INSERT or UPDATE assigns to the column, even from the owner. Foreign key actions
+  still apply.
+- at_commit: Defer the parent's update until the transaction commits. Until then, the transaction sees the old value.
+  This has no benefit if each statement is its own transaction.
+- validate: Count the existing rows now, blocking writes. If false, call `validate_rollups` later. Until then, each write
+  recounts the parent rows that it affects, `status()` reports the rollup, and `verify_counters` skips it.
 
 Errors:
 - 0A000: The aggregate is not in the list, the child is a partition, or a table takes part in inheritance or has ON COMMIT
@@ -88,14 +90,14 @@ SELECT id, last_reply_at FROM topics ORDER BY id;
 $$;
 
 COMMENT ON FUNCTION compare_rollup(regclass, text, text, regclass, text[], text[], text) IS
-$$Returns the parents whose stored figure `create_rollup` would replace.
+$$Returns the parents whose stored value `create_rollup` would replace.
 
 It changes nothing and blocks no writer.
 
 Arguments:
 - parent, column, aggregate, child, child_key, parent_key, filter: As for `create_rollup`.
 
-Returns: The parent's key, the stored figure and the actual one, as texts.
+Returns: The parent's key, the stored value and the correct value, as strings.
 
 Errors: Those of `create_rollup` about its arguments.
 
@@ -104,10 +106,10 @@ SELECT * FROM community_core.compare_rollup('topics', 'last_reply_at', 'max(crea
 $$;
 
 COMMENT ON FUNCTION drop_rollup(regclass, text) IS
-$$Stops keeping and protecting a rollup, a counter, a sum or an average, and leaves its last value.
+$$Removes a rollup, counter, sum or average. The column keeps its last values and becomes writable again.
 
 Arguments:
-- parent, column: The table and the column that store the figure.
+- parent, column: The table and the column that store the value.
 
 Errors:
 - 22004: An argument is NULL.
@@ -123,10 +125,10 @@ COMMENT ON FUNCTION rollups(regclass) IS
 $$Lists the rollups of a table, including its counters, sums and averages.
 
 Arguments:
-- parent: The table that stores the figures. NULL means all tables.
+- parent: The table that stores the values. NULL means all tables.
 
-Returns: The arguments of each rollup. Expressions call the child `t`. `problem` is NULL, or the reason why the rollup
-cannot work. `definition` is the statement that creates it again, which restores its triggers and its figures.
+Returns: The arguments of each rollup. In expressions, `t` is the child table. `problem` is NULL, or the reason why the rollup
+cannot work. `definition` is the statement that recreates it, restoring its triggers and its values.
 
 Errors: None.
 
@@ -135,13 +137,14 @@ SELECT column_name, aggregate, child, protect, at_commit, validated FROM communi
 $$;
 
 COMMENT ON PROCEDURE validate_rollups(regclass) IS
-$$Counts the existing rows of the rollups that were created with `validate => false`, while other sessions go on writing.
+$$Backfills the rollups that were created with `validate => false`, while other sessions continue to write.
 
-It commits after each 1,000 parents and reports its progress in NOTICEs, with an estimated total. After an interruption, the next call goes on
-where it stopped. A batch that meets a lock gives way and tries again. The last step cancels an autovacuum of the child.
+It commits after every 1,000 parent rows and reports its progress in notices, with an estimated total. After an
+interruption, the next call resumes where it stopped. A batch that is blocked by a lock backs off and retries. The last
+step cancels any autovacuum that is running on the child table.
 
 Arguments:
-- parent: The table that stores the figures. NULL means each table that the caller owns.
+- parent: The table that stores the values. NULL means each table that the caller owns.
 
 Errors:
 - 2D000: The call is inside a transaction block.
@@ -154,6 +157,6 @@ SELECT id, reply_count FROM topics ORDER BY id;
 $$;
 
 COMMENT ON FUNCTION validate_rollups_step(regclass, text[]) IS
-'Internal. Takes one step of validate_rollups, in a transaction of its own. after is NULL, or next of the step before. NULL goes on at the stored place. A step that meets a lock returns its place again. Returns no row when all rollups are validated.';
+'Internal. Runs one batch of validate_rollups, in its own transaction. For after, pass next from the previous batch, or NULL to resume at the stored position. A batch that is blocked by a lock returns the same position. Returns no row when all rollups are validated.';
 COMMENT ON FUNCTION require_commits(text) IS
 'Internal. Raises 2D000 unless the calling procedure can commit. A role with the grants of an earlier release lacks EXECUTE on it, so the procedures check that first.';

@@ -5,7 +5,7 @@ $$Returns a setting of the forum or the founders module.
 
 Arguments:
 - name: The name after `community_core.`: `popular_downloads`, `new_days`, `downloads_per_email`,
-  `downloads_per_address`, `trusted_proxies` or `checkin_days_back`. NULL gives NULL.
+  `downloads_per_address`, `trusted_proxies` or `checkin_days_back`. If NULL, the result is NULL.
 
 Errors:
 - 22023: The setting is unknown.
@@ -18,7 +18,7 @@ COMMENT ON FUNCTION linkup_setting(text) IS
 $$Returns a setting of the linkup module.
 
 Arguments:
-- name: The name after `community_core.linkup_`, such as `minimum_age`. NULL gives NULL.
+- name: The name after `community_core.linkup_`, such as `minimum_age`. If NULL, the result is NULL.
 
 Errors:
 - 22023: The setting is unknown.
@@ -31,7 +31,7 @@ COMMENT ON FUNCTION spaces_setting(text) IS
 $$Returns a setting of the spaces module.
 
 Arguments:
-- name: The name after `community_core.spaces_`, such as `half_life_days`. NULL gives NULL.
+- name: The name after `community_core.spaces_`, such as `half_life_days`. If NULL, the result is NULL.
 
 Errors:
 - 22023: The setting is unknown.
@@ -55,7 +55,7 @@ COMMENT ON FUNCTION consent_gated(text) IS
 $$Checks whether the database enforces consent of a category, by the setting `community_core.consent_gates`.
 
 Arguments:
-- category: The consent category. NULL gives NULL.
+- category: The consent category. If NULL, the result is NULL.
 
 Errors: None.
 

@@ -7,7 +7,7 @@ The number has the start and length of a card network, passes the Luhn check (IS
 or grouped as on a card. Times, dated references, hashes and UUIDs do not match.
 
 Arguments:
-- text: The text. NULL gives NULL.
+- text: The text. If NULL, the result is NULL.
 
 Errors: None.
 
@@ -18,7 +18,7 @@ $$;
 COMMENT ON FUNCTION uuid_v7() IS
 $$Returns a new time-ordered id (RFC 9562, version 7).
 
-The ids of one session rise strictly.
+The ids of one session are strictly increasing.
 
 Errors: None.
 
@@ -28,13 +28,13 @@ SELECT community_core.uuid_v7() > :'earlier' AS is_later;
 $$;
 
 COMMENT ON FUNCTION automod_config_fault(text, text) IS
-$$Returns the first fault in the config of an automod rule, with its path, or NULL if there is none.
+$$Returns the first error in the config of an automod rule, with its path, or NULL if there is none.
 
 Arguments:
 - rule_type: `rate_limit` (with the keys `count` and `seconds`), `first_post` (`count`), `banned_domain` (`domains`) or
   `trust_score` (`minimum`).
-- config: JSON text. Every type also takes `action` (`refuse` or `hold`), `message`, and `content` (a list of `post`,
-  `answer` and `comment`). NULL gives NULL.
+- config: JSON text. Every type also accepts `action` (`refuse` or `hold`), `message`, and `content` (a list of `post`,
+  `answer` and `comment`). If NULL, the result is NULL.
 
 Errors:
 - 22001: `config` has more than 4 MB.
@@ -46,7 +46,7 @@ $$;
 COMMENT ON FUNCTION automod_verdict(text[], text[], float8[], text, text[]) IS
 $$Checks a text against automod rules.
 
-A rule that refuses goes before one that holds. A NULL argument gives no row.
+A rule that rejects the text takes precedence over one that holds it for review. A NULL argument gives no row.
 
 Arguments:
 - rule_types, configs: The rules, as for `automod_config_fault`.
@@ -59,7 +59,7 @@ Returns: The position of the deciding rule (from 1), `refuse` or `hold`, and its
 broken.
 
 Errors:
-- 22023: A config has a fault, or the lists have different lengths.
+- 22023: A config is invalid, or the lists have different lengths.
 
 Example:
 SELECT * FROM community_core.automod_verdict('{first_post}', '{"{}"}', '{0}', 'post', '{Hello}');
@@ -68,7 +68,7 @@ $$;
 COMMENT ON FUNCTION webhook_signature(text, bigint, text) IS
 $$Returns the signature of a webhook.
 
-A receiver computes it again, compares the two, and refuses a time that is too old. A NULL argument gives NULL.
+The receiver should recompute and compare the signature, and reject old timestamps. A NULL argument gives NULL.
 
 Arguments:
 - secret: The secret that sender and receiver share.

@@ -54,7 +54,7 @@ pub fn register() {
         GucRegistry::define_int_guc(
             quota.setting,
             c"Rows of this kind that one member may add to a module in a day.",
-            c"Superusers only. -1 lifts the quota.",
+            c"Superusers only. -1 disables the quota.",
             &quota.limit,
             LIFTED,
             i32::MAX,

@@ -18,7 +18,7 @@ pub const ERASE_LOG: Known = Known {
     name: "erase_log",
     accepts: "on or off",
     default: Some("off"),
-    description: "The table's policies also erase the values of the rows that they treat from erasable recordings.",
+    description: "Makes the table's retention policies also erase each processed row's values from the audit log, if its entries are erasable.",
     applies: store::has::<Retention>,
     parse: |value| match value.trim().to_lowercase().as_str() {
         "on" | "true" | "yes" | "1" => Some("on".to_owned()),

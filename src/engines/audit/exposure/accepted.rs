@@ -19,7 +19,7 @@ pub const OPTION: Known = Known {
     name: NAME,
     accepts: ACCEPTS,
     default: None,
-    description: "The columns that an audit log may hold although they look secret, and the roles that may read it without row security.",
+    description: "The columns that an audit log may contain although they look like secrets, and the roles that may read it without row-level security.",
     applies: |table| Log::look_up(table).is_ok(),
     parse: |text| {
         let items = attempt(|| split(text)).ok()?;
