@@ -1,16 +1,16 @@
-//! community_core: the data layer of a community, with rules that the database itself enforces.
+//! community_core: counter caches, audit trails, k-anonymous statistics and contact pairs for PostgreSQL.
 //!
 //! The extension's members are functions, aggregates, types and one empty table in schema `community_core`, and event triggers.
 //! [`installer`] creates the tables from the files in `sql/`. They are ordinary tables of the database's owner, so they
 //! are dumped, restored, moved and dropped like any table.
 //!
-//! - [`engines`]: the rules that attach to tables. [`attachment`] has what they share.
-//! - [`ddl`]: the event triggers by which engines follow migrations.
+//! - [`engines`]: the features that can be configured on a table. [`attachment`] has their shared code.
+//! - [`ddl`]: the event triggers that keep those features working through schema migrations.
 //! - [`installer`]: installs, compares, migrates and removes modules.
 //! - [`status`]: `status()`, `maintain()` and `metrics()`.
 //! - [`state`]: the tables of schema `community_state`, which the last two fill.
 //! - [`functions`]: native functions without state. [`text`] has their pure logic.
-//! - [`pg`]: calls to PostgreSQL's C functions. [`error`]: SQLSTATE, sentence and hint of each error.
+//! - [`pg`]: calls to PostgreSQL's C functions. [`error`]: SQLSTATE, message and hint of each error.
 
 // The harness of the tests runs in no backend. Clippy heeds this exception only for a whole crate.
 #![cfg_attr(test, allow(clippy::disallowed_macros))]

@@ -1,6 +1,6 @@
-//! The parts that all engines share. An attachment is one engine on one table.
+//! The code that all features (engines) share. An attachment is one feature configured on one table, such as a rollup.
 //!
-//! Triggers are the only definition of an attachment. Their one [`argument`] is a JSON text, whose type implements
+//! An attachment is defined only by its triggers. Their single [`argument`] is a JSON string, whose type implements
 //! [`kind::Kind`]. Through that trait an engine describes itself once: its triggers, its [`names`], its [`problem`]s, and
 //! the call that detaches it. The [`store`] reads and writes the triggers. Create calls, migrations and `status()` all
 //! [`check`] the same description.

@@ -1,9 +1,10 @@
-//! The event triggers: a migration either works and the engines follow, or it is refused before it commits.
+//! The event triggers that keep features working through schema migrations, or reject a migration before it commits.
 //!
-//! Engines store names in the arguments of their triggers. Before a statement, [`scope`] finds the attachments that it can
-//! affect, and [`watch`] notes the objects of their names. After the statement, it writes the present names, equips
-//! partitions and has figures corrected. Before the commit, [`migration`] refuses what is still broken. All that these
-//! files know of an engine comes from its [`crate::attachment::kind::Kind`].
+//! Each feature configured on a table (an attachment) stores table and column names in its trigger arguments. Before a DDL
+//! statement, [`scope`] finds the attachments that it can affect, and [`watch`] records which objects their names refer to.
+//! After the statement, [`watch`] writes the new names back, adds triggers to new partitions and has stored values corrected.
+//! Before the commit, [`migration`] raises an error if an attachment is still broken. This module accesses each feature only
+//! through its [`crate::attachment::kind::Kind`].
 
 mod detach;
 mod mentions;

@@ -1,4 +1,5 @@
-//! The engines. Each has a folder, whose `mod.rs` states its promise and defines its SQL functions.
+//! The features that can be configured on a table, which the code calls engines. Each has a folder, whose `mod.rs` explains
+//! what the feature guarantees and defines its SQL functions.
 
 pub mod audit;
 pub mod benchmark;

@@ -1,5 +1,5 @@
-//! The errors that Rust code raises: each has a SQLSTATE, a sentence with the object and the value, and a hint that says
-//! what to do. Each engine has a file. Errors of several engines are in this one.
+//! The errors that Rust code raises: each has a SQLSTATE, a message with the object and the value, and a hint that says
+//! what to do. Each feature has its own file. This file has the errors that several features share.
 
 use pgrx::pg_sys::panic::ErrorReport;
 use pgrx::prelude::*;

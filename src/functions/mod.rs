@@ -1,4 +1,4 @@
-//! Native functions without state.
+//! Stateless SQL functions that are implemented in Rust.
 
 mod identity;
 mod linkup;

@@ -2,8 +2,9 @@
 //!
 //! The schema belongs to the role that owned the database when it was created. A copy of a template can have another owner.
 //! While no module is installed, the schema is *open*: any owner of the database may read it, as `pg_dump` must, and the
-//! first call that writes takes it over. The first module closes it. Modules change hands in a superuser's `migrate_modules`.
-//! A superuser never takes anything over, because the former owner's triggers would then run with a superuser's rights.
+//! first call that writes to it transfers ownership. Once a module is installed, ownership changes only when a superuser calls
+//! `migrate_modules`. It is never transferred to a superuser, because the former owner's triggers would then run with a
+//! superuser's privileges.
 
 mod compat;
 pub mod module_run;

@@ -1,39 +1,40 @@
-//! The audit engine: a log that cannot be changed unnoticed, and from which a person can still be erased.
+//! Tamper-evident audit logs, from which a person can still be erased.
 //!
 //! A log is an ordinary table. Its rows are entries, which are added and never changed. Right before a transaction
 //! commits, each entry that it wrote is sealed: it gets the next number of its chain, and a hash that covers it and the
-//! entry before it. The head of a chain, kept elsewhere, exposes a superuser who rewrites everything.
+//! entry before it. A copy of the latest hash, stored outside the database, reveals even a superuser's rewrite of the whole log.
 //!
 //! Words that the code uses:
 //! - **seal**: the row of side table `<log>_seal` that has an entry's number and hashes;
 //! - **head**: the row of side table `<log>_head` that has a chain's size and last hash;
 //! - **secret**: a personal value of an entry, with its person and a random salt;
-//! - **commitment**: the salted hash that stands for a secret in the entry's hash, and stays when the secret is erased;
-//! - **order**: the sealed record of an erasure. A secret that is gone without one is a fault;
-//! - **note**: a sealed fact about the log itself, such as its shape or a former name;
+//! - **commitment**: the salted hash that replaces a secret in the entry's hash, and is retained when the secret is erased;
+//! - **order**: the sealed record of an erasure. Verification fails if a secret is missing without one;
+//! - **note**: sealed metadata about the log, such as its column definitions (its shape) or a former name;
 //! - **fill**: the value that older entries got when a column was added;
-//! - **lane**: one of several chains that serve one value of `chain_by`, so that its writers commit side by side;
-//! - **cut**: the removal of a log's oldest entries. Their seals stay, packed into fewer rows.
+//! - **lane**: one of several parallel chains for one value of `chain_by`, which let writers commit concurrently;
+//! - **cut**: the removal of a log's oldest entries. Their seals are retained, packed into fewer rows.
 //!
-//! `recording` writes an entry when a recorded table changes. `log` seals, verifies, exports and erases entries. `history`
-//! reads the past of a row from them, and `undo` takes a transaction back. `log_copies` serves the engines that remove data.
-//! These three share the reader in `reading`. `tables` sets up the recordings of a whole schema, and `exposure` finds the secrets and tenants that a log shows.
+//! `recording` writes an entry when an audited table changes. `log` seals, verifies, exports and erases entries. `history`
+//! reconstructs earlier versions of a row, and `undo` reverts changes. `log_copies` erases logged values for retention policies
+//! and personal data erasure. These three share the reader in `reading`. `tables` implements `audit_tables`, and `exposure`
+//! detects logged passwords and roles that can read other tenants' entries.
 //!
-//! # How one write goes through
+//! # The steps of one write
 //!
 //! 1. **Capture.** At the end of a statement, the trigger `audit_record` inserts an entry for each changed row, as the table's
 //!    owner (`recording/capture.rs`). The writer still locks the rows, and that orders the entries of one row.
 //! 2. **Append.** The log sets the entry's times (`log/sealing/stamps.rs`), salts its secrets and computes its digest (`log/sealing/append.rs`).
 //!    The log's triggers do this for an INSERT by SQL. A single entry of a plain log is written without them.
-//! 3. **Wait.** The digest waits in the backend, or in a temporary file, with the id of its subtransaction (`log/sealing/unsealed.rs`).
+//! 3. **Buffer.** The digest is kept in backend memory, or in a temporary file, with the id of its subtransaction (`log/sealing/unsealed.rs`).
 //!    A rollback to a savepoint drops it. An erasure in the same transaction replaces it, and needs no order.
 //! 4. **Seal.** After all deferred triggers, a pre-commit callback locks one lane of each chain, inserts the seals and updates
-//!    the heads (`log/sealing/seal.rs`, `log/sealing/heads.rs`). It takes logs by OID and chains by name, and reads heads without a snapshot.
+//!    the heads (`log/sealing/seal.rs`, `log/sealing/heads.rs`). It locks logs in OID order and chains in name order, and reads heads without a snapshot.
 //!
-//! So an entry is waiting, then sealed. Later it can lose its secrets to an erasure, or leave in a cut. Its seal stays.
+//! A sealed entry can later have its secrets erased, or be deleted by a cut. Its seal is retained in both cases.
 //!
 //! A writer holds RowExclusiveLock on the log from step 1, and the row locks of its heads from step 4, until it ends. A note
-//! is sealed at once, so a migration holds the head of `~notes` from its statement on, and other migrations wait for it. Readers
+//! is sealed immediately, so a migration locks the head of `~notes` until it commits, and other migrations wait for it. Readers
 //! take AccessShareLock only, and check that their snapshot is younger than any rewrite (`pg/transaction/rewrite.rs`).
 
 mod access;

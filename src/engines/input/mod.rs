@@ -1,7 +1,7 @@
-//! The input engine: a new or changed value is stored in its clean form and within a limit, or refused in a sentence.
-//! A member adds a limited number of rows a day.
+//! Input validation and daily quotas. `create_value_rules` adds triggers that normalize new and changed values, reject
+//! invalid ones with a readable message, and limit how many rows a member can insert per day.
 //!
-//! Triggers keep these rules. A CHECK constraint would also judge the old values of a row at every UPDATE.
+//! These are triggers because a CHECK constraint would also reject a row's unchanged, older values on every UPDATE.
 
 mod attach;
 mod checks;

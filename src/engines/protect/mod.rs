@@ -1,7 +1,7 @@
-//! The protect engine: columns that the database keeps have the database's value, whatever a client sends.
+//! Implements `protect_columns`, which makes some columns of a table read-only for clients.
 //!
-//! Clients send whole rows: an ORM names every column in an INSERT and saves every column that it read. Column
-//! grants would refuse that. Instead, roles may write whole rows, and a trigger decides column by column.
+//! An ORM sends every column in each INSERT and UPDATE, so column-level grants would reject its writes. Instead, roles may
+//! write whole rows, and a BEFORE trigger ignores or rejects changes to the protected columns.
 
 mod attach;
 mod columns;

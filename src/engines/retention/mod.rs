@@ -1,4 +1,4 @@
-//! The retention engine: data leaves on the day that its policy names, and a log records it.
+//! Retention policies, which delete, clear, anonymize or summarize expired rows, and record each batch in an audit log.
 //!
 //! A policy is a trigger on its table. The trigger does nothing when it fires. Its argument stores the policy, so the
 //! policy is dumped, renamed and dropped with the table.

@@ -1,5 +1,5 @@
-//! The rollup engine: a rollup, such as a count, sum or maximum stored in a parent, equals what a recount of its children
-//! would give, after every commit.
+//! Rollups: columns of a parent table that store an aggregate of child rows, such as a count, sum or maximum. After every
+//! commit, the stored value equals a recount. The code calls one such value a `Figure`.
 //!
 //! The argument of the child's triggers lists its rollups ([`spec`]); nothing else records them. [`rollups`] has the SQL
 //! functions for all aggregates, and this file those for counts, sums and averages.
@@ -11,21 +11,24 @@
 //! 1. **Start.** A BEFORE STATEMENT trigger notes that a statement on the child is open. An upsert, a cascade and a
 //!    trigger can open several.
 //! 2. **Plan.** [`plan`] caches the child's rollups in each backend. [`resolve`] sorts them into groups with the same
-//!    parent, key and timing, and chooses each figure's method: add, divide, count distinct values, or look.
-//! 3. **Collect.** The AFTER STATEMENT trigger passes the transition tables to [`write::child_triggers`]. It drops an UPDATE that
-//!    changes no column of a rollup. It holds the other rows until the query's last statement ends, or for `at_commit`.
+//!    parent, key and timing, and chooses how to update each value: add the difference, divide a sum by a count, check for
+//!    distinct values, or reread the child rows (`Method::Look`).
+//! 3. **Collect.** The AFTER STATEMENT trigger passes the transition tables to [`write::child_triggers`]. It ignores an UPDATE that
+//!    changes no column of a rollup. It buffers the other rows until the query's last statement ends, or with `at_commit`
+//!    until the commit.
 //! 4. **Order.** [`write::levels`] visits the tables of parents, lower levels first: posts, then people.
 //! 5. **Apply.** [`write::target`] locks the changed parents, then runs one UPDATE for each group, as the tables' owner.
-//!    [`queries::changes`] and [`queries::figure`] write that SQL, and [`queries::child_query`] the part that looks at the children.
-//!    [`write::single`] has cheaper statements for one inserted or deleted child, and [`write::extreme`] often spares them the look.
-//! 6. **Climb.** That UPDATE is a write to posts, which are children too. Its rows are held until the visit to people.
+//!    [`queries::changes`] and [`queries::figure`] write that SQL, and [`queries::child_query`] the part that reads child rows.
+//!    [`write::single`] has cheaper statements for one inserted or deleted child, and [`write::extreme`] often avoids rereading child rows.
+//! 6. **Propagate.** That UPDATE writes to posts, which are themselves children of people. Its rows are buffered until
+//!    people is updated.
 //!
-//! The parent's row triggers are in [`write::new_parent`]. One protects the figures from all writes but those of phase 5 and of
-//! foreign keys. The other has a parent recounted that is new or has a new key.
+//! The parent's row triggers are in [`write::new_parent`]. One protects rollup columns from all writes but those of phase 5 and of
+//! foreign keys. The other requests a recount of a parent that is new or has a new key.
 //!
 //! # States
 //!
-//! - Written rows are **held** until they are applied. A rollback to a savepoint takes back its own. A deferred trigger
+//! - Written rows are **held** (buffered) until they are applied. Rolling back a subtransaction discards its rows. A deferred trigger
 //!   applies the rest at the commit. DDL, a verification and a recount apply them early.
 //! - A child is **counted** once a recount has seen rows that are not applied yet. Adding those would count them twice,
 //!   so its writes recount their parents for a while ([`repair::recount`]).
@@ -33,11 +36,11 @@
 //!
 //! # Locks
 //!
-//! - A visit locks its parents `FOR NO KEY UPDATE`, in the order of their keys. `FOR UPDATE` would deadlock with the
-//!   child's foreign key. A figure is read from the children only after that lock.
+//! - Parent rows are locked `FOR NO KEY UPDATE`, in the order of their keys. `FOR UPDATE` would deadlock with the
+//!   child's foreign key. Child rows are read only after that lock.
 //! - A single added child first waits in the parent's [`write::queue`], unless its transaction has locked that parent.
 //! - Without a foreign key, a child can come before its parent. So [`write::orphans`] locks the keys of missing and new parents.
-//! - Under REPEATABLE READ, a look is repeated with the latest snapshot, and a difference raises 40001.
+//! - Under REPEATABLE READ, child rows are read again with the latest snapshot, and a difference raises 40001.
 //! - Creating or dropping a rollup locks both tables against writers ([`setup::attach`]).
 
 mod kind;

@@ -1,4 +1,4 @@
-//! Native functions of the spaces module: time-ordered ids, automatic rules, the signatures of webhooks, and the
+//! Native functions of the spaces module: time-ordered ids, automatic moderation, webhook signatures, and the
 //! detection of card numbers.
 
 mod automod;

@@ -1,7 +1,8 @@
 //! Reports which subtransactions were rolled back, and runs work right before the transaction commits.
 //!
 //! A commit has two phases. First [`deferred`] runs the work that can fire the application's triggers, such as applying
-//! [`held_rows`]. Then the pre-commit callback runs that of [`before_commit`], which checks and seals.
+//! [`held_rows`]. Then the pre-commit callback runs the work registered with [`before_commit`], which performs final checks
+//! and adds audit entries to their hash chains.
 
 pub mod advisory_lock;
 pub mod batch;

@@ -1,4 +1,4 @@
-//! Removes a person's names, addresses, numbers and ids from texts and JSON documents. All other bytes stay.
+//! Removes a person's names, addresses, numbers and ids from strings and JSON documents. Everything else is unchanged.
 
 mod contacts;
 mod names;

@@ -1,7 +1,7 @@
-//! Finds what a log shows against its owner's likely intent, for `status()`. These checks only ask, and change nothing.
+//! Read-only checks for `status()` that detect data which an audit log probably should not expose.
 //!
-//! [`secrets`] names columns by their names and values, and [`readers`] names roles that pass row security by. The log's
-//! option [`accepted`] ends both warnings.
+//! [`secrets`] reports logged columns whose names or values look like secrets. [`readers`] reports roles that can bypass a
+//! table's row-level security by reading the log. The log's option [`accepted`] dismisses both warnings.
 
 pub mod accepted;
 pub mod readers;

@@ -1,4 +1,4 @@
-//! Writes the SQL that computes figures and applies changes to them.
+//! Generates the SQL that recomputes a rollup column or updates it incrementally.
 
 pub mod changes;
 pub mod child_query;

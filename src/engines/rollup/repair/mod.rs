@@ -1,4 +1,4 @@
-//! Compares stored figures with a recount, and corrects them.
+//! Compares the values stored in rollup columns with a recount, and corrects them.
 
 pub mod inspect;
 pub mod partition_rows;

@@ -1,4 +1,4 @@
-//! Keeps the figures right while children and parents are written.
+//! The triggers that update rollup columns when child or parent rows are written. The parent module describes the steps.
 
 pub mod child_triggers;
 pub mod extreme;
