@@ -15,7 +15,7 @@ Each function lists its own errors. In addition, any function that writes can ra
 | 22xxx, 23502, 23514 | A value is missing, or violates the [limits of its column](limits.md). |
 | 23503 | An id references a row that does not exist. |
 | 40001, 40P01 | The transaction conflicts with another one. Retry it. |
-| P0001 | A [daily quota](../input.md#daily-quotas) is used up. |
+| P0001 | A [daily quota](../input.md#rate-limits-and-daily-quotas) is used up. |
 
 Each function lists the roles that can call it. Other roles get 42501. A setting such as `spaces_webhook_lease` has the prefix `community_core.`.
 
