@@ -30,7 +30,7 @@ Arguments:
 - exclude: Additional columns to exclude from the log, each as `table.column`.
 - log: The log for newly audited tables. NULL means the one that your tables in the schema use. If there is none, the call creates
   `audit_log` in the schema that `community_core.side_schema` names, or else in `<schema>_audit`. That log has 16 `lanes`,
-  and `on_hold` set to `wait`.
+  and `on_hold` set to `wait`. It also gets `compact_seals`, unless `set_option` would reject that option.
 
 Returns: One row for each table, ordered by name: the qualified `table_name`, whether it is `recorded`, its `log`, and its
 `excluded` columns. The `note` says why it was skipped, or what an undo or an erasure cannot do for it. It also reports a
@@ -57,11 +57,14 @@ $$Lists the changes in an audited table or in a whole log, newest first.
 It reads the log with the caller's grants and policies. The order is that in which the entries were written. If a trigger
 writes the same row again, its entry can be the older one; `audit_history` orders such changes by their values.
 
-The default log has indexes for paging through the whole log, for `key`, for `since`, for a `context` of up to 1000
-bytes, and for a table's deleted rows. `status()` offers the last two to a large log that lacks them. Each other filter reads the log
+The default log has indexes for paging through the whole log, for `key`, for `since`, for `context`,
+and for a table's deleted rows. `status()` offers the last two to a large log that lacks them. Each other filter reads the log
 backwards until the page is full. For a rare value in a large log, create the matching index: `(table_name, id)` for one
 table, `(actor_id, id)`, `(operation, id)` or `(transaction_id, id)`. A row with many entries needs
 `(record_id, table_name, id)`.
+
+The index for `context` contains a hash, which a reader who is subject to row-level security cannot use. For such a log,
+`status()` offers an index on contexts of up to 1000 bytes.
 
 A log whose primary key is not a number is ordered by its timestamp column. It needs an index that begins with that
 column, and entries without a timestamp are omitted.

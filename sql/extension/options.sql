@@ -18,6 +18,8 @@ Errors:
 - 22004: The relation or the name is NULL.
 - 22023: The relation has no such option, or the value is invalid. The message lists the valid ones.
 - 42501: The caller does not own the relation, or `module_access` would show the addresses of accounts to strangers.
+- 55000: `compact_seals` is enabled before `ALTER EXTENSION UPDATE`, or while a session that is older than the library is
+  connected.
 - 55P03: The relation could not be locked within `lock_timeout`.
 
 Example:

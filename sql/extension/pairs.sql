@@ -19,7 +19,10 @@ COMMENT ON FUNCTION create_canonical_pair(regclass, text, text) IS
 $$Stores each pair of a table in one order: a trigger turns (b, a) into (a, b), and a CHECK enforces a < b.
 
 It swaps the ids of existing rows where necessary, and warns that their direction is lost. It also warns about a missing
-unique key, and about columns whose names refer to one side of the pair. It sets both columns NOT NULL, unless the column's
+unique key, about columns whose names refer to one side of the pair, and about ids that are named like those of Django's
+symmetrical many-to-many tables.
+
+It sets both columns NOT NULL, unless the column's
 foreign key is ON DELETE SET NULL or SET DEFAULT, or is deferrable without an action. If existing rows cause an error, its
 hint contains a query that lists them. Calling it again repairs the trigger and the constraint.
 
