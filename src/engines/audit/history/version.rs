@@ -6,6 +6,7 @@ use super::record::Record;
 use super::replay::Replay;
 use crate::engines::audit::log::note::Cause;
 use crate::engines::audit::log::table_name;
+use crate::engines::audit::reading::columns::Replacement;
 use crate::engines::audit::reading::entry::Entry;
 use crate::engines::audit::reading::image::Image;
 use crate::engines::audit::reading::timeline::{Break, ChangeKind};
@@ -30,6 +31,8 @@ pub struct RowVersion {
     pub changed_around: [BTreeSet<String>; 2],
     /// The columns that were converted since, each with its conversion. Their `values` no longer fit.
     pub conversions: BTreeMap<String, String>,
+    /// Those of the conversions in which another column took the name.
+    pub replacements: Vec<Replacement>,
 }
 
 /// An entry that removed the row has only the old side. Refuses an erased version, and one from before a gap.
@@ -96,6 +99,7 @@ pub fn at_entry(record: &Record, entry: &str, side: Side, live: Option<Image>) -
         values: replay.values,
         fills: columns.fills(columns.version(moment), columns.present()),
         conversions: timeline.conversions_since(moment),
+        replacements: columns.replacements(moment),
         changed_around,
         latest: images.flatten().collect(),
     }

@@ -13,6 +13,15 @@ pub struct Migration {
     pub change: ColumnChange,
 }
 
+/// A logged column whose name a migration gave to another column, such as a copy with a wider type.
+pub struct Replacement {
+    /// The name of the original column in the entry.
+    pub logged: String,
+    /// The present name of the column that replaced it.
+    pub present: String,
+    pub at: i64,
+}
+
 /// The migrations of a table, the oldest first.
 #[derive(Default)]
 pub struct ColumnHistory(pub Vec<Migration>);
@@ -75,6 +84,42 @@ impl ColumnHistory {
             let mut names = migration.change.after.iter().map(|(_, name)| name);
             names.find(|name| self.name((*name).clone(), 0, version).as_ref() != Some(name))
         })
+    }
+
+    /// Returns the columns of an entry of this time that were replaced since, whether the original was dropped or renamed.
+    pub fn replacements(&self, moment: i64) -> Vec<Replacement> {
+        let from = self.version(moment);
+        // For each name that a logged column has lost: the column's last number, and its name in the entry.
+        let mut vacated = BTreeMap::new();
+        let mut found = Vec::new();
+        for (version, Migration { at, change, .. }) in self.0.iter().enumerate().skip(from) {
+            let ColumnChange { before, after, .. } = change;
+            for (number, name) in before.iter().filter(|one| !after.contains(one)) {
+                if let Some(logged) = self.name(name.clone(), version, from) {
+                    vacated.insert(name, (number, logged));
+                }
+            }
+            for (number, name) in after.iter().filter(|one| !before.contains(one)) {
+                let Some((former_number, logged)) = vacated.get(name) else {
+                    continue;
+                };
+                // A column that was excluded for a while returns with its number.
+                let was_excluded =
+                    number == *former_number && before.iter().all(|(other, _)| other != number);
+                let original = self.name(logged.clone(), from, self.present());
+                if !was_excluded
+                    && let Some(present) = self.name(name.clone(), version + 1, self.present())
+                    && original.is_none_or(|original| original != present && original != *name)
+                {
+                    found.push(Replacement {
+                        logged: logged.clone(),
+                        present,
+                        at: *at,
+                    });
+                }
+            }
+        }
+        found
     }
 
     /// Returns the names of a version, given the present ones.

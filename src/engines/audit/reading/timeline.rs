@@ -129,9 +129,13 @@ impl Timeline {
         whole.filter(move |one| Some(one.at) > moment)
     }
 
-    /// Returns the present name of each column that was converted after a time, with the reason of its break.
+    /// Returns the present name of each column that was converted or replaced after a time, with the reason.
     pub fn conversions_since(&self, moment: i64) -> BTreeMap<String, String> {
         let mut reasons = BTreeMap::new();
+        for one in self.columns.replacements(moment) {
+            let reason = format!("another column replaced it at {}", note::moment(one.at));
+            reasons.insert(one.present, reason);
+        }
         for one in self.breaks.iter().filter(|one| one.at > moment) {
             let own: BTreeMap<_, _> = one
                 .converted

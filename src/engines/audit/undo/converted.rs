@@ -51,8 +51,11 @@ impl ConvertedTable<'_> {
             if is_own || self.layout.has_exact_times() && moment < self.first {
                 return;
             }
-            for (image, sign) in [(entry.old, 1), (entry.new, -1)] {
-                let image = self.table.as_of_today(image.unwrap_or_default(), moment);
+            let [old, new] = self
+                .table
+                .change_as_of_today([entry.old, entry.new], moment);
+            for (image, sign) in [(old, 1), (new, -1)] {
+                let image = image.unwrap_or_default();
                 let key = match &entry.key {
                     Some(key) if target.key_of(&image).is_empty() => key.clone(),
                     _ => target.key_text(&image),

@@ -129,6 +129,14 @@ fn gone_rows(
             .iter()
             .filter(|key| key.child_target == Some(place))
         {
+            // The parent's key may not accept the logged value of a converted column.
+            if key
+                .child_columns
+                .iter()
+                .any(|name| target.is_converted(name))
+            {
+                continue;
+            }
             let mut parents =
                 HashSet::from_iter(own.iter().filter_map(|write| new_parent(key, write)));
             for write in writer

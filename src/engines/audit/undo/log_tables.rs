@@ -61,6 +61,33 @@ impl ListedTable {
         }
     }
 
+    /// Gives the old and the new image of an entry the present names. If the entry changed a column that was replaced since,
+    /// the values appear under the replacement, which counts as converted. So an undo sees the change, and refuses to write it.
+    pub fn change_as_of_today(
+        &self,
+        images: [Option<PackedRow>; 2],
+        moment: i64,
+    ) -> [Option<PackedRow>; 2] {
+        let mut replaced = self.timeline().columns.replacements(moment);
+        replaced.retain(|one| {
+            let [old, new] = images
+                .each_ref()
+                .map(|image| image.as_ref()?.get(&one.logged));
+            old != new
+        });
+        images.map(|image| {
+            let image = image?;
+            if replaced.is_empty() {
+                return Some(self.as_of_today(image, moment));
+            }
+            let values = replaced
+                .iter()
+                .filter_map(|one| Some((&one.present, image.get(&one.logged)?)))
+                .collect();
+            Some(self.as_of_today(image, moment).with(&values))
+        })
+    }
+
     /// Returns those of the recorded columns that an entry of this time has.
     pub fn known_at(&self, columns: &[String], moment: i64) -> Vec<String> {
         let existed = |name: &&String| self.timeline().columns.existed(name, moment);

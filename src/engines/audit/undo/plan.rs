@@ -156,8 +156,8 @@ fn images(
     };
     let is_uneven = !is_mapped(Source::Old) && is_mapped(Source::New);
     let is_removal = !is_uneven && old.as_ref().is_some_and(has_lost_value);
-    let [old, new] = [old, new].map(|image| {
-        let mut image = table.as_of_today(image?, moment);
+    let [old, new] = table.change_as_of_today([old, new], moment).map(|image| {
+        let mut image = image?;
         if image.names().ne(recorded) {
             image = image.part(recorded);
         }

@@ -128,6 +128,12 @@ fn known_values(
     overrides: &PackedRow,
     live: Option<&PackedRow>,
 ) -> PackedRow {
+    for replacement in &version.replacements {
+        let column = target.columns.get(&replacement.present);
+        if column.is_some_and(|one| !one.is_computed() && !one.is_stamp()) {
+            target.refuse_if_converted(key, &replacement.present);
+        }
+    }
     let mut known = Vec::new();
     for name in version.names.iter().filter(|name| !overrides.has(name)) {
         let Some(column) = target.columns.get(name) else {
