@@ -41,6 +41,9 @@ errors! {
     columns_of_one_side(table: &str, columns: &str) ERRCODE_WARNING,
         "table {table} has columns that are named after one side of the pair, and do not swap when a row is put in order: {columns}",
         "Move such a column to a table with one row for each pair and person.";
+    symmetrical_relation(table: &str) ERRCODE_WARNING,
+        "table {table} looks like a symmetrical many-to-many relation of Django, which needs a row for each direction: with a canonical pair, only one of two friends would see the friendship",
+        "Unless your queries read both columns, roll back, or remove the pair with SELECT community_core.drop_canonical_pair({table})" quoting table;
     columns_stay(table: &str, found: &str, columns: &str) ERRCODE_WARNING,
         "pairs of table {table} are put in order ({found}) and lose their direction, and its other columns do not swap: {columns}",
         "If a column depends on the direction, store the person's id in it first.";

@@ -25,8 +25,13 @@ pub fn create(table: pg_sys::Oid, pair: &CanonicalPair) {
     let [low, high] = [&pair.low, &pair.high].map(|name| quote_ident(name));
     let less = less(&table, &pair.low, &pair.high).unwrap_or("<".into());
     altering_tables(table.owner, &[table.oid], || {
+        let is_first_call = !store::has::<CanonicalPair>(table.oid) && !module_script::is_running();
+        // This precedes the error about pairs that are stored twice, whose hint would delete half of Django's rows.
+        if is_first_call {
+            existing_rows::warn_of_symmetry(&table, pair);
+        }
         existing_rows::inspect(&table, pair, &less);
-        if !store::has::<CanonicalPair>(table.oid) && !module_script::is_running() {
+        if is_first_call {
             existing_rows::warn_of_sides(&table, pair);
         }
         store::write(table.oid, pair);

@@ -106,6 +106,19 @@ pub fn warn_of_sides(table: &Table, pair: &CanonicalPair) {
     }
 }
 
+/// Warns of the table that Django creates for a `ManyToManyField("self")`. Django reads only one of its two columns.
+pub fn warn_of_symmetry(table: &Table, pair: &CanonicalPair) {
+    let are_djangos = |from: &str, to: &str| {
+        let rest = from.strip_prefix("from_");
+        rest.is_some() && rest == to.strip_prefix("to_")
+    };
+    if (are_djangos(&pair.low, &pair.high) || are_djangos(&pair.high, &pair.low))
+        && other_columns(table, pair) == ["id"]
+    {
+        errors::symmetrical_relation(&table.name.to_string()).report(PgLogLevel::WARNING);
+    }
+}
+
 /// Returns the columns that keep their value when a pair is turned.
 fn other_columns(table: &Table, pair: &CanonicalPair) -> Vec<String> {
     let mut all = columns::all(table.oid);
