@@ -199,6 +199,9 @@ errors! {
     unfit_type(table: &str, reason: &str) ERRCODE_FEATURE_NOT_SUPPORTED,
         "the changes of table {table} could no longer be recorded: {reason}",
         "Call community_core.stop_audit_changes({table}) first." quoting table;
+    history_restarts(table: &str) ERRCODE_WARNING,
+        "the primary key of audited table {table} has changed, so the history of each row starts again under its new key",
+        "Read the earlier entries with SELECT * FROM community_core.audit_feed({table})" quoting table;
     undated_key(table: &str, log: &str) ERRCODE_FEATURE_NOT_SUPPORTED,
         "cannot replace the primary key of {table}, because audit log {log} does not record when each entry was written",
         "ALTER TABLE {log} ADD happened_at timestamptz DEFAULT clock_timestamp()";

@@ -138,6 +138,7 @@ pub fn after(table: Oid) {
     }
     follow_recording(&relation, &found, &before, &now);
     now.note(table, &found, &before.description, &before.rewritten);
+    key::warn_of_new_history(&relation, &before.description.key, &now.key);
     let recorded = before.description.names();
     leaks::follow(&Table::existing(table), &before.identity, &recorded);
 }

@@ -43,6 +43,20 @@ pub fn remember(table: Oid, recording: &mut Recording, former: &[(i16, String)])
     }
 }
 
+/// Warns if the key has gained, lost or reordered columns, so that no earlier entry has the present key of its row. Another
+/// column in the place of one may be a copy, under which the history continues.
+pub fn warn_of_new_history(table: &PgRelation, former: &[(i16, String)], now: &[(i16, String)]) {
+    let is_reordered = former != now && former.iter().all(|column| now.contains(column));
+    if !former.is_empty()
+        && !now.is_empty()
+        && (former.len() != now.len() || is_reordered)
+        && !lookup::is_partition(table.oid())
+        && !partitions::is_empty(table.oid())
+    {
+        errors::history_restarts(&qualified_name(table)).report(pgrx::PgLogLevel::WARNING);
+    }
+}
+
 /// Refuses another key if an erasure could not find the entries under it, or not tell them from the older ones.
 pub fn require_erasable(table: &PgRelation, recording: &Recording) {
     let Some(Ok(log)) = super::log_of(table, recording).map(Log::look_up) else {
