@@ -45,6 +45,10 @@ BEGIN
             EXECUTE pg_catalog.format(
                 'GRANT EXECUTE ON ROUTINE %s TO anon, authenticated, service_role', routine);
         END IF;
+        -- Every role may call these too. One acts with the caller's privileges, and the other reads only its arguments.
+        IF (SELECT proname FROM pg_catalog.pg_proc WHERE oid = routine) IN ('undo_changes', 'json_changes') THEN
+            EXECUTE pg_catalog.format('GRANT EXECUTE ON ROUTINE %s TO PUBLIC, anon, authenticated, service_role', routine);
+        END IF;
     END LOOP;
     IF NOT EXISTS (SELECT FROM pg_catalog.pg_namespace n, pg_catalog.aclexplode(n.nspacl) g
                    WHERE n.nspname = '@extschema@' AND g.grantee = 'pg_database_owner'::regrole) THEN

@@ -1,38 +1,55 @@
--- The comments of the functions that take recorded changes back.
+-- The functions that undo audited changes, and the comparison of two JSON documents.
+
+-- The planner greatly overestimates a recursive query, and would compile this one for each call.
+CREATE FUNCTION json_changes(old jsonb, new jsonb) RETURNS TABLE (path text[], old_value jsonb, new_value jsonb)
+LANGUAGE sql IMMUTABLE PARALLEL SAFE ROWS 10 SET search_path = pg_catalog, pg_temp SET jit = off AS $$
+    WITH RECURSIVE difference (path, old_value, new_value, descends) AS (
+        SELECT '{}'::text[], $1, $2, jsonb_typeof($1) = 'object' AND jsonb_typeof($2) = 'object'
+        WHERE $1 IS DISTINCT FROM $2
+        UNION ALL
+        SELECT d.path || member.key, member.old_value, member.new_value,
+               jsonb_typeof(member.old_value) = 'object' AND jsonb_typeof(member.new_value) = 'object' AND cardinality(d.path) + 1 < 32
+        FROM difference d, LATERAL (
+            SELECT key, o.value, n.value FROM jsonb_each(d.old_value) o FULL JOIN jsonb_each(d.new_value) n USING (key)
+            OFFSET 0) AS member (key, old_value, new_value)
+        WHERE d.descends AND member.old_value IS DISTINCT FROM member.new_value)
+    SELECT d.path, d.old_value, d.new_value FROM difference d WHERE d.descends IS NOT TRUE ORDER BY d.path
+$$;
 
 COMMENT ON FUNCTION undo_transaction(regclass, text) IS
-$$Undoes what one transaction did to the tables that are recorded in the same log.
+$$Undoes the changes that one transaction made to the tables of an audit log.
 
-It applies the net change of each row in reverse, with the caller's rights and under row security, and changes everything or
-nothing. Its writes are recorded, so an undo can be undone. Their context is `undo of entry <entry>`, unless the session has
-set one. To preview an undo, roll it back.
+It reverts the net change of each row, with the caller's privileges and under row-level security, and changes everything or
+nothing. Its writes are audited, so an undo can be undone. Their context is `undo of entry <entry>`, unless the session has
+set one. To preview an undo, roll it back. If later changes conflict with it, the error lists them, and `undo_changes` can
+undo the rest.
 
-The database computes rollups and generated columns again, and identity keys return as they were. Bookkeeping columns, such
-as `updated_at` and `lock_version`, refuse nothing. In a restored row, a column that was added since gets the value that its
-migration gave to the other rows. The rows of an erased person who is gone are left out, with the rows that refer to them.
+Rollups and generated columns are recomputed, and identity keys get their former values. Bookkeeping columns, such as
+`updated_at` and `lock_version`, never cause a conflict. In a restored row, a column that was added since gets the value that
+its migration gave to the other rows. The rows of a deleted and erased person are excluded, as are the rows that reference them.
 
-Warnings count those rows. They also name each column that may not return exactly, each unrecorded table that refers to a
-restored row, the excluded secrets that updated rows keep, and each other log with entries of the transaction.
+A warning counts the excluded rows. Other warnings report columns that may not be restored exactly, unaudited tables that
+reference a restored row, secrets that remain unchanged in updated rows, and other logs with entries of the transaction.
 
 Arguments:
-- target: A recorded table. The caller needs SELECT on its log, and the rights for each write on each table.
+- target: An audited table. The caller needs SELECT on its log, and the privileges for each write on each table.
 - entry: An `entry` of `audit_history` or `audit_feed` for this table. It is not the key of a row.
 
 Returns: One row for each row that it wrote: the `table_name`, the `key`, and the `operation` that it applied. A table without
-a primary key has a NULL `key`. If the running transaction has undone this transaction already, there are no rows.
+a primary key has a NULL `key`. If the current transaction has already undone this transaction, there are no rows.
 
 Errors:
 - 22004: A required argument is NULL.
-- 22023: The table is not recorded, or has no such entry.
-- 23502: A deleted row has no value for a NOT NULL column. The error of any other constraint passes unchanged.
-- 42501: The caller lacks a right, or row security hides an entry or a row of the transaction.
+- 22023: The table is not audited, or has no such entry.
+- 23502: A deleted row has no value for a NOT NULL column. Any other constraint raises its usual error.
+- 42501: The caller lacks a privilege, or row-level security hides an entry or a row of the transaction.
 - 54000: The undo would need more than 4 GB of memory.
-- 55000: A column that it would write has changed since, a primary key is taken, a row that it would delete has gained
-  rows that refer to it, or a trigger changed what it wrote. A person would consent to a benchmark or say yes in a mutual
-  choice again. The entry was erased, or a needed value was erased, cut, converted or stored as a hash. A gap or a TRUNCATE lies in
-  between. The transaction dropped a column, changed a GENERATED ALWAYS key, inserted into a table of people, wrote a table of
-  a module, or inserted or updated a row without a primary key. The log lacks `transaction_id`. A `json[]` or `jsonb[]` that it
-  would write has an array as an element.
+- 55000: A column to write has changed since, a primary key is in use, newer rows reference a row to delete, or a trigger
+  changed a written value. The undo would restore a consent to a benchmark, or a yes in a mutual choice. The entry was erased,
+  or a required value was erased, pruned or stored as a hash, or its column was converted or replaced. The table was truncated
+  or had unaudited changes since. The transaction dropped a column, changed a GENERATED ALWAYS key, inserted into a table of
+  people, wrote a table of a module, or inserted or updated a row without a primary key. The log lacks `transaction_id`. A
+  `json[]` or `jsonb[]` to write has an array as an element.
 
 Example:
 BEGIN;
@@ -42,41 +59,100 @@ SELECT * FROM community_core.undo_transaction('customers',
     (SELECT entry FROM community_core.audit_history('customers', '42') WHERE operation = 'DELETE'));
 $$;
 
-COMMENT ON FUNCTION restore_row(regclass, text, text, jsonb, boolean) IS
-$$Puts one row back to the version of an entry, whatever happened to it since.
+COMMENT ON FUNCTION undo_changes(regclass, text, text, text[], text[]) IS
+$$Undoes a transaction or a whole request, and can keep later values in the columns and tables that you specify.
 
-It updates the live row or inserts a missing one, with the caller's rights and under row security, and writes no other row.
-The write is recorded with the context `restore of entry <entry>`, unless the session has set one. Without `overrides`, a row
-that has this version already is not written.
-
-A column that is excluded, was added since, or has only a hash in the log keeps its live value. A missing row fills such a
-column as in `undo_transaction`, and needs an override for a hash. A time such as `updated_at` becomes the present, and
-`lock_version` rises by one. The database computes rollups and generated columns again. Any other column that a
-migration has converted since needs an override.
-
-It warns of a version that was never committed, of the excluded secrets that a live row keeps, and of a deleted row that
-returns although the triggers were disabled for a while.
+It follows the rules of `undo_transaction`. The DETAIL of a conflict lists all conflicts of that transaction. Its last line is
+`Arguments for undo_changes: ` and a JSON object with the arrays `keep_later` and `skip` that resolve them. A total that keeps its
+later value does not reflect the undo, so recount it.
 
 Arguments:
-- target: A recorded table with a primary key. The caller needs SELECT on its log, and the rights for the write.
+- target: An audited table. With `context`, it can be any table of the log, or the log itself.
+- entry: An `entry` of `audit_history` or `audit_feed` for this table. Pass either `entry` or `context`.
+- context: A value of `community_core.audit_context`. Its transactions are undone in all tables of the log, newest first. The
+  writes get the context `undo of context <context>`, unless the session has set one.
+- keep_later: Columns as `table.column`, without quotes. If one of them has changed since in a row, or its former value references
+  a deleted row, none of them is updated in that row. In a restored row, a nullable foreign key to a deleted row becomes NULL,
+  unless it has ON DELETE CASCADE or a legal hold defers erasures. A row that was edited since is never deleted.
+- skip: Tables whose entries are ignored, without quotes. They need not be audited any more.
+
+Returns: The columns of `undo_transaction`, and in `kept` the columns that did not get their logged values. `operation` is NULL
+if nothing was left to write in the row. A row appears once for each transaction that changed it.
+
+Errors:
+- 22001: An argument is too long.
+- 22004: `target`, `keep_later`, `skip` or one of their elements is NULL.
+- 22023: The call has both `entry` and `context`, or neither. The context is empty or unknown. `keep_later` contains a column of
+  a primary key.
+- 23503: A row would reference a deleted row.
+- 42501: Row-level security hides some entries of the context.
+- 42703: A column in `keep_later` is unknown.
+- 42P01: A table in `skip` is unknown.
+- 55000: The context shares a transaction with another context, or a table of the log records no context. The errors of
+  `undo_transaction` apply too.
+
+Example:
+SET community_core.audit_context = 'request 5f2c';
+BEGIN;
+DELETE FROM customers WHERE id = 42;
+COMMIT;
+RESET community_core.audit_context;
+SELECT * FROM community_core.undo_changes('customers', context => 'request 5f2c');
+$$;
+
+COMMENT ON FUNCTION json_changes(jsonb, jsonb) IS
+$$Lists the differences between two JSON documents, such as the old and the new value of a column.
+
+It descends only where both values are objects, and at most 32 keys deep. All other values, including arrays, are compared
+as a whole with the `=` operator of `jsonb`.
+
+Arguments:
+- old, new: The documents. NULL means that the document is missing.
+
+Returns: One row for each difference, ordered by `path`, which is empty for the document itself. A missing `old_value` or
+`new_value` is SQL NULL, which differs from JSON's null.
+
+Errors: None.
+
+Example:
+SELECT * FROM community_core.json_changes('{"seo": {"title": "Lamp", "index": true}}', '{"seo": {"title": "Desk lamp", "index": true}}');
+$$;
+
+COMMENT ON FUNCTION restore_row(regclass, text, text, jsonb, boolean) IS
+$$Restores one row to the version of an entry, and overwrites any later changes.
+
+It updates the existing row or inserts a deleted one, with the caller's privileges and under row-level security, and writes no
+other row. The write is audited with the context `restore of entry <entry>`, unless the session has set one. Without
+`overrides`, a row that already has this version is not written.
+
+A column keeps its current value if it is excluded, was added since, or has only a hash in the log. In a deleted row, such a
+column is filled as in `undo_transaction`, and a hash requires an override. A timestamp such as `updated_at` gets the current
+time, and `lock_version` increases by one. Rollups and generated columns are recomputed. Any other column that a migration has
+converted or replaced since requires an override.
+
+It warns if the version was never committed, if excluded secrets remain unchanged in an existing row, and if it restores a
+deleted row although the audit triggers were disabled for a while.
+
+Arguments:
+- target: An audited table with a primary key. The caller needs SELECT on its log, and the privileges for the write.
 - key: The row's primary key as text, or a JSON array for a key of several columns.
 - entry: An `entry` of `audit_history` or `audit_feed` for this row.
-- overrides: An object from column names to values, which supply or replace those of the version.
-- before: True means the row as the entry found it, and false as the entry left it. The entry of a DELETE gives the deleted
-  row in both cases.
+- overrides: An object that maps column names to values, which supply or replace those of the version.
+- before: True restores the row as it was before the entry's change, and false as it was afterwards. The entry of a DELETE
+  restores the deleted row in both cases.
 
-Returns: The row, with the recorded columns that the caller may read.
+Returns: The row, with the audited columns that the caller may read.
 
 Errors:
 - 22001: The text of `overrides` has more than 16 MB.
 - 22004: An argument is NULL.
-- 22023: The table is not recorded, the key is invalid, the entry is not of this row, or the row did not exist `before` it.
-  `overrides` is no object, or names a column of the key or one that the database computes.
-- 23502: A missing row has no value for a NOT NULL column. The error of any other constraint passes unchanged.
-- 42501: The caller lacks a right, or row security hides the row or one of its entries.
-- 42703: `overrides` names an unknown column.
-- 55000: The version was erased, lies before a gap, or lacks a needed value. A trigger changed what was written. A person would
-  consent to a benchmark or say yes in a mutual choice again. The table belongs to a module.
+- 22023: The table is not audited, the key is invalid, the entry belongs to another row, or the row did not exist `before` it.
+  `overrides` is not an object, or specifies a column of the key or one that the database computes.
+- 23502: A deleted row has no value for a NOT NULL column. Any other constraint raises its usual error.
+- 42501: The caller lacks a privilege, or row-level security hides the row or one of its entries.
+- 42703: `overrides` specifies an unknown column.
+- 55000: The version was erased, precedes unaudited changes, or lacks a required value. A trigger changed a written value. The
+  call would restore a consent to a benchmark, or a yes in a mutual choice. The table belongs to a module.
 
 Example:
 SELECT community_core.restore_row('customers', '42',

@@ -17,16 +17,17 @@ use crate::attachment::daily::DailyCheck;
 use crate::attachment::kind::{Engine, Kind};
 use crate::attachment::table::Table;
 use crate::attachment::{lost, remembered};
-use crate::error::required;
+use crate::error::{self, required};
 use crate::pg::arguments::{Appended, Document, Regclass, Texts};
 use crate::pg::catalog::lookup::Name;
-use crate::pg::limited::{MB, Short};
+use crate::pg::limited::{MB, NameList, Short};
 use crate::pg::rows::changed_rows::Side;
 use crate::pg::rows::jsonb_argument::JsonbArgument;
 use crate::pg::rows::jsonb_text::JsonbText;
 use audit::recording::leaks;
 use audit::recording::setup::{self, RecordingRequest};
 use audit::tables::selection::TablesRequest;
+use audit::undo::call::{MissingParents, UndoRequest, UndoSelection, undo};
 use audit::undo::restore::{self, RestoreRequest};
 use person::map::link::Link;
 use person::spec::Role;
@@ -163,11 +164,50 @@ fn undo_transaction(
     (
         name!(table_name, String),
         name!(key, Option<String>),
-        name!(operation, &'static str),
+        name!(operation, Option<&'static str>),
     ),
 > {
     let (target, entry) = (required(target, "target"), required(entry, "entry"));
-    TableIterator::new(audit::undo::undo(target.oid(), &entry, &all()))
+    let request = UndoRequest {
+        target: target.oid(),
+        selection: UndoSelection::Entry(&entry),
+        keep_later: &[],
+        skip: &[],
+        missing_parents: MissingParents::LeaveToConstraint,
+    };
+    let rows = undo(&request, &all()).into_iter();
+    TableIterator::new(rows.map(|row| (row.table, row.key, row.operation)))
+}
+
+#[pg_extern]
+fn undo_changes(
+    target: Option<Regclass>,
+    entry: default!(Option<Short>, "NULL"),
+    context: default!(Option<Short>, "NULL"),
+    keep_later: default!(Option<NameList>, "'{}'"),
+    skip: default!(Option<NameList>, "'{}'"),
+) -> TableIterator<
+    'static,
+    (
+        name!(table_name, String),
+        name!(key, Option<String>),
+        name!(operation, Option<&'static str>),
+        name!(kept, Vec<String>),
+    ),
+> {
+    let request = UndoRequest {
+        target: required(target, "target").oid(),
+        selection: match (&entry, &context) {
+            (Some(entry), None) => UndoSelection::Entry(entry),
+            (None, Some(context)) if !context.is_empty() => UndoSelection::Context(context),
+            _ => error::raise(error::undo::entry_or_context()),
+        },
+        keep_later: &required(keep_later, "keep_later").0,
+        skip: &required(skip, "skip").0,
+        missing_parents: MissingParents::Report,
+    };
+    let rows = undo(&request, &all()).into_iter();
+    TableIterator::new(rows.map(|row| (row.table, row.key, row.operation, row.kept)))
 }
 
 #[pg_extern]

@@ -1,6 +1,42 @@
-//! Errors and warnings of `undo_transaction` and `restore_row`.
+//! Errors and warnings of `undo_transaction`, `undo_changes` and `restore_row`.
+
+pub const UNRECORDED: &str = "the log no longer records it";
+
+/// Replaces the hint of an error that lists the conflicts of an undo.
+pub const CONFLICT_HINT: &str = "To undo the rest, call community_core.undo_changes with the columns that may keep their later values in keep_later, \
+    and the tables to leave unchanged in skip. Otherwise undo the later transactions first, or overwrite a row with community_core.restore_row.";
 
 errors! {
+    entry_or_context() ERRCODE_INVALID_PARAMETER_VALUE,
+        "undo_changes requires either an entry or a context that is not empty, but not both",
+        "Pass entry to undo one transaction, or context to undo a request.";
+    unknown_context(log: &str, context: &str) ERRCODE_INVALID_PARAMETER_VALUE,
+        "audit log {log} has no changes with context \"{context}\"",
+        "Pass a value of the column context of community_core.audit_feed.";
+    unmapped_context(log: &str, table: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+        "cannot undo a context in audit log {log}: table {table} records no context, or records it in a different column",
+        "Undo each transaction by passing one of its entries.";
+    shared_transaction(context: &str, other: &str, entry: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+        "cannot undo context \"{context}\": it shares a transaction with context \"{other}\"",
+        "To undo that whole transaction, pass entry => {entry} and the table of this entry." quoting entry;
+    erased_context(context: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+        "cannot undo context \"{context}\": its values were erased from the log",
+        "An erasure cannot be undone. Enter the data again if you still need it.";
+    unknown_skip(item: &str) ERRCODE_UNDEFINED_TABLE,
+        "table \"{item}\" in argument \"skip\" is unknown or ambiguous",
+        "Write the table's present name without quotes. Write schema.table if the log has several tables of that name.";
+    unknown_kept_column(item: &str) ERRCODE_UNDEFINED_COLUMN,
+        "column \"{item}\" in argument \"keep_later\" is unknown or ambiguous",
+        "Write table.column with the present names and without quotes, as in '{{boards.topic_count}}'.";
+    kept_key(item: &str) ERRCODE_INVALID_PARAMETER_VALUE,
+        "column \"{item}\" in argument \"keep_later\" is part of the primary key",
+        "Remove this column from keep_later.";
+    missing_parent(action: &str, reason: &str) ERRCODE_FOREIGN_KEY_VIOLATION,
+        "cannot {action}: {reason}",
+        "Restore the referenced row first.";
+    key_cleared(table: &str, column: &str) ERRCODE_WARNING,
+        "column \"{column}\" is NULL in restored rows of {table} because the referenced row is gone, but values copied from that row, such as a name, were restored",
+        "If the restored rows contain a deleted person's name, remove it with an UPDATE.";
     no_entry(log: &str, entry: &str, table: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "audit log {log} has no entry \"{entry}\" about table {table}",
         "Pass a value of the column entry of community_core.audit_history for this table, not the key of a row.";
@@ -27,13 +63,13 @@ errors! {
         "Read the transaction's entries in the log, and write the values that should return. community_core.restore_row puts the rows of its other tables back.";
     refused_table(table: &str, reason: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "cannot undo the changes of table {table}: {reason}",
-        "Put single rows of recorded tables with a primary key back with community_core.restore_row.";
+        "Put single rows of recorded tables with a primary key back with community_core.restore_row. To undo only the other tables, pass this one in the argument skip of community_core.undo_changes.";
     dropped_key(table: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "cannot put rows of {table} back while its primary key is dropped",
         "Add the primary key again.";
     changed_row(action: &str, reason: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "cannot {action}: {reason}",
-        "Undo any later transaction first, or overwrite the row with one of its versions by community_core.restore_row. If the table is a queue or a cache, the argument skip of community_core.audit_tables keeps it from blocking the undo of later requests.";
+        "Undo any later transaction first, or overwrite the row with one of its versions by community_core.restore_row.";
     referred_row(action: &str, reason: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "cannot {action}: {reason}",
         "Delete or change these rows first, or undo the transaction that wrote them.";

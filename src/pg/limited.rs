@@ -31,6 +31,9 @@ pub struct Start<const CHARACTERS: usize>(String);
 /// The elements of a `text[]` of at most 4 MB and 10,000 elements, without the NULLs.
 pub struct List(pub Vec<String>);
 
+/// A [`List`] in which a NULL raises 22004.
+pub struct NameList(pub Vec<String>);
+
 /// # Safety
 /// `datum` is of a type with variable length.
 unsafe fn size(datum: pg_sys::Datum) -> usize {
@@ -105,6 +108,26 @@ impl FromDatum for List {
     }
 }
 
+impl FromDatum for NameList {
+    unsafe fn from_polymorphic_datum(
+        datum: pg_sys::Datum,
+        is_null: bool,
+        _type: pg_sys::Oid,
+    ) -> Option<NameList> {
+        // SAFETY: the datum is a text[], and is read as in `List`, which checks its size first.
+        let (List(names), array) = unsafe {
+            (
+                List::from_datum(datum, is_null)?,
+                Array::<&[u8]>::from_datum(datum, false)?,
+            )
+        };
+        if names.len() < array.len() {
+            error::raise(error::null_element());
+        }
+        Some(NameList(names))
+    }
+}
+
 macro_rules! argument {
     ($type:ident $(<$limit:ident>)?, $sql:literal) => {
         // SAFETY: the argument's SQL type is what `from_polymorphic_datum` reads.
@@ -136,6 +159,7 @@ macro_rules! argument {
 argument!(Text<BYTES>, "text");
 argument!(Start<CHARACTERS>, "text");
 argument!(List, "text[]");
+argument!(NameList, "text[]");
 
 /// Raises a pending cancel, or 53200 unless `bytes` of memory can be had. Long loops call this before they allocate more.
 pub fn require_room(bytes: usize) {

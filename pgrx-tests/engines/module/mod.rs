@@ -73,9 +73,10 @@ mod tests {
                      AND NOT 'internal'::regtype = ANY (p.proargtypes))
                     -- Indexes call search_vector as any role that writes a row. A benchmark's readers check SELECT on its view.
                     OR has_function_privilege('public', p.oid, 'EXECUTE') <> (p.proname IN (
-                        'search_vector', 'benchmark', 'benchmark_coverage', 'benchmark_shares',
+                        'search_vector', 'benchmark', 'benchmark_coverage', 'benchmark_shares', 'json_changes',
                         -- These act with the caller's rights on log and table.
-                        'audit_history', 'audit_feed', 'audit_row_at', 'audit_table_at', 'verify_recording', 'undo_transaction', 'restore_row')))",
+                        'audit_history', 'audit_feed', 'audit_row_at', 'audit_table_at', 'verify_recording', 'undo_transaction', 'restore_row',
+                        'undo_changes')))",
         );
         assert_eq!(silent, Ok(None));
     }

@@ -34,6 +34,7 @@ pub struct ForeignKey {
     pub always_holds: bool,
     /// The key is INITIALLY DEFERRED, or is not enforced at all.
     pub is_deferred: bool,
+    pub is_enforced: bool,
     /// The last column is a PERIOD, which the referenced rows cover and need not equal.
     pub is_temporal: bool,
     pub on_delete: KeyAction,
@@ -86,6 +87,7 @@ impl ForeignKey {
                 always_holds: row.get::<bool>("convalidated")?
                     && !row.get::<bool>("condeferrable")?,
                 is_deferred: row.get::<bool>("condeferred")? || !is_enforced,
+                is_enforced,
                 is_temporal: row.get("conperiod").unwrap_or(false),
                 on_delete: action("confdeltype"),
                 on_update: action("confupdtype"),

@@ -4,6 +4,7 @@
 
 use super::bookkeeping::{self, Stamps};
 use super::column::Bookkeeping;
+use super::conflicts::{Conflicts, Resolution};
 use super::constraints::TargetLink;
 use super::packed_row::PackedRow;
 use super::target::{Purpose, UndoTarget, equal};
@@ -80,27 +81,30 @@ pub fn is_missing_touch(target: &UndoTarget, write: &UndoWrite) -> bool {
             .all(|name| target.columns[name].is_stamp())
 }
 
-/// Refuses a locked row that has changed since. A bookkeeping column that has changed moves on instead.
-pub fn require_unchanged(target: &UndoTarget, writes: &mut [UndoWrite]) {
+/// Finds the locked rows that have changed since. A bookkeeping column that has changed moves on instead.
+pub fn find_changes(target: &UndoTarget, writes: &mut [UndoWrite], conflicts: &mut Conflicts) {
     let mut stamps = Stamps::default();
     for write in writes.iter_mut() {
         pgrx::check_for_interrupts!();
         if write.is_missing() {
-            target.refuse(
+            let reason = "it was deleted since, or has another key";
+            conflicts.add(
                 errors::changed_row,
+                target,
                 &write.expected,
-                "it was deleted since, or has another key",
+                reason,
+                Resolution::Skip,
             );
-        }
-        match write.operation {
-            Operation::Insert => renew_converted(target, write, &mut stamps),
-            _ => compare(target, write, &mut stamps),
+        } else if write.operation != Operation::Insert {
+            compare(target, write, &mut stamps, conflicts);
+        } else if conflicts.is_empty() {
+            renew_converted(target, write, &mut stamps);
         }
     }
     if !target.key.is_empty() {
-        require_free_keys(target, writes);
+        find_taken_keys(target, writes, conflicts);
     }
-    probe_deleted(target, writes);
+    probe_doubtful(target, writes, Operation::Delete, conflicts);
 }
 
 /// Refuses to insert a value from before its column was converted. A bookkeeping time becomes the present instead.
@@ -115,7 +119,12 @@ fn renew_converted(target: &UndoTarget, write: &mut UndoWrite, stamps: &mut Stam
     }
 }
 
-fn compare(target: &UndoTarget, write: &mut UndoWrite, stamps: &mut Stamps) {
+fn compare(
+    target: &UndoTarget,
+    write: &mut UndoWrite,
+    stamps: &mut Stamps,
+    conflicts: &mut Conflicts,
+) {
     for (name, value) in write.expected.iter() {
         let column = &target.columns[name];
         let live = write.live.get(name);
@@ -124,8 +133,15 @@ fn compare(target: &UndoTarget, write: &mut UndoWrite, stamps: &mut Stamps) {
             continue;
         }
         let next = match column.bookkeeping {
-            None if is_comparable && target.has_value(&write.live, name, value) => continue,
-            None => refuse_later_change(target, write, name),
+            None => {
+                // `has_value` runs a query, and a million rows may have the same conflict.
+                let (reason, resolution) = later_change(write, name);
+                let is_listed = conflicts.is_full(&target.table.name, &reason, &resolution);
+                if !(is_listed || is_comparable && target.has_value(&write.live, name, value)) {
+                    add_later_change(target, write, name, conflicts);
+                }
+                continue;
+            }
             Some(Bookkeeping::SaveTime | Bookkeeping::LockVersion) => {
                 Some(stamps.next(column, live))
             }
@@ -141,15 +157,34 @@ fn compare(target: &UndoTarget, write: &mut UndoWrite, stamps: &mut Stamps) {
     }
 }
 
-fn refuse_later_change(target: &UndoTarget, write: &UndoWrite, column: &str) -> ! {
-    if write.operation == Operation::Update {
+/// Returns the reason and the resolution of a changed column. `keep_later` never lets an undo delete an edited row.
+fn later_change(write: &UndoWrite, column: &str) -> (String, Resolution) {
+    let resolution = if write.operation == Operation::Update {
+        Resolution::KeepLater(vec![column.to_owned()])
+    } else {
+        Resolution::Skip
+    };
+    (format!("column \"{column}\" has changed since"), resolution)
+}
+
+fn add_later_change(
+    target: &UndoTarget,
+    write: &UndoWrite,
+    column: &str,
+    conflicts: &mut Conflicts,
+) {
+    if write.operation != Operation::Update || !target.is_converted(column) {
+        let (reason, resolution) = later_change(write, column);
+        conflicts.add(
+            errors::changed_row,
+            target,
+            &write.expected,
+            &reason,
+            resolution,
+        );
+    } else if conflicts.is_empty() {
         target.refuse_if_converted(write.row(), column);
     }
-    target.refuse(
-        errors::changed_row,
-        &write.expected,
-        &format!("column \"{column}\" has changed since"),
-    )
 }
 
 /// Refuses to insert a row that lacks a required value, unless a trigger may supply it. PostgreSQL's own error has no hint.
@@ -169,7 +204,7 @@ pub fn require_values(target: &UndoTarget, writes: &[UndoWrite]) {
     }
 }
 
-fn require_free_keys(target: &UndoTarget, writes: &[UndoWrite]) {
+fn find_taken_keys(target: &UndoTarget, writes: &[UndoWrite], conflicts: &mut Conflicts) {
     let moving = |except| {
         writes
             .iter()
@@ -181,19 +216,27 @@ fn require_free_keys(target: &UndoTarget, writes: &[UndoWrite]) {
     let keys: Vec<_> = moving(Operation::Delete)
         .map(|write| &write.wanted)
         .collect();
-    let mut holders = target.rows(&keys, &target.key, "").into_iter().flatten();
-    if let Some(holder) = holders.find(|holder| !freed.contains(holder)) {
-        target.refuse(errors::changed_row, &holder, "its key is taken");
+    let holders = target.rows(&keys, &target.key, "").into_iter().flatten();
+    for holder in holders.filter(|holder| !freed.contains(holder)) {
+        conflicts.add(
+            errors::changed_row,
+            target,
+            &holder,
+            "its key is taken",
+            Resolution::Skip,
+        );
     }
 }
 
-/// A DELETE does not show whether a trigger sets a column. An UPDATE that is rolled back does.
-fn probe_deleted(target: &UndoTarget, writes: &[UndoWrite]) {
+/// Finds out whether a trigger sets the doubtful columns of one operation's writes, by an UPDATE that is rolled back.
+pub fn probe_doubtful(
+    target: &UndoTarget,
+    writes: &[UndoWrite],
+    operation: Operation,
+    conflicts: &mut Conflicts,
+) {
     let mut by_column = BTreeMap::<&String, Vec<&UndoWrite>>::new();
-    for write in writes
-        .iter()
-        .filter(|write| write.operation == Operation::Delete)
-    {
+    for write in writes.iter().filter(|write| write.operation == operation) {
         for name in &write.doubtful {
             by_column.entry(name).or_default().push(write);
         }
@@ -201,14 +244,19 @@ fn probe_deleted(target: &UndoTarget, writes: &[UndoWrite]) {
     for (name, writes) in by_column {
         let rows: Vec<_> = writes.iter().map(|write| &write.expected).collect();
         let found = bookkeeping::probe(target, &rows, std::slice::from_ref(name), name);
-        if let Some(place) = found.iter().position(|is_set| !is_set) {
-            refuse_later_change(target, writes[place], name);
+        for (write, _) in writes.iter().zip(found).filter(|(_, is_set)| !is_set) {
+            add_later_change(target, write, name, conflicts);
         }
     }
 }
 
-/// Refuses to remove a row, or to reset its children, while a row refers to it that the undo does not move away.
-pub fn require_no_new_children(key: &TargetLink, targets: &[UndoTarget], writes: &[UndoWrite]) {
+/// Finds a row that the undo would remove, or whose children it would reset, although a later row references it.
+pub fn find_new_children(
+    key: &TargetLink,
+    targets: &[UndoTarget],
+    writes: &[UndoWrite],
+    conflicts: &mut Conflicts,
+) {
     let (Some(place), Some(child)) = (key.parent_target, Table::of(key.constraint.table)) else {
         return;
     };
@@ -284,16 +332,18 @@ pub fn require_no_new_children(key: &TargetLink, targets: &[UndoTarget], writes:
             })
         });
     if let Some(write) = referred {
-        parent.refuse(
+        conflicts.add(
             errors::referred_row,
+            parent,
             &write.expected,
             &format!("it has gained rows of {} that refer to it", child.name),
+            Resolution::Skip,
         );
     }
 }
 
 /// Refuses a row that is not as the undo wrote it. Bookkeeping passes, and so does an excluded column, which a trigger may hash.
-pub fn read_back(target: &UndoTarget, writes: &[UndoWrite]) {
+pub fn read_back(target: &UndoTarget, writes: &[UndoWrite], conflicts: &mut Conflicts) {
     let mut columns = BTreeSet::from_iter(&target.key);
     columns.extend(writes.iter().flat_map(|write| write.columns.iter()));
     let columns: Vec<_> = columns.into_iter().cloned().collect();
@@ -375,12 +425,13 @@ pub fn read_back(target: &UndoTarget, writes: &[UndoWrite]) {
             .into_iter()
             .zip(bookkeeping::is_set_by_trigger(target, &rows, name))
         {
-            match is_set {
-                true => (),
-                false if write.doubtful.iter().any(|doubtful| doubtful == name) => {
-                    refuse_later_change(target, write, name)
-                }
-                false => refuse(write, &other_value(name)),
+            if is_set {
+                continue;
+            }
+            if write.doubtful.iter().any(|doubtful| doubtful == name) {
+                add_later_change(target, write, name, conflicts);
+            } else if conflicts.is_empty() {
+                refuse(write, &other_value(name));
             }
         }
     }

@@ -13,9 +13,10 @@ use crate::pg::catalog;
 use crate::pg::context::with_settings;
 use crate::pg::limited::{MB, require_room};
 use crate::pg::statement::each_row;
+use crate::pg::utf8::Utf8;
 use crate::text::holes;
 use pgrx::datum::DatumWithOid;
-use std::collections::HashSet;
+use std::collections::{HashMap, HashSet};
 
 pub type UndoEntry = Entry<PackedRow>;
 
@@ -59,6 +60,11 @@ SELECT <facts>, r.before, r.after FROM ONLY <log> l <join_rows> WHERE <is_of_tra
 
 const COUNT: &str = "SELECT pg_catalog.count(*) FROM ONLY <log> l WHERE <is_of_transaction>";
 
+/// The test of the length lets the planner use the log's partial index.
+const OF_CONTEXT: &str = "
+FROM ONLY <log> l WHERE <context>::pg_catalog.text <is> $1
+  AND pg_catalog.octet_length(<context>::pg_catalog.text) OPERATOR(pg_catalog.<=) pg_catalog.octet_length($1)";
+
 const LATER_CHANGE_OF_KEY: &str = "
 SELECT true FROM ONLY <log> l
 WHERE <key> <is> $1 AND <table>::pg_catalog.text <is> $2 AND NOT <operation>::pg_catalog.text <is> 'INSERT'
@@ -78,7 +84,8 @@ const DELETIONS: &str = "
 SELECT <facts>, <old>, <new> FROM ONLY <log> l WHERE <key> = ANY ($1) AND <operation>::text = 'DELETE' ORDER BY <order>";
 
 const OF_ROWS: &str = "
-SELECT <facts>, r.before, r.after FROM ONLY <log> l <join_rows> WHERE (<key> = ANY ($1) OR <lacks_key>) AND ";
+SELECT <facts>, r.before, r.after FROM ONLY <log> l <join_rows>
+WHERE (<key> = ANY ($1) OR <lacks_key>) AND (greatest(<happened_at>, <time>) >= $2) IS NOT FALSE AND ";
 
 const HAS_TRANSACTION: &str = "
 SELECT true FROM ONLY <log> l WHERE <time> = $1 AND coalesce(<transaction>::text = $2, true) LIMIT 1";
@@ -145,24 +152,57 @@ pub fn may_be_meant_as_key(layout: &EntryLayout, named: &UndoEntry, all: &[UndoE
 
 /// Returns the entries of the named entry's transaction. Raises 42501 if row security hides one.
 pub fn of_transaction(layout: &EntryLayout, entry: &str) -> Vec<UndoEntry> {
-    let log = &layout.log;
     let arguments = [DatumWithOid::from(entry)];
-    if catalog::is_filtered(log.table) {
-        let count = sql(layout, COUNT);
-        let mut visible = 0;
-        each_row(&count, &arguments, |row| visible = row.value(1));
-        let count_all = || catalog::values::<i64>(&count, &arguments);
-        if log.owner_switch().run(count_all) != [visible] {
-            error::raise(errors::hidden_entries(&log.name(), "transaction"));
-        }
-    }
+    require_visible(layout, COUNT, &arguments, "transaction");
     let mut entries = with_settings(&[(c"jit", "off")], || {
         require_memory(layout, entry);
         read(layout, OF_TRANSACTION, &arguments)
     });
-    // Other words are those of entries that the application writes itself.
-    entries.retain(|one| one.origin.word.as_deref() == Some(one.operation.name()));
+    entries.retain(is_change);
     entries
+}
+
+/// Entries with another word for their operation are those that the application writes itself.
+fn is_change(entry: &UndoEntry) -> bool {
+    entry.origin.word.as_deref() == Some(entry.operation.name())
+}
+
+/// Returns the id of the last entry of each of a context's transactions, newest first. Of two transactions that changed one
+/// row, the second had to wait for the commit of the first, so it has the later last entry.
+pub fn of_context(layout: &EntryLayout, context: &str) -> Vec<String> {
+    let arguments = [DatumWithOid::from(Utf8(context.to_owned()))];
+    let query = format!("SELECT <facts>, NULL, NULL {OF_CONTEXT} ORDER BY <order>");
+    let mut latest = HashMap::new();
+    let mut position = 0_usize;
+    each_row(&sql(layout, &query), &arguments, |row| {
+        let entry = Entry::read(layout, row, PackedRow::parse);
+        position += 1;
+        if is_change(&entry) {
+            latest.insert(TransactionName::of(&entry.origin), (position, entry.id));
+        }
+    });
+    if latest.is_empty() {
+        error::raise(errors::unknown_context(&layout.log.name(), context));
+    }
+    let count = format!("SELECT pg_catalog.count(*) {OF_CONTEXT}");
+    require_visible(layout, &count, &arguments, "context");
+    let mut latest: Vec<_> = latest.into_values().collect();
+    latest.sort();
+    latest.into_iter().rev().map(|(_, id)| id).collect()
+}
+
+/// Raises 42501 if the caller counts fewer entries than the log's owner.
+fn require_visible(layout: &EntryLayout, count: &str, arguments: &[DatumWithOid], subject: &str) {
+    let log = &layout.log;
+    if catalog::is_filtered(log.table) {
+        let count = sql(layout, count);
+        let mut visible = 0;
+        each_row(&count, arguments, |row| visible = row.value(1));
+        let count_all = || catalog::values::<i64>(&count, arguments);
+        if log.owner_switch().run(count_all) != [visible] {
+            error::raise(errors::hidden_entries(&log.name(), subject));
+        }
+    }
 }
 
 /// Raises 54000 for a transaction that is too large, before any of it is in memory.
@@ -207,12 +247,13 @@ pub fn each_of_rows(
     layout: &EntryLayout,
     table: &ListedTable,
     keys: &HashSet<String>,
+    since: Option<i64>,
     take: &mut dyn FnMut(UndoEntry),
 ) {
     let sql = layout.sql(OF_ROWS) + &layout.is_named(&table.aliases);
     let keys: Vec<_> = keys.iter().cloned().collect();
     layout.log.owner_switch().run(|| {
-        each_row(&sql, &[keys.into()], |row| {
+        each_row(&sql, &[keys.into(), timestamp(since).into()], |row| {
             let entry = Entry::read(layout, row, PackedRow::parse);
             if entry.origin.among(&table.aliases).is_some() {
                 take(entry);

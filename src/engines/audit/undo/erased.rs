@@ -16,7 +16,6 @@ use crate::engines::audit::reading::scope::{ListedTable, bearer};
 use crate::engines::audit::recording::operation::Operation;
 use crate::error::{self, undo as errors};
 use crate::pg::catalog::constraints::KeyAction;
-use pgrx::PgLogLevel;
 use pgrx::pg_sys::Oid;
 use std::collections::{HashMap, HashSet};
 use std::rc::Rc;
@@ -28,38 +27,21 @@ struct GoneRow {
     is_lost: bool,
 }
 
-/// Removes the writes that need a lost row. `erased` has, for each target, the keys of the rows whose entries were erased.
+/// Removes and returns the writes that need a lost row. `erased` has, for each target, the keys of the rows whose entries were erased.
 /// A key that was erased too is empty.
 pub fn leave_out(
     writer: &mut UndoWriter,
     layout: &EntryLayout,
     tables: &[Rc<ListedTable>],
     erased: &[Vec<PackedRow>],
-) {
+) -> Vec<UndoWrite> {
     let mut gone = gone_rows(writer, layout, tables);
     for (place, keys) in erased.iter().enumerate() {
         gone.extend(require_gone(writer, place, keys));
     }
-    let is_left_out = spread(writer, &mut gone);
-    if let Some(write) = writer
-        .writes
-        .first()
-        .filter(|_| !is_left_out.contains(&false))
-    {
-        writer.targets[write.table].refuse(
-            errors::erased_row,
-            write.row(),
-            "it refers to a person or a row that was erased",
-        );
-    }
-    let all = writer.writes.len();
-    let mut flags = is_left_out.into_iter();
-    writer.writes.retain(|_| flags.next() == Some(false));
-    let referring = all - writer.writes.len();
-    let erased: usize = erased.iter().map(Vec::len).sum();
-    if erased + referring > 0 {
-        errors::left_out(erased, referring).report(PgLogLevel::WARNING);
-    }
+    let mut flags = spread(writer, &mut gone).into_iter();
+    let left_out = writer.writes.extract_if(.., |_| flags.next() == Some(true));
+    left_out.collect()
 }
 
 /// Refuses an erased row that still exists, unless it has outlived its person through ON DELETE SET NULL. Returns the others.
@@ -101,7 +83,7 @@ fn parent_of<'a>(key: &TargetLink, value: impl Fn(&str) -> Option<&'a str>) -> O
 }
 
 /// Returns the parent that a write gives to its row.
-fn new_parent(key: &TargetLink, write: &UndoWrite) -> Option<PackedRow> {
+pub fn new_parent(key: &TargetLink, write: &UndoWrite) -> Option<PackedRow> {
     let is_new = Some(write.table) == key.child_target && write.changes(&key.child_columns);
     is_new.then(|| parent_of(key, |name| write.after(name)))?
 }

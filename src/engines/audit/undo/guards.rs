@@ -4,7 +4,7 @@ use crate::attachment::store;
 use crate::engines::audit::log::setup::create;
 use crate::engines::audit::log::{Log, OpenLog, table_name};
 use crate::engines::audit::recording;
-use crate::engines::audit::spec::Recording;
+use crate::engines::audit::spec::{AuditLog, Recording};
 use crate::error::{self, undo as errors};
 use crate::pg::catalog::{self, lookup};
 use crate::pg::transaction;
@@ -24,6 +24,15 @@ pub fn open_log(table: Oid) -> (OpenLog, Recording) {
     // With a transaction id, each query sees what the transactions did that this one has waited for.
     transaction::current();
     (Log::open(log), recording)
+}
+
+/// Returns a table that a log records. Any other target is returned unchanged.
+pub fn table_of_log(target: Oid) -> Oid {
+    if !store::has::<AuditLog>(target) {
+        return target;
+    }
+    let tables = recording::tables_of(target);
+    tables.first().map_or(target, |(table, _)| *table)
 }
 
 /// Checks whether the caller has one of the privileges on a column of the table.

@@ -1,26 +1,34 @@
-//! Undoes what one transaction did to the tables of a log, or [`restore`]s one row. Each is an ordinary write of the
-//! caller's, and any error takes all of it back.
+//! Undoes what a transaction or a request did to the tables of a log, or [`restore`]s one row. The writes have the caller's
+//! privileges, and any error rolls back all of them.
 //!
-//! 1. [`entries`] reads the transaction's entries, and [`log_tables`] says which tables they are about.
+//! [`call`] resolves the [`arguments`], and runs these steps for each transaction, newest first:
+//!
+//! 1. [`entries`] reads the transaction's entries, and [`log_tables`] finds their tables.
 //! 2. [`plan`] turns each row's [`net`] change into one write. From here on, the [`writer`] also serves `restore_row`.
-//! 3. [`checks`] locks the rows, table by table and in the order of their keys. [`erased`] leaves some out, and a later
-//!    change of another one refuses, unless it is [`bookkeeping`].
-//! 4. [`constraints`] finds which write must wait for which, [`schedule`] orders them, and [`statements`] runs them.
-//! 5. [`consent`] asks the engines who consents now. [`checks`] reads the rows back, since the application's triggers can
+//! 3. [`checks`] locks the rows, table by table and in the order of their keys. [`keep`] removes the columns that keep their later
+//!    values, and then [`erased`] excludes the rows of erased people.
+//! 4. Any other later change is one of the [`conflicts`], unless it is [`bookkeeping`]. So are [`orphans`].
+//! 5. [`constraints`] finds the dependencies between the writes, [`schedule`] orders them, and [`statements`] runs them.
+//! 6. [`consent`] verifies that no consent was restored. [`checks`] reads the rows back, since the application's triggers can
 //!    change what was written.
 
+mod arguments;
 mod bookkeeping;
+pub mod call;
 mod checks;
 mod column;
+mod conflicts;
 mod consent;
 mod constraints;
-mod converted;
 mod entries;
 mod erased;
 mod guards;
+mod keep;
 mod keyless;
+mod later_entries;
 mod log_tables;
 mod net;
+mod orphans;
 mod packed_row;
 mod plan;
 #[cfg(test)]
@@ -36,17 +44,20 @@ mod writer;
 
 use super::log::table_name;
 use super::reading::layout::EntryLayout;
-use super::reading::scope::{ListedTable, bearer};
+use super::reading::scope::{ListedTable, LogScope, bearer};
 use super::recording::operation::Operation;
-use crate::attachment::kind::{Derived, Engine};
+use crate::attachment::kind::Derived;
 use crate::error::{self, undo as errors};
 use crate::pg::catalog::{self, lookup::Name};
 use crate::pg::transaction::advisory_lock::{self, Of};
 use crate::pg::transaction::table_lock;
-use converted::ConvertedTable;
+use arguments::UndoArguments;
+use call::{UndoRequest, UndoSelection};
+use conflicts::Conflicts;
 use entries::{TransactionName, UndoEntry};
+use later_entries::LaterEntries;
 use packed_row::PackedRow;
-use pgrx::pg_sys::{self, Oid};
+use pgrx::pg_sys;
 use rustc_hash::FxBuildHasher;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::hash::BuildHasher;
@@ -55,44 +66,14 @@ use target::UndoTarget;
 use write::UndoWrite;
 use writer::UndoWriter;
 
-/// Returns the table, the key and the operation of each row that the undo has written, in the order of the writes.
-pub fn undo(
-    table: Oid,
-    entry: &str,
-    engines: &[&'static Engine],
-) -> Vec<(String, Option<String>, &'static str)> {
-    let (log, recording) = guards::open_log(table);
-    let layout = entries::layout(log, &recording);
-    entries::require_columns(&layout);
-    let Some((undo, entries)) = Undo::read(&layout, table, entry) else {
-        return Vec::new();
-    };
-    let mut writer = UndoWriter::new(engines);
-    let order = writer::in_context(&format!("undo of entry {entry}"), || {
-        let erased = undo.plan(&mut writer, entries);
-        writer.lock();
-        erased::leave_out(&mut writer, &layout, &undo.tables, &erased);
-        let order = writer.write();
-        undo.warn(&writer);
-        order
-    });
-    repeat::remember(layout.log.table, undo.transaction);
-    let row = |place: usize| {
-        let write = &writer.writes[place];
-        let target = &writer.targets[write.table];
-        let key = (!target.key.is_empty()).then(|| target.key_text(write.row()));
-        (target.name.clone(), key, write.operation.name())
-    };
-    order.into_iter().map(row).collect()
-}
-
+/// The undo of one transaction.
 struct Undo<'a> {
     layout: &'a EntryLayout,
     /// All tables of the log.
     tables: Vec<Rc<ListedTable>>,
     transaction: TransactionName,
-    /// The id of the entry that the caller has named.
-    named: String,
+    /// The id of the entry that the caller has named, unless the call has a context.
+    named: Option<String>,
     /// The time of the transaction's earliest entry.
     time: Option<i64>,
 }
@@ -100,14 +81,27 @@ struct Undo<'a> {
 /// The entries of a transaction, by the place of their table.
 type GroupedEntries = BTreeMap<usize, Vec<UndoEntry>>;
 
+/// The facts about a target that come from the log.
+struct PlannedTable {
+    /// Its place among the log's tables.
+    place: usize,
+    /// The time of the transaction's first entry about it.
+    first: i64,
+    /// The keys of the rows whose entries were erased.
+    erased: Vec<PackedRow>,
+}
+
 impl<'a> Undo<'a> {
     /// Reads the entry's transaction and locks its tables, unless the running transaction has undone it.
     fn read(
         layout: &'a EntryLayout,
-        table: Oid,
+        request: &UndoRequest,
+        arguments: &UndoArguments,
         entry: &str,
+        conflicts: &mut Conflicts,
     ) -> Option<(Undo<'a>, GroupedEntries)> {
-        let log = &layout.log;
+        let (log, table) = (&layout.log, request.target);
+        let is_callers_entry = matches!(request.selection, UndoSelection::Entry(_));
         let named = entries::named(layout, entry);
         let origin = named.as_ref().map(|named| &*named.origin);
         let transaction = origin.and_then(TransactionName::of);
@@ -122,7 +116,7 @@ impl<'a> Undo<'a> {
         let own = tables.iter().position(|one| one.includes(table));
         let is_own = origin.is_some_and(|one| one.table.is_none() || bearer(&tables, one) == own);
         let named = match (named, own.and_then(|own| tables[own].timeline().last_cut())) {
-            (Some(named), _) if is_own => named,
+            (Some(named), _) if is_own || !is_callers_entry => named,
             (None, Some(cut)) => error::raise(errors::cut(entry, &cut.reason())),
             _ => error::raise(errors::no_entry(&log.name(), entry, &table_name(table))),
         };
@@ -136,9 +130,18 @@ impl<'a> Undo<'a> {
             Of::Row(log.table, FxBuildHasher.hash_one(&transaction.id) as u32),
             pg_sys::ExclusiveLock,
         );
-        let entries = entries::of_transaction(layout, entry);
-        if entries::may_be_meant_as_key(layout, &named, &entries) {
+        let mut entries = entries::of_transaction(layout, entry);
+        if is_callers_entry && entries::may_be_meant_as_key(layout, &named, &entries) {
             errors::entry_or_key(entry, &table_name(table)).report(pgrx::PgLogLevel::WARNING);
+        }
+        remove_skipped(&mut entries, &tables, arguments, conflicts);
+        if let UndoSelection::Context(context) = request.selection {
+            let mut contexts = entries
+                .iter()
+                .filter_map(|one| one.origin.context.as_deref());
+            if let Some(other) = contexts.find(|other| *other != context) {
+                error::raise(errors::shared_transaction(context, other, entry));
+            }
         }
         let concerned = BTreeSet::from_iter(places(&tables, &entries)).into_iter();
         table_lock::lock_all(
@@ -175,14 +178,19 @@ impl<'a> Undo<'a> {
             layout,
             tables,
             transaction,
-            named: named.id,
+            named: is_callers_entry.then_some(named.id),
             time,
         };
         Some((undo, grouped))
     }
 
-    /// Gives the writer its targets and writes. Returns the keys of each target's erased rows.
-    fn plan(&self, writer: &mut UndoWriter, entries: GroupedEntries) -> Vec<Vec<PackedRow>> {
+    /// Gives the writer its targets and writes. The result has an element for each target.
+    fn plan(
+        &self,
+        writer: &mut UndoWriter,
+        entries: GroupedEntries,
+        arguments: &UndoArguments,
+    ) -> Vec<PlannedTable> {
         let mut sources = Vec::new();
         for one in &writer.derived {
             if let Derived::Rows { table, source } = *one
@@ -195,7 +203,7 @@ impl<'a> Undo<'a> {
             }
         }
         let truncated = self.latest_without_key(Operation::Truncate);
-        let mut erased = Vec::new();
+        let mut planned_tables = Vec::new();
         for (place, mut entries) in entries {
             let table = &self.tables[place];
             if writer.derived.contains(&Derived::SideTable(table.oid)) {
@@ -220,19 +228,19 @@ impl<'a> Undo<'a> {
                 error::raise(errors::refused_table(&target.name, &reason));
             }
             target.set_conversions(table.timeline().conversions_since(first));
-            erased.push(plan::take_erased(&target, &mut entries, &self.named));
+            target.set_keep_later(&arguments.keep_later);
+            let erased = plan::take_erased(&target, &mut entries, self.named.as_deref());
+            let planned = PlannedTable {
+                place,
+                first,
+                erased,
+            };
             let keys = entries.iter().filter_map(|entry| entry.key.clone());
             let keys = (!target.conversions.is_empty()).then(|| keys.collect());
             let mut writes = plan::writes(writer.targets.len(), &target, table, entries, first);
             if let Some(keys) = keys {
-                let converted = ConvertedTable {
-                    layout: self.layout,
-                    table,
-                    target: &target,
-                    transaction: &self.transaction,
-                    first,
-                };
-                converted.exempt_unchanged(&mut writes, keys);
+                self.later_entries(&planned, &target)
+                    .exempt_unchanged(&mut writes, keys);
             }
             if writer.derived_tables.contains(&table.oid) {
                 // The engine never takes a row back. It would make a deleted one again, but with a new key and time.
@@ -259,8 +267,23 @@ impl<'a> Undo<'a> {
                 .extend(sources.contains(&table.oid).then_some(writer.targets.len()));
             writer.writes.extend(writes);
             writer.targets.push(target);
+            planned_tables.push(planned);
         }
-        erased
+        planned_tables
+    }
+
+    fn later_entries<'b>(
+        &'b self,
+        planned: &PlannedTable,
+        target: &'b UndoTarget,
+    ) -> LaterEntries<'b> {
+        LaterEntries {
+            layout: self.layout,
+            table: &self.tables[planned.place],
+            target,
+            transaction: &self.transaction,
+            first: planned.first,
+        }
     }
 
     /// Returns the time of each table's last entry of an operation that names no row, unless it precedes the transaction.
@@ -277,6 +300,7 @@ impl<'a> Undo<'a> {
 
     fn warn(&self, writer: &UndoWriter) {
         for (place, own) in write::by_table(&writer.writes) {
+            warnings::of_cleared_keys(&writer.targets[place], own);
             warnings::of_fills(&writer.targets[place], own, &PackedRow::default());
             if own.iter().any(|write| write.operation == Operation::Update) {
                 warnings::of_secrets(&writer.targets[place], &PackedRow::default());
@@ -302,6 +326,29 @@ impl<'a> Undo<'a> {
     }
 }
 
+/// Removes the entries of the tables in `skip`. Those of a table that is no longer `recorded` become a conflict.
+fn remove_skipped(
+    entries: &mut Vec<UndoEntry>,
+    recorded: &[Rc<ListedTable>],
+    arguments: &UndoArguments,
+    conflicts: &mut Conflicts,
+) {
+    let scope = LogScope::of(arguments.log);
+    let mut known = HashMap::new();
+    entries.retain(|UndoEntry { origin, .. }| {
+        *known.entry(origin.clone()).or_insert_with(|| {
+            match (arguments.table_of(&scope.tables, origin), &origin.table) {
+                (Some(table), _) if arguments.skip.contains(&table) => false,
+                (Some(table), Some(logged)) if bearer(recorded, origin).is_none() => {
+                    conflicts.add_unrecorded(&table, logged);
+                    false
+                }
+                _ => true,
+            }
+        })
+    });
+}
+
 /// Returns the place of each entry's table.
 fn places(tables: &[Rc<ListedTable>], entries: &[UndoEntry]) -> Vec<usize> {
     let mut known = HashMap::new();
@@ -309,7 +356,7 @@ fn places(tables: &[Rc<ListedTable>], entries: &[UndoEntry]) -> Vec<usize> {
         *known.entry(origin).or_insert_with(|| {
             bearer(tables, origin).unwrap_or_else(|| {
                 let name = origin.table.as_deref().unwrap_or("without a name");
-                error::raise(errors::refused_table(name, "the log no longer records it"))
+                error::raise(errors::refused_table(name, errors::UNRECORDED))
             })
         })
     });

@@ -20,7 +20,7 @@ use std::collections::{BTreeSet, HashSet};
 pub fn take_erased(
     target: &UndoTarget,
     entries: &mut Vec<UndoEntry>,
-    named: &str,
+    named: Option<&str>,
 ) -> Vec<PackedRow> {
     let is_erased = |entry: &UndoEntry| !entry.has_values();
     let mut ids = HashSet::new();
@@ -31,7 +31,7 @@ pub fn take_erased(
             .as_ref()
             .map(|id| key_of_id(target, id))
             .unwrap_or_default();
-        if entry.id == named {
+        if named == Some(entry.id.as_str()) {
             target.refuse(
                 errors::erased_row,
                 &key,

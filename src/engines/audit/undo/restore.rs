@@ -2,6 +2,7 @@
 
 use super::bookkeeping::{self, next_stamps};
 use super::column::Bookkeeping;
+use super::conflicts::Conflicts;
 use super::packed_row::PackedRow;
 use super::target::{Purpose, UndoTarget};
 use super::write::{self, UndoWrite};
@@ -78,7 +79,10 @@ pub fn restore(request: &RestoreRequest, engines: &[&'static Engine]) -> String 
         });
         writer.targets.push(target);
         writer.lock();
-        writer.write();
+        let mut conflicts = Conflicts::default();
+        writer.check(&mut conflicts);
+        conflicts.raise_any(None);
+        writer.write(None);
         let target = &writer.targets[0];
         warnings::of_fills(target, &writer.writes, &overrides);
         warnings::of_uncommitted(target, &key, &version, &overrides);

@@ -42,6 +42,8 @@ pub struct UndoTarget {
     pub purpose: Purpose,
     /// The columns whose logged values no longer fit, each with its conversion.
     pub conversions: BTreeMap<String, String>,
+    /// The columns that the caller has specified in `keep_later`.
+    pub keep_later: Vec<String>,
 }
 
 impl UndoTarget {
@@ -81,6 +83,7 @@ impl UndoTarget {
             name: table.name.to_string(),
             purpose: Purpose::Undo,
             conversions: BTreeMap::new(),
+            keep_later: Vec::new(),
             key,
             relatives,
             table,
@@ -102,6 +105,19 @@ impl UndoTarget {
             error::raise(error::undo::gap(&self.name, reason));
         }
         self.conversions = conversions;
+    }
+
+    /// Ignores the columns that the database computes.
+    pub fn set_keep_later(&mut self, named: &[(lookup::Name, String)]) {
+        for (name, column) in &self.columns {
+            if !column.is_computed()
+                && named
+                    .iter()
+                    .any(|(table, own)| *table == self.table.name && own == name)
+            {
+                self.keep_later.push(name.clone());
+            }
+        }
     }
 
     pub fn is_converted(&self, column: &str) -> bool {

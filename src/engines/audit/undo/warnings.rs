@@ -45,6 +45,17 @@ pub fn of_fills(target: &UndoTarget, writes: &[UndoWrite], overrides: &PackedRow
     }
 }
 
+/// Reports each foreign key that is NULL in a restored row because its parent is gone.
+pub fn of_cleared_keys(target: &UndoTarget, writes: &[UndoWrite]) {
+    let inserts = writes
+        .iter()
+        .filter(|write| write.operation == Operation::Insert);
+    let names: BTreeSet<_> = inserts.flat_map(|write| &write.kept).collect();
+    for name in names {
+        errors::key_cleared(&target.name, name).report(PgLogLevel::WARNING);
+    }
+}
+
 /// Names the excluded columns of an updated table that look secret. After a takeover, they hold the intruder's password.
 pub fn of_secrets(target: &UndoTarget, overrides: &PackedRow) {
     let mut names = secrets::suspects(target.table.oid, &[]);

@@ -27,6 +27,8 @@ pub struct UndoWrite {
     pub live: PackedRow,
     /// Columns that have changed since. They pass if a trigger turns out to set them.
     pub doubtful: Vec<String>,
+    /// The columns of `keep_later` that do not get their logged values.
+    pub kept: Vec<String>,
 }
 
 impl UndoWrite {
@@ -63,6 +65,7 @@ impl UndoWrite {
             was_deleted: false,
             live: PackedRow::default(),
             doubtful: Vec::new(),
+            kept: Vec::new(),
         }
     }
 
@@ -77,6 +80,11 @@ impl UndoWrite {
     /// Checks whether the lock has found no row to update or delete.
     pub fn is_missing(&self) -> bool {
         self.operation != Operation::Insert && self.live.is_empty()
+    }
+
+    /// Checks whether `keep_later` has left no column to write.
+    pub fn keeps_all(&self) -> bool {
+        self.columns.is_empty() && !self.kept.is_empty()
     }
 
     /// Returns the value of a column after the undo, if it is known.

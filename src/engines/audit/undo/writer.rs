@@ -1,5 +1,7 @@
 //! Locks, orders, runs and checks the writes of an undo or of `restore_row`.
 
+use super::arguments::UndoArguments;
+use super::conflicts::Conflicts;
 use super::constraints::{self, TargetLink, UniqueIndex};
 use super::target::UndoTarget;
 use super::write::{UndoWrite, by_table};
@@ -8,6 +10,7 @@ use crate::attachment::kind::{Derived, Engine};
 use crate::attachment::store::{self, Attachment};
 use crate::attachment::trigger;
 use crate::engines::audit::log::TEXT_SETTINGS;
+use crate::engines::audit::recording::operation::Operation;
 use crate::error::{self, undo as errors};
 use crate::pg::catalog::{self, constraints::KeyAction};
 use crate::pg::context::with_settings;
@@ -81,8 +84,8 @@ impl UndoWriter {
         }
     }
 
-    /// Writes the locked rows, and returns the places of the writes in the order in which they ran.
-    pub fn write(&mut self) -> Vec<usize> {
+    /// Compares the locked rows with the entries. Other errors are raised only until the first conflict is found.
+    pub fn check(&mut self, conflicts: &mut Conflicts) {
         let UndoWriter {
             targets, writes, ..
         } = self;
@@ -90,10 +93,11 @@ impl UndoWriter {
         writes.retain(|write| !checks::is_missing_touch(&targets[write.table], write));
         for own in writes.chunk_by_mut(|a, b| a.table == b.table) {
             let target = &targets[own[0].table];
-            checks::require_unchanged(target, own);
-            checks::require_values(target, own);
+            checks::find_changes(target, own, conflicts);
+            if conflicts.is_empty() {
+                checks::require_values(target, own);
+            }
         }
-        let mut edges = Vec::new();
         for key in self.keys.iter().filter(|key| key.parent_target.is_some()) {
             // A rollup such as `max(id)` finds another row by itself.
             let is_derived = |name: &String| {
@@ -103,8 +107,25 @@ impl UndoWriter {
             let is_rollup = key.constraint.on_delete != KeyAction::Cascade
                 && key.child_columns.iter().all(is_derived);
             if !is_rollup && !self.derived_tables.contains(&key.constraint.table) {
-                checks::require_no_new_children(key, targets, writes);
+                checks::find_new_children(key, targets, writes, conflicts);
             }
+        }
+    }
+
+    /// Adds the conflicts that only the UPDATEs would reveal, for a call that fails before it runs them.
+    pub fn probe_updates(&self, conflicts: &mut Conflicts) {
+        for (table, own) in by_table(&self.writes) {
+            checks::probe_doubtful(&self.targets[table], own, Operation::Update, conflicts);
+        }
+    }
+
+    /// Writes the checked rows, and returns the places of the writes in the order in which they ran.
+    pub fn write(&mut self, arguments: Option<&UndoArguments>) -> Vec<usize> {
+        let UndoWriter {
+            targets, writes, ..
+        } = self;
+        let mut edges = Vec::new();
+        for key in self.keys.iter().filter(|key| key.parent_target.is_some()) {
             key.order(writes, &mut edges);
         }
         for index in &self.indexes {
@@ -121,9 +142,11 @@ impl UndoWriter {
         let order = consent::adding_none(&self.attachments, targets, writes, || {
             statements::apply(targets, writes, &edges, &self.indexes, &self.sources)
         });
+        let mut conflicts = Conflicts::default();
         for ((table, own), before) in by_table(writes).zip(before) {
             match before {
-                None => checks::read_back(&targets[table], own),
+                None => checks::read_back(&targets[table], own, &mut conflicts),
+                Some(_) if !conflicts.is_empty() => (),
                 Some(before) if equal_rows(table, own) >= Some(before + own.len()) => (),
                 Some(_) => error::raise(errors::refused_table(
                     &targets[table].name,
@@ -131,6 +154,7 @@ impl UndoWriter {
                 )),
             }
         }
+        conflicts.raise_any(arguments);
         by_table(writes).for_each(|(table, own)| warnings::of_values(&targets[table], own));
         order
     }

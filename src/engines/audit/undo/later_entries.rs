@@ -1,6 +1,6 @@
-//! Lets an undo delete an inserted row although a migration has converted some of its columns since.
+//! Finds later changes in the log, for columns whose live values cannot be compared with logged ones.
 //!
-//! Their live values cannot be compared with the logged ones. So the other entries of the row tell whether they have changed.
+//! These are the columns that a migration has converted, and those in `keep_later` that the transaction left unchanged.
 
 use super::entries::{self, TransactionName};
 use super::target::UndoTarget;
@@ -10,7 +10,7 @@ use crate::engines::audit::reading::scope::ListedTable;
 use crate::engines::audit::recording::operation::Operation;
 use std::collections::{HashMap, HashSet};
 
-pub struct ConvertedTable<'a> {
+pub struct LaterEntries<'a> {
     pub layout: &'a EntryLayout,
     pub table: &'a ListedTable,
     pub target: &'a UndoTarget,
@@ -19,8 +19,8 @@ pub struct ConvertedTable<'a> {
     pub first: i64,
 }
 
-impl ConvertedTable<'_> {
-    /// Exempts the unchanged values of the rows to delete from the comparison. `keys` are those of the transaction's entries.
+impl LaterEntries<'_> {
+    /// Exempts the unchanged converted values of the rows to delete from the comparison. `keys` are those of the transaction's entries.
     pub fn exempt_unchanged(&self, writes: &mut [UndoWrite], keys: Vec<String>) {
         let target = self.target;
         let mut deletes = HashMap::new();
@@ -33,7 +33,9 @@ impl ConvertedTable<'_> {
         if deletes.is_empty() {
             return;
         }
-        let changed = self.changed_values(deletes.keys().cloned().chain(keys).collect());
+        let keys = deletes.keys().cloned().chain(keys).collect();
+        let since = self.layout.has_exact_times().then_some(self.first);
+        let changed = self.changed_values(keys, since, &|name| target.is_converted(name));
         for (key, write) in deletes {
             write.expected = write.expected.filter(|name, _| {
                 !target.is_converted(name) || changed.contains(&(key.clone(), name.to_owned()))
@@ -41,14 +43,18 @@ impl ConvertedTable<'_> {
         }
     }
 
-    /// Returns the key and the column of each converted value that other transactions have changed, and not changed back.
-    fn changed_values(&self, keys: HashSet<String>) -> HashSet<(String, String)> {
+    /// Returns the key and the column of each value that other transactions have changed, and not changed back.
+    pub fn changed_values(
+        &self,
+        keys: HashSet<String>,
+        since: Option<i64>,
+        is_wanted: &dyn Fn(&str) -> bool,
+    ) -> HashSet<(String, String)> {
         let target = self.target;
         let mut counts = HashMap::<_, i64>::new();
-        entries::each_of_rows(self.layout, self.table, &keys, &mut |entry| {
+        entries::each_of_rows(self.layout, self.table, &keys, since, &mut |entry| {
             let moment = entry.moment.unwrap_or(self.first);
-            let is_own = TransactionName::of(&entry.origin).as_ref() == Some(self.transaction);
-            if is_own || self.layout.has_exact_times() && moment < self.first {
+            if TransactionName::of(&entry.origin).as_ref() == Some(self.transaction) {
                 return;
             }
             let [old, new] = self
@@ -61,7 +67,7 @@ impl ConvertedTable<'_> {
                     _ => target.key_text(&image),
                 };
                 for (name, value) in image.iter() {
-                    if target.is_converted(name) && keys.contains(&key) {
+                    if is_wanted(name) && keys.contains(&key) {
                         let cell = (key.clone(), name.to_owned());
                         *counts.entry((cell, value.to_owned())).or_default() += sign;
                     }

@@ -1,0 +1,132 @@
+//! Resolves the names in the arguments `keep_later` and `skip` of `undo_changes`.
+//!
+//! As in `audit_tables`, a name has no quotes and no schema. If a log has tables of one name in several schemas, the name means
+//! the table in the target's schema, and `schema.table` means any other.
+
+use crate::attachment::table::Table;
+use crate::engines::audit::log::Log;
+use crate::engines::audit::log::note::Event;
+use crate::engines::audit::reading::entry::EntryOrigin;
+use crate::engines::audit::reading::notes;
+use crate::engines::audit::reading::scope::{ListedTable, LogScope, bearer};
+use crate::error::{self, undo as errors};
+use crate::pg::catalog::lookup::{self, Name};
+use pgrx::pg_sys::Oid;
+use std::collections::HashSet;
+use std::rc::Rc;
+
+pub struct UndoArguments {
+    pub log: Oid,
+    pub keep_later: Vec<(Name, String)>,
+    pub skip: Vec<Name>,
+    target: Oid,
+}
+
+impl UndoArguments {
+    pub fn resolve(log: Oid, target: Oid, keep_later: &[String], skip: &[String]) -> UndoArguments {
+        let mut arguments = UndoArguments {
+            log,
+            keep_later: Vec::new(),
+            skip: Vec::new(),
+            target,
+        };
+        if !keep_later.is_empty() || !skip.is_empty() {
+            let names = arguments.table_names();
+            let table = |item: &String| {
+                names
+                    .find(item)
+                    .unwrap_or_else(|| error::raise(errors::unknown_skip(item)))
+            };
+            arguments.skip = skip.iter().map(table).collect();
+            arguments.keep_later = keep_later.iter().map(|item| names.column(item)).collect();
+        }
+        arguments
+    }
+
+    pub fn table_names(&self) -> LogTableNames {
+        let scope = LogScope::of(self.log);
+        let tables = &scope.tables;
+        let mut all: HashSet<_> = tables.iter().filter_map(|one| Name::of(one.oid)).collect();
+        // Only the notes have the name of a dropped table.
+        for note in notes::of(&Log::open(self.log)).iter() {
+            let mut aliases = tables.iter().flat_map(|one| &one.aliases);
+            if let Event::RecordingStarted { table } | Event::TableRenamed { table, .. } =
+                &note.event
+                && !aliases.any(|alias| alias.identity.has_name_of(table))
+            {
+                all.insert(Name::new(&table.schema, &table.name));
+            }
+        }
+        LogTableNames {
+            all,
+            schema: Table::existing(self.target).name.schema,
+        }
+    }
+
+    /// Returns the present name of an entry's table, or the logged name of a dropped one.
+    pub fn table_of(&self, tables: &[Rc<ListedTable>], origin: &EntryOrigin) -> Option<Name> {
+        if let Some(place) = bearer(tables, origin) {
+            return Name::of(tables[place].oid);
+        }
+        let schema = origin
+            .schema
+            .clone()
+            .or_else(|| Some(Name::of(self.target)?.schema))?;
+        Some(Name::new(&schema, origin.table.as_ref()?))
+    }
+}
+
+/// The tables that a log records or has recorded.
+pub struct LogTableNames {
+    all: HashSet<Name>,
+    /// The schema of the call's target.
+    schema: String,
+}
+
+impl LogTableNames {
+    /// Returns the text by which an argument specifies a table.
+    pub fn spell(&self, table: &Name) -> String {
+        let is_namesake = |other: &Name| other != table && other.relation == table.relation;
+        if table.schema != self.schema && self.all.iter().any(is_namesake) {
+            qualified(table)
+        } else {
+            table.relation.clone()
+        }
+    }
+
+    fn find(&self, item: &str) -> Option<Name> {
+        let is_meant =
+            |one: &&Name| one.relation == item && self.spell(one) == item || qualified(one) == item;
+        self.all.iter().find(is_meant).cloned().or_else(|| {
+            // An application may pass the same list as to `audit_tables`, with tables that were never recorded.
+            let mut others = self.all.iter().map(|one| Name::new(&one.schema, item));
+            others.find(|one| {
+                !self.all.contains(one)
+                    && one
+                        .find_table()
+                        .is_some_and(|oid| !lookup::is_partition(oid))
+            })
+        })
+    }
+
+    /// Both names of `table.column` can contain dots, so each dot is tried.
+    fn column(&self, item: &str) -> (Name, String) {
+        for (dot, _) in item.match_indices('.') {
+            pgrx::check_for_interrupts!();
+            let column = item[dot + 1..].to_owned();
+            if let Some(table) = self.find(&item[..dot]).as_ref().and_then(Table::named)
+                && table.column(&column).is_some()
+            {
+                if table.primary_key().contains(&column) {
+                    error::raise(errors::kept_key(item));
+                }
+                return (table.name, column);
+            }
+        }
+        error::raise(errors::unknown_kept_column(item))
+    }
+}
+
+fn qualified(table: &Name) -> String {
+    format!("{}.{}", table.schema, table.relation)
+}

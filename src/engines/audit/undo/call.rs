@@ -1,0 +1,234 @@
+//! One call of `undo_transaction` or `undo_changes`: chooses the transactions, and undoes one after the other.
+
+use super::arguments::UndoArguments;
+use super::conflicts::Conflicts;
+use super::keep::KeptRows;
+use super::write::UndoWrite;
+use super::writer::{self, UndoWriter};
+use super::{GroupedEntries, Undo, entries, erased, guards, log_tables, orphans, repeat};
+use crate::attachment::kind::Engine;
+use crate::engines::audit::reading::layout::EntryLayout;
+use crate::engines::audit::source::Source;
+use crate::error::{self, undo as errors};
+use crate::pg::transaction::{self, subtransaction::attempt_unless_locked};
+use pgrx::PgLogLevel;
+use pgrx::pg_sys::{Oid, panic::ErrorReport};
+
+#[derive(Clone, Copy)]
+pub enum UndoSelection<'a> {
+    Entry(&'a str),
+    Context(&'a str),
+}
+
+/// How a call fails if its only conflicts are references to deleted rows.
+#[derive(Clone, Copy, PartialEq)]
+pub enum MissingParents {
+    /// `undo_transaction` passes on the foreign key's own error, which may be deferred.
+    LeaveToConstraint,
+    Report,
+}
+
+pub struct UndoRequest<'a> {
+    pub target: Oid,
+    pub selection: UndoSelection<'a>,
+    pub keep_later: &'a [String],
+    pub skip: &'a [String],
+    pub missing_parents: MissingParents,
+}
+
+pub struct UndoneRow {
+    pub table: String,
+    pub key: Option<String>,
+    /// `None` if the row keeps all its values.
+    pub operation: Option<&'static str>,
+    pub kept: Vec<String>,
+}
+
+/// Returns the rows in the order of the writes.
+pub fn undo(request: &UndoRequest, engines: &[&'static Engine]) -> Vec<UndoneRow> {
+    let (layout, named, context) = match request.selection {
+        UndoSelection::Entry(entry) => {
+            let (log, recording) = guards::open_log(request.target);
+            let layout = entries::layout(log, &recording);
+            entries::require_columns(&layout);
+            (
+                layout,
+                vec![entry.to_owned()],
+                format!("undo of entry {entry}"),
+            )
+        }
+        UndoSelection::Context(context) => {
+            let layout = layout_with_context(request.target);
+            let named = entries::of_context(&layout, context);
+            (layout, named, format!("undo of context {context}"))
+        }
+    };
+    let mut call = UndoCall {
+        request,
+        arguments: UndoArguments::resolve(
+            layout.log.table,
+            request.target,
+            request.keep_later,
+            request.skip,
+        ),
+        remaining: named.len(),
+        kept: KeptRows::default(),
+        erasure_error: None,
+        rows: Vec::new(),
+    };
+    for entry in &named {
+        call.remaining -= 1;
+        let mut conflicts = Conflicts::default();
+        if let Some((undo, entries)) =
+            Undo::read(&layout, request, &call.arguments, entry, &mut conflicts)
+        {
+            let mut writer = UndoWriter::new(engines);
+            writer::in_context(&context, || {
+                call.undo(&undo, entries, &mut writer, &mut conflicts)
+            });
+            repeat::remember(layout.log.table, undo.transaction);
+        }
+    }
+    call.rows
+}
+
+/// Refuses a log in which a table's entries lack their context: the undo could miss transactions of the request.
+fn layout_with_context(target: Oid) -> EntryLayout {
+    let (log, recording) = guards::open_log(guards::table_of_log(target));
+    let column = recording.column_of(&[Source::Context]);
+    for table in log_tables::all(&log) {
+        let own = table
+            .recording
+            .as_ref()
+            .and_then(|own| own.column_of(&[Source::Context]));
+        if own.is_none() || column.is_some() && own != column {
+            error::raise(errors::unmapped_context(&log.name(), &table.name));
+        }
+    }
+    let mut layout = entries::layout(log, &recording);
+    entries::require_columns(&layout);
+    layout.mappings[0].extend(column.map(|name| (name.clone(), Source::Context)));
+    layout
+}
+
+struct UndoCall<'a> {
+    request: &'a UndoRequest<'a>,
+    arguments: UndoArguments,
+    /// The number of transactions after the current one.
+    remaining: usize,
+    kept: KeptRows,
+    /// The error to raise if erasures leave the whole call nothing to write.
+    erasure_error: Option<ErrorReport>,
+    rows: Vec<UndoneRow>,
+}
+
+impl UndoCall<'_> {
+    fn undo(
+        &mut self,
+        undo: &Undo,
+        entries: GroupedEntries,
+        writer: &mut UndoWriter,
+        conflicts: &mut Conflicts,
+    ) {
+        if conflicts.is_empty() {
+            self.prepare(undo, entries, writer, conflicts);
+        } else {
+            // The call fails in any case. It looks for further conflicts, but another error must not hide the first one.
+            let _ = attempt_unless_locked(|| {
+                // Queries are read-only, and cannot lock rows, until the subtransaction has an id.
+                transaction::current();
+                self.prepare(undo, entries, writer, conflicts)
+            });
+        }
+        conflicts.raise_any(Some(&self.arguments));
+        let order = writer.write(Some(&self.arguments));
+        undo.warn(writer);
+        self.rows.extend(
+            order
+                .into_iter()
+                .map(|place| result(writer, &writer.writes[place])),
+        );
+    }
+
+    /// Plans the writes, locks their rows, and finds the conflicts.
+    fn prepare(
+        &mut self,
+        undo: &Undo,
+        entries: GroupedEntries,
+        writer: &mut UndoWriter,
+        conflicts: &mut Conflicts,
+    ) {
+        let log = self.arguments.log;
+        let planned = undo.plan(writer, entries, &self.arguments);
+        writer.lock();
+        if writer.targets.iter().any(|one| !one.keep_later.is_empty()) {
+            for orphan in orphans::find(writer, &writer.writes, log) {
+                let write = &mut writer.writes[orphan.write];
+                self.kept
+                    .avoid_parent(&writer.targets[write.table], write, orphan);
+            }
+            for own in writer.writes.chunk_by_mut(|a, b| a.table == b.table) {
+                let place = own[0].table;
+                let later = undo.later_entries(&planned[place], &writer.targets[place]);
+                self.kept.keep_changed(&later, own);
+            }
+            let unwritten: Vec<_> = writer
+                .writes
+                .extract_if(.., |write| write.keeps_all())
+                .collect();
+            self.rows
+                .extend(unwritten.iter().map(|write| result(writer, write)));
+        }
+        let erased: Vec<_> = planned.into_iter().map(|table| table.erased).collect();
+        let referring = erased::leave_out(writer, undo.layout, &undo.tables, &erased);
+        self.report_erased(writer, erased.iter().map(Vec::len).sum(), &referring);
+        writer.check(conflicts);
+        if !conflicts.is_empty() || self.request.missing_parents == MissingParents::Report {
+            orphans::list(writer, &writer.writes, log, conflicts);
+        }
+        if !conflicts.is_empty() {
+            writer.probe_updates(conflicts);
+        }
+    }
+
+    /// Warns of the rows that an erasure excludes, or refuses if the call has no others.
+    fn report_erased(&mut self, writer: &UndoWriter, erased: usize, referring: &[UndoWrite]) {
+        let mut avoidable = Conflicts::default();
+        if let Some(write) = referring.first() {
+            orphans::list(writer, referring, self.arguments.log, &mut avoidable);
+            let action = writer.targets[write.table].action(write.row());
+            let report =
+                errors::erased_row(&action, "it refers to a person or a row that was erased");
+            self.erasure_error
+                .get_or_insert(avoidable.describe(report, &self.arguments));
+        } else if erased > 0
+            && let UndoSelection::Context(context) = self.request.selection
+        {
+            self.erasure_error
+                .get_or_insert(errors::erased_context(context));
+        }
+        if self.remaining == 0
+            && writer.writes.is_empty()
+            && self.rows.iter().all(|row| row.operation.is_none())
+            && let Some(report) = self.erasure_error.take()
+        {
+            error::raise(report);
+        }
+        if erased + referring.len() > 0 {
+            let report = errors::left_out(erased, referring.len());
+            avoidable
+                .describe(report, &self.arguments)
+                .report(PgLogLevel::WARNING);
+        }
+    }
+}
+
+fn result(writer: &UndoWriter, write: &UndoWrite) -> UndoneRow {
+    let target = &writer.targets[write.table];
+    UndoneRow {
+        table: target.name.clone(),
+        key: (!target.key.is_empty()).then(|| target.key_text(write.row())),
+        operation: (!write.keeps_all()).then(|| write.operation.name()),
+        kept: write.kept.clone(),
+    }
+}

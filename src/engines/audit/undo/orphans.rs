@@ -1,0 +1,121 @@
+//! Finds the writes whose foreign key would reference a row that is gone, where `keep_later` can avoid that.
+
+use super::conflicts::{Conflicts, Resolution};
+use super::constraints::TargetLink;
+use super::erased::new_parent;
+use super::target::UndoTarget;
+use super::write::UndoWrite;
+use super::writer::UndoWriter;
+use crate::engines::audit::history::order::has_pseudonym;
+use crate::engines::audit::log::removal::postponed;
+use crate::engines::audit::log::{Log, note, table_name};
+use crate::engines::audit::recording::operation::Operation;
+use crate::error::undo as errors;
+use crate::pg::catalog::{self, constraints::KeyAction};
+use crate::state;
+use pgrx::pg_sys::Oid;
+use std::cell::LazyCell;
+use std::collections::HashSet;
+
+pub struct Orphan {
+    /// The place of the write.
+    pub write: usize,
+    /// The columns of the foreign key that an UPDATE can leave unchanged, or that an INSERT can set to NULL.
+    pub columns: Vec<String>,
+    parent: Oid,
+}
+
+/// `writes` are those of the writer, or those that it has excluded. A parent that either of them restores is not gone.
+pub fn find(writer: &UndoWriter, writes: &[UndoWrite], log: Oid) -> Vec<Orphan> {
+    let awaits_erasure = LazyCell::new(|| awaits_erasure(log));
+    let mut orphans = Vec::new();
+    for key in &writer.keys {
+        let Some(target) = key.child_target.map(|place| &writer.targets[place]) else {
+            continue;
+        };
+        let is_converted = key
+            .child_columns
+            .iter()
+            .any(|name| target.is_converted(name));
+        if is_converted || key.constraint.is_temporal || !key.constraint.is_enforced {
+            continue;
+        }
+        let candidates = writes.iter().enumerate().filter(|(_, write)| {
+            Some(write.table) == key.child_target
+                && !optional_columns(key, target, write).is_empty()
+        });
+        let mut needed: HashSet<_> = candidates
+            .clone()
+            .filter_map(|(_, write)| new_parent(key, write))
+            .collect();
+        let mut gone = HashSet::new();
+        if !needed.is_empty() {
+            for write in writer.writes.iter().chain(writes) {
+                if Some(write.table) == key.parent_target {
+                    needed.remove(&write.live.with(&write.wanted).part(&key.parent_columns));
+                }
+            }
+            let mut parent = UndoTarget::of(key.constraint.referenced, &Default::default(), &[]);
+            parent.key.clone_from(&key.parent_columns);
+            let keys: Vec<_> = needed.iter().collect();
+            gone.extend(keys.iter().copied());
+            parent.each_image(&keys, &parent.key, "", &mut |place, _| {
+                gone.remove(keys[place]);
+            });
+        }
+        for (place, write) in candidates {
+            let is_erased = |name: &String| write.wanted.get(name).is_some_and(has_pseudonym);
+            let is_gone = key.child_columns.iter().any(is_erased)
+                || new_parent(key, write).is_some_and(|parent| gone.contains(&parent));
+            if is_gone && (write.operation == Operation::Update || !*awaits_erasure) {
+                orphans.push(Orphan {
+                    write: place,
+                    columns: optional_columns(key, target, write),
+                    parent: key.constraint.referenced,
+                });
+            }
+        }
+    }
+    orphans
+}
+
+/// Adds a conflict for each orphan among the writes.
+pub fn list(writer: &UndoWriter, writes: &[UndoWrite], log: Oid, conflicts: &mut Conflicts) {
+    for orphan in find(writer, writes, log) {
+        let write = &writes[orphan.write];
+        let (columns, parent) = (orphan.columns.join(", "), table_name(orphan.parent));
+        conflicts.add(
+            errors::missing_parent,
+            &writer.targets[write.table],
+            write.row(),
+            &format!("foreign key ({columns}) would reference a deleted row of {parent}"),
+            Resolution::KeepLater(orphan.columns),
+        );
+    }
+}
+
+fn optional_columns(key: &TargetLink, target: &UndoTarget, write: &UndoWrite) -> Vec<String> {
+    let written = key
+        .child_columns
+        .iter()
+        .filter(|name| write.columns.contains(name));
+    let is_optional = |name: &&String| {
+        if write.operation == Operation::Insert {
+            // A cascade would have deleted the row with its parent.
+            target.columns[*name].is_nullable && key.constraint.on_delete != KeyAction::Cascade
+        } else {
+            !write.is_missing() && !target.key.contains(name)
+        }
+    };
+    written.filter(is_optional).cloned().collect()
+}
+
+/// Checks whether the log may still contain the rows of deleted people: during a legal hold, and until `maintain()` has run the
+/// deferred erasures. A row that returned without its reference to the person would escape them.
+fn awaits_erasure(log: Oid) -> bool {
+    let sql = "SELECT true FROM community_state.erasure WHERE searched_at = '-infinity' LIMIT 1";
+    note::is_held(&Log::open(log))
+        || state::as_owner_of("erasure", || catalog::values::<bool>(sql, &[]) == [true])
+            == Some(true)
+        || postponed::due().contains(&log)
+}
