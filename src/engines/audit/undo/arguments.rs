@@ -1,4 +1,4 @@
-//! Resolves the names in the arguments `keep_later` and `skip` of `undo_changes`.
+//! The arguments of an undo, and the tables and columns that `keep_later` and `skip` specify.
 //!
 //! As in `audit_tables`, a name has no quotes and no schema. If a log has tables of one name in several schemas, the name means
 //! the table in the target's schema, and `schema.table` means any other.
@@ -15,6 +15,29 @@ use pgrx::pg_sys::Oid;
 use std::collections::HashSet;
 use std::rc::Rc;
 
+#[derive(Clone, Copy)]
+pub enum UndoSelection<'a> {
+    Entry(&'a str),
+    Context(&'a str),
+}
+
+/// How a call fails if its only conflicts are references to deleted rows.
+#[derive(Clone, Copy, PartialEq)]
+pub enum MissingParents {
+    /// `undo_transaction` passes on the foreign key's own error, which may be deferred.
+    LeaveToConstraint,
+    Report,
+}
+
+pub struct UndoRequest<'a> {
+    pub target: Oid,
+    pub selection: UndoSelection<'a>,
+    pub keep_later: &'a [String],
+    pub skip: &'a [String],
+    pub missing_parents: MissingParents,
+}
+
+/// The names of a request, resolved.
 pub struct UndoArguments {
     pub log: Oid,
     pub keep_later: Vec<(Name, String)>,
@@ -23,7 +46,13 @@ pub struct UndoArguments {
 }
 
 impl UndoArguments {
-    pub fn resolve(log: Oid, target: Oid, keep_later: &[String], skip: &[String]) -> UndoArguments {
+    pub fn resolve(log: Oid, request: &UndoRequest) -> UndoArguments {
+        let UndoRequest {
+            target,
+            keep_later,
+            skip,
+            ..
+        } = *request;
         let mut arguments = UndoArguments {
             log,
             keep_later: Vec::new(),

@@ -1,6 +1,6 @@
 //! One call of `undo_transaction` or `undo_changes`: chooses the transactions, and undoes one after the other.
 
-use super::arguments::UndoArguments;
+use super::arguments::{MissingParents, UndoArguments, UndoRequest, UndoSelection};
 use super::conflicts::Conflicts;
 use super::keep::KeptRows;
 use super::write::UndoWrite;
@@ -13,28 +13,6 @@ use crate::error::{self, undo as errors};
 use crate::pg::transaction::{self, subtransaction::attempt_unless_locked};
 use pgrx::PgLogLevel;
 use pgrx::pg_sys::{Oid, panic::ErrorReport};
-
-#[derive(Clone, Copy)]
-pub enum UndoSelection<'a> {
-    Entry(&'a str),
-    Context(&'a str),
-}
-
-/// How a call fails if its only conflicts are references to deleted rows.
-#[derive(Clone, Copy, PartialEq)]
-pub enum MissingParents {
-    /// `undo_transaction` passes on the foreign key's own error, which may be deferred.
-    LeaveToConstraint,
-    Report,
-}
-
-pub struct UndoRequest<'a> {
-    pub target: Oid,
-    pub selection: UndoSelection<'a>,
-    pub keep_later: &'a [String],
-    pub skip: &'a [String],
-    pub missing_parents: MissingParents,
-}
 
 pub struct UndoneRow {
     pub table: String,
@@ -65,12 +43,7 @@ pub fn undo(request: &UndoRequest, engines: &[&'static Engine]) -> Vec<UndoneRow
     };
     let mut call = UndoCall {
         request,
-        arguments: UndoArguments::resolve(
-            layout.log.table,
-            request.target,
-            request.keep_later,
-            request.skip,
-        ),
+        arguments: UndoArguments::resolve(layout.log.table, request),
         remaining: named.len(),
         kept: KeptRows::default(),
         erasure_error: None,

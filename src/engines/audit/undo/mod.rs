@@ -12,7 +12,7 @@
 //! 6. [`consent`] verifies that no consent was restored. [`checks`] reads the rows back, since the application's triggers can
 //!    change what was written.
 
-mod arguments;
+pub mod arguments;
 mod bookkeeping;
 pub mod call;
 mod checks;
@@ -51,8 +51,7 @@ use crate::error::{self, undo as errors};
 use crate::pg::catalog::{self, lookup::Name};
 use crate::pg::transaction::advisory_lock::{self, Of};
 use crate::pg::transaction::table_lock;
-use arguments::UndoArguments;
-use call::{UndoRequest, UndoSelection};
+use arguments::{UndoArguments, UndoRequest, UndoSelection};
 use conflicts::Conflicts;
 use entries::{TransactionName, UndoEntry};
 use later_entries::LaterEntries;

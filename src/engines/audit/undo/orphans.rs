@@ -115,7 +115,6 @@ fn optional_columns(key: &TargetLink, target: &UndoTarget, write: &UndoWrite) ->
 fn awaits_erasure(log: Oid) -> bool {
     let sql = "SELECT true FROM community_state.erasure WHERE searched_at = '-infinity' LIMIT 1";
     note::is_held(&Log::open(log))
-        || state::as_owner_of("erasure", || catalog::values::<bool>(sql, &[]) == [true])
-            == Some(true)
+        || state::as_owner_of("erasure", || catalog::is_true(sql, &[])) == Some(true)
         || postponed::due().contains(&log)
 }
