@@ -1,9 +1,10 @@
 //! Compares the [`remembered`] rules with the triggers. A rule is lost where a table of its present or a former name lacks it,
-//! or where it leaves out a column or a source that has the former name of one of its own.
+//! or where it leaves out a column or a source that has the former name of one of its own. A rollup is also lost on its
+//! parent when its child table is dropped.
 
 use super::finding::Finding;
 use super::fix::Fix;
-use super::kind::{Engine, Kind};
+use super::kind::{Derived, Engine, Kind};
 use super::remembered::{self, RememberedRule, RuleKey};
 use super::store::{self, Attachment};
 use super::table::Table;
@@ -197,6 +198,42 @@ fn lost_on_table(
     }
 }
 
+/// Returns the parent of a rollup whose child table is gone, unless its column is gone too or has another rollup.
+fn frozen_column(
+    engine: &Engine,
+    rule: &RememberedRule,
+    namesakes: &Namesakes,
+    all: &[RememberedRule],
+) -> Option<LostRule> {
+    let RuleKey {
+        kind,
+        name,
+        table,
+        partner,
+    } = &rule.key;
+    let is_successor = |other: &RememberedRule| {
+        (&other.key.kind, &other.key.name, &other.key.partner) == (kind, name, partner)
+            && Table::parse(&other.key.table).is_some()
+    };
+    if !namesakes.tables.is_empty()
+        || all
+            .iter()
+            .any(|other| other.id != rule.id && is_successor(other))
+    {
+        return None;
+    }
+    let parent = namesakes.partners.first()?;
+    parent.column(name)?;
+    let mut spec = (engine.read)(&rule.argument).ok()?;
+    spec.set_partner(&parent.name);
+    let column = Derived::Column(parent.oid, name.clone());
+    spec.derives(parent).contains(&column).then(|| LostRule {
+        table: parent.clone(),
+        sentence: format!("column \"{name}\" is no longer updated because its rollup's child table {table} was dropped, so create another rollup or drop the column"),
+        calls: Vec::new(),
+    })
+}
+
 fn lost_on_column(column: BareColumn) -> LostRule {
     let BareColumn {
         table,
@@ -233,9 +270,11 @@ pub fn findings(
     is_named: impl Fn(&Engine, &Table) -> bool,
 ) -> Vec<Finding> {
     let mut by_table = BTreeMap::<String, Vec<LostRule>>::new();
-    for (engine, rule) in with_engines(engines, &remembered::all()) {
+    let rules = remembered::all();
+    for (engine, rule) in with_engines(engines, &rules) {
         let namesakes = Namesakes::of(engine, rule);
         let mut losses = lost_on_tables(engine, rule, &namesakes).unwrap_or_default();
+        losses.extend(frozen_column(engine, rule, &namesakes, &rules));
         losses.extend(namesakes.bare_columns(rule).into_iter().map(lost_on_column));
         losses.extend(
             namesakes

@@ -5,7 +5,7 @@
 //! these rows with the triggers. The registry describes the rules of modules, so those are left out.
 
 use super::argument;
-use super::kind::{Engine, Kind};
+use super::kind::{Derived, Engine, Kind};
 use super::module_script;
 use super::table::Table;
 use crate::pg::catalog::lookup::Name;
@@ -82,6 +82,12 @@ UPDATE community_state.rule SET renamed_sources = renamed_sources - $5 WHERE (ki
 
 const DELETE: &str = "
 DELETE FROM community_state.rule WHERE (kind, name, table_name, partner) = ($1, $2, $3, $4)";
+
+/// Deletes the earlier rollups of a column, whose child tables were dropped.
+const DELETE_PREDECESSORS: &str = "
+DELETE FROM community_state.rule WHERE (kind, name, partner) = ($1, $2, $4) AND NOT EXISTS (
+    SELECT FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
+    WHERE (n.nspname, c.relname) = ((parse_ident(table_name))[1]::name, (parse_ident(table_name))[2]::name))";
 
 /// A call has decided about these tables, so the rule of their predecessors no longer claims their names.
 const SETTLE: &str = "
@@ -160,6 +166,9 @@ pub fn keep(engine: &Engine, table: &Table, part: &dyn Kind) {
         let key = RuleKey::of(engine, table, part);
         key.write(KEEP, &[&trigger.name, &part.text()]);
         key.write(SETTLE, &[]);
+        if let [Derived::Column(..)] = part.derives(table)[..] {
+            key.write(DELETE_PREDECESSORS, &[]);
+        }
         let marked = part.marked_columns();
         if !marked.is_empty() {
             key.write(SETTLE_COLUMNS, &[&argument::write(&marked)]);

@@ -7,9 +7,27 @@ CREATE TABLE posts (id int PRIMARY KEY, pictures int NOT NULL DEFAULT 0);
 SELECT community_core.create_rollup('posts', 'pictures', 'count(*)', '"Ada''s files"', filter => $$kind IN ('image/*', '*/*')$$);
 INSERT INTO posts VALUES (1);
 
--- A dropped table needs no rule, and the next one of its name does.
+-- A dropped child leaves the parent's column frozen, until the owner decides about it.
 DROP TABLE "Ada's files";
-SELECT test.equal(count(*), 0) FROM lost;
+SELECT test.equal(array_agg(object), '{public.posts}') FROM lost WHERE detail ~ '"pictures" is no longer updated';
+BEGIN;
+SAVEPOINT frozen;
+ALTER TABLE posts DROP pictures;
+SELECT test.equal(count(*), 0, 'the column is dropped') FROM lost;
+ROLLBACK TO frozen;
+SELECT test.offered(hint, 1) FROM lost \gexec
+SELECT test.equal(count(*), 0, 'the rollup is forgotten') FROM lost;
+ROLLBACK TO frozen;
+ALTER TABLE posts RENAME TO articles;
+SELECT test.equal(array_agg(object), '{public.articles}') FROM lost;
+CREATE TABLE photos (post_id int PRIMARY KEY REFERENCES articles);
+SELECT community_core.create_rollup('articles', 'pictures', 'count(*)', 'photos');
+SELECT test.equal(count(*), 0, 'the column has another rollup') FROM lost;
+SELECT community_core.drop_rollup('articles', 'pictures');
+SELECT test.equal(count(*), 0, 'the warning does not return') FROM lost;
+ROLLBACK;
+
+-- The next table of the child's name needs the rule.
 :files;
 INSERT INTO "Ada's files" VALUES (1, 'image/*'), (1, '*/*'), (1, 'text');
 SELECT hint FROM lost \gexec
