@@ -130,6 +130,9 @@ errors! {
     cut_without_keep(log: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "audit log {log} has no sealed keep, so its entries stay",
         "Set one, as in community_core.set_option({log}, 'keep', '7 years')." quoting log;
+    lost_on_hold(log: &str) ERRCODE_WARNING,
+        "audit log {log} lost its options with its triggers, so on_hold is now \"wait\": a legal hold defers erasures",
+        "To erase during a hold, run SELECT community_core.set_option({log}, 'on_hold', 'erase')" quoting log;
     cut_on_hold(log: &str, reason: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "audit log {log} is on hold: {reason}",
         "When the reason has ended, call community_core.set_option({log}, 'hold', NULL)." quoting log;

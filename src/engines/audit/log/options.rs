@@ -5,6 +5,7 @@ use super::proof::cut_notes::Cuts;
 use super::sealing::{lane, seal};
 use super::setup::auditor;
 use super::{LANES, Log};
+use crate::attachment::module_script;
 use crate::attachment::options::{self, Known};
 use crate::engines::audit::exposure::accepted;
 use crate::error;
@@ -107,6 +108,17 @@ pub fn sealed(table: Oid) -> Vec<(&'static str, Option<String>)> {
     let terms = attempt_unless_locked(|| note::terms(&log)).unwrap_or_default();
     let terms = terms.map(|terms| vec![(KEEP, terms.keep), (HOLD, terms.hold)]);
     terms.unwrap_or_default()
+}
+
+/// Sets `on_hold` of a log that has lost its triggers, as after `DROP EXTENSION`. No note has its former value, and only
+/// `wait` destroys nothing if it is the wrong choice. A module's log keeps its default unless it is on hold.
+pub fn replace_lost_on_hold(log: &Log) {
+    if options::stored(log.table, ON_HOLD.name).is_none()
+        && (note::is_held(log) || !log.spec.erasable.is_empty() && !module_script::is_running())
+    {
+        options::adopt(log.table, ON_HOLD.name, Some("wait".to_owned()));
+        error::audit::lost_on_hold(&log.name()).report(pgrx::PgLogLevel::WARNING);
+    }
 }
 
 /// Seals `keep` and `hold`, unless the latest note on them has the same values.

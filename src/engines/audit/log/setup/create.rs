@@ -102,6 +102,8 @@ pub fn create(table: Oid, chain_by: Option<Vec<String>>, erasable: Option<Vec<St
     }
     if dropped.is_some() {
         seal::note(&log, Event::LogContinued);
+    } else if before.is_none() {
+        options::replace_lost_on_hold(&log);
     }
     seal_shape::seal(&log, BTreeMap::new());
     // `drop_audit_log` has reset the options. Otherwise the notes are the authority on them.
