@@ -470,9 +470,11 @@ class Verifier:
             # Beside lines of a later name, those of a former one are about the log that has taken it.
             if not marks or name not in self.log["reused_names"]:
                 marks += self.checkpoint.marks.get(name, [])
+        # A checkpoint from before the first entry has only notes. The export that follows it starts each chain.
+        is_first = all(mark["chain"] == NOTES for mark in marks) and not any(chain.after for chain in self.chains.values())
         if self.is_partial:
             marks = self.about_part(marks)
-        if not marks or self.is_partial and all(mark["chain"] == NOTES for mark in marks):
+        if not marks or self.is_partial and not is_first and all(mark["chain"] == NOTES for mark in marks):
             self.fault(None, None, None, "checkpoint",
                        "the checkpoint has no line about this " + ("part of the log" if self.is_partial else "log"))
         notes = [mark for mark in marks if mark["chain"] == NOTES]
