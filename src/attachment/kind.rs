@@ -186,6 +186,9 @@ pub trait Hooks: Argument {
         None
     }
 
+    /// Runs after CREATE OR REPLACE VIEW of a view that the attachment uses, and may refuse it.
+    fn check_replaced_view(&self, _table: &Table, _view: Oid) {}
+
     /// Runs before a statement changes the table.
     fn before_ddl(&self, _table: &Table) {}
 

@@ -157,6 +157,18 @@ pub fn end(event: &Event) {
     });
 }
 
+/// Lets the engines check the new definition of a view.
+pub fn end_create_view(event: &Event) {
+    if let Some(Target::Relation(view)) = event.replaced_view() {
+        with_migration(|_| {
+            let scope = with_settings(&[SAFE_SEARCH_PATH], || Scope::around(vec![view]));
+            for one in scope.attachments {
+                one.spec.check_replaced_view(&one.table, view);
+            }
+        });
+    }
+}
+
 /// Corrects the figures that are still behind at the commit. That can fire the application's triggers.
 fn catch_up_at_commit() {
     with_migration(|migration| {

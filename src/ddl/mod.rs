@@ -53,6 +53,10 @@ fn after_ddl(call: pg_sys::FunctionCallInfo) {
     let Some(event) = Event::of(&call) else {
         return;
     };
+    // `before_ddl` does not run for this statement.
+    if event.creates_view() {
+        return migration::end_create_view(&event);
+    }
     if event.may_change_a_type() {
         invalidation::announce_changed_type();
     }

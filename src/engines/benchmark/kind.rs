@@ -4,6 +4,7 @@ use super::consent;
 use super::name::{BenchmarkName, SOURCE, TABLES, with_part};
 use super::options::OPTIONS;
 use super::publish::refresh;
+use super::setup::search_path;
 use super::spec::{Benchmark, Holds};
 use crate::attachment::kind::{
     ColumnTexts, Consent, Engine, Hooks, Kind, Loss, Shape, Step, Unseen,
@@ -185,6 +186,13 @@ impl Hooks for Benchmark {
 
     fn source_view(&self, table: &Table) -> Option<Oid> {
         part(&self.view(table), SOURCE).find()
+    }
+
+    fn check_replaced_view(&self, table: &Table, view: Oid) {
+        let name = self.benchmark(table);
+        if self.is_main() && name.is_complete() && name.owner() == Some(table.owner) {
+            search_path::check_replaced(&name, view);
+        }
     }
 
     fn follow(&self, step: &Step) -> Unseen {

@@ -87,6 +87,27 @@ impl Event {
         }
     }
 
+    pub fn creates_view(&self) -> bool {
+        // SAFETY: the tree lives as long as the statement.
+        unsafe { is_a(self.0, NodeTag::T_ViewStmt) }
+    }
+
+    /// Returns the view of a finished CREATE OR REPLACE VIEW.
+    pub fn replaced_view(&self) -> Option<Target> {
+        // SAFETY: the tag of a node tells its struct, and the tree lives as long as the statement.
+        unsafe {
+            if !self.creates_view() {
+                return None;
+            }
+            let statement = &*self.0.cast::<pg_sys::ViewStmt>();
+            if statement.replace {
+                relation(statement.view)
+            } else {
+                None
+            }
+        }
+    }
+
     pub(in crate::pg) fn tree(&self) -> *mut Node {
         self.0
     }

@@ -14,6 +14,16 @@ ALTER FUNCTION public.is_member(integer) SET search_path FROM CURRENT;
 INSERT INTO users VALUES (6, 106, true, true);
 SELECT community_core.refresh_benchmark('pay');
 
+-- A new definition of the consent view, or of a view below it, has the same check.
+CREATE FUNCTION is_active(person int) RETURNS boolean STABLE LANGUAGE plpgsql AS 'BEGIN RETURN person IN (SELECT id FROM users); END';
+SELECT test.fails(statement, '22023', 'ALTER FUNCTION public.is_active') FROM unnest(ARRAY[:'answers' || ' WHERE is_active(id)',
+    $$CREATE OR REPLACE VIEW agreed AS SELECT id AS user_id, 'benchmarks' AS category, is_active(id) AS enabled FROM answers$$]) statement;
+BEGIN;
+ALTER FUNCTION public.is_active(integer) SET search_path FROM CURRENT;
+:answers WHERE is_active(id);
+INSERT INTO users VALUES (7, 107, true, true);
+ROLLBACK;
+
 \set swap 'ALTER TABLE users RENAME shares TO shares_old; ALTER TABLE users RENAME shares_new TO shares;'
 SELECT test.is_refused(:'swap', 'view public.answers still reads the former column "shares"');
 SELECT test.is_refused(:'swap' || :'create', 'CREATE OR REPLACE VIEW public.answers');

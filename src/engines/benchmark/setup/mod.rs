@@ -5,7 +5,7 @@ pub mod checks;
 mod consent_checks;
 pub mod create;
 pub mod definition;
-mod search_path;
+pub mod search_path;
 mod source;
 pub mod tenant;
 pub mod triggers;

@@ -8,6 +8,7 @@ use crate::pg::transaction::{latest_snapshot, rewrite, subtransaction};
 use pgrx::PgSqlErrorCode::{
     ERRCODE_UNDEFINED_FUNCTION, ERRCODE_UNDEFINED_OBJECT, ERRCODE_UNDEFINED_TABLE,
 };
+use pgrx::pg_sys::Oid;
 
 /// Returns a statement for each function of the views $1 that has no search path of its own.
 const REMEDIES: &str = "
@@ -19,6 +20,16 @@ WHERE r.ev_class = ANY ($1) AND f.prokind = 'f' AND f.probin IS NULL
 
 const ONE_ROW: &str = "
 SELECT (SELECT answer FROM <answers> AS answer LIMIT 1), (SELECT source FROM <source> AS source LIMIT 1)";
+
+/// Checks a view of the application that has a new definition. `create_benchmark` replaces and checks the source itself.
+pub fn check_replaced(name: &BenchmarkName, view: Oid) {
+    if name
+        .oid(SOURCE)
+        .is_some_and(|source| source != view && rewrite::under_view(source).contains(&view))
+    {
+        name.owner_switch().run(|| require_none(name));
+    }
+}
 
 /// Reads one row of each. The caller has the role and the settings of the triggers.
 pub fn require_none(name: &BenchmarkName) {
