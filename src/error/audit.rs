@@ -130,6 +130,9 @@ errors! {
     cut_without_keep(log: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "audit log {log} has no sealed keep, so its entries stay",
         "Set one, as in community_core.set_option({log}, 'keep', '7 years')." quoting log;
+    lost_on_hold(log: &str) ERRCODE_WARNING,
+        "audit log {log} lost its options with its triggers, so on_hold is now \"wait\": a legal hold defers erasures",
+        "To erase during a hold, run SELECT community_core.set_option({log}, 'on_hold', 'erase')" quoting log;
     cut_on_hold(log: &str, reason: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "audit log {log} is on hold: {reason}",
         "When the reason has ended, call community_core.set_option({log}, 'hold', NULL)." quoting log;
@@ -199,6 +202,9 @@ errors! {
     unfit_type(table: &str, reason: &str) ERRCODE_FEATURE_NOT_SUPPORTED,
         "the changes of table {table} could no longer be recorded: {reason}",
         "Call community_core.stop_audit_changes({table}) first." quoting table;
+    history_restarts(table: &str) ERRCODE_WARNING,
+        "the primary key of audited table {table} has changed, so the history of each row starts again under its new key",
+        "Read the earlier entries with SELECT * FROM community_core.audit_feed({table})" quoting table;
     undated_key(table: &str, log: &str) ERRCODE_FEATURE_NOT_SUPPORTED,
         "cannot replace the primary key of {table}, because audit log {log} does not record when each entry was written",
         "ALTER TABLE {log} ADD happened_at timestamptz DEFAULT clock_timestamp()";

@@ -20,7 +20,7 @@ use std::collections::{BTreeSet, HashSet};
 pub fn take_erased(
     target: &UndoTarget,
     entries: &mut Vec<UndoEntry>,
-    named: &str,
+    named: Option<&str>,
 ) -> Vec<PackedRow> {
     let is_erased = |entry: &UndoEntry| !entry.has_values();
     let mut ids = HashSet::new();
@@ -31,7 +31,7 @@ pub fn take_erased(
             .as_ref()
             .map(|id| key_of_id(target, id))
             .unwrap_or_default();
-        if entry.id == named {
+        if named == Some(entry.id.as_str()) {
             target.refuse(
                 errors::erased_row,
                 &key,
@@ -156,8 +156,8 @@ fn images(
     };
     let is_uneven = !is_mapped(Source::Old) && is_mapped(Source::New);
     let is_removal = !is_uneven && old.as_ref().is_some_and(has_lost_value);
-    let [old, new] = [old, new].map(|image| {
-        let mut image = table.as_of_today(image?, moment);
+    let [old, new] = table.change_as_of_today([old, new], moment).map(|image| {
+        let mut image = image?;
         if image.names().ne(recorded) {
             image = image.part(recorded);
         }

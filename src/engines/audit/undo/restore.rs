@@ -2,6 +2,7 @@
 
 use super::bookkeeping::{self, next_stamps};
 use super::column::Bookkeeping;
+use super::conflicts::Conflicts;
 use super::packed_row::PackedRow;
 use super::target::{Purpose, UndoTarget};
 use super::write::{self, UndoWrite};
@@ -78,7 +79,10 @@ pub fn restore(request: &RestoreRequest, engines: &[&'static Engine]) -> String 
         });
         writer.targets.push(target);
         writer.lock();
-        writer.write();
+        let mut conflicts = Conflicts::default();
+        writer.check(&mut conflicts);
+        conflicts.raise_any(None);
+        writer.write(None);
         let target = &writer.targets[0];
         warnings::of_fills(target, &writer.writes, &overrides);
         warnings::of_uncommitted(target, &key, &version, &overrides);
@@ -128,6 +132,12 @@ fn known_values(
     overrides: &PackedRow,
     live: Option<&PackedRow>,
 ) -> PackedRow {
+    for replacement in &version.replacements {
+        let column = target.columns.get(&replacement.present);
+        if column.is_some_and(|one| !one.is_computed() && !one.is_stamp()) {
+            target.refuse_if_converted(key, &replacement.present);
+        }
+    }
     let mut known = Vec::new();
     for name in version.names.iter().filter(|name| !overrides.has(name)) {
         let Some(column) = target.columns.get(name) else {
