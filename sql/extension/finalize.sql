@@ -49,6 +49,17 @@ BEGIN
         IF (SELECT proname FROM pg_catalog.pg_proc WHERE oid = routine) IN ('undo_changes', 'json_changes') THEN
             EXECUTE pg_catalog.format('GRANT EXECUTE ON ROUTINE %s TO PUBLIC, anon, authenticated, service_role', routine);
         END IF;
+        -- In an update, undo_changes must not give back what the owner has revoked on undo_transaction. REVOKE would also
+        -- change pg_init_privs, and dumps would then leave the revocation out.
+        IF routine = '@extschema@.undo_changes'::regproc AND NOT lacks_log_grants THEN
+            UPDATE pg_catalog.pg_proc p
+            SET proacl = ARRAY(
+                SELECT item FROM pg_catalog.unnest(p.proacl) AS item, pg_catalog.aclexplode(ARRAY[item]) g
+                WHERE pg_catalog.has_function_privilege(
+                    CASE WHEN g.grantee <> 0 THEN pg_catalog.pg_get_userbyid(g.grantee) ELSE 'public' END,
+                    '@extschema@.undo_transaction'::regproc, 'EXECUTE'))
+            WHERE p.oid = routine;
+        END IF;
     END LOOP;
     IF NOT EXISTS (SELECT FROM pg_catalog.pg_namespace n, pg_catalog.aclexplode(n.nspacl) g
                    WHERE n.nspname = '@extschema@' AND g.grantee = 'pg_database_owner'::regrole) THEN
