@@ -3,23 +3,35 @@ import assert from "node:assert/strict";
 import { createRequire } from "node:module";
 import { after, test } from "node:test";
 import { PrismaPg } from "@prisma/adapter-pg";
-import { ActorPool, actAs, driver, setActor } from "community-core";
+import { ActorPool, actAs, driver, knexWithActors, setActor } from "community-core";
 import { drizzle } from "drizzle-orm/node-postgres";
 import knex from "knex";
+import knex2 from "knex2";
 import pg from "pg";
+import postgres from "postgres";
+import { Sequelize } from "sequelize";
 import { DataSource } from "typeorm";
 import { pool } from "./clients.js";
 import * as released from "./community.js";
 import { PrismaClient } from "./generated/client.js";
 
 const withDrizzle = drizzle({ client: pool });
-const withKnex = knex({ client: "pg", connectionPool: pool });
 const withTypeorm = new DataSource({
   type: "postgres", url: process.env.APP_URL, driver,
 });
 await withTypeorm.initialize();
+const withKnex = knexWithActors(
+  knex({ client: "pg", connection: process.env.APP_URL }));
+const withKnex2 = knexWithActors(knex2({ client: "pg", connection: process.env.APP_URL }));
+const knexOnActorPool = knex({ client: "pg", connectionPool: pool });
+// postgres.js does not read the directory of a socket from a URL.
+const { host, port, user, password, database } = new pg.Client(process.env.APP_URL);
+const postgresJs = postgres({ host, port, user, password, database, max: 3 });
+const sequelize = new Sequelize({ dialect: "postgres", host, port, username: user, password, database, logging: false });
 
-after(() => Promise.all([pool.end(), withTypeorm.destroy()]));
+after(() => Promise.all([
+  pool.end(), withTypeorm.destroy(), withKnex.destroy(), withKnex2.destroy(), postgresJs.end(), sequelize.close(),
+]));
 
 function insert(label: string): string {
   return `INSERT INTO "User" (email) VALUES ('${label}')`;
@@ -37,10 +49,31 @@ const ways: Record<string, (sql: string) => unknown> = {
     release();
     pool.query(sql, done);
   })),
+  "a query in the callback of another": (sql) => new Promise((done) => pool.query("SELECT 1", () => pool.query(sql, done))),
   "a query of Drizzle": (sql) => withDrizzle.execute(sql),
   "a transaction of Drizzle": (sql) => withDrizzle.transaction((tx) => tx.execute(sql)),
   "a query of knex": (sql) => withKnex.raw(sql),
   "a transaction of knex": (sql) => withKnex.transaction((tx) => tx.raw(sql)),
+  "a query of a copy of knex": (sql) => withKnex.withUserParams({}).raw(sql),
+  "a stream of knex": (sql) => withKnex.raw(sql).stream().toArray(),
+  "a query of knex 2": (sql) => withKnex2.raw(sql),
+  "a transaction of knex 2": (sql) => withKnex2.transaction((tx) => tx.raw(sql)),
+  "a query of knex on an ActorPool": (sql) => knexOnActorPool.raw(sql),
+  "a transaction of knex on an ActorPool": (sql) => knexOnActorPool.transaction((tx) => tx.raw(sql)),
+  "a transaction of Sequelize": async (sql) => {
+    await sequelize.transaction(async (transaction) => {
+      await setActor({
+        query: (text, bind) => sequelize.query(text, { bind, transaction }),
+      });
+      await sequelize.query(sql, { transaction });
+    });
+  },
+  "a transaction of postgres.js": async (sql) => {
+    await postgresJs.begin(async (tx) => {
+      await setActor({ query: (text, values) => tx.unsafe(text, values) });
+      await tx.unsafe(sql);
+    });
+  },
   "a query of TypeORM": (sql) => withTypeorm.query(sql),
   "a transaction of TypeORM": (sql) => withTypeorm.transaction((tx) => tx.query(sql)),
 };
@@ -52,6 +85,49 @@ for (const [way, send] of Object.entries(ways)) {
     assert.deepEqual(actors.flat(), userIds);
   });
 }
+
+/** Writes from an event of the client's socket. */
+function writeInEvent(client: pg.ClientBase, label: string): Promise<unknown> {
+  return new Promise((done) => client.query(new pg.Query("SELECT 1")).on("end", () => done(pool.query(insert(label)))));
+}
+
+for (const isReplaced of [false, true]) {
+  const label = `an event of a ${isReplaced ? "replaced" : "reused"} connection`;
+  test(`${label} does not run as the previous user`, async (context) => {
+    const single = new ActorPool({ connectionString: process.env.APP_URL, max: 1 });
+    context.after(() => single.end());
+    const first = await actAs({ userId: "ada" }, () => single.connect());
+    const waiting = actAs({ userId: "bob" }, () => single.connect());
+    await actAs({ userId: "ada" }, () => first.release(isReplaced));
+    const second = await waiting;
+    await writeInEvent(second, label);
+    second.release();
+    assert.deepEqual(await actorsOf(label), [null]);
+  });
+}
+
+test("knex opens its connections outside any actor", async (context) => {
+  const db = knexWithActors(knex({ client: "pg", connection: process.env.APP_URL }));
+  context.after(() => db.destroy());
+  const connection = await actAs({ userId: "ada" }, () => db.client.acquireConnection());
+  await writeInEvent(connection, "an event of knex");
+  await db.client.releaseConnection(connection);
+  assert.deepEqual(await actorsOf("an event of knex"), [null]);
+});
+
+test("knex keeps its search path, survives an invalid actor, and prints a warning once", async (context) => {
+  const db = knexWithActors(knex({ client: "pg", connection: process.env.APP_URL, searchPath: "side", pool: { min: 0, max: 1 } }));
+  context.after(() => db.destroy());
+  await assert.rejects(actAs({ requestId: "\0" }, () => db.raw("SELECT 1")), { code: "22021" });
+  assert.deepEqual((await db.raw("SELECT current_schema")).rows, [{ current_schema: "side" }]);
+  const warn = context.mock.method(console, "warn", () => {});
+  await db.raw("DO $$ BEGIN RAISE WARNING 'careful'; END $$");
+  assert.equal(warn.mock.callCount(), 1);
+});
+
+test("knex for another database is refused", () => {
+  assert.throws(() => knexWithActors(knex({ client: "mysql" })), /the dialect is mysql/);
+});
 
 test("setActor names the user of an open transaction, until it ends", async () => {
   const client = await pool.connect();

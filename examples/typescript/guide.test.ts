@@ -22,12 +22,8 @@ async function restoreOldest(post: Post): Promise<void> {
 }
 
 async function undoRequest(requestId: string | null | undefined): Promise<void> {
-  await sql`SELECT undone.*
-    FROM community_core.audit_feed('side.audit_log',
-           context => ${requestId}, page_size => NULL) AS change,
-         community_core.undo_transaction(
-           change.table_name, change.entry) AS undone
-    WHERE change.context = ${requestId}`.execute(db);
+  await sql`SELECT * FROM community_core.undo_changes(
+    'side.audit_log', context => ${requestId})`.execute(db);
 }
 
 async function newPost(): Promise<{ user: User; post: Post }> {
@@ -80,6 +76,41 @@ for (const [way, write] of Object.entries(ways)) {
   });
 }
 
+test("batches keep their actors when a query extension resumes them in one tick", async () => {
+  const { user } = await newPost();
+  const userIds = ["ada", "bob", undefined, "eve"];
+  const waiting: (() => void)[] = [];
+  const extended = prisma.$extends({
+    query: {
+      post: {
+        async create({ args, query }) {
+          await new Promise<void>((resume) => {
+            waiting.push(resume);
+            if (waiting.length === userIds.length) waiting.forEach((request) => request());
+          });
+          return query(args);
+        },
+      },
+    },
+  });
+  const batches = await Promise.all(userIds.map((userId) => actAs({ userId }, () =>
+    extended.$transaction([extended.post.create({ data: { title: "Hi", authorId: user.id } })]))));
+  const actors = await Promise.all(batches.flat().map(async (post) => (await historyOf(post.id))[0].actor ?? undefined));
+  assert.deepEqual(actors, userIds);
+});
+
+test("a batch keeps its results, options and errors", async () => {
+  const level = prisma.$queryRaw`SELECT current_setting('transaction_isolation') AS level`;
+  assert.deepEqual(await prisma.$transaction([level], { isolationLevel: "Serializable" }), [[{ level: "serializable" }]]);
+  assert.deepEqual(await prisma.$transaction([]), []);
+  await assert.rejects(prisma.$transaction([prisma.post.delete({ where: { id: -1 } })]), { code: "P2025" });
+});
+
+test("a batch ends if a query extension answers it without the database", { timeout: 60_000 }, async () => {
+  const cached = prisma.$extends({ query: { post: { count: async () => 42 } } });
+  assert.deepEqual(await cached.$transaction([cached.post.count()]), [42]);
+});
+
 test("an undo brings back a post with its like, and a restore its first title", async () => {
   const { post } = await newPost();
   await prisma.post.update({ where: { id: post.id }, data: { title: "Hello" } });
@@ -93,23 +124,25 @@ test("an undo brings back a post with its like, and a restore its first title", 
   assert.equal((await reload(post)).title, "Helo");
 });
 
-test("one query of Kysely undoes a request, although updatedAt has changed and its job has run", async () => {
+test("one query of Kysely undoes a request, although updatedAt has changed, its job has run and its version is pruned", async () => {
   const { user, post } = await newPost();
   const requestId = randomUUID();
   const update = db.updateTable("Post").where("id", "=", post.id);
   await actAs({ userId: user.id, requestId }, async () => {
     for (const title of ["Second", "Third"]) await update.set({ title, updatedAt: new Date() }).execute();
     await prisma.job.create({});
+    await prisma.postVersion.create({ data: { postId: post.id, title: "Third" } });
   });
   await update.set({ updatedAt: new Date(Date.now() + 1000) }).execute();
   await prisma.job.updateMany({ data: { isDone: true } });
+  await prisma.postVersion.deleteMany();
   await undoRequest(requestId);
   assert.equal((await reload(post)).title, "Helo");
 });
 
 test("the undo of a request without an id undoes nothing", async () => {
   const { post } = await newPost();
-  for (const missing of [null, undefined]) await undoRequest(missing);
+  for (const missing of [null, undefined]) await assert.rejects(undoRequest(missing), { code: "22023" });
   assert.equal((await historyOf(post.id)).length, 1);
 });
 

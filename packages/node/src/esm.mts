@@ -1,3 +1,3 @@
 // Exports the CommonJS build again, so that `import` and `require` share one actor.
-export { ActorPool, actAs, driver, keepActors, setActor } from "./index.js";
+export { ActorPool, actAs, driver, keepActors, knexWithActors, setActor } from "./index.js";
 export type { Actor, Change, Queryable } from "./index.js";

@@ -6,7 +6,7 @@ export type Actor = { userId?: string | number | bigint | null; requestId?: stri
 
 /** One row of `community_core.audit_feed`. */
 export type Change = {
-  /** Names the change in `undo_transaction` and `restore_row`. */
+  /** Identifies the change in `undo_changes`, `undo_transaction` and `restore_row`. */
   entry: string;
   /** The start of the transaction. */
   changed_at: Date;
@@ -25,7 +25,21 @@ export type Change = {
 /** Sends a statement with the parameters $1 and $2, as a client of `pg` does. */
 export type Queryable = { query(text: string, values: string[]): PromiseLike<unknown> };
 
-type Transactions = { $transaction(...values: never[]): unknown };
+// The parts of Prisma and knex that this package uses. It depends on neither library.
+type PrismaClient = {
+  $transaction(...values: never[]): unknown;
+  $executeRawUnsafe(text: string, ...values: string[]): unknown;
+};
+type PrismaStatement = { requestTransaction(batch: unknown): Promise<unknown> };
+type KnexConnection = pg.Client & { __knex__disposed?: unknown };
+type KnexClient = {
+  dialect: string;
+  acquireRawConnection(): Promise<KnexConnection>;
+  acquireConnection(): Promise<KnexConnection>;
+  releaseConnection(connection: KnexConnection): unknown;
+  runner(builder: unknown): unknown;
+};
+
 type ConnectCallback = Parameters<pg.Pool["connect"]>[0];
 
 const SET_FOR_SESSION = `SELECT set_config('request.jwt.claims', $1, false),
@@ -42,8 +56,39 @@ function currentSettings(): string[] {
   return [claims, requestId ?? ""];
 }
 
+/** A socket's events inherit the actor under which it was opened, although it later serves other requests. */
+function withoutActor<T>(open: () => T): T {
+  return actors.run({}, open);
+}
+
+/** Makes a callback run with the current actor, whoever calls it. Returns any other argument unchanged. */
+function bindToActor(argument: unknown): unknown {
+  if (typeof argument !== "function") return argument;
+  const actor = actors.getStore() ?? {};
+  return function (this: unknown, ...results: unknown[]): unknown {
+    return actors.run(actor, () => argument.apply(this, results));
+  };
+}
+
+/** Extends a client class of `pg`, so that no callback runs as the user whose request opened the connection. */
+function isolateActors(Client: typeof pg.Client): typeof pg.Client {
+  return class extends Client {
+    constructor(config?: string | pg.ClientConfig) {
+      super(config);
+      const { connect, query } = this;
+      this.connect = (...values: unknown[]) => withoutActor(() => Reflect.apply(connect, this, values));
+      this.query = (...values: unknown[]) => Reflect.apply(query, this, values.map(bindToActor));
+    }
+  };
+}
+
+function printNotice({ message, hint }: { message?: string; hint?: string }): void {
+  console.warn(message, hint ?? "");
+}
+
 /**
- * Names the user and the request for each connection that `work` takes from an `ActorPool`, and for `setActor`.
+ * Sets the user and the request for `setActor`, and for each connection that `work` acquires from an `ActorPool`
+ * or through `knexWithActors`.
  *
  * @returns The result of `work`. Its error passes unchanged.
  * @example await actAs({ userId: 7, requestId: randomUUID() }, () => pool.query("DELETE FROM posts"));
@@ -76,11 +121,15 @@ export async function setActor(client: Queryable): Promise<void> {
  * @example const pool = new ActorPool({ connectionString: process.env.DATABASE_URL });
  */
 export class ActorPool extends pg.Pool {
+  /** The class from which pg.Pool creates connections, also when it replaces a closed one outside `connect`. */
+  declare private Client: typeof pg.Client;
+
   constructor(config?: pg.PoolConfig) {
     super(config);
+    this.Client = isolateActors(this.Client);
     this.on("connect", (client) => {
       client.on("error", console.error);
-      client.on("notice", ({ message, hint }) => console.warn(message, hint ?? ""));
+      client.on("notice", printNotice);
     });
   }
 
@@ -116,18 +165,88 @@ export class ActorPool extends pg.Pool {
 export const driver: typeof pg = { ...pg, Pool: ActorPool };
 
 /**
- * Keeps the actors of concurrent requests apart in a Prisma client.
+ * Makes a knex instance set the actor of each connection that it acquires, and print the database's warnings.
  *
- * Prisma starts all `$transaction([…])` of one tick as the first caller. So each gets a tick of its own.
+ * The instance keeps its own pool and settings. Call this once, before the first request.
+ * Never use it behind PgBouncer in transaction mode, which would pass the actor to other clients.
+ *
+ * @returns The same instance.
+ * @throws TypeError if the instance is not for PostgreSQL.
+ * @example const db = knexWithActors(knex({ client: "pg", connection: process.env.DATABASE_URL }));
+ */
+export function knexWithActors<Knex extends { client: KnexClient }>(knex: Knex): Knex {
+  const { client } = knex;
+  if (client?.dialect !== "postgresql") {
+    throw new TypeError(`knexWithActors requires a knex instance for PostgreSQL, but the dialect is ${client?.dialect}`);
+  }
+  const { acquireConnection, acquireRawConnection, runner } = client;
+  client.runner = function (builder) {
+    return runner.call(releasingOnce(this), builder);
+  };
+  client.acquireRawConnection = function () {
+    return withoutActor(() => acquireRawConnection.call(this));
+  };
+  client.acquireConnection = async function () {
+    const settings = currentSettings();
+    const connection = await acquireConnection.call(this);
+    try {
+      if (!connection.listeners("notice").includes(printNotice)) connection.on("notice", printNotice);
+      await connection.query(SET_FOR_SESSION, settings);
+    } catch (error) {
+      // Tells knex to close the connection, which still has its former actor.
+      connection.__knex__disposed = error;
+      await this.releaseConnection(connection);
+      throw error;
+    }
+    return connection;
+  };
+  return knex;
+}
+
+/**
+ * Returns the client for one query. knex releases a stream's connection twice, and another request can acquire it
+ * in between. The second release would let a third request overwrite that request's actor.
+ */
+function releasingOnce(client: KnexClient): KnexClient {
+  const forQuery: KnexClient = Object.create(client);
+  let isReleased = false;
+  forQuery.releaseConnection = async (connection) => {
+    if (isReleased) return;
+    isReleased = true;
+    await client.releaseConnection(connection);
+  };
+  return forQuery;
+}
+
+/**
+ * Keeps the actors of concurrent requests apart in a Prisma client. Call it before `$extends`.
+ *
+ * Prisma acquires the connections for all `$transaction([…])` of one tick as the first caller.
+ * So each array gets a first statement that sets its own actor. The caller does not see that statement's result.
  *
  * @returns The same client.
  * @example const prisma = keepActors(new PrismaClient({ adapter: new PrismaPg(pool) }));
  */
-export function keepActors<Client extends Transactions>(prisma: Client): Client {
+export function keepActors<Client extends PrismaClient>(prisma: Client): Client {
   const start = prisma.$transaction;
-  prisma.$transaction = async function (...values) {
-    await new Promise((resume) => setImmediate(resume));
-    return start.apply(this, values);
+  prisma.$transaction = async function (work: unknown, ...options: unknown[]) {
+    if (!Array.isArray(work) || work.length === 0) return Reflect.apply(start, this, [work, ...options]);
+    const results: unknown[] = await Reflect.apply(start, this, [[actorStatement(prisma), ...work], ...options]);
+    return results.slice(1);
   };
   return prisma;
+}
+
+/**
+ * Returns the statement that sets the actor of a batch. The batch does not wait for its result, because Prisma never
+ * sends it if a query extension answers the other statements, as a cache does. If it fails, they report its error.
+ */
+function actorStatement(prisma: PrismaClient): PrismaStatement {
+  const statement = prisma.$executeRawUnsafe(SET_FOR_TRANSACTION, ...currentSettings()) as PrismaStatement;
+  return {
+    ...statement,
+    async requestTransaction(batch) {
+      statement.requestTransaction(batch).catch(() => {});
+    },
+  };
 }

@@ -38,3 +38,9 @@ CREATE TABLE "Job" (
     "id" SERIAL PRIMARY KEY,
     "isDone" BOOLEAN NOT NULL DEFAULT false
 );
+
+CREATE TABLE "PostVersion" (
+    "id" SERIAL PRIMARY KEY,
+    "postId" INTEGER NOT NULL,
+    "title" TEXT NOT NULL
+);

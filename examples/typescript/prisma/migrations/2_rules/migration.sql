@@ -11,7 +11,7 @@ SET community_core.side_schema = 'side';
 SELECT community_core.create_rollup(
     parent => '"Post"', "column" => 'likeCount',
     aggregate => 'count(*)', child => '"Like"');
-SELECT * FROM community_core.audit_tables(skip => '{Job}');
+SELECT * FROM community_core.audit_tables(skip => '{Job,PostVersion}');
 
 GRANT USAGE ON SCHEMA public, side TO app;
 GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA public TO app;
