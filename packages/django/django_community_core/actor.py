@@ -11,8 +11,10 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from contextvars import ContextVar
 from dataclasses import dataclass
-from typing import Any
+from functools import partial, wraps
+from typing import Any, TypeVar, cast
 
+from asgiref.sync import iscoroutinefunction
 from django.db import Error, connections
 from django.db.backends.base.base import BaseDatabaseWrapper
 from django.db.backends.signals import connection_created
@@ -25,6 +27,8 @@ CLEAR_ACTOR = SET_ACTOR % ("NULL", "NULL")
 # Transaction states of libpq, which both drivers report.
 IDLE = 0
 IN_ERROR = 3
+
+Function = TypeVar("Function", bound=Callable[..., Any])
 
 
 @dataclass
@@ -40,23 +44,55 @@ class Scope:
 current_scope: ContextVar[Scope | None] = ContextVar("community_core_scope", default=None)
 
 
-@contextmanager
-def acting(user: object, context: object = None) -> Iterator[str]:
+class ActingBlock:
+    """The result of `acting`. The decorator of contextlib would end the block before a coroutine starts."""
+
+    def __init__(self, user: object, context: object) -> None:
+        self.new_block = partial(entering_as, user, context)
+        self.block = self.new_block()
+
+    def __enter__(self) -> str:
+        return self.block.__enter__()
+
+    def __exit__(self, *error: Any) -> None:
+        self.block.__exit__(*error)
+
+    def __call__(self, function: Function) -> Function:
+        @wraps(function)
+        def call(*arguments: object, **keywords: object) -> object:
+            with self.new_block():
+                return function(*arguments, **keywords)
+
+        @wraps(function)
+        async def call_async(*arguments: object, **keywords: object) -> object:
+            with self.new_block():
+                return await function(*arguments, **keywords)
+
+        return cast(Function, call_async if iscoroutinefunction(function) else call)
+
+
+def acting(user: object, context: object = None) -> ActingBlock:
     """Records the writes of the block, in every PostgreSQL database, with this actor and context.
 
     Blocks can be nested, also inside a request. A block opens no transaction around its statements.
+    As a decorator of a `def` or an `async def`, it makes each call a block.
 
     Args:
         user: A user, an id, or None for no actor.
-        context: A text that names the work. None means a random id, by which the admin undoes the whole block.
+        context: A string that identifies the work. None means a random id, by which the admin undoes the whole block.
 
-    Yields:
-        The context, which `audit_feed` takes as a filter.
+    Returns:
+        A context manager whose value is the context, which `audit_feed` and `undo_changes` accept.
 
     Example:
         with acting(order.customer, "nightly renewal"):
             order.renew()
     """
+    return ActingBlock(user, context)
+
+
+@contextmanager
+def entering_as(user: object, context: object) -> Iterator[str]:
     user_id = getattr(user, "pk", user)
     scope = Scope(lambda _kind: user_id, str(uuid.uuid4() if context is None else context), selects_can_write=True)
     with entering(scope):
@@ -109,8 +145,7 @@ class ActorSetter:
                 self.is_set = True
                 self.was_set = True
             elif kind is not StatementKind.PROCEDURE:
-                with self.own_transaction(self.sql_for(scope, kind)):
-                    return execute(sql, *arguments)
+                return self.own_transaction(self.sql_for(scope, kind), partial(execute, sql, *arguments))
         elif self.is_set and not scope:
             # The transaction has outlived the scope, as that of a TestCase does.
             self.send(CLEAR_ACTOR)
@@ -132,19 +167,24 @@ class ActorSetter:
     def sql_for(self, scope: Scope, kind: StatementKind) -> str:
         user_id = scope.find_user_id(kind)
         claims = "" if user_id is None else json.dumps({"sub": str(user_id)})
-        return str(self.connection.ops.compose_sql(SET_ACTOR, [claims, scope.context]))
+        operations: Any = self.connection.ops  # The stubs lack compose_sql, which only PostgreSQL's backend has.
+        return str(operations.compose_sql(SET_ACTOR, [claims, scope.context]))
 
-    @contextmanager
-    def own_transaction(self, set_actor: str) -> Iterator[None]:
-        """Replaces `transaction.atomic`, whose BEGIN and COMMIT would count as the application's queries."""
+    def own_transaction(self, set_actor: str, statement: Callable[[], object]) -> object:
+        """Replaces `transaction.atomic`, whose BEGIN and COMMIT would count as the application's queries.
+
+        The handler of a timeout signal can raise on any line. If that left the transaction open, later writes would
+        join it and never be committed. So one `try` covers everything from BEGIN to COMMIT.
+        """
         try:
             self.send(f"BEGIN; {set_actor}")
-            yield
+            result = statement()
+            self.send("COMMIT")
         except BaseException:
             with suppress(Error):  # If the connection is lost, the first error says why.
                 self.send("ROLLBACK")
             raise
-        self.send("COMMIT")
+        return result
 
     def send(self, sql: str) -> None:
         """Uses a cursor of the driver, which bypasses Django's query log and execute wrappers."""

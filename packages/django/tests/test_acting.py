@@ -1,9 +1,13 @@
+import asyncio
 import random
 from contextlib import suppress
+from unittest.mock import patch
 
+from asgiref.sync import async_to_sync
 from django.db import DataError, IntegrityError, OperationalError, connection, transaction
 from django.db.backends.postgresql.psycopg_any import sql
 from django_community_core import acting
+from django_community_core.actor import ActorSetter
 from django_community_core.database import query
 
 from .models import Label, Note
@@ -21,6 +25,37 @@ class Acting(Committed):
 
         self.request(work)
         self.assert_actors([self.bob, self.ada])
+
+    def test_each_call_of_a_decorated_function_or_coroutine_is_a_block(self):
+        @acting(self.bob)
+        async def job(text):
+            return (await Note.objects.acreate(text=text)).text
+
+        async def two_jobs():
+            return await asyncio.gather(job("a"), job(text="b"))
+
+        self.assertEqual(async_to_sync(two_jobs)(), ["a", "b"])
+        decorated = acting(self.ada)(write)
+        decorated()
+        decorated()
+        write()
+        self.assert_actors([self.bob, self.bob, self.ada, self.ada, None])
+        self.assertEqual(len(set(self.contexts())), 5)
+
+    def test_a_timeout_just_before_the_commit_loses_no_later_write(self):
+        send = ActorSetter.send
+
+        def time_out_at_commit(setter, statement):
+            if statement == "COMMIT":
+                raise TimeoutError
+            send(setter, statement)
+
+        with acting(self.ada), patch.object(ActorSetter, "send", time_out_at_commit), self.assertRaises(TimeoutError):
+            write()
+        with acting(self.bob):
+            write()
+        connection.close()
+        self.assert_actors([self.bob])
 
     def test_any_text_can_be_an_id_or_a_context(self):
         text = "O'Hara \\ \"100%s\"; é"
