@@ -1,4 +1,4 @@
-# mypy: allow-subclassing-any
+# mypy: allow-any-generics
 from django.contrib import admin
 from django_community_core.admin import HistoryAdmin, HistoryMixin, add_history
 

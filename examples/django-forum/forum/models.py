@@ -1,4 +1,3 @@
-# mypy: allow-subclassing-any
 from django.conf import settings
 from django.db import models
 
@@ -7,6 +6,7 @@ class Topic(models.Model):
     title = models.CharField(max_length=200)
     reply_count = models.IntegerField(db_default=0, editable=False)
     last_reply_at = models.DateTimeField(null=True, editable=False)
+    options = models.JSONField(default=dict, editable=False)
 
     def __str__(self) -> str:
         return str(self.title)

@@ -180,6 +180,35 @@ class InChromium(StaticLiveServerTestCase):
         self.find("//*[@name='confirmed']").click()
         return self.find("//*[@class='success']").text
 
+    def sign_in(self):
+        self.find("//*[@name='username']").send_keys("grace")
+        self.find("//*[@name='password']").send_keys("secret\n")
+
+    def test_an_admin_unfolds_a_request_sees_its_conflict_and_undoes_the_rest(self):
+        grace = User.objects.create_superuser("grace", password="secret")
+        topic = Topic.objects.create(title="Picnic", options={"pinned": True, "colour": "green"})
+        Reply.objects.bulk_create(Reply(topic=topic, author=grace, body=body) for body in ("Tea", "Jam", "Figs"))
+        with acting(grace) as context:
+            Reply.objects.all().delete()
+            Topic.objects.update(title="Closed", options={"pinned": False, "colour": "green"})
+        Topic.objects.update(title="Picnic in May")
+        self.visit("log/recent/")
+        self.sign_in()
+
+        request = f"//section[header/code='{context}']"
+        self.assertIn("options › pinned: true → false", self.find(request).text)
+        self.assertNotIn("green", self.find(request).text)
+        self.assertEqual(self.find(request).text.count("deleted"), 2)
+        self.find(f"{request}//summary[.='1 more change']").click()
+        self.assertEqual(self.find(request).text.count("deleted"), 3)
+
+        self.find(f"{request}//button[.='Undo']").click()
+        self.assertIn("forum_topic.title", self.find("//*[@class='log-conflicts']").text)
+        self.find("//input[@value='Undo the rest']")
+        self.assertEqual(self.confirm(), "Done, with 4 changes.")
+        topic.refresh_from_db()
+        self.assertEqual((topic.title, topic.options["pinned"], topic.reply_count), ("Picnic in May", True, 3))
+
     def test_an_admin_reads_the_changes_undoes_a_deletion_and_restores_a_version(self):
         User.objects.create_superuser("grace", password="secret", first_name="Grace", last_name="Miller")
         ada = User.objects.create_superuser("ada", first_name="Ada", last_name="Okafor")
@@ -188,8 +217,7 @@ class InChromium(StaticLiveServerTestCase):
         self.client.post("/topics/42/reply", {"body": "I will bring a cake."})
         self.client.post("/admin/forum/topic/42/change/", {"title": "Meetup on Saturday"})
         self.visit("42/delete/")
-        self.find("//*[@name='username']").send_keys("grace")
-        self.find("//*[@name='password']").send_keys("secret\n")
+        self.sign_in()
         self.find("//input[starts-with(@value, 'Yes')]").click()
 
         self.find("//a[.='Recent changes']").click()
@@ -215,6 +243,7 @@ class InChromium(StaticLiveServerTestCase):
         self.assertNotIn("Meetup", self.find("//main").text)
 
         self.visit("42/history/")
+        self.assertIn("Changed Title.", self.find("//table[@class='log-edits']//tr[th='Ada Okafor']").text)
         self.find("//tr[.//ins='Meetup on Friday']//button").click()
         self.assertEqual(self.confirm(), "Done, with 1 change.")
         topic.refresh_from_db()

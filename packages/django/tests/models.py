@@ -17,3 +17,16 @@ class Label(models.Model):
 
     def __str__(self):
         return f"on {self.note.text}"
+
+
+class Place(models.Model):
+    name = models.TextField()
+
+
+class Cafe(Place):
+    seats = models.IntegerField(default=0)
+
+
+class Member(models.Model):
+    name = models.TextField()
+    friends = models.ManyToManyField("self", blank=True)

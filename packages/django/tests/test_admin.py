@@ -4,10 +4,11 @@ from types import SimpleNamespace
 from unittest.mock import patch
 
 from django.db import transaction
+from django.utils.html import strip_tags
 from django_community_core import acting
 from django_community_core.admin.feed import read_feed
 
-from .models import Label, Note
+from .models import Cafe, Label, Member, Note
 from .support import MIDDLEWARE, Committed, run
 
 NOTES = "/admin/tests/note"
@@ -96,6 +97,42 @@ class Pages(Committed):
             for note in notes:
                 note.delete()
         self.assertEqual(offers(self.changes_of_bob("deleted")), [True, False])
+
+    def test_a_json_object_shows_only_its_changed_keys(self):
+        note = Note.objects.create(document={"seo": {"rank": 1, "same": "unchanged"}, "gone": None})
+        with acting(self.bob):
+            Note.objects.filter(pk=note.pk).update(document={"seo": {"rank": "1", "same": "unchanged"}})
+        page = self.changes_of_bob()
+        text = " ".join(html.unescape(strip_tags(page.content.decode())).split())
+        self.assertIn('document › gone: null → (missing) document › seo › rank: 1 → "1"', text)
+        self.assertNotIn("unchanged", text)
+
+    def test_the_history_shows_an_edit_of_an_inherited_field_and_offers_no_restore(self):
+        with acting(self.bob):
+            url = f"/admin/tests/cafe/{Cafe.objects.create(name='Old').pk}"
+        self.client.post(f"{url}/change/", {"name": "New", "seats": 0})
+        self.assertContains(self.client.get(f"{url}/history/"), "Changed Name.")
+        self.assertEqual(offers(self.changes_of_bob()), [False, False])
+
+    def test_the_history_shows_an_edit_of_a_many_to_many_field(self):
+        url = f"/admin/tests/member/{Member.objects.create(name='Ida').pk}"
+        self.client.post(f"{url}/change/", {"name": "Ida", "friends": [Member.objects.create().pk]})
+        for person in ("", self.ada.username):
+            self.assertContains(self.client.get(f"{url}/history/", {"person": person}), "Changed Friends.")
+        for person in (self.bob.username, "unknown"):
+            self.assertNotContains(self.client.get(f"{url}/history/", {"person": person}), "Changed Friends.")
+        self.assertTemplateUsed(self.client.get(f"{url}/history/?p=1"), "admin/object_history.html")
+
+    def test_a_version_is_not_offered_if_its_links_would_not_return(self):
+        member = Member.objects.create()
+        url = f"/admin/tests/member/{member.pk}"
+        self.client.post(f"{url}/change/", {"name": "Ida", "friends": [Member.objects.create().pk]})
+        Member.objects.create().friends.add(Member.objects.create())
+        self.assertEqual(offers(self.client.get(f"{url}/history/")), [True, False])
+        with patch("django_community_core.admin.versions.MOST_LINK_CHANGES", 1):
+            self.assertEqual(offers(self.client.get(f"{url}/history/")), [False, False])
+        member.delete()
+        self.assertEqual(offers(self.client.get(f"{url}/history/")), [False, False, False])
 
     def test_a_dropped_table_is_listed_without_an_offer(self):
         table = f"gone_{self.bob.pk}"

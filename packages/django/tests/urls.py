@@ -2,10 +2,10 @@ from django.contrib import admin
 from django.urls import path
 from django_community_core.admin import HistoryAdmin, add_history
 
-from .models import Label, Note
+from .models import Cafe, Label, Member, Note
 
 admin.site.register(Note, HistoryAdmin)
-admin.site.register(Label)
+admin.site.register([Cafe, Label, Member])
 add_history(admin.site)
 
 urlpatterns = [path("admin/", admin.site.urls)]

@@ -1,4 +1,3 @@
-# mypy: allow-subclassing-any
 from django.conf import settings
 from django.db import migrations, models
 
@@ -14,6 +13,7 @@ class Migration(migrations.Migration):
                 ("title", models.CharField(max_length=200)),
                 ("reply_count", models.IntegerField(db_default=0, editable=False)),
                 ("last_reply_at", models.DateTimeField(editable=False, null=True)),
+                ("options", models.JSONField(default=dict, editable=False)),
             ],
         ),
         migrations.CreateModel(

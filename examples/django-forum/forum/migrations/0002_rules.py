@@ -1,4 +1,3 @@
-# mypy: allow-subclassing-any
 from django.db import migrations
 
 RULES = """
@@ -7,7 +6,8 @@ SELECT community_core.create_rollup(
 SELECT community_core.create_rollup(
     'forum_topic', 'last_reply_at', 'max(created_at)', 'forum_reply');
 SELECT community_core.audit_tables(
-    skip => '{forum_job,django_admin_log,django_content_type,auth_permission}',
+    skip => '{forum_job, archive_revision, django_admin_log,
+              django_content_type, auth_permission}',
     exclude => '{auth_user.last_login}');
 SELECT community_core.declare_people('auth_user');
 SELECT community_core.declare_personal_data(
@@ -27,6 +27,7 @@ SELECT community_core.drop_rollup('forum_topic', 'reply_count');
 class Migration(migrations.Migration):
     dependencies = [
         ("forum", "0001_initial"),
+        ("archive", "0001_initial"),
         ("admin", "0003_logentry_add_action_flag_choices"),
         ("auth", "0012_alter_user_first_name_max_length"),
     ]

@@ -2,8 +2,9 @@
 
 from dataclasses import dataclass, field
 
-from .feed import Change, is_committed_version, request_id
+from .feed import Change
 from .names import Person, name_of_row, person_of
+from .versions import Versions
 
 # Each line costs a few queries, and one bulk entry can hold any number of rows.
 MOST_LINES = 200
@@ -22,6 +23,7 @@ class Action:
 
     # A login changes the actor in the middle of a request.
     people: list[Person] = field(default_factory=list)
+    contexts: list[str] = field(default_factory=list)
     lines: list[Line] = field(default_factory=list)
     lines_left_out: int = 0
 
@@ -29,17 +31,20 @@ class Action:
 def group_by_request(using: str, changes: list[Change]) -> list[Action]:
     people = {actor: person_of(actor) for actor in {change.actor for change in changes}}
     row_names: dict[tuple[str, str | None], str] = {}
+    versions = Versions(using, min((change.time for change in changes), default=None))
     actions: dict[object, Action] = {}
     for change in changes:
-        action = actions.setdefault(request_id(change.context) or (change.transaction_id, change.time), Action())
+        action = actions.setdefault(change.action_id(), Action())
         if people[change.actor] not in action.people:
             action.people.append(people[change.actor])
         if len(action.lines) == MOST_LINES:
             action.lines_left_out += 1
             continue
+        if change.context and change.context not in action.contexts:
+            action.contexts.append(change.context)
         # The newest change names the row, so a DELETE also names the row's earlier updates.
         row = (change.table, change.key)
         if row not in row_names:
             row_names[row] = name_of_row(using, change.table, change.key, change)
-        action.lines.append(Line(change, row_names[row], is_committed_version(using, change)))
+        action.lines.append(Line(change, row_names[row], versions.can_restore(change)))
     return list(actions.values())

@@ -1,7 +1,7 @@
 """Reads changes from the audit log."""
 
 import uuid
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import datetime
 from typing import NamedTuple
 
@@ -15,7 +15,10 @@ VERBS = {"INSERT": "added", "UPDATE": "changed", "DELETE": "deleted", "TRUNCATE"
 # The database turns each value into text. Python would round decimals, and cannot parse deeply nested JSON.
 FEED = """
 SELECT entry, changed_at, actor, context, transaction_id, table_name, key, operation, changes IS NOT NULL,
-       ARRAY(SELECT ARRAY[name, pair ->> 0, pair ->> 1] FROM jsonb_each(changes) AS columns (name, pair))
+       ARRAY(SELECT ARRAY[name, pair ->> 0, pair ->> 1] FROM jsonb_each(changes) AS columns (name, pair)),
+       ARRAY(SELECT ARRAY[name, array_to_string(name || path, ' › '), old_value::text, new_value::text]
+             FROM jsonb_each(changes) AS columns (name, pair), community_core.json_changes(pair -> 0, pair -> 1)
+             WHERE jsonb_typeof(pair -> 0) = 'object' AND jsonb_typeof(pair -> 1) = 'object')
 FROM community_core.audit_feed(%s{filters})"""
 
 
@@ -40,6 +43,12 @@ class Change:
     # An erased entry and a TRUNCATE have none.
     has_values: bool
     texts: list[tuple[str, str | None, str | None]]
+    # The column, the path, and the old and new JSON of each changed key in a JSON object.
+    json_texts: list[tuple[str, str, str | None, str | None]] = field(default_factory=list)
+
+    def action_id(self) -> object:
+        """Identifies the request. Outside a request, it identifies the transaction."""
+        return request_id(self.context) or (self.transaction_id, self.time)
 
     def verb(self) -> str:
         return VERBS.get(self.operation, self.operation)
@@ -47,10 +56,17 @@ class Change:
     def columns(self) -> list[ColumnChange]:
         return [ColumnChange(*texts) for texts in self.texts]
 
+    def changed_keys(self, column: ColumnChange) -> list[ColumnChange]:
+        return [
+            ColumnChange(path, old or "(missing)", new or "(missing)")
+            for name, path, old, new in self.json_texts
+            if name == column.name
+        ]
+
     def shown_columns(self) -> list[ColumnChange]:
-        """Leaves out the id and the NULLs of an added or deleted row."""
+        """Omits the unchanged keys of a JSON object, and the id and the NULLs of an added or deleted row."""
         if self.operation == "UPDATE":
-            return self.columns()
+            return [shown for column in self.columns() for shown in self.changed_keys(column) or [column]]
         return [column for column in self.columns() if column.name != "id" and column.old != column.new]
 
 

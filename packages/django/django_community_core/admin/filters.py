@@ -1,4 +1,3 @@
-# mypy: allow-subclassing-any
 """The filters above a page of changes."""
 
 from django import forms

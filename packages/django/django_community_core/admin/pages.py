@@ -1,10 +1,10 @@
-# mypy: allow-subclassing-any
 """The admin's views of the audit log."""
 
 from typing import Any
 
 from django.contrib import admin, messages
 from django.contrib.admin.utils import unquote
+from django.contrib.admin.views.main import PAGE_VAR
 from django.core.exceptions import PermissionDenied
 from django.db import DatabaseError, DataError, connections, router, transaction
 from django.http import Http404, HttpRequest, HttpResponse
@@ -15,15 +15,17 @@ from django.urls import URLPattern, path, reverse
 
 from ..database import has_extension, is_postgres
 from .actions import group_by_request
+from .conflicts import Conflicts, reason_of
+from .edits import latest_admin_edits
 from .feed import log_name, read_feed
 from .filters import PersonAndModelFilter, PersonFilter
 from .names import actor_of, live_row, name_of_row
-from .undo import explain, take_back
+from .undo import revert, revert_the_rest
 
 PAGE_SIZE = 50
 
 
-class HistoryMixin(admin.ModelAdmin):
+class HistoryMixin(admin.ModelAdmin):  # type: ignore[type-arg]  # It is generic only in the stubs.
     """Gives superusers the recent changes, the deleted rows and each row's history, with undo.
 
     Put it first among the bases of a ModelAdmin. The setting `AUDIT_LOG` names the log, if that is not
@@ -45,8 +47,9 @@ class HistoryMixin(admin.ModelAdmin):
     def changelist_view(self, request: HttpRequest, extra_context: dict[str, Any] | None = None) -> HttpResponse:
         """Adds two links to the list, whichever template it has."""
         response = super().changelist_view(request, extra_context)
-        is_list = isinstance(response, TemplateResponse) and "cl" in (response.context_data or {})
-        if is_list and request.user.is_superuser and is_postgres(self._log_database()):
+        if not isinstance(response, TemplateResponse) or response.context_data is None:
+            return response
+        if "cl" in response.context_data and request.user.is_superuser and is_postgres(self._log_database()):
             response.context_data["list_template"] = response.resolve_template(response.template_name)
             response.template_name = "django_community_core/change_list.html"
         return response
@@ -55,7 +58,8 @@ class HistoryMixin(admin.ModelAdmin):
         self, request: HttpRequest, object_id: str, extra_context: dict[str, Any] | None = None
     ) -> HttpResponse:
         key = unquote(object_id)
-        if not request.user.is_superuser or not self._is_recorded(key):
+        # Only Django's own history has page numbers, and our page links to it with one.
+        if PAGE_VAR in request.GET or not request.user.is_superuser or not self._is_recorded(key):
             return super().history_view(request, object_id, extra_context)
         title = f"History of {name_of_row(self._log_database(), self.opts.db_table, key)}"
         return self._show_feed(request, title, PersonFilter(request.GET), key=key)
@@ -77,13 +81,15 @@ class HistoryMixin(admin.ModelAdmin):
             return redirect(recent)
         title = "Restore this version?" if "key" in request.POST else "Undo this request?"
         using = self._log_database()
+        if "confirmed" not in request.POST:
+            return self._show_preview(request, title)
+        accepted = Conflicts(request.POST.getlist("keep_later"), request.POST.getlist("skip"))
         try:
-            if "confirmed" not in request.POST:
-                return self._show_preview(request, title)
             with transaction.atomic(using):
-                outcome = take_back(using, request.user, request.POST)
+                outcome = revert(using, request.user, request.POST, accepted)
         except DatabaseError as error:
-            return self._show_log(request, title, refusal=reason_of(error))
+            # A conflict that has appeared since the preview needs a new confirmation.
+            return self._show_preview(request, title, refusal=reason_of(error))
         messages.success(request, f"Done, with {len(outcome.changes)} change{pluralize(outcome.changes)}.")
         for warning in outcome.warnings:
             messages.warning(request, warning)
@@ -115,7 +121,7 @@ class HistoryMixin(admin.ModelAdmin):
 
     def _show_feed(self, request: HttpRequest, title: str, form: PersonFilter, **filters: str) -> HttpResponse:
         if not form.is_valid():
-            reasons = [reason for errors in form.errors.values() for reason in errors]
+            reasons = [str(reason) for errors in form.errors.values() for reason in errors]
             return self._show_log(request, title, filters=form, refusal="\n".join(reasons))
         using = self._log_database()
         table = form.cleaned_data.get("model", self.opts.db_table)
@@ -131,16 +137,30 @@ class HistoryMixin(admin.ModelAdmin):
         older = changes[-1].entry if len(changes) >= PAGE_SIZE else None
         if filters.get("operation") == "DELETE":
             changes = [change for change in changes if live_row(using, self.model, change.key) is None]
-        return self._show_log(request, title, filters=form, actions=group_by_request(using, changes), older=older)
+        starts_history = "key" in filters and not before
+        edits = latest_admin_edits(self.model, filters["key"], filters.get("actor")) if starts_history else []
+        actions = group_by_request(using, changes)
+        return self._show_log(request, title, filters=form, actions=actions, older=older, admin_edits=edits)
 
-    def _show_preview(self, request: HttpRequest, title: str) -> HttpResponse:
+    def _show_preview(self, request: HttpRequest, title: str, refusal: str = "") -> HttpResponse:
         using = self._log_database()
-        with transaction.atomic(using):
-            outcome = take_back(using, request.user, request.POST)
-            actions = group_by_request(using, outcome.changes)
-            transaction.set_rollback(True, using)
+        conflicts = Conflicts()
+        try:
+            with transaction.atomic(using):
+                outcome = revert_the_rest(using, request.user, request.POST, conflicts)
+                actions = group_by_request(using, outcome.changes)
+                transaction.set_rollback(True, using)
+        except DatabaseError as error:
+            return self._show_log(request, title, conflicts=conflicts, refusal=reason_of(error))
         return self._show_log(
-            request, title, actions=actions, preview=request.POST, total=len(outcome.changes), warnings=outcome.warnings
+            request,
+            title,
+            preview={name: request.POST[name] for name in ("table", "entry", "context", "key") if name in request.POST},
+            actions=actions,
+            total=len(outcome.changes),
+            warnings=outcome.warnings,
+            conflicts=conflicts,
+            refusal=refusal,
         )
 
     def _show_log(self, request: HttpRequest, title: str, **page: object) -> HttpResponse:
@@ -164,8 +184,3 @@ def add_history(site: admin.AdminSite) -> None:
         if not issubclass(former, HistoryMixin):
             site.unregister(model)
             site.register(model, type(former.__name__, (HistoryMixin, former), {}))
-
-
-def reason_of(error: DatabaseError) -> str:
-    diagnostic = getattr(error.__cause__, "diag", None)
-    return (diagnostic and explain(diagnostic)) or str(error)

@@ -6,17 +6,16 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from typing import Any
 
-from django.db import connections
+from django.db import DatabaseError, connections, transaction
 from django.http import QueryDict
 
 from ..actor import acting
 from ..database import query
+from .conflicts import Conflicts, explain
 from .feed import Change, log_name, read_feed, request_id
 
-UNDO_TRANSACTION = "SELECT count(*) FROM community_core.undo_transaction(%s, %s)"
-# Under autocommit a request has several transactions. The feed lists the newest first, as an undo needs them.
-REQUEST = """SELECT transaction_id, table_name, entry
-             FROM community_core.audit_feed(%s, context => %s, page_size => NULL)"""
+UNDO = """SELECT count(*) FROM community_core.undo_changes(
+              %s, entry => %s, context => %s, keep_later => %s::text[], skip => %s::text[])"""
 
 
 @dataclass
@@ -25,30 +24,36 @@ class Outcome:
     warnings: list[str]
 
 
-def take_back(using: str, user: object, form: QueryDict) -> Outcome:
-    """Writes in the caller's open transaction, which a preview rolls back."""
-    with acting(user) as context, collecting_warnings(using) as warnings:
-        undo_or_restore(using, form)
+def revert_the_rest(using: str, user: object, form: QueryDict, conflicts: Conflicts) -> Outcome:
+    """Reverts all that later changes allow, and adds the rest to `conflicts`. The caller rolls this preview back.
+
+    It can need several attempts, because an error lists the conflicts of only one of the request's transactions.
+    """
+    while True:
+        try:
+            return revert(using, user, form, conflicts)
+        except DatabaseError as error:
+            if not conflicts.add_from(error):
+                raise
+
+
+def revert(using: str, user: object, form: QueryDict, accepted: Conflicts) -> Outcome:
+    """Writes in the caller's open transaction. A conflict that is not accepted raises an error."""
+    with transaction.atomic(using), acting(user) as context, collecting_warnings(using) as warnings:
+        undo_or_restore(using, form, accepted)
         # Django's foreign keys would wait for a commit, which a preview never reaches.
         connections[using].check_constraints()
     [(start,)] = query(using, "SELECT now()")
     return Outcome(read_feed(using, log_name(), context=context, since=start, page_size=None), warnings)
 
 
-def undo_or_restore(using: str, form: QueryDict) -> None:
+def undo_or_restore(using: str, form: QueryDict, accepted: Conflicts) -> None:
     if "key" in form:
         query(using, "SELECT community_core.restore_row(%s, %s, %s)", form.get("table"), form["key"], form.get("entry"))
     elif context := request_id(form.get("context")):
-        entries = query(using, REQUEST, log_name(), context)
-        transactions = {transaction_id: (table, entry) for transaction_id, table, entry in entries}
-        for table, entry in transactions.values():
-            query(using, UNDO_TRANSACTION, table, entry)
+        query(using, UNDO, log_name(), None, context, accepted.keep_later, accepted.skip)
     else:
-        query(using, UNDO_TRANSACTION, form.get("table"), form.get("entry"))
-
-
-def explain(diagnostic: Any) -> str:
-    return "\n".join(filter(None, (diagnostic.message_primary, diagnostic.message_detail, diagnostic.message_hint)))
+        query(using, UNDO, form.get("table"), form.get("entry"), None, accepted.keep_later, accepted.skip)
 
 
 @contextmanager

@@ -1,0 +1,45 @@
+"""Reads from an error of undo_changes which later changes block it, and which arguments would undo the rest."""
+
+import json
+from dataclasses import dataclass, field
+from typing import Any
+
+from django.db import DatabaseError
+
+# Begins the last line of the error's detail, if any arguments can help. JSON follows.
+ARGUMENTS = "Arguments for undo_changes: "
+
+
+@dataclass
+class Conflicts:
+    keep_later: list[str] = field(default_factory=list)
+    skip: list[str] = field(default_factory=list)
+    descriptions: list[str] = field(default_factory=list)
+
+    def add_from(self, error: DatabaseError) -> bool:
+        """Returns whether the error suggests further arguments, so that another attempt can succeed."""
+        detail = getattr(diagnostic_of(error), "message_detail", None) or ""
+        *lines, last = detail.split("\n")
+        if not last.startswith(ARGUMENTS):
+            return False
+        suggested = json.loads(last.removeprefix(ARGUMENTS))
+        columns = [column for column in suggested["keep_later"] if column not in self.keep_later]
+        tables = [table for table in suggested["skip"] if table not in self.skip]
+        self.keep_later += columns
+        self.skip += tables
+        self.descriptions += [line for line in lines if line not in self.descriptions]
+        return bool(columns or tables)
+
+
+def diagnostic_of(error: DatabaseError) -> Any:
+    return getattr(error.__cause__, "diag", None)
+
+
+def explain(diagnostic: Any) -> str:
+    return "\n".join(filter(None, (diagnostic.message_primary, diagnostic.message_detail, diagnostic.message_hint)))
+
+
+def reason_of(error: DatabaseError) -> str:
+    diagnostic = diagnostic_of(error)
+    reason = (diagnostic and explain(diagnostic)) or str(error)
+    return "\n".join(line for line in reason.split("\n") if not line.startswith(ARGUMENTS))

@@ -1,0 +1,77 @@
+import html
+import re
+
+from django.db import transaction
+from django_community_core import acting
+
+from .models import Label, Note, Place
+from .support import Committed
+from .test_admin import NOTES, headings
+
+
+def hidden_fields(page):
+    fields = {}
+    for name, value in re.findall(r'<input type="hidden" name="(\w+)" value="([^"]*)">', page.content.decode()):
+        fields.setdefault(name, []).append(html.unescape(value))
+    return fields
+
+
+class Conflicts(Committed):
+    def setUp(self):
+        """Makes a request of three transactions."""
+        super().setUp()
+        self.note = Note.objects.filter(pk=Note.objects.create(text="Old", document=1).pk)
+        self.place = Place.objects.filter(pk=Place.objects.create(name="Old").pk)
+        with acting(self.bob) as self.context:
+            self.note.update(text="Wrong", document=2)
+            self.place.update(name="Wrong")
+            self.label = Label.objects.create()
+
+    def preview(self):
+        return self.client.post(f"{NOTES}/log/undo/", {"context": self.context})
+
+    def confirm(self, preview):
+        return self.client.post(f"{NOTES}/log/undo/", {**hidden_fields(preview), "confirmed": "yes"})
+
+    def values(self):
+        return (self.note.get().text, self.note.get().document, self.place.get().name)
+
+    def test_the_rest_is_undone_with_exactly_the_conflicts_of_all_transactions(self):
+        self.note.update(text="Later")
+        self.label.delete()
+        preview = self.preview()
+        self.assertContains(preview, 'value="Undo the rest"')
+        self.assertContains(preview, "has changed since")
+        self.assertEqual(hidden_fields(preview)["keep_later"], ["tests_note.text"])
+        self.assertEqual(hidden_fields(preview)["skip"], ["Odd Label"])
+        self.assertEqual(self.values(), ("Later", 2, "Wrong"))
+        self.confirm(preview)
+        self.assertEqual(self.values(), ("Later", 1, "Old"))
+
+    def test_a_conflict_that_follows_the_preview_needs_a_new_confirmation(self):
+        first = self.preview()
+        self.assertContains(first, 'value="Confirm"')
+        self.place.update(name="Later")
+        second = self.confirm(first)
+        self.assertEqual(self.values(), ("Wrong", 2, "Later"))
+        self.assertEqual(hidden_fields(second)["keep_later"], ["tests_place.name"])
+        self.confirm(second)
+        self.assertEqual(self.values(), ("Old", 1, "Later"))
+
+    def test_no_button_is_offered_if_everything_conflicts(self):
+        self.note.update(text="Later", document=3)
+        self.place.update(name="Later")
+        self.label.delete()
+        preview = self.preview()
+        self.assertContains(preview, "Later changes conflict")
+        self.assertNotContains(preview, 'name="confirmed"')
+        self.assertEqual(headings(preview), [])
+
+    def test_a_request_that_shares_a_transaction_with_another_is_refused(self):
+        with transaction.atomic():
+            with acting(self.bob, self.context):
+                self.place.update(name="Shared")
+            with acting(self.ada):
+                self.note.update(text="Other")
+        self.assertContains(self.client.post(f"{NOTES}/log/undo/", {"context": self.context, "confirmed": "yes"}), "errornote")
+        self.assertEqual(self.values(), ("Other", 2, "Shared"))
