@@ -6,6 +6,7 @@ from unittest.mock import patch
 
 from django.core.management import call_command
 from django.db import connections
+from django_community_core import status
 
 from .support import Committed, run
 
@@ -38,12 +39,47 @@ def in_production(using):
     return patch.dict(connections[using].settings_dict, NAME="shop")
 
 
+def doctor_replaced_by(function):
+    """Checks the privilege on another function, since only a superuser could drop or revoke doctor()."""
+    return patch.object(status, "MAY_CALL_DOCTOR", status.MAY_CALL_DOCTOR.replace("community_core.doctor()", function))
+
+
+def sql_of(report):
+    return "\n".join(line for line in report.splitlines() if line.startswith("    "))
+
+
 class Migrate(Committed):
     def disable_recording(self, using):
         run("ALTER TABLE tests_note DISABLE TRIGGER USER", using)
         self.addCleanup(run, "ALTER TABLE tests_note ENABLE TRIGGER USER", using)
 
-    def test_a_problem_is_printed_once_until_its_hint_is_run(self):
+    def test_the_report_of_doctor_is_printed_once_until_its_sql_is_run(self):
+        run("CALL community_core.maintain()", "second")
+        self.disable_recording("second")
+        with in_production("second"):
+            report = output_of("migrate", "second")
+            self.assertRegex(report, r"(?s)\nError: .*tests_note")
+            self.assertEqual(report.count("community_core.doctor() reports:"), 1)
+            run(sql_of(report), "second")
+            self.assertEqual(output_of("migrate", "second"), "")
+
+    def test_a_pair_on_a_symmetrical_field_is_reported_until_it_is_dropped(self):
+        run("CALL community_core.maintain()", "second")
+        run("SELECT community_core.create_canonical_pair('tests_member_friends', 'from_member_id', 'to_member_id')", "second")
+        with in_production("second"):
+            report = output_of("migrate", "second")
+            self.assertIn("tests.Member.friends is symmetrical", report)
+            run(sql_of(report), "second")
+            self.assertEqual(output_of("migrate", "second"), "")
+
+    @doctor_replaced_by("pg_reload_conf()")
+    def test_status_is_printed_if_doctor_is_not_granted(self):
+        self.disable_recording("second")
+        with in_production("second"):
+            self.assertRegex(output_of("migrate", "second"), "community_core: error: .*tests_note")
+
+    @doctor_replaced_by("community_core.missing()")
+    def test_without_doctor_a_problem_is_printed_once_until_its_hint_is_run(self):
         run("CALL community_core.maintain()", "second")
         self.disable_recording("second")
         with in_production("second"):
@@ -69,7 +105,7 @@ class Migrate(Committed):
             self.assertEqual(output_of("migrate", "without_extension"), "")
 
     def test_a_failure_of_status_does_not_fail_the_command(self):
-        with in_production("second"), patch("django_community_core.status.PROBLEMS", "SELECT 1 / 0"):
+        with in_production("second"), patch.multiple(status, PROBLEMS="SELECT 1 / 0", REPORT="SELECT 1 / 0"):
             self.assertIn("cannot read status(): division by zero", output_of("migrate", "second"))
 
     def test_a_project_on_sqlite_needs_neither_a_driver_nor_the_admin(self):
