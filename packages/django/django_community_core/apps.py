@@ -1,4 +1,3 @@
-# mypy: allow-subclassing-any
 from django.apps import AppConfig
 from django.db.models.signals import post_migrate
 

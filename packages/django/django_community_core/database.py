@@ -5,7 +5,7 @@ from typing import Any
 from django.db import connections
 
 
-def query(using: str, sql: str, *values: object) -> list[Any]:
+def query(using: str, sql: str, *values: Any) -> list[Any]:
     with connections[using].cursor() as cursor:
         cursor.execute(sql, values)
         return list(cursor.fetchall())

@@ -1,4 +1,3 @@
-# mypy: allow-untyped-decorators
 """Makes the user of a request the actor of its writes."""
 
 import traceback
@@ -8,7 +7,7 @@ from functools import partial
 from typing import Any
 
 from asgiref.sync import iscoroutinefunction
-from django.http import HttpRequest, HttpResponse
+from django.http import HttpRequest
 from django.utils.decorators import sync_and_async_middleware
 from django.utils.functional import SimpleLazyObject, empty
 
@@ -30,11 +29,11 @@ def actor_middleware(get_response: Handler) -> Handler:
         MIDDLEWARE += ["django_community_core.middleware.actor_middleware"]
     """
 
-    def handle(request: HttpRequest) -> HttpResponse:
+    def handle(request: HttpRequest) -> object:
         with entering(scope_of(request)):
             return get_response(request)
 
-    async def handle_async(request: HttpRequest) -> HttpResponse:
+    async def handle_async(request: HttpRequest) -> object:
         with entering(scope_of(request)):
             return await get_response(request)
 
@@ -47,7 +46,7 @@ def scope_of(request: HttpRequest) -> Scope:
 
 def find_user_id(request: HttpRequest, kind: StatementKind) -> object:
     user: Any = getattr(request, "user", None)
-    if isinstance(user, SimpleLazyObject) and user._wrapped is empty:
+    if isinstance(user, SimpleLazyObject) and user._wrapped is empty:  # type: ignore[attr-defined]
         if hasattr(request, "_acached_user"):  # `await request.auser()` has a cache of its own.
             user = request._acached_user
         elif kind is StatementKind.SELECT or is_being_loaded(user):
@@ -57,5 +56,6 @@ def find_user_id(request: HttpRequest, kind: StatementKind) -> object:
 
 def is_being_loaded(user: SimpleLazyObject) -> bool:
     """Checks whether loading the user has caused this write. Loading again would, for example, create the user twice."""
+    loader = SimpleLazyObject._setup.__code__  # type: ignore[attr-defined]
     frames = (frame for frame, _line in traceback.walk_stack(None))
-    return any(frame.f_code is SimpleLazyObject._setup.__code__ and frame.f_locals["self"] is user for frame in frames)
+    return any(frame.f_code is loader and frame.f_locals["self"] is user for frame in frames)
