@@ -2,6 +2,7 @@ class CreateTables < ActiveRecord::Migration[6.1]
   def change
     create_table(:users) { |t| t.string :email }
     create_table(:jobs) { |t| t.text :task }
+    create_table(:versions) { |t| t.text :object }
     create_table :topics do |t|
       t.string :title
       t.integer :reply_count, null: false, default: 0

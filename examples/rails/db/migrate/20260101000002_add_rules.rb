@@ -5,7 +5,7 @@ class AddRules < ActiveRecord::Migration[6.1]
         'topics', 'reply_count', 'count(*)', 'replies');
       SELECT community_core.create_rollup(
         'topics', 'last_reply_at', 'max(created_at)', 'replies');
-      SELECT community_core.audit_tables(skip => '{jobs}');
+      SELECT community_core.audit_tables(skip => '{jobs,versions}');
       SELECT community_core.declare_people('users');
       SELECT community_core.declare_personal_data(
         'topics', 'id', holds => 'nobody');
