@@ -5,7 +5,7 @@ from django.db import transaction
 from django_community_core import acting
 
 from .models import Label, Note, Place
-from .support import Committed
+from .support import SET_UP, Committed, run
 from .test_admin import NOTES, headings
 
 
@@ -57,6 +57,14 @@ class Conflicts(Committed):
         self.assertEqual(hidden_fields(second)["keep_later"], ["tests_place.name"])
         self.confirm(second)
         self.assertEqual(self.values(), ("Old", 1, "Later"))
+
+    def test_a_table_that_is_no_longer_audited_is_skipped(self):
+        run("SELECT community_core.stop_audit_changes('tests_place')")
+        self.addCleanup(run, SET_UP)
+        preview = self.preview()
+        self.assertEqual(hidden_fields(preview)["skip"], ["tests_place"])
+        self.confirm(preview)
+        self.assertEqual(self.values(), ("Old", 1, "Wrong"))
 
     def test_no_button_is_offered_if_everything_conflicts(self):
         self.note.update(text="Later", document=3)

@@ -9,7 +9,7 @@ from django.core.exceptions import PermissionDenied
 from django.db import DatabaseError, DataError, connections, router, transaction
 from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import redirect, render
-from django.template.defaultfilters import pluralize
+from django.template.defaultfilters import linebreaksbr, pluralize
 from django.template.response import TemplateResponse
 from django.urls import URLPattern, path, reverse
 
@@ -92,7 +92,7 @@ class HistoryMixin(admin.ModelAdmin):  # type: ignore[type-arg]  # It is generic
             return self._show_preview(request, title, refusal=reason_of(error))
         messages.success(request, f"Done, with {len(outcome.changes)} change{pluralize(outcome.changes)}.")
         for warning in outcome.warnings:
-            messages.warning(request, warning)
+            messages.warning(request, linebreaksbr(warning))
         return redirect(recent)
 
     def _log_database(self) -> str:
