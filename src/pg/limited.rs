@@ -171,3 +171,18 @@ pub fn require_room(bytes: usize) {
     // The compiler would leave an unused allocation out.
     std::hint::black_box(room);
 }
+
+/// The estimated size, in bytes, of collections that grow with the data.
+#[derive(Default)]
+pub struct Growth(usize);
+
+impl Growth {
+    /// Calls [`require_room`] after each megabyte. It asks for the whole size again, because a full collection doubles.
+    pub fn add(&mut self, bytes: usize) {
+        let before = self.0;
+        self.0 += bytes;
+        if self.0 / MB > before / MB {
+            require_room(self.0 + 8 * MB);
+        }
+    }
+}

@@ -2,6 +2,7 @@
 //! tables keeps one for each order of magnitude of their rows.
 
 use crate::error;
+use crate::pg::limited::Growth;
 use crate::pg::plan::Plan;
 use crate::pg::rows::record::{Receiver, Record};
 use crate::pg::transaction::{self, latest_snapshot};
@@ -121,9 +122,14 @@ impl Statement {
             let rows = self.run(client, 0, arguments, None);
             // SAFETY: the query has just left `rows` tuples in this table, which lives as long as the connection.
             let table = unsafe { pg_sys::SPI_tuptable.as_ref() }.ok_or(spi::Error::NoTupleTable)?;
+            let mut growth = Growth::default();
             // SAFETY: as above.
-            let row = |i| unsafe { SpiHeapTupleData::new(table.tupdesc, *table.vals.add(i)) };
-            let mut rows = (0..rows).filter_map(|i| row(i).transpose());
+            let row = |i| unsafe {
+                let tuple = *table.vals.add(i);
+                growth.add(4 * (*tuple).t_len as usize);
+                SpiHeapTupleData::new(table.tupdesc, tuple)
+            };
+            let mut rows = (0..rows).map(row).filter_map(Result::transpose);
             rows.try_for_each(|row| read(row?))
         })
         .unwrap_or_else(|failure| error::spi(failure))
