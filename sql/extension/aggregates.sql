@@ -4,11 +4,11 @@ CREATE AGGREGATE k_anonymous_count(subject uuid, k integer) (
     SFUNC = k_anonymous_count_step, STYPE = internal, FINALFUNC = k_anonymous_count_result, PARALLEL = SAFE);
 
 COMMENT ON AGGREGATE k_anonymous_count(uuid, integer) IS
-$$Counts different people, and returns NULL below k people.
+$$Counts distinct people, and returns NULL for fewer than k people.
 
 Arguments:
-- subject: The person. Rows without a subject are ignored.
-- k: The fewest people in a figure, at least `community_core.min_k`.
+- subject: The person's id. Rows without a subject are ignored.
+- k: The minimum group size, at least `community_core.min_k`.
 
 Errors:
 - 22004: `k` is NULL.
@@ -22,12 +22,12 @@ CREATE AGGREGATE k_anonymous_avg(subject uuid, value numeric, k integer) (
     SFUNC = k_anonymous_avg_step, STYPE = internal, FINALFUNC = k_anonymous_avg_result, PARALLEL = SAFE);
 
 COMMENT ON AGGREGATE k_anonymous_avg(uuid, numeric, integer) IS
-$$Averages the largest value of each person, and returns NULL below k people with a value.
+$$Averages the largest value of each person, and returns NULL for fewer than k people with a value.
 
 Arguments:
-- subject: The person.
+- subject: The person's id.
 - value: Any number.
-- k: The fewest people in a figure, at least `community_core.min_k`.
+- k: The minimum group size, at least `community_core.min_k`.
 
 Errors:
 - 22004: `k` is NULL.
@@ -41,12 +41,12 @@ CREATE AGGREGATE k_anonymous_avg(subject uuid, value numeric, k integer, observe
     SFUNC = k_anonymous_avg_latest_step, STYPE = internal, FINALFUNC = k_anonymous_avg_result, PARALLEL = SAFE);
 
 COMMENT ON AGGREGATE k_anonymous_avg(uuid, numeric, integer, timestamptz) IS
-$$Averages the latest value of each person, and returns NULL below k people with a value.
+$$Averages the latest value of each person, and returns NULL for fewer than k people with a value.
 
 Arguments:
-- subject: The person.
+- subject: The person's id.
 - value: Any number.
-- k: The fewest people in a figure, at least `community_core.min_k`.
+- k: The minimum group size, at least `community_core.min_k`.
 - observed_at: The time of the value.
 
 Errors:
@@ -63,16 +63,16 @@ CREATE AGGREGATE k_anonymous_percentile(subject uuid, value numeric, fraction do
 COMMENT ON AGGREGATE k_anonymous_percentile(uuid, numeric, double precision, integer) IS
 $$Returns the mean of the k values around a percentile, from the largest value of each person.
 
-The median is NULL if fewer than k people lie outside its window. Other windows move outward until they are clear of the
+The median is NULL if fewer than k people are outside its window. Other windows move outward until they no longer overlap the
 median's.
 
 Arguments:
-- subject: The person.
+- subject: The person's id.
 - value: Any number.
 - fraction: From 0 to 1, and the same in every row. The median is 0.5.
-- k: The fewest people in a figure, at least `community_core.min_k`.
+- k: The minimum group size, at least `community_core.min_k`.
 
-Returns: NULL if fewer than k people have a value or lie beyond the percentile, or if the window has no room to move.
+Returns: NULL if fewer than k people have a value or are beyond the percentile, or if the window has no room to move.
 
 Errors:
 - 22004: `fraction` or `k` is NULL.
@@ -89,10 +89,10 @@ COMMENT ON AGGREGATE k_anonymous_percentile(uuid, numeric, double precision, int
 $$Returns the same percentile from the latest value of each person.
 
 Arguments:
-- subject: The person.
+- subject: The person's id.
 - value: Any number.
 - fraction: From 0 to 1, and the same in every row. The median is 0.5.
-- k: The fewest people in a figure, at least `community_core.min_k`.
+- k: The minimum group size, at least `community_core.min_k`.
 - observed_at: The time of the value.
 
 Errors:

@@ -1,31 +1,101 @@
--- The comments of the benchmark engine.
+-- The reference texts of the benchmark functions.
+
+COMMENT ON FUNCTION benchmark_table(text, regclass, text, text, text, text[], integer, double precision, double precision, boolean) IS
+$$Creates and refreshes a benchmark, a view of k-anonymous group statistics, from a table with one row per person.
+
+A repeated call changes the benchmark, as with `create_benchmark`. The call warns if a total is wrong. It blocks writes to
+the table until the transaction ends.
+
+Arguments:
+- name: `name` or `schema.name`, of at most 40 bytes. The schema defaults to `community_core.side_schema`, or else to
+  that of the table.
+- target: The table, which the caller must own.
+- subject: The column with the person's id: a uuid, an integer or a string. It needs a unique index of its own.
+- value: A column, or an expression over the row, that gives a number or a boolean. It runs as the table's owner.
+- consent: A boolean column or expression, which also runs as the table's owner. NULL means no.
+- dimensions: Up to 4 columns to group by. None may be named `subject`, `value` or `observed_at`.
+- k: The minimum group size, at least `community_core.min_k`.
+- minimum, maximum: The range of the value, which defaults to 0 and 1 for a boolean. Statistics are rounded to steps of at
+  most 1 % of the range, and values outside it are excluded.
+- dry_run: Changes nothing and blocks no writer, but requires a read-write transaction. The call returns the states after
+  all cooldowns, and warns if the real call would start a 30-day cooldown.
+
+Returns: The number of people in each `state` that occurs: `included`, `no consent`, `no value`, `outside the range`,
+`waiting`, `in cooldown`, `equal or dominant values` or `not eligible`.
+
+Errors:
+- 22004: A required argument is NULL.
+- 22023: An argument is invalid, the subject has no unique index, or an expression may read other rows.
+- 2BP01: The dimensions change while a view reads the benchmark.
+- 42501: The caller does not own the table.
+- 42703: A column does not exist.
+- 42804: The subject, the value or the consent has the wrong type.
+- 42710, 42P07: The name, or that of one of the benchmark's relations, is in use.
+
+Example:
+CREATE TABLE staff (id bigint PRIMARY KEY, salary integer, shares boolean);
+INSERT INTO staff SELECT n, 40000 + 1000 * n, n > 2 FROM generate_series(1, 20) AS n;
+SELECT * FROM community_core.benchmark_table('pay', 'staff', 'id', 'salary', 'shares');
+$$;
+
+COMMENT ON FUNCTION benchmark_once(text, text[], integer, double precision, double precision, text) IS
+$$Returns k-anonymous group statistics for a closed survey round or another one-off query.
+
+Each group is returned with all of its consenting people, or hidden. Store the result, and never publish the same values
+again. A notice lists the hidden groups with their reasons; do not show it to readers.
+
+Arguments:
+- source: A query that returns `subject` (an id of any sortable type), `value` (a number or a boolean), `consent` (a
+  boolean), the dimensions, and optionally `series`, such as the question. It runs once, with the caller's privileges. Only
+  rows with a value and a true consent are included, and a false consent excludes all rows of that person.
+- dimensions: Up to 4 other columns of the source to group by. The groups of earlier dimensions take precedence.
+- k: The minimum group size, at least `community_core.min_k`. A value below 3 is treated as 3.
+- minimum, maximum: The ends of a scale, which default to 0 and 1 for a boolean. A range disables the protection of
+  dominant values, so give none for amounts.
+- unanimous: `hide` or `show`, for groups whose members all give the same answer, or all but one.
+
+Returns: The columns of `benchmark`. Averages have at least three significant digits, and quantiles at least two.
+
+Errors:
+- 22004: A required argument is NULL.
+- 22023: An argument is invalid, a value is outside the range, a subject or series is NULL, or a person has several rows in one series.
+- 42601: The source is not a query.
+- 42703: The source lacks a column.
+- 42804: The value or the consent has the wrong type.
+- 53200: The answers do not fit into memory.
+
+Example:
+SELECT dimensions, contributors, average FROM community_core.benchmark_once(
+    'SELECT n AS subject, 1 + n % 5 AS value, true AS consent, n % 2 AS team FROM generate_series(1, 14) AS n',
+    dimensions => '{team}', minimum => 1, maximum => 5);
+$$;
 
 COMMENT ON FUNCTION create_benchmark(text, text, text[], text, integer, regclass, jsonb, double precision, double precision, integer) IS
-$$Creates a benchmark, or repairs or changes the one of that name.
+$$Creates a benchmark from any query, or repairs or changes the benchmark of that name.
 
-With other dimensions, another rounding or category, or a larger k, its published people rest for 30 days. So they do
-if the source gains or loses the column `series`. The call warns if another benchmark publishes the same column.
+Changing the dimensions, the rounding or the category, or increasing k, excludes the published people for a cooldown of 30 days.
+So does adding or removing the column `series`. The call warns if another benchmark publishes the same column.
 
-A series that stays readable for more than 30 days can reveal the answers of people who leave. Publish each closed round
-of a survey once, as the guide "Surveys" shows.
+A series that remains readable for more than 30 days can reveal the answers of people who leave. Publish closed survey
+rounds with `benchmark_once` instead.
 
 Arguments:
 - name: `name` or `schema.name`, of at most 40 bytes. The schema defaults to `community_core.side_schema`, or else to
   that of the consent table. Without a schema, the call refuses to replace a benchmark of another schema's tables, so
   each tenant needs its own side schema.
-- source: A SELECT that returns `subject` (a uuid, an integer or a text), `value` (a number), `observed_at timestamptz`
-  and a column for each dimension. The latest value of each subject counts. With a column `series`, such as a question,
-  each series has values and figures of its own, and rows without a series do not count.
+- source: A SELECT that returns `subject` (a uuid, an integer or a string), `value` (a number), `observed_at timestamptz`
+  and a column for each dimension. The latest value of each subject is used. With a column `series`, such as a question,
+  each series has values and statistics of its own, and rows without a series are ignored.
 - dimensions: Up to 4 columns of the source to group by.
 - consent_category: The category in the consent table or view.
-- k: The fewest people in a figure, at least `community_core.min_k`.
+- k: The minimum group size, at least `community_core.min_k`.
 - consent: A table or view with `user_id`, `category text` and `enabled boolean`. A person consents who has a true
   `enabled` in the category, and no false one. Create a view `WITH (security_invoker)`, as the owner of its tables. NULL
   means `consent_preferences` in the benchmark's schema.
 - watch: The tables of the source and of a consent view, as `{"table": "column with the person's id"}`. Without it, every refresh reads the
-  whole source, and only a withdrawn consent takes effect before the next refresh. A change in a table that it leaves
-  out takes effect at the first refresh of the next day.
-- minimum, maximum: The range of the value. Figures are rounded to 1 % of it, and values outside it do not count.
+  whole source, and only a withdrawn consent takes effect before the next refresh. A change in an unlisted
+  table takes effect at the first refresh of the next day.
+- minimum, maximum: The range of the value. Statistics are rounded to steps of at most 1 % of it, and values outside it are excluded.
 - band: The number of contributors is rounded down to a multiple of it. NULL means k.
 
 Errors:
@@ -34,11 +104,11 @@ Errors:
   `security_invoker`.
 - 2BP01: The dimensions change while a view reads the benchmark.
 - 42501: The caller does not own the tables, or they and the consent view have different owners.
-- 42601: The source is no query.
+- 42601: The source is not a query.
 - 42703: A column does not exist.
 - 42804: A column has the wrong type.
 - 42P01: A table does not exist.
-- 42710, 42P07: The name is taken.
+- 42710, 42P07: The name, or that of one of the benchmark's relations, is in use.
 
 Example:
 SELECT community_core.create_benchmark('public.overall',
@@ -59,7 +129,7 @@ Arguments:
 Errors:
 - 2BP01: A view reads the benchmark.
 - 42501: The caller does not own the benchmark.
-- 42P01: The benchmark does not exist, or the bare name finds another tenant's in the side schema.
+- 42P01: The benchmark does not exist, or the unqualified name refers to another tenant's benchmark in the side schema.
 
 Example:
 SELECT community_core.drop_benchmark('public.by_stage');
@@ -69,44 +139,44 @@ $$;
 COMMENT ON FUNCTION refresh_benchmark(text, boolean) IS
 $$Brings a benchmark up to date with the changes since the last refresh.
 
-It says how many people the source has in several groups or with several equally late rows, if there are any.
+It reports how many people are in several groups or have several rows with the same latest time, if there are any.
 
 Arguments:
 - name: The benchmark, as `name` or `schema.name`.
-- full: Reads the whole source again. The first refresh of each day (UTC) does so by itself if the source reads the clock,
-  a function that is not immutable, or a table that `watch` leaves out, or if the consent is a view. With such a source, so does a refresh that meets a
-  new series, or twice the people.
+- full: Reads the whole source again, and warns if a total is wrong. The first refresh of each day (UTC) reads the whole source
+  automatically if the consent is a view, or if the source uses the clock, a function that is not immutable, or a table that is
+  missing from `watch`. For such a source, so does a refresh that finds a new series or doubles the number of people.
 
 Returns: False, with a notice, while another session refreshes the benchmark. False, with a warning, if its source is
 gone.
 
 Errors:
 - 42501: The caller does not own the benchmark.
-- 42P01: The benchmark does not exist, or the bare name finds another tenant's in the side schema.
+- 42P01: The benchmark does not exist, or the unqualified name refers to another tenant's benchmark in the side schema.
 
 Example:
 SELECT community_core.refresh_benchmark('public.by_stage');
 $$;
 
 COMMENT ON FUNCTION rest_benchmarks() IS
-'Internal. After lost commits, retires all blocks of the caller''s benchmarks and forms none for 30 days. Returns the number of benchmarks.';
+'Internal. After lost commits, suppresses all blocks of the caller''s benchmarks and forms none for 30 days. Returns the number of benchmarks.';
 
 COMMENT ON FUNCTION benchmark(text) IS
 $$Returns the published groups of a benchmark.
 
-The block of a person who withdraws is hidden in the same transaction.
+A withdrawal suppresses the person's block, a set of at least k people who are published together, in the same transaction.
 
 Arguments:
 - name: The benchmark, as `name` or `schema.name`.
 
-Returns: `dimensions` holds the series and the values of the group, and has no values for everybody. `contributors` is
-rounded down, and the figures are rounded. A quantile is NULL if fewer than k people lie beyond it, and the median if
-fewer than k lie outside its window. `released_at` is the day (UTC) on which the oldest values in the figure were
+Returns: `dimensions` contains the series and the values of the group; a total has no such values. `contributors` is
+rounded down, and the statistics are rounded. A quantile is NULL if fewer than k people are beyond it, and the median if
+fewer than k are outside its window. `released_at` is the day (UTC) on which the oldest values in the group were
 current.
 
 Errors:
 - 42501: The caller lacks SELECT on the benchmark's view.
-- 42P01: The benchmark does not exist, or the bare name finds another tenant's in the side schema.
+- 42P01: The benchmark does not exist, or the unqualified name refers to another tenant's benchmark in the side schema.
 
 Example:
 SELECT dimensions, contributors, average, median FROM community_core.benchmark('public.by_stage') ORDER BY dimensions;
@@ -127,38 +197,38 @@ $$Returns the reason why each group of a benchmark is not published.
 Arguments:
 - name: The benchmark, as `name` or `schema.name`.
 
-Returns: `reason` is NULL for a published group. With `people rest`, `back_on` is the day by which enough people have
-rested. Only the owner sees `people` (who consent), `published` (who are in the figures), and the groups with another
+Returns: `reason` is NULL for a published group. `people rest` means the 30-day cooldown, which ends for enough people
+on `back_on`. Only the owner sees `people` (who consent), `published` (who are in the statistics), and the groups with another
 reason: `too few people`, `too few people for a total`, `equal values`, `a value dominates`, `people are in wider groups`,
 `waiting for the monthly deal`, `below min_coverage`, or `this transaction has withdrawn a member`.
 
 Errors:
 - 42501: The caller lacks SELECT on the benchmark's view.
-- 42P01: The benchmark does not exist, or the bare name finds another tenant's in the side schema.
+- 42P01: The benchmark does not exist, or the unqualified name refers to another tenant's benchmark in the side schema.
 
 Example:
 SELECT dimensions, reason, people FROM community_core.benchmark_coverage('public.by_stage') ORDER BY dimensions;
 $$;
 
 COMMENT ON FUNCTION benchmark_shares(text) IS
-$$Returns the share of each published group's people that is in its figure.
+$$Returns the share of each published group's people that its statistics include.
 
 Arguments:
 - name: The benchmark, as `name` or `schema.name`.
 
 Returns: `share` is rounded down to tenths, and counts the group's people at the last refresh. A share that changes can
-tell that somebody has taken part.
+reveal that somebody has taken part.
 
 Errors:
 - 42501: The caller lacks SELECT on the benchmark's view.
-- 42P01: The benchmark does not exist, or the bare name finds another tenant's in the side schema.
+- 42P01: The benchmark does not exist, or the unqualified name refers to another tenant's benchmark in the side schema.
 
 Example:
 SELECT dimensions, share FROM community_core.benchmark_shares('public.by_stage') ORDER BY dimensions;
 $$;
 
 COMMENT ON FUNCTION benchmark_position(text) IS
-$$Returns the caller's place in each published group that the caller belongs to.
+$$Returns the caller's position in each published group that the caller belongs to.
 
 The caller is the claim `sub` of the request. A caller without consent or value gets no row.
 
@@ -172,7 +242,7 @@ groups with the most dimensions come first.
 
 Errors:
 - 42501: The caller lacks EXECUTE, or SELECT on the benchmark's view.
-- 42P01: The benchmark does not exist, or the bare name finds another tenant's in the side schema.
+- 42P01: The benchmark does not exist, or the unqualified name refers to another tenant's benchmark in the side schema.
 
 Example:
 SET request.jwt.claims = '{"sub": "00000000-0000-4000-8000-000000000039"}';
@@ -180,19 +250,21 @@ SELECT * FROM community_core.benchmark_position('public.by_stage');
 $$;
 
 COMMENT ON FUNCTION benchmark_accuracy(text, boolean) IS
-$$Compares the published figures of each group with the true ones, for the benchmark's owner.
+$$Compares the published statistics of each group with the true ones, for the benchmark's owner.
 
 Arguments:
 - name: The benchmark, as `name` or `schema.name`.
-- full: Reads the whole source. False uses the rounded values of the last refresh, which is much faster.
+- full: Reads the whole source, including values outside the range. False uses the values of the last refresh, which is much
+  faster. These are all within the range, and are rounded if there are more than 20,000 people.
 
-Returns: `people` consent and have a value, and the share `covered` of them is in the figure. The published figures of a
-hidden group are NULL. `is_far` marks averages that differ by more than 5 rounding steps, or 15 % without a range; below
-100 people, by twice that. Without a range, it ignores one or two values that would dominate any block.
+Returns: `people` is the number who consent and have a value, and `covered` is the share of them that is published. The
+published statistics of a hidden group are NULL. `is_far` marks a total that differs by more than 5 % or 5 rounding steps;
+the option `max_error` changes this tolerance. It marks a group that also differs by more than 5 steps, or 15 % without a
+range, and by twice that below 100 people. Up to two absurd values are ignored.
 
 Errors:
 - 42501: The caller does not own the benchmark.
-- 42P01: The benchmark does not exist, or the bare name finds another tenant's in the side schema.
+- 42P01: The benchmark does not exist, or the unqualified name refers to another tenant's benchmark in the side schema.
 
 Example:
 SELECT dimensions, people, published_average, is_far FROM community_core.benchmark_accuracy('public.by_stage') ORDER BY dimensions;

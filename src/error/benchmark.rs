@@ -93,13 +93,55 @@ errors! {
         "If you mean that benchmark, pass the name {name}.";
     has_series(name: &str) ERRCODE_SUCCESSFUL_COMPLETION,
         "benchmark {name} has series, and a series that stays readable can reveal the answers of people who leave",
-        "Publish each closed round once, into a table, as the guide \"Surveys\" (docs/surveys.md) shows.";
+        "Publish each closed round with benchmark_once, as the guide \"Surveys\" (docs/surveys.md) shows.";
     ambiguous_people(name: &str, people: i64) ERRCODE_WARNING,
         "the source of benchmark {name} has {people} people in several groups or with several equally late rows, and only one row of each counts",
         "If each row is a separate answer, name the question or round \"series\". If it is one value, choose one group in the source.";
     same_column(name: &str, others: &str) ERRCODE_WARNING,
         "benchmark {name} publishes the same column as {others}, and comparing them can reveal one person's value",
         "Keep one benchmark, with the dimensions of both, or with a series for each question.";
+    wrong_total(name: &str, cause: &str, remedy: &str) ERRCODE_WARNING,
+        "a total of benchmark {name} is wrong or missing, because {cause}",
+        "{remedy} To accept the difference, raise the option max_error.";
+    unchecked_totals(name: &str, reason: &str) ERRCODE_WARNING,
+        "could not compare the totals of benchmark {name} with its source: {reason}",
+        "Make the source work for rows whose value is outside the range.";
+    part_exists(name: &str, part: &str) ERRCODE_DUPLICATE_TABLE,
+        "cannot create benchmark {name}: it needs the name {part}, which one of your relations has",
+        "Rename {part}, or choose another name for the benchmark.";
+    of_other_owner(name: &str, table: &str) ERRCODE_INSUFFICIENT_PRIVILEGE,
+        "benchmark {name} exists, and does not belong to the owner of table {table}",
+        "Choose another name.";
+    subject_is_not_unique(table: &str, column: &str) ERRCODE_INVALID_PARAMETER_VALUE,
+        "column \"{column}\" of table {table} cannot be the subject, because it has no unique index of its own",
+        "Add a unique index, or use create_benchmark if a person can have several rows.";
+    reads_other_rows(argument: &str) ERRCODE_INVALID_PARAMETER_VALUE,
+        "argument \"{argument}\" must depend only on the person's own row, but it has a subquery, an aggregate or a function that may read other rows",
+        "Use create_benchmark, and list the other tables in its argument \"watch\".";
+    value_is_no_number(found: &str) ERRCODE_DATATYPE_MISMATCH,
+        "\"value\" must be a number or a boolean, but has type {found}",
+        "Convert it to a number, for example with ::numeric.";
+    consent_is_no_boolean(found: &str) ERRCODE_DATATYPE_MISMATCH,
+        "\"consent\" must be a boolean, but has type {found}",
+        "Write a condition, such as agreed_at IS NOT NULL.";
+    would_start_cooldown(name: &str) ERRCODE_WARNING,
+        "this change would start a cooldown: people who are published in benchmark {name} would be excluded for 30 days",
+        "To avoid the cooldown, keep the dimensions, k and the range, and exclude nobody who is published.";
+    query_lacks_columns(missing: &str, found: &str, label: &str) ERRCODE_UNDEFINED_COLUMN,
+        "the query in argument \"source\" returns the columns ({found}), and lacks {missing}",
+        "Name its columns with AS. It needs subject (the person's id), value (a number or a boolean), consent (a boolean){label}.";
+    values_outside_range(minimum: f64, maximum: f64) ERRCODE_INVALID_PARAMETER_VALUE,
+        "the source returns values outside the range from {minimum:?} to {maximum:?}",
+        "Widen the range, cap the values with CASE, or exclude them with WHERE.";
+    null_in_source(column: &str) ERRCODE_INVALID_PARAMETER_VALUE,
+        "the source returns a row whose {column} is NULL",
+        "Give each row a {column}, or exclude such rows with WHERE.";
+    several_answers() ERRCODE_INVALID_PARAMETER_VALUE,
+        "the source returns several rows for one person in one series",
+        "Return the question in a column named series, or choose one row per person with DISTINCT ON.";
+    hidden_groups(count: usize) ERRCODE_SUCCESSFUL_COMPLETION,
+        "hidden groups: {count}",
+        "Do not show this notice to readers, because it can reveal which groups agree.";
     changing_fraction() ERRCODE_INVALID_PARAMETER_VALUE,
         "argument \"fraction\" of k_anonymous_percentile must be the same in every row",
         "Pass a constant between 0 and 1.";

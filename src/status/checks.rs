@@ -217,7 +217,7 @@ checks! {
         TableOwners, Always, "objects", |_| benchmark::resting();
     }
     benchmark_accuracy "A published average is inaccurate." {
-        TableOwners, MayCall("benchmark_accuracy"), "groups", sql!("benchmark_accuracy.sql");
+        TableOwners, MayCall("benchmark_accuracy"), "groups", |_| engines::benchmark::accuracy::findings();
     }
     benchmark_source "A benchmark has lost a table." {
         TableOwners, MayCall("benchmark_accuracy"), "benchmarks", sql!("benchmark_source.sql");

@@ -1,7 +1,7 @@
 //! Describes the triggers that a benchmark has on one table, and keeps its own relations in step with that table.
 
 use super::consent;
-use super::name::{BenchmarkName, SOURCE, TABLES, with_part};
+use super::name::{BenchmarkName, CONSENTS_MARK, SOURCE, TABLES, with_part};
 use super::options::OPTIONS;
 use super::publish::refresh;
 use super::setup::search_path;
@@ -49,6 +49,7 @@ impl Kind for Benchmark {
             creates: &[
                 Shape("", &["contributors", "average", "p90", "released_at"]),
                 Shape("_source", &["subject", "value", "dimensions"]),
+                Shape("_consents", &["user_id", "enabled", CONSENTS_MARK]),
                 Shape("_benchmark", &["dimensions", "k", "salt"]),
                 Shape("_people", &["subject", "bucket", "rests_until"]),
                 Shape("_blocks", &["block", "members", "buckets"]),
@@ -289,7 +290,8 @@ impl Benchmark {
         let view = self.view(table);
         let all = parts(&view)
             .chain([view.clone()])
-            .filter_map(|name| name.find());
+            .filter_map(|name| name.find())
+            .chain(self.benchmark(table).own_consent_view());
         all.filter(|one| lookup::owner(*one) == Some(table.owner))
             .collect()
     }

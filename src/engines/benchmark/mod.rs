@@ -1,10 +1,10 @@
-//! The benchmark engine: figures stay near the truth, and each describes at least k consenting people.
+//! Benchmarks: group statistics that remain close to the truth, and that each describe at least k consenting people.
 //!
-//! People enter the figures in blocks. A block's members never change. They are at least k people who were in no
-//! published figure during the last 30 days. Every published count and average is a sum over whole blocks. So no linear
+//! People enter the statistics in blocks. A block's members never change. They are at least k people who were in no
+//! published statistic during the last 30 days. Every published count and average is a sum over whole blocks. So no linear
 //! combination of those that were readable within 30 days describes fewer than k people. `docs/details/benchmark-privacy.md` has the proof.
 //!
-//! # The phases of one figure
+//! # The phases of a continuous benchmark
 //!
 //! 1. **Set up.** [`setup`] checks the definition, and creates the benchmark's tables, its two views and the triggers on the
 //!    watched tables. [`name`] finds these relations again.
@@ -15,10 +15,14 @@
 //! 4. **Renew.** [`publish::renewal`] publishes a block's present values once enough of them have changed.
 //! 5. **Deal.** [`publish::waiting`] puts people without a block into new ones, under the labels that [`publish::labels`] chooses.
 //! 6. **Read.** [`reading`] adds the blocks up, and subtracts those that [`changes::hidden`] finds.
+//! 7. **Check.** [`accuracy`] compares the published averages with the true ones.
+//!
+//! [`from_table`] sets up and refreshes a benchmark in one call. [`once`] publishes a single query, without any stored state.
 //!
 //! # States
 //!
-//! - A person **waits** for a block, is **published** in one, or **rests** for 30 days after that block retired.
+//! - A person **waits** for a block, is **published** in one, or **rests** (the cooldown) for 30 days after that block is
+//!   **retired** (suppressed permanently).
 //! - A block is **outdated** when a member's value has changed, and **hidden** from a withdrawal until a refresh retires it.
 //! - Tables of an earlier release lack some columns until their upgrade. [`compat`] has what stands in for them.
 //!
@@ -31,19 +35,25 @@
 use crate::error::required;
 use crate::pg::arguments::{Document, Regclass, Texts};
 use crate::pg::limited::Short;
+use accuracy::{Accuracy, Basis};
 use changes::{report, rest};
+use name::BenchmarkName;
 use pgrx::prelude::*;
 use pgrx::{AllocatedByPostgres, AnyNumeric, JsonB};
 use publish::refresh;
-use reading::{accuracy, coverage, position, read};
+use reading::{coverage, position, read};
 use rustc_hash::FxHashMap;
+use setup::measure::Grouping;
 use setup::{create, definition};
 
+pub mod accuracy;
 pub mod changes;
 pub mod compat;
 mod consent;
+mod from_table;
 mod kind;
 mod name;
+mod once;
 mod options;
 pub mod publish;
 pub mod reading;
@@ -83,7 +93,69 @@ fn create_benchmark(
         maximum,
         band: band.unwrap_or(k),
         has_series: false,
+        purpose: setup::triggers::Purpose::Publish,
     });
+}
+
+#[pg_extern(volatile, parallel_unsafe)]
+fn benchmark_table(
+    name: Option<&str>,
+    target: Option<Regclass>,
+    subject: Option<&str>,
+    value: Option<&str>,
+    consent: Option<&str>,
+    dimensions: default!(Option<Texts>, "'{}'"),
+    k: default!(Option<i32>, 5),
+    minimum: default!(Option<f64>, "NULL"),
+    maximum: default!(Option<f64>, "NULL"),
+    dry_run: default!(Option<bool>, false),
+) -> TableIterator<'static, (name!(state, String), name!(people, i64))> {
+    TableIterator::new(from_table::create(from_table::TableRequest {
+        name: required(name, "name"),
+        target: required(target, "target").oid(),
+        subject: required(subject, "subject"),
+        value: required(value, "value"),
+        consent: required(consent, "consent"),
+        grouping: Grouping {
+            dimensions: required(dimensions, "dimensions").0,
+            k: required(k, "k"),
+            minimum,
+            maximum,
+        },
+        is_dry_run: required(dry_run, "dry_run"),
+    }))
+}
+
+#[pg_extern(volatile, parallel_unsafe)]
+fn benchmark_once(
+    source: Option<&str>,
+    dimensions: default!(Option<Texts>, "'{}'"),
+    k: default!(Option<i32>, 5),
+    minimum: default!(Option<f64>, "NULL"),
+    maximum: default!(Option<f64>, "NULL"),
+    unanimous: default!(Option<&str>, "'hide'"),
+) -> TableIterator<
+    'static,
+    (
+        name!(dimensions, JsonB),
+        name!(contributors, i64),
+        name!(average, Option<AnyNumeric>),
+        name!(median, Option<AnyNumeric>),
+        name!(p25, Option<AnyNumeric>),
+        name!(p75, Option<AnyNumeric>),
+        name!(p90, Option<AnyNumeric>),
+        name!(released_at, Option<TimestampWithTimeZone>),
+    ),
+> {
+    let source = required(source, "source").trim().trim_end_matches(';');
+    let grouping = Grouping {
+        dimensions: required(dimensions, "dimensions").0,
+        k: required(k, "k"),
+        minimum,
+        maximum,
+    };
+    let groups = once::publish(source, grouping, required(unanimous, "unanimous"));
+    TableIterator::new(as_rows(groups))
 }
 
 #[pg_extern(volatile, parallel_unsafe)]
@@ -93,7 +165,12 @@ fn drop_benchmark(name: &str) {
 
 #[pg_extern(volatile, parallel_unsafe)]
 fn refresh_benchmark(name: &str, full: default!(bool, false)) -> bool {
-    refresh::refresh(name, full)
+    let is_done = refresh::refresh(name, full);
+    if is_done && full {
+        let name = BenchmarkName::find(name);
+        accuracy::warn_of_totals(&name, &name);
+    }
+    is_done
 }
 
 #[pg_extern(volatile, parallel_unsafe)]
@@ -117,14 +194,22 @@ fn benchmark(
         name!(released_at, Option<TimestampWithTimeZone>),
     ),
 > {
+    TableIterator::new(as_rows(read::groups(&name).into_iter()))
+}
+
+type Number = Option<AnyNumeric>;
+type Day = Option<TimestampWithTimeZone>;
+/// The columns of `benchmark` and `benchmark_once`.
+type GroupRow = (JsonB, i64, Number, Number, Number, Number, Number, Day);
+
+fn as_rows(groups: impl Iterator<Item = (JsonB, read::Figures)>) -> impl Iterator<Item = GroupRow> {
     // As numeric, 0.3 has one digit. The cast prints the number, which is slow, and rounded figures repeat.
     let mut known = FxHashMap::default();
     let mut numeric = move |value: f64| {
         let cast = || AnyNumeric::try_from(value).ok();
         known.entry(value.to_bits()).or_insert_with(cast).clone()
     };
-    let groups = read::groups(&name).into_iter();
-    TableIterator::new(groups.map(move |(dimensions, group)| {
+    groups.map(move |(dimensions, group)| {
         let values = group.values.map(|value| numeric(value?));
         let [average, median, p25, p75, p90] = values;
         (
@@ -137,7 +222,7 @@ fn benchmark(
             p90,
             group.released_at,
         )
-    }))
+    })
 }
 
 #[pg_extern(stable, parallel_unsafe)]
@@ -201,7 +286,25 @@ fn benchmark_accuracy(
         name!(is_far, bool),
     ),
 > {
-    TableIterator::new(accuracy::accuracy(name, full))
+    let basis = if full {
+        Basis::Source
+    } else {
+        Basis::LastRefresh
+    };
+    let groups = Accuracy::of(&BenchmarkName::find(name), basis).groups;
+    TableIterator::new(groups.into_iter().map(|group| {
+        let number = |value: f64| AnyNumeric::try_from(value).ok();
+        (
+            group.dimensions,
+            group.people,
+            number(group.covered),
+            group.published_average.and_then(number),
+            number(group.true_average),
+            group.published_median.and_then(number),
+            number(group.true_median),
+            group.is_far,
+        )
+    }))
 }
 
 /// Trigger of `create_benchmark`: notes the person whose row changed, and hides the person's block where it must.
@@ -217,7 +320,7 @@ extension_sql_file! {
     "../../../sql/extension/benchmarks.sql",
     name = "benchmark_comments",
     requires = [
-        create_benchmark, drop_benchmark, refresh_benchmark, rest_benchmarks, benchmark, benchmarks, benchmark_coverage, benchmark_shares, benchmark_position,
+        create_benchmark, benchmark_table, benchmark_once, drop_benchmark, refresh_benchmark, rest_benchmarks, benchmark, benchmarks, benchmark_coverage, benchmark_shares, benchmark_position,
         benchmark_accuracy, benchmark_changed, k_anonymous_count_step, k_anonymous_avg_step, k_anonymous_avg_latest_step, k_anonymous_percentile_step,
         k_anonymous_percentile_latest_step, k_anonymous_count_result, k_anonymous_avg_result, k_anonymous_percentile_result
     ],

@@ -6,6 +6,7 @@ use super::subject::IdType;
 use crate::engines::benchmark::compat::{Layout, OF_RELEASE};
 use crate::pg::catalog::lookup;
 use crate::pg::catalog::{self, quote_ident};
+use crate::pg::limited::Growth;
 use crate::pg::role_switch::RoleSwitch;
 use crate::pg::rows::record::Record;
 use crate::pg::statement::each_row;
@@ -16,6 +17,9 @@ use pgrx::{PgRelation, datum::DatumWithOid};
 
 /// The longest name made from it is `benchmark_<name>_<event>`, which must have at most 63 bytes.
 const LONGEST: usize = 40;
+
+/// The memory that a refresh needs for each person whom it reads.
+pub const BYTES_PER_PERSON: usize = 256;
 
 /// The relations beside the view: `<name>_people` and so on.
 pub const TABLES: [&str; 7] = [
@@ -28,6 +32,10 @@ pub const TABLES: [&str; 7] = [
     "withdrawn",
 ];
 pub const SOURCE: &str = "source";
+/// The consent view that `benchmark_table` creates.
+pub const CONSENTS: &str = "consents";
+/// The column that distinguishes this view from one of the user's. Unlike a comment, it survives every kind of dump.
+pub const CONSENTS_MARK: &str = "created_by_benchmark_table";
 
 /// The fewest people of a figure.
 const K: &str = "greatest(k, current_setting('community_core.min_k')::bigint)";
@@ -47,7 +55,7 @@ UNION ALL SELECT dimensions, unnest(ARRAY[bucket, released]), unnest(ARRAY[1, -1
 
 /// The rows of the source without the people who have a no beside their yes.
 const WITHOUT_REFUSALS: &str = "
-(SELECT * FROM <source> WHERE NOT EXISTS (SELECT FROM <answers> AS answer WHERE person = subject AND NOT enabled))";
+(SELECT * FROM <source> AS source WHERE NOT EXISTS (SELECT FROM <answers> AS answer WHERE person = subject AND NOT enabled))";
 
 /// Words with their meanings in a benchmark with series, and in one without.
 const OF_SERIES: [(&str, &str, &str); 4] = [
@@ -136,10 +144,9 @@ impl BenchmarkName {
                 self.consent()?
                     .answers(&self.sql("(SELECT category FROM <benchmark>)")),
             ),
-            part if part == SOURCE || TABLES.contains(&part) => Some(catalog::quote_qualified(
-                &self.schema,
-                &format!("{}_{part}", self.table),
-            )),
+            part if [SOURCE, CONSENTS].contains(&part) || TABLES.contains(&part) => Some(
+                catalog::quote_qualified(&self.schema, &format!("{}_{part}", self.table)),
+            ),
             _ => Some(self.sql(self.expression(word)?)),
         })
     }
@@ -169,10 +176,16 @@ impl BenchmarkName {
         ConsentRelation::of_source(self.oid(SOURCE)?)
     }
 
+    /// Returns the consent view, if `benchmark_table` has created one.
+    pub fn own_consent_view(&self) -> Option<pg_sys::Oid> {
+        let view = self.oid(CONSENTS)?;
+        self.has_column(CONSENTS, CONSENTS_MARK).then_some(view)
+    }
+
     /// Runs a statement about the benchmark's tables, and returns what `read` makes of each row.
     pub fn rows<T>(&self, sql: &str, with: &[DatumWithOid], read: impl Fn(&Record) -> T) -> Vec<T> {
         let mut rows = Vec::new();
-        each_row(&self.sql(sql), with, |row| rows.push(read(row)));
+        collect_rows(&self.sql(sql), with, |row| rows.push(read(row)));
         rows
     }
 
@@ -213,7 +226,7 @@ impl BenchmarkName {
         self.has_column("people", "series")
     }
 
-    fn has_column(&self, part: &str, column: &str) -> bool {
+    pub fn has_column(&self, part: &str, column: &str) -> bool {
         let table = self.oid(part);
         table.is_some_and(|table| lookup::column_number(table, column).is_some())
     }
@@ -260,6 +273,15 @@ impl BenchmarkName {
         let owner = self.owner().unwrap_or_else(|| self.missing());
         RoleSwitch::restricted(owner).under(&SETTINGS)
     }
+}
+
+/// As [`each_row`], for a caller that keeps each row until the end of the refresh. Raises 53200 if memory is short.
+pub fn collect_rows(sql: &str, arguments: &[DatumWithOid], mut keep: impl FnMut(&Record)) {
+    let mut growth = Growth::default();
+    each_row(sql, arguments, |row| {
+        growth.add(BYTES_PER_PERSON);
+        keep(row);
+    });
 }
 
 /// Fills one hole of a statement with a part of ours, before [`BenchmarkName::sql`] fills the holes of both.

@@ -8,7 +8,7 @@ use crate::engines::benchmark::compat::Layout;
 use crate::pg::catalog::run;
 use pgrx::pg_sys::Oid;
 
-pub const OPTIONS: [Known; 2] = [UNANIMOUS, MIN_COVERAGE];
+pub const OPTIONS: [Known; 3] = [UNANIMOUS, MIN_COVERAGE, MAX_ERROR];
 
 const SHOW: &str = "show";
 
@@ -17,7 +17,7 @@ const UNANIMOUS: Known = Known {
     accepts: "hide or show",
     default: Some("hide"),
     description: "With show, people who all give one answer are published, so readers can learn a member's answer. \
-                  Returning to hide retires such blocks.",
+                  Returning to hide suppresses such blocks.",
     applies: |view| BenchmarkName::of_view(view).is_some(),
     parse: |value| Some(value.to_lowercase()).filter(|value| value == SHOW || value == "hide"),
     changed: apply_unanimous,
@@ -27,12 +27,26 @@ const MIN_COVERAGE: Known = Known {
     name: "min_coverage",
     accepts: "a number from 0 to 1",
     default: Some("0"),
-    description: "Hides the figures that contain a smaller share of their group. This is no protection of privacy.",
+    description: "Suppresses the statistics that include a smaller share of their group. This improves accuracy, not privacy.",
     applies: |view| BenchmarkName::of_view(view).is_some(),
     parse: |value| {
         let share = value.trim().parse::<f64>().ok();
         let share = share.filter(|share| (0.0..=1.0).contains(share));
         share.map(|share| share.abs().to_string())
+    },
+    changed: |_, _| (),
+};
+
+const MAX_ERROR: Known = Known {
+    name: "max_error",
+    accepts: "a number above 0, such as 0.1 for 10 %",
+    default: Some("0.05"),
+    description: "The relative difference between a published total and the true average that is accepted without a warning. \
+                  It changes no published number.",
+    applies: |view| BenchmarkName::of_view(view).is_some(),
+    parse: |value| {
+        let share = value.trim().parse::<f64>().ok()?;
+        (share > 0.0 && share.is_finite()).then(|| share.to_string())
     },
     changed: |_, _| (),
 };
@@ -45,6 +59,11 @@ pub fn shows_unanimous(name: &BenchmarkName) -> bool {
 pub fn min_coverage(name: &BenchmarkName) -> f64 {
     let share = value(name, &MIN_COVERAGE).and_then(|value| value.parse().ok());
     share.unwrap_or(0.0)
+}
+
+pub fn max_error(name: &BenchmarkName) -> f64 {
+    let share = value(name, &MAX_ERROR).and_then(|value| value.parse().ok());
+    share.unwrap_or(0.05)
 }
 
 fn value(name: &BenchmarkName, option: &Known) -> Option<String> {

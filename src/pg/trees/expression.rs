@@ -1,13 +1,13 @@
 //! Resolves SQL expressions that a user writes over the rows of a table. The table's alias is `t`.
 
 use crate::error;
-use crate::pg::catalog::qualified_name;
+use crate::pg::catalog::{lookup, qualified_name};
 use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
 use crate::pg::transaction::subtransaction::{attempt, message, sql_error_code};
 use crate::pg::trees::own_name;
 use crate::pg::trees::tree::{self, Labels};
-use pgrx::{PgRelation, PgSqlErrorCode, pg_sys};
-use std::ffi::{CStr, CString};
+use pgrx::{PgRelation, PgSqlErrorCode, pg_guard, pg_sys};
+use std::ffi::{CStr, CString, c_void};
 
 #[derive(Clone)]
 pub struct Expression {
@@ -29,6 +29,12 @@ pub struct Expression {
 impl Expression {
     /// Resolves an expression under the current search path, which is its author's.
     pub fn resolve(sql: &str, table: &PgRelation) -> Expression {
+        Expression::resolve_single(sql, table)
+            .unwrap_or_else(|| error::raise(error::not_an_expression(&qualified_name(table), sql)))
+    }
+
+    /// Returns `None` if the text has further expressions, such as the ORDER BY of a window function.
+    pub fn resolve_single(sql: &str, table: &PgRelation) -> Option<Expression> {
         // On a line of its own, the parenthesis cannot be part of a comment in `sql`.
         let text = format!("SELECT ({sql}\n) FROM {} AS t", qualified_name(table));
         let text = CString::new(text).unwrap_or_default();
@@ -38,13 +44,13 @@ impl Expression {
             let mode = pg_sys::RawParseMode::RAW_PARSE_DEFAULT;
             let statements = pg_sys::raw_parser(text.as_ptr(), mode);
             if statements.is_null() || (*statements).length != 1 {
-                error::raise(error::not_an_expression(&qualified_name(table), sql));
+                return None;
             }
             let statement = (*(*statements).elements).ptr_value.cast();
             let query = &*own_name::analyze(statement, &text);
             let targets = query.targetList;
             if targets.is_null() || (*targets).length != 1 {
-                error::raise(error::not_an_expression(&qualified_name(table), sql));
+                return None;
             }
             let target = (*(*targets).elements)
                 .ptr_value
@@ -61,7 +67,7 @@ impl Expression {
                 || query.hasWindowFuncs
                 || query.hasTargetSRFs
                 || columns.iter().any(|number| *number <= 0);
-            Expression {
+            Some(Expression {
                 sql,
                 tree: CStr::from_ptr(stored).to_owned(),
                 labels: tree::take_labels(node),
@@ -70,7 +76,7 @@ impl Expression {
                 type_mod: pg_sys::exprTypmod(node),
                 is_immutable: !reads_more && !pg_sys::contain_mutable_functions(node),
                 columns,
-            }
+            })
         }
     }
 
@@ -82,6 +88,20 @@ impl Expression {
             }
             error::raise(error::invalid_condition(argument, &message(&failure)))
         })
+    }
+
+    /// Checks for a subquery, an aggregate, a set-returning function, or a function that may read a table. Unlike
+    /// `is_immutable`, this accepts PostgreSQL's own stable functions, such as `now()`.
+    pub fn may_read_other_rows(&self) -> bool {
+        // SAFETY: nodeToString wrote the tree of an analyzed expression. expression_tree_walker visits only the children of
+        // its node, so it gets a list with that tree. The walker needs no context.
+        unsafe {
+            let node = pg_sys::stringToNode(self.tree.as_ptr());
+            let list = pg_sys::lappend(std::ptr::null_mut(), node).cast();
+            pg_sys::expression_returns_set(list)
+                || pg_sys::contain_volatile_functions(list)
+                || pg_sys::expression_tree_walker(list, Some(leaves_row), std::ptr::null_mut())
+        }
     }
 
     /// Writes the expression with the names that its objects have now. Raises an error for most dropped objects.
@@ -101,6 +121,24 @@ impl Expression {
             )
         }
     }
+}
+
+#[pg_guard]
+unsafe extern "C-unwind" fn leaves_row(node: *mut pg_sys::Node, context: *mut c_void) -> bool {
+    use pg_sys::NodeTag::{T_Aggref, T_SubLink, T_WindowFunc};
+    // SAFETY: PostgreSQL passes NULL or a node of an analyzed expression. check_functions_in_node accepts any such node.
+    unsafe {
+        !node.is_null()
+            && (matches!((*node).type_, T_SubLink | T_Aggref | T_WindowFunc)
+                || pg_sys::check_functions_in_node(node, Some(may_read_tables), context)
+                || pg_sys::expression_tree_walker(node, Some(leaves_row), context))
+    }
+}
+
+#[pg_guard]
+unsafe extern "C-unwind" fn may_read_tables(function: pg_sys::Oid, _context: *mut c_void) -> bool {
+    // SAFETY: a look-up in the catalog's cache, which raises an ordinary ERROR for an unknown function.
+    !lookup::is_builtin(function) && unsafe { pg_sys::func_volatile(function) } as u8 != b'i'
 }
 
 /// Constants that are printed under these settings mean the same in every session.

@@ -78,7 +78,12 @@ pub fn is_balanced(values: impl Iterator<Item = f64>) -> bool {
     let mut sizes: Vec<f64> = values.map(f64::abs).collect();
     sizes.sort_by(f64::total_cmp);
     let sum: f64 = sizes.iter().sum();
-    matches!(sizes[..], [.., second, first] if first + second <= (0.85 * sum).min(sum - 0.1 * first))
+    matches!(sizes[..], [.., second, first] if !dominate(first, second, sum))
+}
+
+/// The opposite of [`is_balanced`], given the two values farthest from 0 and the sum of all absolute values.
+pub fn dominate(first: f64, second: f64, sum: f64) -> bool {
+    first.abs() + second.abs() > (0.85 * sum).min(sum - 0.1 * first.abs())
 }
 
 #[cfg(test)]

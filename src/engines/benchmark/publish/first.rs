@@ -3,10 +3,12 @@
 use super::blocks::Blocks;
 use super::deal::{self, Value};
 use super::form::{Candidate, Dealer, array};
+use crate::engines::benchmark::name::BYTES_PER_PERSON;
 use crate::engines::benchmark::setup::anonymous;
 use crate::engines::benchmark::subject::Subject;
 use crate::pg::context::with_settings;
 use crate::pg::direct::bulk_insert::insert_all;
+use crate::pg::limited::Growth;
 use crate::pg::rows::typed_datum;
 use crate::pg::statement::each_row;
 use pgrx::prelude::*;
@@ -114,6 +116,7 @@ pub fn fill(blocks: &Blocks) -> Option<Vec<Subject>> {
 fn read_source(blocks: &Blocks) -> Option<(Vec<Combination>, Vec<Subject>)> {
     let (mut combinations, mut places) = (Vec::<Combination>::new(), FxHashMap::default());
     let (mut people, mut read, mut is_unique) = (FxHashMap::default(), Vec::new(), true);
+    let mut growth = Growth::default();
     let query = anonymous::leave_out(blocks.name, FROM_SOURCE);
     each_row(&blocks.name.sql(&query), &[], |row| {
         let label = row.bytes(5).unwrap_or_default();
@@ -124,7 +127,9 @@ fn read_source(blocks: &Blocks) -> Option<(Vec<Combination>, Vec<Subject>)> {
         });
         // Updates the hash map in batches, so that the processor can overlap the cache misses.
         if read.len() == 1_000 {
+            let known = people.len();
             is_unique &= keep_latest(&mut people, &mut read);
+            growth.add(BYTES_PER_PERSON * (people.len() - known));
         }
         let at = row.get(4);
         let observation = Observation {

@@ -1,4 +1,6 @@
-//! The refresh, which retires, renews and forms blocks.
+//! Refreshes a benchmark. [`refresh`] reads the changed people and suppresses the blocks that lost a member, and [`renewal`]
+//! publishes changed values. [`waiting`] then forms new blocks: [`labels`] chooses their groups, [`deal`] their members, and
+//! [`form`] stores them. [`first`] is a faster path for an empty benchmark.
 
 pub mod blocks;
 pub mod daily;

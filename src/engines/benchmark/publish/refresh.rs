@@ -1,19 +1,19 @@
 //! Refreshes a benchmark: reads the changed values, retires or renews the affected blocks, and forms new blocks.
 //!
 //! A block is a fixed set of at least k people who enter and leave the published figures together.
-//! `docs/glossary.md` defines label, bucket, deal, retire and rest.
+//! `docs/details/benchmark-privacy.md` defines the other terms.
 
 use super::blocks::{Blocks, Series};
 use super::{first, renewal, statements as sql, waiting};
+use crate::engines::benchmark::accuracy::totals;
 use crate::engines::benchmark::changes::{hidden, report};
 use crate::engines::benchmark::compat::Layout;
-use crate::engines::benchmark::name::{BenchmarkName, with_part};
+use crate::engines::benchmark::name::{BenchmarkName, collect_rows, with_part};
 use crate::engines::benchmark::options;
 use crate::engines::benchmark::setup::{anonymous, checks, definition, unwatched};
 use crate::engines::benchmark::subject::Subject;
 use crate::error;
 use crate::pg::rows::record::Record;
-use crate::pg::statement::each_row;
 use crate::pg::transaction;
 use pgrx::prelude::*;
 use std::collections::{BTreeMap, BTreeSet};
@@ -121,6 +121,10 @@ impl Refresh<'_> {
         }
         blocks.execute(sql::FINISH, &[]);
         blocks.execute(sql::date(name), &[]);
+        // A refresh that doubles the people, such as the first one after an import, has read most of the source too.
+        if !is_partial || !doubled.is_empty() {
+            totals::store_verdicts(name);
+        }
     }
 
     /// Counts the people of each series, if doubling them would bring a monthly deal forward.
@@ -163,7 +167,7 @@ impl Refresh<'_> {
     fn take_reports(&self, full: bool) -> Reports {
         let (mut changed, mut hidden, mut is_suspended) = (Vec::new(), Vec::new(), false);
         let statement = self.name.sql(&hidden::expand(self.name, sql::TAKE));
-        each_row(&statement, &[], |row| match row.get(2) {
+        collect_rows(&statement, &[], |row| match row.get(2) {
             Some(block) => hidden.push(block),
             None => {
                 changed.push(self.blocks.id_type.read(row));
@@ -184,7 +188,7 @@ impl Refresh<'_> {
         let changed = || id_type.array(reports.changed.as_ref());
         let (mut left, mut touched, mut ambiguous) = (Vec::new(), Vec::new(), Vec::new());
         let statement = self.name.sql(&anonymous::leave_out(self.name, sql::READ));
-        each_row(&statement, &[changed()], |row| {
+        collect_rows(&statement, &[changed()], |row| {
             let list = if row.value(3) {
                 &mut ambiguous
             } else {

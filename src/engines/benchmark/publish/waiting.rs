@@ -5,8 +5,8 @@ use super::blocks::{Blocks, Series};
 use super::deal::{self, Value};
 use super::form::{Candidate, Dealer, array};
 use super::labels::{Census, Label, Waiting};
+use crate::engines::benchmark::name::collect_rows;
 use crate::pg::rows::record::Record;
-use crate::pg::statement::each_row;
 use rustc_hash::FxHashMap;
 use std::collections::BTreeMap;
 
@@ -133,7 +133,7 @@ fn read_queues(
     seed: u64,
 ) -> BTreeMap<Series, WaitingPeople> {
     let (mut people, mut places, mut texts) = (Vec::new(), FxHashMap::default(), Vec::new());
-    each_row(&blocks.name.sql(WAITING), &[], |row| {
+    collect_rows(&blocks.name.sql(WAITING), &[], |row| {
         let stored = row.bytes(5).unwrap_or_default();
         let place = places.get(stored).copied().unwrap_or_else(|| {
             places.insert(stored.to_vec(), texts.len());
@@ -166,7 +166,7 @@ fn read_queues(
 
 fn read_censuses(blocks: &Blocks, dictionary: &mut Dictionary) -> BTreeMap<Series, Census> {
     let mut censuses = BTreeMap::new();
-    each_row(&blocks.name.sql(CENSUS), &[], |row| {
+    collect_rows(&blocks.name.sql(CENSUS), &[], |row| {
         let (series, label) = dictionary.parse(row.text(1));
         let new = || Census::new(blocks.k, dictionary.dimensions, dictionary.has_series);
         let published = row.value::<Vec<i64>>(3).iter().sum();

@@ -2,6 +2,9 @@
 
 use std::ops::Range;
 
+/// The fractions of the columns `median`, `p25`, `p75` and `p90`.
+pub const QUANTILES: [f64; 4] = [0.5, 0.25, 0.75, 0.9];
+
 #[derive(Clone, Copy, Debug)]
 pub struct Rules {
     pub k: i64,
@@ -16,6 +19,22 @@ pub fn round(value: f64, step: Option<f64>) -> f64 {
     match step {
         Some(step) => (value / step).round() * step + 0.0,
         None => format!("{value:.1e}").parse().unwrap_or(value),
+    }
+}
+
+/// Rounds to a multiple of the step or to significant digits, whichever is finer, so that a generous range distorts nothing.
+pub fn round_finely(value: f64, step: Option<f64>, digits: i32) -> f64 {
+    // A continuous benchmark keeps 40 decimal places, too.
+    const FINEST: f64 = 1e-40;
+    let of_digits = 10f64.powf(value.abs().log10().floor() + f64::from(1 - digits));
+    let unit = of_digits.min(step.unwrap_or(f64::MAX)).max(FINEST);
+    // A decimal half such as 0.285 can be slightly smaller in binary, and must still round away from zero.
+    let units = (value / unit + 1e-9f64.copysign(value)).round() + 0.0;
+    if unit < 1.0 {
+        // Dividing by a whole number gives equal results for equal decimals, whatever their unit.
+        units / unit.recip().round()
+    } else {
+        units * unit
     }
 }
 
@@ -67,6 +86,22 @@ impl Histogram {
         }
     }
 
+    pub fn subtract(&mut self, other: &Histogram) {
+        let negated = other.bins().map(|(value, people)| (value, -people));
+        self.add(&Histogram(negated.collect()));
+    }
+
+    /// Returns each value with its number of people.
+    pub fn bins(&self) -> impl Iterator<Item = (f64, i64)> {
+        self.0.iter().copied()
+    }
+
+    /// Returns the number of people with this value.
+    pub fn count(&self, value: f64) -> i64 {
+        let found = self.0.binary_search_by(|bin| bin.0.total_cmp(&value));
+        found.map_or(0, |place| self.0[place].1)
+    }
+
     pub fn people(&self) -> i64 {
         self.0.iter().map(|bin| bin.1).sum()
     }
@@ -89,6 +124,17 @@ impl Histogram {
             }
         }
         sum / (window.end - window.start) as f64
+    }
+
+    pub fn average(&self) -> f64 {
+        self.mean(0..self.people())
+    }
+
+    /// Returns the sample standard deviation.
+    pub fn deviation(&self) -> f64 {
+        let average = self.average();
+        let square = |(value, people): (f64, i64)| (value - average).powi(2) * people as f64;
+        (self.bins().map(square).sum::<f64>() / (self.people() - 1) as f64).sqrt()
     }
 
     /// Returns the mean of the absolute values.

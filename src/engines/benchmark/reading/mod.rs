@@ -1,6 +1,7 @@
-//! Computes figures for readers, members and the owner.
+//! Computes what readers see. [`read`] adds up the blocks of each group, and [`figures`] derives rounded averages and
+//! quantiles from them. [`coverage`] explains missing groups, and [`position`] ranks the caller within a group.
+//! [`aggregate`] has the `k_anonymous_*` aggregates, which work without a benchmark.
 
-pub mod accuracy;
 pub mod aggregate;
 pub mod coverage;
 pub mod figures;

@@ -1,6 +1,6 @@
 //! Reads the published figures. A reader needs SELECT on the benchmark's view; the tables are read as their owner.
 
-use super::figures::{Histogram, Rules, round};
+use super::figures::{Histogram, QUANTILES, Rules, round};
 use crate::engines::benchmark::changes::hidden;
 use crate::engines::benchmark::compat::Layout;
 use crate::engines::benchmark::name::BenchmarkName;
@@ -55,6 +55,7 @@ pub enum Hidden {
     LowCoverage,
 }
 
+#[derive(Default)]
 pub struct Figures {
     pub label: Label,
     pub people: i64,
@@ -175,8 +176,7 @@ impl Benchmark {
                 (share < self.min_coverage).then_some(Hidden::LowCoverage)
             };
             let average = Some(f64::try_from(sum.total / people).ok()?);
-            let [median, p25, p75, p90] =
-                [0.5, 0.25, 0.75, 0.9].map(|at| histogram.quantile(at, k));
+            let [median, p25, p75, p90] = QUANTILES.map(|at| histogram.quantile(at, k));
             let median = median.or(average.filter(|_| !is_current));
             let figures = Figures {
                 label: label.clone(),
@@ -209,6 +209,11 @@ impl Benchmark {
         let named = self.columns.iter().zip(label);
         let named = named.filter_map(|(name, value)| Some((name.clone(), value.clone()?.into())));
         JsonB(serde_json::Value::Object(named.collect()))
+    }
+
+    /// Returns the number of dimensions that a group specifies, which is 0 for a total.
+    pub fn depth(&self, label: &Label) -> usize {
+        label.iter().skip(self.has_series.into()).flatten().count()
     }
 
     /// Returns the groups that a block with this label counts in. No group spans two series.
@@ -262,24 +267,25 @@ pub fn benchmarks() -> Vec<Listed> {
             name.oid("benchmark").is_some() && name.oid("").is_some_and(catalog::may_select)
         })
         .collect();
-    let listed = names.iter().flat_map(|name| {
-        let statement = name.sql("SELECT <k>, category, dimensions, refreshed_at");
-        let read = |r: &Record| (name.view(), r.value(1), r.value(2), r.value(3), r.get(4));
-        let from = |relation: &str| {
-            let mut found = None;
-            each_row(&format!("{statement} FROM {relation}"), &[], |row| {
-                found = Some(read(row))
-            });
-            found
-        };
-        let defaults = || {
-            from(&format!(
-                "(SELECT {}) AS defaults",
-                definition::defaults(name)?
-            ))
-        };
-        name.owner_switch()
-            .run(|| from(&name.sql("<benchmark>")).or_else(defaults))
-    });
-    listed.collect()
+    names.iter().filter_map(listed).collect()
+}
+
+pub fn listed(name: &BenchmarkName) -> Option<Listed> {
+    let statement = name.sql("SELECT <k>, category, dimensions, refreshed_at");
+    let read = |r: &Record| (name.view(), r.value(1), r.value(2), r.value(3), r.get(4));
+    let from = |relation: &str| {
+        let mut found = None;
+        each_row(&format!("{statement} FROM {relation}"), &[], |row| {
+            found = Some(read(row))
+        });
+        found
+    };
+    let defaults = || {
+        from(&format!(
+            "(SELECT {}) AS defaults",
+            definition::defaults(name)?
+        ))
+    };
+    name.owner_switch()
+        .run(|| from(&name.sql("<benchmark>")).or_else(defaults))
 }

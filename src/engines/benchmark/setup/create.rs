@@ -2,15 +2,15 @@
 
 use super::definition::Definition;
 use super::source::{FIXED, SourceColumns};
-use super::triggers::{self, Watched};
+use super::triggers::{self, Purpose, Watched};
 use super::{checks, search_path, tenant, views};
 use crate::attachment::{check, remembered, side_tables, table::Table};
+use crate::engines::benchmark::accuracy::totals;
 use crate::engines::benchmark::changes::report;
 use crate::engines::benchmark::compat::{Layout, MIGRATIONS};
 use crate::engines::benchmark::consent;
 use crate::engines::benchmark::name::{BenchmarkName, SOURCE, TABLES, with_part, with_settings};
 use crate::engines::benchmark::publish::labels::MOST_DIMENSIONS;
-use crate::engines::benchmark::series;
 use crate::engines::benchmark::spec::Holds;
 use crate::engines::benchmark::subject::IdType;
 use crate::pg::catalog::side_table;
@@ -50,21 +50,18 @@ pub fn create(definition: &Definition) {
         schema: schema.unwrap_or_else(|| default_schema(&table, &consent)),
         table,
     };
-    if name.oid("").is_some() && name.owner().is_none() {
-        error::raise(error::benchmark::relation_exists(&name.view()));
-    }
+    require_available(&name);
     RoleSwitch::restricted(catalog::owner(&consent)).run(|| {
         columns.require_category(&consent, definition.category);
-        let source = SourceColumns::of(definition.source);
-        let is_dimension = definition
-            .dimensions
-            .iter()
-            .any(|name| name == series::COLUMN);
+        let source = SourceColumns::of(definition.source, FIXED);
         let definition = &Definition {
-            has_series: source.type_of(series::COLUMN).is_some() && !is_dimension,
+            has_series: source.has_series(&definition.dimensions),
             ..definition.clone()
         };
-        let types = source.require(&definition.label_columns());
+        let types = source.require(
+            &definition.label_columns(),
+            error::benchmark::source_lacks_columns,
+        );
         require_source_types(&types, &name, id_type);
         let exists = name.oid("benchmark").is_some();
         let schemas = || tenant::schemas(name.oid(SOURCE), triggers::tables(&name));
@@ -82,8 +79,15 @@ pub fn create(definition: &Definition) {
             }
         });
         // Locks the application's tables and the view before the benchmark's tables, as writers and readers do.
-        let missed_changes =
-            with_settings(|| triggers::create(definition.category, &columns, &name, &tables));
+        let missed_changes = with_settings(|| {
+            triggers::create(
+                definition.category,
+                definition.purpose,
+                &columns,
+                &name,
+                &tables,
+            )
+        });
         with_settings(|| {
             views::create_published(&name, &definition.label_columns(), &types[FIXED.len()..]);
             definition.store(&name, id_type);
@@ -112,7 +116,9 @@ pub fn create(definition: &Definition) {
                 // People may have withdrawn while a trigger was missing.
                 run(&name.sql(report::SUSPEND));
             }
-            checks::warn_at_creation(&name, tables.iter().map(|table| table.oid));
+            if definition.purpose == Purpose::Publish {
+                checks::warn_at_creation(&name, tables.iter().map(|table| table.oid));
+            }
         });
         if gains_series {
             error::benchmark::has_series(&name.view()).report(PgLogLevel::NOTICE);
@@ -128,8 +134,20 @@ pub fn create(definition: &Definition) {
     }
 }
 
+/// Raises 42P07 if one of the benchmark's views would replace a view of the user's.
+pub fn require_available(name: &BenchmarkName) {
+    if name.oid("").is_some() && name.owner().is_none() {
+        error::raise(error::benchmark::relation_exists(&name.view()));
+    }
+    let has = |column| name.has_column(SOURCE, column);
+    if name.oid(SOURCE).is_some() && !(has("bucket") && has("dimensions")) {
+        let source = name.sql("<source>");
+        error::raise(error::benchmark::part_exists(&name.view(), &source));
+    }
+}
+
 /// Returns the schema of a benchmark whose name has none. An existing benchmark stays beside its consent table.
-fn default_schema(name: &str, consent: &PgRelation) -> String {
+pub fn default_schema(name: &str, consent: &PgRelation) -> String {
     let beside = BenchmarkName {
         schema: consent.namespace().to_owned(),
         table: name.to_owned(),
@@ -146,18 +164,25 @@ pub fn refuse(argument: &str, value: &dyn ToString, wanted: &str) -> ! {
 }
 
 fn check(definition: &Definition) {
-    let (k, min_k) = (definition.k, settings::min_k());
-    if k < min_k {
-        error::raise(error::benchmark::below_min_k(k, min_k));
-    }
-    let dimensions = &definition.dimensions;
-    if dimensions.len() > MOST_DIMENSIONS {
-        refuse("dimensions", &dimensions.join(", "), "at most 4 dimensions");
-    }
+    check_grouping(&definition.dimensions, definition.k);
     if definition.band < 1 {
         refuse("band", &definition.band, "1 or more");
     }
-    match (definition.minimum, definition.maximum) {
+    check_range(definition.minimum, definition.maximum);
+}
+
+pub fn check_grouping(dimensions: &[String], k: i32) {
+    let min_k = settings::min_k();
+    if k < min_k {
+        error::raise(error::benchmark::below_min_k(k, min_k));
+    }
+    if dimensions.len() > MOST_DIMENSIONS {
+        refuse("dimensions", &dimensions.join(", "), "at most 4 dimensions");
+    }
+}
+
+pub fn check_range(minimum: Option<f64>, maximum: Option<f64>) {
+    match (minimum, maximum) {
         (None, None) => {}
         (Some(minimum), Some(maximum)) if minimum < maximum => {}
         (minimum, _) => {
@@ -175,7 +200,7 @@ fn find_table(name: &str) -> Option<pg_sys::Oid> {
 }
 
 /// Returns the type of the ids in the consent table.
-fn id_type(consent: &PgRelation, column: &str) -> IdType {
+pub fn id_type(consent: &PgRelation, column: &str) -> IdType {
     let found = catalog::column(consent, column).type_oid;
     IdType::of(found).unwrap_or_else(|| {
         let (table, found) = (
@@ -294,7 +319,14 @@ pub fn drop(name: &str) {
         triggers::drop_all(&name, |_| true);
         let definition = format!("{}_benchmark", name.table);
         remembered::forget_partner(&lookup::Name::new(&name.schema, &definition));
+        let view = name.oid("").and_then(Table::of);
         run(&name.sql("DROP VIEW IF EXISTS <view>, <source>"));
+        if name.own_consent_view().is_some() {
+            run(&name.sql("DROP VIEW <consents>"));
+        }
         run(&name.sql(&format!("DROP TABLE IF EXISTS <{}>", TABLES.join(">, <"))));
+        if let Some(view) = view {
+            totals::VERDICTS.forget(&view);
+        }
     });
 }

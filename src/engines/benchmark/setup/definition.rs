@@ -1,6 +1,7 @@
 //! The definition of a benchmark. It is the one row of `<name>_benchmark`, and also that table's column defaults, which
 //! outlast TRUNCATE and a schema-only dump.
 
+use super::triggers::Purpose;
 use crate::engines::benchmark::changes::rest;
 use crate::engines::benchmark::name::{BenchmarkName, with_part};
 use crate::engines::benchmark::reading::figures;
@@ -9,6 +10,7 @@ use crate::engines::benchmark::subject::IdType;
 use crate::error;
 use crate::pg::catalog::{self, run};
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
+use pgrx::datum::DatumWithOid;
 use pgrx::prelude::*;
 use std::collections::BTreeMap;
 
@@ -28,11 +30,11 @@ pub struct Definition<'a> {
     pub band: i32,
     /// The source has the column `series`.
     pub has_series: bool,
+    pub purpose: Purpose,
 }
 
-/// Waits for a running refresh, and checks whether the existing blocks contradict the new definition.
 const IS_OTHER: &str = "
-SELECT (dimensions, category, step) IS DISTINCT FROM ($1, $2, $4) OR k < $3 FROM <benchmark> WHERE one FOR UPDATE";
+SELECT (dimensions, category, step) IS DISTINCT FROM ($1, $2, $4) OR k < $3 FROM <benchmark> WHERE one";
 
 /// Writes the row, and returns the clauses that make it the default.
 const WRITE: &str = "
@@ -60,29 +62,39 @@ impl Definition<'_> {
         series.into_iter().chain(self.dimensions.clone()).collect()
     }
 
-    /// Stores the definition. Blocks that were formed under another one retire.
-    pub fn store(&self, name: &BenchmarkName, id_type: IdType) {
-        let arguments = [
+    /// Returns the arguments of [`IS_OTHER`] and [`WRITE`].
+    fn arguments(&self) -> [DatumWithOid<'_>; 6] {
+        [
             self.dimensions.clone().into(),
             self.category.into(),
             self.k.into(),
             self.step().into(),
             self.band.into(),
             self.watch.is_some().into(),
-        ];
+        ]
+    }
+
+    /// Checks whether the existing blocks of a benchmark contradict this definition.
+    pub fn invalidates_blocks(&self, name: &BenchmarkName) -> bool {
+        let mut stored = name.rows(IS_OTHER, &self.arguments(), |row| row.value::<bool>(1));
+        stored
+            .pop()
+            .is_some_and(|is_other| is_other || self.has_series != name.has_series())
+    }
+
+    /// Stores the definition. Blocks that were formed under another one retire.
+    pub fn store(&self, name: &BenchmarkName, id_type: IdType) {
         // Takes the strongest lock first: a later upgrade of the lock could deadlock.
-        run(&name.sql("LOCK TABLE <benchmark>"));
-        let is_other = name.rows(IS_OTHER, &arguments, |row| row.value::<bool>(1));
-        let switches_series = self.has_series != name.has_series();
-        if is_other == [true] || (switches_series && !is_other.is_empty()) {
+        run(&name.sql("LOCK TABLE <benchmark>; SELECT FROM <benchmark> FOR UPDATE"));
+        if self.invalidates_blocks(name) {
             rest::start_over(name);
             let name = name.view();
             notice!("benchmark {name} has a new definition: its published people rest for 30 days");
         }
-        if switches_series {
+        if self.has_series != name.has_series() {
             series::switch(name);
         }
-        for clauses in name.rows(WRITE, &arguments, |row| row.value::<String>(1)) {
+        for clauses in name.rows(WRITE, &self.arguments(), |row| row.value::<String>(1)) {
             run(&(name.sql("ALTER TABLE <benchmark> ") + &clauses));
         }
         let convert = || run(&name.sql(&with_part(CONVERT_IDS, "id", &id_type.name())));

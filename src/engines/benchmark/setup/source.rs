@@ -1,19 +1,25 @@
-//! Checks the argument `source` of `create_benchmark`.
+//! Checks the argument `source` of `create_benchmark` and `benchmark_once`.
 
+use crate::engines::benchmark::series;
 use crate::error::{self, benchmark as errors};
 use crate::pg::catalog::{lookup::Name, quote_ident};
 use crate::pg::transaction::subtransaction::{attempt, sql_error_code};
+use pgrx::pg_sys::panic::ErrorReport;
 use pgrx::prelude::*;
 
-/// The columns that every source has before those of its label.
+/// The columns that the source of a continuous benchmark has before those of its label.
 pub const FIXED: [&str; 3] = ["subject", "observed_at", "value"];
 
 /// The names and types of the columns that a source returns.
-pub struct SourceColumns(Vec<(String, pg_sys::Oid)>);
+pub struct SourceColumns {
+    found: Vec<(String, pg_sys::Oid)>,
+    /// The columns that are required before those of the label: `subject`, then `observed_at` or `consent`, then `value`.
+    fixed: [&'static str; 3],
+}
 
 impl SourceColumns {
     /// Parses the source under the caller's search path.
-    pub fn of(source: &str) -> SourceColumns {
+    pub fn of(source: &str, fixed: [&'static str; 3]) -> SourceColumns {
         let statement = format!("SELECT * FROM (\n{source}\n) AS source LIMIT 0");
         let describe = || {
             Spi::connect(|client| {
@@ -35,32 +41,48 @@ impl SourceColumns {
             .is_some();
         let is_syntax = |failure| sql_error_code(&failure) == PgSqlErrorCode::ERRCODE_SYNTAX_ERROR;
         if is_name && attempt(describe).is_err_and(is_syntax) {
-            let query =
-                format!("SELECT ... AS subject, ... AS value, ... AS observed_at FROM {source}");
+            let query = format!(
+                "SELECT ... AS subject, ... AS value, ... AS {} FROM {source}",
+                fixed[1]
+            );
             error::raise(errors::source_is_no_query(source, &query));
         }
-        SourceColumns(describe())
+        let found = describe();
+        SourceColumns { found, fixed }
     }
 
-    pub fn type_of(&self, column: &str) -> Option<pg_sys::Oid> {
-        let found = self.0.iter().find(|(name, _)| name == column);
+    /// Checks whether the source has a column `series` that is not an ordinary dimension.
+    pub fn has_series(&self, dimensions: &[String]) -> bool {
+        self.type_of(series::COLUMN).is_some()
+            && !dimensions.iter().any(|name| name == series::COLUMN)
+    }
+
+    fn type_of(&self, column: &str) -> Option<pg_sys::Oid> {
+        let found = self.found.iter().find(|(name, _)| name == column);
         found.map(|(_, type_oid)| *type_oid)
     }
 
     /// Returns the types of the fixed columns, and then those of the label. Raises 42703 with all that are missing.
-    pub fn require(&self, label: &[String]) -> Vec<pg_sys::Oid> {
-        let needed = FIXED.into_iter().chain(label.iter().map(String::as_str));
+    pub fn require(
+        &self,
+        label: &[String],
+        lacks_columns: fn(&str, &str, &str) -> ErrorReport,
+    ) -> Vec<pg_sys::Oid> {
+        let needed = self
+            .fixed
+            .into_iter()
+            .chain(label.iter().map(String::as_str));
         let missing = needed.clone().filter(|name| self.type_of(name).is_none());
         let missing = missing.map(quote_ident).collect::<Vec<_>>().join(", ");
         if !missing.is_empty() {
-            let found: Vec<_> = self.0.iter().map(|(name, _)| quote_ident(name)).collect();
+            let found: Vec<_> = self
+                .found
+                .iter()
+                .map(|(name, _)| quote_ident(name))
+                .collect();
             let label =
                 String::from_iter(label.iter().map(|name| format!(", {}", quote_ident(name))));
-            error::raise(errors::source_lacks_columns(
-                &missing,
-                &found.join(", "),
-                &label,
-            ));
+            error::raise(lacks_columns(&missing, &found.join(", "), &label));
         }
         needed.filter_map(|name| self.type_of(name)).collect()
     }

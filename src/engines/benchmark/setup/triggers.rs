@@ -9,6 +9,14 @@ use crate::error;
 use crate::pg::catalog;
 use pgrx::{PgRelation, pg_sys};
 
+/// Why a benchmark is created.
+#[derive(Clone, Copy, PartialEq)]
+pub enum Purpose {
+    Publish,
+    /// The caller rolls the benchmark back. It gets no triggers, because creating them would block writers.
+    DryRun,
+}
+
 /// A table whose changes the benchmark follows.
 pub struct Watched {
     pub oid: pg_sys::Oid,
@@ -85,6 +93,7 @@ pub fn consent_columns(table: &PgRelation) -> consent::Columns {
 /// was missing, disabled or about another column. The first table is the consent table, or one behind the consent view.
 pub fn create(
     category: &str,
+    purpose: Purpose,
     consent: &consent::Columns,
     name: &BenchmarkName,
     tables: &[Watched],
@@ -114,7 +123,9 @@ pub fn create(
         };
         has_missed |= !has_reported(watched, name);
         check::require(watched.oid, &spec);
-        store::write(watched.oid, &spec);
+        if purpose == Purpose::Publish {
+            store::write(watched.oid, &spec);
+        }
     }
     drop_all(name, |table| {
         !tables.iter().any(|watched| watched.oid == table)

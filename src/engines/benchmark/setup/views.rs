@@ -91,6 +91,20 @@ pub fn create_source(
     name.oid(SOURCE).and_then(view_text) != former
 }
 
+/// Returns the query of `<name>_source` with the test of the range reversed. Every release has written this test as the
+/// last CASE of the view. Values that `float8` cannot sum up remain excluded.
+pub fn rows_outside_range(name: &BenchmarkName) -> String {
+    let query = name.oid(SOURCE).and_then(view_text);
+    let parts = query
+        .as_ref()
+        .and_then(|sql| sql.rsplit_once("END IS NOT NULL"));
+    let Some((before, after)) = parts else {
+        error::raise(error::benchmark::no_source(&name.view()));
+    };
+    let after = after.trim_end_matches(';');
+    format!("{before}END IS NULL AND abs(source.value::numeric) <= 1e30{after}")
+}
+
 /// Creates or replaces a view. A view with other columns is dropped first, which fails if another view reads it.
 fn replace(view: &str, query: &str) {
     let statement = format!("CREATE OR REPLACE VIEW {view} AS {query}");

@@ -1,0 +1,177 @@
+//! Compares the published statistics with the true ones, for `benchmark_accuracy`, `status()` and a full refresh.
+//!
+//! [`truth`] reads people's values, and [`tolerance`] measures the difference of one average. Totals have a stricter limit
+//! than groups, and [`totals`] also finds the cause of a wrong one. Warnings reach logs and monitoring, so they contain no
+//! value, group or number of people.
+
+mod tolerance;
+pub mod totals;
+mod truth;
+
+use super::name::BenchmarkName;
+use super::options;
+use super::reading::read::{self, Benchmark};
+use super::setup::triggers;
+use crate::attachment::finding::{Finding, Severity};
+use crate::attachment::fix::Fix;
+use crate::attachment::guard;
+use crate::error;
+use crate::pg::catalog::{self, lookup};
+use pgrx::{JsonB, PgLogLevel};
+use std::collections::BTreeSet;
+use totals::ErrorCause;
+
+/// Where the true values come from.
+#[derive(Clone, Copy, PartialEq)]
+pub enum Basis {
+    Source,
+    LastRefresh,
+}
+
+/// A row of `benchmark_accuracy`.
+pub struct GroupAccuracy {
+    pub dimensions: JsonB,
+    pub people: i64,
+    pub covered: f64,
+    pub published_average: Option<f64>,
+    pub true_average: f64,
+    pub published_median: Option<f64>,
+    pub true_median: f64,
+    pub is_far: bool,
+    /// The number of dimensions that the group specifies.
+    depth: usize,
+}
+
+#[derive(Default)]
+pub struct Accuracy {
+    pub groups: Vec<GroupAccuracy>,
+    /// One cause for each total that is wrong or missing.
+    causes: Vec<ErrorCause>,
+}
+
+impl Accuracy {
+    pub fn of(name: &BenchmarkName, basis: Basis) -> Accuracy {
+        name.require_owner();
+        let mut found = Benchmark::open(name, |benchmark| vec![compare(&benchmark, basis)]);
+        found.pop().unwrap_or_default()
+    }
+}
+
+/// Warns the caller of a full refresh if a total is wrong. The message calls the benchmark `shown`.
+pub fn warn_of_totals(name: &BenchmarkName, shown: &BenchmarkName) {
+    let causes = Accuracy::of(name, Basis::LastRefresh).causes;
+    for cause in causes.iter().collect::<BTreeSet<_>>() {
+        error::benchmark::wrong_total(&shown.view(), cause.text(), cause.remedy())
+            .report(PgLogLevel::WARNING);
+    }
+}
+
+/// The check `benchmark_accuracy` of `status()`, for the current user's benchmarks.
+pub fn findings() -> Vec<Finding> {
+    let mut names: BTreeSet<_> = triggers::benchmarks().into_iter().collect();
+    names.retain(|name| {
+        name.oid("benchmark").is_some()
+            && name.oid("").and_then(lookup::owner) == Some(catalog::current_user())
+    });
+    guard::each(&names, finding)
+}
+
+fn finding(name: &BenchmarkName) -> Option<Finding> {
+    let (view, _, category, _, refreshed_at) = read::listed(name)?;
+    let (accuracy, literal) = (
+        Accuracy::of(name, Basis::LastRefresh),
+        catalog::quote_literal(&view),
+    );
+    let groups = &accuracy.groups;
+    // Small combinations of several dimensions differ by chance.
+    let is_reported =
+        |group: &&GroupAccuracy| group.is_far && (group.people >= 100 || group.depth <= 1);
+    let far = groups.iter().filter(is_reported).count();
+    if far == 0 && accuracy.causes.is_empty() {
+        let detail = if groups.iter().any(|group| group.published_average.is_some()) {
+            "the published averages are near the true ones".to_owned()
+        } else if refreshed_at.is_none() {
+            "publishes nothing before its first refresh".to_owned()
+        } else if groups.is_empty() {
+            format!(
+                "publishes nothing, because no person has both a value and a consent in the category \"{category}\""
+            )
+        } else {
+            format!(
+                "publishes nothing, and benchmark_coverage({literal}) has the reason for each group"
+            )
+        };
+        return Some(Finding::new(Severity::Ok, view, detail).with_value(0));
+    }
+    let (detail, rows) = if far > 0 {
+        ("a published average is far from the true one", "is_far")
+    } else {
+        (
+            "a total is missing, and values are outside the range",
+            "published_average IS NULL",
+        )
+    };
+    let mut fixes = vec![Fix::repair(
+        "to compare the published averages with the true ones",
+        format!("SELECT * FROM community_core.benchmark_accuracy({literal}) WHERE {rows}"),
+    )];
+    for cause in accuracy.causes.iter().collect::<BTreeSet<_>>() {
+        let (text, remedy) = (cause.text(), cause.remedy());
+        fixes.push(Fix::advice(format!(
+            "A total is wrong or missing, because {text}. {remedy}"
+        )));
+    }
+    fixes.push(Fix::advice(
+        "To accept the difference, raise the option max_error with set_option.",
+    ));
+    let count = far.max(accuracy.causes.len()) as i64;
+    Some(
+        Finding::warning(view, detail)
+            .with_value(count)
+            .with_fixes(fixes),
+    )
+}
+
+fn compare(benchmark: &Benchmark, basis: Basis) -> Accuracy {
+    let (rules, max_error) = (benchmark.rules, options::max_error(&benchmark.name));
+    let published = totals::published(benchmark);
+    let truths = match basis {
+        Basis::Source => truth::from_source(benchmark),
+        Basis::LastRefresh => truth::at_last_refresh(benchmark),
+    };
+    let mut wrong_totals = totals::judge(benchmark, &published, &truths);
+    if basis == Basis::LastRefresh {
+        totals::apply_verdicts(&benchmark.name, &mut wrong_totals);
+    }
+    let mut groups = Vec::new();
+    for (label, truth) in truths {
+        let latest = truth.latest();
+        let (people, depth) = (latest.people(), benchmark.depth(&label));
+        if people <= 0 {
+            continue;
+        }
+        let figures = published.get(&label);
+        let [average, median, ..] = figures.map_or([None; 5], |group| group.values);
+        let percent_covered = 100 * figures.map_or(0, |group| group.people) / people;
+        let is_far = |average| {
+            if depth == 0 {
+                return wrong_totals.contains_key(&label);
+            }
+            tolerance::exceeds_group_tolerance(average, &truth.in_range, rules)
+                && tolerance::relative_error(average, &truth, rules) > max_error
+        };
+        groups.push(GroupAccuracy {
+            dimensions: benchmark.object(&label),
+            people,
+            covered: percent_covered as f64 / 100.0,
+            published_average: average,
+            true_average: latest.average(),
+            published_median: median,
+            true_median: latest.mean((people - 1) / 2..people / 2 + 1),
+            is_far: average.is_some_and(is_far),
+            depth,
+        });
+    }
+    let causes = wrong_totals.values().map(|total| total.cause).collect();
+    Accuracy { groups, causes }
+}

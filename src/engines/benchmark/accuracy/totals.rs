@@ -1,0 +1,182 @@
+//! Finds the wrong totals of a benchmark, and the cause of each.
+//!
+//! `status()` reads no source, so it misses the values outside the range. Each full refresh therefore judges the totals
+//! too, and stores its verdict for those that `status()` would judge differently. A verdict contains nobody's value.
+
+use super::tolerance::relative_error;
+use super::truth::{self, Truth, Truths};
+use crate::attachment::daily::DailyCheck;
+use crate::attachment::table::Table;
+use crate::engines::benchmark::name::BenchmarkName;
+use crate::engines::benchmark::options;
+use crate::engines::benchmark::reading::figures::round;
+use crate::engines::benchmark::reading::read::{Benchmark, Figures, Label};
+use crate::error;
+use crate::pg::statement::each_row;
+use crate::pg::transaction::{self, subtransaction::attempt_unless_locked};
+use pgrx::PgLogLevel;
+use serde::{Deserialize, Serialize};
+use std::cell::LazyCell;
+use std::collections::BTreeMap;
+
+/// Stores the verdicts. It needs no schedule, because the check `benchmark_in_full` runs a full refresh daily.
+pub static VERDICTS: DailyCheck = DailyCheck {
+    name: "benchmark_totals",
+    subjects: Vec::new,
+    run: |_| (),
+};
+
+/// The present average of the published people of each series.
+const OF_PUBLISHED: &str = "
+WITH withdrawn AS (TABLE <withdrawn>), <hidden>
+SELECT dimensions[<series>], avg(value) FROM <people> AS person
+WHERE block IS NOT NULL AND NOT EXISTS (SELECT FROM hidden WHERE block = person.block) GROUP BY 1";
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum ErrorCause {
+    OutsideRange,
+    LeftOut,
+    Rounding,
+    Outdated,
+}
+
+impl ErrorCause {
+    pub fn text(self) -> &'static str {
+        match self {
+            ErrorCause::OutsideRange => "values are outside the range",
+            ErrorCause::LeftOut => "people are left out",
+            ErrorCause::Rounding => "the rounding is too coarse",
+            ErrorCause::Outdated => "values are outdated",
+        }
+    }
+
+    pub fn remedy(self) -> &'static str {
+        match self {
+            ErrorCause::OutsideRange => {
+                "Correct the values or widen the range, and then run a full refresh."
+            }
+            ErrorCause::LeftOut => {
+                "Wait for any cooldown to end, use fewer dimensions, or suppress the total with the option min_coverage."
+            }
+            ErrorCause::Rounding => "Set minimum and maximum closer to the values.",
+            ErrorCause::Outdated => "Wait until enough people have changed for a renewal.",
+        }
+    }
+}
+
+#[derive(Clone, Copy, PartialEq, Serialize, Deserialize)]
+pub struct WrongTotal {
+    pub cause: ErrorCause,
+    /// The smallest `max_error` that accepts the total, in thousandths and rounded up.
+    permille: u32,
+}
+
+pub type WrongTotals = BTreeMap<Label, WrongTotal>;
+pub type Published = BTreeMap<Label, Figures>;
+/// `None` means that the total is correct.
+type Verdicts = Vec<(Label, Option<WrongTotal>)>;
+
+pub fn published(benchmark: &Benchmark) -> Published {
+    let figures = benchmark.figures().into_iter();
+    figures.map(|group| (group.label.clone(), group)).collect()
+}
+
+/// Returns the totals that exceed `max_error`, and those that are missing while k values are outside the range.
+pub fn judge(benchmark: &Benchmark, published: &Published, truths: &Truths) -> WrongTotals {
+    let (rules, max_error) = (benchmark.rules, options::max_error(&benchmark.name));
+    let of_published = LazyCell::new(|| {
+        let mut averages = BTreeMap::<Option<String>, f64>::new();
+        each_row(&benchmark.sql(OF_PUBLISHED), &[], |row| {
+            averages.insert(row.text(1), row.value(2));
+        });
+        averages
+    });
+    let mut wrong = WrongTotals::new();
+    for (label, truth) in truths {
+        if benchmark.depth(label) > 0 {
+            continue;
+        }
+        let average = published.get(label).and_then(|total| total.values[0]);
+        let error = match average {
+            Some(average) => relative_error(average, truth, rules),
+            None if truth.outside.len() as i64 >= rules.k => 1.0,
+            None => 0.0,
+        };
+        if error > max_error {
+            let cause = average.map_or(ErrorCause::OutsideRange, |average| {
+                let present = of_published.get(label.first().unwrap_or(&None));
+                main_cause(truth, *present.unwrap_or(&average), average, rules.step)
+            });
+            let permille = (1000.0 * error).ceil() as u32;
+            wrong.insert(label.clone(), WrongTotal { cause, permille });
+        }
+    }
+    wrong
+}
+
+/// Splits the difference between the true and the published average into four parts, and returns the largest.
+fn main_cause(truth: &Truth, of_published: f64, published: f64, step: Option<f64>) -> ErrorCause {
+    let (latest, in_range) = (truth.latest().average(), truth.in_range.average());
+    let rounded = round(of_published, step);
+    let mut parts = [
+        (ErrorCause::OutsideRange, latest - in_range),
+        (ErrorCause::LeftOut, in_range - of_published),
+        (ErrorCause::Rounding, of_published - rounded),
+        (ErrorCause::Outdated, rounded - published),
+    ];
+    parts.sort_by(|a, b| b.1.abs().total_cmp(&a.1.abs()));
+    parts[0].0
+}
+
+/// Corrects a result of [`judge`] that did not read the source by the verdicts of the last full refresh.
+pub fn apply_verdicts(name: &BenchmarkName, wrong: &mut WrongTotals) {
+    let max_error = options::max_error(name);
+    for (label, verdict) in stored(name) {
+        match verdict {
+            Some(total) if f64::from(total.permille) / 1000.0 > max_error => {
+                wrong.insert(label, total)
+            }
+            _ => wrong.remove(&label),
+        };
+    }
+}
+
+/// Runs at the end of a full refresh. A source that fails only for rows outside the range does not stop the refresh.
+pub fn store_verdicts(name: &BenchmarkName) {
+    let found = attempt_unless_locked(|| {
+        // Without a transaction id of its own, the subtransaction would read under the snapshot from before the refresh.
+        transaction::current();
+        Benchmark::open(name, verdicts)
+    });
+    match (found, view(name)) {
+        (Ok(found), Some(view)) if found != stored(name) => VERDICTS.remember(&view, &found),
+        (Ok(_), _) => (),
+        (Err(reason), _) => {
+            error::benchmark::unchecked_totals(&name.view(), &reason).report(PgLogLevel::WARNING);
+        }
+    }
+}
+
+fn verdicts(benchmark: Benchmark) -> Verdicts {
+    let published = published(&benchmark);
+    let truths = truth::totals_after_full_refresh(&benchmark);
+    let exact = judge(&benchmark, &published, &truths);
+    let quick = judge(&benchmark, &published, &truth::at_last_refresh(&benchmark));
+    let mut verdicts = Verdicts::new();
+    for label in truths.into_keys() {
+        let verdict = exact.get(&label).copied();
+        if verdict.map(|total| total.cause) != quick.get(&label).map(|total| total.cause) {
+            verdicts.push((label, verdict));
+        }
+    }
+    verdicts
+}
+
+fn stored(name: &BenchmarkName) -> Verdicts {
+    let found = view(name).and_then(|view| VERDICTS.finding(&view));
+    found.unwrap_or_default()
+}
+
+fn view(name: &BenchmarkName) -> Option<Table> {
+    Table::of(name.oid("")?)
+}

@@ -1,0 +1,156 @@
+//! Reads the true values of each group, from the source or from the tables of the last refresh.
+
+use crate::engines::benchmark::name::{SOURCE, collect_rows};
+use crate::engines::benchmark::reading::figures::Histogram;
+use crate::engines::benchmark::reading::read::{Benchmark, Label};
+use crate::engines::benchmark::setup::{anonymous, views};
+use crate::pg::limited::{Growth, require_room};
+use crate::pg::rows::record::Record;
+use crate::pg::transaction::rewrite;
+use std::collections::BTreeMap;
+use std::iter::zip;
+
+/// Each person's latest row in the source.
+const LATEST: &str = "
+SELECT DISTINCT ON (<key>) <key>, observed_at, dimensions COLLATE \"C\", value FROM <consenting> AS source";
+
+/// The number of people per combination and rounded value at the last refresh. Members of a block with a wider label move
+/// to their own combination.
+const ROUNDED: &str = "
+<present>
+UNION ALL
+SELECT moved.dimensions, released, count
+FROM <groups> AS wider JOIN <blocks> ON label = wider.dimensions JOIN <people> AS person ON subject = ANY (members) <in_series>,
+    LATERAL (VALUES (label, -1), (person.dimensions, 1)) AS moved (dimensions, count)
+WHERE num_nulls(VARIADIC wider.dimensions) > 0 AND person.dimensions <> label";
+
+/// The same per exact value, which requires reading every person.
+const EXACT: &str = "SELECT dimensions, value, count(*) FROM <people> GROUP BY 1, 2";
+
+/// [`at_last_refresh`] reads at most this many rows of `<name>_people`.
+const MOST_EXACT_PEOPLE: i64 = 20_000;
+
+/// The memory for one distinct value of a group, including the copies that a comparison makes.
+const BYTES_PER_BIN: usize = 80;
+
+pub type Truths = BTreeMap<Label, Truth>;
+
+/// The values of one group.
+#[derive(Default)]
+pub struct Truth {
+    /// Each person's latest value within the range, which is the value that the benchmark uses.
+    pub in_range: Histogram,
+    /// The latest values that are outside the range.
+    pub outside: Vec<f64>,
+    /// The values of `in_range` whose people have a later value in `outside`.
+    superseded: Vec<f64>,
+}
+
+impl Truth {
+    /// Returns each person's latest value, whether or not it is within the range.
+    pub fn latest(&self) -> Histogram {
+        let added = self.outside.iter().map(|value| (*value, 1));
+        let removed = self.superseded.iter().map(|value| (*value, -1));
+        Histogram::new(self.in_range.bins().chain(added).chain(removed).collect())
+    }
+}
+
+/// Reads the whole source.
+pub fn from_source(benchmark: &Benchmark) -> Truths {
+    let name = &benchmark.name;
+    let bins = format!(
+        "SELECT dimensions, value, count(*) FROM ({LATEST} ORDER BY <key>, <latest_first>) AS latest GROUP BY 1, 2"
+    );
+    let query = by_combination(&anonymous::leave_out(name, &bins));
+    rewrite::reading(&rewrite::under_view(name.required(SOURCE)), || {
+        let truths = by_group(benchmark, name.rows(&query, &[], combination));
+        with_outside(benchmark, truths)
+    })
+}
+
+/// Gives the totals of [`from_source`] directly after a full refresh, without sorting the source again.
+pub fn totals_after_full_refresh(benchmark: &Benchmark) -> Truths {
+    let mut combinations = exact(benchmark);
+    for (label, _) in &mut combinations {
+        label[usize::from(benchmark.has_series)..].fill(None);
+    }
+    with_outside(benchmark, by_group(benchmark, combinations))
+}
+
+/// Reads no source, and so lacks the values outside the range. The values of a large benchmark are rounded.
+pub fn at_last_refresh(benchmark: &Benchmark) -> Truths {
+    let name = &benchmark.name;
+    let is_large = "SELECT true FROM <groups> HAVING sum(people) > $1";
+    let found = name.rows(is_large, &[MOST_EXACT_PEOPLE.into()], |_| ());
+    if found.is_empty() {
+        return by_group(benchmark, exact(benchmark));
+    }
+    let query = by_combination(ROUNDED);
+    by_group(benchmark, name.indexed_rows(&query, &[], combination))
+}
+
+fn exact(benchmark: &Benchmark) -> Vec<Combination> {
+    let query = by_combination(EXACT);
+    benchmark.name.rows(&query, &[], combination)
+}
+
+/// Adds the people whose latest value is outside the range.
+fn with_outside(benchmark: &Benchmark, mut truths: Truths) -> Truths {
+    let name = &benchmark.name;
+    if benchmark.rules.step.is_none() {
+        return truths;
+    }
+    let inside = name.sql(&anonymous::leave_out(name, LATEST));
+    let from_outside = format!("FROM ({}) AS", views::rows_outside_range(name));
+    let outside = inside.replacen(&name.sql("FROM <source> AS"), &from_outside, 1);
+    let [key, latest_first] = ["<key>", "<latest_first>"].map(|word| name.sql(word));
+    let query = format!(
+        "WITH outside AS MATERIALIZED ({outside} ORDER BY {key}, {latest_first}),
+         inside AS ({inside} WHERE EXISTS (TABLE outside) AND subject IN (SELECT subject FROM outside) ORDER BY {key}, {latest_first})
+         SELECT dimensions, value, is_outside FROM (
+             SELECT *, first_value(is_outside) OVER (PARTITION BY {key} ORDER BY {latest_first}) AS ends_outside
+             FROM (SELECT *, true AS is_outside FROM outside UNION ALL SELECT *, false FROM inside) AS candidate) AS ranked
+         WHERE ends_outside"
+    );
+    collect_rows(&query, &[], |row| {
+        for group in benchmark.groups_of(&row.value(1)) {
+            let truth = truths.entry(group).or_default();
+            if row.value(3) {
+                truth.outside.push(row.value(2));
+            } else {
+                truth.superseded.push(row.value(2));
+            }
+        }
+    });
+    truths
+}
+
+/// A combination of dimensions, with the number of its people per value.
+type Combination = (Label, Vec<(f64, i64)>);
+
+fn by_combination(bins: &str) -> String {
+    format!(
+        "SELECT dimensions, array_agg(value), array_agg(count), count(*) FROM ({bins}) AS bin (dimensions, value, count) GROUP BY 1"
+    )
+}
+
+fn combination(row: &Record) -> Combination {
+    require_room(BYTES_PER_BIN * row.value::<i64>(4) as usize);
+    (row.value(1), zip(row.numbers(2), row.numbers(3)).collect())
+}
+
+fn by_group(benchmark: &Benchmark, combinations: Vec<Combination>) -> Truths {
+    let mut groups: BTreeMap<Label, Vec<_>> = BTreeMap::new();
+    let mut growth = Growth::default();
+    for (label, bins) in combinations {
+        for group in benchmark.groups_of(&label) {
+            growth.add(BYTES_PER_BIN * bins.len());
+            groups.entry(group).or_default().extend_from_slice(&bins);
+        }
+    }
+    let mut truths = Truths::new();
+    for (label, bins) in groups {
+        truths.entry(label).or_default().in_range = Histogram::new(bins);
+    }
+    truths
+}

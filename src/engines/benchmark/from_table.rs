@@ -1,0 +1,249 @@
+//! `benchmark_table` derives the source and the consent view of a benchmark from one table, and refreshes the benchmark.
+//!
+//! A dry run builds a second benchmark without triggers, and rolls it back. So it locks the table only for reading.
+
+use super::accuracy;
+use super::name::{BenchmarkName, CONSENTS, CONSENTS_MARK, with_settings};
+use super::options::OPTIONS;
+use super::publish::refresh::refresh;
+use super::setup::definition::Definition;
+use super::setup::measure::{self, Grouping, Measure};
+use super::setup::triggers::{self, Purpose};
+use super::setup::{create, source, views};
+use crate::attachment::{options, table::Table};
+use crate::error::{self, benchmark as errors};
+use crate::pg::catalog::{self, Column, columns, constraints, quote_ident, run};
+use crate::pg::owner_rights::as_owner;
+use crate::pg::role_switch::RoleSwitch;
+use crate::pg::statement::each_row;
+use crate::pg::transaction::{subtransaction::rehearse, table_lock::lock_all};
+use crate::pg::trees::expression::Expression;
+use pgrx::pg_sys::{AccessExclusiveLock, LOCKMODE, Oid, ShareRowExclusiveLock};
+use pgrx::{PgLogLevel, PgRelation};
+
+const CATEGORY: &str = "benchmarks";
+
+/// The arguments of `benchmark_table`.
+pub struct TableRequest<'a> {
+    pub name: &'a str,
+    pub target: Oid,
+    pub subject: &'a str,
+    pub value: &'a str,
+    pub consent: &'a str,
+    pub grouping: Grouping,
+    pub is_dry_run: bool,
+}
+
+/// A checked request. Its SQL refers to the table as `t`, and needs no search path.
+struct TableBenchmark {
+    table: Table,
+    subject: Column,
+    value: String,
+    consent: String,
+    source: String,
+    grouping: Grouping,
+    measure: Measure,
+}
+
+/// Returns the number of people in each state.
+pub fn create(request: TableRequest) -> Vec<(String, i64)> {
+    let (given_name, is_dry_run) = (request.name, request.is_dry_run);
+    let benchmark = TableBenchmark::check(request);
+    if is_dry_run {
+        return rehearse(|| benchmark.dry_run(&benchmark.choose_name(given_name)));
+    }
+    let name = benchmark.choose_name(given_name);
+    // Writers and refreshes read the consent view while they hold these locks. Acquire them in the same order, before
+    // replacing that view.
+    lock_all(&[(benchmark.table.oid, ShareRowExclusiveLock as LOCKMODE)]);
+    for relation in [name.oid(""), name.oid("benchmark")].into_iter().flatten() {
+        lock_all(&[(relation, AccessExclusiveLock as LOCKMODE)]);
+    }
+    as_owner(benchmark.table.owner, || {
+        let consent = benchmark.create_consent_view(&name);
+        create::create(&benchmark.definition(given_name, consent, Purpose::Publish));
+        benchmark.refresh_and_count(&name, &name)
+    })
+}
+
+impl TableBenchmark {
+    fn check(request: TableRequest) -> TableBenchmark {
+        let (relation, grouping) = (catalog::open(request.target), request.grouping);
+        catalog::require_owner(&relation);
+        grouping.check(&source::FIXED);
+        let table = Table::existing(request.target);
+        let subject = catalog::column(&relation, request.subject);
+        let key = [subject.name.clone()].into();
+        if !table.unique_keys(None).contains(&key)
+            && constraints::unique_index(table.oid, &[subject.number]).is_none()
+        {
+            let table = table.name.to_string();
+            error::raise(errors::subject_is_not_unique(&table, &subject.name));
+        }
+        create::id_type(&relation, &subject.name);
+        let value = resolve("value", request.value, &relation);
+        let consent = resolve("consent", request.consent, &relation);
+        measure::require_boolean_consent(consent.type_oid);
+        let measure = Measure::new(value.type_oid, &grouping);
+        let dimensions: String = grouping
+            .dimensions
+            .iter()
+            .map(|name| catalog::column(&relation, name))
+            .map(|column| format!(", t.{}", quote_ident(&column.name)))
+            .collect();
+        let source = format!(
+            "SELECT t.{} AS subject, {} AS value, now() AS observed_at{dimensions} FROM {} AS t",
+            quote_ident(&subject.name),
+            measure.as_number(&value.sql),
+            table.name
+        );
+        TableBenchmark {
+            table,
+            subject,
+            value: value.sql,
+            consent: consent.sql,
+            source,
+            grouping,
+            measure,
+        }
+    }
+
+    /// Qualifies the name, and checks that it is available. A benchmark that the table already has keeps its schema.
+    fn choose_name(&self, given: &str) -> BenchmarkName {
+        let (schema, table) = BenchmarkName::parse(given);
+        let mut existing = triggers::benchmarks_of(self.table.oid).into_iter();
+        let schema = schema
+            .or_else(|| Some(existing.find(|name| name.table == table)?.schema))
+            .unwrap_or_else(|| create::default_schema(&table, &catalog::open(self.table.oid)));
+        let name = BenchmarkName { schema, table };
+        create::require_available(&name);
+        if name.owner().is_some_and(|owner| owner != self.table.owner) {
+            error::raise(errors::of_other_owner(
+                &name.view(),
+                &self.table.name.to_string(),
+            ));
+        }
+        if name.oid(CONSENTS) != name.own_consent_view() {
+            error::raise(errors::part_exists(&name.view(), &name.sql("<consents>")));
+        }
+        name
+    }
+
+    /// NULL counts as a refusal. Otherwise, once the unique index is dropped, one row's consent would publish another row's
+    /// value. The view does not read the value, so a change of the value's type does not affect it.
+    fn create_consent_view(&self, name: &BenchmarkName) -> Oid {
+        let id_type = |column: &Column| (column.type_oid, column.type_mod, column.collation);
+        if let Some(view) = name.oid(CONSENTS)
+            && columns::named(view, "user_id").as_ref().map(id_type) != Some(id_type(&self.subject))
+        {
+            run(&name.sql("DROP VIEW IF EXISTS <source>, <consents>"));
+        }
+        run(&format!(
+            "CREATE OR REPLACE VIEW {} WITH (security_invoker) AS
+             SELECT t.{} AS user_id, '{CATEGORY}' AS category, ({}) IS TRUE AS enabled, true AS {CONSENTS_MARK} FROM {} AS t",
+            name.sql("<consents>"),
+            quote_ident(&self.subject.name),
+            self.consent,
+            self.table.name
+        ));
+        let view = name.required(CONSENTS);
+        views::keep_private(vec![view]);
+        view
+    }
+
+    fn definition<'a>(&'a self, name: &'a str, consent: Oid, purpose: Purpose) -> Definition<'a> {
+        let (minimum, maximum) = self.measure.range.unzip();
+        Definition {
+            name,
+            source: &self.source,
+            dimensions: self.grouping.dimensions.clone(),
+            category: CATEGORY,
+            k: self.grouping.k,
+            consent: Some(consent),
+            watch: Some([(self.table.name.to_string(), self.subject.name.clone())].into()),
+            minimum,
+            maximum,
+            band: self.grouping.k,
+            has_series: false,
+            purpose,
+        }
+    }
+
+    /// Returns the states that people would have after all cooldowns. The caller rolls this back.
+    fn dry_run(&self, name: &BenchmarkName) -> Vec<(String, i64)> {
+        let trial = BenchmarkName {
+            schema: name.schema.clone(),
+            table: format!("benchmark_dry_run_{}", std::process::id()),
+        };
+        as_owner(self.table.owner, || {
+            let (view, consent) = (trial.view(), self.create_consent_view(&trial));
+            let definition = self.definition(&view, consent, Purpose::DryRun);
+            create::create(&definition);
+            if let Some(existing) = name.oid("") {
+                for option in &OPTIONS {
+                    let value = options::stored(existing, option.name);
+                    options::adopt(trial.required(""), option.name, value);
+                }
+            }
+            let states = self.refresh_and_count(&trial, name);
+            if name.oid("benchmark").is_some() && starts_cooldown(name, &trial, &definition) {
+                errors::would_start_cooldown(&name.view()).report(PgLogLevel::WARNING);
+            }
+            states
+        })
+    }
+
+    /// A warning calls the benchmark `shown`.
+    fn refresh_and_count(&self, name: &BenchmarkName, shown: &BenchmarkName) -> Vec<(String, i64)> {
+        refresh(&name.view(), true);
+        accuracy::warn_of_totals(name, shown);
+        let query = format!(
+            "SELECT CASE WHEN consent IS NOT TRUE THEN 'no consent'
+                         WHEN own.value IS NULL THEN 'no value'
+                         WHEN block IS NOT NULL THEN 'included'
+                         WHEN own.value NOT BETWEEN $1 AND $2 THEN 'outside the range'
+                         WHEN person.subject IS NULL THEN 'not eligible'
+                         WHEN rests_until > now() THEN 'in cooldown'
+                         WHEN tried IS NOT NULL THEN 'equal or dominant values'
+                         ELSE 'waiting' END, count(*)
+             FROM (SELECT t.{}, {}, {} FROM {} AS t) AS own (subject, value, consent)
+             LEFT JOIN {} AS person ON person.subject = own.subject
+             WHERE own.subject IS NOT NULL GROUP BY 1 ORDER BY 2 DESC, 1",
+            quote_ident(&self.subject.name),
+            self.measure.as_float(&self.value),
+            self.consent,
+            self.table.name,
+            name.sql("<people>")
+        );
+        let (minimum, maximum) = self.measure.range.unwrap_or(measure::WIDEST_RANGE);
+        let mut states = Vec::new();
+        with_settings(|| {
+            each_row(&query, &[minimum.into(), maximum.into()], |row| {
+                states.push((row.value(1), row.value(2)));
+            });
+        });
+        states
+    }
+}
+
+/// Resolves a column name or an expression under the caller's search path. No trigger would report a change of another row.
+fn resolve(argument: &str, sql: &str, table: &PgRelation) -> Expression {
+    let sql = if catalog::has_column(table, sql) {
+        quote_ident(sql)
+    } else {
+        sql.to_owned()
+    };
+    let owner = RoleSwitch::restricted(catalog::owner(table));
+    match owner.run(|| Expression::resolve_single(&sql, table)) {
+        Some(expression) if !expression.may_read_other_rows() => expression,
+        _ => error::raise(errors::reads_other_rows(argument)),
+    }
+}
+
+/// Checks whether the definition suppresses all blocks of a benchmark, or excludes a person who is published now.
+fn starts_cooldown(name: &BenchmarkName, trial: &BenchmarkName, definition: &Definition) -> bool {
+    let query = name.sql(
+        "SELECT subject::text FROM <people> WHERE block IS NOT NULL EXCEPT SELECT subject::text FROM <withdrawn>",
+    ) + &trial.sql(" EXCEPT SELECT subject::text FROM <people> WHERE NOT $1 LIMIT 1");
+    !catalog::values::<String>(&query, &[definition.invalidates_blocks(name).into()]).is_empty()
+}

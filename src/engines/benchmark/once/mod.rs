@@ -1,0 +1,203 @@
+//! `benchmark_once` publishes the statistics of one query, and stores nothing.
+//!
+//! [`source`] reads the answers into memory. Each series then offers its groups to [`partition`]: the total first, then
+//! groups of fewer dimensions before those of more, and larger groups before smaller ones. A group is published with all of
+//! its people, or hidden. The time grows with people × 2^dimensions, whatever the number of groups.
+
+mod partition;
+mod source;
+
+use super::publish::labels::Label;
+use super::reading::figures::{Histogram, QUANTILES, Rules, round_finely};
+use super::reading::read::Figures;
+use super::series;
+use super::setup::create::refuse;
+use super::setup::measure::{self, Grouping, Measure};
+use super::setup::source::SourceColumns;
+use crate::error;
+use crate::pg::catalog;
+use crate::pg::limited::{self, MB};
+use crate::pg::trees::parser;
+use partition::{Partition, Person, Unanimous};
+use pgrx::prelude::*;
+use pgrx::{JsonB, check_for_interrupts};
+use rustc_hash::FxHashMap;
+use source::Names;
+use std::iter::zip;
+
+/// The notice lists at most this many hidden groups.
+const MOST_LISTED: usize = 50;
+/// The most memory per person that the groups of one set of dimensions can add, which is reached with blocks of three.
+const WORKING_BYTES: usize = 128;
+
+struct PublishedGroup {
+    series: u32,
+    label: Label,
+    people: i64,
+    values: [Option<f64>; 5],
+}
+
+struct Publication {
+    dimensions: Vec<String>,
+    names: Names,
+    rules: Rules,
+    unanimous: Unanimous,
+    published: Vec<PublishedGroup>,
+    hidden: usize,
+    reasons: Vec<String>,
+}
+
+pub fn publish(
+    query: &str,
+    grouping: Grouping,
+    unanimous: &str,
+) -> impl Iterator<Item = (JsonB, Figures)> + use<> {
+    let unanimous = match unanimous.to_lowercase().as_str() {
+        "hide" => Unanimous::Hide,
+        "show" => Unanimous::Show,
+        _ => refuse("unanimous", &unanimous, "hide or show"),
+    };
+    grouping.check(&source::COLUMNS);
+    let columns = SourceColumns::of(query, source::COLUMNS);
+    if parser::split(query).len() != 1 {
+        refuse("source", &"several statements", "one query");
+    }
+    let types = columns.require(&grouping.dimensions, error::benchmark::query_lacks_columns);
+    measure::require_boolean_consent(types[1]);
+    let measure = Measure::new(types[2], &grouping);
+    let answers = source::read(query, &columns, &grouping.dimensions, &measure);
+    // Two people could each derive the other's value.
+    let k = grouping.k.max(3).into();
+    let mut publication = Publication {
+        dimensions: grouping.dimensions,
+        names: answers.names,
+        rules: Rules {
+            k,
+            band: k,
+            step: measure.step(),
+        },
+        unanimous,
+        published: Vec::new(),
+        hidden: 0,
+        reasons: Vec::new(),
+    };
+    let mut all_series: Vec<_> = answers.series.into_iter().collect();
+    all_series.sort_unstable_by_key(|(series, _)| publication.names.text(*series));
+    for (series, people) in all_series {
+        publication.add_series(series, people);
+    }
+    publication.into_rows()
+}
+
+impl Publication {
+    fn add_series(&mut self, series: u32, mut people: Vec<Person>) {
+        // The rotation makes the sign the last criterion. A fixed order keeps the sums independent of who gave which value.
+        people.sort_unstable_by_key(|person| person.value.to_bits().rotate_left(1));
+        let working_memory = WORKING_BYTES * people.len() + MB;
+        limited::require_room(working_memory);
+        let mut partition = Partition::new(&people, self.rules, self.unanimous);
+        let mut masks: Vec<u32> = (0..1 << self.dimensions.len()).collect();
+        masks.sort_by_key(|mask| mask.count_ones());
+        for mask in masks {
+            let groups = self.groups(&people, mask);
+            let most = groups.len().min(people.len() / self.rules.k as usize);
+            if self.published.try_reserve(most).is_err() {
+                error::raise(error::out_of_memory(most * size_of::<PublishedGroup>()));
+            }
+            limited::require_room(working_memory);
+            for (label, members) in groups {
+                check_for_interrupts!();
+                match partition.publish(&members) {
+                    Ok(buckets) => {
+                        let sum = members.iter().map(|one| people[*one as usize].value).sum();
+                        self.published.push(PublishedGroup {
+                            series,
+                            label,
+                            people: members.len() as i64,
+                            values: statistics(sum, &buckets, self.rules),
+                        });
+                    }
+                    Err(reason) => self.hide(series, label, reason.text()),
+                }
+            }
+        }
+    }
+
+    /// Groups the people by the dimensions whose bits are set in `mask`. The largest group comes first.
+    fn groups(&self, people: &[Person], mask: u32) -> Vec<(Label, Vec<u32>)> {
+        let mut groups = FxHashMap::<Label, Vec<u32>>::default();
+        for (index, person) in zip(0.., people) {
+            if groups.len() == groups.capacity() {
+                limited::require_room(256 * groups.len() + 16 * people.len() + MB);
+            }
+            let label: Label = std::array::from_fn(|i| person.label[i] * (mask >> i & 1));
+            // A person with NULL in one of these dimensions is only in wider groups.
+            if label.iter().filter(|name| **name > 0).count() as u32 == mask.count_ones() {
+                groups.entry(label).or_default().push(index);
+            }
+        }
+        let mut groups: Vec<_> = groups.into_iter().collect();
+        let texts = |label: Label| label.map(|number| self.names.text(number));
+        groups.sort_unstable_by(|a, b| {
+            check_for_interrupts!();
+            let by_size = b.1.len().cmp(&a.1.len());
+            by_size.then_with(|| texts(a.0).cmp(&texts(b.0)))
+        });
+        groups
+    }
+
+    fn hide(&mut self, series: u32, label: Label, reason: &str) {
+        self.hidden += 1;
+        if self.hidden <= MOST_LISTED {
+            let group = self.object(series, label).to_string();
+            self.reasons.push(format!("{group:.500} {reason}"));
+        }
+    }
+
+    fn object(&self, series: u32, label: Label) -> serde_json::Value {
+        let dimensions = zip(self.dimensions.iter().map(String::as_str), label);
+        let mut object = serde_json::Map::new();
+        for (key, number) in [(series::COLUMN, series)].into_iter().chain(dimensions) {
+            if let Some(text) = self.names.text(number) {
+                // Printing JSON copies the text, and escapes a byte with up to six.
+                limited::require_room(16 * text.len());
+                object.insert(key.to_owned(), text.into());
+            }
+        }
+        object.into()
+    }
+
+    /// The reasons for hidden groups go into a notice, so that all returned rows and columns can be shown to readers.
+    fn into_rows(mut self) -> impl Iterator<Item = (JsonB, Figures)> {
+        if self.hidden > 0 {
+            error::benchmark::hidden_groups(self.hidden)
+                .set_detail(self.reasons.join("\n"))
+                .report(PgLogLevel::NOTICE);
+        }
+        let released_at = catalog::values("SELECT date_trunc('day', now(), 'UTC')", &[]).pop();
+        let published = std::mem::take(&mut self.published);
+        published.into_iter().map(move |group| {
+            let figures = Figures {
+                contributors: group.people / self.rules.band * self.rules.band,
+                values: group.values,
+                released_at,
+                ..Figures::default()
+            };
+            (JsonB(self.object(group.series, group.label)), figures)
+        })
+    }
+}
+
+/// Returns the average and the quantiles of a group, given the sum of its exact values.
+fn statistics(sum: f64, buckets: &Histogram, rules: Rules) -> [Option<f64>; 5] {
+    // Values that cancel out, such as 0.1 + 0.2 - 0.3, leave a floating-point remainder.
+    let noise = 1e-13 * buckets.mean_size();
+    let round = |value: f64, digits| {
+        let value = if value.abs() < noise { 0.0 } else { value };
+        round_finely(value, rules.step, digits)
+    };
+    let average = round(sum / buckets.people() as f64, 3);
+    let [median, p25, p75, p90] =
+        QUANTILES.map(|fraction| Some(round(buckets.quantile(fraction, rules.k)?, 2)));
+    [Some(average), median, p25, p75, p90]
+}

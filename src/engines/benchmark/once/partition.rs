@@ -1,0 +1,228 @@
+//! Decides whether a group can be published in addition to the earlier groups of its series.
+//!
+//! Sizes decide first. A group is a *candidate* if every *cell*, the people who are in the same candidates, keeps k people.
+//! Values decide second. A candidate is published if every *block*, the people who are in the same published groups, stays
+//! fit. So swapping values within a cell changes nothing, not even which groups are hidden.
+//!
+//! A decision reads only the group's own members. The rest of a cell or a block follows by subtraction.
+
+use crate::engines::benchmark::publish::deal;
+use crate::engines::benchmark::publish::labels::Label;
+use crate::engines::benchmark::reading::figures::{Histogram, Rules};
+use rustc_hash::FxHashMap;
+
+pub struct Person {
+    pub value: f64,
+    /// The rounded value.
+    pub bucket: f64,
+    pub label: Label,
+}
+
+#[derive(Clone, Copy, PartialEq)]
+pub enum Unanimous {
+    Hide,
+    Show,
+}
+
+/// The reason why a group is hidden.
+#[derive(Clone, Copy)]
+pub enum Suppression {
+    TooFew,
+    EqualValues,
+    DominantValue,
+    ProtectsOthers,
+}
+
+impl Suppression {
+    pub fn text(self) -> &'static str {
+        match self {
+            Suppression::TooFew => "too few people",
+            Suppression::EqualValues => "equal values",
+            Suppression::DominantValue => "a value dominates",
+            Suppression::ProtectsOthers => "protects another group",
+        }
+    }
+}
+
+/// The block of the people who are in no published group.
+const UNPUBLISHED: u32 = u32::MAX;
+
+#[derive(Default)]
+struct Block {
+    /// Indexes of people, in ascending order. People who have moved to another block are removed when they reach the end.
+    members: Vec<u32>,
+    count: i64,
+    /// The sum of the absolute values.
+    size: f64,
+    buckets: Histogram,
+}
+
+impl Block {
+    fn new(people: &[Person], members: Vec<u32>) -> Block {
+        let person = |index: &u32| &people[*index as usize];
+        let runs = members.chunk_by(|a, b| person(a).bucket == person(b).bucket);
+        let bins = runs.map(|run| (person(&run[0]).bucket, run.len() as i64));
+        Block {
+            count: members.len() as i64,
+            size: members.iter().map(|one| person(one).value.abs()).sum(),
+            buckets: Histogram::new(bins.collect()),
+            members,
+        }
+    }
+}
+
+/// The cells and blocks of one series.
+pub struct Partition<'a> {
+    people: &'a [Person],
+    rules: Rules,
+    unanimous: Unanimous,
+    /// The bucket of more than half of the people.
+    usual: Option<f64>,
+    cell_of: Vec<u32>,
+    cell_sizes: Vec<usize>,
+    block_of: Vec<u32>,
+    blocks: Vec<Block>,
+}
+
+impl<'a> Partition<'a> {
+    /// `people` are sorted by their absolute values, and k is at least 3.
+    pub fn new(people: &'a [Person], rules: Rules, unanimous: Unanimous) -> Partition<'a> {
+        let everybody = Block::new(people, (0..people.len() as u32).collect());
+        let mut bins = everybody.buckets.bins();
+        let usual = bins.find(|(_, count)| 2 * count > everybody.count);
+        Partition {
+            people,
+            rules,
+            unanimous,
+            usual: usual.map(|(bucket, _)| bucket),
+            cell_of: vec![0; people.len()],
+            cell_sizes: vec![people.len()],
+            block_of: vec![UNPUBLISHED; people.len()],
+            blocks: Vec::new(),
+        }
+    }
+
+    /// Publishes the group of the people at these ascending indexes, and returns their rounded values.
+    pub fn publish(&mut self, members: &[u32]) -> Result<Histogram, Suppression> {
+        self.split_cells(members)?;
+        let whole = Block::new(self.people, members.to_vec());
+        self.require_fit(&whole)?;
+        if self.unanimous == Unanimous::Hide && whole.buckets.is_unanimous() {
+            return Err(Suppression::EqualValues);
+        }
+        self.split_blocks(members)
+            .map_err(|_| Suppression::ProtectsOthers)?;
+        Ok(whole.buckets)
+    }
+
+    fn split_cells(&mut self, members: &[u32]) -> Result<(), Suppression> {
+        let k = self.rules.k as usize;
+        if members.len() < k {
+            return Err(Suppression::TooFew);
+        }
+        let mut parts = split(members, &self.cell_of);
+        parts.retain(|cell, part| part.len() < self.cell_sizes[*cell as usize]);
+        for (cell, part) in &parts {
+            if part.len() < k || self.cell_sizes[*cell as usize] - part.len() < k {
+                return Err(Suppression::ProtectsOthers);
+            }
+        }
+        for (cell, part) in parts {
+            for member in &part {
+                self.cell_of[*member as usize] = self.cell_sizes.len() as u32;
+            }
+            self.cell_sizes[cell as usize] -= part.len();
+            self.cell_sizes.push(part.len());
+        }
+        Ok(())
+    }
+
+    /// Moves the members into new blocks, unless a new block or the rest of an old one would be unfit.
+    fn split_blocks(&mut self, members: &[u32]) -> Result<(), Suppression> {
+        let mut parts = Vec::new();
+        for (number, members) in split(members, &self.block_of) {
+            let former = self.blocks.get(number as usize);
+            if former.is_some_and(|block| block.count == members.len() as i64) {
+                continue;
+            }
+            let part = Block::new(self.people, members);
+            self.require_fit(&part)?;
+            if number != UNPUBLISHED {
+                let largest = self.largest_without(number, &part);
+                self.require_fit_without(&self.blocks[number as usize], &part, &largest)?;
+            }
+            parts.push((number, part));
+        }
+        for (number, part) in parts {
+            if let Some(former) = self.blocks.get_mut(number as usize) {
+                former.count -= part.count;
+                former.size -= part.size;
+                former.buckets.subtract(&part.buckets);
+            }
+            for member in &part.members {
+                self.block_of[*member as usize] = self.blocks.len() as u32;
+            }
+            self.blocks.push(part);
+        }
+        Ok(())
+    }
+
+    /// Returns the last two members of a block who are not in `part`, in ascending order.
+    fn largest_without(&mut self, number: u32, part: &Block) -> Vec<u32> {
+        let members = &mut self.blocks[number as usize].members;
+        let (mut seen, mut largest) = (Vec::new(), Vec::new());
+        while largest.len() < 2
+            && let Some(member) = members.pop()
+        {
+            if self.block_of[member as usize] == number {
+                seen.push(member);
+                if part.members.binary_search(&member).is_err() {
+                    largest.insert(0, member);
+                }
+            }
+        }
+        members.extend(seen.iter().rev());
+        largest
+    }
+
+    fn require_fit(&self, block: &Block) -> Result<(), Suppression> {
+        self.require_fit_without(block, &Block::default(), &block.members)
+    }
+
+    /// Applies the rules of `Blocks::is_fit` to the rest of a block. `largest` ends with the last two people of that rest.
+    fn require_fit_without(
+        &self,
+        block: &Block,
+        part: &Block,
+        largest: &[u32],
+    ) -> Result<(), Suppression> {
+        let largest: &[u32; 2] = largest.last_chunk().ok_or(Suppression::TooFew)?;
+        let [second, first] = largest.map(|member| &self.people[member as usize]);
+        // If all people but one share a bucket, then one of any two people has it.
+        let is_shared = |bucket| {
+            let sharing = block.buckets.count(bucket) - part.buckets.count(bucket);
+            Some(bucket) != self.usual && sharing + 1 >= block.count - part.count
+        };
+        if self.unanimous == Unanimous::Hide
+            && (is_shared(first.bucket) || is_shared(second.bucket))
+        {
+            return Err(Suppression::EqualValues);
+        }
+        if self.rules.step.is_none()
+            && deal::dominate(first.value, second.value, block.size - part.size)
+        {
+            return Err(Suppression::DominantValue);
+        }
+        Ok(())
+    }
+}
+
+/// Groups people by their cell or block, and keeps their order.
+fn split(members: &[u32], number_of: &[u32]) -> FxHashMap<u32, Vec<u32>> {
+    let mut parts = FxHashMap::<u32, Vec<u32>>::default();
+    for member in members {
+        let part = parts.entry(number_of[*member as usize]).or_default();
+        part.push(*member);
+    }
+    parts
+}

@@ -1,0 +1,153 @@
+//! Runs the source of `benchmark_once`, and keeps the answers of the people who consent.
+
+use super::partition::Person;
+use crate::engines::benchmark::publish::labels::Label;
+use crate::engines::benchmark::reading::figures::round_finely;
+use crate::engines::benchmark::series;
+use crate::engines::benchmark::setup::measure::{self, Measure};
+use crate::engines::benchmark::setup::source::SourceColumns;
+use crate::error::{self, benchmark as errors};
+use crate::pg::catalog::quote_ident;
+use crate::pg::limited::Growth;
+use crate::pg::rows::record::Record;
+use crate::pg::statement::each_row;
+use crate::pg::utf8;
+use rustc_hash::FxHashMap;
+use std::collections::BTreeMap;
+
+pub const COLUMNS: [&str; 3] = ["subject", "consent", "value"];
+
+#[derive(Default)]
+pub struct Answers {
+    /// The people of each series, by the number of its name. A source without series has only the number 0.
+    pub series: BTreeMap<u32, Vec<Person>>,
+    pub names: Names,
+}
+
+/// Numbers the names of groups and series from 1. The number 0 stands for NULL.
+#[derive(Default)]
+pub struct Names {
+    numbers: FxHashMap<Vec<u8>, u32>,
+    texts: Vec<String>,
+}
+
+impl Names {
+    pub fn text(&self, number: u32) -> Option<&str> {
+        Some(&self.texts[number.checked_sub(1)? as usize])
+    }
+
+    fn number(&mut self, name: Option<&[u8]>, memory: &mut Growth) -> u32 {
+        let Some(name) = name else {
+            return 0;
+        };
+        if let Some(number) = self.numbers.get(name) {
+            return *number;
+        }
+        memory.add(4 * name.len() + 512);
+        self.texts.push(utf8::from_server(name));
+        let number = self.texts.len() as u32;
+        self.numbers.insert(name.to_vec(), number);
+        number
+    }
+}
+
+/// Collects the rows of one subject at a time, because one refusal excludes all of them.
+struct AnswerReader<'a> {
+    measure: &'a Measure,
+    step: Option<f64>,
+    dimensions: usize,
+    has_series: bool,
+    answers: Answers,
+    memory: Growth,
+    subject: i64,
+    refuses: bool,
+    /// The subject's rows so far, each with its series.
+    rows: Vec<(u32, Person)>,
+}
+
+/// Reads the source as the caller. PostgreSQL sorts and numbers the subjects, so their type decides which ids are equal.
+pub fn read(
+    source: &str,
+    columns: &SourceColumns,
+    dimensions: &[String],
+    measure: &Measure,
+) -> Answers {
+    let has_series = columns.has_series(dimensions);
+    let series = if has_series { series::COLUMN } else { "NULL" };
+    let labels: String = dimensions
+        .iter()
+        .map(|name| format!(", source.{}::pg_catalog.text", quote_ident(name)))
+        .collect();
+    let query = format!(
+        "SELECT pg_catalog.dense_rank() OVER (ORDER BY source.subject), source.subject IS NULL, source.consent::boolean,
+                {value}, {series}::pg_catalog.text{labels}
+         FROM (\n{source}\n) AS source ORDER BY source.subject",
+        value = measure.as_float("source.value"),
+    );
+    let mut reader = AnswerReader {
+        measure,
+        step: measure.step(),
+        dimensions: dimensions.len(),
+        has_series,
+        answers: Answers::default(),
+        memory: Growth::default(),
+        subject: 0,
+        refuses: false,
+        rows: Vec::new(),
+    };
+    each_row(&query, &[], |row| reader.add(row));
+    reader.finish_subject();
+    reader.answers
+}
+
+impl AnswerReader<'_> {
+    fn add(&mut self, row: &Record) {
+        let subject = row.value(1);
+        if subject != self.subject {
+            self.finish_subject();
+            self.subject = subject;
+        }
+        let consent = row.get(3);
+        self.refuses |= consent == Some(false);
+        let (Some(true), Some(value)) = (consent, row.get::<f64>(4)) else {
+            return;
+        };
+        if row.value(2) {
+            error::raise(errors::null_in_source("subject"));
+        }
+        self.memory.add(size_of::<(u32, Person)>());
+        let names = &mut self.answers.names;
+        let series = names.number(row.bytes(5), &mut self.memory);
+        let mut label = Label::default();
+        for (place, number) in label.iter_mut().enumerate().take(self.dimensions) {
+            *number = names.number(row.bytes(6 + place), &mut self.memory);
+        }
+        let person = Person {
+            value,
+            bucket: round_finely(value, self.step, 2),
+            label,
+        };
+        self.rows.push((series, person));
+    }
+
+    fn finish_subject(&mut self) {
+        if std::mem::take(&mut self.refuses) {
+            self.rows.clear();
+        }
+        self.rows.sort_unstable_by_key(|(series, _)| *series);
+        let mut previous = None;
+        for (series, person) in self.rows.drain(..) {
+            let (minimum, maximum) = self.measure.range.unwrap_or(measure::WIDEST_RANGE);
+            if !(minimum..=maximum).contains(&person.value) {
+                error::raise(errors::values_outside_range(minimum, maximum));
+            }
+            if self.has_series && series == 0 {
+                error::raise(errors::null_in_source(series::COLUMN));
+            }
+            if previous.replace(series) == Some(series) {
+                error::raise(errors::several_answers());
+            }
+            self.answers.series.entry(series).or_default().push(person);
+        }
+    }
+}
