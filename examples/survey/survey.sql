@@ -13,29 +13,28 @@ CREATE TABLE answers (
     given_at timestamptz NOT NULL DEFAULT now(),
     PRIMARY KEY (employee_id, round, question));
 
-CREATE SCHEMA engines;
--- The source reads a round only inside close_round, so no other session sees a row of the benchmark's view.
-SELECT community_core.create_benchmark('engines.survey',
-    $$SELECT employee_id AS subject, stars AS value, given_at AS observed_at, question || '/' || round AS series, team
-      FROM answers JOIN rounds ON number = round WHERE state = 'closing'$$,
-    dimensions => '{team}', consent => 'consents', watch => '{"answers": "employee_id"}', minimum => 1, maximum => 5);
-CREATE TABLE results (LIKE engines.survey, UNIQUE NULLS NOT DISTINCT (series, team));
-CREATE VIEW trend AS
-SELECT split_part(series, '/', 1) AS question, split_part(series, '/', 2)::integer AS round, team, contributors, average FROM results;
+-- The published results. Grant readers only this table. A row without a team is the total of its question.
+CREATE TABLE trend (
+    question text, round integer REFERENCES rounds, team text, contributors bigint, average numeric,
+    UNIQUE NULLS NOT DISTINCT (question, round, team));
 
 CREATE PROCEDURE close_round(wanted integer) LANGUAGE plpgsql AS $$
 BEGIN
-    UPDATE rounds SET state = 'closing' WHERE number = wanted AND state = 'open';
+    -- Publishing a round twice would reveal the people whom only one publication includes.
+    UPDATE rounds SET state = 'closed' WHERE number = wanted AND state = 'open';
     IF NOT FOUND THEN
         RAISE 'round % is not open', wanted;
     END IF;
-    PERFORM community_core.refresh_benchmark('engines.survey', full => true);
-    INSERT INTO results TABLE engines.survey;
+    INSERT INTO trend
+    SELECT dimensions ->> 'series', wanted, dimensions ->> 'team', contributors, average
+    FROM community_core.benchmark_once(
+        format($source$SELECT employee_id AS subject, stars AS value, enabled AS consent, question AS series, team
+                       FROM answers JOIN consents ON user_id = employee_id AND category = 'benchmarks'
+                       WHERE round = %L$source$, wanted),
+        dimensions => '{team}', minimum => 1, maximum => 5);
     IF NOT FOUND THEN
-        RAISE 'round % has too few differing answers, or a refresh is running', wanted;
+        RAISE 'round % has too few differing answers', wanted;
     END IF;
-    UPDATE rounds SET state = 'closed' WHERE number = wanted;
-    PERFORM community_core.refresh_benchmark('engines.survey', full => true);
 END $$;
 
 INSERT INTO employees SELECT n, CASE WHEN n <= 9 THEN 'Finance' WHEN n <= 21 THEN 'Support' WHEN n <= 36 THEN 'Sales' ELSE 'Product' END
