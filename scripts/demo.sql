@@ -1,4 +1,4 @@
--- The demo's story. Everything in it is generated from a fixed seed, so that it reads the same for everybody.
+-- The script of `make demo`. Its data is generated from a fixed seed, so that every run prints the same results.
 \set QUIET on
 \pset pager off
 \pset null ''
@@ -6,14 +6,16 @@ SET client_min_messages = warning;
 SET TimeZone = 'UTC';
 
 \echo
-\echo '== One command: CREATE EXTENSION community_core'
+\echo '== Installation: CREATE EXTENSION community_core'
+\echo 'By default, this also installs five modules, which are optional application schemas:'
 CREATE EXTENSION community_core;
 SELECT module, schema, version, tables FROM community_core.modules();
-\echo 'What differs from the modules'' definitions (nothing):'
+\echo 'verify_module() compares the database with the definitions of the modules, and finds no difference:'
 SELECT kind, relation, name, difference FROM community_core.verify_module();
 
 \echo
-\echo '== A rollup on your own tables: the number of replies, and the day of the last one'
+\echo '== Counter caches on your own tables'
+\echo 'A rollup is a column that stores an aggregate. These two store the number of replies and the date of the last one:'
 CREATE TABLE topics (id bigint PRIMARY KEY, title text, replies integer NOT NULL DEFAULT 0, last_reply_on date);
 CREATE TABLE replies (topic_id bigint REFERENCES topics, written_on date);
 CREATE INDEX ON replies (topic_id, written_on);
@@ -23,14 +25,14 @@ SELECT community_core.create_rollup('topics', 'last_reply_on', 'max(written_on)'
 \set ECHO none
 INSERT INTO topics (id, title) VALUES (1, 'Hello');
 INSERT INTO replies VALUES (1, '2026-03-01'), (1, '2026-03-02'), (1, '2026-03-09');
-\echo 'Three replies arrive:'
+\echo 'After three replies are inserted, both columns are up to date:'
 TABLE topics;
 DELETE FROM replies WHERE written_on = '2026-03-09';
-\echo 'The last reply is deleted. An ORM then saves a new title with the stale count of 3:'
+\echo 'The last reply is deleted. An ORM then saves a new title with a stale count of 3, but the count remains correct:'
 UPDATE topics SET title = 'Hello, world', replies = 3 RETURNING *;
 
 \echo
-\echo '== The history of a row in your own table'
+\echo '== Audit trail: who changed what'
 CREATE TABLE accounts (id bigint PRIMARY KEY, name text, plan text);
 \set ECHO queries
 SELECT community_core.audit_tables(tables => '{accounts}') \g /dev/null
@@ -46,9 +48,9 @@ SELECT operation, actor, changed_columns, new_data FROM community_core.audit_his
 SELECT community_core.audit_row_at('accounts', '42', :'before_upgrade') AS "the row before that change";
 
 \echo
-\echo '== Undo a deletion'
+\echo '== Undoing an accidental deletion'
 DELETE FROM accounts;
-\echo 'A DELETE without WHERE empties the table. One call takes back its transaction:'
+\echo 'A DELETE without WHERE empties the table. One call reverts that transaction:'
 \set ECHO queries
 SELECT * FROM community_core.undo_transaction('accounts', entry => (
     SELECT entry FROM community_core.audit_feed('accounts') LIMIT 1)) \g /dev/null
@@ -56,21 +58,48 @@ SELECT * FROM community_core.undo_transaction('accounts', entry => (
 TABLE accounts;
 
 \echo
-\echo '== Erase a person, also from the log'
+\echo '== Erasing personal data, including its copies in the audit log'
 \set ECHO queries
 SELECT community_core.declare_people('accounts') \g /dev/null
 \set ECHO none
 PREPARE traces AS
-SELECT count(*) AS "entries in the log", count(*) FILTER (WHERE entry::text LIKE '%Ada%') AS "entries that name Ada",
-       (SELECT count(*) FROM community_core.verify_audit('public_audit.audit_log')) AS "faults of the log"
+SELECT count(*) AS "entries in the log", count(*) FILTER (WHERE entry::text LIKE '%Ada%') AS "entries that mention Ada",
+       (SELECT count(*) FROM community_core.verify_audit('public_audit.audit_log')) AS "verification failures"
 FROM public_audit.audit_log AS entry;
 EXECUTE traces;
-\echo 'Ada deletes her account. The commit erases her from the entries, and the log still verifies:'
+\echo 'Ada deletes her account. The commit erases her data from the log entries, and the log still passes verification:'
 DELETE FROM accounts WHERE id = 42;
 EXECUTE traces;
 
 \echo
-\echo '== The module founders: 2,000 founders arrive'
+\echo '== Group statistics with consent and k-anonymity'
+CREATE TABLE scores (user_id bigint PRIMARY KEY, team text, score integer, shares boolean);
+INSERT INTO scores
+SELECT n, CASE WHEN n <= 10 THEN 'sales' WHEN n <= 18 THEN 'support' ELSE 'legal' END, 50 + n * 7 % 30, true FROM generate_series(1, 20) AS n;
+\echo 'Twenty users agree to share their score. One call creates a benchmark, which is a view of group statistics:'
+\set ECHO queries
+SELECT * FROM community_core.benchmark_table(name => 'by_team', target => 'scores', subject => 'user_id',
+    value => 'score', consent => 'shares', dimensions => '{team}');
+\set ECHO none
+\echo 'The legal team is suppressed, because it has fewer than five members. Counts are rounded down to a multiple of five:'
+SELECT coalesce(team, '(total)') AS "group", contributors, average FROM by_team ORDER BY team;
+
+\echo
+\echo '== Publishing an anonymous survey once'
+CREATE TABLE answers (employee_id bigint PRIMARY KEY, office text, stars integer, agreed boolean);
+INSERT INTO answers
+SELECT n, CASE WHEN n <= 12 THEN 'Oslo' WHEN n <= 20 THEN 'Bergen' WHEN n <= 26 THEN 'Stavanger' ELSE 'Narvik' END, 1 + n * 3 % 5, true
+FROM generate_series(1, 28) AS n;
+\echo 'Four offices answer. Narvik has only two employees, so it is hidden.'
+\echo 'Stavanger is hidden too, because readers could otherwise subtract three offices from the total:'
+\set ECHO queries
+SELECT coalesce(dimensions ->> 'office', '(total)') AS office, contributors, average
+FROM community_core.benchmark_once('SELECT employee_id AS subject, stars AS value, agreed AS consent, office FROM answers',
+    dimensions => '{office}', minimum => 1, maximum => 5);
+\set ECHO none
+
+\echo
+\echo '== The founders module: a peer network with 2,000 generated members'
 SELECT setseed(0.2026) \g /dev/null
 INSERT INTO auth.users (id, email)
 SELECT ('00000000-0000-4000-8000-' || lpad(n::text, 12, '0'))::uuid, 'founder' || n || '@example.org'
@@ -79,7 +108,7 @@ INSERT INTO founders.profiles (id, stage, industry)
 SELECT id, (ARRAY['idea', 'mvp', 'seed', 'series-a'])[1 + floor(random() * 4)::int],
        (ARRAY['fintech', 'health', 'climate', 'education', 'logistics'])[1 + floor(random() * 5)::int]
 FROM auth.users ORDER BY id;
--- Space is a stage of its own, and nobody is in it but the six of the story below.
+-- Only the six founders of the next section are in the stage orbit.
 UPDATE founders.profiles SET stage = 'orbit', industry = 'space'
 WHERE id IN (SELECT id FROM auth.users ORDER BY id LIMIT 6);
 INSERT INTO founders.community_profiles (user_id, display_name, stage, industry)
@@ -98,28 +127,28 @@ LEFT JOIN founders.consent_preferences c ON c.user_id = p.id AND c.category = 'b
 GROUP BY stage ORDER BY stage;
 
 \echo
-\echo '== A benchmark about five people, and not one fewer'
+\echo '== Minimum group size: a group is published only while five members consent'
 INSERT INTO founders.investor_readiness_scores (user_id, overall_score)
 SELECT id, 40 + 8 * row_number() OVER (ORDER BY id) FROM auth.users ORDER BY id LIMIT 6;
 INSERT INTO founders.consent_preferences (user_id, category, enabled)
 SELECT id, 'benchmarks', true FROM auth.users ORDER BY id LIMIT 4;
 SELECT founders.refresh_benchmark_aggregates() \g /dev/null
-\echo 'Four founders of stage orbit consent. Published about orbit:'
-SELECT * FROM founders.benchmark_stage_aggregates WHERE stage = 'orbit';
+\echo 'Four founders in the stage "orbit" consent, so nothing is published about that stage:'
+SELECT stage, founder_count, avg_irs_score AS average_score FROM founders.benchmark_stage_aggregates WHERE stage = 'orbit';
 INSERT INTO founders.consent_preferences (user_id, category, enabled)
 SELECT id, 'benchmarks', true FROM auth.users ORDER BY id OFFSET 4 LIMIT 1;
 SELECT founders.refresh_benchmark_aggregates() \g /dev/null
-\echo 'The fifth consents. Counts are rounded down to a multiple of five, so that they do not show when one person joins:'
-SELECT * FROM founders.benchmark_stage_aggregates ORDER BY stage;
-\echo 'The fifth withdraws. In the same transaction, before it commits:'
+\echo 'A fifth founder consents, and the stage appears. The counts are rounded, so they do not reveal each new member:'
+SELECT stage, founder_count, avg_irs_score AS average_score FROM founders.benchmark_stage_aggregates ORDER BY stage;
+\echo 'The fifth founder withdraws consent. The stage disappears immediately, in the same transaction:'
 BEGIN;
 UPDATE founders.consent_preferences SET enabled = false
 WHERE category = 'benchmarks' AND user_id = '00000000-0000-4000-8000-000000000005';
-SELECT * FROM founders.benchmark_stage_aggregates WHERE stage = 'orbit';
+SELECT stage, founder_count, avg_irs_score AS average_score FROM founders.benchmark_stage_aggregates WHERE stage = 'orbit';
 COMMIT;
 
 \echo
-\echo '== Counters that equal a recount: 10,000 reactions in one statement'
+\echo '== Counters after a bulk insert: 10,000 reactions in one statement'
 INSERT INTO founders.social_feed_posts (author_id, title, content)
 SELECT id, 'Milestone', 'We shipped.' FROM auth.users ORDER BY id LIMIT 50;
 INSERT INTO founders.social_feed_reactions (post_id, user_id, reaction_type)
@@ -129,13 +158,13 @@ JOIN (SELECT id, row_number() OVER (ORDER BY id) AS n FROM auth.users) u ON (u.n
 SELECT count(*) AS posts, sum(reaction_count) AS "sum of reaction_count",
        (SELECT count(*) FROM founders.social_feed_reactions) AS "rows counted"
 FROM founders.social_feed_posts;
-\echo 'Posts whose counter differs from a recount (none):'
+\echo 'verify_counters() recounts the rows, and finds no wrong counter:'
 SELECT * FROM community_core.verify_counters();
 
 \echo
-\echo '== A log that cannot be changed unnoticed'
+\echo '== A tamper-evident audit log'
 SELECT count(*) AS "consent changes logged" FROM founders.consent_audit_log;
-\echo 'What the verifier finds (nothing):'
+\echo 'verify_audit() checks the hash chain, and finds no tampering:'
 SELECT * FROM community_core.verify_audit();
 \echo 'No role may change an entry, not even the owner:'
 CREATE FUNCTION pg_temp.forge_consent() RETURNS text LANGUAGE plpgsql AS $$
@@ -147,17 +176,18 @@ EXCEPTION WHEN insufficient_privilege THEN
     RETURN SQLERRM;
 END
 $$;
-SELECT pg_temp.forge_consent() AS "the answer to an UPDATE";
-\echo 'A superuser does it behind the log''s back, with its triggers off:'
+SELECT pg_temp.forge_consent() AS "error of an UPDATE";
+\echo 'A superuser disables the triggers of the log, and changes an entry.'
 ALTER TABLE founders.consent_audit_log DISABLE TRIGGER USER;
 UPDATE founders.consent_audit_log SET new_value = true
 WHERE user_id = '00000000-0000-4000-8000-000000000005' AND category = 'benchmarks' AND NOT new_value;
 ALTER TABLE founders.consent_audit_log ENABLE TRIGGER USER;
-\echo 'The verifier names the row:'
+\echo 'verify_audit() now reports that entry:'
 SELECT sequence, left(entry, 8) AS entry, fault, detail FROM community_core.verify_audit('founders.consent_audit_log');
 
 \echo
-\echo '== Two founders connect from both sides: one row'
+\echo '== Contact pairs: each connection is stored once'
+\echo 'Founders 1 and 2 send each other a request. The result is one accepted connection:'
 SELECT set_config('request.jwt.claims', '{"sub":"00000000-0000-4000-8000-000000000001","role":"authenticated"}', false) \g /dev/null
 SET ROLE authenticated;
 SELECT status AS "1 asks 2" FROM founders.request_connection('00000000-0000-4000-8000-000000000002');
@@ -167,11 +197,11 @@ SELECT right(requester_id::text, 4) AS requester, right(recipient_id::text, 4) A
 FROM founders.founder_connections;
 
 \echo
-\echo '== Who sees what'
+\echo '== Row-level security: who can read what'
 INSERT INTO founders.founder_messages (sender_id, recipient_id, content)
 VALUES ('00000000-0000-4000-8000-000000000002', '00000000-0000-4000-8000-000000000001', 'Shall we talk?');
 RESET ROLE;
-\echo 'Founder 2 writes to founder 1. The same queries then count the rows that each reader sees:'
+\echo 'Founder 2 sends a message to founder 1. Three readers then run the same queries, and count the rows that they can see:'
 CREATE TEMP TABLE sight (reader text, "own consents" bigint, "consents of others" bigint, messages bigint, connections bigint, posts bigint);
 GRANT INSERT ON sight TO authenticated, service_role;
 PREPARE look (text) AS INSERT INTO sight SELECT $1,
