@@ -38,8 +38,10 @@ LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
     SELECT DISTINCT ON (r.charge) $name$@schema@.stripe_events $name$ || r.charge, 'warn', 1::numeric, 'rows',
            format('payment %s has gone back, but %s', r.charge,
                   coalesce('user ' || paying.user_id || ' is still entitled', 'no stored event names its customer')),
-           coalesce('Cancel subscription ' || paying.stripe_subscription_id || ' at Stripe.',
-                    'Pass the payment''s event charge.succeeded to ingest_stripe_event.')
+           format('SELECT * FROM %s WHERE %L IN (payload #>> ''{data,object,id}'', payload #>> ''{data,object,charge}'')',
+                  $name$@schema@.stripe_events$name$, r.charge)
+               || @private@.sql_comment(coalesce('Cancel subscription ' || paying.stripe_subscription_id || ' at Stripe.',
+                                                 'Pass the event charge.succeeded of this payment to ingest_stripe_event.'))
     FROM returned r LEFT JOIN LATERAL (
         SELECT s.user_id, s.stripe_subscription_id
         FROM @private@.all_stripe_customers c

@@ -15,7 +15,7 @@ CALL test.send(1, 'customer.subscription.created', '{"id": "sub_1", "customer": 
 \set paid 'CALL test.send(2, ''charge.succeeded'', ''{"id": "ch_1", "customer": "cus_1"}''); '
 \set disputed 'CALL test.dispute(3, ''needs_response''); '
 
-INSERT INTO test.things VALUES ('hint', $$SELECT split_part(hint, ' ', 1) FROM check_returned_payments()$$);
+INSERT INTO test.things VALUES ('hint', $$SELECT substring(hint FROM '/\* (\w+)') FROM check_returned_payments()$$);
 INSERT INTO test.causes VALUES
     (:'paid', '-'),
     (:'disputed', 'Pass'),
@@ -36,7 +36,10 @@ INSERT INTO test.causes VALUES
 CALL test.check_causes();
 
 :paid :disputed
-SELECT test.equal((SELECT hint FROM community_core.status() WHERE check_name = 'payment_gone'), 'Cancel subscription sub_1 at Stripe.');
+SELECT hint FROM community_core.status() WHERE check_name = 'payment_gone' \gset
+SELECT test.holds(:'hint' LIKE 'SELECT %/* Cancel subscription sub_1 at Stripe. */', :'hint');
+SELECT test.holds(EXISTS (:hint), 'the hint shows the events of the payment');
+SELECT 'SELECT test.equal(1 ' || linkup_private.sql_comment('*/ + 1 /*/ /*') || ', 1)' \gexec
 SELECT delete_user(test.id(1));
 CALL test.dispute(4, 'lost');
 SELECT test.equal(count(*), 0, 'disputes lose their evidence, before and after the deletion') FROM stripe_events WHERE payload::text ~ 'Elm';

@@ -53,7 +53,10 @@ LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
     ) AS counted (payments, submitted)
     -- A direct debit normally stays with the provider for days.
     LEFT JOIN LATERAL (
-        SELECT format('Look up the key %s at the provider. If paid: %s. If not: %s', u.provider_key, u.if_paid, u.if_failed) FROM unsettled u
+        SELECT $name$SELECT * FROM @schema@.unsettled_payments()$name$
+            || @private@.sql_comment(format('if the provider shows the key %s as paid: %s;', u.provider_key, u.if_paid))
+            || @private@.sql_comment(format('if it was not paid: %s;', u.if_failed))
+        FROM unsettled u
         WHERE u.table_name = t.name AND (u.external_id IS NULL OR u.since < now() - interval '14 days') LIMIT 1
     ) AS overdue (hint) ON true
     WHERE counted.payments > 0 ORDER BY t.name;

@@ -159,7 +159,8 @@ RETURNS TABLE (object text, level text, value numeric, unit text, detail text, h
 LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
     SELECT $name$@schema@.reported_payments$name$, 'warn', count(*)::numeric, 'rows',
            format('%s must go back, the oldest for %s seconds', count(*), extract(epoch FROM now() - min(due.updated_at))::bigint),
-           format('Refund each payment of %s at the provider, then call report_refund.', $name$@schema@.refunds_due()$name$)
+           $name$SELECT * FROM @schema@.refunds_due()$name$
+               || @private@.sql_comment('Refund each of these payments at the provider, then call report_refund.')
     FROM (SELECT r.updated_at FROM @schema@.reported_payments r WHERE r.status = 'refund_due' ORDER BY r.updated_at LIMIT 1000) AS due
     HAVING count(*) > 0;
 $$;

@@ -18,8 +18,9 @@ LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
     ), withheld AS (
         SELECT d.* FROM due d WHERE d.reason IS NOT NULL
     ), overdue AS (
-        SELECT format('/* If this payout is to wait while %s: */ UPDATE %s SET last_error = concat_ws('': '', ''withheld'', last_error) WHERE id = %L',
-                      w.reason, $name$@schema@.payout_jobs$name$, w.id)
+        SELECT format('UPDATE %s SET last_error = concat_ws('': '', ''withheld'', last_error) WHERE id = %L',
+                      $name$@schema@.payout_jobs$name$, w.id)
+            || @private@.sql_comment(format('This confirms that the payout should be withheld while %s.', w.reason))
         FROM withheld w WHERE NOT w.is_intended AND w.since < now() - interval '14 days' ORDER BY w.since, w.id LIMIT 1)
     SELECT $name$@schema@.payout_jobs$name$, CASE WHEN EXISTS (TABLE overdue) THEN 'warn' ELSE 'ok' END, count(*)::numeric, 'rows',
            format('%s are withheld, the oldest for %s days: %s',
