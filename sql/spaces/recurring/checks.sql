@@ -5,4 +5,5 @@ VALUES
     ('payment_gone', 'check_returned_payments'),
     ('payment_unknown', 'check_unsettled_payments'),
     ('payment_withheld', 'check_withheld_payments'),
-    ('refund_due', 'check_refunds_due')
+    ('refund_due', 'check_refunds_due'),
+    ('space_owner', 'check_owners')

@@ -1,24 +1,11 @@
 -- modules: spaces
 \ir ../../../support/consequences/table.sql
-CREATE EXTENSION dblink;
+\ir ../../../support/race.sql
 SET search_path = spaces, public;
 INSERT INTO spaces (id, slug, name, created_by) VALUES (test.id(10), 'club', 'Club', test.id(1));
 INSERT INTO space_members (space_id, profile_id) SELECT test.id(10), test.id(n) FROM generate_series(2, 4) AS n;
 INSERT INTO events (id, space_id, title, start_at, end_at, status) VALUES (test.id(21), test.id(10), 'Fair', now() + '8 hours', now() + '9 hours', 'published');
 INSERT INTO workshops (id, space_id, title, status) VALUES (test.id(30), test.id(10), 'Course', 'published');
-SELECT dblink_connect('other', format('dbname=%s user=%s host=%s port=%s', current_database(), current_user, :'HOST', :'PORT'));
-CREATE TABLE test.other AS SELECT pid FROM dblink('other', 'SELECT pg_backend_pid()') AS r (pid int);
--- Runs the second statement in another session while the first is not committed.
-CREATE PROCEDURE test.race(first text, second text) LANGUAGE plpgsql AS $$
-BEGIN
-    EXECUTE first;
-    PERFORM test.be('none'), dblink_send_query('other', second);
-    WHILE pg_blocking_pids((TABLE test.other)) = '{}' AND dblink_is_busy('other') = 1 LOOP END LOOP;
-    COMMIT;
-    PERFORM FROM dblink_get_result('other', false) AS r (result text);
-    PERFORM FROM dblink_get_result('other', false) AS r (result text);
-END
-$$;
 CREATE VIEW test.places AS SELECT string_agg(test.number(profile_id) || status, ' ' ORDER BY profile_id) FROM event_tickets;
 
 CALL test.race('SELECT test.be(2), book_ticket(test.id(21))', $$SELECT spaces.sanction(test.id(2), 'space_ban', 'Spam', test.id(10))$$);

@@ -1,15 +1,5 @@
 -- The one test of whether money may move: its payer, its target and its payment still stand. New rows and the queues all ask it.
 
-CREATE OR REPLACE FUNCTION @private@.is_barred(person_id uuid, place uuid) RETURNS boolean
-LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
-#variable_conflict use_variable
-BEGIN
-    RETURN @private@.is_closed_account(person_id) OR @private@.is_banned(person_id, place);
-END;
-$$;
-COMMENT ON FUNCTION @private@.is_barred(uuid, uuid) IS
-    'Internal. Checks whether a person is soft-deleted, or banned from the site or the space. A shadow ban does not count, or it would show. Stable.';
-
 CREATE OR REPLACE FUNCTION @private@.money_obstacle(payer_id uuid, kind text, target uuid) RETURNS text
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_variable

@@ -54,6 +54,16 @@ END;
 $$;
 COMMENT ON FUNCTION @private@.is_banned(uuid, uuid) IS 'Checks whether a person is banned from a space or the site now. Stable. For functions.';
 
+CREATE OR REPLACE FUNCTION @private@.is_barred(person_id uuid, place uuid) RETURNS boolean
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
+#variable_conflict use_variable
+BEGIN
+    RETURN @private@.is_closed_account(person_id) OR @private@.is_banned(person_id, place);
+END;
+$$;
+COMMENT ON FUNCTION @private@.is_barred(uuid, uuid) IS
+    'Internal. Checks whether a person is soft-deleted, or banned from the site or the space. A shadow ban does not count, or it would show. Stable.';
+
 CREATE OR REPLACE VIEW @private@.writable_spaces WITH (security_invoker = true) AS
 SELECT m.space_id AS id, m.profile_id
 FROM space_members m

@@ -47,37 +47,6 @@ COMMENT ON FUNCTION make_founder_owner() IS 'Trigger: who creates a space is its
 CREATE OR REPLACE TRIGGER spaces_make_founder_owner
     AFTER INSERT ON spaces FOR EACH ROW WHEN (NEW.created_by IS NOT NULL) EXECUTE FUNCTION make_founder_owner();
 
--- Updates the space's row instead of only locking it. So if two owners leave at the same time, the second waits or
--- fails, at every isolation level.
-CREATE OR REPLACE FUNCTION keep_an_owner() RETURNS trigger
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-BEGIN
-    UPDATE @schema@.spaces s SET updated_at = now() WHERE s.id = OLD.space_id;
-    IF NOT FOUND OR EXISTS (SELECT FROM @schema@.space_members m
-                            WHERE m.space_id = OLD.space_id AND m.role = 'owner') THEN
-        RETURN NULL;
-    ELSIF EXISTS (SELECT FROM @schema@.profiles p WHERE p.id = OLD.profile_id) THEN
-        RAISE EXCEPTION 'person % is the last owner of space %', OLD.profile_id, OLD.space_id
-            USING ERRCODE = 'check_violation', HINT = 'Make another member an owner first.';
-    END IF;
-    -- The last owner's account is gone: who has been here longest takes over, moderators first.
-    UPDATE @schema@.space_members m SET role = 'owner'
-    WHERE (m.space_id, m.profile_id) = (
-        SELECT h.space_id, h.profile_id FROM @schema@.space_members h
-        WHERE h.space_id = OLD.space_id AND h.status = 'active'
-        ORDER BY @private@.is_closed_account(h.profile_id), h.role = 'moderator' DESC, h.joined_at, h.profile_id LIMIT 1);
-    RETURN NULL;
-END;
-$$;
-COMMENT ON FUNCTION keep_an_owner() IS
-    'Trigger: the last owner of a space neither leaves nor loses the role; where the account is deleted, the moderator or else the member of longest standing becomes owner.';
-CREATE OR REPLACE TRIGGER space_members_keep_an_owner
-    AFTER UPDATE OF role, space_id, profile_id ON space_members FOR EACH ROW
-    WHEN (OLD.role = 'owner' AND (NEW.role <> 'owner' OR NEW.space_id <> OLD.space_id))
-    EXECUTE FUNCTION keep_an_owner();
-CREATE OR REPLACE TRIGGER space_members_keep_an_owner_on_delete
-    AFTER DELETE ON space_members FOR EACH ROW WHEN (OLD.role = 'owner') EXECUTE FUNCTION keep_an_owner();
-
 CREATE OR REPLACE FUNCTION create_space(
     slug text, name text, visibility text DEFAULT 'public', description text DEFAULT '', rules text DEFAULT '')
 RETURNS spaces
@@ -285,7 +254,7 @@ Arguments:
 - profile_id: The person, by the id of the account.
 - role: `owner`, `moderator` or `member`.
 Errors:
-- 23514: The role has another value, the member is not active, or the space would lose its last owner.
+- 23514: The role has another value, the member is not active, or the space would lose its last active owner.
 - 42501: The caller is neither an owner of the space nor staff.
 Example:
 -- As Ada:

@@ -16,7 +16,7 @@ The membership of a banned person stays.
 Arguments:
 - space_id: The space.
 Errors:
-- 23514: The caller is the last owner.
+- 23514: The caller is the last active owner.
 Example:
 -- As Ben:
 SELECT leave_space(:'space');$$;
