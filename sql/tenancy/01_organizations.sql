@@ -19,7 +19,7 @@ COMMENT ON TABLE organizations IS
 COMMENT ON COLUMN organizations.slug IS
     'Names the organization in a URL: lower-case letters, digits and - _ . ~, with no dot at its start. Unique among all, so a taken one is refused.';
 COMMENT ON COLUMN organizations.admin_count IS
-    'The number of its admins. Maintained by the counter engine.';
+    'The number of its admins, including soft-deleted accounts. Maintained by the counter engine.';
 COMMENT ON COLUMN organizations.ai_monthly_budget_usd IS
     'The budget for AI in one calendar month (UTC), in US dollars; NULL: no limit. Written by the service role.';
 SELECT community_core.create_value_rules('organizations',
@@ -88,7 +88,7 @@ CREATE TABLE organization_members (
     CONSTRAINT organization_members_role_check CHECK (role IN ('admin', 'member'))
 );
 COMMENT ON TABLE organization_members IS
-    'Members of organizations, as admin or member. Changed by accept_invitation, set_member_role and remove_member.';
+    'Members of organizations, with the same roles as profiles. Changed by accept_invitation, set_member_role and remove_member.';
 SELECT community_core.create_value_rules('organization_members');
 CREATE INDEX organization_members_user_id_idx ON organization_members (user_id, joined_at);
 

@@ -129,6 +129,18 @@ CREATE OR REPLACE TRIGGER organization_members_follow_membership
     AFTER INSERT OR UPDATE OR DELETE ON organization_members
     FOR EACH ROW EXECUTE FUNCTION follow_membership();
 
+-- After a deletion, follow_membership locks the person's next membership. Without a common order, two transactions that
+-- delete different memberships of one person would each wait for the other's.
+CREATE OR REPLACE FUNCTION @private@.lock_memberships(user_ids uuid[]) RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
+BEGIN
+    PERFORM FROM @schema@.organization_members m WHERE m.user_id = ANY (user_ids)
+    ORDER BY m.user_id, m.organization_id FOR NO KEY UPDATE;
+END
+$$;
+COMMENT ON FUNCTION @private@.lock_memberships(uuid[]) IS
+    'Internal. Locks all memberships of these people. The caller has locked the organization that they leave. Volatile.';
+
 CREATE OR REPLACE FUNCTION switch_organization(organization_id uuid) RETURNS organizations
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_column
@@ -204,14 +216,18 @@ COMMENT ON FUNCTION acts_as_server() IS
 
 CREATE OR REPLACE FUNCTION close_organization(slug text) RETURNS void
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    closed_id uuid;
 BEGIN
-    DELETE FROM @schema@.organizations o
+    SELECT o.id INTO closed_id FROM @schema@.organizations o
     WHERE o.slug = coalesce(community_core.clean_value('slug', close_organization.slug), close_organization.slug)
-      AND (o.id = @schema@.administered_organization_id() OR @schema@.acts_as_server());
+      AND (o.id = @schema@.administered_organization_id() OR @schema@.acts_as_server()) FOR NO KEY UPDATE;
     IF NOT FOUND THEN
         RAISE EXCEPTION 'you are not working as an admin of organization "%"', close_organization.slug
             USING ERRCODE = 'insufficient_privilege', HINT = 'Switch to the organization, or ask one of its admins.';
     END IF;
+    PERFORM @private@.lock_memberships(ARRAY(SELECT m.user_id FROM @schema@.organization_members m WHERE m.organization_id = closed_id));
+    DELETE FROM @schema@.organizations o WHERE o.id = closed_id;
 EXCEPTION WHEN integrity_constraint_violation THEN
     @raise_without_row@;
 END

@@ -117,6 +117,7 @@ BEGIN
         RAISE EXCEPTION 'your organization has no member "%"', member_id
             USING ERRCODE = 'insufficient_privilege', HINT = 'Find members in organization_members.';
     END IF;
+    PERFORM @private@.require_active_admin(administered);
 EXCEPTION WHEN integrity_constraint_violation THEN @raise_without_row@;
 END
 $$;
@@ -124,11 +125,11 @@ COMMENT ON FUNCTION set_member_role(uuid, text, uuid) IS
 $$Sets a member's role in an organization.
 Arguments:
 - member_id: The member, by the id of the account.
-- role: `admin` or `member`.
+- role: `admin`, `member`, or another role that an adopted `profiles` allows.
 - organization_id: The organization. NULL means the caller's current one. The service must pass it if the member belongs to several.
 Errors:
 - 22023: The service must name the organization.
-- 23514: The role has another value, or the organization would lose its last admin.
+- 23514: The role has another value, or the organization would lose its last active admin.
 - 42501: The caller is neither an admin nor the service, or the organization has no such member.
 Example:
 -- As Ada:
@@ -139,6 +140,7 @@ CREATE OR REPLACE FUNCTION remove_member(member_id uuid, organization_id uuid DE
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     organization uuid;
+    former_role  text;
 BEGIN
     IF member_id = auth.uid() THEN
         organization := coalesce(organization_id, @schema@.current_organization_id());
@@ -146,11 +148,14 @@ BEGIN
     ELSE
         organization := @schema@.lock_administered_organization(organization_id, member_id);
     END IF;
+    PERFORM @private@.lock_memberships(ARRAY[member_id]);
     DELETE FROM @schema@.organization_members m
-    WHERE m.user_id = member_id AND m.organization_id = organization;
+    WHERE m.user_id = member_id AND m.organization_id = organization RETURNING m.role INTO former_role;
     IF NOT FOUND THEN
         RAISE EXCEPTION 'your organization has no member "%"', member_id
             USING ERRCODE = 'insufficient_privilege', HINT = 'Find members in organization_members.';
+    ELSIF former_role = 'admin' THEN
+        PERFORM @private@.require_active_admin(organization);
     END IF;
 END
 $$;
@@ -163,7 +168,7 @@ Arguments:
 - organization_id: The organization. NULL means the caller's current one. The service must pass it if the member belongs to several.
 Errors:
 - 22023: The service must name the organization.
-- 23514: The member is the last admin of an organization with other members.
+- 23514: The member is the last active admin of an organization with other members.
 - 42501: The organization has no such member, or the caller is not an admin, the service or that member.
 Example:
 -- As Ada:
@@ -200,7 +205,7 @@ $$Invites a person to an organization for seven days, and returns the id of the 
 Your application sends the id to the person. A second call renews the open invitation.
 Arguments:
 - email: The person's e-mail address.
-- role: `admin` or `member`.
+- role: `admin`, `member`, or another role that an adopted `profiles` allows.
 - organization_id: The organization. NULL means the caller's current one. The service must pass it.
 Errors:
 - 22023: The service must name the organization.
@@ -218,9 +223,10 @@ DECLARE
         SELECT m.user_id FROM @schema@.organization_members m
         WHERE m.organization_id = administered AND m.role = 'admin' AND m.user_id <> member_id
           AND (m.user_id = auth.uid() OR @schema@.acts_as_server()));
+    active_count CONSTANT bigint := (SELECT count(*) FROM unnest(replaced) AS admin_id WHERE @private@.is_active(admin_id));
 BEGIN
-    IF cardinality(replaced) > 1 THEN
-        RAISE EXCEPTION 'organization "%" has % admins whose place the member could take', administered, cardinality(replaced)
+    IF active_count > 1 THEN
+        RAISE EXCEPTION 'organization "%" has % admins whose place the member could take', administered, active_count
             USING ERRCODE = 'invalid_parameter_value', HINT = 'Call set_member_role for each person.';
     END IF;
     PERFORM @schema@.set_member_role(member_id, 'admin', administered);
@@ -230,12 +236,13 @@ $$;
 COMMENT ON FUNCTION hand_over_organization(uuid, uuid) IS
 $$Makes a member an admin, and the caller an ordinary member.
 
-If the service calls, the member replaces the only admin.
+If the service calls, the member replaces the only active admin and all soft-deleted ones.
 Arguments:
 - member_id: The member, by the id of the account.
 - organization_id: The organization. NULL means the caller's current one. The service must pass it if the member belongs to several.
 Errors:
 - 22023: The service must name the organization, or the organization has several admins to replace.
+- 23514: The member's account is soft-deleted, and no active admin would remain.
 - 42501: The caller is neither an admin nor the service, or the organization has no such member.
 Example:
 -- As Ada:

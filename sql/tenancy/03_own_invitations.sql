@@ -33,6 +33,10 @@ BEGIN
     INSERT INTO @schema@.organization_members (organization_id, user_id, role)
     VALUES (invitation.organization_id, person.id, invitation.role)
     ON CONFLICT (organization_id, user_id) DO NOTHING;
+    IF NOT @private@.has_active_admin(invitation.organization_id) THEN
+        RAISE EXCEPTION 'cannot accept invitation "%": its organization has no active admin', invitation_id
+            USING ERRCODE = 'check_violation', HINT = 'Accept it again when the organization has an admin.';
+    END IF;
     UPDATE @schema@.organization_invitations i SET accepted_at = now(), accepted_by = person.id
     WHERE i.id = invitation.id;
     RETURN invitation.organization_id;
@@ -48,7 +52,7 @@ The caller gets the invitation's role. The organization becomes the current one 
 Arguments:
 - invitation_id: The invitation, as `invite_member` or `my_invitations` returned it.
 Errors:
-- 23514: The invitation has expired, or was already accepted.
+- 23514: The invitation has expired or was already accepted, or the organization would have no active admin.
 - 42501: There is no such invitation to the caller's confirmed address.
 Example:
 -- As Cleo:

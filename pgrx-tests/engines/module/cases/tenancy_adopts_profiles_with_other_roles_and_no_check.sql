@@ -17,11 +17,27 @@ UPDATE profiles SET organization_id = test.id(1);
 SELECT test.equal(count(*), 0) FROM community_core.plan_module('tenancy', 'My App') WHERE effect = 'stop';
 SELECT community_core.install_module('tenancy', 'My App');
 SELECT test.equal(string_agg(role, ', ' ORDER BY id), 'admin, member, viewer, owner''s guest') FROM profiles;
-SELECT test.equal(string_agg(role, ' ' ORDER BY role), 'admin member') FROM organization_members;
-SELECT test.equal(sum(value), 2) FROM community_core.status() WHERE check_name = 'adopted_rows';
+SELECT test.equal(string_agg(role, ' ' ORDER BY role), 'admin member owner''s guest viewer') FROM organization_members;
+SELECT test.equal(count(*), 0) FROM community_core.status() WHERE check_name = 'adopted_rows';
 SELECT test.equal(count(*), 0) FROM community_core.verify_module('My App');
 UPDATE profiles SET full_name = 'Cy' WHERE role = 'viewer';
 SELECT test.fails($$UPDATE profiles SET role = 'chief' WHERE role = 'viewer'$$, '23514', 'must be one of');
+
+SELECT test.be(1);
+INSERT INTO revenue (amount, date) VALUES (900, '2026-02-01');
+SELECT remove_member(test.id(3)), set_member_role(test.id(2), 'viewer'), invite_member('5@example.org', 'viewer');
+SELECT test.fails($$SELECT set_member_role(test.id(2), 'chief')$$, '23514');
+SELECT test.be(3);
+SELECT test.equal(count(*), 0, 'a removed viewer reads no revenue') FROM revenue;
+SELECT test.be('service_role');
+UPDATE profiles SET organization_id = test.id(1), role = 'viewer' WHERE id = test.id(3);
+SELECT test.equal(count(*), 2) FROM organization_members WHERE role = 'viewer';
+SELECT test.be('none');
+
+-- A repair restores a dropped CHECK with all roles.
+ALTER TABLE organization_members DROP CONSTRAINT organization_members_role_check;
+SELECT community_core.install_module('tenancy', 'My App');
+SELECT test.equal(count(*), 0) FROM community_core.verify_module('My App');
 
 SELECT community_core.remove_module('My App');
 SELECT test.equal(count(*), 0) FROM pg_constraint WHERE conname = 'profiles_role_check';

@@ -6,7 +6,7 @@ CREATE SCHEMA "My App";
 SET search_path = "My App";
 CREATE TABLE organizations (id uuid PRIMARY KEY, name text, slug text);
 INSERT INTO organizations VALUES (test.id(1), 'Acme', 'acme');
-CREATE TABLE profiles (id uuid PRIMARY KEY, organization_id uuid, role text CHECK (role IN ('admin', 'member', 'viewer')), phone text);
+CREATE TABLE profiles (id uuid PRIMARY KEY, organization_id uuid, role text CHECK (role IN ('admin', 'member', 'viewer', 'unused')), phone text);
 INSERT INTO profiles VALUES (test.id(1), test.id(1), 'admin'), (test.id(2), test.id(1), 'member'), (test.id(3), test.id(1), 'viewer');
 SELECT test.equal(count(*), 1) FROM community_core.plan_module('tenancy', 'My App') WHERE effect = 'warn' AND detail ~ 'anybody can get the role admin';
 SELECT community_core.install_module('tenancy', 'My App');
@@ -20,10 +20,13 @@ SELECT test.equal(cardinality(names), 8) FROM test.writers;
 SELECT community_core.set_option('organizations', 'module_access', 'off');
 SELECT test.holds(NOT names && '{create_organization,close_organization}') FROM test.writers;
 
-SELECT test.equal(string_agg(role, ' ' ORDER BY role), 'admin member') FROM organization_members;
+SELECT test.equal(string_agg(role, ' ' ORDER BY role), 'admin member viewer') FROM organization_members;
+SELECT set_member_role(test.id(2), 'unused');
+SET session_replication_role = replica;
+DELETE FROM organization_members WHERE role = 'viewer';
+RESET session_replication_role;
 SELECT hint, test.equal(value, 1), test.holds(detail ~ 'viewer') FROM community_core.status() WHERE check_name = 'adopted_rows' \gset
 :hint;
 SELECT test.equal(count(*), 1, 'the unchanged hint gives nobody a role') FROM profiles WHERE role = 'viewer';
-SELECT translate(:'hint', '/*', '') \gexec
 SELECT test.equal(count(*), 3) FROM organization_members;
 SELECT test.equal(count(*), 0) FROM community_core.status() WHERE check_name = 'adopted_rows';
