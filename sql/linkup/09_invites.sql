@@ -100,6 +100,8 @@ BEGIN
         -- protect_columns has reset locked_at, and the row that an upsert proposes must pass the CHECKs.
         NEW.locked_at := coalesce(NEW.locked_at, existing.locked_at);
     ELSE
+        -- Waits for a concurrent deletion of the user: see lock_for_deletion.
+        PERFORM FROM @schema@.users u WHERE u.id = NEW.initiator_user_id FOR KEY SHARE;
         PERFORM @schema@.require_initiator(NEW.initiator_user_id, NEW.region_id);
     END IF;
     RETURN NEW;
@@ -132,6 +134,8 @@ BEGIN
                 USING ERRCODE = 'check_violation', HINT = 'Invite a replacement when a participant leaves and the waitlist is empty.';
         END IF;
     END IF;
+    -- Waits for a concurrent deletion of the user: see lock_for_deletion.
+    PERFORM FROM @schema@.users u WHERE u.id = invite.invited_user_id FOR KEY SHARE;
     filters := @schema@.invite_filters(invite.invited_user_id, linkup.region_id, @schema@.present_user_ids(linkup.id));
     invite.explainability := invite.explainability || pg_catalog.jsonb_build_object('filters', filters);
     invite.sent_at := NULL;

@@ -125,11 +125,17 @@ CREATE OR REPLACE TRIGGER linkup_participants_follow_departure AFTER UPDATE OF s
 CREATE OR REPLACE FUNCTION follow_size() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
-    person uuid;
+    person    uuid;
+    confirmed integer;
 BEGIN
     IF NEW.max_size > OLD.max_size THEN
         PERFORM @schema@.fill_places(NEW.id);
         RETURN NULL;
+    END IF;
+    confirmed := pg_catalog.cardinality(@schema@.present_user_ids(NEW.id));
+    IF NEW.state IN ('broadcasting', 'locked') AND confirmed > NEW.max_size THEN
+        RAISE EXCEPTION 'cannot lower max_size of LinkUp % to %: % people have a place', NEW.id, NEW.max_size, confirmed
+            USING ERRCODE = 'check_violation', HINT = pg_catalog.format('Choose a max_size of at least %s.', confirmed);
     END IF;
     FOR person IN
         UPDATE @schema@.linkup_invites i SET offered_at = NULL
@@ -150,7 +156,7 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION follow_size() IS
-    'Trigger: a larger LinkUp gives its new places to the waitlist. A smaller one takes back its newest offers, whose people wait again in their old order.';
+    'Trigger: a larger LinkUp gives its new places to the waitlist. A smaller one takes back its newest offers, whose people wait again in their old order. max_size cannot fall below the number of people who have a place (23514).';
 CREATE OR REPLACE TRIGGER linkups_follow_size AFTER UPDATE OF max_size ON linkups
     FOR EACH ROW WHEN (NEW.max_size <> OLD.max_size) EXECUTE FUNCTION follow_size();
 
@@ -183,6 +189,8 @@ BEGIN
         RAISE EXCEPTION 'LinkUp % is full', linkup.id
             USING ERRCODE = 'check_violation', HINT = 'Cancel a participant first, or raise max_size.';
     END IF;
+    -- Waits for a concurrent deletion of the user: see lock_for_deletion.
+    PERFORM FROM @schema@.users u WHERE u.id = NEW.user_id FOR KEY SHARE;
     failed := @schema@.invite_filters(NEW.user_id, linkup.region_id, @schema@.present_user_ids(linkup.id)) -> 'failed';
     IF failed <> '[]' THEN
         RAISE EXCEPTION 'user % may not take part in LinkUp %', NEW.user_id, linkup.id

@@ -53,16 +53,21 @@ BEGIN
     WHERE i.id IN (SELECT d.id FROM @schema@.linkup_invites d
                    WHERE d.state = 'pending' AND d.expires_at <= at AND NOT @schema@.is_waiting(d)
                    FOR NO KEY UPDATE SKIP LOCKED);
-    -- Removals and places that met a lock on the LinkUp.
+    -- Removals and places that were skipped because the LinkUp was locked, and users whose deleted_at the service has set.
+    -- OFFSET keeps is_removed from running for every user who was ever deleted.
     PERFORM @schema@.remove_from_linkups(r.user_id)
-    FROM (SELECT u.id FROM @schema@.users u WHERE u.state = 'suspended'
-          UNION SELECT h.user_id FROM @schema@.safety_holds h WHERE h.state = 'hard_hold') r (user_id)
-    WHERE EXISTS (SELECT FROM @schema@.linkup_participants p WHERE p.user_id = r.user_id AND p.status = 'confirmed'
-                  UNION ALL
-                  SELECT FROM @schema@.linkup_invites i WHERE i.invited_user_id = r.user_id AND i.state IN ('pending', 'accepted')
-                  UNION ALL
-                  SELECT FROM @schema@.linkups l WHERE l.initiator_user_id = r.user_id AND l.state = 'broadcasting')
-      AND @schema@.is_removed(r.user_id);
+    FROM (SELECT c.user_id
+          FROM (SELECT u.id FROM @schema@.users u WHERE u.state = 'suspended' OR u.deleted_at IS NOT NULL
+                UNION SELECT h.user_id FROM @schema@.safety_holds h WHERE h.state = 'hard_hold') c (user_id)
+          WHERE EXISTS (SELECT FROM @schema@.linkup_participants p JOIN @schema@.linkups l ON l.id = p.linkup_id
+                        WHERE p.user_id = c.user_id AND p.status = 'confirmed' AND l.state = 'locked'
+                        UNION ALL
+                        SELECT FROM @schema@.linkup_invites i JOIN @schema@.linkups l ON l.id = i.linkup_id
+                        WHERE i.invited_user_id = c.user_id AND (i.state = 'pending' OR i.state = 'accepted' AND l.state = 'broadcasting')
+                        UNION ALL
+                        SELECT FROM @schema@.linkups l WHERE l.initiator_user_id = c.user_id AND l.state IN ('broadcasting', 'locked'))
+          OFFSET 0) r
+    WHERE @schema@.is_removed(r.user_id);
     PERFORM @schema@.fill_places(w.linkup_id)
     FROM (SELECT DISTINCT i.linkup_id FROM @schema@.linkup_invites i
           WHERE i.state = 'pending' AND i.waitlisted_at IS NOT NULL AND i.offered_at IS NULL) w;
@@ -73,8 +78,8 @@ $$;
 COMMENT ON FUNCTION expire_due(timestamptz) IS
 $$Expires the LinkUps that were not locked in time, and returns their number.
 
-It also expires overdue invites, fails the reminders of meetings that have begun, and offers free places to waitlists. It skips rows that
-another session has locked. `maintain()` calls it.
+It also expires overdue invites, fails the reminders of meetings that have begun, removes soft-deleted users from upcoming LinkUps,
+and offers free places to waitlists. It skips rows that another session has locked. `maintain()` calls it.
 Arguments:
 - at: The time that counts as the present.
 Errors: None.

@@ -124,6 +124,25 @@ COMMENT ON FUNCTION forget_customer() IS 'Trigger: stores an event of a deleted 
 CREATE OR REPLACE TRIGGER stripe_events_forget_customer BEFORE INSERT ON stripe_events
     FOR EACH ROW EXECUTE FUNCTION forget_customer();
 
+CREATE OR REPLACE FUNCTION @private@.lock_for_deletion(user_id uuid) RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    -- All functions lock LinkUps before users.
+    PERFORM FROM @schema@.linkups l
+    WHERE l.state IN ('draft', 'broadcasting', 'locked')
+      AND (l.initiator_user_id = lock_for_deletion.user_id
+           OR EXISTS (SELECT FROM @schema@.linkup_invites i
+                      WHERE i.linkup_id = l.id AND i.invited_user_id = lock_for_deletion.user_id)
+           OR EXISTS (SELECT FROM @schema@.linkup_participants p
+                      WHERE p.linkup_id = l.id AND p.user_id = lock_for_deletion.user_id))
+    ORDER BY l.id FOR NO KEY UPDATE;
+    -- A new invite, LinkUp or participant locks its user FOR KEY SHARE, which conflicts only with this mode.
+    PERFORM FROM @schema@.users u WHERE u.id = lock_for_deletion.user_id FOR UPDATE;
+END;
+$$;
+COMMENT ON FUNCTION @private@.lock_for_deletion(uuid) IS
+    'Internal. Locks a user and the user''s open LinkUps, so that invites and answers run wholly before or after a deletion. Volatile.';
+
 CREATE OR REPLACE FUNCTION erase_user(user_id uuid) RETURNS boolean
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
@@ -132,17 +151,8 @@ DECLARE
     open_linkup uuid;
     known_hash  text;
 BEGIN
-    -- The LinkUps first, as everywhere: what is being locked or answered waits, and then sees that
-    -- the person is gone.
-    PERFORM FROM @schema@.linkups l
-    WHERE l.state IN ('draft', 'broadcasting', 'locked')
-      AND (l.initiator_user_id = erase_user.user_id
-           OR EXISTS (SELECT FROM @schema@.linkup_invites i
-                      WHERE i.linkup_id = l.id AND i.invited_user_id = erase_user.user_id)
-           OR EXISTS (SELECT FROM @schema@.linkup_participants p
-                      WHERE p.linkup_id = l.id AND p.user_id = erase_user.user_id))
-    ORDER BY l.id FOR NO KEY UPDATE;
-    SELECT u.* INTO person FROM @schema@.users u WHERE u.id = erase_user.user_id FOR NO KEY UPDATE;
+    PERFORM @private@.lock_for_deletion(erase_user.user_id);
+    SELECT u.* INTO person FROM @schema@.users u WHERE u.id = erase_user.user_id;
     IF NOT FOUND OR person.phone_e164 = gone THEN
         RETURN false;
     END IF;
@@ -265,15 +275,20 @@ CREATE OR REPLACE TRIGGER "@schema:raw@_delete_user_of_account"
 -- The account is read as a document, because not every auth.users has the column deleted_at.
 CREATE OR REPLACE FUNCTION follow_closed_account() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    person_id CONSTANT uuid := (SELECT m.user_id FROM @schema@.auth_user_map m WHERE m.auth_user_id = NEW.id);
 BEGIN
+    PERFORM @private@.lock_for_deletion(person_id) WHERE person_id IS NOT NULL;
     UPDATE @schema@.users u SET deleted_at = (to_jsonb(NEW) ->> 'deleted_at')::timestamptz
-    FROM @schema@.auth_user_map m
-    WHERE m.auth_user_id = NEW.id AND u.id = m.user_id AND u.state <> 'deleted'
+    WHERE u.id = person_id AND u.state <> 'deleted'
       AND (u.deleted_at IS NULL OR u.deleted_at = (to_jsonb(OLD) ->> 'deleted_at')::timestamptz);
+    IF @schema@.is_removed(person_id) THEN
+        PERFORM @schema@.remove_from_linkups(person_id);
+    END IF;
     RETURN NULL;
 END;
 $$;
 COMMENT ON FUNCTION follow_closed_account() IS
-    'Trigger on auth.users: the user''s deleted_at follows that of the account, unless the service has set another.';
+    'Trigger on auth.users: the user''s deleted_at follows that of the account, unless the service has set another. A soft-deleted user is removed from upcoming LinkUps.';
 CREATE OR REPLACE TRIGGER "@schema:raw@_follow_closed_account" AFTER UPDATE ON auth.users
     FOR EACH ROW WHEN (to_jsonb(OLD) -> 'deleted_at' <> to_jsonb(NEW) -> 'deleted_at') EXECUTE FUNCTION follow_closed_account();
