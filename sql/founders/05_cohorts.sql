@@ -106,6 +106,13 @@ BEGIN
     SELECT count(*) INTO active FROM @schema@.cohort_members m
     WHERE m.cohort_id = NEW.cohort_id AND m.is_active;
     IF active > cohort.max_members THEN
+        WITH released AS (
+            UPDATE @schema@.cohort_members m SET is_active = false
+            WHERE m.cohort_id = NEW.cohort_id AND m.is_active AND m.user_id <> NEW.user_id AND @private@.is_closed(m.user_id)
+            RETURNING 1)
+        SELECT active - count(*) INTO active FROM released;
+    END IF;
+    IF active > cohort.max_members THEN
         RAISE EXCEPTION 'cohort "%" (%) is full: it takes % members', cohort.name, cohort.id, cohort.max_members
             USING ERRCODE = 'check_violation',
                   HINT = 'Choose another cohort, or raise max_members.';
@@ -115,7 +122,7 @@ EXCEPTION WHEN integrity_constraint_violation THEN @raise_without_row@;
 END;
 $$;
 COMMENT ON FUNCTION keep_cohort_capacity() IS
-    'Trigger: refuses a new active member if the cohort is archived or has max_members (23514).';
+    'Trigger: refuses a new active member if the cohort is archived or has max_members (23514). In a full cohort, soft-deleted accounts lose their places first.';
 CREATE OR REPLACE TRIGGER cohort_members_keep_capacity_on_insert
     AFTER INSERT ON cohort_members
     FOR EACH ROW WHEN (NEW.is_active) EXECUTE FUNCTION keep_cohort_capacity();

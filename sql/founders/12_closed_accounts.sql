@@ -9,9 +9,21 @@ END;
 $$;
 COMMENT ON FUNCTION @private@.is_closed(uuid) IS 'Internal. Checks whether an account is soft-deleted. Stable.';
 
+-- A row lock on auth.users would require the UPDATE privilege, which the module's owner may lack. All accounts share
+-- 256 keys, so that a bulk load cannot fill PostgreSQL's lock table.
+CREATE OR REPLACE FUNCTION @private@.consent_lock_key(account_id uuid) RETURNS bigint
+LANGUAGE plpgsql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    RETURN hashtextextended('consent of an account', uuid_hash(account_id) & 255);
+END;
+$$;
+COMMENT ON FUNCTION @private@.consent_lock_key(uuid) IS
+    'Internal. Returns the advisory lock that serializes the soft deletion of an account and its new consents. Immutable.';
+
 CREATE OR REPLACE FUNCTION withdraw_consents() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
+    PERFORM pg_advisory_xact_lock(@private@.consent_lock_key(NEW.id));
     UPDATE @schema@.consent_preferences c SET enabled = false WHERE c.user_id = NEW.id AND c.enabled;
     RETURN NULL;
 END;
@@ -24,6 +36,14 @@ CREATE OR REPLACE TRIGGER "@schema:raw@_withdraw_consents" AFTER UPDATE ON auth.
 CREATE OR REPLACE FUNCTION @private@.withhold_consent() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
+    -- If the consent was enabled already, withdraw_consents finds its row and waits for it.
+    IF TG_OP = 'INSERT' OR NOT OLD.enabled OR OLD.user_id <> NEW.user_id THEN
+        IF current_setting('transaction_isolation') <> 'read committed' AND has_any_column_privilege('auth.users', 'UPDATE') THEN
+            -- Raises 40001 if the snapshot is too old to show a soft deletion.
+            PERFORM FROM auth.users u WHERE u.id = NEW.user_id FOR SHARE;
+        END IF;
+        PERFORM pg_advisory_xact_lock_shared(@private@.consent_lock_key(NEW.user_id));
+    END IF;
     NEW.enabled := NOT @private@.is_closed(NEW.user_id);
     RETURN NEW;
 END;
