@@ -220,6 +220,12 @@ BEGIN
             END;
         END IF;
     ELSIF TG_OP <> 'INSERT' AND OLD.status = 'active' THEN
+        -- Waits for a transaction that ends another goal of this person, so that the UPDATE sees its result.
+        PERFORM FROM @schema@.profiles p WHERE p.id = OLD.user_id FOR NO KEY UPDATE;
+        IF current_setting('transaction_isolation') <> 'read committed' THEN
+            -- Raises 40001 if the snapshot shows a goal as active that has ended since.
+            PERFORM FROM @schema@.user_goal_history h WHERE h.user_id = OLD.user_id AND h.status = 'active' FOR SHARE SKIP LOCKED;
+        END IF;
         UPDATE @schema@.profiles p SET current_goal_id = (
             SELECT h.goal_id FROM @schema@.user_goal_history h
             WHERE h.user_id = OLD.user_id AND h.status = 'active'
