@@ -76,7 +76,7 @@ fn findings(module: &'static Module, schema: &str, wanted: Option<usize>) -> Vec
     };
     superseded
         .facts
-        .retain(|(key, _)| !superseded::stays(key, &former.facts));
+        .retain(|(key, definition)| !superseded::stays(key, definition, &former.facts));
     findings.extend(superseded.facts.iter().map(until_removal));
     findings.extend(new_schemas);
     findings.extend(differences.into_iter().map(|difference| {

@@ -1,7 +1,7 @@
 //! Sets aside the application's objects that cannot work beside a module, and brings them back.
 //!
-//! The registry keeps the statement that creates each. One policy has a replacement that only an open table gets, so a
-//! closed table has that policy back before the installation ends.
+//! The registry keeps the statement that creates each. Only an open table gets the module's policies, so a
+//! closed table gets its own policies back before the installation ends, unless they are recursive.
 
 use super::adopt::KEPT_ACCESS;
 use super::table_access::Access;
@@ -13,54 +13,85 @@ use crate::pg::catalog;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::prelude::*;
 
-/// The policy that stays while its table is closed, as the name of its fact begins.
-const POLICY: &str = "POLICY linkups_select_member ON ";
-const TABLE: &str = "linkups";
+/// The policies of `superseded.sql`: the start of each fact's name, and the policy's table.
+const POLICIES: [(&str, &str); 3] = [
+    ("POLICY linkups_select_member ON ", "linkups"),
+    (r#"POLICY "Users can view profiles in org" ON "#, "profiles"),
+    (r#"POLICY "Admins can manage profiles" ON "#, "profiles"),
+];
+
+/// Returns the table of a superseded policy, and `None` for any other object.
+fn policy_table(key: &FactKey) -> Option<&'static str> {
+    POLICIES
+        .into_iter()
+        .find(|(start, _)| key.name.starts_with(start))
+        .map(|(_, table)| table)
+}
 
 /// Drops the objects that `superseded.sql` lists. Returns the statements that create them again.
 pub fn drop_all(module: &str, schema: &str) -> Description {
-    drop_named(module, schema, "")
+    drop_matching(module, schema, |_| true)
 }
 
-/// Drops the policy that `table` kept while it was closed.
+/// Drops the policies that `table` kept while it was closed.
 pub fn drop_at_opening(module: &str, schema: &str, table: &str) -> Description {
-    match table {
-        TABLE => drop_named(module, schema, POLICY),
-        _ => Description::default(),
-    }
+    drop_matching(module, schema, |key| policy_table(key) == Some(table))
 }
 
-fn drop_named(module: &str, schema: &str, prefix: &str) -> Description {
+fn drop_matching(module: &str, schema: &str, matches: impl Fn(&FactKey) -> bool) -> Description {
     let query = include_str!("superseded.sql");
     let mut facts = catalog::rows(query, &[module.into(), schema.into()], FactKey::read);
-    facts.retain(|(key, _)| key.name.starts_with(prefix));
+    facts.retain(|(key, _)| matches(key));
     for (key, _) in &facts {
         run(&format!("DROP {}", key.name), &[]);
     }
     Description { facts }
 }
 
-/// Checks whether the object is the policy of a table that is closed according to `before`.
-pub fn stays(key: &FactKey, before: &Description) -> bool {
-    key.name.starts_with(POLICY)
-        && Access::recorded(before, TABLE).is_some_and(|access| !access.is_open())
+/// Checks whether the object is a working policy of a table that is closed according to `before`.
+pub fn stays(key: &FactKey, definition: &str, before: &Description) -> bool {
+    let access = policy_table(key).and_then(|table| Access::recorded(before, table));
+    access.is_some_and(|access| !access.is_open()) && !is_recursive(key, definition)
+}
+
+/// Checks whether a read policy queries its own table with the caller's privileges, which PostgreSQL refuses (42P17).
+fn is_recursive(policy: &FactKey, definition: &str) -> bool {
+    let (Some((_, table)), Some((head, condition))) = (
+        policy.name.split_once(" ON "),
+        definition.split_once(" USING ("),
+    ) else {
+        return false;
+    };
+    let readers = catalog::values::<String>(include_str!("invoker_views.sql"), &[table.into()]);
+    let is_queried = |reader: &String| {
+        condition.match_indices(reader).any(|(start, _)| {
+            condition[..start].ends_with([' ', '('])
+                && condition[start + reader.len()..].starts_with([' ', ')', ',', '\n'])
+        })
+    };
+    (head.ends_with("FOR SELECT") || head.ends_with("FOR ALL")) && readers.iter().any(is_queried)
 }
 
 pub fn announce(module: &str, dropped: &Description, before: &Description) {
-    for (key, _) in dropped.of_kind(ObjectKind::Superseded) {
-        if !stays(key, before) {
+    for (key, definition) in dropped.of_kind(ObjectKind::Superseded) {
+        if !stays(key, definition, before) {
             notice!("module {module} replaces {} until it is removed", key.name);
         }
     }
 }
 
-/// Gives a closed table its policy back, unless the application has written another read policy since.
+/// Gives a closed table its policies back, unless the application has written another read policy since.
 pub fn restore_on_closed_table(schema: &str, before: &Description) {
-    let mut superseded = before.of_kind(ObjectKind::Superseded);
-    let Some((policy, definition)) = superseded.find(|(key, _)| stays(key, before)) else {
+    let facts: Vec<_> = before
+        .of_kind(ObjectKind::Superseded)
+        .filter(|(key, definition)| stays(key, definition, before))
+        .cloned()
+        .collect();
+    // The superseded policies of a module all belong to one table.
+    let Some(table) = facts.first().and_then(|(key, _)| policy_table(key)) else {
         return;
     };
-    let table = Description::default().refreshed(schema, &Touched::Named(vec![TABLE.to_owned()]));
+    let table = Description::default().refreshed(schema, &Touched::Named(vec![table.to_owned()]));
     let has_successor = table
         .without(before)
         .of_kind(ObjectKind::Policy)
@@ -70,9 +101,10 @@ pub fn restore_on_closed_table(schema: &str, before: &Description) {
                 && !KEPT_ACCESS.contains(&key.name.as_str())
         });
     if !has_successor {
-        restore(policy, definition);
-        let mut rest = before.clone();
-        rest.facts.retain(|(key, _)| key != policy);
+        for (policy, definition) in &facts {
+            restore(policy, definition);
+        }
+        let rest = before.clone().without(&Description { facts });
         record_objects(schema, Origin::Before, &rest);
     }
 }
