@@ -46,6 +46,7 @@ mod claims {
             pub mod place_races;
             pub mod snapshots;
         }
+        pub mod lives;
         pub mod profile_races;
         pub mod spaces {
             pub mod content_races;
