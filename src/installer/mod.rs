@@ -4,16 +4,16 @@
 //!
 //! # The phases of an installation
 //!
-//! An installation, a repair and an upgrade take the same way. An empty schema needs only phases 1, 5 and 6.
+//! An installation, a repair and an upgrade run the same phases. An empty schema needs only phases 1, 5 and 6.
 //!
 //! 1. **Read.** [`topics`] turns the module's files into statements for one schema.
 //! 2. **Rehearse.** [`apply::install`] runs them in a scratch schema, describes the result and rolls back.
-//! 3. **Compare.** [`compare`] describes the real schema in the same words, and lists the differences.
-//! 4. **Judge.** [`adoption`] finds the application's objects that stop the module. `plan_module` ends here.
+//! 3. **Compare.** [`compare`] describes the real schema in the same format, and lists the differences.
+//! 4. **Check.** [`adoption`] finds the application's objects that conflict with the module. `plan_module` ends here.
 //! 5. **Apply.** [`apply::change`] runs the statements that have work to do, as the owner of the modules.
 //! 6. **Record.** [`registry`] stores the definition, and the objects that the schema had before.
 //!
-//! [`upgrading`] adds the release's migration steps before phase 3, and spares the owner's own changes. [`removal`] drops what
+//! [`upgrading`] adds the release's migration steps before phase 3, and preserves the owner's own changes. [`removal`] drops what
 //! the registry lists as the module's.
 //!
 //! # States
@@ -26,7 +26,7 @@
 //! # Locks
 //!
 //! - A rehearsal refers to a copy of `auth.users` ([`topics::stand_in`]), so it blocks no sign-in.
-//! - An upgrade plans all modules and takes all locks before its first change ([`upgrading::locks`]). Its waits share one
+//! - An upgrade plans all modules and acquires all locks before its first change ([`upgrading::locks`]). Its waits share one
 //!   `lock_timeout` ([`upgrading::lock_budget`]).
 
 pub mod adopted;

@@ -1,4 +1,7 @@
-//! Judges the application's existing objects before an installation, and adopts its tables.
+//! Installs a module over tables that the application already has.
+//!
+//! [`adopt`] collects the conflicts ([`obstacles`], [`clashes`]) and warnings ([`dangers`]), which [`plan`] returns for
+//! `plan_module`. [`table_access`] decides whether a table gets the module's policies and grants.
 
 pub mod addresses;
 pub mod adopt;

@@ -1,4 +1,5 @@
-//! Describes schemas as facts, and finds the differences between two descriptions.
+//! Describes a schema as a list of facts, and compares two such lists. A fact is one object, such as a column, policy
+//! or grant, with its definition as PostgreSQL prints it.
 
 pub mod comments;
 pub mod describe;

@@ -1,4 +1,4 @@
-//! Reads the topic files of a module, and runs them in a schema.
+//! Reads the SQL files of `sql/<module>/`, each of which covers one topic, and runs them in a schema.
 
 pub mod defaults;
 pub mod definition;
