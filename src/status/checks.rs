@@ -88,6 +88,12 @@ checks! {
     adopted_rows "Rows of an adopted table are incomplete." {
         StateOwner, Always, "rows", modules::declared;
     }
+    organization_admin "An organization has no active admin." {
+        StateOwner, Always, "rows", modules::declared;
+    }
+    space_owner "A space has no active owner." {
+        StateOwner, Always, "rows", modules::declared;
+    }
     encryption_key "An encryption key is more than a year old." {
         StateOwner, Always, "days", modules::declared;
     }
