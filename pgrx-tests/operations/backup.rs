@@ -136,14 +136,12 @@ fn a_clean_restore_over_a_lived_in_database_gives_the_same() {
 #[test]
 fn a_schema_dump_and_a_data_dump_restore_the_same() {
     let original = Original::new();
-    let (schema, data) = (
-        original.dump(&["--schema-only"]),
-        original.dump(&["--data-only"]),
-    );
     let copy = Database::bare(Cluster::shared());
-    psql(&copy, &["-f", &schema]);
-    let replica = "SET session_replication_role = replica";
-    psql(&copy, &["-1", "-c", replica, "-f", &data]);
+    let name = &copy.name;
+    let commands = commands_after(PAGE, "## Restore data alone")
+        .replace(".sql community", &format!(".sql {}", original.database.name))
+        .replace("-d restored", &format!("-d {name}"));
+    copy.cluster.shell(&format!("mkdir {name}; cd {name}\n{commands}"));
     original.assert_copied_to(&copy);
 }
 

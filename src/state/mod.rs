@@ -9,6 +9,7 @@
 mod compat;
 pub mod module_run;
 pub mod module_tables;
+pub mod restore;
 
 use crate::pg::catalog::lookup::{self, Name};
 use crate::pg::catalog::{self, alter};
@@ -21,6 +22,18 @@ SELECT n.oid || ARRAY(
            SELECT c.oid FROM pg_depend d JOIN pg_class c ON (d.classid, d.objid) = ('pg_class'::regclass, c.oid)
            WHERE (d.refclassid, d.refobjid) = ('pg_namespace'::regclass, n.oid) AND c.relkind = 'r' AND c.relowner = n.nspowner)
 FROM pg_namespace n WHERE n.nspname = 'community_state' AND pg_get_userbyid(n.nspowner) <> current_user";
+
+/// The tables that later releases added to those of `registry.sql`, with their definitions.
+const ADDED_TABLES: &[(&str, &str)] = &[
+    ("catch_up", include_str!("catch_up.sql")),
+    ("erasure", include_str!("erasure.sql")),
+    ("module_run", include_str!("module_run.sql")),
+    ("former_link", include_str!("former_link.sql")),
+    ("postponed_erasure", include_str!("postponed_erasure.sql")),
+    ("leftover_entry", include_str!("leftover_entry.sql")),
+    ("daily_check", include_str!("daily_check.sql")),
+    ("rule", include_str!("rule.sql")),
+];
 
 /// Checks whether a table exists. One of a later release is missing before the update, and in a restored dump.
 pub fn has(table: &str) -> bool {
@@ -41,29 +54,10 @@ pub fn create() {
     } else {
         compat::migrate_registry();
     }
-    if !has("catch_up") {
-        catalog::run(include_str!("catch_up.sql"));
-    }
-    if !has("erasure") {
-        catalog::run(include_str!("erasure.sql"));
-    }
-    if !has("module_run") {
-        catalog::run(include_str!("module_run.sql"));
-    }
-    if !has("former_link") {
-        catalog::run(include_str!("former_link.sql"));
-    }
-    if !has("postponed_erasure") {
-        catalog::run(include_str!("postponed_erasure.sql"));
-    }
-    if !has("leftover_entry") {
-        catalog::run(include_str!("leftover_entry.sql"));
-    }
-    if !has("daily_check") {
-        catalog::run(include_str!("daily_check.sql"));
-    }
-    if !has("rule") {
-        catalog::run(include_str!("rule.sql"));
+    for (name, definition) in ADDED_TABLES {
+        if !has(name) {
+            catalog::run(definition);
+        }
     }
     create_progress();
 }

@@ -49,6 +49,7 @@ fn run_maintenance_batch(task: Option<&str>) -> bool {
 /// Runs and records a statement outside a run.
 fn run_alone(statement: &str) -> Outcome {
     as_state_owner(|| {
+        crate::state::restore::refuse_if_running();
         crate::state::take_over();
         let outcome = attempt(|| Task::named(statement).run_statement());
         let outcome = outcome.unwrap_or_else(|failure| Outcome::Problem(message(&failure)));

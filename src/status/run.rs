@@ -13,6 +13,7 @@ use crate::pg::owner_rights::as_state_owner;
 use crate::pg::transaction::deadline::Deadline;
 use crate::pg::transaction::maintenance_lock;
 use crate::pg::transaction::subtransaction::{message, sql_error_code};
+use crate::state::restore;
 use pgrx::datum::Interval;
 use pgrx::pg_sys::panic::CaughtError;
 use pgrx::prelude::*;
@@ -52,6 +53,7 @@ impl Run {
             return None;
         }
         limit_waits(deadline);
+        as_state_owner(restore::refuse_if_running);
         as_state_owner(crate::state::take_over);
         let queue = plan(deadline);
         let mut run = Run {
@@ -78,6 +80,7 @@ impl Run {
             return None;
         }
         limit_waits(self.deadline);
+        as_state_owner(restore::refuse_if_running);
         let (occasion, clock) = (self.occasion, Instant::now());
         let result = self
             .deadline

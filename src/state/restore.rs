@@ -1,0 +1,39 @@
+//! Keeps maintenance out of a database that is being restored. A row that it wrote into a state table would collide with the
+//! dump's row, and the restore would stop before it creates the application's constraints.
+
+use crate::error::{self, batch as errors};
+use crate::pg::catalog::{self, constraints};
+
+/// Any role can choose its `application_name`, so only the owners count. A superuser is a member of every role.
+const RESTORING: &str = "
+SELECT a.pid FROM pg_stat_get_activity(NULL) a JOIN pg_database d ON d.oid = a.datid
+WHERE d.datname = current_database() AND a.application_name = 'pg_restore'
+  AND (pg_has_role(a.usesysid, d.datdba, 'MEMBER') OR pg_has_role(a.usesysid, $1, 'MEMBER'))";
+
+const PAUSE: &str = "SELECT true FROM pg_sleep(0.05), pg_stat_clear_snapshot()";
+
+/// Raises 55000 during a restore. The caller acts as the state's owner.
+pub fn refuse_if_running() {
+    let added = super::ADDED_TABLES.iter().map(|(name, _)| *name);
+    for name in added.chain([
+        "module",
+        "module_object",
+        "maintenance",
+        "maintenance_progress",
+    ]) {
+        let table = catalog::find("community_state", name);
+        if table.is_some_and(|table| constraints::key_columns(table).is_empty()) {
+            error::raise(errors::restore_is_incomplete(name));
+        }
+    }
+    // The backend of pg_restore outlasts the program for a moment, and a script may call maintain() next.
+    let mut pauses = 0;
+    while let Some(pid) = catalog::values::<i32>(RESTORING, &[catalog::current_user().into()]).pop()
+    {
+        if pauses == 10 {
+            error::raise(errors::restore_is_running(pid));
+        }
+        catalog::values::<bool>(PAUSE, &[]);
+        pauses += 1;
+    }
+}
