@@ -186,3 +186,20 @@ impl Growth {
         }
     }
 }
+
+/// Runs one iteration of a long loop, and frees what it has allocated in PostgreSQL's memory, such as the arguments of queries.
+/// `work` must keep no datum.
+pub fn in_scratch_memory(work: impl FnOnce()) {
+    // SAFETY: only `work` uses the context. After an ERROR it is deleted with its parent, and the abort leaves it.
+    unsafe {
+        let scratch = pg_sys::AllocSetContextCreateInternal(
+            pg_sys::CurrentMemoryContext,
+            c"community_core scratch".as_ptr(),
+            pg_sys::ALLOCSET_DEFAULT_MINSIZE as usize,
+            pg_sys::ALLOCSET_DEFAULT_INITSIZE as usize,
+            pg_sys::ALLOCSET_DEFAULT_MAXSIZE as usize,
+        );
+        pgrx::PgMemoryContexts::For(scratch).switch_to(|_| work());
+        pg_sys::MemoryContextDelete(scratch);
+    }
+}

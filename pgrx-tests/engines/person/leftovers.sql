@@ -15,3 +15,10 @@ BEGIN
     DELETE FROM users WHERE id = person;
     ALTER TABLE users ENABLE TRIGGER "Person_deleted";
 END $$;
+
+-- Returns the values of the columns "body" that the log still has.
+CREATE FUNCTION test.bodies() RETURNS text LANGUAGE plpgsql AS $$
+BEGIN
+    RETURN (SELECT string_agg(DISTINCT body COLLATE "C", ' ' ORDER BY body COLLATE "C")
+            FROM public_audit.audit_log, unnest(ARRAY[old_data ->> 'body', new_data ->> 'body']) AS body);
+END $$;

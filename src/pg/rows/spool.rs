@@ -40,6 +40,20 @@ impl Spool {
         }
     }
 
+    /// Runs `work` with a file that is deleted afterwards, also by the rollback of a subtransaction.
+    pub fn scoped<T>(work: impl FnOnce(&mut Spool) -> T) -> T {
+        transaction::current();
+        let mut spool = Spool {
+            // SAFETY: the current resource owner and memory context outlive `work`.
+            file: unsafe { pg_sys::BufFileCreateTemp(false) },
+            transaction: transaction::id(),
+            end: (0, 0),
+        };
+        let result = work(&mut spool);
+        spool.close();
+        result
+    }
+
     pub fn append(&mut self, bytes: &[u8]) -> Extent {
         let start = self.end;
         self.seek(start);

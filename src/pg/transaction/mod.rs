@@ -11,6 +11,7 @@ pub mod deferred;
 pub mod held_rows;
 pub mod key_lock;
 pub mod latest_snapshot;
+pub mod lock_waiters;
 pub mod maintenance_lock;
 pub mod open_statements;
 pub mod rewrite;
@@ -18,6 +19,7 @@ pub(super) mod rollback;
 pub mod row_lock;
 pub mod subtransaction;
 pub mod table_lock;
+mod timer;
 
 use crate::pg::unguarded;
 use pgrx::pg_sys::{self, TransactionId};

@@ -8,6 +8,7 @@ use crate::engines::audit::log::{ENTRY_SETTINGS, note, personal};
 use crate::engines::audit::spec::key_columns;
 use crate::pg::context::preferring_indexes;
 use crate::pg::cursor::Cursor;
+use crate::pg::limited::{MB, in_scratch_memory, require_room};
 use crate::pg::owner_rights::as_owner;
 use crate::pg::role_switch::RoleSwitch;
 use crate::pg::rows::record::Record;
@@ -15,7 +16,7 @@ use crate::pg::statement::each_row;
 use pgrx::pg_sys::Oid;
 use std::collections::{BTreeMap, BTreeSet};
 
-const PORTION: u32 = 200_000;
+const PORTION: u32 = 100_000;
 
 /// Says for each key whether one of its rows may have ended, even if another has the key now.
 const BY_KEY: &str = "
@@ -92,12 +93,14 @@ impl LogScan<'_> {
             });
             for (index, [open, mut ended]) in keys.into_iter().enumerate() {
                 let (table, _) = self.0[index];
-                let is_live = live::has_keys(table, &key_columns(table.oid), &open);
-                ended.extend(
-                    open.into_iter()
-                        .zip(is_live)
-                        .filter_map(|(key, is_live)| (!is_live).then_some(key)),
-                );
+                in_scratch_memory(|| {
+                    let is_live = live::has_keys(table, &key_columns(table.oid), &open);
+                    ended.extend(
+                        open.into_iter()
+                            .zip(is_live)
+                            .filter_map(|(key, is_live)| (!is_live).then_some(key)),
+                    );
+                });
                 visit(index, &ended);
             }
         }
@@ -156,6 +159,7 @@ pub fn each_live_portion(table: &Table, mut visit: impl FnMut(&[String])) {
 }
 
 fn fetch(cursor: &mut Cursor, role: Oid, read: impl FnMut(&Record)) {
+    require_room(24 * MB);
     RoleSwitch::restricted(role)
         .under(&ENTRY_SETTINGS)
         .run(|| cursor.fetch(PORTION, read));

@@ -1,17 +1,18 @@
-//! Finds *leftover entries*: those that keep values of a row that is gone, and that no erasure will take.
+//! Finds *leftovers*: log entries of deleted rows that an erasure may have missed.
 //!
-//! An erasure walks from a person down to the rows. The `search` walks the other way: it lists the rows of a log that are
-//! gone, and `leads` follows their links up. `maintain()` only counts, because a reload may be half done. This file reports
-//! the counts, and carries out the owner's decision. Only the erasure locks rows.
+//! An erasure starts at a person and finds their rows. The `search` works in the other direction: it lists the deleted rows of a
+//! log, and `leads` follows their foreign keys to a person. `maintain()` only counts, because a reload may be half done. This
+//! file reports the counts, and implements `settle_leftovers`, which alone locks rows.
 
 mod leads;
 mod search;
 
-use self::leads::{Lead, Trails};
+use self::leads::Trails;
 use self::search::Leftover;
 use super::erasure::logged_rows::LoggedRows;
 use super::erasure::{notes, request};
 use super::map::defaults;
+use crate::attachment::argument;
 use crate::attachment::daily::DailyCheck;
 use crate::attachment::finding::Finding;
 use crate::attachment::fix::Fix;
@@ -21,6 +22,9 @@ use crate::error::{self, person as errors};
 use crate::pg::catalog::lookup::Name;
 use crate::pg::catalog::{self, quote_ident, quote_literal, unpinned, written};
 use crate::pg::context::with_settings;
+use crate::pg::limited::{Growth, in_scratch_memory};
+use crate::pg::rows::spool::{Extent, Spool};
+use crate::pg::transaction::lock_waiters;
 use crate::state;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -31,6 +35,8 @@ ON CONFLICT (log, entry) DO UPDATE SET is_accepted = $3";
 
 const UNMARK: &str =
     "DELETE FROM community_state.leftover_entry WHERE log::oid = $1 AND entry = ANY ($2)";
+
+const BYTES_PER_ERASURE: usize = 256;
 
 pub static CHECK: DailyCheck = DailyCheck {
     name: "find_leftovers",
@@ -81,20 +87,25 @@ fn count(log: &Table) {
             request::search_again,
         );
     }
-    leads::with_trails(|trails| remember(log, &search::leftovers(trails, log)));
+    let mut counts = BTreeMap::new();
+    leads::with_trails(|trails| {
+        search::with_tables_locked(trails, log, || {
+            let add = |table: &Name, leftovers: Vec<_>| add_counts(&mut counts, table, &leftovers);
+            if lock_waiters::unless_blocking(|| search::each_portion(trails, log, add)).is_none() {
+                error::raise(error::batch::search_blocked_session(&log.name.to_string()));
+            }
+        })
+    });
+    CHECK.remember(log, &counts);
 }
 
-fn remember(log: &Table, leftovers: &[Leftover]) {
-    let mut tables = BTreeMap::<String, LeftoverCounts>::new();
-    for own in leftovers.chunk_by(|one, other| one.table == other.table) {
-        let departed = own.iter().filter(|one| one.lead == Lead::Departed).count() as i64;
-        let unknown = own.len() as i64 - departed;
-        tables.insert(
-            own[0].table.to_string(),
-            LeftoverCounts { departed, unknown },
-        );
+fn add_counts(counts: &mut BTreeMap<String, LeftoverCounts>, table: &Name, leftovers: &[Leftover]) {
+    if !leftovers.is_empty() {
+        let departed = leftovers.iter().filter(|one| one.is_departed).count() as i64;
+        let sum = counts.entry(table.to_string()).or_default();
+        sum.departed += departed;
+        sum.unknown += leftovers.len() as i64 - departed;
     }
-    CHECK.remember(log, &tables);
 }
 
 /// Returns a warning for each table in which the last search found leftover entries, with their number.
@@ -150,39 +161,76 @@ pub fn settle(table_name: &str, settlement: Settlement) -> i64 {
             error::raise(errors::no_mapped_entries(table_name))
         };
         (0..rows.logs.len())
-            .map(|index| settle_in(trails, rows, index, settlement))
+            .map(|index| Spool::scoped(|spool| settle_in(trails, rows, index, settlement, spool)))
             .sum()
     })
 }
 
-fn settle_in(trails: &Trails, rows: &LoggedRows, log_index: usize, settlement: Settlement) -> i64 {
+/// The search needs the entries of parents until its end, so its portions are kept in `spool` and erased afterwards.
+fn settle_in(
+    trails: &Trails,
+    rows: &LoggedRows,
+    log_index: usize,
+    settlement: Settlement,
+    spool: &mut Spool,
+) -> i64 {
     let logged = &rows.logs[log_index];
     let log = logged.log();
     catalog::require_owner(&catalog::open(log.oid));
     if settlement != Settlement::AcceptUnknown && logged.is_held() {
         error::raise(errors::held(&log.name.to_string()));
     }
-    let mut leftovers = search::leftovers(trails, &log);
-    let is_chosen = |one: &mut Leftover| {
-        *one.table == rows.table.name
-            && (one.lead == Lead::Departed) == (settlement == Settlement::EraseDeparted)
+    let mut counts = BTreeMap::new();
+    let mut chosen = Vec::new();
+    let mut other_departed = Vec::new();
+    let mut save = |portion: Vec<Leftover>| {
+        (!portion.is_empty()).then(|| spool.append(argument::write(&portion).as_bytes()))
     };
-    let chosen: Vec<_> = leftovers.extract_if(.., is_chosen).collect();
-    remember(&log, &leftovers);
+    search::with_tables_locked(trails, &log, || {
+        search::each_portion(trails, &log, |table, leftovers| {
+            let (own, mut others): (Vec<_>, Vec<_>) = leftovers.into_iter().partition(|one| {
+                *table == rows.table.name
+                    && one.is_departed == (settlement == Settlement::EraseDeparted)
+            });
+            chosen.extend(save(own));
+            add_counts(&mut counts, table, &others);
+            others.retain(|one| one.is_departed);
+            other_departed.extend(save(others));
+        })
+    });
+    CHECK.remember(&log, &counts);
+    let mut settled = 0;
     if settlement == Settlement::AcceptUnknown {
-        write_marks(MARK, &log, &chosen, settlement);
-        return chosen.len() as i64;
+        each_saved(spool, &chosen, |portion| {
+            write_marks(MARK, &log, &portion, settlement);
+            settled += portion.len() as i64;
+        });
+    } else if !chosen.is_empty() {
+        // Once a parent's entries are erased, nothing else tells that its children were a departed person's.
+        each_saved(spool, &other_departed, |portion| {
+            write_marks(MARK, &log, &portion, settlement)
+        });
+        // The erasure records stay in memory until the commit seals them.
+        let mut growth = Growth::default();
+        each_saved(spool, &chosen, |portion| {
+            growth.add(portion.len() * BYTES_PER_ERASURE);
+            write_marks(UNMARK, &log, &portion, settlement);
+            let mut by_key = BTreeMap::<String, BTreeSet<String>>::new();
+            for one in portion {
+                by_key.entry(one.key).or_default().insert(one.entry);
+            }
+            settled += entries::erase(logged, &by_key).0;
+        });
     }
-    // Once a parent's entries are erased, nothing else tells that its children were a departed person's.
-    leftovers.retain(|one| one.lead == Lead::Departed && !chosen.is_empty());
-    write_marks(MARK, &log, &leftovers, settlement);
-    write_marks(UNMARK, &log, &chosen, settlement);
-    let mut by_key = BTreeMap::<String, BTreeSet<String>>::new();
-    for one in chosen {
-        by_key.entry(one.key).or_default().insert(one.entry);
+    settled
+}
+
+fn each_saved(spool: &Spool, portions: &[Extent], mut visit: impl FnMut(Vec<Leftover>)) {
+    for extent in portions {
+        let portion = serde_json::from_slice(&spool.read(*extent))
+            .unwrap_or_else(|_| error::raise(error::audit::unreadable_spool()));
+        in_scratch_memory(|| visit(portion));
     }
-    let (erased, _) = entries::erase(logged, &by_key);
-    erased
 }
 
 fn write_marks(sql: &str, log: &Table, leftovers: &[Leftover], settlement: Settlement) {

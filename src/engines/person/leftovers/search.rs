@@ -1,4 +1,4 @@
-//! Lists the leftover entries of one log. It reads the log and the tables under one snapshot, each as its owner.
+//! Lists the leftover entries of one log, portion by portion. It reads the log and the tables under one snapshot, each as its owner.
 
 use super::leads::{Lead, Trails};
 use crate::attachment::table::Table;
@@ -7,10 +7,12 @@ use crate::engines::audit::log_copies::postponed;
 use crate::engines::person::erasure::logged_rows::LoggedRows;
 use crate::engines::person::erasure::row_history::RowStatus;
 use crate::pg::catalog::lookup::Name;
-use crate::pg::catalog::{self, Required};
+use crate::pg::limited::{Growth, in_scratch_memory};
+use crate::pg::statement::each_row;
 use crate::pg::transaction::{latest_snapshot, rewrite};
 use crate::state;
 use pgrx::pg_sys::Oid;
+use serde::{Deserialize, Serialize};
 use std::collections::{HashMap, HashSet};
 
 pub const MARKS: &str = "leftover_entry";
@@ -18,25 +20,48 @@ pub const MARKS: &str = "leftover_entry";
 /// The histories of this many rows, and those of their parents, are in memory at a time.
 const PORTION: usize = 10_000;
 
-pub struct Leftover<'a> {
-    pub table: &'a Name,
+/// The memory that a set or a map needs for one entry's id.
+const BYTES_PER_ID: usize = 256;
+
+#[derive(Serialize, Deserialize)]
+pub struct Leftover {
     pub key: String,
     pub entry: String,
-    pub lead: Lead,
+    /// Otherwise the entry's person is unknown.
+    pub is_departed: bool,
 }
 
-/// The findings on one table.
+/// Leftovers by the ids of their entries.
+type Leftovers = HashMap<String, Leftover>;
+
+/// The search in one table's entries. Only the entries of rows whose key has changed are kept between two portions.
 struct TableSearch<'a> {
     rows: &'a LoggedRows,
     log_index: usize,
-    found: HashMap<String, Leftover<'a>>,
+    /// Entries that the histories of two keys can share, and that must count once.
+    shared: Leftovers,
     /// Entries under a former primary key. They count only if no row turns out to continue them.
-    unpaired: HashMap<String, Leftover<'a>>,
+    unpaired: Leftovers,
     continued: HashSet<(usize, String)>,
+    growth: Growth,
 }
 
-/// Returns the entries of each table together.
-pub fn leftovers<'a>(trails: &'a Trails, log: &Table) -> Vec<Leftover<'a>> {
+/// Locks the tables that the search of a log reads, and runs `work` under one snapshot. Does nothing if no mapped table has
+/// entries in the log.
+pub fn with_tables_locked(trails: &Trails, log: &Table, work: impl FnOnce()) {
+    let logs = trails.discovery.tables.values().flat_map(|rows| &rows.logs);
+    let mut tables: HashSet<_> = logs.map(|logged| logged.layout.log.table).collect();
+    if tables.contains(&log.oid) {
+        tables.extend(trails.discovery.links.iter().map(|link| link.table.oid));
+        tables.extend(trails.people.iter().map(|key| key.table));
+        tables.remove(&Oid::INVALID);
+        let tables: Vec<_> = tables.into_iter().collect();
+        latest_snapshot::reading(|| rewrite::reading(&tables, work));
+    }
+}
+
+/// Passes a table's name to `visit`, with some of its leftovers. Call this within [`with_tables_locked`].
+pub fn each_portion(trails: &Trails, log: &Table, mut visit: impl FnMut(&Name, Vec<Leftover>)) {
     let mut scan = LogScan(Vec::new());
     let mut searches = Vec::new();
     for rows in trails.discovery.tables.values() {
@@ -45,68 +70,75 @@ pub fn leftovers<'a>(trails: &'a Trails, log: &Table) -> Vec<Leftover<'a>> {
             searches.push(TableSearch {
                 rows,
                 log_index,
-                found: HashMap::new(),
+                shared: HashMap::new(),
                 unpaired: HashMap::new(),
                 continued: HashSet::new(),
+                growth: Growth::default(),
             });
         }
     }
-    if searches.is_empty() {
-        return Vec::new();
-    }
-    let mut tables: Vec<_> = trails
-        .discovery
-        .links
-        .iter()
-        .map(|link| link.table.oid)
-        .collect();
-    tables.extend(trails.people.iter().map(|key| key.table).chain([log.oid]));
-    tables.retain(|table| *table != Oid::INVALID);
-    latest_snapshot::reading(|| {
-        rewrite::reading(&tables, || {
-            scan.each_portion(|index, keys| {
-                keys.chunks(PORTION)
-                    .for_each(|keys| searches[index].judge(trails, keys))
+    let mut report = |index: usize, found: Leftovers| {
+        let mut rest = found.into_iter().peekable();
+        while rest.peek().is_some() {
+            in_scratch_memory(|| {
+                let mut leftovers = erasable(&scan, index, rest.by_ref().take(PORTION).collect());
+                apply_marks(log.oid, &mut leftovers);
+                visit(&scan.0[index].0.name, leftovers);
             });
-            let mut leftovers = Vec::new();
-            for (index, search) in searches.into_iter().enumerate() {
-                let mut found = search.finish();
-                let entries = found.values().map(|one| (&*one.key, &*one.entry));
-                for (entry, is_bare) in scan.erasable(index, entries) {
-                    // Retention writes such entries. They name nobody, and an erasure would leave their key.
-                    let one = found.remove(&entry);
-                    leftovers.extend(one.filter(|one| !is_bare || one.lead == Lead::Departed));
-                }
-            }
-            apply_marks(log.oid, &mut leftovers);
-            leftovers
-        })
-    })
+        }
+    };
+    scan.each_portion(|index, keys| {
+        for keys in keys.chunks(PORTION) {
+            in_scratch_memory(|| report(index, searches[index].judge(trails, keys)));
+        }
+    });
+    for (index, search) in searches.into_iter().enumerate() {
+        report(index, search.finish());
+    }
 }
 
-impl<'a> TableSearch<'a> {
-    fn judge(&mut self, trails: &Trails, keys: &[String]) {
+fn erasable(scan: &LogScan, index: usize, mut found: Leftovers) -> Vec<Leftover> {
+    let entries = found.values().map(|one| (&*one.key, &*one.entry));
+    let mut leftovers = Vec::new();
+    for (entry, is_bare) in scan.erasable(index, entries) {
+        // Retention writes such entries. They name nobody, and an erasure would leave their key.
+        let one = found.remove(&entry);
+        leftovers.extend(one.filter(|one| !is_bare || one.is_departed));
+    }
+    leftovers
+}
+
+impl TableSearch<'_> {
+    /// Returns the leftovers of some keys, except those that [`TableSearch::finish`] returns.
+    fn judge(&mut self, trails: &Trails, keys: &[String]) -> Leftovers {
         let rows = self.rows;
         let parents = trails.read_parents(rows, keys);
-        self.continued.extend(rows.continued(keys));
+        let continued = rows.continued(keys);
+        self.growth.add(continued.len() * BYTES_PER_ID);
+        self.continued.extend(continued);
+        let mut found = HashMap::new();
         for key in keys {
             for history in rows.histories(key).iter() {
-                let list = match history.status {
-                    RowStatus::Unpaired => &mut self.unpaired,
-                    _ => &mut self.found,
-                };
                 for (version, lead) in parents.leftovers(rows, history) {
+                    let mut list = &mut found;
+                    if history.changes_key() || rows.has_new_key_since(version.moment) {
+                        self.growth.add(BYTES_PER_ID);
+                        list = match history.status {
+                            RowStatus::Unpaired => &mut self.unpaired,
+                            _ => &mut self.shared,
+                        };
+                    }
                     if let Some((log_index, entry)) = version.entry.clone()
                         && log_index == self.log_index
                     {
                         let key = version.key_or(key).to_owned();
+                        let is_departed = lead == Lead::Departed;
                         list.insert(
                             entry.clone(),
                             Leftover {
-                                table: &rows.table.name,
                                 key,
                                 entry,
-                                lead,
+                                is_departed,
                             },
                         );
                     }
@@ -118,16 +150,17 @@ impl<'a> TableSearch<'a> {
             .tables
             .values()
             .for_each(LoggedRows::forget);
+        found
     }
 
-    fn finish(mut self) -> HashMap<String, Leftover<'a>> {
+    fn finish(mut self) -> Leftovers {
         for (_, entry) in &self.continued {
             self.unpaired.remove(entry);
         }
         if !self.unpaired.is_empty() {
             gone::each_live_portion(&self.rows.table, |keys| {
                 for keys in keys.chunks(PORTION) {
-                    self.rows.read(keys);
+                    in_scratch_memory(|| self.rows.read(keys));
                     for (_, entry) in self.rows.continued(keys) {
                         self.unpaired.remove(&entry);
                     }
@@ -135,26 +168,27 @@ impl<'a> TableSearch<'a> {
                 }
             });
         }
-        self.found.extend(self.unpaired);
-        self.found
+        self.growth.add(self.unpaired.len() * BYTES_PER_ID);
+        self.shared.extend(self.unpaired);
+        self.shared
     }
 }
 
 /// Applies earlier settlements, and leaves out the entries whose erasure waits for a hold.
 fn apply_marks(log: Oid, leftovers: &mut Vec<Leftover>) {
-    let sql = "SELECT entry, is_accepted FROM community_state.leftover_entry WHERE log::oid = $1";
-    let read = || {
-        catalog::rows(sql, &[log.into()], |row| {
-            Ok((row.required(1)?, row.required(2)?))
+    let sql = "SELECT entry, is_accepted FROM community_state.leftover_entry WHERE log::oid = $1 AND entry = ANY ($2)";
+    let entries: Vec<_> = leftovers.iter().map(|one| one.entry.as_str()).collect();
+    let mut is_accepted = HashMap::<String, bool>::new();
+    state::as_owner_of(MARKS, || {
+        each_row(sql, &[log.into(), entries.into()], |row| {
+            is_accepted.insert(row.required(1), row.required(2));
         })
-    };
-    let is_accepted =
-        HashMap::<String, bool>::from_iter(state::as_owner_of(MARKS, read).unwrap_or_default());
-    let waiting = postponed::entries(log);
+    });
+    let waiting = postponed::entries(log, leftovers.iter().map(|one| &*one.key));
     leftovers.retain_mut(|one| {
         match is_accepted.get(&one.entry) {
-            Some(true) if one.lead != Lead::Departed => return false,
-            Some(false) => one.lead = Lead::Departed,
+            Some(true) if !one.is_departed => return false,
+            Some(false) => one.is_departed = true,
             _ => (),
         }
         !waiting.contains(&one.entry)

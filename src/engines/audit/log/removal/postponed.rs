@@ -4,7 +4,7 @@ use super::erase::erase_subjects;
 use super::subjects::Subjects;
 use crate::engines::audit::access;
 use crate::engines::audit::log::options::ON_HOLD;
-use crate::engines::audit::log::{Log, note};
+use crate::engines::audit::log::{Log, note, personal};
 use crate::pg::catalog::{self, Required, written};
 use crate::pg::claims;
 use crate::{error, state};
@@ -41,12 +41,12 @@ pub fn add(log: &Log, subject: &str, only: Option<&BTreeSet<String>>) {
     state::as_owner_of(TABLE, insert).unwrap_or_else(|| refuse(log));
 }
 
-/// Returns the entries of expired rows that wait for their erasure.
-pub fn entries(log: Oid) -> BTreeSet<String> {
-    let sql = "SELECT unnest(entries) FROM community_state.postponed_erasure WHERE log::oid = $1";
-    BTreeSet::from_iter(
-        state::as_owner_of(TABLE, || catalog::values(sql, &[log.into()])).unwrap_or_default(),
-    )
+/// Returns the entries of the expired rows with these keys that wait for their erasure.
+pub fn entries<'k>(log: Oid, keys: impl Iterator<Item = &'k str>) -> BTreeSet<String> {
+    let sql = "SELECT unnest(entries) FROM community_state.postponed_erasure WHERE log::oid = $1 AND subject = ANY ($2)";
+    let subjects: Vec<_> = keys.map(personal::record).collect();
+    let read = || catalog::values(&sql.to_owned(), &[log.into(), subjects.into()]);
+    BTreeSet::from_iter(state::as_owner_of(TABLE, read).unwrap_or_default())
 }
 
 /// Returns the logs that have postponed erasures and no longer wait.

@@ -1,0 +1,95 @@
+//! Timers whose signal handlers can cancel a subtransaction, as `statement_timeout` cancels a statement.
+
+use crate::pg::transaction::subtransaction;
+use pgrx::pg_sys::ffi::pg_guard_ffi_boundary;
+use pgrx::pg_sys::panic::CaughtError;
+use pgrx::prelude::*;
+use std::cell::Cell;
+use std::ffi::c_int;
+use std::sync::OnceLock;
+use std::sync::atomic::{AtomicBool, Ordering};
+
+unsafe extern "C-unwind" {
+    fn RegisterTimeout(id: c_int, handler: extern "C" fn()) -> c_int;
+    fn enable_timeout_every(id: c_int, first: pg_sys::TimestampTz, milliseconds: c_int);
+    fn disable_timeout(id: c_int, keep_indicator: bool);
+}
+
+/// Any number from `USER_TIMEOUT` on asks for a free timer. That constant is 12 or 13, by version.
+const ANY_FREE_TIMER: c_int = 16;
+
+pub struct Timer {
+    id: OnceLock<c_int>,
+    handler: extern "C" fn(),
+    has_cancelled: AtomicBool,
+}
+
+impl Timer {
+    pub const fn new(handler: extern "C" fn()) -> Timer {
+        Timer {
+            id: OnceLock::new(),
+            handler,
+            has_cancelled: AtomicBool::new(false),
+        }
+    }
+
+    /// Cancels the work of [`Timer::attempt`], at most once. Runs in the signal handler.
+    pub fn cancel(&self) {
+        if !self.has_cancelled.swap(true, Ordering::SeqCst) {
+            // SAFETY: sets the two flags that PostgreSQL's own handler of a cancel request sets.
+            unsafe {
+                (&raw mut pg_sys::QueryCancelPending).write_volatile(1);
+                (&raw mut pg_sys::InterruptPending).write_volatile(1);
+            }
+        }
+    }
+
+    /// As [`subtransaction::attempt`], but also returns the error of [`Timer::cancel`]. The handler runs at the time `first`,
+    /// and then every `interval` milliseconds unless that is 0.
+    pub fn attempt<T>(
+        &self,
+        first: pg_sys::TimestampTz,
+        interval: c_int,
+        work: impl FnOnce() -> T,
+    ) -> Result<T, CaughtError> {
+        self.has_cancelled.store(false, Ordering::SeqCst);
+        let running = Cell::new(None);
+        let stop = || running.take().map(|id| self.stop(id));
+        let result = subtransaction::run(true, || {
+            running.set(Some(self.start(first, interval)));
+            let result = work();
+            stop();
+            result
+        });
+        // After an ERROR the timer has outlasted the rollback, which accepts no cancel request.
+        stop();
+        result.map_err(|error| match subtransaction::sql_error_code(&error) {
+            PgSqlErrorCode::ERRCODE_QUERY_CANCELED
+                if !self.has_cancelled.load(Ordering::SeqCst) =>
+            {
+                error.rethrow()
+            }
+            _ => error,
+        })
+    }
+
+    fn start(&self, first: pg_sys::TimestampTz, interval: c_int) -> c_int {
+        // SAFETY: the backend has initialized its timers, and the closures own nothing.
+        unsafe {
+            let register = || RegisterTimeout(ANY_FREE_TIMER, self.handler);
+            let id = *self.id.get_or_init(|| pg_guard_ffi_boundary(register));
+            pg_guard_ffi_boundary(|| enable_timeout_every(id, first, interval));
+            id
+        }
+    }
+
+    fn stop(&self, id: c_int) {
+        // SAFETY: the timer is registered. If it fired after the work's last check, its request is withdrawn.
+        unsafe {
+            disable_timeout(id, false);
+            if self.has_cancelled.load(Ordering::SeqCst) {
+                (&raw mut pg_sys::QueryCancelPending).write_volatile(0);
+            }
+        }
+    }
+}
