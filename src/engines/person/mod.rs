@@ -1,11 +1,12 @@
-//! A person's data: one map says where it lies, one call exports it, and one redactor removes it from texts.
+//! Exports a person's rows, and erases their values from the audit logs when the person is deleted.
 //!
-//! An entry of the map is a trigger on its table that does nothing. Its argument stores the entry, so the entry is
-//! dumped, renamed and dropped with the table. In a module's tables, each foreign key to a person is an entry by itself.
-//! So is each foreign key to a declared table of people. Deleting a person erases the copies in erasable recordings.
+//! Both use the personal data `map`, which lists the columns that link rows to people. Foreign keys to a declared table of
+//! people, and those of a module's tables, are mapped automatically. A declaration is stored in the argument of a trigger that
+//! does nothing, so it is dumped, renamed and dropped with its table.
 //!
-//! The `map` lists the columns that lead to a person. `export` follows them through the tables, and `erasure` through the
-//! logs. `verification` searches both for the rest. `questions` asks in `status()` about what the map cannot know.
+//! `export` follows the map through the tables, and `erasure` follows it through the logs. `verification` searches both for what
+//! remains of one person, and `leftovers` finds entries that erasures have missed. `questions` makes `status()` ask about
+//! ambiguous columns. This file also defines `redact`, which removes a person's names from a string.
 
 pub mod compat;
 pub mod erasure;

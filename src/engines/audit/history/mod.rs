@@ -3,7 +3,7 @@
 mod column_trail;
 pub(super) mod erase;
 mod feed;
-mod former_logs;
+pub(super) mod former_logs;
 mod instant;
 pub(super) mod order;
 #[cfg(test)]

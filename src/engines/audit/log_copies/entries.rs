@@ -13,10 +13,14 @@ use crate::engines::audit::reading::image::{self, Image};
 use crate::engines::audit::source::Source;
 use crate::pg::catalog;
 use crate::pg::context::preferring_indexes;
+use crate::pg::limited::Growth;
 use crate::pg::owner_rights::as_owner;
 use crate::pg::rows::record::Record;
 use crate::pg::statement::each_row;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
+
+/// The memory that a search needs for one entry, apart from its values.
+pub const BYTES_PER_ENTRY: usize = 1024;
 
 /// The value of a column as `->>` returns it. The outer `None` means that the value is unknown.
 pub type LoggedValue = Option<Option<String>>;
@@ -43,10 +47,46 @@ impl LastValues {
     }
 }
 
+/// A key column of a table, limited to the logged values that refer to one parent.
+pub struct KeyColumn {
+    pub column: DatedColumn,
+    /// Before this time, the same column referred to another parent.
+    pub since: i64,
+    /// Another column has had the same name, and referred to another parent.
+    is_name_ambiguous: bool,
+}
+
+impl KeyColumn {
+    /// `others` are the table's keys to other parents, each dated by its end.
+    pub fn new(column: DatedColumn, others: &[DatedColumn], logs: &[LoggedTable]) -> KeyColumn {
+        let mut since = i64::MIN;
+        let mut is_name_ambiguous = false;
+        for other in others {
+            let Some(history) = logs.first().map(|logged| &logged.timeline().columns) else {
+                break;
+            };
+            let [from, to] = [column.at, other.at].map(|at| history.version(at));
+            if history.name(column.name.clone(), from, to).as_ref() != Some(&other.name) {
+                is_name_ambiguous |= history
+                    .all_names(&other.name, other.at)
+                    .contains(&column.name);
+            } else if other.at < column.at {
+                since = since.max(other.at);
+            }
+        }
+        KeyColumn {
+            column,
+            since,
+            is_name_ambiguous,
+        }
+    }
+}
+
 impl Entry {
     /// Returns a column's value before and after the change.
-    pub fn values(&self, logged: &LoggedTable, column: &DatedColumn) -> [LoggedValue; 2] {
-        if self.moment > Some(column.at) {
+    pub fn values(&self, logged: &LoggedTable, key: &KeyColumn) -> [LoggedValue; 2] {
+        let column = &key.column;
+        if !(key.since..=column.at).contains(&self.moment.unwrap_or(i64::MIN)) {
             return [None, None];
         }
         let columns = &logged.timeline().columns;
@@ -54,7 +94,8 @@ impl Entry {
         let name = columns.name(column.name.clone(), columns.version(column.at), version);
         [&self.old, &self.new].map(|image| {
             // The same name counts too, because a migration may have given it to a copy of the column.
-            let names = name.iter().chain([&column.name]);
+            let same_name = (!key.is_name_ambiguous).then_some(&column.name);
+            let names = name.iter().chain(same_name);
             let values = names
                 .filter_map(|name| image.as_ref()?.get(name))
                 .map(|json| text(json));
@@ -80,8 +121,11 @@ pub fn read(logged: &LoggedTable, keys: &[String]) -> HashMap<String, Vec<Entry>
         "{select} WHERE {has_key} AND {is_own}
          UNION ALL {select} WHERE {had_key} AND CASE WHEN {has_key} THEN false ELSE {is_own} END"
     );
+    let mut growth = Growth::default();
     let add = |row: &Record| {
         let entry = Entry::read(layout, row, image::parse);
+        let values = entry.old.iter().chain(&entry.new).flat_map(Image::values);
+        growth.add(BYTES_PER_ENTRY + values.map(|value| 128 + value.len()).sum::<usize>());
         let Some(key) = entry.key.clone() else {
             return;
         };
@@ -112,9 +156,10 @@ pub fn read(logged: &LoggedTable, keys: &[String]) -> HashMap<String, Vec<Entry>
 pub fn live_rows(
     table: &Table,
     keys: &[String],
-    columns: &[DatedColumn],
+    columns: &[KeyColumn],
 ) -> HashMap<String, Vec<LoggedValue>> {
-    let present = columns.iter().filter(|column| column.at == NOW);
+    let columns = columns.iter().map(|key| &key.column);
+    let present = columns.clone().filter(|column| column.at == NOW);
     let mut rows = HashMap::new();
     for (key, row) in live::rows(
         table,
@@ -122,7 +167,7 @@ pub fn live_rows(
         present.map(|column| column.name.clone()).collect(),
     ) {
         let values = columns
-            .iter()
+            .clone()
             .map(|column| row.get(&column.name).filter(|_| column.at == NOW));
         rows.insert(key, values.map(|json| Some(text(json?))).collect());
     }

@@ -50,6 +50,24 @@ pub struct EntryNames {
     names: Vec<(Identity, i64)>,
 }
 
+impl EntryNames {
+    pub(super) fn new(mapping: Mapping, timeline: &Timeline) -> EntryNames {
+        let aliases = timeline.aliases.iter();
+        let names = aliases
+            .map(|alias| (alias.identity.clone(), alias.until))
+            .collect();
+        EntryNames { mapping, names }
+    }
+}
+
+impl Timeline {
+    /// Returns the time at which the table's recording last started, if the log has a note on that.
+    pub fn last_start(&self) -> Option<i64> {
+        let start = self.breaks.iter().find(|one| one.kind == ChangeKind::Start);
+        start.map(|start| start.at)
+    }
+}
+
 #[derive(Clone)]
 enum KnownBy {
     Recording(Rc<Reader>),
@@ -102,13 +120,7 @@ impl LoggedTable {
     }
 
     pub fn names(&self) -> EntryNames {
-        let aliases = self.timeline().aliases.iter();
-        EntryNames {
-            mapping: self.layout.mappings[0].clone(),
-            names: aliases
-                .map(|alias| (alias.identity.clone(), alias.until))
-                .collect(),
-        }
+        EntryNames::new(self.layout.mappings[0].clone(), self.timeline())
     }
 
     /// Finds the entries that had these names at a time. Returns `None` if the table is no longer a log.
@@ -167,8 +179,7 @@ impl LoggedTable {
     /// Checks whether one recording has had the column of this present name ever since a time.
     pub fn has_recorded(&self, column: &str, since: i64) -> bool {
         let timeline = self.timeline();
-        let mut later = timeline.breaks.iter().filter(|one| one.at > since);
-        timeline.columns.existed(column, since) && later.all(|one| one.kind != ChangeKind::Start)
+        timeline.columns.existed(column, since) && timeline.last_start() <= Some(since)
     }
 
     /// Returns the latest names of the primary key's columns.

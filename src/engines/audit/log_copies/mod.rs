@@ -3,6 +3,7 @@
 //! This file describes a recording. [`logged_table`] describes the entries of one table in one log, also after the table or
 //! its recording is gone. [`search`] finds their keys by values, and [`entries`] reads and erases them by keys.
 //! [`live`] looks keys up in their table, [`earlier`] follows rows to their former keys, and [`gone`] scans a log for deleted rows.
+//! [`stopped`] finds the logs of a table that is no longer audited.
 
 pub mod earlier;
 pub mod entries;
@@ -10,6 +11,7 @@ pub mod gone;
 pub mod live;
 pub mod logged_table;
 pub mod search;
+pub mod stopped;
 
 pub use super::log::removal::postponed;
 pub use super::reading::entry::Entry;

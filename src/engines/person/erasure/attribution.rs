@@ -2,9 +2,13 @@
 //! who still exists. A child follows its parent of that time.
 
 use super::discovery::Discovery;
+use super::found;
 use super::logged_rows::LoggedRows;
+use super::notes::ErasureNote;
 use super::row_history::{RowHistory, RowVersion, history_at};
+use super::unique_values::{self, ValuePeriod};
 use crate::attachment::argument;
+use crate::engines::audit::log_copies::logged_table::NOW;
 use crate::engines::person::map::case::Takes;
 use crate::engines::person::map::foreign_keys::{ColumnRef, ForeignKeys};
 use crate::engines::person::map::link::Link;
@@ -39,6 +43,10 @@ pub struct Attribution<'a> {
     existing: RefCell<HashMap<String, bool>>,
     /// For each link to owned rows, the values to which another person's row refers too.
     shared: Vec<OnceCell<HashSet<Value>>>,
+    /// For each link, the parent rows that have had its values.
+    periods: Vec<OnceCell<HashMap<Value, Vec<ValuePeriod>>>>,
+    /// The time at which each value of a link was noted, if the erasure runs later than the deletion.
+    noted_at: HashMap<(usize, &'a Value), i64>,
 }
 
 impl<'a> Attribution<'a> {
@@ -46,13 +54,32 @@ impl<'a> Attribution<'a> {
         discovery: &'a Discovery<'a>,
         values: &'a Values,
         people: &'a ColumnRef,
+        notes: &[&'a ErasureNote],
     ) -> Attribution<'a> {
+        let mut noted_at = HashMap::new();
+        for (link_index, link) in discovery.links.iter().enumerate() {
+            let Some(origin) = notes.first().and_then(|_| found::origin(link)) else {
+                continue;
+            };
+            for note in notes {
+                let at = note
+                    .stamp
+                    .as_ref()
+                    .map_or(note.searched_at, |stamp| stamp.at);
+                for value in note.parents.0.get(&origin).into_iter().flatten() {
+                    let latest = noted_at.entry((link_index, value)).or_insert(at);
+                    *latest = at.max(*latest);
+                }
+            }
+        }
         Attribution {
             discovery,
             values,
             people,
             existing: RefCell::default(),
             shared: values.iter().map(|_| OnceCell::new()).collect(),
+            periods: values.iter().map(|_| OnceCell::new()).collect(),
+            noted_at,
         }
     }
 
@@ -83,13 +110,16 @@ impl<'a> Attribution<'a> {
         let replaced = |version: &RowVersion| {
             let former = self
                 .links_of(rows)
-                .filter(|(_, one)| one.ended.is_some() && version.moment <= one.until());
+                .filter(|(_, one)| one.ended.is_some() && rows.applies(one, version.moment));
             former
                 .map(|(other, _)| self.holder_of(other, rows, version))
                 .max()
         };
         let is_taken = |version: &&RowVersion| match self.holder_of(link_index, rows, version) {
-            Holder::Nobody => replaced(version) != Some(Holder::Other),
+            Holder::Nobody => match replaced(version) {
+                Some(holder) => holder != Holder::Other,
+                None => rows.applies(link, version.moment),
+            },
             holder => holder == Holder::Person,
         };
         history
@@ -162,7 +192,7 @@ impl<'a> Attribution<'a> {
                 true if link.is_owned() => self
                     .is_shared(link_index, &value)
                     .then_some(ParentState::Known(Holder::Other)),
-                true => self.parent_at(link, &value, moment),
+                true => self.parent_at(link_index, &value, moment),
             };
             match state.unwrap_or(ParentState::Known(Holder::Person)) {
                 ParentState::Known(known) => holder = holder.max(known),
@@ -199,23 +229,59 @@ impl<'a> Attribution<'a> {
     }
 
     /// Returns `None` if the logs say nothing of the parent at that time. It then counts as its last person's.
-    fn parent_at(&self, link: &Link, value: &Value, moment: i64) -> Option<ParentState> {
+    fn parent_at(&self, link_index: usize, value: &Value, moment: i64) -> Option<ParentState> {
+        let link = &self.discovery.links[link_index];
         link.parent.as_ref()?;
-        let rows = self.discovery.rows_above(link, self.people.table)?;
+        let mut unlogged = self.discovery.unlogged.values();
+        let rows = self
+            .discovery
+            .rows_above(link, self.people.table)
+            .or_else(|| unlogged.find(|rows| link.is_child_of(&rows.table)))?;
         // The last entries of a dropped table are still its last state. Those of a stopped recording are not.
         let is_dropped = rows.table.oid == pgrx::pg_sys::InvalidOid;
-        rows.logs
+        let is_logged = rows
+            .logs
             .iter()
-            .find(|logged| is_dropped || moment <= logged.until)?;
-        let histories = rows.histories(&key_of(rows, link, value)?);
-        let history = history_at(&histories, moment)?;
+            .any(|logged| is_dropped || moment <= logged.until);
+        if is_logged && let Some(key) = key_of(rows, link, value) {
+            return self.state_at(rows, history_at(&rows.histories(&key), moment)?, moment);
+        }
+        let noted_at = self.noted_at.get(&(link_index, value)).copied();
+        if !is_logged && noted_at.is_none_or(|at| moment <= at) {
+            return None;
+        }
+        let periods = self.periods[link_index].get_or_init(|| {
+            let spellings = &self.discovery.found[link_index].spellings;
+            let values: Vec<_> = self.values[link_index].union(spellings).cloned().collect();
+            unique_values::periods(rows, link, &unique_values::keys_with(rows, link, &values))
+        });
+        let period = unique_values::period_at(periods.get(value)?, moment, noted_at)?;
+        if !is_logged && period.end != NOW {
+            return None;
+        }
+        self.state_at(
+            rows,
+            &rows.histories(&period.key)[period.history_index],
+            moment,
+        )
+    }
+
+    fn state_at(
+        &self,
+        rows: &LoggedRows,
+        history: &RowHistory,
+        moment: i64,
+    ) -> Option<ParentState> {
         let last_end = self.links_of(rows).map(|(_, link)| link.until()).max()?;
+        let mut links: Vec<_> = self.links_of(rows).collect();
+        links.retain(|(_, link)| rows.applies(link, moment.min(last_end)));
+        // The row's foreign key led to another table of people then.
+        if links.is_empty() {
+            return Some(ParentState::Known(Holder::Other));
+        }
         let mut leading = Vec::new();
         let mut others = Vec::new();
-        for (link_index, link) in self
-            .links_of(rows)
-            .filter(|(_, link)| link.until() >= moment.min(last_end))
-        {
+        for (link_index, link) in links {
             let indexes = rows.column_indexes(&link.columns());
             let then = history.values_at(&indexes, moment).into_iter();
             match history

@@ -89,6 +89,8 @@ pub struct Discovery<'a> {
     pub reason: Reason,
     /// The tables of the links that have entries.
     pub tables: HashMap<Name, LoggedRows>,
+    /// The other tables, of which only the live rows are known.
+    pub unlogged: HashMap<Name, LoggedRows>,
     /// For each link, its rows.
     pub found: Vec<LinkRows>,
 }
@@ -106,11 +108,14 @@ impl<'a> Discovery<'a> {
                 .entry(table.name.clone())
                 .or_insert_with(|| LoggedRows::new(table, recorded(table), links));
         }
-        tables.retain(|_, rows| !rows.logs.is_empty());
+        let (unlogged, tables) = tables
+            .into_iter()
+            .partition(|(_, rows)| rows.logs.is_empty());
         Discovery {
             links,
             reason,
             tables,
+            unlogged,
             found: vec![LinkRows::default(); links.len()],
         }
     }
@@ -170,7 +175,7 @@ impl<'a> Discovery<'a> {
         let takes = self.reason.since().map_or(link.takes(), |_| Takes::Deleted);
         let counts_live = matches!(self.reason, Reason::Request | Reason::Verification);
         let live = if link.ended.is_none() && (takes != Takes::Deleted || counts_live) {
-            live_keys(visit, rows)
+            live_keys(link, &visit.values, rows)
         } else {
             BTreeSet::new()
         };
@@ -235,7 +240,7 @@ impl<'a> Discovery<'a> {
 }
 
 /// The entry of an UPDATE may lack the column, so the table says which live rows lead to the person.
-fn live_keys(Visit { link, values, .. }: &Visit, rows: &LoggedRows) -> BTreeSet<String> {
+pub fn live_keys(link: &Link, values: &[Value], rows: &LoggedRows) -> BTreeSet<String> {
     let condition = search::condition(link, values, &Person::default());
     let sql = format!(
         "SELECT {} FROM {} t WHERE {condition}",
@@ -243,9 +248,10 @@ fn live_keys(Visit { link, values, .. }: &Visit, rows: &LoggedRows) -> BTreeSet<
         link.table.name
     );
     let keys = as_owner(link.table.owner, || catalog::values::<String>(&sql, &[]));
-    keys.iter()
-        .flat_map(|key| rows.logs[0].spellings(key))
-        .collect()
+    match rows.logs.first() {
+        Some(logged) => keys.iter().flat_map(|key| logged.spellings(key)).collect(),
+        None => keys.into_iter().collect(),
+    }
 }
 
 /// Evaluates a condition over the last values of a row.

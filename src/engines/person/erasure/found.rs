@@ -79,7 +79,7 @@ impl FoundKeys {
     }
 }
 
-fn origin(link: &Link) -> Option<(Oid, KeyOrigin)> {
+pub fn origin(link: &Link) -> Option<(Oid, KeyOrigin)> {
     let parent = link.parent.as_ref()?;
     let key = Table::of(parent.table)?.primary_key();
     let index = |column| key.iter().position(|name| name == column);

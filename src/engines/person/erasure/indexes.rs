@@ -1,7 +1,7 @@
 //! Finds the indexes that would spare an erasure the scan of a large log.
 
 use super::job;
-use super::logged_rows::LoggedRows;
+use super::logged_rows::{self, LoggedRows};
 use crate::engines::audit::log_copies::Recorded;
 use crate::engines::person::map::defaults;
 use crate::pg::catalog;
@@ -21,6 +21,15 @@ pub fn missing_indexes() -> BTreeMap<String, BTreeSet<String>> {
     for people in defaults::all_people() {
         let links = job::links(people);
         for link in &links {
+            // An erasure also searches for the other rows that have had a referenced unique value.
+            let children = links
+                .iter()
+                .filter(|child| child.is_child_of(&link.table) && !child.is_owned());
+            let mut columns: Vec<_> = children
+                .filter_map(|child| logged_rows::referenced(child).into_iter().next())
+                .collect();
+            columns.retain(|column| !link.table.primary_key().contains(&column.name));
+            columns.push(link.columns().remove(0));
             let recorded = Recorded::erasable(link.table.oid).map(|one| one.searchable());
             for logged in LoggedRows::new(&link.table, recorded.unwrap_or_default(), &links).logs {
                 let log = logged.log();
@@ -28,7 +37,7 @@ pub fn missing_indexes() -> BTreeMap<String, BTreeSet<String>> {
                     missing
                         .entry(log.name.to_string())
                         .or_default()
-                        .extend(logged.missing_indexes(&link.columns()[0]));
+                        .extend(columns.iter().flat_map(|one| logged.missing_indexes(one)));
                 }
             }
         }

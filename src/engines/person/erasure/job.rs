@@ -5,6 +5,7 @@ use super::attribution::{Attribution, Holder};
 use super::discovery::{Discovery, Reason};
 use super::found::{FoundKeys, KeyOrigin};
 use super::logged_rows::LoggedRows;
+use super::notes::ErasureNote;
 use super::row_history::{RowStatus, RowVersion};
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::logged_table::LoggedTable;
@@ -39,13 +40,13 @@ pub fn follows(link: &Link, people: Option<Oid>) -> bool {
 
 /// Returns the links that lead to a recorded table, and of which an erasure takes rows.
 pub fn links(people: Option<Oid>) -> Vec<Link> {
-    let remembered = former::of_people(people);
+    let remembered = former::read();
     if remembered.is_empty() && !Recorded::any_is_erasable() {
         return Vec::new();
     }
-    let mut links = map::links();
-    links.retain(|link| follows(link, people));
-    former::add_to(&mut links, remembered);
+    let mut links = former::merge(map::links(), &remembered, people, |link| {
+        follows(link, people)
+    });
     links.retain(|link| link.takes() != Takes::Nothing);
     let has_entries =
         |link: &&Link| link.ended.is_some() || Recorded::erasable(link.table.oid).is_some();
@@ -139,6 +140,8 @@ pub struct Job<'a> {
     discovery: Discovery<'a>,
     /// The key of the table of people.
     people: ColumnRef,
+    /// The notes of the people, if the job repeats or resumes their erasure.
+    pub notes: &'a [&'a ErasureNote],
     /// For each table, the numbers of entries that lost their values and that keep them.
     pub counts: BTreeMap<String, (i64, i64)>,
 }
@@ -148,6 +151,7 @@ impl<'a> Job<'a> {
         Job {
             discovery: Discovery::new(links, reason, |table| erasable_logs(table, reason)),
             people,
+            notes: &[],
             counts: BTreeMap::new(),
         }
     }
@@ -183,7 +187,7 @@ impl<'a> Job<'a> {
         let mut values = search::start(links, person);
         known.pass_to(links, &mut values);
         self.discovery.descend(&mut values);
-        let attribution = Attribution::new(&self.discovery, &values, &self.people);
+        let attribution = Attribution::new(&self.discovery, &values, &self.people, self.notes);
         let reason = self.discovery.reason;
         // The entries of a parent say whose its children were, so nothing is erased before all are chosen.
         let mut chosen = HashMap::<_, ChosenEntries>::new();

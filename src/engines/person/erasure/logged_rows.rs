@@ -3,11 +3,12 @@
 
 use super::row_history::{RowHistory, RowStatus, RowVersion};
 use crate::attachment::table::Table;
-use crate::engines::audit::log_copies::entries::{self, LoggedValue};
+use crate::engines::audit::log_copies::entries::{self, BYTES_PER_ENTRY, KeyColumn, LoggedValue};
 use crate::engines::audit::log_copies::logged_table::{DatedColumn, LoggedTable, NOW};
 use crate::engines::audit::log_copies::{Entry, earlier};
 use crate::engines::person::map::link::Link;
 use crate::engines::person::map::search::Value;
+use crate::pg::limited::Growth;
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::rc::Rc;
@@ -20,9 +21,10 @@ pub struct LoggedRows {
     pub table: Table,
     pub logs: Vec<LoggedTable>,
     /// The columns of the table's links, and those to which its children refer.
-    columns: Vec<DatedColumn>,
+    columns: Vec<KeyColumn>,
     needs_last_values: bool,
     histories: RefCell<HashMap<String, Rc<[RowHistory]>>>,
+    growth: RefCell<Growth>,
 }
 
 /// Returns the columns of its parent to which a link refers.
@@ -32,6 +34,10 @@ pub fn referenced(link: &Link) -> Vec<DatedColumn> {
         .iter()
         .flat_map(|parent| parent.referenced.clone());
     names.map(|name| DatedColumn { name, at: NOW }).collect()
+}
+
+fn is_key_of(link: &Link, column: &DatedColumn) -> bool {
+    link.column.name == column.name && link.until() == column.at
 }
 
 impl LoggedRows {
@@ -49,13 +55,15 @@ impl LoggedRows {
             }
         }
         let children = links.iter().filter(|link| link.is_child_of(table));
-        let mut columns = Vec::new();
+        let mut columns = Vec::<KeyColumn>::new();
         for column in own()
             .flat_map(Link::columns)
             .chain(children.flat_map(referenced))
         {
-            if !columns.contains(&column) {
-                columns.push(column);
+            if columns.iter().all(|known| known.column != column) {
+                let link = own().find(|link| is_key_of(link, &column));
+                let others = link.map_or(&[][..], |link| &link.keys_to_others);
+                columns.push(KeyColumn::new(column, others, &logs));
             }
         }
         LoggedRows {
@@ -65,6 +73,7 @@ impl LoggedRows {
             needs_last_values: own()
                 .any(|link| link.entry.condition.is_some() || link.columns().len() > 1),
             histories: RefCell::default(),
+            growth: RefCell::default(),
         }
     }
 
@@ -72,8 +81,23 @@ impl LoggedRows {
     pub fn column_indexes(&self, columns: &[DatedColumn]) -> Vec<usize> {
         columns
             .iter()
-            .filter_map(|column| self.columns.iter().position(|known| known == column))
+            .filter_map(|column| {
+                self.columns
+                    .iter()
+                    .position(|known| known.column == *column)
+            })
             .collect()
+    }
+
+    /// Returns the time before which a link's column referred to another parent.
+    pub fn since(&self, link: &Link) -> i64 {
+        let key = self.columns.iter().find(|key| is_key_of(link, &key.column));
+        key.map_or(i64::MIN, |key| key.since)
+    }
+
+    /// Checks whether a link applies to the entries of a time.
+    pub fn applies(&self, link: &Link, moment: i64) -> bool {
+        (self.since(link)..=link.until()).contains(&moment)
     }
 
     /// Returns the histories of a key, the oldest first.
@@ -100,17 +124,22 @@ impl LoggedRows {
 
     /// Checks whether the row is live, under this key or one that it got later.
     pub fn lives_on(&self, history: &RowHistory) -> bool {
-        let mut status = history.status;
+        self.ends_with(history, |last| last.status == RowStatus::Live)
+    }
+
+    /// Tests the history that the row has under its last key.
+    pub fn ends_with(&self, history: &RowHistory, test: fn(&RowHistory) -> bool) -> bool {
+        let mut result = test(history);
         let mut next = history.departure();
         while let Some((key, entry)) = next.take() {
             for later in self.histories(&key).iter() {
                 if later.former_key.is_some() && later.versions[0].entry.as_ref() == Some(&entry) {
-                    status = later.status;
+                    result = test(later);
                     next = later.departure();
                 }
             }
         }
-        status == RowStatus::Live
+        result
     }
 
     /// Returns each value that some columns have had in these rows, with the keys of the rows that had it.
@@ -140,6 +169,7 @@ impl LoggedRows {
     /// Frees the histories that were read.
     pub fn forget(&self) {
         self.histories.take();
+        self.growth.take();
     }
 
     /// Reads many keys together, so that [`LoggedRows::histories`] needs no query for them.
@@ -151,6 +181,9 @@ impl LoggedRows {
         if missing.is_empty() {
             return;
         }
+        self.growth
+            .borrow_mut()
+            .add(missing.len() * BYTES_PER_ENTRY);
         // This query may scan the table, so it serves all portions.
         let mut live = entries::live_rows(&self.table, &missing, &self.columns);
         for keys in missing.chunks(PORTION) {
@@ -175,6 +208,8 @@ impl LoggedRows {
                     earlier.remove(key).unwrap_or_default(),
                     live.remove(key),
                 );
+                let versions: usize = histories.iter().map(|one| one.versions.len()).sum();
+                self.growth.borrow_mut().add(versions * BYTES_PER_ENTRY);
                 self.histories
                     .borrow_mut()
                     .insert(key.clone(), histories.into());
@@ -331,6 +366,7 @@ impl LoggedRows {
             let is_earlier = entry.exists && self.has_new_key_since(entry.moment.unwrap_or(NOW));
             if !entry.existed {
                 histories.push(std::mem::take(&mut history));
+                history.has_logged_start = true;
                 history.former_key = entry.former_key.clone();
             }
             if self.needs_last_values {
@@ -348,6 +384,7 @@ impl LoggedRows {
                 entry: Some((log, entry.id)),
             });
             if !entry.exists {
+                history.has_logged_end = true;
                 history.status = if entry.former_key.is_some() {
                     history.next_key = entry.key;
                     RowStatus::Moved
@@ -376,7 +413,7 @@ impl LoggedRows {
         histories.retain(|history| !history.versions.is_empty());
         histories
             .iter_mut()
-            .for_each(|history| history.fill(self.columns.len()));
+            .for_each(|history| history.fill(&self.columns));
         histories
     }
 }

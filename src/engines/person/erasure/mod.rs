@@ -1,8 +1,9 @@
 //! Erases a person's rows from the logs.
 //!
 //! The commit of a `deletion` starts a `job`, and so does a `request` by `erase_person` or `maintain()`. A job has three phases:
-//! 1. `discovery` passes the person's ids down the links through the logs, whose entries `logged_rows` groups into rows.
-//! 2. `attribution` decides whose each entry is. Nothing is erased yet, because a parent's entries say whose its children were.
+//! 1. `discovery` finds the person's rows in the logs, from parents to children. `logged_rows` groups the entries by row.
+//! 2. `attribution` decides who owned the row at each entry, and asks `unique_values` about reused email addresses and slugs.
+//!    Nothing is erased yet, because a parent's entries show who owned its children.
 //! 3. The job erases the chosen entries, one table after the other in the order of their names. Only this phase locks rows.
 //!
 //! `notes` then stores the person with the keys that were `found`, for the later searches. `due` deletes soft-deleted accounts.
@@ -18,3 +19,4 @@ pub mod logged_rows;
 pub mod notes;
 pub mod request;
 pub mod row_history;
+pub mod unique_values;

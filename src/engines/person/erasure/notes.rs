@@ -4,7 +4,10 @@ use super::found::{FoundKeys, KeyOrigin};
 use crate::attachment::argument;
 use crate::engines::person::map::as_modules_owner;
 use crate::engines::person::map::search::Value;
+use crate::pg::catalog::lookup::Name;
 use crate::pg::catalog::{self, Required, written};
+use crate::pg::limited::Growth;
+use crate::pg::transaction;
 use pgrx::datum::TimestampWithTimeZone;
 use pgrx::pg_sys::Oid;
 use serde::{Deserialize, Serialize};
@@ -31,6 +34,17 @@ pub struct ErasureNote {
     pub since: TimestampWithTimeZone,
     /// The start of the last search, in microseconds.
     pub searched_at: i64,
+    /// Releases up to 0.7.0 stored none.
+    pub stamp: Option<NoteStamp>,
+}
+
+/// Says where and when a person was last noted.
+#[derive(Serialize, Deserialize)]
+pub struct NoteStamp {
+    /// The name of the table of people, which outlasts a DROP TABLE.
+    pub table: String,
+    /// The clock after the deletion and its cascades, in microseconds.
+    pub at: i64,
 }
 
 /// An element of column `keys`. Its table lies in `tables` as a `regclass`, which survives both a rename and a dump.
@@ -39,6 +53,9 @@ struct StoredKeys {
     origin: KeyOrigin,
     values: BTreeSet<Value>,
     is_shared: bool,
+    /// An element with a stamp has no values.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    stamp: Option<NoteStamp>,
 }
 
 const READ: &str = "
@@ -65,6 +82,10 @@ WITH ended AS (DELETE FROM community_state.erasure
                WHERE people::oid = $1 AND id = ANY ($2) AND erased_at < now() - interval '30 days' RETURNING id)
 UPDATE community_state.erasure SET searched_at = now() WHERE people::oid = $1 AND id = ANY ($2) AND id NOT IN (TABLE ended)";
 
+const MOVE: &str = "
+UPDATE community_state.erasure SET people = $3::regclass WHERE (people, id) = ($1::regclass, $2)
+AND NOT EXISTS (SELECT FROM community_state.erasure WHERE (people, id) = ($3::regclass, $2))";
+
 /// The table is missing before ALTER EXTENSION UPDATE, and in a restored dump of an earlier release.
 pub fn exists() -> bool {
     crate::state::has("erasure")
@@ -77,12 +98,22 @@ pub fn is_due() -> bool {
 /// Notes a person with the keys of their parent rows. An earlier note keeps its keys, and its 30 days begin anew.
 pub fn write(people: Oid, id: &str, parents: FoundKeys, kind: NoteKind) {
     if exists() {
-        let (tables, keys) = stored(parents, false);
+        let (mut tables, mut keys) = stored(parents, false);
+        tables.push(people);
+        keys.push(StoredKeys {
+            origin: KeyOrigin::Outliving,
+            values: BTreeSet::new(),
+            is_shared: false,
+            stamp: Name::of(people).map(|name| NoteStamp {
+                table: name.to_string(),
+                at: transaction::clock(),
+            }),
+        });
         let arguments = [
             people.into(),
             id.into(),
             tables.into(),
-            keys.into(),
+            argument::write(&keys).into(),
             (kind == NoteKind::RowStays).into(),
             (kind == NoteKind::Waiting).into(),
         ];
@@ -94,12 +125,13 @@ pub fn write(people: Oid, id: &str, parents: FoundKeys, kind: NoteKind) {
 pub fn add(people: Oid, ids: Vec<String>, found: FoundKeys) {
     if exists() && !found.0.is_empty() {
         let (tables, keys) = stored(found, ids.len() > 1);
+        let keys = argument::write(&keys);
         let arguments = [people.into(), ids.into(), tables.into(), keys.into()];
         as_modules_owner(|| written::<bool>(ADD, &arguments));
     }
 }
 
-fn stored(found: FoundKeys, is_shared: bool) -> (Vec<Oid>, String) {
+fn stored(found: FoundKeys, is_shared: bool) -> (Vec<Oid>, Vec<StoredKeys>) {
     let split = |((table, origin), values)| {
         (
             table,
@@ -107,11 +139,11 @@ fn stored(found: FoundKeys, is_shared: bool) -> (Vec<Oid>, String) {
                 origin,
                 values,
                 is_shared,
+                stamp: None,
             },
         )
     };
-    let (tables, keys): (Vec<Oid>, Vec<_>) = found.0.into_iter().map(split).unzip();
-    (tables, argument::write(&keys))
+    found.0.into_iter().map(split).unzip()
 }
 
 /// Returns the note of one person, or all notes by table, the earliest first.
@@ -120,11 +152,14 @@ pub fn read(person: Option<(Oid, &str)>) -> Vec<ErasureNote> {
         return Vec::new();
     }
     let (people, id) = person.unzip();
+    let mut growth = Growth::default();
     as_modules_owner(|| {
         catalog::rows(READ, &[people.into(), id.into()], |row| {
             let (mut parents, mut shared) = (FoundKeys::default(), FoundKeys::default());
-            let keys: Vec<StoredKeys> =
-                serde_json::from_str(&row.required::<String>(6)?).unwrap_or_default();
+            let text = row.required::<String>(6)?;
+            growth.add(20 * text.len());
+            let mut keys: Vec<StoredKeys> = serde_json::from_str(&text).unwrap_or_default();
+            let stamp = keys.iter_mut().rev().find_map(|keys| keys.stamp.take());
             // A table that was dropped before the erasure is NULL.
             let tables = row.required::<Vec<Option<Oid>>>(5)?;
             for (table, keys) in tables.into_iter().map(Option::unwrap_or_default).zip(keys) {
@@ -144,6 +179,7 @@ pub fn read(person: Option<(Oid, &str)>) -> Vec<ErasureNote> {
                 erased_at: row.required(7)?,
                 parents,
                 shared,
+                stamp,
             })
         })
     })
@@ -152,6 +188,12 @@ pub fn read(person: Option<(Oid, &str)>) -> Vec<ErasureNote> {
 /// Records a finished search, which ends the notes that are older than 30 days.
 pub fn finish(people: Oid, ids: Vec<String>) {
     as_modules_owner(|| written::<bool>(SEARCHED, &[people.into(), ids.into()]));
+}
+
+/// Moves a note to another table of people, unless that has a note with the same id.
+pub fn move_to(note: &ErasureNote, people: Oid) {
+    let arguments = [note.people.into(), note.id.as_str().into(), people.into()];
+    as_modules_owner(|| written::<bool>(MOVE, &arguments));
 }
 
 pub fn forget(people: Oid, ids: Vec<String>) {

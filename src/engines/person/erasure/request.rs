@@ -4,8 +4,8 @@ use super::discovery::Reason;
 use super::found::FoundKeys;
 use super::job::{self, Job};
 use super::notes::{self, ErasureNote, NoteKind};
-use crate::attachment::store;
 use crate::attachment::table::Table;
+use crate::attachment::{remembered, store};
 use crate::engines::audit::log_copies::logged_table::LoggedTable;
 use crate::engines::person::export;
 use crate::engines::person::map::defaults;
@@ -13,7 +13,8 @@ use crate::engines::person::map::foreign_keys::ColumnRef;
 use crate::engines::person::map::search::{self, Person};
 use crate::engines::person::spec::People;
 use crate::error::{self, person as errors};
-use crate::pg::catalog;
+use crate::pg::catalog::lookup::Name;
+use crate::pg::{catalog, transaction};
 use pgrx::pg_sys::Oid;
 
 /// Returns each table with the numbers of entries that lost their values and that keep them.
@@ -52,11 +53,50 @@ pub fn erase_person(people: Oid, id: &str) -> Vec<(String, i64, i64)> {
 
 /// Searches for all noted people, those of one table together. The first searches after a hold run apart from the others.
 pub fn search_again() {
-    let all = notes::read(None);
+    let mut all = notes::read(None);
+    let orphans: Vec<_> = all
+        .iter()
+        .filter(|note| key_of(note.people).is_none())
+        .collect();
+    if !orphans.is_empty() {
+        orphans.into_iter().for_each(follow_table_name);
+        all = notes::read(None);
+    }
     all.chunk_by(|one, other| {
         one.people == other.people && one.since.is_finite() == other.since.is_finite()
     })
     .for_each(search_table);
+}
+
+/// Returns the key of a declared table of people, or of the accounts.
+fn key_of(people: Oid) -> Option<ColumnRef> {
+    let is_accounts = catalog::find("auth", "users") == Some(people);
+    defaults::key_of(people).or_else(|| is_accounts.then(|| ColumnRef::new(people, "id")))
+}
+
+/// Keeps, moves or deletes a note whose table is no longer a table of people.
+fn follow_table_name(note: &ErasureNote) {
+    const THIRTY_DAYS: i64 = 30 * 86_400 * 1_000_000;
+    let noted_name = note
+        .stamp
+        .as_ref()
+        .and_then(|stamp| Name::parse(&stamp.table));
+    for name in Name::of(note.people).into_iter().chain(noted_name) {
+        let table = name.find_table();
+        if let Some(successor) = table.filter(|table| store::has::<People>(*table)) {
+            // A live row with this id in the new table may be another person.
+            if !note.row_stays {
+                notes::move_to(note, successor);
+            }
+            break;
+        }
+        // `status()` reports `rule_lost`, or will do so if the table is created again.
+        let is_recent = note.erased_at.into_inner() > transaction::start() - THIRTY_DAYS;
+        if (table.is_some() || is_recent) && !remembered::definitions::<People>(&name).is_empty() {
+            return;
+        }
+    }
+    notes::forget(note.people, vec![note.id.clone()]);
 }
 
 fn search_table(noted: &[ErasureNote]) {
@@ -64,12 +104,10 @@ fn search_table(noted: &[ErasureNote]) {
         noted[0].people,
         noted.iter().map(|note| note.id.clone()).collect::<Vec<_>>(),
     );
-    let (key, declared) = match store::read(people) {
-        Some(People { key }) => (key, Some(people)),
-        None if catalog::find("auth", "users") == Some(people) => ("id".to_owned(), None),
-        None => return notes::forget(people, ids),
+    let Some(key) = key_of(people) else {
+        return;
     };
-    let key = ColumnRef::new(people, &key);
+    let declared = store::has::<People>(people).then_some(people);
     let present = search::present(&key, ids);
     let (returned, noted): (Vec<_>, Vec<_>) = noted
         .iter()
@@ -86,6 +124,7 @@ fn search_table(noted: &[ErasureNote]) {
     };
     let links = job::links(declared);
     let mut job = Job::new(&links, key, reason);
+    job.notes = &noted;
     if job.log_that(LoggedTable::is_held).is_some() {
         return;
     }

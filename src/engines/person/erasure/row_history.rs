@@ -1,6 +1,6 @@
 //! The versions of one row, with the values that each had in the columns of the map.
 
-use crate::engines::audit::log_copies::entries::{LastValues, LoggedValue};
+use crate::engines::audit::log_copies::entries::{KeyColumn, LastValues, LoggedValue};
 use crate::engines::audit::log_copies::logged_table::NOW;
 use crate::engines::person::map::search::Value;
 
@@ -61,6 +61,10 @@ pub enum RowStatus {
 pub struct RowHistory {
     pub versions: Vec<RowVersion>,
     pub status: RowStatus,
+    /// The first entry inserted the row, or gave it this key.
+    pub has_logged_start: bool,
+    /// The last entry deleted the row, or gave it another key.
+    pub has_logged_end: bool,
     /// The key that the row had before the first entry changed it.
     pub(super) former_key: Option<String>,
     /// The key that the last entry gave to a moved row.
@@ -73,6 +77,11 @@ impl RowHistory {
     /// Returns the next key of a moved row, and the entry that gave it.
     pub(super) fn departure(&self) -> Option<(String, (usize, String))> {
         Some((self.next_key.clone()?, self.versions.last()?.entry.clone()?))
+    }
+
+    /// Checks whether one of the entries changed the row's key. Such an entry is part of two histories.
+    pub fn changes_key(&self) -> bool {
+        self.former_key.is_some() || self.next_key.is_some()
     }
 
     /// Returns the time of the last version.
@@ -105,7 +114,7 @@ impl RowHistory {
     }
 
     /// Takes each value that an entry lacks from the entries before it, or else from those after it.
-    pub(super) fn fill(&mut self, columns: usize) {
+    pub(super) fn fill(&mut self, columns: &[KeyColumn]) {
         fn spread<'a>(values: impl Iterator<Item = &'a mut LoggedValue>) {
             values.fold(None, |known, value| {
                 *value = value.take().or(known);
@@ -114,7 +123,12 @@ impl RowHistory {
         }
         // An erased entry may have changed any column.
         for run in self.versions.split_mut(|version| version.is_erased) {
-            for index in 0..columns {
+            for (index, column) in columns.iter().enumerate() {
+                let older = run
+                    .iter()
+                    .take_while(|one| one.moment < column.since)
+                    .count();
+                let run = &mut run[older..];
                 spread(
                     run.iter_mut()
                         .flat_map(|version| &mut version.columns[index]),

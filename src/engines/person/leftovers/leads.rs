@@ -9,7 +9,7 @@ use crate::engines::person::erasure::attribution::key_of;
 use crate::engines::person::erasure::discovery::{self, Discovery, Reason};
 use crate::engines::person::erasure::logged_rows::{self, LoggedRows};
 use crate::engines::person::erasure::row_history::{RowHistory, RowVersion, history_at};
-use crate::engines::person::erasure::{job, notes};
+use crate::engines::person::erasure::{job, notes, unique_values};
 use crate::engines::person::map::defaults;
 use crate::engines::person::map::foreign_keys::{ColumnRef, ForeignKeys};
 use crate::engines::person::map::link::Link;
@@ -18,6 +18,7 @@ use crate::engines::person::spec::Id;
 use crate::pg::catalog;
 use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
 use crate::pg::owner_rights::as_owner;
+use pgrx::pg_sys::Oid;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 /// The place to which a link leads. Of several, the greatest counts.
@@ -35,6 +36,12 @@ pub enum Lead {
     Pending,
 }
 
+impl Lead {
+    fn is_leftover(self) -> bool {
+        matches!(self, Lead::Untold | Lead::Unknown | Lead::Departed)
+    }
+}
+
 /// The index of a link, and a row's value in it.
 type Reference = (usize, Value);
 
@@ -45,6 +52,8 @@ pub struct Trails<'a> {
     pub people: Vec<ColumnRef>,
     /// The time of the last search for each value of a noted person.
     searched: FxHashMap<Reference, i64>,
+    /// The time at which the recording of a table of people last ended.
+    stopped: FxHashMap<Oid, i64>,
 }
 
 pub fn with_trails<T>(work: impl FnOnce(&Trails) -> T) -> T {
@@ -64,11 +73,19 @@ pub fn with_trails<T>(work: impl FnOnce(&Trails) -> T) -> T {
                 table.and_then(defaults::key_of).unwrap_or(accounts.clone()),
             );
         }
+        let own_rows = links
+            .iter()
+            .zip(&people)
+            .filter(|(link, key)| link.column == **key);
+        let stopped = own_rows
+            .filter_map(|(link, key)| Some((key.table, link.ended.as_ref()?.at)))
+            .collect();
         resume_links(&mut links);
         work(&Trails {
             discovery: Discovery::new(&links, Reason::Verification, logs_of),
             searched: searched_values(&links, &people),
             people,
+            stopped,
         })
     })
 }
@@ -152,6 +169,36 @@ impl Trails<'_> {
     fn rows_above(&self, index: usize) -> Option<&LoggedRows> {
         self.discovery
             .rows_above(&self.discovery.links[index], self.people[index].table)
+    }
+
+    /// Judges an id that an entry of a time has in a link, and that no person has now.
+    fn missing_person(&self, index: usize, id: &String, moment: i64) -> Lead {
+        let people = &self.people[index];
+        let interrupted = self.rows_above(index).filter(|rows| {
+            let starts = rows
+                .logs
+                .iter()
+                .filter_map(|one| one.timeline().last_start());
+            starts
+                .chain(self.stopped.get(&people.table).copied())
+                .any(|at| at > moment)
+        });
+        let Some(rows) = interrupted else {
+            return if is_id(people, id) {
+                Lead::Departed
+            } else {
+                Lead::Nobody
+            };
+        };
+        // People may have got other ids, even of another type, while their table was not audited.
+        let was_id = self.discovery.links[index].action.is_some()
+            || Id::Integer.accepts(id)
+            || Id::Uuid.accepts(id);
+        match history_at(&rows.histories(id), moment) {
+            Some(history) if rows.ends_with(history, |last| last.has_logged_end) => Lead::Departed,
+            None if !was_id && !is_id(people, id) => Lead::Nobody,
+            _ => Lead::Unknown,
+        }
     }
 
     /// Reads some rows, and level by level the people and parents that they have named.
@@ -254,7 +301,7 @@ impl GoneParents<'_> {
     ) -> Vec<(&'h RowVersion, Lead)> {
         let mut leads = Vec::new();
         for (index, link) in self.trails.links_of(rows) {
-            let lead = match self.last_value(rows, history, link) {
+            let lead = match self.last_value(rows, history, link, NOW) {
                 Ok(value) => self.follow(vec![(index, value)], history.end(), Basis::Last),
                 Err(lead) => lead,
             };
@@ -265,7 +312,7 @@ impl GoneParents<'_> {
             .map(|(lead, _)| *lead)
             .max()
             .unwrap_or(Lead::Nobody);
-        if matches!(lead, Lead::Nobody | Lead::Living | Lead::Pending) || rows.lives_on(history) {
+        if !lead.is_leftover() || rows.lives_on(history) {
             return Vec::new();
         }
         let mut leftovers = Vec::new();
@@ -277,6 +324,10 @@ impl GoneParents<'_> {
                 .iter()
                 .filter(|one| one.keeps_values() && one.moment <= link.until())
             {
+                if !rows.applies(link, version.moment) {
+                    leftovers.extend(self.before_move(rows, version).map(|lead| (version, lead)));
+                    continue;
+                }
                 let values = version.values(&indexes).into_iter().flatten();
                 match self.follow(
                     values.map(|value| (index, value)).collect(),
@@ -292,12 +343,26 @@ impl GoneParents<'_> {
         leftovers
     }
 
-    /// Returns the last value of a link, or else the lead that its absence gives.
+    /// Judges a version from before a foreign key moved to another parent, by the links of that time.
+    fn before_move(&self, rows: &LoggedRows, version: &RowVersion) -> Option<Lead> {
+        let mut references = Vec::new();
+        for (index, link) in self.trails.links_of(rows) {
+            if rows.applies(link, version.moment) {
+                let values = version.values(&rows.column_indexes(&link.columns()));
+                references.extend(values.into_iter().flatten().map(|value| (index, value)));
+            }
+        }
+        let lead = self.follow(references, version.moment, Basis::Contemporary);
+        lead.is_leftover().then_some(lead)
+    }
+
+    /// Returns the last value of a link for an entry of a time, or else the lead that its absence gives.
     fn last_value(
         &self,
         rows: &LoggedRows,
         history: &RowHistory,
         link: &Link,
+        moment: i64,
     ) -> Result<Value, Lead> {
         let indexes = rows.column_indexes(&link.columns());
         let last = history
@@ -310,7 +375,7 @@ impl GoneParents<'_> {
         let mut later = self
             .trails
             .links_of(rows)
-            .filter(|(_, other)| other.until() > link.until());
+            .filter(|(_, other)| other.until() > link.until() && rows.since(other) <= moment);
         let is_replaced = later.any(|(_, other)| {
             history
                 .values(&rows.column_indexes(&other.columns()))
@@ -368,7 +433,14 @@ impl GoneParents<'_> {
         }
         let mut lead = Lead::Untold;
         let mut references = Vec::new();
-        for (rows, key) in above.into_iter().cycle().zip(keys) {
+        let mut keys = keys.clone();
+        if let Some(rows) = above.filter(|_| keys.len() > 1)
+            && let Some(periods) = unique_values::periods(rows, link, &keys).get(value)
+            && let Some(period) = unique_values::period_at(periods, moment, None)
+        {
+            keys.retain(|key| *key == period.key);
+        }
+        for (rows, key) in above.into_iter().cycle().zip(&keys) {
             let histories = rows.histories(key);
             let Some(history) = history_at(&histories, moment) else {
                 continue;
@@ -386,13 +458,16 @@ impl GoneParents<'_> {
                 continue;
             }
             for (index, link) in self.trails.links_of(rows) {
+                if moment < rows.since(link) {
+                    continue;
+                }
                 let then = match basis {
                     Basis::Last => Vec::new(),
                     Basis::Contemporary => {
                         history.values_at(&rows.column_indexes(&link.columns()), moment)
                     }
                 };
-                match self.last_value(rows, history, link) {
+                match self.last_value(rows, history, link, moment) {
                     Ok(last) if then.is_empty() => references.push((index, last)),
                     Ok(_) => references.extend(then.into_iter().map(|value| (index, value))),
                     Err(other) => lead = lead.max(other),
@@ -402,8 +477,7 @@ impl GoneParents<'_> {
         match link.parent {
             // The person may live on under the new key.
             None if rekeyed.is_some() => Lead::Unknown,
-            None if is_id(&self.trails.people[*index], &value[0]) => Lead::Departed,
-            None => Lead::Nobody,
+            None => self.trails.missing_person(*index, &value[0], moment),
             Some(_) if references.is_empty() && lead == Lead::Untold && !link.is_owned() => {
                 Lead::Unknown
             }

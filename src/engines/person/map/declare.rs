@@ -2,9 +2,10 @@
 
 use super::foreign_keys::ForeignKeys;
 use super::link::Link;
-use super::{defaults, former};
+use super::{defaults, former, migrations};
 use crate::attachment::table::Table;
 use crate::attachment::{module_script, secrets};
+use crate::engines::audit::log_copies::stopped;
 use crate::engines::person::spec::{Entry, Holds, Role};
 use crate::engines::person::{export, map};
 use crate::error::{self, person as errors};
@@ -48,6 +49,11 @@ pub fn declare(table: Oid, mut entry: Entry) {
     }
     entry.accepted = secrets::to_accept(&target, suspects);
     map::store(table, entry);
+    if !module_script::is_running() && !stopped::recordings(&link.table).is_empty() {
+        let mut links = map::links();
+        links.retain(|other| other.column == link.column);
+        migrations::remember_stopped(&links);
+    }
 }
 
 /// Warns if the owner may have meant to add a second meaning to a polymorphic key.

@@ -7,7 +7,7 @@ use super::foreign_keys::{ForeignKeys, Parent};
 use super::link::{Ended, Link};
 use crate::attachment::argument;
 use crate::attachment::table::Table;
-use crate::engines::audit::log_copies::logged_table::{EntryNames, LoggedTable};
+use crate::engines::audit::log_copies::logged_table::{DatedColumn, EntryNames, LoggedTable, NOW};
 use crate::engines::person::spec::{Entry, Holds, Role};
 use crate::pg::catalog::lookup::{self, Name};
 use crate::pg::catalog::{self, Required, written};
@@ -21,11 +21,17 @@ pub const TABLE: &str = "former_link";
 
 const READ: &str =
     "SELECT id, ended_at, link::text FROM community_state.former_link ORDER BY ended_at";
+/// A link that ends again replaces its earlier row, unless its column had another link in between.
 const INSERT: &str = "
-WITH repeated AS (DELETE FROM community_state.former_link WHERE link = $2::jsonb)
+WITH repeated AS (
+    DELETE FROM community_state.former_link f WHERE link = $2::jsonb AND NOT EXISTS (
+        SELECT FROM community_state.former_link later
+        WHERE later.ended_at > f.ended_at AND later.ended_at < $1
+          AND (later.link -> 'table', later.link -> 'columns') = (f.link -> 'table', f.link -> 'columns')))
 INSERT INTO community_state.former_link (ended_at, link) VALUES ($1, $2::jsonb)";
 const UPDATE: &str = "UPDATE community_state.former_link SET link = $2::jsonb WHERE id = $1";
-const DELETE: &str = "DELETE FROM community_state.former_link WHERE id = ANY ($1)";
+const FORGET: &str = "
+UPDATE community_state.former_link SET link = jsonb_set(link, '{is_forgotten}', 'true') WHERE id = ANY ($1)";
 
 /// The name that a table had at the end of a link, and those that it got later.
 #[derive(Clone, Serialize, Deserialize)]
@@ -40,6 +46,14 @@ impl TableNames {
         self.0
             .iter()
             .filter_map(|name| Table::of(Name::parse(name)?.find_table()?))
+    }
+
+    fn has(&self, name: &Name) -> bool {
+        // Quoting a name is slow, and most names differ.
+        let start = name.relation.split('"').next().unwrap_or_default();
+        self.0
+            .iter()
+            .any(|own| own.contains(start) && *own == name.to_string())
     }
 
     fn latest(&self) -> Option<Name> {
@@ -70,6 +84,9 @@ pub struct FormerLink {
     is_nullable: bool,
     is_owned: bool,
     logs: Vec<(TableNames, EntryNames)>,
+    /// No erasure follows the link, but it still shows what the column's older values meant.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    is_forgotten: bool,
 }
 
 impl FormerLink {
@@ -98,6 +115,7 @@ impl FormerLink {
             is_nullable: link.is_nullable,
             is_owned: link.is_owned(),
             logs: Vec::new(),
+            is_forgotten: false,
         }
     }
 
@@ -118,6 +136,37 @@ impl FormerLink {
         self.people.as_ref().map_or(people.is_none(), |names| {
             names.tables().any(|table| Some(table.oid) == people)
         })
+    }
+
+    /// Checks whether this is a link of the same table as `link`, to another parent. `link` leads to `people`.
+    fn has_other_parent_than(&self, link: &Link, people: Option<Oid>) -> bool {
+        if self.is_owned || link.is_owned() || !self.table.has(&link.table.name) {
+            return false;
+        }
+        match (&self.parent, &link.parent) {
+            // The uuid of an account means the same person in every table.
+            (None, None) if self.people.is_none() || people.is_none() => false,
+            (None, None) => !link
+                .people
+                .iter()
+                .chain(&people)
+                .any(|one| self.serves(Some(*one))),
+            (Some((names, referenced)), Some(parent)) => {
+                let name = Name::of(parent.table).or_else(|| link.ended.as_ref()?.parent.clone());
+                // A referenced column whose name is gone counts as renamed.
+                let has_other_column = referenced.first().is_some_and(|column| {
+                    !parent.referenced.contains(column)
+                        && lookup::column_number(parent.table, column).is_some()
+                });
+                has_other_column || !name.is_some_and(|name| names.has(&name))
+            }
+            _ => true,
+        }
+    }
+
+    fn key_column(&self, at: i64) -> Option<DatedColumn> {
+        let name = self.columns.first()?.clone();
+        Some(DatedColumn { name, at })
     }
 
     fn all_names(&mut self) -> impl Iterator<Item = &mut TableNames> {
@@ -183,13 +232,25 @@ impl FormerLink {
     }
 }
 
-struct StoredLink {
+pub struct StoredLink {
     id: Uuid,
     ended_at: i64,
     link: FormerLink,
 }
 
-fn read() -> Vec<StoredLink> {
+impl StoredLink {
+    /// Checks whether this row already says what the column of a present link meant at a time.
+    pub fn describes(&self, link: &Link, people: Option<Oid>, moment: i64) -> bool {
+        let former = &self.link;
+        self.ended_at >= moment
+            && former.table.has(&link.table.name)
+            && former.columns.first() == Some(&link.column.name)
+            && (former.serves(people) && !former.is_forgotten
+                || former.has_other_parent_than(link, people))
+    }
+}
+
+pub fn read() -> Vec<StoredLink> {
     let rows = || {
         catalog::rows(READ, &[], |row| {
             let id = row.required(1)?;
@@ -208,6 +269,10 @@ fn read() -> Vec<StoredLink> {
 
 /// Returns the former links of a table of people, or of the accounts.
 pub fn of_people(people: Option<Oid>) -> Vec<Link> {
+    resolve(&read(), people)
+}
+
+fn resolve(stored: &[StoredLink], people: Option<Oid>) -> Vec<Link> {
     // On Supabase, the owner of the accounts owns no log. The role that can write the former links reaches its own logs anyway.
     let tables = match people {
         Some(_) => vec![people],
@@ -221,9 +286,9 @@ pub fn of_people(people: Option<Oid>) -> Vec<Link> {
         .flatten()
         .filter_map(lookup::owner)
         .collect();
-    let own = read()
-        .into_iter()
-        .filter(|stored| stored.link.serves(people));
+    let own = stored
+        .iter()
+        .filter(|stored| stored.link.serves(people) && !stored.link.is_forgotten);
     own.filter_map(|stored| {
         owners
             .iter()
@@ -232,10 +297,40 @@ pub fn of_people(people: Option<Oid>) -> Vec<Link> {
     .collect()
 }
 
-/// Adds former links to the present ones. A column that is on the map again follows its present rule.
-pub fn add_to(links: &mut Vec<Link>, mut former: Vec<Link>) {
+/// Returns the wanted links of the `present` map, and the former links of the same people. A column that is on the map again
+/// with the same parent follows its present rule.
+pub fn merge(
+    present: Vec<Link>,
+    stored: &[StoredLink],
+    people: Option<Oid>,
+    is_wanted: impl Fn(&Link) -> bool,
+) -> Vec<Link> {
+    let mut links: Vec<_> = present
+        .iter()
+        .filter(|link| is_wanted(link))
+        .cloned()
+        .collect();
+    let mut former = resolve(stored, people);
+    for link in links.iter_mut().chain(&mut former) {
+        let neighbours: Vec<_> = present
+            .iter()
+            .filter(|other| other.table.oid == link.table.oid && other.column != link.column)
+            .filter_map(|other| Some(FormerLink::of(other, Some(*other.people.first()?))))
+            .collect();
+        link.keys_to_others = stored
+            .iter()
+            .map(|one| (&one.link, one.ended_at))
+            .chain(neighbours.iter().map(|other| (other, NOW)))
+            .filter(|(other, _)| other.has_other_parent_than(link, people))
+            .filter_map(|(other, at)| other.key_column(at))
+            .collect();
+    }
     for link in &mut former {
         if let Some(present) = links.iter().find(|present| present.column == link.column)
+            && !link
+                .columns()
+                .iter()
+                .any(|column| present.keys_to_others.contains(column))
             && let Some(ended) = &mut link.ended
         {
             ended.takes = present.takes();
@@ -247,6 +342,7 @@ pub fn add_to(links: &mut Vec<Link>, mut former: Vec<Link>) {
         }
     }
     links.extend(former);
+    links
 }
 
 /// Forgets the former links of one column, or of a whole table. Returns whether there was one.
@@ -270,11 +366,11 @@ pub fn forget_people(people: Oid) {
 fn forget_if(is_meant: impl Fn(&FormerLink) -> bool) -> bool {
     let ids: Vec<_> = read()
         .iter()
-        .filter(|stored| is_meant(&stored.link))
+        .filter(|stored| !stored.link.is_forgotten && is_meant(&stored.link))
         .map(|stored| stored.id)
         .collect();
     !ids.is_empty()
-        && state::as_owner_of(TABLE, || written::<bool>(DELETE, &[ids.into()])).is_some()
+        && state::as_owner_of(TABLE, || written::<bool>(FORGET, &[ids.into()])).is_some()
 }
 
 /// Adds the new names of renamed tables, given as pairs of the former name and the new one.

@@ -63,6 +63,8 @@ pub struct Link {
     /// Only a default knows this.
     pub is_nullable: bool,
     pub ended: Option<Ended>,
+    /// The columns of the table's present and former links to other parents. `former::merge` lists them.
+    pub keys_to_others: Vec<DatedColumn>,
 }
 
 impl Link {
@@ -97,6 +99,7 @@ impl Link {
             people: Vec::new(),
             withheld: None,
             ended: None,
+            keys_to_others: Vec::new(),
             is_nullable: false,
         }
     }

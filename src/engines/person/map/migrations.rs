@@ -9,9 +9,10 @@ use super::link::Link;
 use crate::attachment::module_script;
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::logged_table::EntryNames;
-use crate::engines::audit::log_copies::{self, Recorded};
+use crate::engines::audit::log_copies::{self, Recorded, stopped};
 use crate::engines::person::erasure::{deletion, job};
 use crate::engines::person::map;
+use crate::engines::person::spec::Holds;
 use crate::error::person as errors;
 use crate::pg::catalog::lookup;
 use crate::pg::catalog::{self, constraints};
@@ -102,6 +103,8 @@ pub fn after_statement(event: &Event) {
                 let parent = |link: &Link| link.parent.as_ref().map(|parent| parent.table);
                 let stays = now.iter().any(|new| {
                     new.column == link.column && parent(new) == parent(&link) && new.serves(people)
+                    // A declared column stays on the map without its foreign key, but its next one may have another parent.
+                    && (new.action.is_some() || link.action.is_none())
                 });
                 let table = link.table.oid;
                 match logs.get(&table) {
@@ -168,6 +171,30 @@ fn look_ahead(command: &Command) -> Option<Before> {
     }
 }
 
+/// Stores the links of the tables whose recording had stopped before they came onto the map.
+pub fn remember_stopped(links: &[Link]) {
+    let stored = former::read();
+    let all_people = defaults::all_people();
+    for link in links.iter().filter(|link| is_worth_storing(link)) {
+        for stop in stopped::recordings(&link.table) {
+            for &people in &all_people {
+                let is_known = stored
+                    .iter()
+                    .any(|one| one.describes(link, people, stop.began));
+                if job::follows(link, people) && !is_known {
+                    FormerLink::of(link, people).store(&[(stop.log, stop.names.clone())], stop.at);
+                }
+            }
+        }
+    }
+    deletion::forget_links();
+}
+
+/// A `parent` entry that has lost its foreign key leads nowhere.
+fn is_worth_storing(link: &Link) -> bool {
+    !link.entry.stays && (link.entry.holds != Holds::Parent || link.parent.is_some())
+}
+
 fn recorded_links() -> Vec<RecordedLink> {
     let all_people = defaults::all_people();
     let recorded = if all_people.is_empty() {
@@ -182,7 +209,7 @@ fn recorded_links() -> Vec<RecordedLink> {
     }
     let mut found = Vec::new();
     for link in latest_snapshot::reading(map::links) {
-        if recorded.contains(&link.table.oid) && !link.entry.stays {
+        if recorded.contains(&link.table.oid) && is_worth_storing(&link) {
             let served = all_people
                 .iter()
                 .copied()

@@ -1,8 +1,9 @@
-//! Reads and changes the map of personal data, which is a list of links. A `link` is a column that leads to a person.
+//! Reads and changes the personal data map, which is a list of links. A `link` is a column that references a person, directly
+//! or through parent rows.
 //!
-//! An owner stores links through `declare` and `people`, and `defaults` adds those that the `foreign_keys` imply. The `case`
-//! of a link decides which entries an erasure takes. `migrations` sees links end, and `former` remembers them.
-//! `search` passes a person's ids down the links.
+//! `declare` and `people` store an owner's declarations, and `defaults` derives the other links from the `foreign_keys`. A link's
+//! `case` decides which log entries are erased. `migrations` detects DDL that removes a link, and `former` stores the removed
+//! links, which older entries still need. `search` finds a person's rows by following the links from parents to children.
 
 pub mod case;
 pub mod column_names;

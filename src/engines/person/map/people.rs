@@ -1,8 +1,8 @@
 //! Declares a table of people, and reports what that puts on the map.
 
 use super::foreign_keys::ColumnRef;
-use super::former;
 use super::link::{Link, Withheld};
+use super::{former, migrations};
 use crate::attachment::kind::Engine;
 use crate::attachment::table::Table;
 use crate::attachment::{argument, check, store};
@@ -27,7 +27,9 @@ pub fn declare(table: Oid, engines: &[&'static Engine]) -> Vec<Link> {
     check::require(table, &people);
     store::write(table, &people);
     let mut links = map::links();
-    links.retain(|link| link.serves(Some(table)) && !link.is_owned());
+    links.retain(|link| link.serves(Some(table)));
+    migrations::remember_stopped(&links);
+    links.retain(|link| !link.is_owned());
     for link in &links {
         report_withheld(link, engines);
     }

@@ -162,7 +162,7 @@ impl LogSearch<'_> {
     /// Counts the entries with values of each row that ever named the person.
     fn count_rows(&self, discovery: &Discovery, values: &Values, tally: &mut Tally) {
         let people = defaults::key_of(self.people.oid).unwrap_or_default();
-        let attribution = Attribution::new(discovery, values, &people);
+        let attribution = Attribution::new(discovery, values, &people, &[]);
         for (link_index, link, rows) in discovery.logged_links() {
             let found = &discovery.found[link_index];
             let noted = [KeyOrigin::Outliving, KeyOrigin::PartlyKept]

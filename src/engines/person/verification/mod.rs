@@ -143,17 +143,16 @@ fn readable_tables() -> (Vec<Table>, Vec<Table>) {
 
 /// Returns every present and former column of the map, whatever an erasure does with it, and the look-alikes.
 fn columns(people: Oid, person: &Person, noted: Option<&FoundKeys>) -> (Vec<Link>, Values) {
-    let mut links = map::links();
+    let links = map::links();
     let declared = defaults::declared()
         .into_iter()
         .find(|one| one.table.oid == people);
     let alike = declared
         .map(|people| gaps::look_alikes(&people, &links))
         .unwrap_or_default();
-    links.retain(|link| {
+    let links = former::merge(links, &former::read(), Some(people), |link| {
         link.serves(Some(people)) && matches!(link.entry.holds, Holds::Person | Holds::Parent)
     });
-    former::add_to(&mut links, former::of_people(Some(people)));
     // The children of a row that the person only acted on are not the person's.
     let (mut links, mut others): (Vec<_>, Vec<_>) = links.into_iter().partition(Link::leads_on);
     let mut values = search::in_tables(&links, person);
