@@ -1,9 +1,9 @@
 -- The comments of the functions that complete an erasure and check it.
 
 COMMENT ON FUNCTION declare_parent(regclass, text, regclass) IS
-$$Declares that a column without a foreign key holds the primary key of a parent row.
+$$Declares that a column without a foreign key contains the primary key of a parent row.
 
-The rows are exported and erased with their parents. `undeclare_personal_data` removes the entry.
+The rows are exported and erased with their parents. `undeclare_personal_data` removes the declaration.
 
 Arguments:
 - target: A table of the caller.
@@ -26,25 +26,25 @@ SELECT column_name, holds FROM community_core.personal_data() WHERE table_name =
 $$;
 
 COMMENT ON FUNCTION erase_person(regclass, text) IS
-$$Erases the copies of a person's rows from erasable recordings, while the person's row stays.
+$$Erases a person's values from the audit logs, without deleting the person's row.
 
-Call it after the application has blanked the account. It changes no table of the application. For 30 days, `maintain()`
-also erases the person's rows that are deleted later, within a day. A role with EXECUTE on this function can erase every
-person of every declared table.
+Call it after the application has anonymized the account. It changes none of your tables, and applies only to tables
+that are audited as erasable. If more of the person's rows are deleted in the next 30 days, `maintain()` erases their
+entries within a day. A role with EXECUTE on this function can erase every person of every declared table.
 
 Arguments:
 - people: A table of `declare_people`.
 - id: The person's primary key, as text.
 
-Returns: For each table, the entries that lost their values, and those that keep them. Entries are kept if they are not
+Returns: For each table, the numbers of erased and of retained log entries. Entries are kept if they are not
 erasable, or belong to a live child that is not exported.
 
 Errors:
 - 22004: An argument is NULL.
 - 22023: The table is not declared.
-- 22P02: `id` is no value of the key's type.
+- 22P02: `id` is not a value of the key's type.
 - 42501: The caller lacks EXECUTE.
-- 55000: A log is on hold.
+- 55000: A log is under a legal hold.
 
 Example:
 SELECT community_core.audit_changes('members', erasable => true);
@@ -55,26 +55,26 @@ $$;
 COMMENT ON FUNCTION verify_erasure(regclass, text, text[]) IS
 $$Searches all tables and audit logs for what is left of a person.
 
-It looks for the id in the columns of the map and in those that look like them. It counts with the caller's rights, and
-warns of each table that the caller may not read or that row security filters. A table's owner sees all its rows,
-even under FORCE ROW LEVEL SECURITY. Rows behind deleted parents are found only in the
-30 days after the erasure; without that note it warns.
+It searches for the id in the columns of the personal data map, and in columns with similar names. It uses the caller's
+privileges, and warns about each table that the caller cannot read or that row-level security filters. A table's owner
+sees all its rows, even under FORCE ROW LEVEL SECURITY. Children of deleted parents can only be found for 30 days after
+the erasure. Outside that period, the call warns.
 
-One warning names the tables whose rows were deleted in the person's transaction and keep their values in the log.
-These rows may be other people's.
+It also warns about tables whose rows were deleted in the same transaction as the person, but still have values in the
+log. These rows may belong to other people.
 
 Arguments:
 - people: A table of `declare_people`.
 - id: The person's primary key, as text.
-- texts: Texts such as an address. They are found inside any text column, array or JSON string, in any case.
+- texts: Strings such as an email address. They are matched case-insensitively inside any text column, array or JSON string.
 
-Returns: The number of rows for each column. `found_in` is `table` for live rows, `log` for entries that hold values,
-`key` for entries whose key holds the id beside other columns, and `actor` for entries that the person made.
+Returns: The number of rows for each column. `found_in` is `table` for live rows, `log` for entries that contain values,
+`key` for entries whose composite key contains the id, and `actor` for entries that the person made.
 
 Errors:
-- 22004: An argument or a text is NULL.
-- 22023: The table is not declared, or a text is empty.
-- 22P02: `id` is no value of the key's type.
+- 22004: An argument or a string is NULL.
+- 22023: The table is not declared, or a string is empty.
+- 22P02: `id` is not a value of the key's type.
 - 42501: The caller lacks EXECUTE.
 
 Example:
@@ -85,21 +85,22 @@ $$;
 COMMENT ON FUNCTION settle_leftovers(text, text) IS
 $$Erases or accepts the leftover entries of a table, which `status()` reports as `personal_data_in_log`.
 
-A leftover entry keeps values of a row that is gone, and no erasure will take it. The call searches the log anew. Do not
-call it during a reload: people who are still missing count as departed, and an erasure cannot be undone.
+A leftover is a log entry of a deleted row that an erasure may have missed. The call repeats the search. Do not call it
+during a reload: people who are not loaded yet are treated as departed, and an erasure cannot be undone.
 
 Arguments:
-- table_name: The name of a table on the map of personal data. The table may have been dropped.
-- action: `erase_departed` erases the entries that lead to a person who is gone. `erase_unknown` erases those whose
-  person nothing tells, and who may be living. `accept_unknown` keeps these, and later searches leave them out.
+- table_name: The name of a table on the personal data map. The table may have been dropped.
+- action: `erase_departed` erases the entries of deleted people. `erase_unknown` erases the entries whose person cannot be
+  determined, and may be a current user. `accept_unknown` retains those entries, and excludes them from later searches.
 
 Returns: The number of erased or accepted entries.
 
 Errors:
 - 22004: An argument is NULL.
-- 22023: The action is unknown, or the table is not on the map with an erasable recording.
+- 22023: The action is unknown, or the table is not both mapped and audited as erasable.
 - 42501: The caller does not own the log.
-- 55000: The action erases, and the log is on hold.
+- 53200: There is not enough memory.
+- 55000: The action erases, and the log is under a legal hold.
 
 Example:
 SELECT community_core.audit_changes('members', erasable => true);

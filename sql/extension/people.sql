@@ -1,17 +1,20 @@
 -- The comments of the functions for an application's own table of people.
 
 COMMENT ON FUNCTION declare_people(regclass) IS
-$$Makes a table a table of people, so that its foreign keys supply the map of personal data.
+$$Declares the table that contains your users, so that their data can be exported and erased.
 
-Each column that refers to the table is on the map, also one that a later migration adds. The export leaves out columns
-that look like secrets, and rows in which the person only acted or is one of several parties. A notice names each, and
-`declare_personal_data` decides otherwise. Deleting a person erases their rows' values in erasable recordings, when the
-transaction commits. `status()` names the columns and tables about which the map is unsure.
+Each column that references the table is added to the personal data map, including those of later migrations. The export
+excludes columns that look like secrets, and rows on which the person only acted or that reference several people. A
+notice reports such rows, and `declare_personal_data` overrides these defaults. `status()` reports the columns and tables
+that need your decision.
+
+When the deletion of a person commits, the values of their rows are erased from the audit logs. This applies to tables
+that are audited as erasable, and to those that were until you skipped or stopped them.
 
 Arguments:
 - table: A table of the caller, with a primary key of one column of type uuid, integer or text.
 
-Returns: The entries of the map that lead to these people.
+Returns: The mapped columns that lead to these people.
 
 Errors:
 - 22004: `table` is NULL.
@@ -27,7 +30,7 @@ $$;
 COMMENT ON FUNCTION undeclare_people(regclass) IS
 $$Undoes `declare_people`, and changes no row.
 
-The entries that `declare_personal_data` made stay.
+Declarations made with `declare_personal_data` are retained.
 
 Arguments:
 - table: A table of the caller.
@@ -54,8 +57,8 @@ Arguments:
 
 Errors:
 - 22004: An argument is NULL.
-- 22023: The table is not declared, or an entry of the map is unfit.
-- 22P02: `id` is no value of the key's type.
+- 22023: The table is not declared, or a declared column cannot be followed to the person.
+- 22P02: `id` is not a value of the key's type.
 - 42501: The caller lacks EXECUTE.
 
 Example:

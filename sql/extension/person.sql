@@ -67,7 +67,7 @@ END;
 $$;
 
 COMMENT ON FUNCTION export_person(uuid) IS
-$$Returns a person's rows in all tables on the map of personal data.
+$$Returns a person's rows in all tables on the personal data map.
 
 Members export their own data, and the service exports anybody's.
 
@@ -96,26 +96,26 @@ SELECT * FROM community_core.export_person_as_text('00000000-0000-4000-8000-0000
 $$;
 
 COMMENT ON FUNCTION declare_personal_data(regclass, text, text, text, boolean, text[], text, text[], boolean, text) IS
-$$Names a column that says whose a row is, such as `user_id`, so that the row is exported and erased with that person.
+$$Declares a column that links rows to a person, such as `user_id`, so that the rows are exported and erased with that person.
 
-An entry replaces the column's whole default. The call warns of exported columns that look like secrets, and accepts them.
-It also warns of a column with neither a foreign key nor the name of an id, until the call is repeated.
+A declaration replaces the column's default entirely. The call warns about exported columns that look like secrets, but
+exports them. It also warns about a column that has no foreign key and is not named like an id, until you repeat the call.
 
 Arguments:
 - target: A table of the caller.
-- column_name: The column that holds a person's id or leads to a person's row. It is never a column of personal values.
-- erasure: A sentence on what an erasure does. The default follows from the column's foreign key.
-- holds: `person` (an id), `address` (an e-mail address), `parent` (a foreign key to a person's row), `owned` (a foreign key
-  to a row that belongs to this one, such as an order's address), `copy` (a text
-  or document that may name people, and is never exported) or `nobody`. `nobody` exports and erases nothing, and on the
-  primary key it says so of the whole table, until that gains a key to people. Index `lower(column)` for an address.
+- column_name: The column that contains a person's id or references a person's row. It is never a column of personal values.
+- erasure: A sentence that describes what an erasure does. The default is derived from the column's foreign key.
+- holds: What the column contains: `person` (an id), `address` (an email address), `parent` (a foreign key to a person's
+  row), `owned` (a foreign key to a row that belongs to this one, such as an order's address), `copy` (a string or
+  document that may mention people, and is never exported) or `nobody`. `nobody` exports and erases nothing. On the
+  primary key it applies to the whole table, until the table gets a new key to people. Index `lower(column)` for an address.
 - exported: Includes the rows in the export.
-- exclude: Columns that the export leaves out.
+- exclude: Columns to exclude from the export.
 - condition: An SQL condition that exported rows must meet.
 - covers: Further columns that `erasure` describes.
-- stays: Marks columns that can still name the person after the erasure. `erasure` then gives the reason.
-- dated_by: For an address, the column with the time of the row. With it, former addresses find the rows of their time.
-  Without it, or where it is NULL, only the present address counts.
+- stays: Marks columns that can still identify the person after the erasure. `erasure` then gives the reason.
+- dated_by: For an address, the column with the row's timestamp. A former address then matches the rows from the time when
+  the person had it. Without this column, or where it is NULL, only the current address matches.
 
 Errors:
 - 22004: A required argument is NULL.
@@ -130,7 +130,7 @@ SELECT column_name, exclude, erasure FROM community_core.personal_data() WHERE t
 $$;
 
 COMMENT ON FUNCTION undeclare_personal_data(regclass, text) IS
-$$Takes a declared column off the map of personal data, and changes no row.
+$$Removes a declared column from the personal data map, and changes no row.
 
 Arguments:
 - target: A table of the caller.
@@ -159,17 +159,17 @@ SELECT column_name, holds, exported, erasure FROM community_core.personal_data()
 $$;
 
 COMMENT ON FUNCTION personal_data_entry() IS
-'Trigger function of the map of personal data. The trigger''s argument stores an entry. It fires before TRUNCATE and does nothing.';
+'Trigger function of the personal data map. The trigger''s argument stores an entry. It fires before TRUNCATE and does nothing.';
 
 COMMENT ON FUNCTION redact(text, text[], text[], text, text) IS
-$$Replaces a person's names and contacts in a text, as whole words.
+$$Replaces a person's names and contacts in a string, as whole words.
 
 Arguments:
 - content: The text. NULL gives NULL.
 - names: The person's names.
 - contacts: The person's addresses, phone numbers and ids.
 - kind: `shared` replaces only the given names and contacts. `own` also replaces every address and international number.
-  `record` is `shared` with names in any case. `evidence` is `shared`, but the text keeps its substance.
+  `record` is `shared` with case-insensitive names. `evidence` is `shared`, but the text keeps its substance.
 - mark: The replacement.
 
 Errors:
@@ -184,10 +184,10 @@ $$;
 COMMENT ON FUNCTION redact_document(jsonb, text[], text[], text, text) IS
 $$Redacts the values of a JSON document as `redact` does.
 
-Keys stay. A value that is the person's uuid becomes null.
+Keys are unchanged. A value that is the person's uuid becomes null.
 
 Arguments:
-- content: The document. PostgreSQL writes out its numbers before the limit on its length applies, so huge exponents take much memory.
+- content: The document. PostgreSQL writes out its numbers before the limit on its length applies, so huge exponents need a lot of memory.
 - names, contacts, kind, mark: As for `redact`.
 
 Errors: Those of `redact`.
@@ -227,7 +227,7 @@ COMMENT ON PROCEDURE delete_due_accounts(interval, bigint, jsonb) IS
 $$Deletes the accounts whose `deleted_at` is old enough, each in its own transaction.
 
 Arguments:
-- keep: How long an account stays after its `deleted_at`.
+- keep: How long an account is retained after its `deleted_at`.
 - deleted: Returns the number of deleted accounts.
 - refused: Returns the accounts that cannot be deleted, with the reasons. Each also raises a warning.
 
@@ -249,7 +249,7 @@ Arguments:
 - cutoff: An account is due if its `deleted_at` is before this time.
 - after: The account of the previous step. NULL begins with the first account.
 
-Returns: The account, with the reason if it stays. There is no row if no account is due.
+Returns: The account, with the reason if it cannot be deleted. There is no row if no account is due.
 
 Errors:
 - 22004: A required argument is NULL.
