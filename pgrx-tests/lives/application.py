@@ -20,6 +20,13 @@ class Breach(NamedTuple):
     detail: str
 
 
+class OlderEntry(NamedTuple):
+    """An entry from before all events, with the values that its undo must restore."""
+    table: str
+    entry: str
+    values: dict[str, Any]
+
+
 class Life:
     """The application, and the model of what must be true of it."""
 
@@ -31,6 +38,8 @@ class Life:
         self.numbers, self.next_people = itertools.count(1000), iter(range(0, 5 * CITIES, 5))
         self.consenting, self.deleted, self.logged = set(range(5 * CITIES)), set[int](), set[str]()
         self.breaches: list[Breach] = []
+        self.older_entries: list[OlderEntry] = []
+        self.refused_undos = 0
         self.declares_people, self.is_recorded = True, False
         self.open_new_database(TEMPLATE)
 
@@ -88,8 +97,21 @@ class Life:
             stage()
             self.run("COMMIT")
         self.run("CALL community_core.maintain()")
+        self.write_older_entries()
         self.edit()
         assert self.run("SELECT count(city) FROM side.pay") == [(CITIES,)] and self.logged and not self.breaches, self.breaches
+
+    def write_older_entries(self) -> None:
+        """Person 1 never leaves, and no event edits that person's rows."""
+        post = {"user_id": self.key(1)}
+        comment = {**post, "post_id": self.key(HOST), "score": "7"}
+        for table, row, change in (("posts", post, "DELETE FROM @posts"), ("comments", comment, "DELETE FROM @comments"),
+                                   ("comments", comment, "UPDATE @comments SET @comments.score = 8, @comments.body = 'edited'")):
+            number = next(self.numbers)
+            self.insert(table, 1, number, **row)
+            self.run(f"{change} WHERE id = %s", self.key(number))
+            [(entry,)] = self.run(f"SELECT entry FROM community_core.audit_feed('@{table}', page_size => 1)")
+            self.older_entries.append(OlderEntry(table, entry, {**row, "id": self.key(number), "body": f"mark:1:{table}:{number}"}))
 
     def attach(self) -> None:
         """The team's create calls, with its answers to the questions of status()."""

@@ -12,6 +12,7 @@ from collections import Counter
 from typing import NamedTuple
 
 import harsh_events
+import meaning_events  # noqa: F401 (the import registers the events)
 import psycopg2
 from application import Breach, Life
 from events import EVENTS, work
@@ -51,6 +52,7 @@ def play(seed: int, steps: list[str]) -> Outcome:
     life.close()
     broken = sorted(set(life.breaches))
     assert steps or not (broken or warnings), f"a life without events must be kept and quiet: {broken} {warnings}"
+    assert steps or not life.refused_undos, "a life without events must allow each undo"
     return Outcome(traits, steps, [], warnings, broken, [breach for breach in broken if not is_named(life, breach, warnings)])
 
 

@@ -20,6 +20,23 @@ def expect_none(life: Life, promise: str, table: str, detail: str, sql: str, *va
     return False
 
 
+def undo_older_entries(life: Life) -> None:
+    """Undoing an older entry restores its logged values, warns or refuses."""
+    for table, entry, values in life.older_entries:
+        life.connection.notices.clear()
+        try:
+            life.run(f"SELECT community_core.undo_transaction('@{table}', %s)", entry)
+        except psycopg2.Error as error:
+            if error.pgcode in (None, "XX000"):
+                raise
+            life.refused_undos += 1
+            continue
+        if not any(notice.startswith("WARNING") for notice in life.connection.notices):
+            columns = ", ".join(f"@{table}.{column}" for column in values)
+            expect_none(life, "older undo", table, "the undo did not restore the logged values",
+                        f"SELECT WHERE NOT EXISTS (SELECT FROM @{table} WHERE ({columns}) = %s)", tuple(values.values()))
+
+
 def check(life: Life) -> None:
     expect_none(life, "rollup", "posts", "differs from a recount", "SELECT FROM @posts p WHERE (SELECT (count(*), max(@comments.score))"
                      " IS DISTINCT FROM (p.@posts.comment_count, p.@posts.top_score) FROM @comments WHERE @comments.post_id = p.id)")
@@ -45,10 +62,13 @@ def check(life: Life) -> None:
                 and expect_none(life, "feed", table, "a fresh write is not in the feed", f"SELECT WHERE NOT EXISTS ({entry})")):
             expect_none(life, "undo", table, "the undo left the write", f"SELECT community_core.undo_transaction('@{table}', ({entry}));"
                              f" SELECT FROM @{table} WHERE @{table}.body = 'fresh'")
+    undo_older_entries(life)
     expect_none(life, "seals", "audit_log", "the log does not verify", "SELECT FROM community_core.verify_audit()")
 
 
 def is_named(life: Life, breach: Breach, warnings: list[tuple[str, str]]) -> bool:
+    if breach.promise == "older undo":
+        return False  # Only the call itself can warn in time.
     above = ["users", "posts"] if breach.table == "photos" else ["users"]
     unerased = [table for table in above if breach._replace(table=table) in life.breaches]  # Naming such a parent is enough.
     rule = {"rollup": ["comments"], "consent": ["consents", "side.pay"], "match": ["contacts"], "erasure": unerased}
