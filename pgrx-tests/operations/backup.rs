@@ -139,9 +139,13 @@ fn a_schema_dump_and_a_data_dump_restore_the_same() {
     let copy = Database::bare(Cluster::shared());
     let name = &copy.name;
     let commands = commands_after(PAGE, "## Restore data alone")
-        .replace(".sql community", &format!(".sql {}", original.database.name))
+        .replace(
+            ".sql community",
+            &format!(".sql {}", original.database.name),
+        )
         .replace("-d restored", &format!("-d {name}"));
-    copy.cluster.shell(&format!("mkdir {name}; cd {name}\n{commands}"));
+    copy.cluster
+        .shell(&format!("mkdir {name}; cd {name}\n{commands}"));
     original.assert_copied_to(&copy);
 }
 

@@ -134,6 +134,9 @@ checks! {
     personal_data_in_log "An audit log retains values of deleted rows." {
         Caller, Always, "entries", |_| person::leftovers::findings();
     }
+    erasure_owner "Erasures skip an audited table that has another owner." {
+        Caller, Always, "tables", |_| person::erasure::owners::findings();
+    }
     erasure_index "Erasing a person is slow." {
         Caller, Always, "indexes", |_| personal_data::indexes();
     }

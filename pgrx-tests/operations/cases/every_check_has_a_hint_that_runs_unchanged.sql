@@ -161,12 +161,13 @@ INSERT INTO community_state.module_run VALUES ('app', 'catch_up', library_versio
 BEGIN;
 GRANT pg_read_all_data TO :examiner;
 DROP SCHEMA app CASCADE;
+ALTER TABLE drafts OWNER TO :examiner;
 CREATE ROLE case_heir SUPERUSER;
 ALTER DATABASE :"DBNAME" OWNER TO case_heir;
 SAVEPOINT installed;
 UPDATE pg_extension SET extversion = '0.7.0' WHERE extname = 'community_core';
 SELECT array_agg(check_name) AS checks, string_agg(hint, E'\n;') AS hints
-FROM status() WHERE level <> 'ok' AND check_name IN ('backup_role', 'extension', 'module', 'owner') \gset
+FROM status() WHERE level <> 'ok' AND check_name IN ('backup_role', 'erasure_owner', 'extension', 'module', 'owner') \gset
 ROLLBACK TO installed;
 :hints;
 SELECT test.holds(NOT rolbypassrls, 'no unchanged hint widens access') FROM pg_roles WHERE rolname = :'examiner';

@@ -106,6 +106,11 @@ impl Recorded {
         self.spec.records(column)
     }
 
+    /// Returns the present log, unless it was dropped.
+    pub fn log(&self) -> Option<Table> {
+        Table::named(&self.table.beside(&self.spec.schema, &self.spec.log))
+    }
+
     /// Returns the call that ends the exclusion of a column, if it is excluded.
     pub fn call_that_records(&self, column: &String) -> Option<String> {
         let Recording {

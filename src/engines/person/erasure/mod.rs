@@ -17,6 +17,7 @@ pub mod indexes;
 pub mod job;
 pub mod logged_rows;
 pub mod notes;
+pub mod owners;
 pub mod request;
 pub mod row_history;
 pub mod unique_values;

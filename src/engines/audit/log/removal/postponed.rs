@@ -7,6 +7,7 @@ use crate::engines::audit::log::options::ON_HOLD;
 use crate::engines::audit::log::{Log, note, personal};
 use crate::pg::catalog::{self, Required, written};
 use crate::pg::claims;
+use crate::pg::statement::each_row;
 use crate::{error, state};
 use pgrx::pg_sys::Oid;
 use std::collections::{BTreeMap, BTreeSet};
@@ -45,8 +46,13 @@ pub fn add(log: &Log, subject: &str, only: Option<&BTreeSet<String>>) {
 pub fn entries<'k>(log: Oid, keys: impl Iterator<Item = &'k str>) -> BTreeSet<String> {
     let sql = "SELECT unnest(entries) FROM community_state.postponed_erasure WHERE log::oid = $1 AND subject = ANY ($2)";
     let subjects: Vec<_> = keys.map(personal::record).collect();
-    let read = || catalog::values(&sql.to_owned(), &[log.into(), subjects.into()]);
-    BTreeSet::from_iter(state::as_owner_of(TABLE, read).unwrap_or_default())
+    let mut entries = BTreeSet::new();
+    state::as_owner_of(TABLE, || {
+        each_row(sql, &[log.into(), subjects.into()], |row| {
+            entries.extend(row.text(1))
+        })
+    });
+    entries
 }
 
 /// Returns the logs that have postponed erasures and no longer wait.

@@ -1,0 +1,72 @@
+//! Reports the audited tables that erasures skip because of their owner. An erasure follows an undeclared key only within the
+//! tables of one owner, and changes a log with the privileges of the audited table's owner.
+
+use super::job;
+use crate::attachment::finding::Finding;
+use crate::attachment::fix::Fix;
+use crate::attachment::table::Table;
+use crate::attachment::trigger;
+use crate::engines::audit::log_copies::Recorded;
+use crate::engines::person::map::case::{LinkCase, Takes};
+use crate::engines::person::map::link::Link;
+use crate::engines::person::map::{self, defaults};
+use crate::pg::catalog::{self, lookup};
+use std::collections::HashSet;
+
+pub fn findings() -> Vec<Finding> {
+    // Reading the map is slow, and most databases have one owner.
+    let owners: HashSet<_> = trigger::tables().into_iter().map(lookup::owner).collect();
+    if owners.len() < 2 || defaults::declared().is_empty() {
+        return Vec::new();
+    }
+    let mut findings = Vec::new();
+    for link in map::links() {
+        // Under the owner of the people, an undeclared key with SET NULL could erase too.
+        let is_demoted = link.case == LinkCase::OtherOwner;
+        if link.takes() != Takes::Nothing || is_demoted {
+            findings.extend(
+                link.people
+                    .iter()
+                    .find_map(|people| finding(&link, &Table::of(*people)?)),
+            );
+        }
+    }
+    findings.dedup_by(|one, other| one.object == other.object);
+    findings
+}
+
+fn finding(link: &Link, people: &Table) -> Option<Finding> {
+    let table = &link.table;
+    let log = Recorded::erasable(table.oid)?.log()?;
+    let owns_log = catalog::has_privileges_of(table.owner, log.owner);
+    if owns_log && job::follows(link, Some(people.oid))
+        || !table.is_callers() && !people.is_callers()
+    {
+        return None;
+    }
+    let other = if owns_log { people } else { &log };
+    let owner =
+        catalog::values::<String>("SELECT $1::regrole::text", &[other.owner.into()]).concat();
+    let choice = |condition, call| Fix::choice(condition, format!("SELECT community_core.{call}"));
+    let detail = format!(
+        "deleting a person from {} does not erase this table's log entries, because {} has another owner",
+        people.name, other.name
+    );
+    let can_declare = owns_log && link.takes() != Takes::Nothing;
+    let finding = Finding::warning(&table.name, detail)
+        .with_fix(Fix::choice(
+            "to give both the same owner",
+            format!("ALTER TABLE {} OWNER TO {owner}", table.name),
+        ))
+        .with_fixes(can_declare.then(|| {
+            choice(
+                "to erase the entries of deleted rows, as the table's owner",
+                link.call(false),
+            )
+        }))
+        .with_fix(choice(
+            "to retain the entries, as the table's owner",
+            link.call_that_keeps(),
+        ));
+    Some(finding)
+}
