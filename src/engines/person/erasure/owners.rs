@@ -3,7 +3,7 @@
 
 use super::job;
 use crate::attachment::finding::Finding;
-use crate::attachment::fix::Fix;
+use crate::attachment::fix::{self, Fix};
 use crate::attachment::table::Table;
 use crate::attachment::trigger;
 use crate::engines::audit::log_copies::Recorded;
@@ -47,7 +47,7 @@ fn finding(link: &Link, people: &Table) -> Option<Finding> {
     let other = if owns_log { people } else { &log };
     let owner =
         catalog::values::<String>("SELECT $1::regrole::text", &[other.owner.into()]).concat();
-    let choice = |condition, call| Fix::choice(condition, format!("SELECT community_core.{call}"));
+    let choice = |condition, call: String| Fix::choice(condition, fix::select(&call));
     let detail = format!(
         "deleting a person from {} does not erase this table's log entries, because {} has another owner",
         people.name, other.name

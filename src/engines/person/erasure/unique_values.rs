@@ -8,7 +8,7 @@ use crate::engines::person::map::foreign_keys::ForeignKeys;
 use crate::engines::person::map::link::Link;
 use crate::engines::person::map::search::{self, Value};
 use crate::engines::person::spec::Holds;
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap, HashSet};
 
 /// A time span in which one row had a value.
 pub struct ValuePeriod {
@@ -68,21 +68,68 @@ pub fn period_at(
 
 /// Returns the keys of the parent `rows` that have one of a link's values, in their table or in an entry.
 pub fn keys_with(rows: &LoggedRows, link: &Link, values: &[Value]) -> Vec<String> {
-    let column = logged_rows::referenced(link).into_iter().next();
     let wanted = EntrySearch {
         logs: &rows.logs,
-        column: column.clone(),
+        column: logged_rows::referenced(link).into_iter().next(),
         values: search::texts(values, 0),
     };
-    let mut keys = log_search::keys(&[wanted], None).remove(0);
-    if let Some(column) = column.and_then(|column| rows.table.column(&column.name)) {
-        let referenced = Link::of_default(
-            rows.table.clone(),
-            &column.name,
-            Holds::Parent,
-            &ForeignKeys::default(),
-        );
-        keys.extend(discovery::live_keys(&referenced, values, rows));
+    let logged = log_search::keys(&[wanted], None).remove(0);
+    logged
+        .union(&live_keys(rows, link, values))
+        .cloned()
+        .collect()
+}
+
+fn live_keys(rows: &LoggedRows, link: &Link, values: &[Value]) -> BTreeSet<String> {
+    let columns = logged_rows::referenced(link);
+    let Some(column) = columns.first().and_then(|one| rows.table.column(&one.name)) else {
+        return BTreeSet::new();
+    };
+    let referenced = Link::of_default(
+        rows.table.clone(),
+        &column.name,
+        Holds::Parent,
+        &ForeignKeys::default(),
+    );
+    discovery::live_keys(&referenced, values, rows)
+}
+
+/// Checks whether a link refers to the parent `rows` by another unique key than their primary key.
+pub fn is_referenced(rows: &LoggedRows, link: &Link) -> bool {
+    let (Some(parent), Some(logged)) = (&link.parent, rows.logs.first()) else {
+        return false;
+    };
+    !link.is_owned()
+        && !logged
+            .key_columns()
+            .iter()
+            .all(|name| parent.referenced.contains(name))
+}
+
+/// Returns the values that the `children` with these keys had before a live row of the `parent` took them. Scans no log.
+pub fn taken_since(
+    parent: &LoggedRows,
+    link: &Link,
+    children: &LoggedRows,
+    keys: &[String],
+) -> HashSet<Value> {
+    if !is_referenced(parent, link) {
+        return HashSet::new();
     }
-    keys.into_iter().collect()
+    let mut used = children.values_of(keys, &link.columns());
+    let values: Vec<_> = used.keys().cloned().collect();
+    let holders: Vec<_> = live_keys(parent, link, &values).into_iter().collect();
+    let periods = periods(parent, link, &holders);
+    used.retain(|value, keys| {
+        let start = periods
+            .get(value)
+            .and_then(|all| all.iter().filter_map(|one| one.start).max());
+        keys.iter().any(|key| {
+            children
+                .histories(key)
+                .iter()
+                .any(|one| Some(one.end()) < start)
+        })
+    });
+    used.into_keys().collect()
 }

@@ -1,25 +1,26 @@
 //! Follows the links of rows that are gone up to their people, through parents that only the logs still have.
 
+use super::sources::{logs_of, resume_links};
 use crate::attachment::argument;
 use crate::attachment::table::Table;
-use crate::engines::audit::log_copies::logged_table::{LoggedTable, NOW};
+use crate::engines::audit::log_copies::live;
+use crate::engines::audit::log_copies::logged_table::NOW;
 use crate::engines::audit::log_copies::search::{self as log_search, EntrySearch};
-use crate::engines::audit::log_copies::{Recorded, key_columns, live};
 use crate::engines::person::erasure::attribution::key_of;
 use crate::engines::person::erasure::discovery::{self, Discovery, Reason};
 use crate::engines::person::erasure::logged_rows::{self, LoggedRows};
 use crate::engines::person::erasure::row_history::{RowHistory, RowVersion, history_at};
 use crate::engines::person::erasure::{job, notes, unique_values};
 use crate::engines::person::map::defaults;
-use crate::engines::person::map::foreign_keys::{ColumnRef, ForeignKeys};
+use crate::engines::person::map::foreign_keys::ColumnRef;
 use crate::engines::person::map::link::Link;
 use crate::engines::person::map::search::{self, Person, Value};
 use crate::engines::person::spec::Id;
 use crate::pg::catalog;
 use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
-use crate::pg::owner_rights::as_owner;
 use pgrx::pg_sys::Oid;
 use rustc_hash::{FxHashMap, FxHashSet};
+use std::collections::HashSet;
 
 /// The place to which a link leads. Of several, the greatest counts.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -90,52 +91,6 @@ pub fn with_trails<T>(work: impl FnOnce(&Trails) -> T) -> T {
     })
 }
 
-/// Returns the logs of a table, for their owners to read. Without the columns of its key, all rows would seem to be gone.
-fn logs_of(table: &Table) -> Vec<LoggedTable> {
-    let Some(recorded) =
-        Recorded::erasable(table.oid).filter(|_| !key_columns(table.oid).is_empty())
-    else {
-        return Vec::new();
-    };
-    let mut logs = as_owner(table.owner, || recorded.searchable());
-    for logged in &mut logs {
-        logged.role = logged.log().owner;
-    }
-    logs
-}
-
-/// Lets a column that has only lost its foreign key, or the one above it, speak of its later entries too. No erasure takes them.
-fn resume_links(links: &mut [Link]) {
-    let keys = ForeignKeys::read();
-    let present: Vec<_> = links
-        .iter()
-        .filter(|link| link.ended.is_none())
-        .map(|link| link.column.clone())
-        .collect();
-    for link in links {
-        let (Some(ended), column) = (&mut link.ended, &link.column) else {
-            continue;
-        };
-        let has_same_meaning = match keys.parent(column) {
-            None => !present.contains(column),
-            Some(now) => {
-                link.parent
-                    .as_ref()
-                    .is_some_and(|then| then.table == now.table)
-                    && present.iter().all(|other| other.table != column.table)
-            }
-        };
-        if has_same_meaning
-            && link.table.column(&column.name).is_some()
-            && logs_of(&link.table)
-                .first()
-                .is_some_and(|logged| logged.has_recorded(&column.name, ended.at))
-        {
-            ended.at = NOW;
-        }
-    }
-}
-
 fn searched_values(links: &[Link], people: &[ColumnRef]) -> FxHashMap<Reference, i64> {
     let mut searched = FxHashMap::default();
     for note in notes::read(None) {
@@ -171,7 +126,7 @@ impl Trails<'_> {
             .rows_above(&self.discovery.links[index], self.people[index].table)
     }
 
-    /// Judges an id that an entry of a time has in a link, and that no person has now.
+    /// Judges the id that an entry of a time has in the link with this index.
     fn missing_person(&self, index: usize, id: &String, moment: i64) -> Lead {
         let people = &self.people[index];
         let interrupted = self.rows_above(index).filter(|rows| {
@@ -211,8 +166,11 @@ impl Trails<'_> {
                 let mut values: Vec<_> =
                     rows.values_of(&keys, &link.columns()).into_keys().collect();
                 values.retain(|value| seen.insert((index, value.clone())));
+                let reused = self.rows_above(index).map_or_else(HashSet::new, |parent| {
+                    unique_values::taken_since(parent, link, rows, &keys)
+                });
                 let mut parent_keys = Vec::new();
-                for (value, keys) in self.find_gone(index, values) {
+                for (value, keys) in self.find_gone(index, values, &reused) {
                     parent_keys.extend(keys.iter().cloned());
                     gone.insert((index, value), keys);
                 }
@@ -223,8 +181,13 @@ impl Trails<'_> {
         GoneParents { trails: self, gone }
     }
 
-    /// Returns the values of a link that no live row has, each with the keys under which the logs may have its row.
-    fn find_gone(&self, index: usize, values: Vec<Value>) -> Vec<(Value, Vec<String>)> {
+    /// Returns the values of a link that no live row has or that are `reused`, each with the keys under which the logs may have its row.
+    fn find_gone(
+        &self,
+        index: usize,
+        values: Vec<Value>,
+        reused: &HashSet<Value>,
+    ) -> Vec<(Value, Vec<String>)> {
         let link = &self.discovery.links[index];
         let (table, columns) = match &link.parent {
             Some(parent) => (parent.table, parent.referenced.clone()),
@@ -246,7 +209,7 @@ impl Trails<'_> {
         let missing = values
             .into_iter()
             .zip(is_live)
-            .filter(|(_, is_live)| !is_live);
+            .filter(|(value, is_live)| !is_live || reused.contains(value));
         let mut gone: Vec<_> = missing.map(|(value, _)| (value, Vec::new())).collect();
         let Some(rows) = self.rows_above(index) else {
             return gone;
@@ -434,11 +397,16 @@ impl GoneParents<'_> {
         let mut lead = Lead::Untold;
         let mut references = Vec::new();
         let mut keys = keys.clone();
-        if let Some(rows) = above.filter(|_| keys.len() > 1)
+        if let Some(rows) = above.filter(|rows| unique_values::is_referenced(rows, link))
             && let Some(periods) = unique_values::periods(rows, link, &keys).get(value)
-            && let Some(period) = unique_values::period_at(periods, moment, None)
         {
-            keys.retain(|key| *key == period.key);
+            match unique_values::period_at(periods, moment, None) {
+                Some(period) => keys.retain(|key| *key == period.key),
+                // A live row that took the value later says nothing about this entry.
+                None => {
+                    keys.retain(|key| !periods.iter().any(|one| one.key == *key && one.end == NOW))
+                }
+            }
         }
         for (rows, key) in above.into_iter().cycle().zip(&keys) {
             let histories = rows.histories(key);

@@ -6,6 +6,7 @@
 
 mod leads;
 mod search;
+mod sources;
 
 use self::leads::Trails;
 use self::search::Leftover;

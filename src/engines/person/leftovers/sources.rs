@@ -1,0 +1,54 @@
+//! Chooses the logs and links that the search for leftovers reads. They cover more entries than those of an erasure.
+
+use crate::attachment::table::Table;
+use crate::engines::audit::log_copies::logged_table::{LoggedTable, NOW};
+use crate::engines::audit::log_copies::{Recorded, key_columns};
+use crate::engines::person::map::foreign_keys::ForeignKeys;
+use crate::engines::person::map::link::Link;
+use crate::pg::owner_rights::as_owner;
+
+/// Returns the logs of a table, for their owners to read. Without the columns of its key, all rows would seem to be gone.
+pub fn logs_of(table: &Table) -> Vec<LoggedTable> {
+    let Some(recorded) =
+        Recorded::erasable(table.oid).filter(|_| !key_columns(table.oid).is_empty())
+    else {
+        return Vec::new();
+    };
+    let mut logs = as_owner(table.owner, || recorded.searchable());
+    for logged in &mut logs {
+        logged.role = logged.log().owner;
+    }
+    logs
+}
+
+/// Lets a column that has only lost its foreign key, or the one above it, speak of its later entries too. No erasure takes them.
+pub fn resume_links(links: &mut [Link]) {
+    let keys = ForeignKeys::read();
+    let present: Vec<_> = links
+        .iter()
+        .filter(|link| link.ended.is_none())
+        .map(|link| link.column.clone())
+        .collect();
+    for link in links {
+        let (Some(ended), column) = (&mut link.ended, &link.column) else {
+            continue;
+        };
+        let has_same_meaning = match keys.parent(column) {
+            None => !present.contains(column),
+            Some(now) => {
+                link.parent
+                    .as_ref()
+                    .is_some_and(|then| then.table == now.table)
+                    && present.iter().all(|other| other.table != column.table)
+            }
+        };
+        if has_same_meaning
+            && link.table.column(&column.name).is_some()
+            && logs_of(&link.table)
+                .first()
+                .is_some_and(|logged| logged.has_recorded(&column.name, ended.at))
+        {
+            ended.at = NOW;
+        }
+    }
+}
