@@ -1,24 +1,26 @@
 //! Follows the links of rows that are gone up to their people, through parents that only the logs still have.
 
+use super::sources::{logs_of, resume_links};
 use crate::attachment::argument;
 use crate::attachment::table::Table;
-use crate::engines::audit::log_copies::logged_table::{LoggedTable, NOW};
+use crate::engines::audit::log_copies::live;
+use crate::engines::audit::log_copies::logged_table::NOW;
 use crate::engines::audit::log_copies::search::{self as log_search, EntrySearch};
-use crate::engines::audit::log_copies::{Recorded, key_columns, live};
 use crate::engines::person::erasure::attribution::key_of;
 use crate::engines::person::erasure::discovery::{self, Discovery, Reason};
 use crate::engines::person::erasure::logged_rows::{self, LoggedRows};
 use crate::engines::person::erasure::row_history::{RowHistory, RowVersion, history_at};
-use crate::engines::person::erasure::{job, notes};
+use crate::engines::person::erasure::{job, notes, unique_values};
 use crate::engines::person::map::defaults;
-use crate::engines::person::map::foreign_keys::{ColumnRef, ForeignKeys};
+use crate::engines::person::map::foreign_keys::ColumnRef;
 use crate::engines::person::map::link::Link;
 use crate::engines::person::map::search::{self, Person, Value};
 use crate::engines::person::spec::Id;
 use crate::pg::catalog;
 use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
-use crate::pg::owner_rights::as_owner;
+use pgrx::pg_sys::Oid;
 use rustc_hash::{FxHashMap, FxHashSet};
+use std::collections::HashSet;
 
 /// The place to which a link leads. Of several, the greatest counts.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -35,6 +37,12 @@ pub enum Lead {
     Pending,
 }
 
+impl Lead {
+    fn is_leftover(self) -> bool {
+        matches!(self, Lead::Untold | Lead::Unknown | Lead::Departed)
+    }
+}
+
 /// The index of a link, and a row's value in it.
 type Reference = (usize, Value);
 
@@ -45,6 +53,8 @@ pub struct Trails<'a> {
     pub people: Vec<ColumnRef>,
     /// The time of the last search for each value of a noted person.
     searched: FxHashMap<Reference, i64>,
+    /// The time at which the recording of a table of people last ended.
+    stopped: FxHashMap<Oid, i64>,
 }
 
 pub fn with_trails<T>(work: impl FnOnce(&Trails) -> T) -> T {
@@ -64,59 +74,21 @@ pub fn with_trails<T>(work: impl FnOnce(&Trails) -> T) -> T {
                 table.and_then(defaults::key_of).unwrap_or(accounts.clone()),
             );
         }
+        let own_rows = links
+            .iter()
+            .zip(&people)
+            .filter(|(link, key)| link.column == **key);
+        let stopped = own_rows
+            .filter_map(|(link, key)| Some((key.table, link.ended.as_ref()?.at)))
+            .collect();
         resume_links(&mut links);
         work(&Trails {
             discovery: Discovery::new(&links, Reason::Verification, logs_of),
             searched: searched_values(&links, &people),
             people,
+            stopped,
         })
     })
-}
-
-/// Returns the logs of a table, for their owners to read. Without the columns of its key, all rows would seem to be gone.
-fn logs_of(table: &Table) -> Vec<LoggedTable> {
-    let Some(recorded) =
-        Recorded::erasable(table.oid).filter(|_| !key_columns(table.oid).is_empty())
-    else {
-        return Vec::new();
-    };
-    let mut logs = as_owner(table.owner, || recorded.searchable());
-    for logged in &mut logs {
-        logged.role = logged.log().owner;
-    }
-    logs
-}
-
-/// Lets a column that has only lost its foreign key, or the one above it, speak of its later entries too. No erasure takes them.
-fn resume_links(links: &mut [Link]) {
-    let keys = ForeignKeys::read();
-    let present: Vec<_> = links
-        .iter()
-        .filter(|link| link.ended.is_none())
-        .map(|link| link.column.clone())
-        .collect();
-    for link in links {
-        let (Some(ended), column) = (&mut link.ended, &link.column) else {
-            continue;
-        };
-        let has_same_meaning = match keys.parent(column) {
-            None => !present.contains(column),
-            Some(now) => {
-                link.parent
-                    .as_ref()
-                    .is_some_and(|then| then.table == now.table)
-                    && present.iter().all(|other| other.table != column.table)
-            }
-        };
-        if has_same_meaning
-            && link.table.column(&column.name).is_some()
-            && logs_of(&link.table)
-                .first()
-                .is_some_and(|logged| logged.has_recorded(&column.name, ended.at))
-        {
-            ended.at = NOW;
-        }
-    }
 }
 
 fn searched_values(links: &[Link], people: &[ColumnRef]) -> FxHashMap<Reference, i64> {
@@ -154,6 +126,36 @@ impl Trails<'_> {
             .rows_above(&self.discovery.links[index], self.people[index].table)
     }
 
+    /// Judges the id that an entry of a time has in the link with this index.
+    fn missing_person(&self, index: usize, id: &String, moment: i64) -> Lead {
+        let people = &self.people[index];
+        let interrupted = self.rows_above(index).filter(|rows| {
+            let starts = rows
+                .logs
+                .iter()
+                .filter_map(|one| one.timeline().last_start());
+            starts
+                .chain(self.stopped.get(&people.table).copied())
+                .any(|at| at > moment)
+        });
+        let Some(rows) = interrupted else {
+            return if is_id(people, id) {
+                Lead::Departed
+            } else {
+                Lead::Nobody
+            };
+        };
+        // People may have got other ids, even of another type, while their table was not audited.
+        let was_id = self.discovery.links[index].action.is_some()
+            || Id::Integer.accepts(id)
+            || Id::Uuid.accepts(id);
+        match history_at(&rows.histories(id), moment) {
+            Some(history) if rows.ends_with(history, |last| last.has_logged_end) => Lead::Departed,
+            None if !was_id && !is_id(people, id) => Lead::Nobody,
+            _ => Lead::Unknown,
+        }
+    }
+
     /// Reads some rows, and level by level the people and parents that they have named.
     pub fn read_parents(&self, rows: &LoggedRows, keys: &[String]) -> GoneParents<'_> {
         let mut gone = FxHashMap::default();
@@ -164,8 +166,11 @@ impl Trails<'_> {
                 let mut values: Vec<_> =
                     rows.values_of(&keys, &link.columns()).into_keys().collect();
                 values.retain(|value| seen.insert((index, value.clone())));
+                let reused = self.rows_above(index).map_or_else(HashSet::new, |parent| {
+                    unique_values::taken_since(parent, link, rows, &keys)
+                });
                 let mut parent_keys = Vec::new();
-                for (value, keys) in self.find_gone(index, values) {
+                for (value, keys) in self.find_gone(index, values, &reused) {
                     parent_keys.extend(keys.iter().cloned());
                     gone.insert((index, value), keys);
                 }
@@ -176,8 +181,13 @@ impl Trails<'_> {
         GoneParents { trails: self, gone }
     }
 
-    /// Returns the values of a link that no live row has, each with the keys under which the logs may have its row.
-    fn find_gone(&self, index: usize, values: Vec<Value>) -> Vec<(Value, Vec<String>)> {
+    /// Returns the values of a link that no live row has or that are `reused`, each with the keys under which the logs may have its row.
+    fn find_gone(
+        &self,
+        index: usize,
+        values: Vec<Value>,
+        reused: &HashSet<Value>,
+    ) -> Vec<(Value, Vec<String>)> {
         let link = &self.discovery.links[index];
         let (table, columns) = match &link.parent {
             Some(parent) => (parent.table, parent.referenced.clone()),
@@ -199,7 +209,7 @@ impl Trails<'_> {
         let missing = values
             .into_iter()
             .zip(is_live)
-            .filter(|(_, is_live)| !is_live);
+            .filter(|(value, is_live)| !is_live || reused.contains(value));
         let mut gone: Vec<_> = missing.map(|(value, _)| (value, Vec::new())).collect();
         let Some(rows) = self.rows_above(index) else {
             return gone;
@@ -254,7 +264,7 @@ impl GoneParents<'_> {
     ) -> Vec<(&'h RowVersion, Lead)> {
         let mut leads = Vec::new();
         for (index, link) in self.trails.links_of(rows) {
-            let lead = match self.last_value(rows, history, link) {
+            let lead = match self.last_value(rows, history, link, NOW) {
                 Ok(value) => self.follow(vec![(index, value)], history.end(), Basis::Last),
                 Err(lead) => lead,
             };
@@ -265,7 +275,7 @@ impl GoneParents<'_> {
             .map(|(lead, _)| *lead)
             .max()
             .unwrap_or(Lead::Nobody);
-        if matches!(lead, Lead::Nobody | Lead::Living | Lead::Pending) || rows.lives_on(history) {
+        if !lead.is_leftover() || rows.lives_on(history) {
             return Vec::new();
         }
         let mut leftovers = Vec::new();
@@ -277,6 +287,10 @@ impl GoneParents<'_> {
                 .iter()
                 .filter(|one| one.keeps_values() && one.moment <= link.until())
             {
+                if !rows.applies(link, version.moment) {
+                    leftovers.extend(self.before_move(rows, version).map(|lead| (version, lead)));
+                    continue;
+                }
                 let values = version.values(&indexes).into_iter().flatten();
                 match self.follow(
                     values.map(|value| (index, value)).collect(),
@@ -292,12 +306,26 @@ impl GoneParents<'_> {
         leftovers
     }
 
-    /// Returns the last value of a link, or else the lead that its absence gives.
+    /// Judges a version from before a foreign key moved to another parent, by the links of that time.
+    fn before_move(&self, rows: &LoggedRows, version: &RowVersion) -> Option<Lead> {
+        let mut references = Vec::new();
+        for (index, link) in self.trails.links_of(rows) {
+            if rows.applies(link, version.moment) {
+                let values = version.values(&rows.column_indexes(&link.columns()));
+                references.extend(values.into_iter().flatten().map(|value| (index, value)));
+            }
+        }
+        let lead = self.follow(references, version.moment, Basis::Contemporary);
+        lead.is_leftover().then_some(lead)
+    }
+
+    /// Returns the last value of a link for an entry of a time, or else the lead that its absence gives.
     fn last_value(
         &self,
         rows: &LoggedRows,
         history: &RowHistory,
         link: &Link,
+        moment: i64,
     ) -> Result<Value, Lead> {
         let indexes = rows.column_indexes(&link.columns());
         let last = history
@@ -310,7 +338,7 @@ impl GoneParents<'_> {
         let mut later = self
             .trails
             .links_of(rows)
-            .filter(|(_, other)| other.until() > link.until());
+            .filter(|(_, other)| other.until() > link.until() && rows.since(other) <= moment);
         let is_replaced = later.any(|(_, other)| {
             history
                 .values(&rows.column_indexes(&other.columns()))
@@ -368,7 +396,19 @@ impl GoneParents<'_> {
         }
         let mut lead = Lead::Untold;
         let mut references = Vec::new();
-        for (rows, key) in above.into_iter().cycle().zip(keys) {
+        let mut keys = keys.clone();
+        if let Some(rows) = above.filter(|rows| unique_values::is_referenced(rows, link))
+            && let Some(periods) = unique_values::periods(rows, link, &keys).get(value)
+        {
+            match unique_values::period_at(periods, moment, None) {
+                Some(period) => keys.retain(|key| *key == period.key),
+                // A live row that took the value later says nothing about this entry.
+                None => {
+                    keys.retain(|key| !periods.iter().any(|one| one.key == *key && one.end == NOW))
+                }
+            }
+        }
+        for (rows, key) in above.into_iter().cycle().zip(&keys) {
             let histories = rows.histories(key);
             let Some(history) = history_at(&histories, moment) else {
                 continue;
@@ -386,13 +426,16 @@ impl GoneParents<'_> {
                 continue;
             }
             for (index, link) in self.trails.links_of(rows) {
+                if moment < rows.since(link) {
+                    continue;
+                }
                 let then = match basis {
                     Basis::Last => Vec::new(),
                     Basis::Contemporary => {
                         history.values_at(&rows.column_indexes(&link.columns()), moment)
                     }
                 };
-                match self.last_value(rows, history, link) {
+                match self.last_value(rows, history, link, moment) {
                     Ok(last) if then.is_empty() => references.push((index, last)),
                     Ok(_) => references.extend(then.into_iter().map(|value| (index, value))),
                     Err(other) => lead = lead.max(other),
@@ -402,8 +445,7 @@ impl GoneParents<'_> {
         match link.parent {
             // The person may live on under the new key.
             None if rekeyed.is_some() => Lead::Unknown,
-            None if is_id(&self.trails.people[*index], &value[0]) => Lead::Departed,
-            None => Lead::Nobody,
+            None => self.trails.missing_person(*index, &value[0], moment),
             Some(_) if references.is_empty() && lead == Lead::Untold && !link.is_owned() => {
                 Lead::Unknown
             }
