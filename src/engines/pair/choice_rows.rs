@@ -284,9 +284,13 @@ impl Maintenance {
             owner: catalog::owner(choices),
             reads,
             truncate: format!("DELETE FROM {} WHERE true", names.state),
-            single: SingleChoice::new(read_columns, &names.state, &names.key.join(", "), |pair| {
-                insert_matches(&names, pair)
-            }),
+            single: SingleChoice::new(
+                read_columns,
+                found.map(|side| side.oid),
+                &names.state,
+                &names.key.join(", "),
+                |pair| insert_matches(&names, pair),
+            ),
             can_match: Cell::new(false),
             insert: statement(upsert(&names, &said)),
             update: statement(upsert(&names, &changes)),
@@ -299,6 +303,18 @@ impl Maintenance {
 
     fn apply(&self, changes: &Changes) {
         let rows = changes.count();
+        if let (Some(single), Some(row), 1) = (&self.single, &changes.new, rows)
+            && self.can_match.get()
+        {
+            // A lock timeout that only the second yes met would reveal the first.
+            self.matches
+                .into_iter()
+                .for_each(table_lock::lock_for_writing);
+            let applied = RoleSwitch::unrestricted(self.owner).run(|| single.apply(row));
+            if applied.is_some() {
+                return;
+            }
+        }
         let statements: &[&Statement] = match (&changes.old, &changes.new) {
             (None, _) => &[&self.insert],
             (Some(_), None) => &[&self.delete, &self.forget],
@@ -308,17 +324,6 @@ impl Maintenance {
             .under(SAFE_PATH)
             .run(|| {
                 Spi::connect_mut(|client| {
-                    if let (Some(single), Some(row), 1) = (&self.single, &changes.new, rows)
-                        && self.can_match.get()
-                    {
-                        // A lock timeout that only the second yes met would reveal the first.
-                        self.matches
-                            .into_iter()
-                            .for_each(table_lock::lock_for_writing);
-                        if single.apply(client, row).is_some() {
-                            return;
-                        }
-                    }
                     changes
                         .old
                         .iter()

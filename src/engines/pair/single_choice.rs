@@ -1,17 +1,24 @@
-//! Applies one inserted choice, which is the usual request. Its values become the arguments of a plain upsert, and only the
-//! second yes of a pair starts a statement on the matches.
+//! Applies one inserted choice, which is the usual request. The side table is written without an executor where possible,
+//! and otherwise by a plain upsert. Only the second yes of a pair starts a statement on the matches.
 
-use crate::pg::catalog::Column;
+use crate::pg::catalog::{Column, columns, lookup};
+use crate::pg::context::with_settings;
+use crate::pg::direct::flag_upsert::{self, PairFlag};
+use crate::pg::role_switch::SAFE_PATH;
 use crate::pg::rows::column_order::ColumnOrder;
 use crate::pg::rows::row_set::RowSet;
 use crate::pg::statement::Statement;
-use pgrx::spi::SpiClient;
+use pgrx::datum::DatumWithOid;
+use pgrx::pg_sys::Oid;
+use pgrx::spi::{Spi, SpiClient};
 use std::cmp::Ordering;
 
 pub struct SingleChoice {
     /// The scope, the chooser, the target and the choice.
     columns: Vec<Column>,
     order: ColumnOrder,
+    /// The side table, if it can store the values of a choice as they are.
+    direct: Option<Oid>,
     of_lower: Chooser,
     of_higher: Chooser,
 }
@@ -27,6 +34,7 @@ impl SingleChoice {
     /// `side` and `key` name the side table and its key. `insert_matches` makes the statement for a query of pairs.
     pub fn new(
         columns: Vec<Column>,
+        side_id: Option<Oid>,
         side: &str,
         key: &str,
         insert_matches: impl Fn(&str) -> String,
@@ -55,6 +63,7 @@ impl SingleChoice {
         };
         Some(SingleChoice {
             order: ColumnOrder::of(chooser, target)?,
+            direct: side_id.filter(|side| needs_no_cast(&columns[..types.len()], *side)),
             of_lower: statements([1, 2], "low_yes", "high_yes"),
             of_higher: statements([2, 1], "high_yes", "low_yes"),
             columns,
@@ -62,28 +71,62 @@ impl SingleChoice {
     }
 
     /// Returns `None` and writes nothing if the row has a NULL, or names one person twice.
-    pub fn apply(&self, client: &mut SpiClient, row: &RowSet) -> Option<()> {
-        row.with_first_row(&self.columns, |values| {
-            let (choice, key) = values.split_last()?;
-            let [chooser, target] = key.last_chunk()?;
-            key.iter()
-                .all(|value| value.datum().is_some())
-                .then_some(())?;
-            let statements = match self.order.compare(chooser, target)? {
-                Ordering::Less => &self.of_lower,
-                Ordering::Greater => &self.of_higher,
-                Ordering::Equal => return None,
-            };
-            let mut is_mutual = false;
-            if choice.datum()?.sans_lifetime().value() != 0 {
-                statements
-                    .say_yes
-                    .each(client, key, |other| is_mutual = other.value(1));
-            }
-            if is_mutual {
-                statements.insert_match.execute(client, key);
-            }
-            Some(())
+    pub fn apply(&self, row: &RowSet) -> Option<()> {
+        // The operators of built-in types look up no name, so they need no safe search path.
+        let settings = if self.direct.is_some() {
+            &[]
+        } else {
+            SAFE_PATH
+        };
+        with_settings(settings, || {
+            row.with_first_row(&self.columns, |values| self.apply_values(values))
         })
     }
+
+    fn apply_values(&self, values: &[DatumWithOid]) -> Option<()> {
+        let (choice, key) = values.split_last()?;
+        let (scope, [chooser, target]) = key.split_last_chunk()?;
+        if key.iter().any(|value| value.datum().is_none()) {
+            return None;
+        }
+        let (statements, flag, people) = match self.order.compare(chooser, target)? {
+            Ordering::Less => (&self.of_lower, PairFlag::Low, [chooser, target]),
+            Ordering::Greater => (&self.of_higher, PairFlag::High, [target, chooser]),
+            Ordering::Equal => return None,
+        };
+        if choice.datum()?.sans_lifetime().value() == 0 {
+            return Some(());
+        }
+        let pair: Vec<_> = scope.iter().chain(people).collect();
+        let mut other_flag = self
+            .direct
+            .and_then(|side| flag_upsert::set_flag(side, &pair, flag));
+        if other_flag == Some(false) {
+            return Some(());
+        }
+        let finish_in_sql = |client: &mut SpiClient| {
+            if other_flag.is_none() {
+                statements
+                    .say_yes
+                    .each(client, key, |row| other_flag = row.get(1));
+            }
+            if other_flag == Some(true) {
+                statements.insert_match.execute(client, key);
+            }
+        };
+        with_settings(SAFE_PATH, || Spi::connect_mut(finish_in_sql));
+        Some(())
+    }
+}
+
+/// Checks whether the key of the choices and that of the side table have the same built-in types, in either order of the people.
+fn needs_no_cast(key: &[Column], side: Oid) -> bool {
+    let is_same = |a: &Column, b: &Column| {
+        lookup::is_builtin(a.type_oid) && (a.type_oid, a.type_mod) == (b.type_oid, b.type_mod)
+    };
+    matches!(key, [.., chooser, target] if is_same(chooser, target))
+        && key
+            .iter()
+            .zip(&columns::all(side))
+            .all(|(a, b)| is_same(a, b))
 }

@@ -38,6 +38,11 @@ pub(in crate::pg) struct ColumnLayout {
 }
 
 impl Described {
+    /// Returns the type of each column. That of a dropped column is invalid.
+    pub fn types(&self) -> impl Iterator<Item = Oid> {
+        self.columns.iter().map(|(_, type_oid)| *type_oid)
+    }
+
     /// Returns false if an INSERT must run as SQL, which also raises the errors about rights.
     pub fn allows_direct_insert(&self) -> bool {
         // SAFETY: reads the state of the session, and the catalog for a table that is locked.
