@@ -30,7 +30,7 @@ BEGIN
     CALL make_table('plain', rows);
     PERFORM community_core.set_option('laned.audit_log', 'lanes', '16');
     CREATE TABLE plain.audit_log (LIKE chained.audit_log INCLUDING ALL);
-    DROP INDEX plain.audit_log_context_id_idx, plain.audit_log_table_name_id_idx;
+    DROP INDEX plain.audit_log_hashtext_id_idx, plain.audit_log_table_name_id_idx;
     CREATE TRIGGER note AFTER INSERT OR UPDATE OR DELETE ON plain.accounts FOR EACH ROW EXECUTE FUNCTION note();
 END $$;
 

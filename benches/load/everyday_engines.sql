@@ -13,7 +13,7 @@ CREATE FUNCTION plain.count() RETURNS trigger LANGUAGE plpgsql
 AS $$ BEGIN UPDATE plain.posts SET likes = likes + 1 WHERE id = NEW.post_id; RETURN NULL; END $$;
 CREATE TRIGGER count AFTER INSERT ON plain.likes FOR EACH ROW EXECUTE FUNCTION plain.count();
 CREATE TABLE plain.audit_log (LIKE ours.audit_log INCLUDING ALL);
-DROP INDEX plain.audit_log_context_id_idx, plain.audit_log_table_name_id_idx;
+DROP INDEX plain.audit_log_hashtext_id_idx, plain.audit_log_table_name_id_idx;
 CREATE FUNCTION plain.note() RETURNS trigger LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$ BEGIN
     INSERT INTO plain.audit_log (transaction_id, table_schema, table_name, operation, record_id, old_record_id, actor_id, role, context, old_data, new_data)
     VALUES (pg_current_xact_id(), TG_TABLE_SCHEMA, TG_TABLE_NAME, TG_OP, coalesce(NEW.id, OLD.id), nullif(OLD.id, NEW.id),

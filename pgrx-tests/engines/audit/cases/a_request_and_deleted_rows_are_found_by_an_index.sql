@@ -30,8 +30,32 @@ BEGIN
 END $$;
 CALL reads_few_entries(:'log');
 
+-- Each page of a large context reads only its own entries, whether or not the statistics know the context.
+SET community_core.audit_context = 'second import';
+INSERT INTO parcels SELECT generate_series(2001, 2000 + test.short_or_long(1500, 50000));
+BEGIN;
+SELECT n AS before FROM rows_read \gset
+SELECT test.equal(count(*), 80) FROM (VALUES ('import', NULL), ('import', '900'), ('second import', NULL), ('second import', '2900')) p (name, entry),
+                                     audit_feed(:'log', context => p.name, before => p.entry, page_size => 20);
+SELECT test.holds(n - :before < 200, format('read %s entries', n - :before)) FROM rows_read;
+COMMIT;
+
+CREATE TABLE colliding AS SELECT unnest(contexts) AS context
+FROM (SELECT array_agg(n::text) FROM generate_series(1, 200000) n GROUP BY hashtext(n::text) HAVING count(*) = 2 LIMIT 1) c (contexts);
+SELECT format('SET community_core.audit_context = %1$L; UPDATE parcels SET grams = %1$s WHERE id = 0', context) FROM colliding \gexec
+SELECT test.equal(array_agg(f.context = c.context), '{t,t}', 'contexts with one hash stay apart')
+FROM colliding c, audit_feed(:'log', context => c.context) f;
+
+CREATE VIEW context_offers AS SELECT FROM status() WHERE check_name = 'index' AND object ~ 'contexts';
+BEGIN;
+UPDATE pg_class SET reltuples = 200000 WHERE oid = :'log'::regclass;
+SELECT test.equal(count(*), 0) FROM context_offers;
+ALTER TABLE :log ENABLE ROW LEVEL SECURITY;
+SELECT test.equal(count(*), 1, 'a reader under a policy cannot use the hash') FROM context_offers;
+ROLLBACK;
+
 -- An older log has neither index.
-DROP INDEX "Odd side".audit_log_context_id_idx, "Odd side".audit_log_table_name_id_idx;
+DROP INDEX "Odd side".audit_log_hashtext_id_idx, "Odd side".audit_log_table_name_id_idx;
 CREATE INDEX ON :log (happened_at);
 CREATE VIEW offers AS SELECT object, hint FROM status() WHERE check_name = 'index';
 SELECT test.equal(count(*), 0, 'a small log needs none') FROM offers;

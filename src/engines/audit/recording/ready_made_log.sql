@@ -30,5 +30,5 @@ CREATE INDEX ON <log> (record_id, table_name);
 CREATE INDEX ON <log> (old_record_id) WHERE old_record_id IS NOT NULL;
 CREATE INDEX ON <log> (created_at, happened_at);
 CREATE INDEX ON <log> (table_name, id) WHERE operation = 'DELETE';
--- A B-tree refuses a long value, which would fail the recorded write.
-CREATE INDEX ON <log> (context, id) WHERE octet_length(context) <= 1000;
+-- A hash is smaller and faster to compare than the context, which may also be too long for a B-tree.
+CREATE INDEX ON <log> (hashtext(context), id) WHERE context IS NOT NULL;

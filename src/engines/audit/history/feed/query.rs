@@ -13,6 +13,7 @@ use crate::engines::audit::source::Source;
 use crate::error::{self, audit as errors};
 use crate::pg::catalog::{self, lookup, quote_ident, quote_literal};
 use crate::pg::claims;
+use crate::pg::context::{Setting, with_settings};
 use crate::pg::rows::record::Record as Row;
 use crate::pg::statement::each_row;
 use crate::pg::utf8::Utf8;
@@ -24,7 +25,16 @@ const LEADS_INDEX: &str = "
 SELECT true FROM pg_index WHERE indrelid = $1 AND indkey[0] = $2 AND indisvalid AND indpred IS NULL
    AND pg_index_column_has_property(indexrelid, 1, 'orderable')";
 
-/// The longest context in the log's partial index. `ready_made_log.sql` and `audit_index.sql` have this number too.
+/// Finds the index of `ready_made_log.sql` on the hash of column $2. Row-level security keeps a query from using it, because
+/// `hashtext` is not leakproof.
+const HAS_HASH_INDEX: &str = "
+SELECT true FROM pg_index WHERE indrelid = $1 AND indkey[0] = 0 AND indisvalid
+   AND pg_get_expr(indexprs, indrelid) = format('hashtext(%I)', $2) AND NOT row_security_active($1)";
+
+/// The planner has no statistics for the expression of a partial index. It would read and sort a whole context for each page.
+const IN_INDEX_ORDER: &[Setting] = &[(c"enable_sort", "off")];
+
+/// The longest context in the partial index on `(context, id)`, which older logs have and `status()` offers.
 const INDEXED_CONTEXT_BYTES: usize = 1000;
 
 /// Reads the images of all but bulk entries, which [`BULK_ROWS`] reads one at a time.
@@ -60,6 +70,7 @@ pub struct FeedQuery {
     since: Option<TimestampWithTimeZone>,
     /// The arguments from $3 on.
     texts: Vec<String>,
+    planner_settings: &'static [Setting<'static>],
 }
 
 impl FeedQuery {
@@ -83,6 +94,7 @@ impl FeedQuery {
             branches: vec!["true".to_owned()],
             since,
             texts: Vec::new(),
+            planner_settings: &[],
         }
     }
 
@@ -94,7 +106,7 @@ impl FeedQuery {
             _ => vec![value.to_owned()],
         };
         let is_indexed_context = source == Source::Context && value.len() <= INDEXED_CONTEXT_BYTES;
-        let columns = scope.layout.names(&[source]);
+        let columns = scope.layout.names(std::slice::from_ref(&source));
         if columns.is_empty() {
             error::raise(errors::unrecorded_filter(
                 &scope.layout.log.name(),
@@ -112,15 +124,30 @@ impl FeedQuery {
                         of_log(column)
                     );
                 }
+                if source == Source::Context && self.has_hash_index(column) {
+                    test += &format!(
+                        " AND pg_catalog.hashtext({}) {IS} pg_catalog.hashtext(${})",
+                        of_log(column),
+                        self.texts.len() + 2
+                    );
+                    self.planner_settings = IN_INDEX_ORDER;
+                }
                 tests.push(test);
             }
         }
         self.conditions.push(format!("({})", tests.join(" OR ")));
     }
 
+    fn has_hash_index(&self, column: &str) -> bool {
+        let arguments = [self.scope.layout.log.table.into(), column.into()];
+        !catalog::latest::<bool>(HAS_HASH_INDEX, &arguments).is_empty()
+    }
+
     /// Keeps the entries that `audit_history` lists for a row.
     pub fn require_row(&mut self, record: &Record) {
         self.branches.clear();
+        // The index on the key finds few entries, but they need a sort.
+        self.planner_settings = &[];
         if record.has_unkeyed() || !record.reader.timeline.former_keys.is_empty() {
             // Only the row's whole history tells which bulk entries, TRUNCATEs and entries under a former key concern it.
             let entries: Vec<_> = order::changes(record)
@@ -168,7 +195,7 @@ impl FeedQuery {
         let text = |text: &str| Utf8(text.to_owned());
         let mut arguments: Vec<DatumWithOid> = vec![self.since.into(), entry.map(text).into()];
         arguments.extend(self.texts.iter().map(|one| DatumWithOid::from(text(one))));
-        each_row(sql, &arguments, read);
+        with_settings(self.planner_settings, || each_row(sql, &arguments, read));
     }
 
     /// Checks whether a page can begin before this entry. A number can, even if its entry was cut.
