@@ -127,6 +127,9 @@ errors! {
     invalid_trigger(trigger: &str, table: &str, reason: &str) ERRCODE_E_R_I_E_TRIGGER_PROTOCOL_VIOLATED,
         "trigger {trigger} on {table} has invalid arguments: {reason}",
         "Drop the trigger and call the function that creates it.";
+    set_not_accepted() ERRCODE_FEATURE_NOT_SUPPORTED,
+        "a set-returning function was called in a context that cannot accept a set",
+        "Call the function in a FROM clause.";
     unexpected_null(column: usize) ERRCODE_INTERNAL_ERROR,
         "column {column} of one of community_core's own queries is NULL",
         "Please report this as a bug of community_core.";

@@ -9,6 +9,7 @@ pub mod column_order;
 pub mod jsonb_argument;
 pub mod jsonb_format;
 pub mod jsonb_text;
+pub mod materialized;
 pub mod moved_rows;
 pub mod record;
 pub mod referential_action;

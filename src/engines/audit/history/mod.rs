@@ -1,4 +1,8 @@
-//! Reads the past of a recorded table from its entries. This file has the SQL functions.
+//! Reads the history of an audited table from its log. This file has the SQL functions.
+//!
+//! A cached [`Reader`] has the table's former names and the prepared queries. [`Record`] finds the entries of one row, and
+//! [`order`] sorts them. [`replay`] applies entries to rebuild a [`row`] or a whole [`table`] as of a given time. [`feed`]
+//! lists the changes of many rows, page by page.
 
 mod column_trail;
 pub(super) mod erase;
@@ -25,6 +29,7 @@ use crate::error::required;
 use crate::pg::arguments::Regclass;
 use crate::pg::limited::Short;
 use crate::pg::rows::jsonb_text::JsonbText;
+use crate::pg::rows::materialized;
 use crate::pg::rows::stored_jsonb::StoredJsonb;
 use crate::pg::utf8::Utf8;
 use feed::{Feed, FeedRequest};
@@ -38,7 +43,7 @@ fn audit_history(
     target: Option<Regclass>,
     key: Option<Short>,
     log: default!(Option<Regclass>, "NULL"),
-) -> TableIterator<
+) -> materialized::TableIterator<
     'static,
     (
         name!(entry, String),
@@ -53,7 +58,7 @@ fn audit_history(
     ),
 > {
     let changes = order::stored_changes(&find(target, key, log));
-    TableIterator::new(changes.into_iter().map(|change| {
+    materialized::TableIterator::new(changes.into_iter().map(|change| {
         let word = change.word().to_owned();
         let images = [change.old, change.new];
         let columns = StoredJsonb::differing_keys(&images);

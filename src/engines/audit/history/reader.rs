@@ -53,6 +53,8 @@ pub struct Reader {
     pub key: KeyReader,
     /// The present and former names of the key's columns.
     pub key_names: Vec<Vec<String>>,
+    /// Exists if the log has the former key of every row whose key changed.
+    pub unmoved: Option<Statement>,
     pub keyed: Statement,
     pub any_unkeyed: Statement,
     /// `any_unkeyed` has found an entry, so running it again would spare nothing.
@@ -148,6 +150,7 @@ impl Reader {
             timeline,
             key,
             key_names,
+            unmoved: None,
             keyed: unprepared(),
             any_unkeyed: unprepared(),
             has_seen_unkeyed: Cell::new(false),
@@ -172,7 +175,16 @@ impl Reader {
         ];
         reader.any_unkeyed = Statement::new(reader.sql(statements::ANY_UNKEYED, None), &[]);
         reader.is_open = Statement::new(reader.sql(statements::IS_OPEN, None), &types);
+        if reader.has_former_keys() && reader.can_compare(Source::Key) {
+            let sql = reader.sql(statements::UNMOVED, None);
+            reader.unmoved = Some(Statement::new(sql, &[pg_sys::TEXTARRAYOID]));
+        }
         reader
+    }
+
+    /// A default log has always stored the former key, which spares the search in most images.
+    fn has_former_keys(&self) -> bool {
+        self.has(Source::OldKey) && stamps::is_ready_made(&self.log)
     }
 
     /// Returns the names of the recorded columns in one of their versions.
@@ -234,10 +246,7 @@ impl Reader {
                 "bulk_ids" => "NULL::pg_catalog.text[]".to_owned(),
                 "is_wanted" => self.is_wanted(),
                 "is_of_table" => layout.is_named(&self.timeline.aliases),
-                // A ready-made log has always named the former key, which spares the search in most images.
-                "may_move" if self.has(Source::OldKey) && stamps::is_ready_made(&self.log) => {
-                    layout.sql("<old_key> IS NOT NULL")
-                }
+                "may_move" if self.has_former_keys() => layout.sql("<old_key> IS NOT NULL"),
                 "may_move" => "true".to_owned(),
                 "had_key" => self.has_key("r.before", ""),
                 "has_key" => self.has_key("r.after", ""),

@@ -1,7 +1,7 @@
 //! Finds the entries about one row of a recorded table.
 
 use super::reader::{Reader, parsed};
-use crate::engines::audit::reading::entry::Entry;
+use crate::engines::audit::reading::entry::{Entry, KEY_COLUMNS};
 use crate::engines::audit::reading::key::RowKey;
 use crate::pg::context::preferring_indexes;
 use crate::pg::rows::jsonb_text::JsonbText;
@@ -75,19 +75,41 @@ impl Record {
     }
 
     fn read(&self) -> Vec<Entry<StoredJsonb>> {
+        // A log of few rows can hold huge bulk entries, which the planner does not expect a scan to read.
+        let mut changes =
+            preferring_indexes(|| self.read_unmoved().unwrap_or_else(|| self.read_by_images()));
+        for period in 0..self.reader.timeline.former_keys.len() {
+            self.drop_other_row(&mut changes, period);
+        }
+        changes
+    }
+
+    /// Reads the usual history with one query. Returns `None` if an entry has no key, or has changed the key.
+    fn read_unmoved(&self) -> Option<Vec<Entry<StoredJsonb>>> {
+        let reader = &self.reader;
+        if reader.has_seen_unkeyed.get() {
+            return None;
+        }
+        let statement = reader.unmoved.as_ref()?;
+        let mut changes = Some(Vec::new());
+        statement.read(&[self.key.ids.clone().into()], |row| {
+            match (KEY_COLUMNS.map(|column| row.bytes(column)), &mut changes) {
+                ([Some(_), None], Some(changes)) => changes.extend(reader.change(row)),
+                _ => changes = None,
+            }
+        });
+        changes
+    }
+
+    /// Reads any history, by also searching for the key in the images.
+    fn read_by_images(&self) -> Vec<Entry<StoredJsonb>> {
         let reader = &self.reader;
         let arguments = self.arguments();
         let mut changes = Vec::new();
         let mut add = |row: &Row| changes.extend(reader.change(row));
-        // A log of few rows can hold huge bulk entries, which the planner does not expect a scan to read.
-        preferring_indexes(|| {
-            reader.keyed.read(&arguments, &mut add);
-            if self.has_unkeyed_for(&arguments) {
-                reader.unkeyed.read(&arguments, &mut add);
-            }
-        });
-        for period in 0..reader.timeline.former_keys.len() {
-            self.drop_other_row(&mut changes, period);
+        reader.keyed.read(&arguments, &mut add);
+        if self.has_unkeyed_for(&arguments) {
+            reader.unkeyed.read(&arguments, &mut add);
         }
         changes
     }

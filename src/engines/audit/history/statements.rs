@@ -9,6 +9,10 @@ SELECT <facts>, r.before, r.after, true, <may_move> AND <had_key>, <may_move> AN
 FROM ONLY <log> l, LATERAL (SELECT <old>, <new>) r (before, after)
 WHERE (<is_wanted>) AND <id> IS NOT NULL AND <is_of_table>";
 
+/// Does the work of [`KEYED`] and [`ANY_UNKEYED`] for a row whose key never changed, and needs only `$1`.
+pub const UNMOVED: &str = "
+SELECT <facts>, <old>, <new>, true, false, false FROM ONLY <log> l WHERE (<is_wanted> OR <id> IS NULL) AND <is_of_table>";
+
 /// Finds any entry of the table that names no row. Most tables have none, and then need neither statement below.
 pub const ANY_UNKEYED: &str =
     "SELECT true FROM ONLY <log> l WHERE <id> IS NULL AND <is_of_table> LIMIT 1";

@@ -11,6 +11,8 @@ use std::rc::Rc;
 /// A statement selects `<facts>`, the old and the new image, and then columns of its own.
 pub const IMAGE_COLUMNS: [usize; 2] = [12, 13];
 pub const OWN_COLUMNS: usize = 14;
+/// The key and the former key, which are the last of the `<facts>`.
+pub const KEY_COLUMNS: [usize; 2] = [10, 11];
 
 /// The facts that the entries of one statement share, as far as the log records them. Times are in microseconds.
 #[derive(Clone, PartialEq, Eq, Hash)]
