@@ -157,6 +157,19 @@ ALTER TABLE choir.parts RENAME TO voices;
 ALTER VIEW club.consents RENAME TO agreements;
 SELECT community_core.run_maintenance_task('find_leftovers choir_audit.audit_log');
 
+-- Long and compact seals in one log. The compact ones have two owners, an id inside a document, and a column without a fixed code.
+CREATE TABLE shop.reviews (id int PRIMARY KEY, actor_id uuid, context text, reviewer uuid, new_data jsonb);
+SELECT community_core.create_audit_log('shop.reviews', erasable => '{actor_id,context,reviewer,new_data}');
+INSERT INTO shop.reviews VALUES (1, md5('author 1')::uuid, 'request 1');
+SELECT community_core.set_option('shop.reviews', 'compact_seals', 'on');
+INSERT INTO shop.reviews SELECT n, md5('author ' || n)::uuid, 'request ' || n, md5('reviewer')::uuid, jsonb_build_array(md5('author 1')::uuid)
+FROM generate_series(2, 4) AS n;
+SELECT community_core.erase_audit_actor(md5('author 2')::uuid::text, 'shop.reviews');
+-- A default log has compact seals, and an index on the hash of each context.
+SET community_core.audit_context = 'request 5';
+UPDATE choir.singers SET fee = fee + 1 WHERE id = 2;
+RESET community_core.audit_context;
+
 CREATE TABLE public.kept_checkpoint AS SELECT community_core.audit_checkpoint() AS checkpoint;
 CREATE TABLE public.kept_exports AS
 SELECT l.log, e.number, e.line FROM community_core.audit_logs() l, community_core.export_audit(l.log::regclass) WITH ORDINALITY AS e (line, number);

@@ -4,6 +4,15 @@ errors! {
     append_only(table: &str, operation: &str) ERRCODE_INSUFFICIENT_PRIVILEGE,
         "{operation} of audit log {table} is not allowed",
         "An audit log is append-only. To erase a row's logged values, call community_core.erase_audit_record with the audited table and the row's key.";
+    compact_seals_before_update() ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+        "cannot enable compact_seals: the extension in this database is older than version 0.8.0",
+        "Run ALTER EXTENSION community_core UPDATE first.";
+    compact_seals_with_old_sessions(process_ids: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+        "cannot enable compact_seals: sessions that began before the library was installed are still connected (process IDs {process_ids})",
+        "Reconnect these sessions, including those of a connection pool.";
+    unreadable_seals(log: &str, count: usize, first: &str) ERRCODE_WARNING,
+        "the erasure skipped {count} entries of audit log {log}, beginning with entry {first}: column \"personal\" of their seals is unreadable",
+        "Repeat the erasure after you have restored these seals from a backup.";
     protected(table: &str, operation: &str) ERRCODE_INSUFFICIENT_PRIVILEGE,
         "{operation} of {table} is not allowed",
         "The audit engine maintains this table, which proves that the log is unchanged.";

@@ -1,7 +1,9 @@
 //! Describes the library that this session has loaded. After an update, an open session still has the former one.
 
 use crate::pg::catalog::{self, lookup};
-use pgrx::pg_sys::panic::ErrorReport;
+use crate::pg::role_switch::{RoleSwitch, SAFE_PATH};
+use pgrx::pg_sys::{self, panic::ErrorReport};
+use std::cmp::Ordering;
 use std::ffi::{c_char, c_int, c_void};
 
 unsafe extern "C" {
@@ -10,7 +12,7 @@ unsafe extern "C" {
 }
 
 /// Returns the path from which the library was loaded.
-pub fn file() -> Option<String> {
+fn file() -> Option<String> {
     let mut info = [std::ptr::null(); 4];
     // SAFETY: the address lies in this library, which is never unloaded. The name is NULL or NUL-terminated.
     unsafe {
@@ -19,13 +21,33 @@ pub fn file() -> Option<String> {
     }
 }
 
-const IS_OUTDATED: &str = r"
-SELECT CASE WHEN extversion ~ '^\d{1,9}(\.\d{1,9})*$' THEN string_to_array(extversion, '.')::int[] > string_to_array($1, '.')::int[] END
-FROM pg_extension WHERE extname = 'community_core'";
+/// Finds the other sessions that began before the file $1 was installed. Packages keep the time of the last modification.
+const OLDER_SESSIONS: &str = "
+SELECT pid::text FROM pg_stat_activity
+WHERE datname = current_database() AND backend_type = 'client backend' AND pid <> pg_backend_pid()
+  AND backend_start < (SELECT coalesce(change, creation) + interval '1 second' FROM pg_stat_file($1, true))";
 
-/// Replaces the hint of an error about a trigger, if a later release than this library has written the triggers.
+/// Returns the process IDs of this database's sessions that may have loaded an earlier library. Only a superuser can read the
+/// time of the file and the start of every session.
+pub fn older_sessions() -> Vec<String> {
+    RoleSwitch::restricted(pg_sys::BOOTSTRAP_SUPERUSERID.into())
+        .under(SAFE_PATH)
+        .run(|| catalog::values(OLDER_SESSIONS, &[file().into()]))
+}
+
+/// Compares the version of the extension in this database with `version`. Returns `None` unless both consist of numbers.
+pub fn compare_extension_with(version: &str) -> Option<Ordering> {
+    let numbers = |version: &str| -> Option<Vec<u32>> {
+        version.split('.').map(|part| part.parse().ok()).collect()
+    };
+    let query = "SELECT extversion FROM pg_extension WHERE extname = 'community_core'";
+    let installed = catalog::latest::<String>(query, &[]).pop()?;
+    Some(numbers(&installed)?.cmp(&numbers(version)?))
+}
+
+/// Replaces the hint of an error about a trigger or a seal, if a later release than this library may have written it.
 pub fn explain(error: ErrorReport) -> ErrorReport {
-    if catalog::latest::<bool>(IS_OUTDATED, &[env!("CARGO_PKG_VERSION").into()]) == [true] {
+    if compare_extension_with(env!("CARGO_PKG_VERSION")) == Some(Ordering::Greater) {
         error
             .set_hint("Reconnect: this session has the library from before ALTER EXTENSION UPDATE.")
     } else {

@@ -36,10 +36,10 @@ pub fn object(members: &[(&[u8], Child)]) -> Vec<u8> {
     writer.bytes
 }
 
-/// Returns the container of an array of containers.
-pub fn array(elements: impl ExactSizeIterator<Item = Vec<u8>>) -> Vec<u8> {
+/// Returns the container of an array.
+pub fn array<'a>(elements: impl ExactSizeIterator<Item = Child<'a>>) -> Vec<u8> {
     let mut writer = ContainerWriter::new(ARRAY | elements.len() as u32, elements.len());
-    elements.for_each(|element| writer.add(Child::Container(&element)));
+    elements.for_each(|element| writer.add(element));
     writer.bytes
 }
 

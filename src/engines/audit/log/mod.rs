@@ -1,6 +1,10 @@
-//! The log itself: seals, verification, export, erasure and cuts.
+//! An audit log: an append-only table whose rows (entries) are linked in hash chains.
 //!
-//! This file reads a log's definition from its triggers and the catalog.
+//! [`setup`] adds the triggers and two side tables. One stores a hash record (seal) for each entry, and the other the latest
+//! hash (head) of each chain. [`sealing`] writes both before a commit, and [`proof`] verifies and exports them. [`removal`]
+//! prunes old entries and erases personal values, which [`personal`] makes possible without changing a hash.
+//!
+//! This file reads a log's definition from its triggers and the catalog, and caches it as a [`Log`].
 
 pub mod columns;
 pub mod find;
@@ -15,6 +19,7 @@ pub mod sealing;
 pub mod setup;
 pub mod shape;
 pub mod statements;
+pub mod stored_secrets;
 
 use super::spec::AuditLog;
 use crate::attachment::argument;
@@ -62,6 +67,8 @@ pub struct Log {
     sides: [Option<Oid>; 2],
     /// The option `lanes`.
     pub lanes: u8,
+    /// The option `compact_seals`.
+    pub has_compact_seals: bool,
     /// In the order of their names, in which they are hashed.
     pub columns: Vec<PersonalColumn>,
     types: Hash,
@@ -141,8 +148,9 @@ pub struct Row<'a> {
     pub values: Values<'a>,
 }
 
-/// The name of the option.
+/// The names of the options that a [`Log`] caches.
 pub const LANES: &str = "lanes";
+const COMPACT_SEALS: &str = "compact_seals";
 
 /// The column with the time at which an entry was written, where other times are the start of its transaction.
 pub const HAPPENED_AT: &str = "happened_at";
@@ -276,6 +284,8 @@ impl Log {
             direct,
             sides,
             lanes: lanes.unwrap_or(1).clamp(1, lane::MOST),
+            has_compact_seals: stored_options::stored(table, COMPACT_SEALS).as_deref()
+                == Some("on"),
             settings,
             stamps: OnceCell::new(),
             is_attached: Cell::new(false),

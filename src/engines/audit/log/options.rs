@@ -9,11 +9,13 @@ use crate::attachment::module_script;
 use crate::attachment::options::{self, Known};
 use crate::engines::audit::exposure::accepted;
 use crate::error;
-use crate::pg::catalog;
 use crate::pg::context::with_settings;
 use crate::pg::transaction::latest_snapshot;
 use crate::pg::transaction::subtransaction::{attempt, attempt_unless_locked, rehearse};
+use crate::pg::{catalog, library};
 use pgrx::pg_sys::Oid;
+use pgrx::pg_sys::panic::ErrorReport;
+use std::cmp::Ordering;
 
 const KEEP: &str = "keep";
 const HOLD: &str = "hold";
@@ -28,7 +30,34 @@ pub const ON_HOLD: Known = Known {
     changed: |_, _| (),
 };
 
-pub const OPTIONS: [Known; 6] = [
+pub const COMPACT_SEALS: Known = Known {
+    name: super::COMPACT_SEALS,
+    accepts: "on or off",
+    default: Some("off"),
+    description: "Stores the seals of new entries in a smaller form. Every standby and subscriber needs version 0.8.0 or later to read it.",
+    applies: is_log,
+    parse: |text| Some(text.trim().to_lowercase()).filter(|word| word == "on" || word == "off"),
+    changed: |table, _| {
+        if options::stored(table, super::COMPACT_SEALS).as_deref() == Some("on")
+            && let Some(refusal) = refusal_of_compact_seals()
+        {
+            error::raise(refusal);
+        }
+    },
+};
+
+/// Returns an error if a library before 0.8.0 may still be in use. It would skip compact seals in an erasure, and report
+/// their entries as changed.
+pub fn refusal_of_compact_seals() -> Option<ErrorReport> {
+    if library::compare_extension_with("0.8.0") == Some(Ordering::Less) {
+        return Some(error::audit::compact_seals_before_update());
+    }
+    let sessions = library::older_sessions();
+    (!sessions.is_empty())
+        .then(|| error::audit::compact_seals_with_old_sessions(&sessions.join(", ")))
+}
+
+pub const OPTIONS: [Known; 7] = [
     Known {
         name: LANES,
         accepts: "a whole number from 1 to 64",
@@ -75,6 +104,7 @@ pub const OPTIONS: [Known; 6] = [
         changed: auditor::replace,
     },
     accepted::OPTION,
+    COMPACT_SEALS,
 ];
 
 fn is_log(table: Oid) -> bool {

@@ -7,7 +7,6 @@
 
 use super::hash::{Hash, hash_of};
 use crate::pg::claims::uuid;
-use crate::pg::random;
 use crate::pg::rows::jsonb_format::{self, Child};
 use pgrx::Uuid;
 use serde::{Deserialize, Serialize};
@@ -103,24 +102,23 @@ pub struct Secret {
 }
 
 impl Secret {
-    fn new(column: &str, inside: bool, person: String) -> Secret {
-        let salt = uuid::Uuid::from_bytes(random::bytes()).simple();
+    /// Returns a secret that has yet to get its salt.
+    pub fn new(column: &str, inside: bool, person: String) -> Secret {
         Secret {
             column: column.to_owned(),
             inside,
             person: Some(person),
-            salt: Some(salt.encode_lower(&mut [0; 32]).to_owned()),
+            salt: None,
             commitment: None,
         }
     }
 
-    /// Reads what the table of seals has.
-    pub fn list(text: Option<String>) -> Vec<Secret> {
-        text.and_then(|text| serde_json::from_str(&text).ok())
-            .unwrap_or_default()
+    pub fn set_salt(&mut self, salt: [u8; 16]) {
+        let digits = uuid::Uuid::from_bytes(salt).simple();
+        self.salt = Some(digits.encode_lower(&mut [0; 32]).to_owned());
     }
 
-    /// Returns the secret as a `jsonb` object, which [`Secret::list`] reads.
+    /// Returns the secret as a `jsonb` object.
     pub fn object(&self) -> Vec<u8> {
         fn text(value: &Option<String>) -> Option<Child<'_>> {
             Some(Child::Text(value.as_ref()?.as_bytes()))
@@ -170,7 +168,7 @@ impl Secret {
     }
 }
 
-/// Finds the erasable values of an entry. If a column has several secrets as a whole, the first one is hashed.
+/// Finds the erasable values of an entry, without salts. If a column has several secrets as a whole, the first one is hashed.
 pub fn secrets(columns: &[PersonalColumn], values: &Values, erasable: &Erasable) -> Vec<Secret> {
     let mut secrets = personal_secrets(columns, values, &erasable.personal);
     if erasable.record_keys.is_empty() {

@@ -9,6 +9,7 @@ use super::note::{self, Event, Fill, Note};
 use super::personal::{Secret, Values, digest, types};
 use super::proof::cut_notes::Cuts;
 use super::statements;
+use super::stored_secrets;
 use crate::pg::catalog::columns;
 use crate::pg::catalog::defaults;
 use crate::pg::catalog::{self, quote_ident};
@@ -106,7 +107,10 @@ impl Shape {
             &log.sql(statements::OLDEST),
             &self.cuts.arguments(),
             |row| {
-                let (values, secrets) = (log.values(row, 3), Secret::list(row.get(2)));
+                let Some(secrets) = stored_secrets::read(row.get(2)) else {
+                    return;
+                };
+                let values = log.values(row, 3);
                 let sealed = from_bytes(row.bytes(1));
                 let Some((count, is_typed)) = self.find(log, &values, &secrets, &sealed, |_| true)
                 else {

@@ -1,4 +1,8 @@
-//! Recordings: triggers that write the changes of a table into a log.
+//! A recording is the set of triggers that write the changes of a table into an audit log.
+//!
+//! [`setup`] creates the triggers, with a [`mapping`] that says what each column of the log receives. When they fire,
+//! [`capture`] runs the INSERT that [`entry_sql`] has built. [`follow`] adapts a recording to a migration, and [`gap`] adds a
+//! note to the log if rows may have changed without an entry.
 //!
 //! This file finds the log of a table, and the tables that a log records.
 

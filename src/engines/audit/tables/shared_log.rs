@@ -3,7 +3,9 @@
 use crate::attachment::kind::Kind;
 use crate::attachment::table::Table;
 use crate::attachment::{side_tables, store};
-use crate::engines::audit::log::options::{ON_HOLD, OPTIONS};
+use crate::engines::audit::log::options::{
+    COMPACT_SEALS, ON_HOLD, OPTIONS, refusal_of_compact_seals,
+};
 use crate::engines::audit::log::{LANES, Log, table_name};
 use crate::engines::audit::recording::setup::{self, READY_MADE};
 use crate::engines::audit::spec::Recording;
@@ -87,5 +89,8 @@ pub fn create(tables: &[&Table]) -> Option<Oid> {
         lanes.set(log, Some("16"));
     }
     ON_HOLD.set(log, Some("wait"));
+    if refusal_of_compact_seals().is_none() {
+        COMPACT_SEALS.set(log, Some("on"));
+    }
     Some(log)
 }

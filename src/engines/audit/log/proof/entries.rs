@@ -5,10 +5,10 @@ use super::scope::Scope;
 use crate::engines::audit::log::Log;
 use crate::engines::audit::log::hash::{Hash, from_bytes};
 use crate::engines::audit::log::note::Fill;
-use crate::engines::audit::log::personal::Secret;
 use crate::engines::audit::log::sealing::unsealed;
 use crate::engines::audit::log::shape::Shape;
 use crate::engines::audit::log::statements;
+use crate::engines::audit::log::stored_secrets;
 use crate::pg::catalog;
 use crate::pg::context::with_settings;
 use crate::pg::rows::record::Record;
@@ -81,13 +81,18 @@ pub fn compare(log: &Log, shape: &Shape, scope: &Scope) -> Compared {
             compared.faults.push(fault.at(sequence, found.text(6)));
         };
         let (secrets, sealed) = match sequence {
-            Some(_) => (Secret::list(found.get(4)), from_bytes(found.bytes(3))),
+            Some(_) => (
+                stored_secrets::read(found.get(4)),
+                from_bytes(found.bytes(3)),
+            ),
             None => match found.text(6).and_then(|key| waiting.get(&key)) {
-                Some(item) => (item.secrets.clone(), item.digest),
+                Some(item) => (Some(item.secrets.clone()), item.digest),
                 None => return report(FaultKind::Unsealed, "the entry has no seal of its own"),
             },
         };
-        let Some(younger) = shape.younger_columns(log, &values, &secrets, &sealed) else {
+        let younger =
+            secrets.and_then(|secrets| shape.younger_columns(log, &values, &secrets, &sealed));
+        let Some(younger) = younger else {
             return report(FaultKind::Changed, "the entry is not what was sealed");
         };
         if found.value(5) {

@@ -8,7 +8,7 @@ use crate::engines::audit::log::removal::pack;
 use crate::engines::audit::log::sealing::{lane, unsealed};
 use crate::engines::audit::log::setup::protection;
 use crate::engines::audit::log::shape::Shape;
-use crate::engines::audit::log::{Log, statements};
+use crate::engines::audit::log::{Log, statements, stored_secrets};
 use crate::error;
 use crate::pg::catalog;
 use crate::pg::rows::record::Record;
@@ -99,8 +99,7 @@ impl Export {
                     let seals = pack::unpack(&chain, found).enumerate();
                     for (place, seal) in seals.filter(|(_, seal)| seal.sequence > after) {
                         let text = |column| found.get::<String>(column).filter(|_| place == 0);
-                        let personal =
-                            text(6).and_then(|text| serde_json::from_str::<Value>(&text).ok());
+                        let personal = text(6).and_then(|text| stored_secrets::exported(&text));
                         last = seal.sequence;
                         self.lines.push_back(json!({
                             "chain": chain,

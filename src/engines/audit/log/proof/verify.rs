@@ -10,11 +10,11 @@ use super::scope::{Range, Scope};
 use crate::attachment::cause::Cause;
 use crate::engines::audit::log::hash::from_bytes;
 use crate::engines::audit::log::note::CHAIN as NOTES;
-use crate::engines::audit::log::personal::Secret;
 use crate::engines::audit::log::removal::pack;
 use crate::engines::audit::log::sealing::{lane, unsealed};
 use crate::engines::audit::log::setup::protection;
 use crate::engines::audit::log::shape::Shape;
+use crate::engines::audit::log::stored_secrets;
 use crate::engines::audit::log::{Log, statements, table_name};
 use crate::pg::catalog;
 use crate::pg::statement::each_row;
@@ -221,7 +221,9 @@ fn links(log: &Log, scope: &Scope, cuts: &Cuts, matched: &mut Matched) -> Vec<Fa
             {
                 chain.find(sequence, entry(), FaultKind::Missing, "the entry is gone");
             }
-            let secrets = Secret::list(own.and_then(|row| row.get(7))).into_iter();
+            // The comparison of the entries reports a seal whose secrets are unreadable.
+            let secrets = stored_secrets::read(own.and_then(|row| row.get(7)));
+            let secrets = secrets.into_iter().flatten();
             let seal = Seal {
                 sequence,
                 written_at: link.written_at,

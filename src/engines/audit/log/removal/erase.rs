@@ -9,10 +9,11 @@ use crate::engines::audit::log::personal::{self, Secret, Values};
 use crate::engines::audit::log::proof::chain::Order;
 use crate::engines::audit::log::sealing::seal;
 use crate::engines::audit::log::sealing::unsealed::{self, Item, PORTION};
-use crate::engines::audit::log::{Log, note, statements};
+use crate::engines::audit::log::{Log, note, statements, stored_secrets};
 use crate::error;
 use crate::pg::catalog::{quote_ident, quote_literal, written};
 use crate::pg::context::{message_start, with_settings};
+use crate::pg::library;
 use crate::pg::statement::each_row;
 use crate::pg::transaction::{self, latest_snapshot};
 use pgrx::pg_sys::{Oid, TimestampTz};
@@ -92,19 +93,27 @@ fn erase_portion<'a>(
     let sequences: Vec<_> = seals.iter().map(|seal| seal.sequence).collect();
     let mut arguments = vec![chains.into(), sequences.into()];
     let mut locked = Vec::new();
+    let mut unreadable = Vec::new();
     let mut entries = Vec::new();
     each_row(&log.sql(statements::LOCK_PERSONAL), &arguments, |row| {
         let index = row.required::<i64>(1) as usize;
-        let secrets = Secret::list(row.get(2));
+        let Some(secrets) = stored_secrets::read(row.get(2)) else {
+            return unreadable.push(&seals[index].entry);
+        };
         // The lock may have waited for a transaction that erased the same values.
         if let Some(entry) = ErasedEntry::of(subjects, &seals[index].entry, &secrets) {
             entries.push(entry);
             locked.push((index, secrets));
         }
     });
+    if let Some(first) = unreadable.first() {
+        let warning = error::audit::unreadable_seals(&log.name(), unreadable.len(), first);
+        library::explain(warning).report(PgLogLevel::WARNING);
+    }
     erase_values(log, &mut entries);
     let mut texts = vec![None; seals.len()];
     for ((index, before), entry) in locked.into_iter().zip(entries) {
+        // This is the long form, because the seed of a compact seal would yield the erased salts.
         texts[index] = Some(argument::write(&entry.secrets));
         let pairs = entry.secrets.into_iter().zip(before);
         let changed = pairs.filter(|(after, before)| after != before);
@@ -160,6 +169,7 @@ fn erase_items(log: &Log, subjects: &Subjects, candidates: &[Rc<Item>]) -> i64 {
         let item = &mut items[index];
         item.secrets = std::mem::take(&mut entry.secrets);
         item.secrets.retain(|secret| secret.salt.is_some());
+        item.seed = None;
         item.digest = log.digest(values, &item.secrets);
     });
     items.into_iter().for_each(unsealed::replace);

@@ -1,4 +1,5 @@
-//! Erases personal values and cuts old entries, so that the log still verifies.
+//! Erases personal values ([`erase`]) and prunes old entries ([`cut`]) in such a way that the log still verifies.
+//! [`postponed`] stores the erasures that are deferred until a legal hold is lifted.
 
 pub mod cut;
 pub mod erase;

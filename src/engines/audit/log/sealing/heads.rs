@@ -8,9 +8,8 @@ use super::unsealed::{Item, Wanted};
 use crate::engines::audit::log::Log;
 use crate::engines::audit::log::hash::{self, Hash, START};
 use crate::engines::audit::log::note::CHAIN as NOTES;
-use crate::engines::audit::log::personal::Secret;
+use crate::engines::audit::log::stored_secrets;
 use crate::pg::direct::direct_table::{DirectTable, Field, IfBusy, Place};
-use crate::pg::rows::jsonb_format;
 use pgrx::pg_sys::TimestampTz;
 use rustc_hash::FxBuildHasher;
 use std::cell::Cell;
@@ -142,7 +141,7 @@ impl Heads {
         head.hash = hash::link(&head.hash, &head.name, head.size, written_at, &item.digest);
         head.is_changed = true;
         let secrets = (!item.secrets.is_empty())
-            .then(|| jsonb_format::array(item.secrets.iter().map(Secret::object)));
+            .then(|| stored_secrets::write(item.seed.as_ref(), &item.secrets));
         self.seals.insert([
             Field::Text(&head.name),
             Field::Number(head.size),

@@ -1,4 +1,7 @@
-//! Takes a new entry from its INSERT to its seal.
+//! Adds new entries to their hash chains.
+//!
+//! [`append`] hashes an entry when it is inserted, and [`unsealed`] keeps the result until the commit. [`seal`] then uses
+//! [`heads`] to lock each chain and to insert a hash record (seal) for each entry.
 
 pub mod append;
 pub mod heads;

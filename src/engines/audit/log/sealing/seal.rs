@@ -10,10 +10,11 @@ use crate::attachment::argument;
 use crate::engines::audit::log::note::{self, Event, Note};
 use crate::engines::audit::log::personal::{Erasable, secrets};
 use crate::engines::audit::log::proof::chain::order_digest;
-use crate::engines::audit::log::{Log, Row, statements};
+use crate::engines::audit::log::{Log, Row, statements, stored_secrets};
 use crate::pg::catalog::{self, invalidation};
 use crate::pg::direct::direct_table;
 use crate::pg::owner_rights::as_owner;
+use crate::pg::random;
 use crate::pg::role_switch::RoleSwitch;
 use crate::pg::transaction::deferred::{self, Stage};
 use crate::pg::transaction::{self, latest_snapshot, rewrite};
@@ -50,7 +51,15 @@ fn attach(log: &Log) {
 
 /// Makes an item of a row of the log.
 pub fn item(log: &Log, row: Row, erasable: &Erasable) -> Item {
-    let secrets = secrets(&log.columns, &row.values, erasable);
+    let mut secrets = secrets(&log.columns, &row.values, erasable);
+    let seed = (log.has_compact_seals && !secrets.is_empty()).then(random::bytes);
+    if let Some(seed) = &seed {
+        stored_secrets::derive_salts(seed, &mut secrets);
+    } else {
+        for secret in &mut secrets {
+            secret.set_salt(random::bytes());
+        }
+    }
     Item {
         log: log.table,
         chain: row.chain,
@@ -58,6 +67,7 @@ pub fn item(log: &Log, row: Row, erasable: &Erasable) -> Item {
         entry: Some(row.key),
         digest: log.digest(&row.values, &secrets),
         secrets,
+        seed,
         order: None,
     }
 }
@@ -72,6 +82,7 @@ pub fn text_item(log: &Log, name: &str, text: String) -> Item {
         entry: None,
         digest: order_digest(&text),
         secrets: Vec::new(),
+        seed: None,
         order: Some(text),
     }
 }

@@ -7,6 +7,7 @@
 use crate::attachment::argument;
 use crate::engines::audit::log::hash::Hash;
 use crate::engines::audit::log::personal::Secret;
+use crate::engines::audit::log::stored_secrets::SaltSeed;
 use crate::error;
 use crate::pg::rows::spool::{self, Extent, Spool};
 use crate::pg::transaction;
@@ -28,6 +29,8 @@ pub struct Item {
     pub entry: Option<String>,
     pub digest: Hash,
     pub secrets: Vec<Secret>,
+    /// The source of all salts in `secrets`, if the seal is to be compact.
+    pub seed: Option<SaltSeed>,
     /// The text of an order or a note.
     pub order: Option<String>,
 }

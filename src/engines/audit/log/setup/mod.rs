@@ -1,4 +1,4 @@
-//! Makes a table a log, protects it, and follows its migrations.
+//! Turns a table into an audit log ([`create`]), makes it append-only ([`protection`]), and checks later DDL on it ([`follow`]).
 
 pub mod auditor;
 pub mod create;

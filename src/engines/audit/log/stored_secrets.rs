@@ -1,0 +1,124 @@
+//! Reads and writes a seal's column `personal`. Its long form is a JSON array of [`Secret`]s. A log with the option
+//! `compact_seals` writes this form instead:
+//!
+//! `[{"person": "actor:7"}, {"person": "record:12"}, "<seed in base64> 0a0b1c1d1e", "remark"]`
+//!
+//! The owners come first, as the objects that the GIN index of the seals expects. The seed is followed by a code for each
+//! [`Secret`]: the index of its owner and a letter for its column, in upper case for an id inside a document. The letters
+//! count through [`DEFAULT_COLUMNS`], and then through the names at the end of the array.
+//!
+//! The seed yields every salt of its entry. An erasure must therefore replace this form with the long one.
+
+use super::personal::Secret;
+use crate::pg::rows::jsonb_format::{self, Child};
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD_NO_PAD;
+use serde_json::{Value, json};
+use sha2::{Digest, Sha256};
+
+pub type SaltSeed = [u8; 16];
+
+/// Stored seals depend on this list, so it never changes.
+const DEFAULT_COLUMNS: [&str; 4] = ["actor_id", "context", "old_data", "new_data"];
+
+/// Reads the text of either form. NULL has no secrets. Returns `None` for a damaged or unknown form.
+pub fn read(text: Option<String>) -> Option<Vec<Secret>> {
+    let Some(text) = text else {
+        return Some(Vec::new());
+    };
+    read_compact(&text).or_else(|| serde_json::from_str(&text).ok())
+}
+
+/// Returns the `jsonb` container for the secrets. It has the compact form if their salts come from a seed.
+pub fn write(seed: Option<&SaltSeed>, secrets: &[Secret]) -> Vec<u8> {
+    if let Some(compact) = seed.and_then(|seed| write_compact(seed, secrets)) {
+        return compact;
+    }
+    let objects: Vec<_> = secrets.iter().map(Secret::object).collect();
+    jsonb_format::array(objects.iter().map(|object| Child::Container(object)))
+}
+
+/// Returns the long form of a stored text, with its keys in the order of `jsonb`. An export never contains a seed.
+pub fn exported(text: &str) -> Option<Value> {
+    let Some(secrets) = read_compact(text) else {
+        return serde_json::from_str(text).ok();
+    };
+    let object = |secret: Secret| {
+        let mut object = json!({"salt": secret.salt, "column": secret.column});
+        if secret.inside {
+            object["inside"] = true.into();
+        }
+        object["person"] = secret.person.into();
+        object
+    };
+    Some(secrets.into_iter().map(object).collect())
+}
+
+/// Gives each secret its salt. The halves of `sha256(seed || n)` are the salts `2n` and `2n + 1`.
+pub fn derive_salts(seed: &SaltSeed, secrets: &mut [Secret]) {
+    for (number, pair) in (0_u32..).zip(secrets.chunks_mut(2)) {
+        let hash = Sha256::new_with_prefix(seed)
+            .chain_update(number.to_be_bytes())
+            .finalize();
+        for (secret, salt) in pair.iter_mut().zip(hash.as_chunks().0) {
+            secret.set_salt(*salt);
+        }
+    }
+}
+
+/// Returns `None` if there are more columns than letters.
+fn write_compact(seed: &SaltSeed, secrets: &[Secret]) -> Option<Vec<u8>> {
+    let mut owners = Vec::new();
+    let mut columns = DEFAULT_COLUMNS.to_vec();
+    let mut codes = STANDARD_NO_PAD.encode(seed) + " ";
+    for secret in secrets {
+        let mut letters = if secret.inside { 'A'..='Z' } else { 'a'..='z' };
+        codes += &find_or_add(&mut owners, secret.person.as_ref()?).to_string();
+        codes.push(letters.nth(find_or_add(&mut columns, &secret.column))?);
+    }
+    let owners: Vec<_> = owners
+        .iter()
+        .map(|owner| jsonb_format::object(&[(b"person", Child::Text(owner.as_bytes()))]))
+        .collect();
+    let mut elements: Vec<_> = owners.iter().map(|owner| Child::Container(owner)).collect();
+    elements.push(Child::Text(codes.as_bytes()));
+    for name in &columns[DEFAULT_COLUMNS.len()..] {
+        elements.push(Child::Text(name.as_bytes()));
+    }
+    Some(jsonb_format::array(elements.into_iter()))
+}
+
+fn find_or_add<'a>(names: &mut Vec<&'a str>, name: &'a str) -> usize {
+    let found = names.iter().position(|known| *known == name);
+    found.unwrap_or_else(|| {
+        names.push(name);
+        names.len() - 1
+    })
+}
+
+fn read_compact(text: &str) -> Option<Vec<Secret>> {
+    // The long form ends with an object, and need not be parsed twice.
+    if !text.ends_with("\"]") {
+        return None;
+    }
+    let elements: Vec<Value> = serde_json::from_str(text).ok()?;
+    let (owners, strings) = elements.split_at(elements.iter().position(Value::is_string)?);
+    let (seed, codes) = strings[0].as_str()?.split_once(' ')?;
+    let seed = STANDARD_NO_PAD.decode(seed).ok()?.try_into().ok()?;
+    let mut columns = DEFAULT_COLUMNS.to_vec();
+    for name in &strings[1..] {
+        columns.push(name.as_str()?);
+    }
+    let mut secrets = Vec::new();
+    for code in codes.split_inclusive(|letter: char| letter.is_ascii_alphabetic()) {
+        let letter = code.bytes().last().filter(u8::is_ascii_alphabetic)?;
+        let owner: usize = code[..code.len() - 1].parse().ok()?;
+        secrets.push(Secret::new(
+            columns.get(usize::from(letter.to_ascii_lowercase() - b'a'))?,
+            letter.is_ascii_uppercase(),
+            owners.get(owner)?.get("person")?.as_str()?.to_owned(),
+        ));
+    }
+    derive_salts(&seed, &mut secrets);
+    (!secrets.is_empty()).then_some(secrets)
+}
