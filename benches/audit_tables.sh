@@ -8,8 +8,6 @@ cd "$(dirname "$0")/.."
 . scripts/report.sh
 # shellcheck source=scripts/cluster.sh
 . scripts/cluster.sh
-# shellcheck source=scripts/instructions.sh
-. scripts/instructions.sh
 bin=$("${PG_CONFIG:-pg_config}" --bindir)
 rows=${ROWS:-20000} branches=${BRANCHES:-10} rounds=${ROUNDS:-5}
 trap stop_cluster EXIT
@@ -69,8 +67,6 @@ for work in narrow wide text; do
         "UPDATE accounts SET cents = cents + 1 WHERE id = :id AND ($set_context) IS NOT NULL" >"$cluster/$work.sql"
     measure_writes $work
 done
-sql -c "SELECT bytes_of_log('plain_narrow') / count(*) FROM plain_narrow.audit_log" >"$cluster/bytes.plain"
-sql -c "SELECT bytes_of_log('ours_narrow_audit') / count(*) FROM ours_narrow_audit.audit_log" >"$cluster/bytes.ours"
 [ "$(sql -c 'SELECT count(*) FROM community_core.verify_audit()')" = 0 ]
 
 failed=0
@@ -82,13 +78,4 @@ row '8 clients, TPC-B' tps tpcb '>= 0.7' '>= 1.0'
 row '8 clients, 40 columns' tps wide
 row '8 clients, an unchanged text of 50 KB' tps text '>= 10' '>= 20'
 row 'history of 3 entries' tps history
-row 'entry of 3 columns on disk' bytes bytes
-[ -z "${README_ONLY:-}" ] || exit "$failed"
-
-sql -c 'ALTER SYSTEM SET autovacuum = off'
-start_counting
-for side in plain ours; do
-    in_schema "${side}_tpcb" instructions_each "$cluster/tpcb.sql" 300 prepared 20 >"$cluster/instructions.$side"
-done
-row '1 client, TPC-B' 'k instructions' instructions
 exit "$failed"

@@ -31,17 +31,18 @@ report_heading
 document=$(samples document plain)
 # 0.0125 is 80 times faster, and 0.05 is 20 times.
 compare 'refresh after 1,000 changes' 'a materialized view' ms "$(samples refresh ours)" "$document" '<= 0.0125' '<= 0.001'
-compare 'the same with 1,000 blocks renewed jointly' 'a materialized view' ms \
+compare 'refresh that renews 1,000 blocks' 'a materialized view' ms \
     "$(samples renewal ours)" "$document" '<= 0.05' '<= 0.0125'
-compare 'first build' 'a materialized view' ms "$(samples build ours)" "$document" '<= 1.5' '<= 1.0'
+compare "first build, ${PEOPLE:-1000000} people" 'a materialized view' ms "$(samples build ours)" "$document" '<= 1.5' '<= 1.0'
 [ -z "${README_ONLY:-}" ] || exit "$failed"
 # The view has only one dimension to group by, which favours it.
 compare 'refresh after 1,000 changes, with four skewed dimensions' 'a materialized view' ms \
     "$(samples skewed ours)" "$document" '<= 0.05' '<= 0.0125'
 compare '20,000 score inserts with the queue' 'without' ms \
     "$(samples insert ours)" "$(samples insert plain)" '<= 1.15' '<= 1.05'
+# costs.sh has the limit for withdrawals, in instructions.
 compare '20,000 withdrawals' 'the same UPDATEs without the engine' ms \
-    "$(samples withdrawal ours)" "$(samples withdrawal plain)" '<= 2.0' '<= 1.3'
+    "$(samples withdrawal ours)" "$(samples withdrawal plain)"
 compare '2,000 sign-ups with 20 questions as series' 'with one question' ms \
     "$(samples signup series)" "$(samples signup single)" '<= 2.0' '<= 1.1'
 # A view is asked again after each write, which a table is spared.

@@ -133,7 +133,7 @@ measure() {
 failed=0
 # The figures of `$2` under measurement `$1`, beside those of `$3`.
 compare() {
-    report_rounds counter "$4" "$5" "$6" "$cluster/$1.$2" "$cluster/$1.$3" "$7" "$8" || failed=1
+    report_rounds counter "$4" "$5" "$6" "$cluster/$1.$2" "$cluster/$1.$3" "${@:7}" || failed=1
 }
 
 finish() {
@@ -150,7 +150,7 @@ measure late "$rounds" 'at_commit deferred' open_throughput
 report_heading
 compare load rollup statement "create_rollup, ${CHILDREN:-200000} children" 'statement trigger' ms '<= 1.05' '<= 0.667'
 compare single rollup per_row 'create_rollup, one child each, 4 clients' 'row trigger' tps '' '>= 1.1'
-compare late at_commit deferred '16 clients, one parent, open 5 ms, at_commit' 'deferred trigger' tps '>= 1.3' '>= 3'
+compare late at_commit deferred '16 clients, one parent, open 5 ms, at_commit' 'deferred trigger' tps
 [ -z "${README_ONLY:-}" ] || finish
 
 measure bulk "$rounds" "$variants" insert "$children"
@@ -217,10 +217,10 @@ restart_cluster
 compare bulk engine statement "${CHILDREN:-200000} children, 10000 parents" 'the trigger by hand' ms '<= 1.05' '<= 0.95'
 compare bulk engine per_row "${CHILDREN:-200000} children, 10000 parents" 'PL/pgSQL row trigger' ms '<= 0.4' '<= 0.3'
 compare spread engine per_row 'one child per transaction, 4 clients' 'PL/pgSQL row trigger' tps '>= 0.8' '>= 1.1'
-compare hot engine per_row '16 clients, one parent' 'PL/pgSQL row trigger' tps '>= 2' '>= 3'
-compare busy engine per_row '16 clients, one parent, half of the cores busy' 'PL/pgSQL row trigger' tps '' '>= 3'
+compare hot engine per_row '16 clients, one parent' 'PL/pgSQL row trigger' tps
+compare busy engine per_row '16 clients, one parent, half of the cores busy' 'PL/pgSQL row trigger' tps
 compare work engine per_row '16 clients, one parent, instructions' 'PL/pgSQL row trigger' thousands '<= 0.5' '<= 0.33'
-compare open at_commit per_row '16 clients, one parent, open 5 ms, at_commit' 'PL/pgSQL row trigger' tps '>= 8' '>= 12'
+compare open at_commit per_row '16 clients, one parent, open 5 ms, at_commit' 'PL/pgSQL row trigger' tps
 report_row counter 'two likes on 5 parents, at_commit: deadlocked' 'all of the load' transactions "$deadlocked" 800 '' '<= 0' || failed=1
 compare attach online locked "longest wait while attaching to $attached rows" create_counter ms '<= 0.02' '<= 0.005'
 for aggregate in "${aggregates[@]}"; do

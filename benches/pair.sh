@@ -80,6 +80,14 @@ SQL
     fi
 }
 
+# Counts from the moment at which every connection has run ten transactions, and so has loaded its library and made its plans.
+warm_throughput() {
+    sort -k5,5n -k6,6n "$cluster"/times.* | awk '
+        { now = $5 + $6 / 1e6; count++ }
+        $2 <= 10 { start = now; count = 0 }
+        END { print count / (now - start) }'
+}
+
 each=$((2 * pairs / clients))
 failed=0
 for _ in $(seq "$rounds"); do
@@ -87,8 +95,10 @@ for _ in $(seq "$rounds"); do
         psql -c "TRUNCATE $variant.choices, $variant.matches" -c "ALTER SEQUENCE $variant.turn RESTART"
         [ "$variant" = engine ] || psql -c "TRUNCATE $variant.state"
         choose "$variant" >"$cluster/choose.sql"
-        "$bin/pgbench" -n -M prepared -c "$clients" -j 2 -t "$each" -f "$cluster/choose.sql" postgres \
-            2>"$cluster/errors" | sed -n 's/^tps = \([0-9.]*\).*/\1/p' >>"$cluster/$variant"
+        rm -f "$cluster"/times.*
+        "$bin/pgbench" -n -M prepared -c "$clients" -j 2 -t "$each" -f "$cluster/choose.sql" \
+            --log --log-prefix "$cluster/times" postgres >/dev/null 2>"$cluster/errors"
+        warm_throughput >>"$cluster/$variant"
         matches=$(psql -At -c "SELECT count(*) FROM $variant.matches")
         if [ "$matches" != $((each * clients / 2)) ]; then
             echo "$variant made $matches matches of $((each * clients / 2))"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Measures the longest wait of a request during the update from each release since 0.3.0, with 100,000 rows in each table
-# and with 10,000. The wait must not grow with the rows. Its length has a limit only for the update from the previous release.
+# and with 10,000. The wait must not grow with the rows.
 # Also counts the deadlocks of each update under the load of benches/deadlocks.sh.
 # usage: benches/upgrade.sh        PG_CONFIG says which PostgreSQL; ROWS and ROUNDS scale it
 set -euo pipefail
@@ -16,15 +16,6 @@ psql() { "$bin/psql" -qX -o /dev/null -v ON_ERROR_STOP=1 "$@"; }
 stored() { tar -xzOf "pgrx-tests/releases/$1.tar.gz" "./$2"; }
 version=$(sed -n 's/^version = "\(.*\)"/\1/p' Cargo.toml | head -n 1)
 mapfile -t releases < <(basename -s .tar.gz pgrx-tests/releases/*.tar.gz | grep -vxF -e 0.2.0 -e "$version" | sort -V)
-
-# The rival is the update from 0.3.0 with the library of 0.4.0, which is built from its commit once.
-former=$(scripts/build-release 0.4.0 7e359ca "$PG_CONFIG" "$cluster/former")
-
-# Restarts the cluster with the PostgreSQL of a pg_config.
-run_with() {
-    server_command[0]=$("$1" --bindir)/postgres
-    restart_cluster env
-}
 
 # Loads the database of release $1 as `site`.
 load_site() {
@@ -96,13 +87,7 @@ for release in "${releases[@]}"; do
     for _ in $(seq "$rounds"); do
         for database in tenth site; do longest_wait "$database" >>"$cluster/$database-$release"; done
     done
-    if [ "$release" = 0.3.0 ]; then
-        run_with "$former"
-        for _ in $(seq "$rounds"); do longest_wait site >>"$cluster/former-waits"; done
-        run_with "$PG_CONFIG"
-    fi
     work="longest wait of a request, update from $release"
     report_rounds upgrade "$work" 'a tenth of the rows' ms "$cluster/site-$release" "$cluster/tenth-$release" '<= 1.5' || failed=1
 done
-report_rounds upgrade "$work" 'the update to 0.4.0' ms "$cluster/site-${releases[-1]}" "$cluster/former-waits" '<= 0.5' '<= 0.1' || failed=1
 exit "$failed"

@@ -6,7 +6,8 @@
 start_counting() {
     scripts/setup-packages "counting instructions" valgrind >&2
     # Each call of pg_conf_load_time() writes the backend's count since the last call to a file.
-    restart_cluster valgrind --quiet --tool=callgrind --dump-before=pg_conf_load_time --callgrind-out-file="$cluster/callgrind.%p"
+    restart_cluster valgrind --quiet --tool=callgrind --compress-strings=no --dump-before=pg_conf_load_time \
+        --callgrind-out-file="$cluster/callgrind.%p"
 }
 
 # instructions_each FILE RUNS [PROTOCOL [UNCOUNTED [CLIENTS]]]
@@ -22,4 +23,13 @@ instructions_each() {
     local profiles=("$cluster"/callgrind.*.2)
     awk -v runs=$((runs * ${5:-1})) '$1 == "totals:" { sum += $2 } END { print sum / runs / 1000 }' "${profiles[@]}"
     mv "${profiles[0]}" "$cluster/profile"
+}
+
+# instructions_without_sha RUNS: prints the last result of instructions_each for one client, less the rounds of SHA-256.
+instructions_without_sha() {
+    awk -v runs="$1" '
+        /^fn=/ { is_sha = /sha2.*compress/ }
+        /^calls=/ { getline; next }
+        is_sha && /^[0-9+*-]/ { sha += $2 }
+        $1 == "totals:" { print ($2 - sha) / runs / 1000 }' "$cluster/profile"
 }

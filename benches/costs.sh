@@ -1,0 +1,94 @@
+#!/usr/bin/env bash
+# Counts the bytes and instructions of README's main rows and of a withdrawn consent. Unlike times, these are repeatable on a busy
+# machine. One client runs prepared statements. Instructions exclude SHA-256's rounds, whose cost depends on the processor.
+# usage: benches/costs.sh        PG_CONFIG says which PostgreSQL; PROFILES names a folder that gets callgrind's profiles
+set -euo pipefail
+cd "$(dirname "$0")/.."
+# shellcheck source=scripts/report.sh
+. scripts/report.sh
+# shellcheck source=scripts/cluster.sh
+. scripts/cluster.sh
+# shellcheck source=scripts/instructions.sh
+. scripts/instructions.sh
+bin=$("${PG_CONFIG:-pg_config}" --bindir)
+rows=20000 people=2000 failed=0
+trap stop_cluster EXIT
+start_cluster "$bin" fsync=off autovacuum=off checkpoint_timeout=1h max_wal_size=8GB
+export PGDATABASE=postgres PGOPTIONS='-c client_min_messages=warning'
+PGOPTIONS+=' -c request.jwt.claims={"sub":"00000000-0000-4000-8000-000000000001"}'
+sql() { "$bin/psql" -XAtq -v ON_ERROR_STOP=1 "$@"; }
+# in_schema SCHEMA COMMAND ...
+in_schema() { PGOPTIONS="$PGOPTIONS -c search_path=$1" "${@:2}"; }
+
+for side in plain ours; do
+    sql -c "CREATE SCHEMA ${side}_tpcb"
+    in_schema "${side}_tpcb" "$bin/pgbench" -i -q 2>/dev/null
+done
+sql -o /dev/null -v rows=$rows -v people=$people -f benches/costs.sql
+
+set_context="SELECT set_config('community_core.audit_context', gen_random_uuid()::text, true)"
+update="\\set id random(1, $rows)
+UPDATE accounts SET cents = cents + 1 WHERE id = :id AND ($set_context) IS NOT NULL;"
+
+# store SIDE LOG_SCHEMA: measures the disk space of an entry, and the WAL of its transaction.
+store() {
+    local start
+    start=$(sql -c 'SELECT pg_current_wal_insert_lsn()')
+    in_schema "$1_narrow" "$bin/pgbench" -n -M prepared -t $rows --random-seed=1 -f - <<<"$update" >/dev/null 2>&1
+    sql -c "SELECT (pg_current_wal_insert_lsn() - '$start') / $rows" >"$cluster/wal.$1"
+    sql -c "SELECT bytes_of_log('$2') / count(*) FROM $2.audit_log" >"$cluster/disk.$1"
+}
+# count WORK SIDE LINE ...: counts the instructions of a script for pgbench, in the schema SIDE_WORK.
+count() {
+    # The GIN index of the seals merges its pending list about every 800 entries, so the runs cover whole cycles.
+    local runs=200
+    [[ $1 != narrow && $1 != tpcb ]] || runs=800
+    printf '%s\n' '\set turn :turn + 1' "${@:3}" >"$cluster/script.sql"
+    in_schema "$2_$1" instructions_each "$cluster/script.sql" $runs prepared 200 >/dev/null
+    instructions_without_sha $runs >"$cluster/$1.$2"
+    [ -z "${PROFILES:-}" ] || install -D -m 644 "$cluster/profile" "$PROFILES/$1.$2"
+}
+# row WORK RIVAL UNIT FILE MUST AIM
+row() { report_rounds costs "$1" "$2" "$3" "$cluster/$4.ours" "$cluster/$4.plain" "<= $5" "<= $6" || failed=1; }
+
+report_heading
+store plain plain_narrow
+store ours ours_narrow_audit
+row 'entry of 3 columns on disk' 'plain log' bytes disk 2.15 1.7
+row 'WAL of an update of 3 columns' 'plain log' bytes wal 2.45 1.9
+
+start_counting
+for side in plain ours; do
+    count narrow $side "$update"
+    count tpcb $side "$("$bin/pgbench" --show-script tpcb-like 2>&1 | sed "s/:scale/1/; s/^BEGIN;/&\n$set_context;/")"
+done
+row 'update of 3 columns' 'plain log' 'k instructions' narrow 1.13 1.0
+row 'TPC-B' 'plain log' 'k instructions' tpcb 1.04 0.95
+
+two="(ARRAY['00000000-0000-4000-8000-00000000000a', '00000000-0000-4000-8000-00000000000b']::uuid[])"
+turns=('\set event :turn / 2' '\set side :turn % 2')
+choose="INSERT INTO choices VALUES (:event, ${two}[1 + :side], ${two}[2 - :side], true)"
+count pair ours "${turns[@]}" "$choose;"
+count pair plain "${turns[@]}" "WITH choice AS ($choose RETURNING *), told AS (
+    INSERT INTO state AS s SELECT event, LEAST(chooser, target), GREATEST(chooser, target), chooser < target, chooser > target FROM choice
+    ON CONFLICT (event, low, high) DO UPDATE SET low_yes = s.low_yes OR excluded.low_yes, high_yes = s.high_yes OR excluded.high_yes
+    RETURNING s.*)
+    INSERT INTO matches SELECT event, low, high FROM told WHERE low_yes AND high_yes ON CONFLICT DO NOTHING;"
+row 'mutual choice' 'one upsert by hand' 'k instructions' pair 1.0 0.88
+
+count history ours "SELECT * FROM community_core.audit_history('ours_history.accounts', :turn::text);"
+count history plain "SELECT id, created_at, actor_id, operation, old_data, new_data, transaction_id, context FROM audit_log
+                     WHERE table_name = 'accounts' AND record_id = :turn::text ORDER BY id;"
+row 'history of 3 entries' 'plain log' 'k instructions' history 2.05 1.8
+
+withdraw="UPDATE public.consent_preferences SET enabled = false WHERE user_id = md5(:n::text)::uuid AND category = 'benchmarks';"
+count withdrawal ours '\set n 2 * :turn' "$withdraw"
+sql -c 'ALTER TABLE consent_preferences DISABLE TRIGGER benchmark_irs_by_stage_update'
+count withdrawal plain '\set n 2 * :turn + 1' "$withdraw"
+row 'withdrawal of a consent' 'the UPDATE without a benchmark' 'k instructions' withdrawal 1.45 1.3
+
+restart_cluster
+is_correct="SELECT (SELECT count(*) FROM ours_pair.matches) = (SELECT count(*) FROM plain_pair.matches)
+                   AND NOT EXISTS (SELECT FROM community_core.verify_audit())"
+[ "$(sql -c "$is_correct")" = t ] || { echo 'costs: matches are missing, or a log does not verify' >&2; exit 2; }
+exit "$failed"
