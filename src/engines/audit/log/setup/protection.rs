@@ -6,8 +6,8 @@ use crate::attachment::trigger::{self, Definition};
 use crate::attachment::{argument, store};
 use crate::engines::audit::log::Log;
 use crate::engines::audit::log::find::PROTECT;
+use crate::pg::catalog;
 use crate::pg::catalog::lookup::Name;
-use crate::pg::catalog::{self, quote_literal};
 use pgrx::pg_sys::Oid;
 
 /// A trigger, as `pg_get_triggerdef` shows it.
@@ -51,10 +51,11 @@ pub fn remove(log: &Log) {
 
 /// Returns the triggers that the log must have.
 fn guards(log: &Log) -> Vec<Guard> {
-    let argument = quote_literal(&argument::write(&log.spec));
+    // Unlike quote_literal, pg_get_triggerdef does not escape backslashes.
+    let argument = argument::write(&log.spec).replace('\'', "''");
     let guard = |name: &'static str, event: &str, table: String, level: &str| Guard {
         definition: format!(
-            "CREATE TRIGGER {name} {event} ON {table} {level} EXECUTE FUNCTION community_core.{name}({argument})"
+            "CREATE TRIGGER {name} {event} ON {table} {level} EXECUTE FUNCTION community_core.{name}('{argument}')"
         ),
         name,
         table,
