@@ -27,4 +27,8 @@ WHERE l.reltuples >= 100000 AND pg_has_role(l.relowner, 'USAGE')
   AND NOT EXISTS (SELECT FROM pg_index i JOIN pg_class x ON x.oid = i.indexrelid JOIN pg_am m ON m.oid = x.relam
                   WHERE i.indrelid = c.oid AND i.indkey[0] = f.attnum AND i.indisvalid AND m.amname = 'btree'
                     AND pg_get_expr(i.indpred, i.indrelid, true) IS NOT DISTINCT FROM wanted.predicate)
+  -- A new log indexes the hash of each context, which readers under row-level security cannot use.
+  AND NOT EXISTS (SELECT FROM pg_index i
+                  WHERE wanted.label = 'contexts' AND NOT l.relrowsecurity AND i.indrelid = c.oid AND i.indkey[0] = 0 AND i.indisvalid
+                    AND pg_get_expr(i.indexprs, i.indrelid) = 'hashtext(context)')
 ORDER BY 1
