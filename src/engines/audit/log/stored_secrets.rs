@@ -70,17 +70,25 @@ pub fn derive_salts(seed: &SaltSeed, secrets: &mut [Secret]) {
 fn write_compact(seed: &SaltSeed, secrets: &[Secret]) -> Option<Vec<u8>> {
     let mut owners = Vec::new();
     let mut columns = DEFAULT_COLUMNS.to_vec();
-    let mut codes = STANDARD_NO_PAD.encode(seed) + " ";
+    let mut codes = String::with_capacity(64);
+    let mut encoded = [0; 22];
+    STANDARD_NO_PAD.encode_slice(seed, &mut encoded).ok()?;
+    codes.push_str(str::from_utf8(&encoded).ok()?);
+    codes.push(' ');
     for secret in secrets {
         let mut letters = if secret.inside { 'A'..='Z' } else { 'a'..='z' };
-        codes += &find_or_add(&mut owners, secret.person.as_ref()?).to_string();
+        match find_or_add(&mut owners, secret.person.as_ref()?) {
+            digit @ 0..10 => codes.push(char::from(b'0' + digit as u8)),
+            owner => codes += &owner.to_string(),
+        }
         codes.push(letters.nth(find_or_add(&mut columns, &secret.column))?);
     }
     let owners: Vec<_> = owners
         .iter()
         .map(|owner| jsonb_format::object(&[(b"person", Child::Text(owner.as_bytes()))]))
         .collect();
-    let mut elements: Vec<_> = owners.iter().map(|owner| Child::Container(owner)).collect();
+    let mut elements = Vec::with_capacity(owners.len() + 1);
+    elements.extend(owners.iter().map(|owner| Child::Container(owner)));
     elements.push(Child::Text(codes.as_bytes()));
     for name in &columns[DEFAULT_COLUMNS.len()..] {
         elements.push(Child::Text(name.as_bytes()));

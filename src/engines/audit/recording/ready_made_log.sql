@@ -28,7 +28,8 @@ COMMENT ON COLUMN <log>.bulk_record_ids IS 'The present and former keys of the r
 CREATE INDEX ON <log> USING gin (bulk_record_ids) WITH (fastupdate = off) WHERE bulk_record_ids IS NOT NULL;
 CREATE INDEX ON <log> (record_id, table_name);
 CREATE INDEX ON <log> (old_record_id) WHERE old_record_id IS NOT NULL;
-CREATE INDEX ON <log> (created_at, happened_at);
+-- The keys of this index and of the last one hardly repeat, so a search for duplicates before each page split would be wasted.
+CREATE INDEX ON <log> (created_at, happened_at) WITH (deduplicate_items = off);
 CREATE INDEX ON <log> (table_name, id) WHERE operation = 'DELETE';
 -- A hash is smaller and faster to compare than the context, which may also be too long for a B-tree.
-CREATE INDEX ON <log> (hashtext(context), id) WHERE context IS NOT NULL;
+CREATE INDEX ON <log> (hashtext(context), id) WITH (deduplicate_items = off) WHERE context IS NOT NULL;
