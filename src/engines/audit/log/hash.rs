@@ -12,16 +12,31 @@ pub const START: Hash = [0; 32];
 pub fn hash_of<'a, const PIECES: usize>(
     parts: impl ExactSizeIterator<Item = [&'a [u8]; PIECES]>,
 ) -> Hash {
-    const BYTEA: u32 = 17;
-    // Dimensions, no NULLs, the type of the elements, their number, and the first subscript.
-    let header = [1, 0, BYTEA, parts.len() as u32, 1].map(u32::to_be_bytes);
-    let mut hasher = Sha256::new_with_prefix(header.as_flattened());
-    for part in parts {
-        let length: usize = part.iter().map(|piece| piece.len()).sum();
-        hasher.update((length as u32).to_be_bytes());
-        part.iter().for_each(|piece| hasher.update(piece));
+    let mut hasher = ListHasher::new(parts.len());
+    parts.for_each(|part| hasher.add(part));
+    hasher.finish()
+}
+
+/// Computes [`hash_of`] for a known number of parts, which need not be in memory together.
+pub struct ListHasher(Sha256);
+
+impl ListHasher {
+    pub fn new(count: usize) -> ListHasher {
+        const BYTEA: u32 = 17;
+        // Dimensions, no NULLs, the type of the elements, their number, and the first subscript.
+        let header = [1, 0, BYTEA, count as u32, 1].map(u32::to_be_bytes);
+        ListHasher(Sha256::new_with_prefix(header.as_flattened()))
     }
-    hasher.finalize().into()
+
+    pub fn add<const PIECES: usize>(&mut self, part: [&[u8]; PIECES]) {
+        let length: usize = part.iter().map(|piece| piece.len()).sum();
+        self.0.update((length as u32).to_be_bytes());
+        part.iter().for_each(|piece| self.0.update(piece));
+    }
+
+    pub fn finish(self) -> Hash {
+        self.0.finalize().into()
+    }
 }
 
 /// Returns the digest of an entry from the hashes of its values and of its columns' types.

@@ -5,7 +5,7 @@
 //! is: a uuid column names a person, and the columns after it belong to that person. A text or a number names one at the
 //! start of the list. A record that can be erased owns values as a person does.
 
-use super::hash::{Hash, hash_of};
+use super::hash::{Hash, ListHasher, hash_of};
 use crate::pg::claims::uuid;
 use crate::pg::rows::jsonb_format::{self, Child};
 use pgrx::Uuid;
@@ -57,7 +57,10 @@ impl PersonalColumn {
         match self.kind {
             ValueFormat::Uuid => Some(uuid::Uuid::from_slice(value?).ok()?.to_string()),
             ValueFormat::Integer => Some(i64::from_be_bytes(value?.try_into().ok()?).to_string()),
-            ValueFormat::Text => Some(String::from_utf8_lossy(value?).into_owned()),
+            ValueFormat::Text => Some(match str::from_utf8(value?) {
+                Ok(text) => text.to_owned(),
+                Err(_) => String::from_utf8_lossy(value?).into_owned(),
+            }),
             _ => None,
         }
     }
@@ -86,6 +89,26 @@ pub struct Erasable {
 /// The bytes that the send function of each column's type writes. NULL is None.
 pub type Values<'a> = Vec<Option<Cow<'a, [u8]>>>;
 
+/// Is stored as 32 hex digits. If another length were readable, bytes could move between a salt and its value unnoticed.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[serde(try_from = "String", into = "String")]
+pub struct Salt(pub [u8; 16]);
+
+impl TryFrom<String> for Salt {
+    type Error = hex::FromHexError;
+
+    fn try_from(digits: String) -> Result<Salt, Self::Error> {
+        hex::FromHex::from_hex(digits).map(Salt)
+    }
+}
+
+impl From<Salt> for String {
+    fn from(salt: Salt) -> String {
+        let digits = uuid::Uuid::from_bytes(salt.0).simple();
+        digits.encode_lower(&mut [0; 32]).to_owned()
+    }
+}
+
 /// A personal value of an entry. Before it is erased it has a person and a salt, afterwards the commitment alone.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Secret {
@@ -96,7 +119,7 @@ pub struct Secret {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub person: Option<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub salt: Option<String>,
+    pub salt: Option<Salt>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub commitment: Option<String>,
 }
@@ -113,18 +136,14 @@ impl Secret {
         }
     }
 
-    pub fn set_salt(&mut self, salt: [u8; 16]) {
-        let digits = uuid::Uuid::from_bytes(salt).simple();
-        self.salt = Some(digits.encode_lower(&mut [0; 32]).to_owned());
-    }
-
     /// Returns the secret as a `jsonb` object.
     pub fn object(&self) -> Vec<u8> {
         fn text(value: &Option<String>) -> Option<Child<'_>> {
             Some(Child::Text(value.as_ref()?.as_bytes()))
         }
+        let salt = self.salt.map(String::from);
         let values = [
-            ("salt", text(&self.salt)),
+            ("salt", text(&salt)),
             ("column", Some(Child::Text(self.column.as_bytes()))),
             ("inside", self.inside.then_some(Child::Bool(true))),
             ("person", text(&self.person)),
@@ -140,22 +159,13 @@ impl Secret {
         self.person.as_deref() == Some(person)
     }
 
-    /// Checks that a salt has 16 bytes. With any other length, bytes could move between the salt and the value unnoticed.
-    pub fn is_sound(&self) -> bool {
-        self.salt
-            .as_ref()
-            .is_none_or(|salt| hex::decode_to_slice(salt, &mut [0; 16]).is_ok())
-    }
-
     /// Returns sha256(salt || value).
     fn commit(&self, value: &[u8]) -> Hash {
-        let text = self.salt.as_deref().unwrap_or_default();
-        // The parser of uuids reads 32 hex digits faster than the general one.
-        let salted = match uuid::Uuid::try_parse(text) {
-            Ok(salt) if text.len() == 32 => Sha256::new_with_prefix(salt.as_bytes()),
-            _ => Sha256::new_with_prefix(hex::decode(text).unwrap_or_default()),
-        };
-        salted.chain_update(value).finalize().into()
+        let mut hasher = Sha256::new();
+        if let Some(Salt(salt)) = self.salt {
+            hasher.update(salt);
+        }
+        hasher.chain_update(value).finalize().into()
     }
 
     /// Returns what stands for the person's id in a document.
@@ -266,30 +276,29 @@ pub fn digest(
     secrets: &[Secret],
     absent: &[usize],
 ) -> Hash {
-    let mut parts: Vec<(&[u8], [u8; 1], Cow<[u8]>)> = Vec::with_capacity(columns.len());
-    for place in (0..columns.len()).filter(|place| !absent.contains(place)) {
+    let present = || (0..columns.len()).filter(|place| !absent.contains(place));
+    let mut hasher = ListHasher::new(present().count());
+    for place in present() {
         let column = &columns[place];
         let mut of_column = secrets.iter().filter(|secret| secret.column == column.name);
         let whole = of_column.find(|secret| !secret.inside);
         let name = column.name.as_bytes();
-        let value = values[place]
-            .as_ref()
-            .map(|value| hide_ids(column, value, secrets));
-        let erased = whole.and_then(|secret| hex::decode(secret.commitment.as_ref()?).ok());
-        parts.push(match (value, whole, erased) {
-            (Some(value), Some(secret), _) if secret.salt.is_some() => {
-                (name, [1], secret.commit(&value).to_vec().into())
+        let Some(value) = &values[place] else {
+            match whole.and_then(|secret| hex::decode(secret.commitment.as_ref()?).ok()) {
+                Some(commitment) => hasher.add([name, &[1], &commitment]),
+                None => hasher.add([name, &[2]]),
             }
-            (Some(value), ..) => (name, [0], value),
-            (None, _, Some(commitment)) => (name, [1], commitment.into()),
-            (None, ..) => (name, [2], Cow::default()),
-        });
+            continue;
+        };
+        let value = hide_ids(column, value, secrets);
+        match whole {
+            Some(secret) if secret.salt.is_some() => {
+                hasher.add([name, &[1], &secret.commit(&value)])
+            }
+            _ => hasher.add([name, &[0], &value]),
+        }
     }
-    hash_of(
-        parts
-            .iter()
-            .map(|(name, mark, value)| [name, &mark[..], value]),
-    )
+    hasher.finish()
 }
 
 /// Erases what belongs to `person`. Returns the new text of each column that changes.

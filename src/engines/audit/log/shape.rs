@@ -174,9 +174,6 @@ impl Shape {
         sealed: &Hash,
         may_lack: impl Fn(usize) -> bool,
     ) -> Option<(usize, bool)> {
-        if !secrets.iter().all(Secret::is_sound) {
-            return None;
-        }
         let mut counts = (0..self.latest.len())
             .take_while(|count| *count == 0 || may_lack(self.latest[count - 1]));
         counts.find_map(|count| {

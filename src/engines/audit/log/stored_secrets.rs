@@ -9,7 +9,7 @@
 //!
 //! The seed yields every salt of its entry. An erasure must therefore replace this form with the long one.
 
-use super::personal::Secret;
+use super::personal::{Salt, Secret};
 use crate::pg::rows::jsonb_format::{self, Child};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD_NO_PAD;
@@ -61,7 +61,7 @@ pub fn derive_salts(seed: &SaltSeed, secrets: &mut [Secret]) {
             .chain_update(number.to_be_bytes())
             .finalize();
         for (secret, salt) in pair.iter_mut().zip(hash.as_chunks().0) {
-            secret.set_salt(*salt);
+            secret.salt = Some(Salt(*salt));
         }
     }
 }

@@ -8,7 +8,7 @@ use super::lane;
 use super::unsealed::{self, Item, Wanted};
 use crate::attachment::argument;
 use crate::engines::audit::log::note::{self, Event, Note};
-use crate::engines::audit::log::personal::{Erasable, secrets};
+use crate::engines::audit::log::personal::{Erasable, Salt, secrets};
 use crate::engines::audit::log::proof::chain::order_digest;
 use crate::engines::audit::log::{Log, Row, statements, stored_secrets};
 use crate::pg::catalog::{self, invalidation};
@@ -57,7 +57,7 @@ pub fn item(log: &Log, row: Row, erasable: &Erasable) -> Item {
         stored_secrets::derive_salts(seed, &mut secrets);
     } else {
         for secret in &mut secrets {
-            secret.set_salt(random::bytes());
+            secret.salt = Some(Salt(random::bytes()));
         }
     }
     Item {
