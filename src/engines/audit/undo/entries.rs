@@ -60,9 +60,10 @@ SELECT <facts>, r.before, r.after FROM ONLY <log> l <join_rows> WHERE <is_of_tra
 
 const COUNT: &str = "SELECT pg_catalog.count(*) FROM ONLY <log> l WHERE <is_of_transaction>";
 
-/// The test of the length lets the planner use the log's partial index.
+/// The tests of the hash and of the length let the planner use the partial index of a new log, or that of an older one.
 const OF_CONTEXT: &str = "
 FROM ONLY <log> l WHERE <context>::pg_catalog.text <is> $1
+  AND pg_catalog.hashtext(<context>::pg_catalog.text) <is> pg_catalog.hashtext($1)
   AND pg_catalog.octet_length(<context>::pg_catalog.text) OPERATOR(pg_catalog.<=) pg_catalog.octet_length($1)";
 
 const LATER_CHANGE_OF_KEY: &str = "
