@@ -149,6 +149,10 @@ GRANT TRUNCATE ON spaces.posts TO anon;
 SELECT install_module('tenancy', 'app'), install_module('linkup');
 CREATE POLICY visible ON app.profiles FOR SELECT USING (true);
 GRANT SELECT ON app.profiles TO anon;
+INSERT INTO app.organizations (id, name, slug) VALUES (test.id(12), 'Dock', 'dock');
+INSERT INTO app.profiles (id, organization_id) VALUES (test.id(2), test.id(12));
+INSERT INTO spaces.spaces (id, slug, name) VALUES (test.id(12), 'dock', 'Dock');
+INSERT INTO spaces.space_members (space_id, profile_id) VALUES (test.id(12), test.id(2));
 ALTER TABLE app.revenue DISABLE ROW LEVEL SECURITY;
 SELECT linkup.ingest_stripe_event('evt_1', 'charge.dispute.updated',
     '{"created": 1, "data": {"object": {"id": "dp_1", "charge": "ch_1", "status": "lost"}}}');
