@@ -65,6 +65,7 @@ Arguments:
 Errors:
 - 2D000: The call is inside a transaction block.
 - 25006: The server is a standby.
+- 55000: A restore is running or incomplete.
 
 Example:
 CALL community_core.maintain();
