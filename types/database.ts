@@ -3536,7 +3536,7 @@ export namespace tenancy {
 
   export interface OrganizationTable {
     /**
-     * The number of its admins. Maintained by the counter engine.
+     * The number of its admins, including soft-deleted accounts. Maintained by the counter engine.
      */
     admin_count: ColumnType<number, never, never>;
     /**
