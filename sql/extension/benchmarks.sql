@@ -49,7 +49,7 @@ Arguments:
   boolean), the dimensions, and optionally `series`, such as the question. It runs once, with the caller's privileges. Only
   rows with a value and a true consent are included, and a false consent excludes all rows of that person.
 - dimensions: Up to 4 other columns of the source to group by. The groups of earlier dimensions take precedence.
-- k: The minimum group size, at least `community_core.min_k`. A value below 3 is treated as 3.
+- k: The minimum group size, at least `community_core.min_k`. Even if that setting is lower, a group needs 3 people.
 - minimum, maximum: The ends of a scale, which default to 0 and 1 for a boolean. A range disables the protection of
   dominant values, so give none for amounts.
 - unanimous: `hide` or `show`, for groups whose members all give the same answer, or all but one.

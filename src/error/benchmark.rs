@@ -127,6 +127,9 @@ errors! {
     would_start_cooldown(name: &str) ERRCODE_WARNING,
         "this change would start a cooldown: people who are published in benchmark {name} would be excluded for 30 days",
         "To avoid the cooldown, keep the dimensions, k and the range, and exclude nobody who is published.";
+    would_still_exclude(name: &str) ERRCODE_WARNING,
+        "the real call may include fewer people: benchmark {name} excluded a group for equal or dominant values, and reconsiders it only after k people join or change",
+        "If nobody has read the benchmark yet, call drop_benchmark first.";
     query_lacks_columns(missing: &str, found: &str, label: &str) ERRCODE_UNDEFINED_COLUMN,
         "the query in argument \"source\" returns the columns ({found}), and lacks {missing}",
         "Name its columns with AS. It needs subject (the person's id), value (a number or a boolean), consent (a boolean){label}.";

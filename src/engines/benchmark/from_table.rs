@@ -186,8 +186,14 @@ impl TableBenchmark {
                 }
             }
             let states = self.refresh_and_count(&trial, name);
-            if name.oid("benchmark").is_some() && starts_cooldown(name, &trial, &definition) {
+            if name.oid("benchmark").is_none() {
+                return states;
+            }
+            if starts_cooldown(name, &trial, &definition) {
                 errors::would_start_cooldown(&name.view()).report(PgLogLevel::WARNING);
+            }
+            if !definition.invalidates_blocks(name) && includes_withheld(name, &trial) {
+                errors::would_still_exclude(&name.view()).report(PgLogLevel::WARNING);
             }
             states
         })
@@ -246,4 +252,12 @@ fn starts_cooldown(name: &BenchmarkName, trial: &BenchmarkName, definition: &Def
         "SELECT subject::text FROM <people> WHERE block IS NOT NULL EXCEPT SELECT subject::text FROM <withdrawn>",
     ) + &trial.sql(" EXCEPT SELECT subject::text FROM <people> WHERE NOT $1 LIMIT 1");
     !catalog::values::<String>(&query, &[definition.invalidates_blocks(name).into()]).is_empty()
+}
+
+/// Checks whether the trial publishes a person of a failed deal, which only the real benchmark remembers.
+fn includes_withheld(name: &BenchmarkName, trial: &BenchmarkName) -> bool {
+    let query = name.sql("SELECT subject::text FROM <people> WHERE <tried> IS NOT NULL")
+        + &trial
+            .sql(" INTERSECT SELECT subject::text FROM <people> WHERE block IS NOT NULL LIMIT 1");
+    !catalog::values::<String>(&query, &[]).is_empty()
 }

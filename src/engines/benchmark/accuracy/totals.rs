@@ -53,12 +53,15 @@ impl ErrorCause {
     pub fn remedy(self) -> &'static str {
         match self {
             ErrorCause::OutsideRange => {
-                "Correct the values or widen the range, and then run a full refresh."
+                "Correct the values or widen the range, and then run a full refresh. A range with another rounding step starts a cooldown."
             }
             ErrorCause::LeftOut => {
-                "Wait for any cooldown to end, use fewer dimensions, or suppress the total with the option min_coverage."
+                "Read the reason in benchmark_coverage: wait for a cooldown to end, cap outliers, or use fewer dimensions for small groups. \
+                 The option min_coverage suppresses such a total."
             }
-            ErrorCause::Rounding => "Set minimum and maximum closer to the values.",
+            ErrorCause::Rounding => {
+                "Set minimum and maximum closer to the values, which starts a cooldown."
+            }
             ErrorCause::Outdated => "Wait until enough people have changed for a renewal.",
         }
     }
