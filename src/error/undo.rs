@@ -3,8 +3,13 @@
 pub const UNRECORDED: &str = "the log no longer records it";
 
 /// Replaces the hint of an error that lists the conflicts of an undo.
-pub const CONFLICT_HINT: &str = "To undo the rest, call community_core.undo_changes with the columns that may keep their later values in keep_later, \
-    and the tables to leave unchanged in skip. Otherwise undo the later transactions first, or overwrite a row with community_core.restore_row.";
+/// The arguments are SQL literals.
+pub fn conflict_hint(keep_later: &str, skip: &str) -> String {
+    format!(
+        "If these columns and tables may remain as they are, call community_core.undo_changes with keep_later => {keep_later}, \
+         skip => {skip}. Otherwise undo the later transactions first, or overwrite a row with community_core.restore_row."
+    )
+}
 
 errors! {
     entry_or_context() ERRCODE_INVALID_PARAMETER_VALUE,
@@ -39,7 +44,7 @@ errors! {
         "If the restored rows contain a deleted person's name, remove it with an UPDATE.";
     no_entry(log: &str, entry: &str, table: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "audit log {log} has no entry \"{entry}\" about table {table}",
-        "Pass a value of the column entry of community_core.audit_history for this table, not the key of a row.";
+        "Pass a value of the column entry of community_core.audit_history for this table, not the key of a row or a context.";
     missing_source(log: &str, source: &str, column: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "cannot undo a transaction of audit log {log}, which has no column for the source \"{source}\"",
         "For later transactions, add the column {column} and pass the log to community_core.audit_changes again. community_core.restore_row needs no transaction.";

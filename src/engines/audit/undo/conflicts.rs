@@ -6,8 +6,10 @@
 use super::arguments::UndoArguments;
 use super::packed_row::PackedRow;
 use super::target::UndoTarget;
+use crate::attachment::{literal::text_array, store};
+use crate::engines::audit::spec::Recording;
 use crate::error::{self, undo as errors};
-use crate::pg::catalog::lookup::Name;
+use crate::pg::catalog::{constraints, lookup::Name};
 use pgrx::pg_sys::panic::ErrorReport;
 use std::collections::BTreeSet;
 
@@ -90,24 +92,24 @@ impl Conflicts {
     pub fn raise_any(&mut self, arguments: Option<&UndoArguments>) {
         if let Some(first) = self.first.take() {
             error::raise(match arguments {
-                Some(arguments) => self.describe(first.set_hint(errors::CONFLICT_HINT), arguments),
+                Some(arguments) => {
+                    let [keep_later, skip] = self.resolution(arguments);
+                    let hint = errors::conflict_hint(&text_array(&keep_later), &text_array(&skip));
+                    self.describe(first.set_hint(hint), arguments)
+                }
                 None => first,
             });
         }
     }
 
-    /// Adds the DETAIL to a report.
-    pub fn describe(&self, report: ErrorReport, arguments: &UndoArguments) -> ErrorReport {
-        if self.is_empty() {
-            return report;
-        }
+    /// Returns the values of `keep_later` and `skip` that resolve the conflicts, including those of the present call.
+    fn resolution(&self, arguments: &UndoArguments) -> [BTreeSet<String>; 2] {
         let names = arguments.table_names();
         let spell = |table: &Name, column: &String| format!("{}.{column}", names.spell(table));
         let kept = arguments.keep_later.iter();
         let mut keep_later: BTreeSet<_> =
             kept.map(|(table, column)| spell(table, column)).collect();
         let mut skip: BTreeSet<_> = arguments.skip.iter().map(|one| names.spell(one)).collect();
-        let mut lines = Vec::new();
         for one in &self.all {
             match &one.resolution {
                 Resolution::KeepLater(columns) => {
@@ -115,6 +117,48 @@ impl Conflicts {
                 }
                 Resolution::Skip => skip.extend([names.spell(&one.table)]),
             }
+        }
+        [keep_later, skip]
+    }
+
+    /// Returns a caution for each table to skip that has audited children. Skipping an order does not retain its items.
+    fn cautions(&self, arguments: &UndoArguments) -> BTreeSet<String> {
+        let to_skip: Vec<_> = self
+            .all
+            .iter()
+            .filter(|one| one.resolution == Resolution::Skip)
+            .map(|one| &one.table)
+            .collect();
+        let keys = constraints::declared_foreign_keys(None);
+        let mut cautions = BTreeSet::new();
+        for parent in &to_skip {
+            let parent_id = parent.find_table();
+            let children: BTreeSet<_> = keys
+                .iter()
+                .filter(|key| {
+                    Some(key.referenced) == parent_id && store::has::<Recording>(key.table)
+                })
+                .filter_map(|key| Name::of(key.table))
+                .filter(|child| !to_skip.contains(&child) && !arguments.skip.contains(child))
+                .map(|child| child.to_string())
+                .collect();
+            if !children.is_empty() {
+                cautions.insert(format!(
+                    "If you skip {parent}, changes to the tables that reference it are still undone: {}",
+                    Vec::from_iter(children).join(", ")
+                ));
+            }
+        }
+        cautions
+    }
+
+    /// Adds the DETAIL to a report.
+    pub fn describe(&self, report: ErrorReport, arguments: &UndoArguments) -> ErrorReport {
+        if self.is_empty() {
+            return report;
+        }
+        let mut lines = Vec::new();
+        for one in &self.all {
             let rows = match one.keys.len() {
                 0 => String::new(),
                 1 => format!(", row {}", one.keys[0]),
@@ -123,6 +167,8 @@ impl Conflicts {
             };
             lines.push(format!("{}{rows}: {}", one.table, one.reason));
         }
+        lines.extend(self.cautions(arguments));
+        let [keep_later, skip] = self.resolution(arguments);
         let json = serde_json::json!({"keep_later": keep_later, "skip": skip});
         lines.push(format!("Arguments for undo_changes: {json}"));
         report.set_detail(lines.join("\n"))
