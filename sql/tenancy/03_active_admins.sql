@@ -24,10 +24,10 @@ LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     RETURN (SELECT m.user_id FROM @schema@.organization_members m
             WHERE m.organization_id = oldest_active_member.organization_id AND @private@.is_active(m.user_id)
-            ORDER BY m.joined_at, m.user_id LIMIT 1);
+            ORDER BY m.role <> 'member', m.joined_at, m.user_id LIMIT 1);
 END
 $$;
-COMMENT ON FUNCTION @private@.oldest_active_member(uuid) IS 'Internal. Returns the active member who joined first, or NULL. Stable.';
+COMMENT ON FUNCTION @private@.oldest_active_member(uuid) IS 'Internal. Returns the active member who joined first, or NULL. Other roles, such as viewer, come last. Stable.';
 
 -- The trigger organizations_keep_an_admin applies to every caller, but admin_count includes soft-deleted admins.
 CREATE OR REPLACE FUNCTION @private@.require_active_admin(organization_id uuid) RETURNS void

@@ -23,6 +23,12 @@ SELECT test.equal(count(*), 0) FROM community_core.verify_module('My App');
 UPDATE profiles SET full_name = 'Cy' WHERE role = 'viewer';
 SELECT test.fails($$UPDATE profiles SET role = 'chief' WHERE role = 'viewer'$$, '23514', 'must be one of');
 
+BEGIN;
+UPDATE organization_members SET joined_at = '2000-01-01' WHERE role = 'viewer';
+UPDATE auth.users SET deleted_at = now() WHERE id = test.id(1);
+SELECT test.holds((SELECT hint FROM check_admins()) ~ user_id::text, 'a member is suggested before a viewer')
+FROM organization_members WHERE role = 'member';
+ROLLBACK;
 SELECT test.be(1);
 INSERT INTO revenue (amount, date) VALUES (900, '2026-02-01');
 SELECT remove_member(test.id(3)), set_member_role(test.id(2), 'viewer'), invite_member('5@example.org', 'viewer');
