@@ -12,19 +12,25 @@ WHERE d.datname = current_database() AND a.application_name = 'pg_restore'
 
 const PAUSE: &str = "SELECT true FROM pg_sleep(0.05), pg_stat_clear_snapshot()";
 
-/// Raises 55000 during a restore. The caller acts as the state's owner.
-pub fn refuse_if_running() {
+/// Returns a state table that lacks its primary key, as all do until the last section of a dump is restored.
+pub fn table_without_key() -> Option<&'static str> {
     let added = super::ADDED_TABLES.iter().map(|(name, _)| *name);
-    for name in added.chain([
+    let others = [
         "module",
         "module_object",
         "maintenance",
         "maintenance_progress",
-    ]) {
+    ];
+    added.chain(others).find(|name| {
         let table = catalog::find("community_state", name);
-        if table.is_some_and(|table| constraints::key_columns(table).is_empty()) {
-            error::raise(errors::restore_is_incomplete(name));
-        }
+        table.is_some_and(|table| constraints::key_columns(table).is_empty())
+    })
+}
+
+/// Raises 55000 during a restore. The caller acts as the state's owner.
+pub fn refuse_if_running() {
+    if let Some(name) = table_without_key() {
+        error::raise(errors::restore_is_incomplete(name));
     }
     // The backend of pg_restore outlasts the program for a moment, and a script may call maintain() next.
     let mut pauses = 0;

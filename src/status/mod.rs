@@ -26,6 +26,7 @@ mod validation;
 mod verification;
 
 use crate::attachment::fix;
+use crate::state::restore;
 use check::Row;
 use pgrx::AnyNumeric;
 use pgrx::prelude::*;
@@ -65,7 +66,10 @@ fn status() -> TableIterator<
 
 #[pg_extern(stable)]
 fn doctor() -> SetOfIterator<'static, String> {
-    SetOfIterator::new(report::lines(&inspect()))
+    SetOfIterator::new(match restore::table_without_key() {
+        Some(table) => report::during_restore(table),
+        None => report::lines(&inspect()),
+    })
 }
 
 #[pg_extern(stable, parallel_safe)]

@@ -32,6 +32,16 @@ pub fn lines(rows: &[Row]) -> Vec<String> {
     lines
 }
 
+/// Replaces the whole report, because the checks would offer to create triggers that the restore has yet to create.
+pub fn during_restore(table: &str) -> Vec<String> {
+    let heading = "Error: A restore is running or has failed. [maintenance]";
+    let advice = format!(
+        "Table community_state.{table} has no primary key. Complete the restore, including its post-data section, \
+         and then call doctor() again."
+    );
+    [wrap_prose(heading, ""), wrap_prose(&advice, INDENT)].concat()
+}
+
 fn sections(rows: &[Row]) -> Vec<Section<'_>> {
     let mut problems: Vec<_> = rows
         .iter()
