@@ -313,7 +313,7 @@ fn finding(table: &Table, lost: &[LostRule]) -> Finding {
     fixes.push(Fix::choice("if the table needs none of them", forget));
     if lost.iter().any(|rule| rule.calls.is_empty()) {
         fixes.push(Fix::advice(
-            "Otherwise repeat the create calls that the description asks for.",
+            "Otherwise make the change that the description asks for.",
         ));
     }
     Finding::warning(&table.name, joined(sentences)).with_fixes(fixes)

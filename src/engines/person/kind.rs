@@ -195,17 +195,33 @@ impl Hooks for Entry {
             ));
         }
         let arguments = [
-            column,
-            nullable(self.erasure.as_ref()),
-            quote_literal(&self.holds.name()),
-            self.exported.to_string(),
-            text_array(&self.columns_with(Role::Excluded)),
-            nullable(self.condition.as_ref()),
-            text_array(&self.columns_with(Role::Covered)),
-            self.stays.to_string(),
-            nullable(self.columns_with(Role::Date).first()),
+            ("erasure", nullable(self.erasure.as_ref()), "NULL"),
+            ("holds", quote_literal(&self.holds.name()), "'person'"),
+            ("exported", self.exported.to_string(), "true"),
+            (
+                "exclude",
+                text_array(&self.columns_with(Role::Excluded)),
+                "'{}'",
+            ),
+            ("condition", nullable(self.condition.as_ref()), "NULL"),
+            (
+                "covers",
+                text_array(&self.columns_with(Role::Covered)),
+                "'{}'",
+            ),
+            ("stays", self.stays.to_string(), "false"),
+            (
+                "dated_by",
+                nullable(self.columns_with(Role::Date).first()),
+                "NULL",
+            ),
         ];
-        Some(format!("declare_personal_data({})", arguments.join(", ")))
+        let named: String = arguments
+            .iter()
+            .filter(|(_, value, default)| value != default)
+            .map(|(name, value, _)| format!(", {name} => {value}"))
+            .collect();
+        Some(format!("declare_personal_data({column}{named})"))
     }
 
     fn after_ddl(&self, table: &Table) {

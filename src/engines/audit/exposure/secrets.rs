@@ -85,5 +85,8 @@ pub fn findings(recordings: &[OwnRecording]) -> Vec<Finding> {
 fn finding(OwnRecording { table, log, .. }: &OwnRecording, column: &str, reason: &str) -> Finding {
     let object = format!("{}.{}", table.name, quote_ident(column));
     let detail = format!("column \"{column}\" {reason}, and reaches the audit log");
-    Finding::warning(object, detail).with_fixes(secrets::fixes(table, *log, column))
+    let explanation = format!("{object} {reason}. {}", secrets::RUNBOOK_ADVICE);
+    Finding::warning(object, detail)
+        .with_explanation(explanation)
+        .with_fixes(secrets::fixes(table, *log, column))
 }

@@ -201,7 +201,16 @@ pub fn findings(recordings: &[OwnRecording], engines: &[&'static Engine]) -> Vec
             leaked.join(", ")
         );
         let fix = Fix::choice("after you have erased or accepted those entries", call);
-        findings.push(Finding::warning(&table.name, detail).with_fix(fix));
+        let explanation = format!(
+            "{}: {detail}. {}",
+            table.name,
+            super::secrets::RUNBOOK_ADVICE
+        );
+        findings.push(
+            Finding::warning(&table.name, detail)
+                .with_explanation(explanation)
+                .with_fix(fix),
+        );
     }
     findings
 }

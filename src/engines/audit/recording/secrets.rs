@@ -12,6 +12,9 @@ use crate::pg::catalog::{Column, columns, quote_ident, quote_literal};
 use pgrx::PgLogLevel;
 use pgrx::pg_sys::Oid;
 
+pub const RUNBOOK_ADVICE: &str = "To remove it from older entries and from exports too, \
+    follow the runbook's section on secrets in the log.";
+
 pub fn suspects(table: Oid, recording: &Recording, lists: NameLists) -> Vec<String> {
     let excluded = [&recording.exclude[..], &recording.absent].concat();
     let mut names = secrets::suspects_by(lists, table, &excluded);
