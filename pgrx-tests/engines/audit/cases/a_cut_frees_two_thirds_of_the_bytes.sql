@@ -7,7 +7,15 @@ INSERT INTO t SELECT generate_series(1, 4000);
 CREATE VIEW size AS SELECT pg_total_relation_size('audit_log') + pg_total_relation_size('audit_log_seal') AS bytes;
 SELECT bytes AS before FROM size \gset
 CALL cut_audit_log('audit_log');
--- Plain VACUUM would depend on the snapshots of other sessions.
+-- Even VACUUM FULL retains the deleted rows while an older transaction runs in another database.
+DO $$
+DECLARE
+    after_cut CONSTANT xid8 := pg_snapshot_xmax(pg_current_snapshot());
+BEGIN
+    WHILE pg_snapshot_xmin(pg_current_snapshot()) < after_cut LOOP
+        COMMIT;
+    END LOOP;
+END $$;
 VACUUM FULL audit_log, audit_log_seal;
 SELECT test.holds(bytes < :before / 3, format('%s of %s bytes stay', bytes, :before)) FROM size;
 SELECT test.equal(count(*), 4000, 'an export has every seal') FROM export_audit('audit_log') AS line
