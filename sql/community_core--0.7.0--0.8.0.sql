@@ -447,6 +447,26 @@ Errors: None.
 Example:
 SELECT community_core.consent_gated('benchmarks');
 $$;
+COMMENT ON PROCEDURE @extschema@.maintain(interval) IS
+$$Does the recurring work that is due, with one transaction for each task or batch.
+
+It ends expired offers, holds and sanctions, runs refreshes and applies retention. Then it checks counters and audit
+logs: the new rows, and enough of the others to cover them in a day. A task that fails or never finishes becomes a row of
+`status()`. While another session runs it, the call returns at once with a notice.
+
+Arguments:
+- time_limit: The running step is rolled back after this time. The next call begins with the tasks that were not reached.
+  NULL means no limit.
+
+Errors:
+- 2D000: The call is inside a transaction block.
+- 25006: The server is a standby.
+- 55000: A restore is running or incomplete.
+
+Example:
+CALL community_core.maintain();
+SELECT count(*) AS errors FROM community_core.status() WHERE level = 'error';
+$$;
 COMMENT ON FUNCTION doctor() IS
 $$Returns a health report for people, one row for each line.
 
@@ -1512,7 +1532,7 @@ Arguments:
   boolean), the dimensions, and optionally `series`, such as the question. It runs once, with the caller's privileges. Only
   rows with a value and a true consent are included, and a false consent excludes all rows of that person.
 - dimensions: Up to 4 other columns of the source to group by. The groups of earlier dimensions take precedence.
-- k: The minimum group size, at least `community_core.min_k`. A value below 3 is treated as 3.
+- k: The minimum group size, at least `community_core.min_k`. Even if that setting is lower, a group needs 3 people.
 - minimum, maximum: The ends of a scale, which default to 0 and 1 for a boolean. A range disables the protection of
   dominant values, so give none for amounts.
 - unanimous: `hide` or `show`, for groups whose members all give the same answer, or all but one.

@@ -140,7 +140,7 @@ checks! {
     personal_data_in_log "An audit log retains values of deleted rows." {
         Caller, Always, "entries", |_| person::leftovers::findings();
     }
-    erasure_owner "Erasures skip an audited table that has another owner." {
+    erasure_owner "Erasures skip a table that has another owner." {
         Caller, Always, "tables", |_| person::erasure::owners::findings();
     }
     erasure_index "Erasing a person is slow." {
