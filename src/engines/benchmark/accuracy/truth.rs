@@ -27,6 +27,10 @@ WHERE num_nulls(VARIADIC wider.dimensions) > 0 AND person.dimensions <> label";
 /// The same per exact value, which requires reading every person.
 const EXACT: &str = "SELECT dimensions, value, count(*) FROM <people> GROUP BY 1, 2";
 
+/// The same for whole series. Grouping by one element is much faster than grouping by the array.
+const EXACT_BY_SERIES: &str = "
+SELECT ARRAY[dimensions[<series>]], value, count(*) FROM <people> GROUP BY dimensions[<series>], 2";
+
 /// [`at_last_refresh`] reads at most this many rows of `<name>_people`.
 const MOST_EXACT_PEOPLE: i64 = 20_000;
 
@@ -70,9 +74,10 @@ pub fn from_source(benchmark: &Benchmark) -> Truths {
 
 /// Gives the totals of [`from_source`] directly after a full refresh, without sorting the source again.
 pub fn totals_after_full_refresh(benchmark: &Benchmark) -> Truths {
-    let mut combinations = exact(benchmark);
+    let query = by_combination(EXACT_BY_SERIES);
+    let mut combinations = benchmark.name.rows(&query, &[], combination);
     for (label, _) in &mut combinations {
-        label[usize::from(benchmark.has_series)..].fill(None);
+        label.resize(benchmark.columns.len(), None);
     }
     with_outside(benchmark, by_group(benchmark, combinations))
 }
@@ -82,16 +87,12 @@ pub fn at_last_refresh(benchmark: &Benchmark) -> Truths {
     let name = &benchmark.name;
     let is_large = "SELECT true FROM <groups> HAVING sum(people) > $1";
     let found = name.rows(is_large, &[MOST_EXACT_PEOPLE.into()], |_| ());
-    if found.is_empty() {
-        return by_group(benchmark, exact(benchmark));
-    }
-    let query = by_combination(ROUNDED);
-    by_group(benchmark, name.indexed_rows(&query, &[], combination))
-}
-
-fn exact(benchmark: &Benchmark) -> Vec<Combination> {
-    let query = by_combination(EXACT);
-    benchmark.name.rows(&query, &[], combination)
+    let combinations = if found.is_empty() {
+        name.rows(&by_combination(EXACT), &[], combination)
+    } else {
+        name.indexed_rows(&by_combination(ROUNDED), &[], combination)
+    };
+    by_group(benchmark, combinations)
 }
 
 /// Adds the people whose latest value is outside the range.

@@ -21,7 +21,7 @@ pub type Label = Vec<Option<String>>;
 pub struct Benchmark {
     pub name: BenchmarkName,
     /// The names of a label's elements.
-    columns: Vec<String>,
+    pub columns: Vec<String>,
     pub has_series: bool,
     pub rules: Rules,
     pub shows_unanimous: bool,
