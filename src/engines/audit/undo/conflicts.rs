@@ -129,6 +129,9 @@ impl Conflicts {
             .filter(|one| one.resolution == Resolution::Skip)
             .map(|one| &one.table)
             .collect();
+        if to_skip.is_empty() {
+            return BTreeSet::new();
+        }
         let keys = constraints::declared_foreign_keys(None);
         let mut cautions = BTreeSet::new();
         for parent in &to_skip {
