@@ -27,6 +27,14 @@ pub fn table_without_key() -> Option<&'static str> {
     })
 }
 
+/// Returns what the health checks advise for the result of [`table_without_key`].
+pub fn advice(table: &str) -> String {
+    format!(
+        "Table community_state.{table} has no primary key. Complete the restore, including its post-data section, \
+         and then repeat the health check."
+    )
+}
+
 /// Raises 55000 during a restore. The caller acts as the state's owner.
 pub fn refuse_if_running() {
     if let Some(name) = table_without_key() {

@@ -25,7 +25,7 @@ mod task;
 mod validation;
 mod verification;
 
-use crate::attachment::fix;
+use crate::attachment::fix::{self, Fix};
 use crate::state::restore;
 use check::Row;
 use pgrx::AnyNumeric;
@@ -34,6 +34,12 @@ use pgrx::prelude::*;
 fn inspect() -> Vec<Row> {
     let mut rows = check::run_all(checks::CHECKS);
     remedy::unify(&mut rows);
+    // A fix could create a trigger that the dump also contains, which would stop the restore.
+    if let Some(table) = restore::table_without_key() {
+        for row in rows.iter_mut().filter(|row| !row.finding.fixes.is_empty()) {
+            row.finding.fixes = vec![Fix::advice(restore::advice(table))];
+        }
+    }
     rows
 }
 

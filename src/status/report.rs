@@ -35,10 +35,7 @@ pub fn lines(rows: &[Row]) -> Vec<String> {
 /// Replaces the whole report, because the checks would offer to create triggers that the restore has yet to create.
 pub fn during_restore(table: &str) -> Vec<String> {
     let heading = "Error: A restore is running or has failed. [maintenance]";
-    let advice = format!(
-        "Table community_state.{table} has no primary key. Complete the restore, including its post-data section, \
-         and then call doctor() again."
-    );
+    let advice = crate::state::restore::advice(table);
     [wrap_prose(heading, ""), wrap_prose(&advice, INDENT)].concat()
 }
 
