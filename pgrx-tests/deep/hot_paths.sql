@@ -28,6 +28,8 @@ UPDATE replies SET at = 'epoch', likes = 99 WHERE id = 1 RETURNING test.holds(at
 SELECT test.fails('UPDATE replies SET user_id = 3 WHERE id = 1', '42501');
 RESET ROLE;
 
+SELECT set_option('audit_log', 'compact_seals', 'on');
+
 -- The caches of this session now describe former tables.
 ALTER TABLE replies ADD mood text DEFAULT 'calm', DROP extra;
 ALTER TABLE replies RENAME stars TO points;
@@ -43,16 +45,26 @@ INSERT INTO friendships VALUES ('bob', 'ada') RETURNING test.equal(a, 'ada');
 INSERT INTO choices VALUES (1, 7, 3, true), (1, 7, 4, true);
 INSERT INTO choices VALUES (1, 3, 7, true);
 SELECT test.equal(count(*), 1) FROM contacts;
+-- After a session's first single choice, the next ones write the side table without an executor.
+SELECT format('INSERT INTO choices VALUES (2, 1, %s, true)', n), format('INSERT INTO choices VALUES (2, %s, 1, true)', n)
+FROM generate_series(2, 4) AS n \gexec
+SELECT test.equal(count(*), 4) FROM contacts;
 
 INSERT INTO consents SELECT id, 'benchmarks', true FROM users;
 SELECT refresh_benchmark('scores');
 SELECT test.equal(count(*), 3) FROM scores;
+SELECT benchmark_table('table_scores', 'users', subject => 'id', value => 'score + 1', consent => 'email IS NOT NULL', dimensions => '{team}');
+SELECT test.equal(count(*), 3) FROM table_scores;
+SELECT test.equal(count(*), 3) FROM benchmark_once('SELECT id AS subject, score AS value, true AS consent, team FROM users', '{team}');
 DELETE FROM consents WHERE user_id = 5;
 DELETE FROM users WHERE id = 5;
 SELECT test.equal(count(*), 0) FROM verify_erasure('users', '5', '{u5@example.org}');
 
 UPDATE replies SET at = 'epoch' WHERE id = 1;
 CALL maintain();
+-- A timer interrupts this search to look for waiting sessions.
+SET deadlock_timeout = '50ms';
+SELECT test.holds(run_maintenance_task('find_leftovers public.audit_log'));
 SELECT test.equal(count(*), 0) FROM replies WHERE id = 1;
 SELECT test.equal(count(*), 0) FROM verify_counters();
 SELECT test.equal(count(*), 0) FROM verify_recording('replies');
