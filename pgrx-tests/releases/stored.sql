@@ -170,6 +170,34 @@ SET community_core.audit_context = 'request 5';
 UPDATE choir.singers SET fee = fee + 1 WHERE id = 2;
 RESET community_core.audit_context;
 
+-- A benchmark of one table, with a stored warning about values outside its range.
+CREATE TABLE shop.staff (id int PRIMARY KEY, salary int, city text, shares boolean);
+INSERT INTO shop.staff SELECT n, 30 + n, 'city ' || n % 2, true FROM generate_series(1, 100) AS n;
+SELECT community_core.benchmark_table('shop.pay', target => 'shop.staff', subject => 'id', value => 'salary',
+    consent => 'shares', dimensions => '{city}', minimum => 0, maximum => 100);
+SELECT community_core.set_option('shop.pay', 'max_error', '0.1');
+
+-- A request that was undone except for a later value.
+SET community_core.audit_context = 'request 6';
+UPDATE choir.singers SET fee = 0, name = 'Renamed' WHERE id = 3;
+RESET community_core.audit_context;
+UPDATE choir.singers SET fee = 9 WHERE id = 3;
+SELECT community_core.undo_changes('choir.singers', entry, keep_later => '{choir.singers.fee}')
+FROM community_core.audit_history('choir.singers', '3') WHERE context = 'request 6';
+
+-- A dropped foreign key that erasures no longer follow.
+ALTER TABLE choir.voices ADD coach_id int REFERENCES choir.singers;
+UPDATE choir.voices SET coach_id = 3;
+ALTER TABLE choir.voices DROP CONSTRAINT voices_coach_id_fkey;
+SELECT community_core.undeclare_personal_data('choir.voices', 'coach_id');
+
+DO $$
+BEGIN
+    ASSERT EXISTS (SELECT FROM community_state.daily_check c WHERE c::text ~ 'OutsideRange'), 'no wrong total is stored';
+    ASSERT EXISTS (SELECT FROM community_state.former_link WHERE link ? 'is_forgotten'), 'no forgotten link is stored';
+    ASSERT EXISTS (SELECT FROM community_state.erasure WHERE keys @? '$[*].stamp'), 'no erasure has its time and table';
+END $$;
+
 CREATE TABLE public.kept_checkpoint AS SELECT community_core.audit_checkpoint() AS checkpoint;
 CREATE TABLE public.kept_exports AS
 SELECT l.log, e.number, e.line FROM community_core.audit_logs() l, community_core.export_audit(l.log::regclass) WITH ORDINALITY AS e (line, number);
