@@ -29,11 +29,25 @@ class Outcome(NamedTuple):
     silent: list[Breach]
 
 
+def read_warnings(life: Life) -> list[tuple[str, str]]:
+    return life.run("SELECT check_name, concat_ws(' ', object, detail, hint) FROM community_core.status() WHERE level <> 'ok'")
+
+
+def take_reported_writes(life: Life) -> list[Breach]:
+    """Removes the failed writes whose cause status() reports now. They leave no wrong data, so status() is rightly quiet after a repair."""
+    failed = [breach for breach in life.breaches if breach.promise == "writes"]
+    warnings = read_warnings(life) if failed else []
+    reported = [breach for breach in failed if is_named(life, breach, warnings)]
+    life.breaches = [breach for breach in life.breaches if breach not in reported]
+    return reported
+
+
 def play(seed: int, steps: list[str]) -> Outcome:
     life = Life(seed)
     traits = sorted(life.traits)
     life.declares_people = "declare_people_late" not in steps
     life.begin()
+    reported: list[Breach] = []
     for index, step in enumerate(steps):
         name, *arguments = step.split()
         try:
@@ -45,15 +59,16 @@ def play(seed: int, steps: list[str]) -> Outcome:
             life.close()
             outcome = play(seed, steps[:index] + steps[index + 1:])
             return outcome._replace(refusals=[f"{step}: {getattr(error, 'stderr', error)}", *outcome.refusals])
+        reported += take_reported_writes(life)
     work(life)
     life.let_a_day_pass()
-    warnings = life.run("SELECT check_name, concat_ws(' ', object, detail, hint) FROM community_core.status() WHERE level <> 'ok'")
+    warnings = read_warnings(life)
     check(life)
     life.close()
     broken = sorted(set(life.breaches))
     assert steps or not (broken or warnings), f"a life without events must be kept and quiet: {broken} {warnings}"
     assert steps or not life.refused_undos, "a life without events must allow each undo"
-    return Outcome(traits, steps, [], warnings, broken, [breach for breach in broken if not is_named(life, breach, warnings)])
+    return Outcome(traits, steps, [], warnings, reported + broken, [breach for breach in broken if not is_named(life, breach, warnings)])
 
 
 def is_harsh(step: str) -> bool:
