@@ -16,6 +16,7 @@ jobs:
     runs-on: ${{ matrix.arch == 'arm64' && 'ubuntu-24.04-arm' || 'ubuntu-24.04' }}
     timeout-minutes: 60
     strategy:
+      fail-fast: false
       matrix:
         major: [15, 16, 17, 18]
         arch: [amd64, arm64]
