@@ -78,7 +78,7 @@ install: ## install a release build into the PostgreSQL of PG_CONFIG=/path/pg_co
 	@grep -qsxF $(PG_CONFIG) $(BUILT).for && [ -z "$$(find $(SOURCES) -newer $(BUILT).for)" ] || $(MAKE) --no-print-directory all
 	@scripts/install "$$(cat $(BUILT).for)" --built $(BUILT)
 
-package: setup-build ## make a Debian package for PostgreSQL 15, or a tar of the files for another (PG=18)
+package: setup-build ## make a Debian package for a PostgreSQL in /usr/lib/postgresql, or a tar of the files for any other
 	@scripts/package $(PG)
 
 bench: setup ## measure the engines beside their plain alternatives, and write benches/RESULTS.md

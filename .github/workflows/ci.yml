@@ -1,4 +1,4 @@
-# Not run on GitHub yet: only actionlint has checked this file, through scripts/lint.
+# Not run on GitHub yet. docs/releasing.md says what has been checked instead.
 name: CI
 
 on:
