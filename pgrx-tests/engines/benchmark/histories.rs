@@ -1,5 +1,10 @@
 //! The attacker reads histories in two sessions. Values and consents change and return. Withdrawals are rolled back, or
 //! commit during a refresh.
+//!
+//! This tests the proof in `docs/details/benchmark-privacy.md`: an attacker with exact algebra must
+//! isolate nobody in these random histories. The same attacker must isolate a person if one
+//! protection is disabled: the 30 days before a joint renewal, or either of the two rules on
+//! withdrawals. `attacker.rs` does the same for the cooldown.
 
 use super::algebra::{Sum, isolated};
 use crate::claims::support::client::run;

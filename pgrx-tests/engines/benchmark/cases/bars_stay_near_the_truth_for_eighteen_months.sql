@@ -1,4 +1,7 @@
 -- modules: none
+-- In communities of three sizes, with and without churn, the groups' averages must remain visible
+-- and close to the truth. The results are means over months 10 to 18, and in the long form over
+-- three seeds. docs/details/benchmark-privacy.md quotes them.
 \ir ../simulation.sql
 CREATE TEMP TABLE targets (people, error, visible) AS VALUES (1000, 1.5, 1), (400, 2.5, 0.99), (100, 7, 0.93);
 SELECT format('CALL simulate(%s, %s, %s)', people, churn, seed)
