@@ -64,8 +64,8 @@ fn sql_case(path: PathBuf) -> String {
     else {
         return test;
     };
-    let lists = files(Path::new("pgrx-tests/releases/api"), "txt");
-    let stored = lists.iter().map(|list| stem(list).to_owned());
+    let archives = files(Path::new("pgrx-tests/releases"), "gz");
+    let stored = archives.iter().map(|path| stem(path).replace(".tar", ""));
     let chosen = long::chosen_releases(stored.collect(), &extension_version());
     if long::is_long() || chosen.iter().any(|one| one == release) {
         return test;

@@ -4,20 +4,19 @@ use crate::claims::support::cluster::{Cluster, Database};
 use std::collections::HashSet;
 use std::path::Path;
 
-/// Returns the lines of all pinned lists that the database and this checkout no longer offer.
+/// The union of the API lists of all stored releases. `scripts/keep-release` adds to it.
+const RELEASED_API: &str = include_str!("api.txt");
+
+/// Returns the lines of `api.txt` that the database and this checkout no longer offer.
 fn lost(database: &Database) -> Vec<String> {
     let root = Path::new(env!("CHECKOUT"));
     let offered = database.cluster.script("list-api", &database.name, &[]);
     let offered: HashSet<_> = offered.lines().collect();
-    let lists = std::fs::read_dir(root.join("pgrx-tests/releases/api")).expect("the pinned lists");
-    let pinned: String = lists
-        .map(|list| std::fs::read_to_string(list.expect("a list").path()).expect("its text"))
-        .collect();
     let is_offered = |line: &&str| match line.strip_prefix("file ") {
         Some(path) => root.join(path).exists(),
         None => offered.contains(line),
     };
-    pinned
+    RELEASED_API
         .lines()
         .filter(|line| !is_offered(line))
         .map(str::to_owned)

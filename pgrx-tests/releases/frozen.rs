@@ -1,4 +1,5 @@
 //! The files of a stored release never change. `scripts/keep-release` adds a release's files to `frozen.sha256`.
+//! All releases share `api.txt`, so the script replaces that file's hash when it adds lines to it.
 
 use sha2::{Digest, Sha256};
 use std::path::Path;
@@ -20,12 +21,15 @@ fn the_files_of_stored_releases_are_unchanged() {
 
 #[test]
 fn every_stored_release_is_frozen() {
-    let lists = std::fs::read_dir(root().join("pgrx-tests/releases/api")).expect("the lists");
-    for list in lists {
-        let name = list.expect("a list").file_name();
-        let version = name.to_str().and_then(|name| name.strip_suffix(".txt"));
-        let version = version.expect("a version");
-        let mut files = vec![format!("api/{version}.txt"), format!("{version}.tar.gz")];
+    assert!(FROZEN.contains("releases/api.txt\n"), "api.txt");
+
+    let entries = std::fs::read_dir(root().join("pgrx-tests/releases")).expect("the releases");
+    for entry in entries {
+        let name = entry.expect("a file").file_name();
+        let Some(version) = name.to_str().and_then(|name| name.strip_suffix(".tar.gz")) else {
+            continue;
+        };
+        let mut files = vec![format!("{version}.tar.gz")];
         if version != "0.2.0" {
             files.push(format!("manual/{version}.md"));
         }
