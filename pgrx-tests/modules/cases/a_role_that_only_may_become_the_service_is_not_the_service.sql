@@ -1,4 +1,6 @@
 -- modules: all
+-- A NOINHERIT role is a member of service_role, like PostgREST's authenticator. is_service() is
+-- called as that role and as service_role.
 BEGIN;
 CREATE ROLE case_authenticator NOINHERIT IN ROLE service_role;
 GRANT USAGE ON SCHEMA community_core, linkup TO case_authenticator;

@@ -1,4 +1,6 @@
 -- modules: all
+-- Two accounts have email addresses in the name fields of their sign-up metadata, and one also has
+-- the user name DJ@Home. Four modules derive display names from them.
 INSERT INTO auth.users (id, email, raw_user_meta_data) VALUES
     (test.id(1), 'ada@example.org', '{"display_name": "ada@example.org", "full_name": "Ada <ada@example.org>", "name": "ada@example.org"}'),
     (test.id(2), 'ben@example.org', '{"name": "ben@example.org", "user_name": "DJ@Home"}');

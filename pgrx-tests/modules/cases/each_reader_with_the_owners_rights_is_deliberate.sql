@@ -1,5 +1,7 @@
 -- modules: all
--- These functions and views pass by the application's restrictive policies. A new one must read as the caller, or join this list.
+-- The catalog is searched for module functions and views that return data to app roles with their
+-- owner's privileges, and so bypass an application's restrictive policies. A new one must read as
+-- the caller, or be added to this list.
 CREATE TABLE test.deliberate (schema text, reason text, names text[]);
 INSERT INTO test.deliberate VALUES
     ('forum_private', 'finds ids or sort keys, whose rows the caller then reads', '{feed_position, matching_posts, matching_replies, matching_resources}'),

@@ -1,5 +1,7 @@
 -- modules: all
--- PostgreSQL reads a function's body under the settings of the session that first calls it.
+-- All installed function bodies are searched for backslashes whose meaning depends on
+-- standard_conforming_strings. PostgreSQL reads a function's body under the settings of the session
+-- that first calls it.
 SELECT test.equal(string_agg(oid::regprocedure::text, ', '), NULL) FROM pg_proc
 WHERE oid >= 16384 AND probin IS NULL AND regexp_replace(prosrc, $$\mE'[^']*'|--[^\n]*$$, '', 'g') ~ '\\'
   AND 'standard_conforming_strings=on' <> ALL (coalesce(proconfig, '{}'));

@@ -1,4 +1,6 @@
 -- modules: none
+-- An audited forum of ten tables has clear, ambiguous and missing links to users. Its owner fills
+-- in and runs the SQL that doctor() prints, until no question remains.
 \ir ../report.sql
 \ir ../../engines/audit/warnings.sql
 CREATE TABLE users (id int PRIMARY KEY, name text);
@@ -21,7 +23,7 @@ TABLE exports \gset
 SELECT test.holds(hint ~ 'undo.*audit_tables.*boards.last_poster_name') FROM test.warnings;
 SELECT report, test.sql_of(report) AS first FROM test.report() AS report \gset
 SELECT test.holds(:'report' ~ 'undo.*More questions follow' AND :'report' !~ 'post_id|board_id|icons', :'report'),
-       test.equal(regexp_count(:'first', ';'), 5);
+       test.equal(regexp_count(:'first', ';'), 5, 'statements in the first round');
 :first
 SELECT test.equal(exported, :'exported', 'NULL declares nothing') FROM exports;
 SELECT test.fails(replace(:'first', $$'user_id', NULL$$, $$'user_id', 'onwer'$$), '22023');
@@ -32,7 +34,8 @@ SELECT test.equal(string_agg(table_name || excluded::text, ' '), 'public.boards{
 
 -- Boards only mention a user, so there is no question about keys to them or to their labels.
 SELECT test.sql_of(test.report()) AS second \gset
-SELECT test.holds(:'second' ~ 'edits.*likes.*icons.*menus' AND :'second' !~ 'board_id|label_id', :'second'), test.equal(regexp_count(:'second', ';'), 2);
+SELECT test.holds(:'second' ~ 'edits.*likes.*icons.*menus' AND :'second' !~ 'board_id|label_id', :'second'),
+       test.equal(regexp_count(:'second', ';'), 2, 'statements in the second round');
 SELECT replace(:'second', ', NULL)', ', ''parent'')') \gexec
 SELECT test.equal(test.report(), 'No problems found.');
 

@@ -1,4 +1,6 @@
 -- modules: none
+-- doctor() is read in a new database, and after a rollup and auditing are set up. Then an unaudited
+-- table appears, and the triggers of replies are disabled.
 \ir ../report.sql
 \ir ../../engines/audit/warnings.sql
 SELECT test.equal(test.report(), 'Warning: Maintenance has never run. [maintenance]
@@ -16,7 +18,7 @@ SELECT test.equal(test.report(), 'No problems found.');
 
 CREATE TABLE coupons (id int PRIMARY KEY);
 ALTER TABLE replies DISABLE TRIGGER USER;
-SELECT test.equal(count(*), 5) FROM test.warnings;
+SELECT test.equal(count(*), 5, 'warnings and errors in status()') FROM test.warnings;
 SELECT test.report() AS report \gset
 SELECT test.equal(test.headings(:'report'), 'Error trigger_off, Warning audit_new_table'), test.holds(:'report' ~ '\n1 error, 1 warning\.');
 SELECT test.sql_of(split_part(:'report', 'To leave it out', 1)) \gexec

@@ -1,4 +1,6 @@
 -- modules: none
+-- Table p is audited into a custom log with two excluded columns. audit_changes is called again,
+-- first without the log while one excluded column is dropped and added back, and then with the log.
 SET search_path = public, community_core;
 CREATE TABLE p (id int PRIMARY KEY, password text, pin text);
 CREATE TABLE log (id serial PRIMARY KEY, operation text, image jsonb);
@@ -11,4 +13,4 @@ INSERT INTO p VALUES (1, 'x', 'x');
 SELECT test.equal((SELECT image FROM log), '{"id": 1}');
 SELECT audit_changes('p', 'log', '{"image": "new"}');
 INSERT INTO p VALUES (2, 'x', 'x');
-SELECT test.equal(count(*), 1) FROM log WHERE image ? 'password';
+SELECT test.equal(count(*), 1, 'entries with the password') FROM log WHERE image ? 'password';

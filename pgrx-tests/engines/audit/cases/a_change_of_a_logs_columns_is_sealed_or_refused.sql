@@ -1,4 +1,6 @@
 -- modules: none
+-- Migrations change the columns of a log with entries, and the enum and composite types that it
+-- uses. Then the values of the added columns are tampered with.
 SET search_path = public, community_core;
 CREATE TYPE mood AS ENUM ('ok', 'unused');
 CREATE TYPE place AS (city text);

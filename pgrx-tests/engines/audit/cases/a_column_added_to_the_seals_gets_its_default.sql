@@ -1,4 +1,6 @@
 -- modules: none
+-- A migration adds a NOT NULL column to the seal and head tables of a log, and changes its default.
+-- Audited writes follow, and then an attempt to drop the default.
 CREATE TABLE plans (id int PRIMARY KEY);
 CREATE TABLE nothing ();
 SELECT community_core.audit_changes('plans'), community_core.audit_changes('nothing');
@@ -15,7 +17,7 @@ SELECT test.equal(array_agg(DISTINCT region), '{north}', 'an updated head keeps 
 SELECT test.equal(count(*), 1, 'a new seal gets the default') FROM :seals WHERE region = 'south';
 INSERT INTO nothing DEFAULT VALUES;
 SELECT test.equal(count(*), 1, 'a new head gets the default') FROM :heads WHERE region = 'south';
-SELECT test.equal(count(*), 0) FROM community_core.verify_audit();
+SELECT test.equal(count(*), 0, 'verification faults') FROM community_core.verify_audit();
 
 -- Django drops the default after it has added the column.
 \set ON_ERROR_STOP off
@@ -23,4 +25,4 @@ ALTER TABLE :seals ALTER region DROP DEFAULT;
 \set ON_ERROR_STOP on
 SELECT test.holds(:'LAST_ERROR_MESSAGE' ~ 'NOT NULL and has no default', :'LAST_ERROR_MESSAGE');
 INSERT INTO plans VALUES (3);
-SELECT test.equal(count(*), 2) FROM :seals WHERE region = 'south' AND chain ~ 'plans';
+SELECT test.equal(count(*), 2, 'seals of plans with the new default') FROM :seals WHERE region = 'south' AND chain ~ 'plans';

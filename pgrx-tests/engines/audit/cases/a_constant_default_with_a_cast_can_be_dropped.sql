@@ -1,4 +1,6 @@
 -- modules: none
+-- A migration adds NOT NULL columns to audit_log and then drops their defaults. Three defaults are
+-- constants with a cast, and two depend on the current time.
 SET search_path = public, community_core;
 CREATE TABLE t (id int PRIMARY KEY);
 SELECT audit_changes('t');

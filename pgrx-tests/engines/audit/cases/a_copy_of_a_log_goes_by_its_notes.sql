@@ -1,4 +1,7 @@
 -- modules: none
+-- A log with a retention period, a legal hold and a note about a converted column is made to look
+-- like a logical replica: it loses the trigger that stores its options, and its seals arrive as
+-- plain rows.
 SET search_path = public, community_core;
 CREATE TABLE prices (id int PRIMARY KEY, cents int);
 SELECT audit_changes('prices');
@@ -24,7 +27,7 @@ SELECT set_option('audit_log', 'keep', '6 years');
 SELECT test.equal(both_terms, '{6 years,an inquiry}') FROM terms;
 SELECT test.fails($$SELECT cut_audit_batch('audit_log')$$, '55000', 'on hold');
 DROP TRIGGER community_core_options ON audit_log;
-SELECT test.equal(count(*), 0) FROM audit_logs_to_cut();
+SELECT test.equal(count(*), 0, 'logs to prune during the hold') FROM audit_logs_to_cut();
 SELECT set_option('audit_log', 'hold', NULL);
 SELECT test.equal(both_terms, '{6 years,NULL}') FROM terms;
-SELECT test.equal(count(*), 1) FROM audit_logs_to_cut();
+SELECT test.equal(count(*), 1, 'logs to prune after the hold') FROM audit_logs_to_cut();

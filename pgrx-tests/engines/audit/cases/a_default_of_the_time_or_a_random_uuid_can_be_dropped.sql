@@ -1,4 +1,6 @@
 -- modules: none
+-- A custom log has NOT NULL columns that default to gen_random_uuid(), now() and current_date. A
+-- migration drops these defaults, and the audited table is written again.
 SET search_path = public, community_core;
 CREATE TABLE notes (id int PRIMARY KEY, body text);
 CREATE TABLE log (id uuid PRIMARY KEY DEFAULT gen_random_uuid(), record_id text, operation text, old_data jsonb, new_data jsonb);
@@ -17,5 +19,5 @@ COMMIT;
 SELECT audit_changes('notes', 'log');
 INSERT INTO notes VALUES (2, 'a'), (3, 'a');
 TRUNCATE notes;
-SELECT test.equal(count(DISTINCT changed_at), 4) FROM audit_history('notes', '1');
+SELECT test.equal(count(DISTINCT changed_at), 4, 'distinct times in the history') FROM audit_history('notes', '1');
 SELECT test.equal(min(v::text), NULL) FROM verify_audit() v;

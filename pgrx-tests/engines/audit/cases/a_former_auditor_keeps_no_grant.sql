@@ -1,4 +1,6 @@
 -- modules: none
+-- A role is the auditor of two logs. Auditors are then replaced, unset or lose their log, and their
+-- roles are dropped, which a remaining grant would prevent.
 SET search_path = public, community_core;
 SELECT :'DBNAME' || '_first' AS first, :'DBNAME' || '_second' AS second \gset
 CREATE ROLE :"first";

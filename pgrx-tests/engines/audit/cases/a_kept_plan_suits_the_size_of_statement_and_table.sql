@@ -1,4 +1,6 @@
 -- modules: none
+-- A session has cached the plans of a counter while posts had one row, and the table then gains
+-- 30,000. Likewise, an audited UPDATE of 300 rows follows two UPDATEs of two rows.
 SET search_path = public, community_core;
 CREATE TABLE posts (id int PRIMARY KEY, likes int NOT NULL DEFAULT 0) WITH (autovacuum_enabled = off);
 CREATE TABLE likes (post_id int REFERENCES posts);

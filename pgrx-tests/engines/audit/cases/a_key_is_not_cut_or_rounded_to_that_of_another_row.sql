@@ -1,4 +1,6 @@
 -- modules: none
+-- Three audited tables have keys of limited length or scale. erase_audit_record is called with keys
+-- that would match a row only if truncated or rounded, and then with the real keys.
 SET search_path = public, community_core;
 CREATE DOMAIN code AS varchar(3);
 CREATE TABLE padded (id char(3) PRIMARY KEY);

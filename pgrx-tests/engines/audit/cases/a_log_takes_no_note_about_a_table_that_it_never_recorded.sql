@@ -1,4 +1,6 @@
 -- modules: none
+-- A role that cannot write to audit_log points a handmade audit trigger at it, and then alters its
+-- own table. Later it owns a table that really is audited, and disables the triggers there.
 SET search_path = public, community_core;
 CREATE TABLE prices (id int PRIMARY KEY);
 SELECT audit_changes('prices');

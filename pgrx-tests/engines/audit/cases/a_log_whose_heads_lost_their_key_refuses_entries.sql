@@ -1,4 +1,6 @@
 -- modules: none
+-- The primary key of a log's head table is dropped in replica mode, which bypasses the event
+-- triggers. Then an entry is inserted.
 SET search_path = public, community_core;
 CREATE TABLE events (id bigserial PRIMARY KEY, note text);
 SELECT create_audit_log('events');
@@ -9,4 +11,4 @@ RESET session_replication_role;
 INSERT INTO events (note) VALUES ('lost');
 \set ON_ERROR_STOP on
 SELECT test.holds(:'LAST_ERROR_MESSAGE' ~ 'its primary key is missing', :'LAST_ERROR_MESSAGE');
-SELECT test.equal(count(*), 0) FROM events;
+SELECT test.equal(count(*), 0, 'entries in the log') FROM events;

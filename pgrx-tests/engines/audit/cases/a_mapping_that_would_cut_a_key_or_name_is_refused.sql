@@ -1,4 +1,6 @@
 -- modules: none
+-- A custom log has short string columns. audit_changes is asked to map keys, table names and schema
+-- names to columns that are too short, and then to columns that it accepts.
 SET search_path = public, community_core;
 CREATE DOMAIN short AS char(10);
 CREATE TABLE documents (id uuid PRIMARY KEY);
@@ -19,4 +21,4 @@ SELECT audit_changes('documents', 'log', '{"uuid": "key"}');
 ALTER TABLE log ALTER uuid TYPE varchar(10);
 SELECT audit_changes('documents');
 INSERT INTO documents VALUES (test.id(1));
-SELECT test.equal(count(*), 1) FROM log;
+SELECT test.equal(count(*), 1, 'entries in the log') FROM log;

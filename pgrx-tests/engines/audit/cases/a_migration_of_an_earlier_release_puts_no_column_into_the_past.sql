@@ -1,4 +1,6 @@
 -- modules: none
+-- Columns of the audited table posts are renamed, dropped and added. The log's notes about this are
+-- rewritten to what 0.4.0 and 0.3.0 stored, and rows are read as they were before the migration.
 SET search_path = public, community_core;
 CREATE TABLE posts (id int PRIMARY KEY, txt text, gone text);
 SELECT audit_changes('posts');

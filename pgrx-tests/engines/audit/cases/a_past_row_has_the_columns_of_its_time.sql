@@ -1,4 +1,6 @@
 -- modules: none
+-- Columns of the audited table people are renamed, added and dropped, and one name is reused. Its
+-- only row is read as it was between these migrations.
 SET search_path = public, community_core;
 CREATE TABLE people (id int PRIMARY KEY, name text, age int);
 SELECT audit_changes('people');
@@ -24,11 +26,11 @@ SELECT test.holds(:'said' ~ 'WARNING: +column "age" of public.people is left out
 ALTER TABLE people ADD points int DEFAULT 7;
 GRANT SELECT ON audit_log TO authenticated;
 SET ROLE authenticated;
-SELECT test.equal(audit_row_at('people', '1', now()) ->> 'points', '7');
+SELECT test.equal(audit_row_at('people', '1', now()) ->> 'points', '7', 'default of the added column');
 RESET ROLE;
 
 BEGIN;
 ALTER TABLE people RENAME points TO score;
 SELECT test.equal(r ->> 'score', '7', 'the own migration counts from its start') FROM audit_table_at('people', now()) r;
 COMMIT;
-SELECT test.equal(count(*), 0) FROM verify_recording('people');
+SELECT test.equal(count(*), 0, 'rows that differ from the log') FROM verify_recording('people');

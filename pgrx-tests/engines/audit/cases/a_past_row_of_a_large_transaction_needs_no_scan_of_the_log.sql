@@ -1,4 +1,6 @@
 -- modules: none
+-- One transaction inserts 1,000 audited rows. The table statistics show how many entries
+-- audit_row_at reads to return one of them.
 SET search_path = public, community_core;
 CREATE TABLE prices (id int PRIMARY KEY);
 SELECT audit_changes('prices');

@@ -1,4 +1,6 @@
 -- modules: none
+-- A log has 3,000 old entries of one table and two of another, and gets the index that status()
+-- suggests. The table statistics show how many entries audit_table_at reads for the small table.
 SET search_path = public, community_core;
 CREATE TABLE busy (id int PRIMARY KEY);
 CREATE TABLE quiet (id int PRIMARY KEY, n int);
@@ -16,6 +18,6 @@ ANALYZE audit_log;
 CREATE VIEW rows_read AS SELECT seq_tup_read + idx_tup_fetch AS n FROM pg_stat_xact_user_tables WHERE relname = 'audit_log';
 BEGIN;
 SELECT n AS before FROM rows_read \gset
-SELECT test.equal(array_agg(r ->> 'n'), '{1}') FROM audit_table_at('quiet', :'moment') r;
+SELECT test.equal(array_agg(r ->> 'n'), '{1}', 'n before the update') FROM audit_table_at('quiet', :'moment') r;
 SELECT test.holds(n - :before < 30, (n - :before)::text) FROM rows_read;
 COMMIT;

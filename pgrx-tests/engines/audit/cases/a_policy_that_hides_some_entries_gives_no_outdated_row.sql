@@ -1,4 +1,6 @@
 -- modules: none
+-- The log of offers stores only changed columns, and its policy filters on the tenant in new_data.
+-- A reader therefore sees the INSERT of a row, but not a later UPDATE or TRUNCATE.
 SET search_path = public, community_core;
 CREATE TABLE offers (id int PRIMARY KEY, tenant int, price int);
 SELECT audit_changes('offers'), set_option('offers', 'record', 'changes');
@@ -9,7 +11,7 @@ ALTER TABLE audit_log ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY, OWNER
 CREATE POLICY own ON audit_log USING (new_data ->> 'tenant' = '4');
 SET ROLE authenticated;
 SELECT test.fails($$SELECT audit_row_at('offers', '1', now())$$, '42501', 'hides entries');
-SELECT test.equal(audit_row_at('offers', '2', now()) ->> 'price', '100'), test.equal(audit_row_at('offers', '3', now()), NULL);
+SELECT test.equal(audit_row_at('offers', '2', now()) ->> 'price', '100', 'price of the unchanged offer'), test.equal(audit_row_at('offers', '3', now()), NULL);
 RESET ROLE;
 TRUNCATE offers;
 SET ROLE authenticated;

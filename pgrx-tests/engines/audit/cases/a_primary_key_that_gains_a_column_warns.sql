@@ -1,4 +1,6 @@
 -- modules: none
+-- The primary key of the audited table bills is extended from (id) to (id, day), while the table is
+-- empty and when it has a row, in one statement and in two.
 CREATE TABLE bills (id int PRIMARY KEY, day date NOT NULL);
 SELECT community_core.audit_tables();
 \set widen 'ALTER TABLE bills DROP CONSTRAINT bills_pkey, ADD PRIMARY KEY (id, day)'

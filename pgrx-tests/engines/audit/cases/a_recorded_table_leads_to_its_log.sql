@@ -1,4 +1,5 @@
 -- modules: none
+-- The audited table orders is passed by mistake to functions and options that expect an audit log.
 SET search_path = public, community_core;
 CREATE TABLE orders (id int PRIMARY KEY);
 SELECT audit_changes('orders');

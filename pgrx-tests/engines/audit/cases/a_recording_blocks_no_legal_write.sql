@@ -1,4 +1,6 @@
 -- modules: none
+-- An audited table receives json values that jsonb cannot hold, and is then offered logs whose
+-- columns would reject its entries. Finally an excluded column is renamed while follow_ddl is off.
 SET search_path = public, community_core;
 CREATE TABLE drafts (id int PRIMARY KEY, short json, whole json[], secret text);
 SELECT audit_changes('drafts', exclude => '{secret}');

@@ -1,4 +1,6 @@
 -- modules: none
+-- One transaction writes to four audited tables. Before it is undone, its rows are changed, deleted
+-- or inserted again, and one table stops being audited.
 \ir ../undoing.sql
 CREATE TABLE "Boards" (id int PRIMARY KEY, name text, topics int, "last.post" timestamptz, seen timestamptz);
 CREATE FUNCTION see() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN NEW.seen := clock_timestamp(); RETURN NEW; END $$;
@@ -52,4 +54,4 @@ DROP TABLE history;
 SELECT test.equal(jsonb_agg(u), '[{"table_name": "public.\"Boards\"", "key": "90", "operation": "UPDATE", "kept": ["last.post", "topics"]}]')
 FROM undo_changes('"Boards"', :'entry', NULL, '{Boards.last.post, Boards.topics}', '{cache, history, jobs, mail.jobs}') u;
 SELECT test.holds((name, topics, "last.post") = ('Garden', 3, '2020-01-03')) FROM "Boards";
-SELECT test.equal(count(*), 11) FROM jobs;
+SELECT test.equal(count(*), 11, 'rows left in the skipped table') FROM jobs;

@@ -1,4 +1,6 @@
 -- modules: none
+-- A checkout request inserts an order and its item. The order is shipped before someone tries to
+-- undo the request.
 \ir ../undoing.sql
 CREATE TABLE orders (id int PRIMARY KEY, state text, replaces int REFERENCES orders);
 CREATE TABLE items (id int PRIMARY KEY, order_id int REFERENCES orders ON DELETE CASCADE);

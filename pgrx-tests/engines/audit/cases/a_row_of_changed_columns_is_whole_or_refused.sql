@@ -1,4 +1,6 @@
 -- modules: none
+-- The rows of parts are older than their log, which stores only changed columns. Past rows are read
+-- with and without access to the table, and after an unaudited UPDATE.
 SET search_path = public, community_core;
 CREATE TABLE parts (id int PRIMARY KEY, name text, price int, stock int);
 INSERT INTO parts VALUES (1, 'bolt', 10, 5), (2, 'nut', 20, 5);

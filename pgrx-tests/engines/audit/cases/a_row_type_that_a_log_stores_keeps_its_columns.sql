@@ -1,4 +1,6 @@
 -- modules: none
+-- Two columns of a log use the row types of customers and orders. Migrations alter these tables
+-- before and after the log has an entry.
 SET search_path = public, community_core;
 CREATE TABLE customers (id int, name text);
 CREATE TABLE orders (id int);

@@ -1,4 +1,6 @@
 -- modules: none
+-- A log with two lanes is pruned. Row 1 loses all its entries, row 2 loses its newest entry but
+-- keeps an older one, and row 3 is updated afterwards.
 SET search_path = public, community_core;
 CREATE TABLE t (id int PRIMARY KEY, v int);
 SELECT audit_changes('t');
@@ -16,10 +18,10 @@ UPDATE t SET v = 2 WHERE id = 2;
 COMMIT;
 CALL cut_audit_log('audit_log', :'border');
 UPDATE t SET v = 2 WHERE id = 3;
-SELECT test.equal(array_agg(new_data ->> 'v'), '{1}') FROM audit_history('t', '2');
+SELECT test.equal(array_agg(new_data ->> 'v'), '{1}', 'v in the remaining entry of row 2') FROM audit_history('t', '2');
 \set said `for id in 1 2 3; do psql -XAtqc "SELECT $id, community_core.audit_row_at('t', '$id', now())" 2>&1; done`
 SELECT test.holds(:'said' ~ '^(WARNING: [^\n]* may be gone[^\n]*\nHINT[^\n]*\n[12]\|[^\n]*\n){2}3\|', :'said');
-SELECT test.equal(count(*), 0) FROM verify_recording('t');
+SELECT test.equal(count(*), 0, 'rows that differ from the log') FROM verify_recording('t');
 
 \set said `psql -XAtqc "SELECT community_core.audit_table_at('t', '-infinity')" 2>&1`
 SELECT test.equal(count(*), 3, 'the error names a time that works') FROM audit_table_at('t', substring(:'said' FROM 'ends at (.* UTC)')::timestamptz);

@@ -1,4 +1,6 @@
 -- modules: none
+-- Each request raises a price and queues a job, which is then marked as done. An undo is tried
+-- while jobs is audited, and for a second request after audit_tables skips it.
 SET search_path = public, community_core;
 CREATE TABLE prices (id int PRIMARY KEY, cents int);
 CREATE TABLE jobs (id serial PRIMARY KEY, is_done boolean);
@@ -11,4 +13,4 @@ SELECT test.fails(:'undo', '55000', 'jobs.*skip');
 SELECT audit_tables(skip => '{jobs}');
 :request;
 :undo;
-SELECT test.equal(cents, 31) FROM prices;
+SELECT test.equal(cents, 31, 'price after the second request is undone') FROM prices;

@@ -1,4 +1,6 @@
 -- modules: none
+-- The audited table r is renamed to r_old, and a new audited table takes the name r. The row in
+-- r_old is then updated.
 SET search_path = public, community_core;
 CREATE TABLE r (id int PRIMARY KEY, v text);
 SELECT audit_changes('r', erasable => true);
@@ -9,5 +11,5 @@ SELECT audit_changes('r', erasable => true);
 SELECT test.equal(count(*), 0, 'the row left with the renamed table') FROM verify_recording('r');
 UPDATE r_old SET v = 'after';
 SELECT test.equal(audit_row_at('r', '1', now()) ->> 'v', 'before');
-SELECT test.equal(erased, 1) FROM erase_audit_record('r', '1');
+SELECT test.equal(erased, 1, 'entries erased under the name r') FROM erase_audit_record('r', '1');
 SELECT test.equal(audit_row_at('r_old', '1', now()) ->> 'v', 'after');

@@ -1,4 +1,6 @@
 -- modules: none
+-- A copy of the audited table stock is taken before many changes, and compared with audit_table_at.
+-- An erasure, unaudited writes, missing privileges and TRUNCATE follow.
 SET search_path = public, community_core;
 CREATE TABLE stock (shop text, item int, amount int, secret text, PRIMARY KEY (shop, item));
 INSERT INTO stock SELECT 'é' || n % 3, n, n, 'x' FROM generate_series(1, 500) n;
@@ -13,9 +15,9 @@ DELETE FROM stock WHERE item % 11 = 0;
 INSERT INTO stock VALUES ('é2', 5, 0), ('new', 1, 0);
 CREATE VIEW wrong AS WITH past AS (SELECT * FROM audit_table_at('stock', :'moment'))
 (TABLE past EXCEPT ALL TABLE copy) UNION ALL (TABLE copy EXCEPT ALL TABLE past);
-SELECT test.equal(count(*), 0) FROM wrong;
+SELECT test.equal(count(*), 0, 'rows that differ from the copy') FROM wrong;
 SELECT test.fails(format($$SELECT audit_table_at('stock', %L)$$, :'too_early'), '55000', 'recording started');
-SELECT test.equal(count(*), 0) FROM verify_recording('stock');
+SELECT test.equal(count(*), 0, 'rows that differ from the log') FROM verify_recording('stock');
 
 SELECT erase_audit_record('stock', '["é2", 11]');
 \set said `psql -XAtqc "SELECT count(*) FROM wrong" 2>&1`

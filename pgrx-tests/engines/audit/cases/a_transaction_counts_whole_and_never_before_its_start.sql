@@ -1,4 +1,6 @@
 -- modules: none
+-- Two wallets are read as of a moment inside the transaction that moves coins between them. Then
+-- backdated entries are inserted by hand into the default log and into a custom one.
 SET search_path = public, community_core;
 CREATE TABLE wallets (id int PRIMARY KEY, coins int);
 CREATE TABLE receipts (id int PRIMARY KEY);
@@ -10,14 +12,15 @@ UPDATE wallets SET coins = 25 WHERE id = 2;
 SELECT clock_timestamp() AS within \gset
 INSERT INTO receipts VALUES (1);
 COMMIT;
-SELECT test.equal(array_agg(r ->> 'coins' ORDER BY r -> 'id'), '{10,20}') FROM audit_table_at('wallets', :'within') r;
-SELECT test.equal(audit_row_at('wallets', '1', :'within') ->> 'coins', '10');
+SELECT test.equal(array_agg(r ->> 'coins' ORDER BY r -> 'id'), '{10,20}', 'coins of both wallets before the transfer')
+FROM audit_table_at('wallets', :'within') r;
+SELECT test.equal(audit_row_at('wallets', '1', :'within') ->> 'coins', '10', 'coins before the transfer');
 
 SELECT clock_timestamp() AS closing \gset
 INSERT INTO audit_log (table_schema, table_name, operation, record_id, old_data, new_data, happened_at, login)
 VALUES ('public', 'wallets', 'UPDATE', '1', '{"id": 1, "coins": 5}', '{"id": 1, "coins": 0}', '2001-01-01', 'another');
 SELECT test.holds(bool_and(login = session_user AND happened_at >= created_at), 'a ready-made log sets both') FROM audit_log;
-SELECT test.equal(audit_row_at('wallets', '1', :'closing') ->> 'coins', '5');
+SELECT test.equal(audit_row_at('wallets', '1', :'closing') ->> 'coins', '5', 'coins without the backdated entry');
 
 CREATE TABLE diary (id serial PRIMARY KEY, operation text, record_id text, old_data jsonb, new_data jsonb,
                     created_at timestamptz DEFAULT now(), happened_at timestamptz DEFAULT clock_timestamp(), login text);

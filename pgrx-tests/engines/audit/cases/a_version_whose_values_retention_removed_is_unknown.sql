@@ -1,4 +1,6 @@
 -- modules: none
+-- A retention policy deletes an old row of the audited table visits. The same past version is read
+-- before and after the policy runs.
 SET search_path = public, community_core;
 CREATE TABLE visits (id int PRIMARY KEY, note text, created_at timestamptz);
 INSERT INTO visits VALUES (1, 'Quince', '2020-01-01');

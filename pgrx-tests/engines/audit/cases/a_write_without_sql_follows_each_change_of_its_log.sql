@@ -1,5 +1,6 @@
 -- modules: none
--- One row is recorded by code that its session keeps. Each change of the log must reach that code.
+-- A session caches a fast path that writes the entry for a single row without SQL. Between inserts
+-- into wallets, the log's indexes, defaults, constraints, triggers and privileges change.
 SET search_path = public, community_core;
 \ir ../../ddl/session.sql
 CREATE TABLE wallets (id serial PRIMARY KEY, cents int);

@@ -1,4 +1,7 @@
 -- modules: none
+-- Actors whose ids are not UUIDs write to tables with integer keys, which are audited in two logs.
+-- Rows and actors are then erased, including a row with an entry from before its table was
+-- erasable.
 SET search_path = public, community_core;
 CREATE TABLE customers (id int PRIMARY KEY, name text, owner uuid);
 CREATE TABLE orders (LIKE customers INCLUDING ALL);
@@ -25,14 +28,15 @@ INSERT INTO customers VALUES (2, 'stays');
 SELECT audit_checkpoint() AS checkpoint \gset
 BEGIN;
 DELETE FROM customers WHERE id = 1;
-SELECT test.equal(ARRAY[erased, kept], '{2,1}') FROM erase_audit_record('customers', '1');
+SELECT test.equal(ARRAY[erased, kept], '{2,1}', 'entries erased and kept') FROM erase_audit_record('customers', '1');
 COMMIT;
-SELECT test.equal(array_agg(new_data ->> 'name' ORDER BY id), '{early,stays,NULL,stays,NULL}'), test.equal(count(old_data), 0) FROM audit_log;
-SELECT test.equal(ARRAY[erased, kept], '{0,1}') FROM erase_audit_record('customers', '1');
-SELECT test.equal(sum(entries), 2) FROM erase_audit_actor('7');
-SELECT test.equal(sum(entries), 4) FROM erase_audit_actor('auth0|ada', 'audit_log');
-SELECT test.equal(count(actor_id) + count(user_id), 0) FROM audit_log, log;
-SELECT test.equal(count(*), 0) FROM audit_log_seal s WHERE s::text ~ 'auth0';
+SELECT test.equal(array_agg(new_data ->> 'name' ORDER BY id), '{early,stays,NULL,stays,NULL}'), test.equal(count(old_data), 0, 'entries with old values')
+FROM audit_log;
+SELECT test.equal(ARRAY[erased, kept], '{0,1}', 'entries erased and kept by a second call') FROM erase_audit_record('customers', '1');
+SELECT test.equal(sum(entries), 2, 'entries of actor 7 erased in both logs') FROM erase_audit_actor('7');
+SELECT test.equal(sum(entries), 4, 'entries of Ada erased in audit_log') FROM erase_audit_actor('auth0|ada', 'audit_log');
+SELECT test.equal(count(actor_id) + count(user_id), 0, 'actor ids left in the logs') FROM audit_log, log;
+SELECT test.equal(count(*), 0, 'seals that contain the actor') FROM audit_log_seal s WHERE s::text ~ 'auth0';
 
 -- A row that belongs to a person can be erased as both, in either order.
 CREATE SCHEMA IF NOT EXISTS auth;
@@ -43,5 +47,5 @@ INSERT INTO customers VALUES (3, 'Zelda', test.id(1)), (4, 'Zelda', test.id(1));
 SELECT erase_audit_record('customers', '3');
 SELECT erase_audit_subject(test.id(1));
 SELECT erase_audit_record('customers', '4');
-SELECT test.equal(count(*), 0) FROM audit_log l WHERE l::text ~ 'Zelda';
+SELECT test.equal(count(*), 0, 'entries that contain the name') FROM audit_log l WHERE l::text ~ 'Zelda';
 SELECT test.equal(min(detail), NULL) FROM verify_audit(checkpoint => :'checkpoint');

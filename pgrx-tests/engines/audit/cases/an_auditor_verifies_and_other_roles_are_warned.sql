@@ -1,4 +1,6 @@
 -- modules: none
+-- A role is the auditor of one of two logs. It tries to verify, export and erase, and to verify
+-- again after the option is removed.
 SET search_path = public, community_core;
 SELECT :'DBNAME' || '_auditor' AS auditor \gset
 CREATE ROLE :"auditor";
@@ -17,7 +19,7 @@ SELECT test.equal(ARRAY(SELECT array_to_string(regexp_matches(:'said', 'log (\S+
 SET ROLE :"auditor";
 SELECT test.equal(min(detail), NULL) FROM verify_audit(:log, checkpoint => audit_checkpoint(:log));
 SELECT test.equal(min(detail), NULL) FROM verify_audit_since(audit_checkpoint(:log));
-SELECT test.equal(count(*), 3) FROM export_audit(:log);
+SELECT test.equal(count(*), 3, 'lines of the export') FROM export_audit(:log);
 SELECT test.fails($$SELECT export_audit('audit_log')$$, '42501');
 SELECT test.fails(format($$SELECT erase_audit_actor('7', %s)$$, :log), '42501');
 RESET ROLE;

@@ -1,4 +1,6 @@
 -- modules: none
+-- Audited tables have citext and numeric keys. Their rows are looked up and erased by equal keys
+-- with different text, such as 'ada' for 'Ada' and 1.5 for 1.50.
 SET search_path = public, community_core;
 CREATE EXTENSION citext;
 CREATE TABLE people (name citext PRIMARY KEY, city text);
@@ -13,17 +15,17 @@ SELECT test.equal((SELECT count(*) FROM audit_history(target::regclass, key)), e
 FROM (VALUES ('people', 'ada', 1), ('people', 'eve', 0), ('sizes', '1.5', 1), ('members', '[1, "ADA"]', 1),
              ('members', '[2, "ADA"]', 0)) AS v (target, key, expected);
 SELECT test.equal(audit_row_at('people', 'ADA', now()) ->> 'city', 'Oslo');
-SELECT test.equal(erased, 1) FROM erase_audit_record('members', '[1, "ada"]');
+SELECT test.equal(erased, 1, 'entries erased') FROM erase_audit_record('members', '[1, "ada"]');
 
 -- The erasure of a deleted row takes the spelling from the log.
 DELETE FROM people WHERE name = 'ada';
 DELETE FROM sizes WHERE size = 1.5;
-SELECT test.equal((erased, kept)::text, '(2,0)') FROM erase_audit_record('people', 'ada');
-SELECT test.equal((erased, kept)::text, '(2,0)') FROM erase_audit_record('sizes', '1.5');
+SELECT test.equal((erased, kept)::text, '(2,0)', 'entries erased and kept') FROM erase_audit_record('people', 'ada');
+SELECT test.equal((erased, kept)::text, '(2,0)', 'entries erased and kept') FROM erase_audit_record('sizes', '1.5');
 
 -- A spelling that has entries of its own does not reach those of a later row.
 DELETE FROM people;
 INSERT INTO people VALUES ('BOB', 'Bern');
-SELECT test.equal(erased, 2) FROM erase_audit_record('people', 'Bob');
+SELECT test.equal(erased, 2, 'erased entries of the earlier row') FROM erase_audit_record('people', 'Bob');
 SELECT test.equal(audit_row_at('people', 'bob', now()) ->> 'city', 'Bern');
 SELECT test.equal(min(v::text), NULL) FROM verify_audit() v;

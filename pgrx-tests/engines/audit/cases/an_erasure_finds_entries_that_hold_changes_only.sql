@@ -1,4 +1,6 @@
 -- modules: none
+-- The log of posts stores only changed columns, so its UPDATE entries lack author_id. One author is
+-- erased with erase_person, and another is deleted.
 SET search_path = public, community_core;
 CREATE TABLE users (id bigint PRIMARY KEY);
 CREATE TABLE posts (id int PRIMARY KEY, author_id bigint NOT NULL REFERENCES users ON DELETE CASCADE, body text);

@@ -1,4 +1,6 @@
 -- modules: none
+-- Thirty random steps insert, update or delete a row of cells, or double a column with ALTER TYPE
+-- ... USING. An undo of each write is then tried.
 \ir ../undoing.sql
 CREATE TABLE cells (id int PRIMARY KEY, a int DEFAULT 1, b int DEFAULT 1, c int DEFAULT 1);
 INSERT INTO cells SELECT generate_series(101, 130);
@@ -19,7 +21,7 @@ SELECT n, format('SELECT undo_transaction(''cells'', %L)', l.id) AS call,
        EXISTS (SELECT FROM steps later WHERE later.n > s.n AND later.kind = 'convert'
                AND (s.kind = 'delete' OR s.kind = 'update' AND later.name = s.name)) AS is_refused
 FROM steps s JOIN audit_log l ON abs(l.record_id::int) = n;
-SELECT test.equal(count(DISTINCT is_refused), 2) FROM undos;
+SELECT test.equal(count(DISTINCT is_refused), 2, 'distinct outcomes, refused and accepted') FROM undos;
 SELECT test.fails(call, '55000', 'converted') FROM undos WHERE is_refused;
 SELECT call FROM undos WHERE NOT is_refused \gexec
 SELECT test.equal(cells::text, model::text) FROM cells FULL JOIN model USING (id) WHERE id NOT IN (SELECT n FROM undos WHERE is_refused);

@@ -1,4 +1,6 @@
 -- modules: none
+-- A DELETE and an UPDATE of all 500 rows of contacts are undone. The table statistics show which
+-- scans the undo used.
 \ir ../undoing.sql
 CREATE TABLE contacts (id int PRIMARY KEY, name text) WITH (autovacuum_enabled = off, fillfactor = 10);
 INSERT INTO contacts SELECT generate_series(1, 500);

@@ -1,4 +1,6 @@
 -- modules: none
+-- The consents of a benchmark and the answers of a mutual choice are audited. People withdraw them,
+-- and the owner tries to undo the withdrawals.
 \ir ../undoing.sql
 CREATE TABLE staff (id bigint PRIMARY KEY, pay int, bio text);
 CREATE TABLE consents (id serial PRIMARY KEY, user_id bigint, category text DEFAULT 'benchmarks', enabled boolean, remark text);
@@ -31,4 +33,4 @@ DELETE FROM choices;
 SELECT undo() \gset
 INSERT INTO choices VALUES (1, 9, 4, true);
 SELECT test.fails(:'undo', '55000', 'a person would say yes');
-SELECT test.equal(count(*), 0) FROM matches;
+SELECT test.equal(count(*), 0, 'matches') FROM matches;

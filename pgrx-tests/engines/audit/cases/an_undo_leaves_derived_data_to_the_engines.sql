@@ -1,4 +1,6 @@
 -- modules: none
+-- Threads have a rollup of their latest post, and matches from a mutual choice. All tables are
+-- audited. A new post is undone, and then the deletion of the whole thread.
 SET search_path = public, community_core;
 CREATE TABLE threads (id int PRIMARY KEY, last_post int);
 CREATE TABLE posts (id int PRIMARY KEY, thread int REFERENCES threads ON DELETE CASCADE);

@@ -1,4 +1,6 @@
 -- modules: none
+-- Columns are added to audited tables that have rows, and some rows get values in them. An undo is
+-- then tried for the earlier INSERTs, and for a migration that moved values to a new column.
 SET search_path = public, community_core;
 CREATE TABLE posts (id int PRIMARY KEY, body text);
 SELECT audit_changes('posts');

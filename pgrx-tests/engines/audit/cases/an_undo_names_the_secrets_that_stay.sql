@@ -1,4 +1,6 @@
 -- modules: none
+-- The log of members excludes password, api_token and bio. An UPDATE changes every email and
+-- password, and is reverted with undo_transaction and restore_row.
 \ir ../undoing.sql
 CREATE TABLE members (id int PRIMARY KEY, email text, password text, api_token text, bio text);
 INSERT INTO members VALUES (11, 'ada'), (12, 'bob');

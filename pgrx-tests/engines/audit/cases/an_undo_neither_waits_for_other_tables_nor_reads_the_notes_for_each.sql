@@ -1,4 +1,6 @@
 -- modules: none
+-- Twenty tables share a log. An UPDATE of one is undone while a second session holds the lock of an
+-- ALTER TABLE on another.
 \ir ../undoing.sql
 \ir ../../ddl/session.sql
 SELECT format('CREATE TABLE list_%s (id int PRIMARY KEY, price int); INSERT INTO list_%1$s VALUES (1, 30);
@@ -13,7 +15,7 @@ TABLE seals_read \gset
 SELECT undo() \gexec
 SELECT test.holds(seals - :seals < 200, 'a few passes over 20 notes') FROM seals_read;
 COMMIT;
-SELECT test.equal(price, 30) FROM list_7;
+SELECT test.equal(price, 30, 'price after the undo') FROM list_7;
 
 -- The session learns of later migrations and recordings, and forgets those that were rolled back.
 SELECT test.dblink_exec('COMMIT');
@@ -26,4 +28,5 @@ ALTER TABLE list_7 RENAME price TO cost;
 ROLLBACK;
 SELECT test.commits('ALTER TABLE list_7 RENAME price TO cents');
 :undo;
-SELECT test.equal(cents, 30), test.equal((SELECT count(*) FROM later), 0) FROM list_7;
+SELECT test.equal(cents, 30, 'price in the renamed column after the undo'), test.equal((SELECT count(*) FROM later), 0, 'rows of the new table after the undo')
+FROM list_7;

@@ -1,4 +1,6 @@
 -- modules: none
+-- One transaction inserts a debit and a credit. Pruning removes only the debit's entry before
+-- someone tries to undo the transaction.
 SET search_path = public, community_core;
 \ir ../../ddl/session.sql
 CREATE TABLE debits (id int PRIMARY KEY);

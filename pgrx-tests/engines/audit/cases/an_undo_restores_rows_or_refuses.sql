@@ -1,4 +1,6 @@
 -- modules: none
+-- A small audited forum has topics, replies, likes and pins, with cascades, a counter and triggers.
+-- Many kinds of transactions are undone: at once, after conflicting changes, and by an app role.
 SET search_path = public, community_core;
 CREATE TABLE topics (id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY, title text UNIQUE, replies int NOT NULL DEFAULT 0,
                      secret text DEFAULT 'none', loud text GENERATED ALWAYS AS (upper(title)) STORED, due timestamptz,

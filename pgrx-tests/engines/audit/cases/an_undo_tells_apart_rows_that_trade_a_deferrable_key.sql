@@ -1,4 +1,6 @@
 -- modules: none
+-- Transactions shift and swap the deferrable primary keys of three tracks. Each is undone, once
+-- with whole rows in the log and once with changed columns only.
 SET search_path = public, community_core;
 CREATE TABLE tracks (place int PRIMARY KEY DEFERRABLE, title text);
 SELECT audit_changes('tracks');

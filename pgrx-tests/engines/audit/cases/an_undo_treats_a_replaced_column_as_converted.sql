@@ -1,4 +1,6 @@
 -- modules: none
+-- After several audited writes, a migration copies wallets.cents to a new column, which then takes
+-- its name. Undo and restore_row are tried on the earlier writes.
 \ir ../undoing.sql
 CREATE TABLE wallets (id int PRIMARY KEY, label text, cents int NOT NULL DEFAULT 0);
 INSERT INTO wallets SELECT id, 'old', 2000 FROM generate_series(501, 505) id;
@@ -30,7 +32,7 @@ ALTER TABLE wallets RENAME wide TO cents;
 ALTER TABLE wallets RENAME cents TO wide;
 ALTER TABLE wallets RENAME narrow TO cents;
 :payment;
-SELECT test.equal(cents, 2000) FROM wallets WHERE id = 502;
+SELECT test.equal(cents, 2000, 'cents after the payment is undone') FROM wallets WHERE id = 502;
 ROLLBACK;
 
 -- The column has other names before and after its replacement.
@@ -47,7 +49,7 @@ BEGIN;
 SELECT audit_changes('wallets', exclude => '{label}');
 SELECT audit_changes('wallets', exclude => '{}');
 :deletion;
-SELECT test.equal(cents, 2000) FROM wallets WHERE id = 501;
+SELECT test.equal(cents, 2000, 'cents of the restored wallet') FROM wallets WHERE id = 501;
 ROLLBACK;
 
 ALTER TABLE wallets DROP cents;
@@ -57,5 +59,5 @@ ALTER TABLE wallets RENAME wide TO cents;
 :insertion;
 SELECT restore_row('wallets', '501', :'deleted', '{"cents": 2000}');
 SELECT restore_row('wallets', '502', :'paid', '{"cents": 2000}', before => true);
-SELECT test.equal(array_agg(id ORDER BY id), '{501, 502, 503, 505}') FROM wallets WHERE (label, cents) = ('old', 2000);
-SELECT test.equal(count(*), 5) FROM wallets;
+SELECT test.equal(array_agg(id ORDER BY id), '{501, 502, 503, 505}', 'wallets with their original values') FROM wallets WHERE (label, cents) = ('old', 2000);
+SELECT test.equal(count(*), 5, 'number of wallets') FROM wallets;

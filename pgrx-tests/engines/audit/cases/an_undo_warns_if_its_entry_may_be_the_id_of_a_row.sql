@@ -1,4 +1,6 @@
 -- modules: none
+-- Entry 1 of the log is about row 2 of notes, and entry 2 is about row 1. undo_transaction is
+-- called with each number, which the caller may have meant as a row id.
 CREATE TABLE notes (id int PRIMARY KEY, body text);
 INSERT INTO notes VALUES (1, 'a'), (2, 'b');
 SELECT community_core.audit_tables('{notes}');

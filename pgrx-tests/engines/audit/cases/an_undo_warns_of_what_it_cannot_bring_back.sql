@@ -1,4 +1,7 @@
 -- modules: none
+-- A deletion is undone in rooms, which has an excluded column, a newer column and an unaudited
+-- child table. Later steps write with malformed claims, and undo changes to arrays that start at
+-- index 0.
 SET search_path = public, community_core;
 CREATE TABLE rooms (id int PRIMARY KEY, code text, name text, hours int4range, EXCLUDE USING gist (hours WITH &&));
 CREATE UNIQUE INDEX ON rooms (lower(name));

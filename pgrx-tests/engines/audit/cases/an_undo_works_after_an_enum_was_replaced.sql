@@ -1,5 +1,6 @@
 -- modules: none
--- Prisma drops a label in this way.
+-- A row with enum columns is deleted, the enum type is replaced, and the deletion is undone. The
+-- first migration is how Prisma drops a label.
 CREATE TYPE stage AS ENUM ('draft', 'gone');
 CREATE TABLE pages (id int PRIMARY KEY, stage stage, stages stage[], title text);
 INSERT INTO pages VALUES (1, 'draft', '{draft}', 'good');

@@ -1,4 +1,7 @@
 -- modules: none
+-- The partitioned table docs has long texts, and its option "record" is set to 'changes'. The
+-- entries of various UPDATEs are inspected, and then those of a table without a key and of a custom
+-- log.
 SET search_path = public, community_core;
 CREATE TABLE docs (id int PRIMARY KEY, n int, body text, tags text[]) PARTITION BY RANGE (id);
 CREATE TABLE first_docs PARTITION OF docs DEFAULT;

@@ -1,4 +1,6 @@
 -- modules: none
+-- audit_tables finds three tables, whose primary keys contain an email address, a phone number and
+-- only the id of an email.
 CREATE TABLE invitations (team int, "inviteeEmail" text, PRIMARY KEY (team, "inviteeEmail"));
 CREATE TABLE numbers (phone_number text PRIMARY KEY);
 CREATE TABLE opens (email_id text PRIMARY KEY, email text);

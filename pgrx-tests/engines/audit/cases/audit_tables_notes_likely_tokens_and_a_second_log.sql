@@ -1,4 +1,6 @@
 -- modules: none
+-- audit_tables finds tables whose names suggest tokens or a cache. Then it audits a second schema,
+-- whose table references the first but gets a separate log.
 SET search_path = public, community_core;
 CREATE TABLE agents (id int PRIMARY KEY);
 CREATE TABLE cache_item (id int PRIMARY KEY);

@@ -1,4 +1,6 @@
 -- modules: none
+-- The table items has a modification time and version counters, which an ORM or a trigger updates
+-- on each save. Changes are undone after later saves have moved these columns on.
 \ir ../undoing.sql
 CREATE TABLE items (id int PRIMARY KEY, price int, stock int, "lastModifiedDate" timestamp(3) DEFAULT '2020-01-01',
                     lock_version int DEFAULT 0, version int DEFAULT 0, price_updated_at timestamptz);

@@ -1,5 +1,7 @@
 -- modules: none
--- A deferred trigger fires only if its row is written before the pre-commit callback.
+-- Triggers, a default and a constraint on a log's seal and head tables insert rows into calls,
+-- where a deferred trigger marks each row. A deferred trigger fires only if its row is written
+-- before the pre-commit callback.
 SET search_path = public, community_core;
 CREATE TABLE plans (id serial PRIMARY KEY);
 CREATE TABLE calls (id serial PRIMARY KEY, is_in_time bool DEFAULT false);

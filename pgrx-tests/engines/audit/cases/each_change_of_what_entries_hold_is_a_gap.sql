@@ -1,4 +1,6 @@
 -- modules: none
+-- Migrations change the nested types, inheritance, mapping and triggers of the audited table shops.
+-- After each, audit_table_at is asked for a time before it.
 SET search_path = public, community_core;
 CREATE TYPE mood AS ENUM ('calm');
 CREATE TYPE place AS (city text, zip text, moods mood[]);

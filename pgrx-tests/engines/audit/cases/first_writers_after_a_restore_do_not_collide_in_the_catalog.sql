@@ -1,4 +1,6 @@
 -- modules: none
+-- A log's side tables lack their pg_depend rows, as after a restore. Three concurrent REPEATABLE
+-- READ transactions then write the first entries.
 CREATE EXTENSION dblink;
 CREATE TABLE a (id int PRIMARY KEY);
 CREATE TABLE b (id int PRIMARY KEY);
@@ -18,5 +20,5 @@ SELECT dblink_exec('b', format('PREPARE TRANSACTION %L', current_database()));
 SELECT dblink_exec('c', 'COMMIT', false) AS outcome \gset
 SELECT dblink_exec('b', format('COMMIT PREPARED %L', current_database()));
 SELECT test.equal(:'outcome'::text, 'COMMIT');
-SELECT test.equal(count(*), 2) FROM bindings;
-SELECT test.equal(count(*), 3) FROM audit_log;
+SELECT test.equal(count(*), 2, 'side tables that depend on the log') FROM bindings;
+SELECT test.equal(count(*), 3, 'entries in the log') FROM audit_log;

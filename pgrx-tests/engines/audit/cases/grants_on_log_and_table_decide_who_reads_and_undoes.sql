@@ -1,4 +1,6 @@
 -- modules: none
+-- An application's role calls the history and undo functions on notes with no privileges, with
+-- privileges on only the table or only the log, and with both.
 SELECT current_database() || '_app' AS app \gset
 CREATE ROLE :"app";
 SET search_path = public, community_core;
@@ -30,7 +32,7 @@ REVOKE ALL ON notes FROM :"app";
 GRANT SELECT ON public_audit.audit_log TO :"app";
 SET ROLE :"app";
 SELECT test.fails(call, '42501', 'notes') FROM calls WHERE needs_table;
-SELECT test.equal(count(*), 2) FROM audit_history('notes', '1');
+SELECT test.equal(count(*), 2, 'entries read with access to the log only') FROM audit_history('notes', '1');
 RESET ROLE;
 GRANT ALL ON notes TO :"app";
 SET ROLE :"app";
@@ -40,7 +42,7 @@ RESET ROLE;
 ALTER TABLE public_audit.audit_log ENABLE ROW LEVEL SECURITY;
 CREATE POLICY own ON public_audit.audit_log USING (record_id = '1');
 SET ROLE :"app";
-SELECT test.equal(string_agg(key, ' '), '1 1 1') FROM audit_feed('public_audit.audit_log');
+SELECT test.equal(string_agg(key, ' '), '1 1 1', 'keys that the policy shows') FROM audit_feed('public_audit.audit_log');
 RESET ROLE;
 
 -- A role with only the grants of PUBLIC cannot run the checks of its tables, so status() does not ask it.

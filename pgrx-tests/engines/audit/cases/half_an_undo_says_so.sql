@@ -1,4 +1,7 @@
 -- modules: none
+-- A transaction that deleted a topic and wrote to a second log is undone. The topic has unaudited
+-- child tables, JSON columns and an excluded password; a second undo runs with these causes
+-- removed.
 \ir ../undoing.sql
 CREATE TABLE topics (id int PRIMARY KEY, tags text[], form json, extra jsonb, password text NOT NULL);
 CREATE TABLE polls (id int PRIMARY KEY, topic int REFERENCES topics DEFERRABLE INITIALLY DEFERRED);

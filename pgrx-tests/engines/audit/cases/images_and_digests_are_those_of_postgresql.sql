@@ -1,5 +1,7 @@
 -- modules: none
--- The engine writes and prints jsonb itself. to_jsonb is the model for the first, and verification prints with jsonb_send.
+-- The audited table samples receives random and extreme values of many types. The extension builds
+-- and prints jsonb itself, so its results are compared with to_jsonb and, by verify_audit, with
+-- jsonb_send.
 SET search_path = public, community_core;
 SET TimeZone = 'UTC';
 CREATE TABLE samples (id int PRIMARY KEY, small int2, big int8, exact numeric, rough float8, "te""xt" text, "é" bool, u uuid,

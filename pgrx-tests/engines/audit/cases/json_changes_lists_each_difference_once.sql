@@ -1,4 +1,6 @@
 -- modules: none
+-- json_changes compares NULLs, deeply nested objects and 200 pairs of random documents. A recursive
+-- PL/pgSQL function gives the expected result for the random pairs.
 SET search_path = public, community_core;
 CREATE FUNCTION document(depth int) RETURNS jsonb LANGUAGE plpgsql AS $$
 BEGIN

@@ -1,4 +1,6 @@
 -- modules: none
+-- Requests edit or delete rows that reference a theme or a staff member. These parent rows are then
+-- deleted, and the requests are undone with keep_later on the foreign key columns.
 \ir ../undoing.sql
 SELECT format('GRANT CREATE ON DATABASE %I TO authenticated', current_database()) \gexec
 GRANT CREATE ON SCHEMA public TO authenticated;
@@ -49,4 +51,4 @@ SELECT test.holds(conflicts(undo('page', '{}')) ~ '"keep_later":\["pages.updated
 SELECT undo('page', '{pages.updated_by}') \gset
 \set said `psql -qXAt -c :'undo' 2>&1`
 SELECT test.holds(:'said' ~ 'WARNING.*"updated_by" is NULL.*such as a name', :'said');
-SELECT test.equal(count(*), 1) FROM pages WHERE id = 71 AND updated_by IS NULL AND editor = 'Ada';
+SELECT test.equal(count(*), 1, 'restored pages with an editor but no updated_by') FROM pages WHERE id = 71 AND updated_by IS NULL AND editor = 'Ada';

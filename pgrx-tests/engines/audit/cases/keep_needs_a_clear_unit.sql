@@ -1,4 +1,6 @@
 -- modules: none
+-- The retention period of a log is set to intervals with a missing or ambiguous unit, such as '5'
+-- and '6m', and then to unambiguous ones.
 SET search_path = public, community_core;
 CREATE TABLE log (id int PRIMARY KEY);
 SELECT create_audit_log('log');

@@ -1,5 +1,6 @@
 -- modules: none
--- In each table, Ann's row has key 1 and Bob's has key 2, until a migration exchanges the numbers.
+-- Seven audited tables get a new primary key, by several kinds of migration. In each table, Ann's
+-- row has key 1 and Bob's has key 2, until a migration exchanges the numbers.
 SET search_path = public, community_core;
 CREATE TEMP TABLE migration (name text, erased int, statements text);
 INSERT INTO migration VALUES
@@ -33,7 +34,7 @@ FROM public_audit.audit_log WHERE new_data ->> 'body' = 'Bob before';
 
 -- The erasure of a row follows the former columns, where the row still has them.
 SELECT test.equal(result.erased, migration.erased, 'erasure of ' || name) FROM migration, erase_audit_record(name, '2') result;
-SELECT test.equal(count(*), 14) FROM public_audit.audit_log WHERE new_data ->> 'body' LIKE 'Bob%';
+SELECT test.equal(count(*), 14, 'entries that keep the values of Bob') FROM public_audit.audit_log WHERE new_data ->> 'body' LIKE 'Bob%';
 
 -- A cast, a rename and a copy with the same values keep the row's history.
 CREATE TABLE kept (id int PRIMARY KEY, body text);
@@ -45,10 +46,10 @@ ALTER TABLE kept DROP id, ADD PRIMARY KEY (copy);
 ALTER TABLE kept DROP CONSTRAINT kept_pkey, ALTER copy TYPE numeric, ADD PRIMARY KEY (copy);
 ALTER TABLE kept ALTER copy TYPE text;
 ALTER TABLE kept RENAME copy TO number;
-SELECT test.equal(count(*), 2) FROM audit_history('kept', '1');
-SELECT test.equal(count(*), 2) FROM audit_feed('kept', '1');
-SELECT test.equal(erased, 2) FROM erase_audit_record('kept', '1');
-SELECT test.equal(count(*), 0) FROM verify_audit();
+SELECT test.equal(count(*), 2, 'entries in the history') FROM audit_history('kept', '1');
+SELECT test.equal(count(*), 2, 'entries in the feed') FROM audit_feed('kept', '1');
+SELECT test.equal(erased, 2, 'entries erased') FROM erase_audit_record('kept', '1');
+SELECT test.equal(count(*), 0, 'verification faults') FROM verify_audit();
 
 -- A log without times cannot tell under which key an entry was written, and a number cannot hold two columns.
 CREATE TABLE undated (id bigserial PRIMARY KEY, operation text, record_id int, old_data jsonb, new_data jsonb);
@@ -59,4 +60,4 @@ INSERT INTO cards VALUES (1, 2);
 SELECT test.fails('ALTER TABLE cards DROP CONSTRAINT cards_pkey, ADD PRIMARY KEY (spare)', '0A000', 'happened_at');
 ALTER TABLE undated ADD happened_at timestamptz DEFAULT clock_timestamp();
 ALTER TABLE cards DROP CONSTRAINT cards_pkey, ADD PRIMARY KEY (spare);
-SELECT test.equal(erased, 1) FROM erase_audit_record('cards', '2');
+SELECT test.equal(erased, 1, 'entries erased by the new key') FROM erase_audit_record('cards', '2');

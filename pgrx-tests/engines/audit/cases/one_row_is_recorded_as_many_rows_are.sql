@@ -1,5 +1,6 @@
 -- modules: none
--- A statement that changes one row takes another INSERT than one that changes several. Both write the same entries.
+-- Two identical audited tables get the same changes, one row by row and the other in multi-row
+-- statements. The extension writes the entries of these two kinds of statement with different code.
 CREATE DOMAIN positive AS integer CHECK (VALUE > 0);
 CREATE TABLE one (gone text, id bigint PRIMARY KEY, r text, n positive, o numeric(6, 2), tags text[], secret text, at timestamptz);
 CREATE TABLE many (LIKE one INCLUDING ALL);

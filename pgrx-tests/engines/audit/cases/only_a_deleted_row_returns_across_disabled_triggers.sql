@@ -1,4 +1,6 @@
 -- modules: none
+-- Two articles are deleted. The audit triggers are then disabled for an import, which reuses one of
+-- the keys, before undo and restore_row are tried.
 \ir ../undoing.sql
 CREATE TABLE articles (id int PRIMARY KEY, title text);
 INSERT INTO articles VALUES (11, 'Harbour'), (12, 'Tides');

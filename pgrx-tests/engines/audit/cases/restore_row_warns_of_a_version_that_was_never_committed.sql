@@ -1,4 +1,6 @@
 -- modules: none
+-- Two transactions each write the same row several times. restore_row is called for versions from
+-- the middle of a transaction, and for versions that were committed.
 \ir ../undoing.sql
 CREATE TABLE labels (id int PRIMARY KEY, product int, updated_at timestamptz);
 SELECT audit_changes('labels');
@@ -16,6 +18,6 @@ FROM (VALUES ($$'1'$$, false), ($$'2', before => true$$, false), ($$'4'$$, false
              ($$'2'$$, true), ($$'3'$$, true), ($$'4', before => true$$, true), ($$'1', '{"product": 7}'$$, true)) v (arguments, is_committed),
      format($$SELECT community_core.restore_row('labels', '1', %s) -> 'product';$$, arguments) call \gset
 \set said `psql -XAtqc :'passing' 2>&1`
-SELECT test.equal(regexp_count(:'said', 'never committed'), 4, :'said'), test.equal(regexp_count(:'said', 'null'), 4);
+SELECT test.equal(regexp_count(:'said', 'never committed'), 4, :'said'), test.equal(regexp_count(:'said', 'null'), 4, 'restored versions without a product');
 \set said `psql -XAtqc :'committed' 2>&1`
-SELECT test.equal(:'said', E'7\n7\n7\n7');
+SELECT test.equal(:'said', E'7\n7\n7\n7', 'product of each version, without a warning');

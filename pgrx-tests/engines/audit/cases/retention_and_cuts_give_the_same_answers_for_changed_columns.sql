@@ -1,4 +1,6 @@
 -- modules: none
+-- Two identical tables are audited, one with whole rows and one with changed columns only. Their
+-- histories are compared after the same writes, retention policies and pruning.
 SET search_path = public, community_core;
 SET client_min_messages = error;
 CREATE TABLE whole (id int PRIMARY KEY, address text, hits int, seen_at timestamptz, left_at timestamptz);
@@ -49,4 +51,4 @@ RESET ROLE;
 
 SELECT test.fails(format('SELECT undo_transaction(%L, %L)', 'slim', :lost), '55000', 'cut');
 SELECT test.equal(count(*), 2, 'a transaction after the cut is undone') FROM undo_transaction('slim', (SELECT max(id)::text FROM audit_log));
-SELECT test.equal(count(*), 0) FROM verify_audit();
+SELECT test.equal(count(*), 0, 'verification faults') FROM verify_audit();

@@ -1,4 +1,6 @@
 -- modules: none
+-- Retention policies clear the address of one audited visit, and delete another along with its
+-- click. The rows are older than the log.
 SET search_path = public, community_core;
 CREATE TABLE visits (id int PRIMARY KEY, address text, seen_at timestamptz, left_at timestamptz);
 CREATE TABLE clicks (id int PRIMARY KEY, visit_id int REFERENCES visits ON DELETE CASCADE, address text);
@@ -8,7 +10,7 @@ SELECT audit_changes('visits'), audit_changes('clicks');
 SELECT create_retention_policy('visits', 'seen_at', '30 days', action => 'null', columns => '["address"]');
 SELECT create_retention_policy('visits', 'left_at', '30 days', 'delete');
 CALL apply_retention();
-SELECT test.equal(count(*), 3), test.holds(bool_and(l::text !~ 'private')) FROM audit_log l;
+SELECT test.equal(count(*), 3, 'entries in the log'), test.holds(bool_and(l::text !~ 'private')) FROM audit_log l;
 SELECT test.equal(min(changed_columns), '{address}') FROM audit_history('visits', '1');
 SELECT test.equal(min(old_data::text), '{"id": 2}') FROM audit_history('visits', '2');
 DELETE FROM visits;

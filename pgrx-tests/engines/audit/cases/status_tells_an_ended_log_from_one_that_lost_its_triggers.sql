@@ -1,4 +1,6 @@
 -- modules: none
+-- Of two logs, one is ended with drop_audit_log. The other loses its triggers when the extension is
+-- dropped with CASCADE and created again.
 CREATE TABLE ended (id int PRIMARY KEY);
 CREATE TABLE lost (id int PRIMARY KEY);
 SELECT community_core.create_audit_log('ended'), community_core.create_audit_log('lost');

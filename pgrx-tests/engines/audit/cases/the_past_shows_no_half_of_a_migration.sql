@@ -1,4 +1,6 @@
 -- modules: none
+-- Two migrations each alter and update prices in one transaction. The table is read as of a moment
+-- between the ALTER TABLE and the UPDATE that follows it.
 SET search_path = public, community_core;
 CREATE TABLE prices (id int PRIMARY KEY, amount int);
 SELECT audit_changes('prices');
@@ -18,4 +20,4 @@ SELECT clock_timestamp() AS within \gset
 UPDATE prices SET cents = NULL;
 COMMIT;
 SELECT test.fails(format($$SELECT audit_table_at('prices', %L)$$, :'within'), '55000', 'converted');
-SELECT test.equal(count(*), 2) FROM audit_table_at('prices', now());
+SELECT test.equal(count(*), 2, 'rows after the migration') FROM audit_table_at('prices', now());

@@ -1,4 +1,6 @@
 -- modules: none
+-- Two sessions call audit_tables for the tables a and b at the same time. One of them does so in a
+-- transaction that writes to both tables.
 \ir ../../ddl/session.sql
 CREATE TABLE a AS SELECT 1 AS id;
 ALTER TABLE a ADD PRIMARY KEY (id);
@@ -13,5 +15,5 @@ DO $$ BEGIN WHILE NOT EXISTS (SELECT FROM pg_locks WHERE relation = 'b'::regclas
 INSERT INTO a VALUES (2);
 SELECT community_core.audit_tables();
 COMMIT;
-SELECT test.equal(recorded, 2) FROM test.dblink_get_result('other') AS result (recorded bigint);
+SELECT test.equal(recorded, 2, 'audited tables that the other session reports') FROM test.dblink_get_result('other') AS result (recorded bigint);
 SELECT test.equal(count(*), 2, 'one note of a start for each table') FROM public_audit.audit_log_seal;

@@ -1,4 +1,7 @@
 -- modules: none
+-- A request writes to dials and marks in three transactions, two of which overlap. undo_changes is
+-- called with invalid arguments and missing privileges, then successfully, and then on its own
+-- undo.
 \ir ../undoing.sql
 CREATE TABLE dials (id int PRIMARY KEY, value int);
 CREATE TABLE marks (id int PRIMARY KEY, dial int REFERENCES dials ON DELETE CASCADE);
@@ -39,7 +42,7 @@ RESET ROLE;
 ALTER POLICY visible ON audit_log USING (true);
 SET ROLE pg_monitor;
 SELECT test.equal(array_agg(operation || ' ' || key), '{DELETE 200, UPDATE 100, DELETE 102, UPDATE 100}') FROM (:undo) undone;
-SELECT test.equal(array_agg(value), '{0, 0}') FROM dials;
+SELECT test.equal(array_agg(value), '{0, 0}', 'dial values after the undo') FROM dials;
 SELECT test.fails(:'undo', '55000', 'deleted since');
 SELECT undo_changes('marks', context => 'undo of context request');
-SELECT test.equal(array_agg(value ORDER BY id), '{2, 0, 0}') FROM dials;
+SELECT test.equal(array_agg(value ORDER BY id), '{2, 0, 0}', 'dial values after the undo is undone') FROM dials;

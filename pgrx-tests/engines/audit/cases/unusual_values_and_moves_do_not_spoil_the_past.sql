@@ -1,11 +1,13 @@
 -- modules: none
+-- The audited table hooks holds json that jsonb cannot represent, and is read and restored. Then
+-- UPDATEs move rows of tasks to a partition whose trigger discards one of them.
 \ir ../undoing.sql
 CREATE TABLE hooks (id int PRIMARY KEY, payload json, more json[], state int, fax int);
 INSERT INTO hooks VALUES (0, '"\u0000"');
 SELECT audit_changes('hooks'), set_option('hooks', 'record', 'changes');
 INSERT INTO hooks SELECT id, payload, ARRAY[payload]
 FROM unnest(ARRAY['{"a": "\u0000"}', '"\ud83d"', '"\uDE00\ud83d"', '"\ud83d\ude00"', '"\\u0000"', '"\ud83d\\\ude00"']::json[]) WITH ORDINALITY v (payload, id);
-SELECT test.equal(count(*), 7) FROM audit_table_at('hooks', now());
+SELECT test.equal(count(*), 7, 'rows at the present time') FROM audit_table_at('hooks', now());
 SELECT test.equal(count(*), 0, 'live rows read as their entries') FROM verify_recording('hooks');
 SELECT undo() \gexec
 UPDATE hooks SET state = 1;

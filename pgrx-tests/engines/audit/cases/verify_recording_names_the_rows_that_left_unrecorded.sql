@@ -1,4 +1,6 @@
 -- modules: none
+-- Rows leave the audited, partitioned table seats by DETACH, DELETE and TRUNCATE, and by writes in
+-- replica mode, which leave no entries.
 SET search_path = public, community_core;
 CREATE TABLE seats (id int PRIMARY KEY, guest text) PARTITION BY RANGE (id);
 CREATE TABLE front PARTITION OF seats FOR VALUES FROM (0) TO (10);
@@ -18,4 +20,4 @@ TRUNCATE middle;
 ALTER TABLE seats RENAME guest TO visitor;
 SELECT test.equal(array_agg(key || columns::text), ARRAY['1{id,visitor}', '2{id,visitor}']) FROM verify_recording('seats');
 TRUNCATE seats;
-SELECT test.equal(count(*), 0) FROM verify_recording('seats');
+SELECT test.equal(count(*), 0, 'differences after TRUNCATE') FROM verify_recording('seats');

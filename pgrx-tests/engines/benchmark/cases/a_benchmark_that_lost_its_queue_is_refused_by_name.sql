@@ -1,4 +1,6 @@
 -- modules: none
+-- The subject column of a benchmark's queue table gets another type in replica mode, which bypasses
+-- the event triggers. Then the benchmark is refreshed.
 SET search_path = public, community_core;
 CREATE TABLE users (id int PRIMARY KEY, pay int, team text);
 CREATE TABLE consents (user_id int, category text, enabled boolean, PRIMARY KEY (user_id, category));

@@ -1,4 +1,6 @@
 -- modules: none
+-- Four blocks of five people are published, and one or two scores change in three of them. The
+-- benchmark is refreshed at intervals over 210 simulated days.
 \ir ../clock.sql
 \ir ../community.sql
 CALL form_block(1);

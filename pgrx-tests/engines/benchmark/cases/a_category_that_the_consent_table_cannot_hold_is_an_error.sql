@@ -1,4 +1,6 @@
 -- modules: none
+-- Four consent tables restrict their category by a CHECK, an enum, a domain and a length.
+-- create_benchmark is called on each with a category that does not fit, and with one that does.
 CREATE TYPE purpose AS ENUM ('stats');
 CREATE DOMAIN short AS text CHECK (length(VALUE) < 6);
 CREATE TABLE by_check (user_id bigint, category text CHECK (category IN ('stats')), enabled boolean);

@@ -1,4 +1,6 @@
 -- modules: none
+-- One absurd salary keeps the 30 people of a city out of a benchmark. The salary is corrected, and
+-- benchmark_table is called again, with and without dry_run.
 \ir ../salaries.sql
 UPDATE users SET salary = 1e9 WHERE id = 1;
 SELECT test.equal(publish(dimensions => '{city}'), '{"included": 30, "equal or dominant values": 30}');

@@ -1,4 +1,7 @@
 -- modules: none
+-- One group of a benchmark is hidden because its scores are equal, and another is visible. A person
+-- in each withdraws, and both the owner and an app role read benchmark_coverage during the
+-- cooldown.
 \ir ../clock.sql
 \ir ../community.sql
 CREATE VIEW resting AS

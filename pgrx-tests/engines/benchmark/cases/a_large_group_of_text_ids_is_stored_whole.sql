@@ -1,5 +1,6 @@
 -- modules: none
--- The group has more blocks than one INSERT stores.
+-- A benchmark has one group of 2,103 people with text ids. The group has more blocks than one
+-- INSERT stores.
 CREATE TABLE scores AS SELECT md5(n::text) AS subject, n % 101 AS value, now() AS observed_at FROM generate_series(1, 2103) AS n;
 CREATE TABLE consents AS SELECT subject AS user_id, 'benchmarks' AS category, true AS enabled FROM scores;
 SELECT community_core.create_benchmark('figures', 'TABLE scores', consent => 'consents', minimum => 0, maximum => 100);

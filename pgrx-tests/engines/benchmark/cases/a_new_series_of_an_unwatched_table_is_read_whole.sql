@@ -1,4 +1,6 @@
 -- modules: none
+-- A benchmark's source joins answers to a table of closed questions, which it does not watch. A
+-- question with 20 answers is closed, and then six of these people answer another question.
 \ir ../survey.sql
 CREATE TABLE closed (name text);
 SELECT community_core.create_benchmark('figures',

@@ -1,4 +1,6 @@
 -- modules: none
+-- Scores change in published blocks, which are refreshed a month later. First four of a block's
+-- five scores become equal; then, without a fixed range, one change is far larger than the rest.
 \ir ../clock.sql
 \ir ../community.sql
 CALL form_block(1);

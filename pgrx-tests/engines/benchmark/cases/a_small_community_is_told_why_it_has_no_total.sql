@@ -1,4 +1,6 @@
 -- modules: none
+-- A survey has 49 people, each in a different team, and then a fiftieth answers. benchmark_coverage
+-- is read for the total at each stage.
 \ir ../clock.sql
 \ir ../survey.sql
 CALL define('question');
@@ -10,4 +12,4 @@ INSERT INTO answers VALUES (50, 'q1', 50, NULL, 50);
 CALL refresh();
 SELECT test.equal(reason, 'waiting for the monthly deal') FROM total;
 CALL refresh('30 days');
-SELECT test.equal(published, 50) FROM total;
+SELECT test.equal(published, 50, 'people in the total') FROM total;

@@ -1,4 +1,6 @@
 -- modules: none
+-- One question is answered by three teams of four, and another by one team of twelve and four teams
+-- of four. A team needs five answers to be published.
 \ir ../clock.sql
 \ir ../survey.sql
 CALL define();

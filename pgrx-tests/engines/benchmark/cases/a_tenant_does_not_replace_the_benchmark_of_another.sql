@@ -1,4 +1,6 @@
 -- modules: none
+-- The tenant schemas east and west share one side schema. West tries to create, read and drop a
+-- benchmark under a name that east already uses.
 CREATE TABLE consents AS SELECT n AS user_id, 'benchmarks' AS category, true AS enabled FROM generate_series(1, 5) AS n;
 CREATE SCHEMA east CREATE TABLE scores (id integer, score integer) CREATE TABLE consents (LIKE public.consents);
 CREATE SCHEMA west CREATE TABLE scores (id integer, score integer) CREATE TABLE consents (LIKE public.consents);

@@ -1,4 +1,6 @@
 -- modules: none
+-- A benchmark has published blocks and people in a cooldown. Migrations change their ids from
+-- integer to bigint and then to strings, and define the benchmark again.
 \ir ../clock.sql
 \ir ../community.sql
 SELECT format('CALL form_block(%s)', first) FROM generate_series(1, 16, 5) AS first \gexec

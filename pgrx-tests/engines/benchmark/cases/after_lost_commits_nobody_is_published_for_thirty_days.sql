@@ -1,4 +1,6 @@
 -- modules: none
+-- rest_benchmarks is called on a published benchmark, as after a failover that lost commits. Five
+-- more people arrive 29 days later.
 \ir ../clock.sql
 \ir ../community.sql
 CALL form_block(1);
@@ -8,7 +10,7 @@ SELECT test.equal(community_core.rest_benchmarks(), 0, 'only the caller''s bench
 RESET ROLE;
 SELECT test.equal(shown(), '5 at 30');
 
-SELECT test.equal(community_core.rest_benchmarks(), 1);
+SELECT test.equal(community_core.rest_benchmarks(), 1, 'benchmarks put into a cooldown');
 SELECT test.equal(shown(), NULL, 'at once');
 CALL pass('29 days');
 CALL form_block(6);

@@ -1,4 +1,6 @@
 -- modules: none
+-- People withdraw from a benchmark through an audited consent table and through a flag behind a
+-- view, and one deletes a like. An undo is tried for each of these, and for harmless edits.
 \ir ../staff.sql
 CREATE TABLE likes (id serial PRIMARY KEY, who integer NOT NULL, whom integer NOT NULL, yes boolean DEFAULT true, note text, UNIQUE (who, whom));
 CREATE TABLE matches (a integer, b integer, PRIMARY KEY (a, b), CHECK (a < b));

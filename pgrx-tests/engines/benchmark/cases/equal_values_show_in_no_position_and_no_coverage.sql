@@ -1,4 +1,6 @@
 -- modules: none
+-- In one group, 36 of 40 people have the same score. Two more groups have only equal scores, and
+-- one has a single person. An app role reads statistics, coverage and positions.
 \ir ../clock.sql
 \ir ../community.sql
 SELECT arrive(n, CASE WHEN n > 36 THEN 90 ELSE 20.3 END) FROM generate_series(1, 40) AS n;
@@ -13,4 +15,4 @@ SELECT test.equal(array_agg(DISTINCT position), '{lower half}') FROM community_c
 SET request.jwt.claims = '{"sub": 40}';
 SELECT test.equal(array_agg(DISTINCT position), '{top quarter}') FROM community_core.benchmark_position('figures');
 SET request.jwt.claims = '{"sub": "no number"}';
-SELECT test.equal(count(*), 0) FROM community_core.benchmark_position('figures');
+SELECT test.equal(count(*), 0, 'positions for a malformed id') FROM community_core.benchmark_position('figures');

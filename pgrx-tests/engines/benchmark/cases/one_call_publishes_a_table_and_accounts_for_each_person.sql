@@ -1,4 +1,6 @@
 -- modules: none
+-- benchmark_table publishes the salaries of 70 users, ten of whom are excluded for various reasons.
+-- It is also called with expressions, with invalid arguments and by other roles.
 \ir ../salaries.sql
 ALTER DEFAULT PRIVILEGES GRANT ALL ON TABLES TO anon;
 INSERT INTO users VALUES (61, 70000, 'city 0', NULL), (62, 70000, 'city 0', false), (63, NULL, 'city 0', true),
@@ -7,15 +9,15 @@ INSERT INTO users SELECT n, 70000, 'equal', true FROM generate_series(66, 70) AS
 SELECT test.equal(publish(dimensions => '{city}', maximum => 100000, dry_run => is_dry),
     '{"included": 60, "no consent": 2, "no value": 1, "outside the range": 1, "waiting": 1, "equal or dominant values": 5}')
 FROM unnest('{true,false,false}'::boolean[]) AS is_dry;
-SELECT test.equal(count(*), 0) FROM warnings;
+SELECT test.equal(count(*), 0, 'warnings') FROM warnings;
 SELECT test.equal(has_table_privilege('anon', 'pay_consents', 'SELECT, DELETE'), false);
 UPDATE users SET shares = NULL WHERE id = 1;
 SELECT test.equal(max(contributors), 55, 'a withdrawal needs no refresh') FROM pay;
-SELECT test.equal(publish(dimensions => '{city}', maximum => 100000) -> 'in cooldown', '4');
+SELECT test.equal(publish(dimensions => '{city}', maximum => 100000) -> 'in cooldown', '4', 'people in the cooldown');
 SELECT community_core.drop_benchmark('pay');
 
 SELECT publish('users.salary > 85000 -- a boolean', $$id <= 60 AND now() > '2000-01-01'$$);
-SELECT test.equal(min(average), 0.25) FROM pay;
+SELECT test.equal(min(average), 0.25, 'share of salaries above 85000') FROM pay;
 SELECT community_core.drop_benchmark('pay');
 
 CREATE FUNCTION agrees(integer) RETURNS boolean STABLE LANGUAGE sql AS 'SELECT true FROM users';
@@ -38,7 +40,7 @@ BEGIN
     RETURN true;
 END $$;
 RESET ROLE;
-SELECT test.equal(publish(consent => 'is_owner()', dry_run => is_dry) -> 'included', '69') FROM unnest('{true,false}'::boolean[]) AS is_dry;
+SELECT test.equal(publish(consent => 'is_owner()', dry_run => is_dry) -> 'included', '69', 'people included') FROM unnest('{true,false}'::boolean[]) AS is_dry;
 GRANT EXECUTE ON FUNCTION community_core.benchmark_table TO authenticated;
 SET ROLE authenticated;
 SELECT test.fails('SELECT publish(dry_run => true)', '42501', 'must be owner');

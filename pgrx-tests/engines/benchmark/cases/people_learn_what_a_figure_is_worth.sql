@@ -1,4 +1,6 @@
 -- modules: none
+-- A group of ten published people gains newcomers who are not published, until its share is below
+-- min_coverage. Then groups are set up that benchmark_coverage must explain with different reasons.
 \ir ../clock.sql
 \ir ../community.sql
 CREATE VIEW shares AS SELECT share FROM community_core.benchmark_shares('figures') WHERE dimensions ->> 'stage' = 'seed';
@@ -26,7 +28,7 @@ SET ROLE case_dashboard;
 SELECT count(*) AS groups FROM figures \gset
 SELECT test.fails($$SELECT community_core.benchmark_position('figures')$$, '42501', 'function benchmark_position');
 ROLLBACK;
-SELECT test.equal(:groups, 2);
+SELECT test.equal(:groups, 2, 'groups that the role reads');
 
 CALL truncate_all();
 CALL define('{stage,industry}', maximum => NULL);

@@ -1,4 +1,6 @@
 -- modules: none
+-- Ten people who all score 90 join a group with two published blocks, and cannot form a block on
+-- their own. The benchmark is refreshed over two months.
 \ir ../clock.sql
 \ir ../community.sql
 SELECT arrive(100 + n, n, 'idea') FROM generate_series(1, 30) AS n;

@@ -1,4 +1,5 @@
 -- modules: none
+-- Fifteen people are published in blocks of five when community_core.min_k is raised to 7.
 \ir ../clock.sql
 \ir ../community.sql
 CALL form_block(1);
@@ -9,4 +10,4 @@ CALL refresh();
 SELECT test.equal(shown(), NULL, 'a withdrawal would show the sum of five people');
 CALL refresh('30 days');
 CALL refresh('1 day');
-SELECT test.equal(shown(), '15 at 30'), test.equal(min(cardinality(members)), 7) FROM figures_blocks;
+SELECT test.equal(shown(), '15 at 30'), test.equal(min(cardinality(members)), 7, 'size of the smallest block') FROM figures_blocks;

@@ -1,4 +1,6 @@
 -- modules: none
+-- All six people of one group have the same score. The option "unanimous" is set to 'show', unset,
+-- and set again before the benchmark is redefined.
 \ir ../clock.sql
 \ir ../community.sql
 SELECT arrive(n, 10 * n, 'mixed'), arrive(10 + n, 70), arrive(20 + n, n, 'more') FROM generate_series(1, 6) AS n;

@@ -1,4 +1,6 @@
 -- modules: none
+-- The table visits is audited into a custom log and has two retention policies. Migrations change
+-- the type or nullability of the columns that these features write.
 \ir ../session.sql
 SET search_path = public, community_core;
 CREATE DOMAIN required AS text NOT NULL;
@@ -20,5 +22,5 @@ SELECT test.is_refused('ALTER TABLE days ALTER day TYPE int USING 1', 'it has ty
 SELECT test.commits('ALTER TABLE changes ALTER old_data TYPE json; ALTER TABLE days ALTER visits TYPE numeric, ALTER day TYPE text');
 INSERT INTO visits VALUES (1, '2020-01-01', 'home');
 CALL apply_retention();
-SELECT test.equal(string_agg(day || ' ' || visits, ', '), '2020-01-01 1') FROM days;
+SELECT test.equal(string_agg(day || ' ' || visits, ', '), '2020-01-01 1', 'day and number of visits') FROM days;
 SELECT test.equal(max(problem), NULL) FROM attachments();

@@ -1,4 +1,6 @@
 -- modules: none
+-- A protected column of posts is replaced by a generated one, and a column with a value rule by one
+-- of another type. Then migrations try types that the rule and a counter's filter cannot use.
 \ir ../session.sql
 CREATE TABLE posts (id int PRIMARY KEY, up int DEFAULT 2, score int DEFAULT 0, email text, day date, site int);
 GRANT ALL ON posts TO authenticated;
@@ -9,7 +11,7 @@ SELECT test.commits('ALTER TABLE posts DROP email; ALTER TABLE posts ADD email v
 SET ROLE authenticated;
 INSERT INTO posts (id, email) VALUES (1, 'ada@example.org');
 UPDATE posts SET up = 5;
-SELECT test.equal(score, 6) FROM posts;
+SELECT test.equal(score, 6, 'generated score') FROM posts;
 SELECT test.fails($$UPDATE posts SET email = 'no address'$$, '23514');
 RESET ROLE;
 SELECT test.is_refused('ALTER TABLE posts ALTER email TYPE jsonb USING to_jsonb(email)', 'drop_value_rules');

@@ -1,4 +1,6 @@
 -- modules: none
+-- Tables and logs have names such as "Ada's". Statements on them fail, and the calls in the hints
+-- are run or compared.
 SET search_path = public, community_core;
 CREATE FUNCTION hint_of(statement text) RETURNS text LANGUAGE plpgsql AS $$
 DECLARE

@@ -1,4 +1,6 @@
 -- modules: none
+-- A counter's filter compares task.state with strings. The column becomes an enum, whose labels a
+-- migration then tries to rename.
 \ir ../session.sql
 CREATE TABLE team (id int PRIMARY KEY, tasks int NOT NULL DEFAULT 0);
 CREATE TABLE task (team_id int, state varchar(20));
@@ -12,4 +14,4 @@ ALTER TABLE task ALTER state TYPE state USING state::state;
 SELECT test.is_refused($$ALTER TYPE state RENAME VALUE 'open' TO 'new'$$, 'compares the label as text');
 SELECT test.is_refused($$ALTER TYPE state RENAME VALUE 'in work' TO 'busy'$$, 'compares the label as text');
 ALTER TYPE state RENAME VALUE 'done' TO 'late';
-SELECT test.equal(tasks, 3) FROM team;
+SELECT test.equal(tasks, 3, 'tasks counted after the rename') FROM team;

@@ -1,4 +1,6 @@
 -- modules: none
+-- The table users has its audit and retention logs in a side schema. Other sessions set up the same
+-- features for addresses, without and with the side_schema setting.
 CREATE TABLE users (id int PRIMARY KEY, at timestamptz);
 CREATE TABLE addresses (id int PRIMARY KEY, at timestamptz);
 SET community_core.side_schema = 'engines';

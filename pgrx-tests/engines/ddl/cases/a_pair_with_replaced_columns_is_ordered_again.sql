@@ -1,4 +1,5 @@
 -- modules: none
+-- Migrations replace both columns of the canonical pair in friends, and later swap their names.
 \ir ../session.sql
 CREATE TABLE friends (a int, b int);
 SELECT community_core.create_canonical_pair('friends', 'a', 'b');

@@ -1,4 +1,6 @@
 -- modules: none
+-- Three protected columns of posts, two of them NOT NULL, lose their defaults. status() is read as
+-- more roles are granted INSERT.
 CREATE TABLE posts (id int PRIMARY KEY, author int NOT NULL, likes int NOT NULL DEFAULT 0, "Seen" date NOT NULL DEFAULT now(), note text DEFAULT '');
 SELECT community_core.protect_columns('posts', maintained => '{likes, note}', server => '{Seen}', immutable => '{author}');
 CREATE VIEW missing AS

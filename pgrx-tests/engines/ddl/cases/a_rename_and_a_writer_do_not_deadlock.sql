@@ -1,4 +1,6 @@
 -- modules: none
+-- A second session renames the parent table of a counter while this session's transaction has a
+-- write lock on the child table. That transaction then inserts a comment.
 \ir ../session.sql
 \ir ../blog.sql
 BEGIN;
@@ -13,4 +15,4 @@ INSERT INTO comment VALUES (1);
 COMMIT;
 SELECT test.equal(result, 'ALTER TABLE') FROM test.dblink_get_result('migration') AS r (result text);
 INSERT INTO comment VALUES (1);
-SELECT test.equal(comments, 3) FROM article;
+SELECT test.equal(comments, 3, 'comments counted') FROM article;

@@ -1,5 +1,7 @@
 -- modules: none
--- A session remembers which triggers name which objects. Here the rollup comes later, or returns by a rollback.
+-- A session caches which objects the extension's triggers refer to. It renames the function in a
+-- rollup's filter after another session has created the rollup, and again after a DROP TABLE was
+-- rolled back.
 CREATE EXTENSION dblink;
 CREATE TABLE posts (id integer PRIMARY KEY, likes integer NOT NULL DEFAULT 0);
 CREATE TABLE likes (post_id integer REFERENCES posts, weight integer);
@@ -20,4 +22,4 @@ ROLLBACK;
 ALTER FUNCTION third_name RENAME TO fourth_name;
 INSERT INTO posts VALUES (1);
 INSERT INTO likes VALUES (1, 1), (1, 0);
-SELECT test.equal(likes, 1) FROM posts;
+SELECT test.equal(likes, 1, 'likes that pass the filter') FROM posts;

@@ -1,4 +1,6 @@
 -- modules: none
+-- The parent table of a counter gets application triggers. One of them fires when the counter is
+-- updated, and refers to a table without its schema.
 \ir ../blog.sql
 CREATE TABLE versions (id int);
 CREATE FUNCTION qualified() RETURNS trigger LANGUAGE plpgsql AS $$

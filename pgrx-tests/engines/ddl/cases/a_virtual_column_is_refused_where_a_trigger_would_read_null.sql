@@ -1,4 +1,6 @@
 -- modules: none
+-- The column in a counter's filter is replaced by a stored generated column. On PostgreSQL 18,
+-- virtual columns are tried first, in the filter and in an audited table.
 \ir ../session.sql
 \ir ../blog.sql
 -- PostgreSQL 18 makes a generated column virtual unless it says STORED. Earlier versions have stored ones only.
@@ -14,4 +16,4 @@ SELECT test.commits($$ALTER TABLE post ADD twice int GENERATED ALWAYS AS (2 * id
 SELECT test.commits('ALTER TABLE comment DROP hidden; ALTER TABLE comment ADD hidden boolean GENERATED ALWAYS AS (post_id > 1) STORED');
 INSERT INTO post (id) VALUES (2);
 INSERT INTO comment (post_id) VALUES (1), (2);
-SELECT test.equal(array_agg(comments ORDER BY id), '{2, 0}') FROM post;
+SELECT test.equal(array_agg(comments ORDER BY id), '{2, 0}', 'comments of the two posts') FROM post;

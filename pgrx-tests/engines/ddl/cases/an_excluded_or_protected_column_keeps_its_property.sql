@@ -1,4 +1,6 @@
 -- modules: none
+-- The column account.password is excluded from the log and immutable. Migrations rename it, drop it
+-- and add new columns with its name.
 CREATE TABLE account (id int PRIMARY KEY, password text);
 CREATE TABLE history (id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY, new_data jsonb);
 SELECT community_core.create_audit_log('history');

@@ -1,4 +1,6 @@
 -- modules: none
+-- A role without grants on the extension owns the tables of a counter, whose constraints fail if a
+-- superuser evaluates them. The owner and then a superuser rename columns and change partitions.
 SELECT 'migrator_' || pg_backend_pid() AS migrator \gset
 CREATE ROLE :migrator;
 CREATE SCHEMA app AUTHORIZATION :migrator;
@@ -22,13 +24,13 @@ CREATE TABLE app.first AS SELECT 1 AS buyer_id, 1 AS year;
 ALTER TABLE app.purchase ATTACH PARTITION app.first FOR VALUES IN (1);
 ALTER TABLE app.buyer RENAME orders TO purchases;
 INSERT INTO app.first VALUES (1, 1);
-SELECT test.equal(purchases, 2) FROM app.buyer;
+SELECT test.equal(purchases, 2, 'purchases after the migration by the owner') FROM app.buyer;
 
 RESET ROLE;
 ALTER TABLE app.purchase RENAME year TO season;
 CREATE TABLE app.second PARTITION OF app.purchase FOR VALUES IN (2);
 INSERT INTO app.second VALUES (1, 2);
 DROP TABLE app.first;
-SELECT test.equal(purchases, 1) FROM app.buyer;
+SELECT test.equal(purchases, 1, 'purchases after a partition is dropped') FROM app.buyer;
 DROP OWNED BY :migrator;
 DROP ROLE :migrator;

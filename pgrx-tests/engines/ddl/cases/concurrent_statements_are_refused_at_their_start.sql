@@ -1,4 +1,7 @@
 -- modules: none
+-- A counter has a partitioned child table and depends on a unique index of its parent. DETACH
+-- PARTITION and DROP INDEX are run CONCURRENTLY, while the counter needs these objects and
+-- afterwards.
 \ir ../session.sql
 CREATE TABLE buyer (id int, orders int NOT NULL DEFAULT 0);
 CREATE UNIQUE INDEX buyer_key ON buyer (id);

@@ -1,4 +1,6 @@
 -- modules: none
+-- A counter has a partitioned child table and a citext filter. The citext extension moves to
+-- another schema, ALTER INDEX renames the parent, and CREATE SCHEMA adds a partition.
 CREATE EXTENSION citext;
 CREATE SCHEMA extensions;
 CREATE TABLE buyer (id int PRIMARY KEY, orders int NOT NULL DEFAULT 0);
@@ -16,4 +18,4 @@ INSERT INTO purchase VALUES (1, 'Paid');
 
 CREATE SCHEMA archive CREATE TABLE second PARTITION OF public.purchase FOR VALUES IN (2);
 INSERT INTO archive.second VALUES (2, 'paid');
-SELECT test.equal(array_agg(orders ORDER BY id), '{2, 1}') FROM customer;
+SELECT test.equal(array_agg(orders ORDER BY id), '{2, 1}', 'orders of the two customers') FROM customer;

@@ -1,4 +1,6 @@
 -- modules: none
+-- The id columns of a mutual choice and its matches are widened to bigint one at a time. Then all
+-- features are removed with the statements that attachments() lists.
 \ir ../session.sql
 CREATE TABLE choices (chooser int, target int, yes boolean DEFAULT true, PRIMARY KEY (chooser, target));
 CREATE TABLE matches (a int, b int, PRIMARY KEY (a, b));
@@ -20,7 +22,7 @@ SELECT test.equal(array_agg(engine), '{mutual choice, canonical pair, protection
 SELECT undo FROM community_core.attachments('matches') \gexec
 INSERT INTO matches VALUES (9, 8);
 INSERT INTO choices VALUES (5, 6), (6, 5);
-SELECT test.equal(array_agg(a ORDER BY a), '{3, 7, 9}') FROM matches;
+SELECT test.equal(array_agg(a ORDER BY a), '{3, 7, 9}', 'first id of each match') FROM matches;
 SELECT test.equal(to_regclass('choices_mutual'), NULL);
 SELECT test.equal(community_core.drop_canonical_pair('matches') OR community_core.drop_mutual_choice('choices')
                   OR community_core.unprotect_columns('matches'), false);

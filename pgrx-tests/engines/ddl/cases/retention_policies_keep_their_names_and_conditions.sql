@@ -1,4 +1,6 @@
 -- modules: none
+-- The table event has two retention policies, whose conditions use an enum and a second table.
+-- Migrations drop or rename what they depend on, and then the policies run.
 \ir ../session.sql
 CREATE TYPE kind AS ENUM ('debug', 'login');
 CREATE TABLE event (id int, kind kind, at timestamptz DEFAULT now() - interval '30 days');
@@ -18,5 +20,5 @@ ALTER TABLE retention_log RENAME TO removals;
 ALTER TABLE event RENAME at TO made_at;
 SELECT community_core.create_retention_policy('event', 'made_at', '1 year', 'delete', condition => $$kind::text = 'login'$$, log => 'removals');
 CALL community_core.apply_retention();
-SELECT test.equal(array_agg(id ORDER BY id), '{2, 3}') FROM event;
+SELECT test.equal(array_agg(id ORDER BY id), '{2, 3}', 'ids of the remaining events') FROM event;
 SELECT test.equal(array_agg(policy), '{debug, delete_made_at}') FROM community_core.retention_policies();

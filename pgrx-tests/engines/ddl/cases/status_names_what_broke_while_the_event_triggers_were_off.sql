@@ -1,4 +1,6 @@
 -- modules: none
+-- A column in a counter's filter is renamed while follow_ddl is off. With the setting on again, the
+-- parent table is renamed and the column gets its name back.
 \ir ../blog.sql
 CREATE TABLE measurement (day date) PARTITION BY RANGE (day);
 SELECT test.equal(max(detail), NULL, 'a partitioned table is no error') FROM community_core.status() WHERE level = 'error';
@@ -14,5 +16,5 @@ SELECT test.holds(max(detail) LIKE '%t.hidden does not exist%') FROM community_c
 ALTER TABLE post RENAME TO article;
 ALTER TABLE comment RENAME is_hidden TO hidden;
 INSERT INTO comment VALUES (1);
-SELECT test.equal(comments, 2) FROM article;
+SELECT test.equal(comments, 2, 'comments counted') FROM article;
 SELECT test.equal(max(detail), NULL) FROM community_core.status() WHERE level = 'error';

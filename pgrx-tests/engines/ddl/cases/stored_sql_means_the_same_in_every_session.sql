@@ -1,4 +1,6 @@
 -- modules: none
+-- Two sessions differ in DateStyle, IntervalStyle and string syntax. Both create and use features
+-- whose filter has a date, an interval and a backslash.
 \ir ../session.sql
 CREATE TABLE rooms (id int PRIMARY KEY, a int NOT NULL DEFAULT 0, b int NOT NULL DEFAULT 0);
 CREATE TABLE bookings (id int PRIMARY KEY, room_id int, day date, code text, stay interval, kind varchar(9) CHECK (kind IN ('x', 'y')));
@@ -18,14 +20,14 @@ SELECT test.commits(format($$
     SELECT community_core.audit_changes('bookings')$$, :'filter'));
 SELECT test.commits(format(:'rows', 0));
 SELECT format(:'rows', 10) \gexec
-SELECT test.equal(ARRAY[a, b], '{2, 2}') FROM rooms;
-SELECT test.equal(count(DISTINCT (parent, filter)), 1) FROM community_core.counters();
+SELECT test.equal(ARRAY[a, b], '{2, 2}', 'values of both counters') FROM rooms;
+SELECT test.equal(count(DISTINCT (parent, filter)), 1, 'distinct stored filters') FROM community_core.counters();
 
 SELECT test.fails($$SELECT test.commits('UPDATE bookings SET kind = ''z''')$$, '23514', 'one of: x, y');
 SELECT test.commits('ALTER TABLE bookings RENAME code TO label');
 SELECT test.commits($$SELECT community_core.apply_retention_batch('bookings', 'null_day', 9, '2027-01-01', gen_random_uuid())$$);
-SELECT test.equal(array_agg(id ORDER BY id), '{1, 11}') FROM bookings WHERE kind IS NULL;
-SELECT test.commits($$SELECT test.equal(count(*), 0) FROM community_core.verify_audit();
-                      SELECT test.equal(count(*), 0) FROM community_core.verify_counters();
+SELECT test.equal(array_agg(id ORDER BY id), '{1, 11}', 'bookings that retention cleared') FROM bookings WHERE kind IS NULL;
+SELECT test.commits($$SELECT test.equal(count(*), 0, 'verification faults') FROM community_core.verify_audit();
+                      SELECT test.equal(count(*), 0, 'wrong counters') FROM community_core.verify_counters();
                       SELECT test.equal(max(detail), NULL) FROM community_core.status() WHERE level = 'error';
                       SELECT community_core.drop_counter('bookings', 'room_id', 'rooms', 'a')$$);

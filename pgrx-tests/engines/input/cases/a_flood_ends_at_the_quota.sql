@@ -1,4 +1,6 @@
 -- modules: all
+-- A member uses up the daily quota of posts, and tries to get more by deleting posts and changing
+-- settings. Then lower quotas apply in four modules, and two sessions post at once.
 INSERT INTO auth.users (id, email) SELECT test.id(n), 'p' || n || '@example.org' FROM generate_series(1, 3) n;
 CREATE FUNCTION test.post(how_many integer) RETURNS void LANGUAGE sql AS $$
     INSERT INTO founders.social_feed_posts (author_id, post_type, content) SELECT auth.uid(), 'update', 'Hello' FROM generate_series(1, how_many)

@@ -1,4 +1,6 @@
 -- modules: none
+-- clean_value receives international phone numbers as people type them, many with a national trunk
+-- prefix after the country code. NULL means that the number is refused.
 SELECT test.equal(community_core.clean_value('phone', typed), clean, typed)
 FROM (VALUES
     ('+370 8 612 34567', '+37061234567'),

@@ -1,5 +1,6 @@
 -- modules: none
--- Compares the native functions with their definitions in SQL, on random metadata.
+-- signup_name and signup_picture read 1,000 random sign-up metadata documents and a few odd ones.
+-- Their results are compared with equivalent SQL expressions.
 SET search_path = community_core, public;
 SELECT setseed(0.62);
 CREATE FUNCTION test.random_value() RETURNS jsonb LANGUAGE sql AS $$

@@ -1,5 +1,6 @@
 -- modules: forum
--- The shortcuts of is_visible_text agree with counting the characters of random texts.
+-- is_visible_text checks 600 random texts of visible and invisible characters, and is compared with
+-- a plain count. Then a role of the application writes forum posts.
 SELECT setseed(0.6);
 CREATE TABLE letters AS
 SELECT * FROM unnest(ARRAY['a', '~', 'é', '字', ' ', E'\n', U&'\200B', U&'\00A0', U&'\007F']) WITH ORDINALITY AS l (letter, number);

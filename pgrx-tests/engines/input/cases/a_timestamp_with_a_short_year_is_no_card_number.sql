@@ -1,4 +1,6 @@
 -- modules: none
+-- looks_like_card_number receives 10,000 refund keys that end in a 15-digit timestamp, and five
+-- card numbers.
 SELECT test.equal(min(key), NULL)
 FROM generate_series(1, 10000) AS n, to_char(timestamp '2026-01-01' + n * interval '200003.123 seconds', '"refund-"YYMMDDHH24MISSMS') AS key
 WHERE community_core.looks_like_card_number(key);

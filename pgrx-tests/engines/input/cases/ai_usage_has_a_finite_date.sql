@@ -1,4 +1,5 @@
 -- modules: tenancy
+-- The service records AI usage for an organization with the date 'infinity'.
 INSERT INTO auth.users (id, email) VALUES (test.id(1), 'ada@example.org');
 SELECT test.be(1);
 SELECT tenancy.create_organization('Acme', 'acme');

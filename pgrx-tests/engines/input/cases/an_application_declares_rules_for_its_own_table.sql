@@ -1,4 +1,7 @@
 -- modules: none
+-- create_value_rules is called on the application's partitioned table contacts, with invalid and
+-- then valid arguments. Rows are written as a column is renamed and the rules are dropped and
+-- replaced.
 CREATE TABLE contacts (id int PRIMARY KEY, email varchar(300), score float8 CHECK (score < 10)) PARTITION BY HASH (id);
 CREATE TABLE all_contacts PARTITION OF contacts FOR VALUES WITH (MODULUS 1, REMAINDER 0);
 SELECT test.fails(format('SELECT community_core.create_value_rules(''contacts'', %s)', arguments), state) FROM (VALUES

@@ -1,4 +1,6 @@
 -- modules: none
+-- The table cards has a partial unique index, and rows that violate value rules added later.
+-- Upserts on that index send the old values again.
 CREATE TYPE stage AS ENUM ('draft', 'open', 'closed');
 CREATE TABLE cards (shop int, code text, stage stage DEFAULT 'open', deleted_at date, link text, email text, uses int DEFAULT 0);
 CREATE UNIQUE INDEX ON cards (shop, lower(code)) WHERE deleted_at IS NULL AND stage <> 'closed';

@@ -1,4 +1,6 @@
 -- modules: all
+-- The input includes email addresses with surrounding punctuation, phone numbers in Arabic and
+-- Devanagari digits, searches for negative numbers, and infinite timestamps.
 SELECT test.equal(community_core.clean_value('email', typed), 'esi@example.org', typed)
 FROM unnest(ARRAY['esi@example.org.', 'mailto:esi@example.org?subject=hi there', 'Esi <esi@example.org.>']) typed;
 SELECT test.equal(community_core.clean_value('email', typed), NULL, typed)

@@ -1,5 +1,6 @@
 -- modules: spaces
--- Each new session notifies the enrolled people.
+-- With a quota of three listings, a member creates a workshop and tries to add three sessions.
+-- Sessions count because each one notifies the enrolled people.
 INSERT INTO auth.users (id, email) VALUES (test.id(1), 'ada@example.org');
 SET community_core.quota_listings = 3;
 SELECT test.be(1);

@@ -1,4 +1,6 @@
 -- modules: all
+-- Addresses, phone numbers, slugs and codes are typed with stray spaces, another case or other
+-- Unicode forms. They go to clean_value, and then to functions of tenancy, spaces and linkup.
 INSERT INTO auth.users (id, email) SELECT test.id(n), 'p' || n || '@example.org' FROM generate_series(1, 3) n;
 SELECT test.equal(community_core.clean_value(rule, typed), clean, rule || ' ' || typed) FROM (VALUES
     ('email', E' Ada@example.org\u200B\u00A0', 'Ada@example.org'), ('email', 'Ada L <ada@example.org>', 'ada@example.org'),
@@ -23,10 +25,10 @@ SELECT spaces.publish_event(:'event');
 INSERT INTO spaces.event_ticket_types (event_id, name, price) VALUES (:'event', 'Café', 20);
 INSERT INTO spaces.event_coupons (event_id, code, discount_type, discount_value) VALUES (:'event', ' HALF', 'percent', 50);
 SELECT test.be(2);
-SELECT test.equal(count(*), 1) FROM tenancy.my_invitations();
+SELECT test.equal(count(*), 1, 'invitations that the invitee sees') FROM tenancy.my_invitations();
 SELECT spaces.join_space(:'space');
-SELECT test.equal(price, 10) FROM spaces.book_ticket(:'event', 'half ', E'Cafe\u0301');
-SELECT test.equal(spaces.donation_fee(100, 'eur', 0.01, 0, false), 1);
+SELECT test.equal(price, 10, 'ticket price with the coupon') FROM spaces.book_ticket(:'event', 'half ', E'Cafe\u0301');
+SELECT test.equal(spaces.donation_fee(100, 'eur', 0.01, 0, false), 1, 'fee for a donation of 100');
 SELECT test.be(3);
 SELECT test.holds(tenancy.accept_invitation(:'invitation') IS NOT NULL);
 SELECT test.be(1);

@@ -1,3 +1,5 @@
+-- The database has its own schema auth, without a table users. Installing the forum is tried before
+-- and after that schema is renamed.
 CREATE SCHEMA auth;
 SET community_core.modules = 'forum';
 SELECT test.fails('CREATE EXTENSION community_core', '55000', 'lacks table auth.users.*Rename');

@@ -1,4 +1,6 @@
 -- modules: founders
+-- A catch-up step updates two rows, and another session has locked the second. While catch_up()
+-- retries, a third session updates the first row.
 CREATE EXTENSION dblink;
 CREATE TABLE founders.work AS SELECT id, false AS is_done FROM generate_series(1, 2) AS id;
 CREATE SEQUENCE founders.tries;

@@ -1,5 +1,7 @@
 -- modules: none
--- A session's first choice runs as SQL, so each part begins with one that only prepares the session.
+-- Single likes take a fast path that bypasses SQL. Their matches are compared with a self-join
+-- after rollbacks, races and changes to the side table. A session's first choice still runs as SQL,
+-- so each part begins with one that only prepares the session.
 \ir ../../ddl/session.sql
 CREATE TABLE likes (event text, who int, whom int, yes boolean DEFAULT true, PRIMARY KEY (event, who, whom));
 CREATE TABLE matches (event text, a int, b int, PRIMARY KEY (event, a, b), CHECK (a < b));
@@ -15,8 +17,8 @@ SELECT 'SAVEPOINT choice', format('INSERT INTO likes VALUES (%L, %s, %s, %L)', e
 FROM unnest(ARRAY['x', repeat('compressed', 900)]) AS event, generate_series(-3, 3) AS who, generate_series(-3, 3) AS whom
 WHERE who <> whom ORDER BY random() \gexec
 COMMIT;
-SELECT test.holds(count(*) > 5) FROM matches;
-SELECT test.equal(count(*), 0) FROM differences;
+SELECT test.holds(count(*) > 5, 'the sample has enough matches') FROM matches;
+SELECT test.equal(count(*), 0, 'differences after random choices') FROM differences;
 
 -- The other session's yes waits for this transaction.
 SET statement_timeout = '60s';
@@ -36,7 +38,7 @@ SELECT 'BEGIN', format(before, event), format('CALL answer(%L)', event), format(
     ('deleted', 'SELECT FROM likes_mutual WHERE event = %L FOR UPDATE', 'DELETE FROM likes WHERE event = %L; COMMIT'),
     ('updated', 'SELECT FROM likes_mutual WHERE event = %L FOR UPDATE', 'UPDATE likes_mutual SET low_yes = true WHERE event = %L; COMMIT')
 ) AS races (event, before, ending) \gexec
-SELECT test.equal(count(*), 0) FROM differences;
+SELECT test.equal(count(*), 0, 'differences after the races') FROM differences;
 INSERT INTO likes VALUES ('deleted', 1, 2);
 INSERT INTO likes VALUES ('rolled back', 1, 2);
 SELECT test.equal(count(*), 0, 'a yes that waited is stored') FROM differences;
@@ -54,4 +56,4 @@ SELECT format('INSERT INTO likes VALUES (%L, %s, %s)', change, who, 5 - who), CA
 FROM unnest(ARRAY['REINDEX TABLE likes_mutual', 'VACUUM FULL likes_mutual', 'CREATE INDEX extra ON likes_mutual (b) WHERE low_yes',
                   'DROP INDEX extra', 'ALTER TABLE likes_mutual ADD remark text NOT NULL DEFAULT 1']) WITH ORDINALITY AS c (change, number),
      generate_series(1, 4) AS who ORDER BY number, who \gexec
-SELECT test.equal(count(*), 0) FROM differences;
+SELECT test.equal(count(*), 0, 'differences after changes to the side table') FROM differences;

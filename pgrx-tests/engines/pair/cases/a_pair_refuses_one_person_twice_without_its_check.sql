@@ -1,4 +1,6 @@
 -- modules: none
+-- The CHECK constraints of a canonical pair and of a table of matches are dropped. Then rows are
+-- written with the same person on both sides.
 CREATE TABLE links (a int, b int, asker int CHECK (asker IN (a, b)));
 CREATE TABLE choices (chooser int NOT NULL, target int NOT NULL, yes boolean, UNIQUE (chooser, target));
 CREATE TABLE contacts (a int, b int, UNIQUE (a, b), CONSTRAINT ordered CHECK (a < b));

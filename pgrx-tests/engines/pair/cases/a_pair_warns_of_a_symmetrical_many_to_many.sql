@@ -1,4 +1,6 @@
 -- modules: none
+-- create_canonical_pair is called on two tables. One looks like Django's symmetrical many-to-many
+-- table, which stores both directions, and the other has an extra column.
 CREATE TABLE person_friends (id serial PRIMARY KEY, from_person_id int, to_person_id int, UNIQUE (from_person_id, to_person_id));
 CREATE TABLE friendships (LIKE person_friends INCLUDING ALL, since date);
 \set said `psql -qXAt -c "SELECT community_core.create_canonical_pair('friendships', 'from_person_id', 'to_person_id')" 2>&1`
@@ -7,4 +9,4 @@ SELECT test.equal(:'said', '', 'a model of the application has no warning');
 SELECT test.holds(:'said' ~ 'WARNING.*symmetrical', :'said');
 SELECT substring(:'said' FROM 'SELECT.*') \gexec
 INSERT INTO person_friends (from_person_id, to_person_id) VALUES (9, 4), (4, 9);
-SELECT test.equal(array_agg(from_person_id ORDER BY id), '{9, 4}') FROM person_friends;
+SELECT test.equal(array_agg(from_person_id ORDER BY id), '{9, 4}', 'from_person_id of both directions') FROM person_friends;

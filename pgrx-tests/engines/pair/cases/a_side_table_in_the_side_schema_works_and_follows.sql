@@ -1,4 +1,6 @@
 -- modules: none
+-- Two tables named choices, in different schemas, have mutual choices that share a side schema.
+-- Migrations drop one, move the other, and rename and finally drop the side schema.
 CREATE TABLE choices (chooser int NOT NULL, target int NOT NULL, yes boolean, UNIQUE (chooser, target));
 CREATE TABLE contacts (a int, b int, UNIQUE (a, b), CHECK (a < b));
 CREATE SCHEMA other;
@@ -16,13 +18,13 @@ ALTER SCHEMA side RENAME TO apart;
 ALTER TABLE choices SET SCHEMA other;
 ALTER TABLE other.choices ALTER chooser TYPE bigint, ALTER target TYPE bigint;
 INSERT INTO other.choices VALUES (2, 1, true);
-SELECT test.equal(count(*), 1) FROM contacts;
+SELECT test.equal(count(*), 1, 'matches') FROM contacts;
 SELECT test.equal(string_agg(tablename, ' '), 'choices_mutual') FROM pg_tables WHERE schemaname = 'apart';
 
 SELECT community_core.protect_side_tables();
 SET client_min_messages = error;
 DROP SCHEMA apart CASCADE;
 SELECT test.equal(count(*), 2, 'the choices outlive the side schema') FROM other.choices;
-SELECT test.equal(count(*), 1) FROM community_core.attachments() WHERE problem IS NOT NULL;
+SELECT test.equal(count(*), 1, 'attachments with a problem') FROM community_core.attachments() WHERE problem IS NOT NULL;
 SELECT community_core.create_mutual_choice('other.choices', '{}', 'chooser', 'target', 'yes', 'contacts');
 SELECT test.equal(names, 'other.choices_mutual') FROM sides;

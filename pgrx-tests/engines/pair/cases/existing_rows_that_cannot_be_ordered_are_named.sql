@@ -1,4 +1,6 @@
 -- modules: none
+-- The table links has a pair in both directions and a person paired with themselves.
+-- create_canonical_pair is called before and after each of these rows is deleted.
 CREATE TABLE links (event int, a int, b int, UNIQUE (event, a, b));
 INSERT INTO links VALUES (1, 1, 2), (1, 2, 1), (1, 3, 3), (1, 4, 5), (2, 5, 4);
 DO $$
@@ -12,11 +14,11 @@ EXCEPTION WHEN unique_violation THEN
     GET STACKED DIAGNOSTICS hint = PG_EXCEPTION_HINT;
     EXECUTE substring(hint FROM 'SELECT.*');
     GET DIAGNOSTICS listed = ROW_COUNT;
-    PERFORM test.equal(listed, 3);
+    PERFORM test.equal(listed, 3, 'rows that the hint lists');
 END
 $$;
 DELETE FROM links WHERE a = 2;
 SELECT test.fails($$SELECT community_core.create_canonical_pair('links', 'a', 'b')$$, '23514', 'themselves.*SELECT');
 DELETE FROM links WHERE a = 3;
 SELECT community_core.create_canonical_pair('links', 'a', 'b');
-SELECT test.equal(count(*), 3) FROM links WHERE a < b;
+SELECT test.equal(count(*), 3, 'ordered rows') FROM links WHERE a < b;

@@ -1,4 +1,6 @@
 -- modules: none
+-- create_canonical_pair is called twice on three tables. One has a row in descending order, and two
+-- have columns that belong to one side, such as user1_note.
 CREATE TABLE blocks (a integer, b integer, PRIMARY KEY (a, b));
 INSERT INTO blocks VALUES (7, 3);
 CREATE TABLE notes (user1_id integer, user2_id integer, user1_note text, user_count integer, note_2 text, PRIMARY KEY (user1_id, user2_id));

@@ -1,4 +1,6 @@
 -- modules: none
+-- The canonical pair in chats first lacks a unique key, and then has a NOT NULL column whose
+-- foreign key is ON DELETE SET NULL. The hint of status() is run for each.
 CREATE TABLE users (id integer PRIMARY KEY);
 CREATE TABLE chats (id serial PRIMARY KEY, a integer REFERENCES users ON DELETE SET NULL, b integer REFERENCES users DEFERRABLE INITIALLY DEFERRED);
 INSERT INTO users VALUES (1), (2);
@@ -6,7 +8,7 @@ INSERT INTO chats (a, b) VALUES (2, 1), (2, NULL);
 SELECT community_core.create_canonical_pair('chats', 'a', 'b');
 CREATE VIEW remedy AS SELECT hint FROM community_core.status() WHERE check_name = 'attachment' AND level <> 'ok';
 SELECT test.equal((TABLE remedy), 'ALTER TABLE public.chats ADD UNIQUE (a, b)');
-SELECT 'CREATE UNIQUE INDEX once ON chats ' || key, 'SELECT test.equal(count(*), 0) FROM remedy', 'DROP INDEX once'
+SELECT 'CREATE UNIQUE INDEX once ON chats ' || key, 'SELECT test.equal(count(*), 0, ''warnings with this index'') FROM remedy', 'DROP INDEX once'
 FROM unnest(ARRAY['(b, a) WHERE id > 0', '(LEAST(a, b), GREATEST(a, b))']) AS key \gexec
 TABLE remedy \gexec
 
@@ -26,8 +28,8 @@ CREATE TABLE matches (a integer, b integer, PRIMARY KEY (a, b), CHECK (a < b));
 INSERT INTO likes VALUES (1, NULL, true), (1, 2, true), (2, 1, true);
 ALTER TABLE likes ADD CONSTRAINT named NOT NULL whom NOT VALID;
 SELECT community_core.create_mutual_choice('likes', '{}', 'who', 'whom', 'yes', 'matches');
-SELECT test.equal(count(*), 1), test.equal((TABLE remedy), 'ALTER TABLE public.likes ALTER whom SET NOT NULL') FROM matches;
+SELECT test.equal(count(*), 1, 'matches'), test.equal((TABLE remedy), 'ALTER TABLE public.likes ALTER whom SET NOT NULL') FROM matches;
 DELETE FROM likes WHERE whom IS NULL;
 TABLE remedy \gexec
 \endif
-SELECT test.equal(count(*), 0) FROM remedy;
+SELECT test.equal(count(*), 0, 'warnings after the hints') FROM remedy;

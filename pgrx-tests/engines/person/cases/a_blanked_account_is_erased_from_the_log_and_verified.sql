@@ -1,4 +1,6 @@
 -- modules: none
+-- An application clears a user's email address instead of deleting the row. The address remains in
+-- the log, in another user's post and in mails; verify_erasure runs before and after erase_person.
 SET search_path = public, community_core;
 CREATE TABLE users (id bigint PRIMARY KEY, email text);
 CREATE TABLE posts (id int PRIMARY KEY, author_id bigint NOT NULL REFERENCES users, body text);
@@ -32,7 +34,7 @@ GRANT EXECUTE ON FUNCTION erase_person, verify_erasure TO privacy_desk;
 GRANT SELECT ON mails TO privacy_desk;
 SET ROLE privacy_desk;
 SELECT test.equal(string_agg(table_name, ' '), 'public.mails') FROM verify_erasure('users', '1');
-SELECT test.equal(sum(erased), 2) FROM erase_person('users', '1');
+SELECT test.equal(sum(erased), 2, 'entries erased') FROM erase_person('users', '1');
 ROLLBACK;
 
 SELECT test.equal(string_agg(e::text, ' '), '(public.posts,1,0) (public.users,1,0)') FROM erase_person('users', ' 01') e;
@@ -41,8 +43,8 @@ SELECT test.equal(list, 'mails.copies table 1, mails.headers table 1, mails.user
 FROM remains;
 DELETE FROM posts WHERE id = 1;
 CALL maintain();
-SELECT test.equal(count(*), 0) FROM audit_log l WHERE l::text ~ 'Hello';
-SELECT test.equal(count(*), 0) FROM verify_audit();
+SELECT test.equal(count(*), 0, 'entries with the text of the deleted post') FROM audit_log l WHERE l::text ~ 'Hello';
+SELECT test.equal(count(*), 0, 'verification faults') FROM verify_audit();
 
 BEGIN READ ONLY;
 \set ON_ERROR_STOP off

@@ -1,4 +1,6 @@
 -- modules: none
+-- Users appear only as created_by of a patient and a ward, which have doses and beds as child rows.
+-- One user is deleted, and the other erased.
 CREATE TABLE users (id int PRIMARY KEY);
 CREATE TABLE patients (id int PRIMARY KEY, created_by int REFERENCES users ON DELETE SET NULL);
 CREATE TABLE doses (id int PRIMARY KEY, patient_id int REFERENCES patients, body text);

@@ -1,4 +1,6 @@
 -- modules: none
+-- Three audited tables have columns such as "performedBy" and "sortBy", without foreign keys.
+-- status() is read, and a user whose id is in these columns is deleted.
 SET search_path = public, community_core;
 CREATE TABLE "User" (id text PRIMARY KEY);
 CREATE TABLE events (id int PRIMARY KEY, "performedBy" text, "sortBy" text, "dividedBy" int);

@@ -1,4 +1,6 @@
 -- modules: none
+-- The column profiles.age is declared as a person's id, and erase_person is called for a user who
+-- still exists. A table declared as holding nobody's data then gains a foreign key to users.
 CREATE TABLE users (id int PRIMARY KEY);
 CREATE TABLE profiles (id int PRIMARY KEY, user_id int NOT NULL REFERENCES users, age int);
 CREATE TABLE prices (id int PRIMARY KEY, body text);
@@ -9,7 +11,7 @@ SELECT declare_personal_data('prices', 'id', holds => 'nobody');
 SELECT test.holds(:'said' ~ 'WARNING.*"age".*neither a foreign key', :'said');
 SELECT test.equal(min(detail), 'public.profiles.age is declared as a person''s id, but does not look like one') FROM test.questions;
 SELECT declare_personal_data('profiles', 'age');
-SELECT test.equal(count(*), 0) FROM test.questions;
+SELECT test.equal(count(*), 0, 'questions after the declaration is repeated') FROM test.questions;
 
 \set said `psql -qXAt -c "SELECT community_core.erase_person('users', '1')" 2>&1`
 SELECT test.holds(:'said' ~ 'WARNING.*leaves the row.*DELETE', :'said');

@@ -1,4 +1,6 @@
 -- modules: none
+-- Items reference partitioned orders by a two-column foreign key, and wishes reference items. One
+-- of two buyers is exported and then deleted.
 SET search_path = public, community_core;
 CREATE TABLE members (id bigint PRIMARY KEY);
 CREATE TABLE orders (id int, made_at timestamptz, buyer_id bigint REFERENCES members ON DELETE CASCADE, PRIMARY KEY (made_at, id))
@@ -19,7 +21,7 @@ INSERT INTO wishes SELECT id, id, title FROM items;
 DELETE FROM orders WHERE id = 3;
 SELECT declare_personal_data('items', 'order_id', holds => 'parent'), declare_personal_data('wishes', 'item_id', holds => 'parent');
 SELECT test.equal(string_agg(data ->> 'title', ' '), 'own own own own') FROM export_person_of('members', '1');
-SELECT test.equal(count(*), 0) FROM attachments() WHERE problem IS NOT NULL;
+SELECT test.equal(count(*), 0, 'attachments with a problem') FROM attachments() WHERE problem IS NOT NULL;
 
 SET timezone = 'Asia/Tokyo';
 DELETE FROM members WHERE id = 1;

@@ -1,4 +1,6 @@
 -- modules: forum
+-- A log is under a legal hold, with on_hold set to 'wait'. A user and an account are deleted and
+-- retention removes a visit; then the hold is lifted.
 CREATE TABLE users (id int PRIMARY KEY);
 CREATE TABLE payouts (id int PRIMARY KEY, user_id int REFERENCES users ON DELETE SET NULL, body text);
 CREATE TABLE visits (id int PRIMARY KEY, made_on date, body text);
@@ -19,10 +21,10 @@ DELETE FROM users WHERE id = 1;
 DELETE FROM auth.users;
 UPDATE community_state.erasure SET erased_at = erased_at - interval '1 year';
 CALL maintain();
-SELECT test.equal(count(*), 0) FROM visits;
+SELECT test.equal(count(*), 0, 'visits left by retention') FROM visits;
 SELECT test.equal(texts, 'draft fee other visit') FROM test.logged;
 
 SELECT set_option('audit_log', 'hold', NULL);
 CALL maintain();
 SELECT test.equal(texts, 'other') FROM test.logged;
-SELECT test.equal(has_due_erasures(), false), test.equal(count(*), 0) FROM verify_audit();
+SELECT test.equal(has_due_erasures(), false), test.equal(count(*), 0, 'verification faults') FROM verify_audit();

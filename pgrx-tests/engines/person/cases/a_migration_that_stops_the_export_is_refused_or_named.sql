@@ -1,4 +1,6 @@
 -- modules: forum
+-- The tables orders and items are in the personal data map. Migrations drop their foreign key,
+-- change the owner of orders and the type of its buyer column, and finally drop it.
 CREATE TABLE orders (id int PRIMARY KEY, buyer text);
 CREATE TABLE items (order_id int REFERENCES orders);
 SELECT community_core.declare_personal_data('orders', 'buyer', 'The row stays.');
@@ -27,4 +29,4 @@ DROP TABLE orders CASCADE;
 SELECT test.holds(faults ~ 'no foreign key', 'a dropped parent') FROM named;
 SELECT community_core.undeclare_personal_data('items', 'order_id');
 SELECT test.equal(faults, NULL) FROM named;
-SELECT test.equal(count(*), 0) FROM community_core.export_person(test.id(1));
+SELECT test.equal(count(*), 0, 'rows exported') FROM community_core.export_person(test.id(1));

@@ -1,4 +1,6 @@
 -- modules: none
+-- One user is deleted without an erasure. Another gets a new id while auditing is stopped, and
+-- users is later recreated with UUID keys. The search for leftovers runs after each step.
 \ir ../leftovers.sql
 CREATE TABLE users (id int PRIMARY KEY, body text);
 CREATE TABLE flags (id int PRIMARY KEY, user_id text, body text);

@@ -1,4 +1,6 @@
 -- modules: none
+-- Two users are deleted during legal holds, which defer their erasure. Before maintain() runs, the
+-- table users loses its trigger the first time, and is dropped and recreated the second time.
 \ir ../leftovers.sql
 CREATE TABLE users (id int PRIMARY KEY, body text);
 SELECT audit_tables();

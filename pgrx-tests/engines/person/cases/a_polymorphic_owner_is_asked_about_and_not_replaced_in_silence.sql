@@ -1,4 +1,6 @@
 -- modules: none
+-- files.owner_id refers to users or to staff, depending on owner_type. The column is declared for
+-- one table and then for the other, before a generated column takes its place.
 SET search_path = public, community_core;
 CREATE TABLE users (id int PRIMARY KEY);
 INSERT INTO users VALUES (1), (2);
@@ -23,4 +25,4 @@ SELECT declare_personal_data('files', 'user_id');
 INSERT INTO files VALUES (1, 'User', 1), (2, 'Staff', 1);
 DELETE FROM files;
 DELETE FROM users WHERE id = 1;
-SELECT test.equal(string_agg(DISTINCT key, ','), '2') FROM audit_feed('files') WHERE changes IS NOT NULL;
+SELECT test.equal(string_agg(DISTINCT key, ','), '2', 'keys of the files whose entries keep values') FROM audit_feed('files') WHERE changes IS NOT NULL;

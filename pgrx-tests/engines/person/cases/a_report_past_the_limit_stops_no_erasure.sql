@@ -1,4 +1,6 @@
 -- modules: linkup
+-- A user's safety report contains their name in JSON that is nested 500 levels deep, beyond today's
+-- limit. The user is deleted.
 INSERT INTO linkup.users (id, phone_e164, phone_hash, first_name, last_name, birthday, sms_consent, age_consent, terms_consent, privacy_consent)
 VALUES (test.id(1), '+14155550101', repeat('a', 64), 'Jo', 'Low', '1990-01-01', true, true, true, true);
 -- Release 0.2.0 accepted any depth.

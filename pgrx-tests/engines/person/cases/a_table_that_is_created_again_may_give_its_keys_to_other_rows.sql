@@ -1,4 +1,6 @@
 -- modules: none
+-- The audited table notes is dropped and created again, and most of its ids now belong to other
+-- users' notes. Then two users are deleted, one of them without an erasure.
 \ir ../leftovers.sql
 CREATE TABLE users (id int PRIMARY KEY, body text);
 \set notes 'CREATE TABLE notes (id int PRIMARY KEY, user_id int NOT NULL REFERENCES users ON DELETE CASCADE, body text)'

@@ -1,4 +1,6 @@
 -- modules: none
+-- Child rows reference an email address or a slug, which several users hold in turn. Users are
+-- erased after their value has passed to someone else, or after they took it over.
 \ir ../leftovers.sql
 CREATE TABLE users (id int PRIMARY KEY, email text UNIQUE);
 CREATE TABLE drafts (id serial PRIMARY KEY, email text NOT NULL REFERENCES users (email) ON DELETE CASCADE ON UPDATE CASCADE, body text);
@@ -29,7 +31,7 @@ CALL take(1, 'kim');
 DELETE FROM users WHERE id = 1;
 CALL take(2, 'kim');
 CALL maintain();
-SELECT test.equal(entries_of(1), 0), test.equal(entries_of(2), 9, 'a repeated search');
+SELECT test.equal(entries_of(1), 0, 'entries with values of user 1'), test.equal(entries_of(2), 9, 'a repeated search');
 
 INSERT INTO users VALUES (3, 'lee');
 SELECT set_option('public_audit.audit_log', 'hold', 'a lawsuit');
@@ -38,7 +40,7 @@ CALL take(3, 'kim');
 DELETE FROM topics;
 SELECT set_option('public_audit.audit_log', 'hold', NULL);
 CALL maintain();
-SELECT test.equal(entries_of(2), 0), test.equal(entries_of(3), 10, 'an erasure after a hold');
+SELECT test.equal(entries_of(2), 0, 'entries with values of user 2'), test.equal(entries_of(3), 10, 'an erasure after a hold');
 
 -- The earlier holder of a value is spared too.
 INSERT INTO topics VALUES (DEFAULT, 3, 'faq');
@@ -52,6 +54,6 @@ INSERT INTO topics VALUES (DEFAULT, 5, 'faq');
 INSERT INTO replies VALUES (DEFAULT, 'faq', '5');
 DELETE FROM replies;
 SELECT test.equal(test.leftovers(), 'replies 2/0, topics 2/0, users 2/0', 'a live holder hides no leftovers');
-SELECT test.equal(settle_leftovers('replies', 'erase_departed'), 2);
+SELECT test.equal(settle_leftovers('replies', 'erase_departed'), 2, 'leftover entries erased');
 DELETE FROM users WHERE id = 5;
-SELECT test.equal(entries_of(4) + entries_of(5), 0), test.equal(entries_of(3), 12);
+SELECT test.equal(entries_of(4) + entries_of(5), 0, 'entries with values of users 4 and 5'), test.equal(entries_of(3), 12, 'entries with values of user 3');

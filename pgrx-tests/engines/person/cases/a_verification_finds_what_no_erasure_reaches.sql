@@ -1,4 +1,7 @@
 -- modules: none
+-- Users are deleted who have data in a table with non-erasable entries, an unaudited table and a
+-- formerly audited one. verify_erasure looks for it, and then for text inside composite and json
+-- values.
 SET search_path = public, community_core;
 CREATE TABLE users (id int PRIMARY KEY);
 CREATE TABLE posts (id int PRIMARY KEY, user_id int NOT NULL REFERENCES users ON DELETE CASCADE);
@@ -29,7 +32,7 @@ DELETE FROM users;
 SELECT test.holds(:'said' ~ 'WARNING.*not_recorded has rows of one of several', :'said');
 DELETE FROM not_recorded;
 \set said `psql -qXAt -c :'verify' 2>&1`
-SELECT test.equal(:'said', '0');
+SELECT test.equal(:'said', '0', 'findings, without a warning');
 
 CREATE TYPE contact AS (mail text);
 CREATE TABLE letters AS SELECT ROW('ada@example.org')::contact AS sender, ARRAY[ROW('ada@example.org')::contact] AS copies,

@@ -1,4 +1,6 @@
 -- modules: none
+-- Two users have audited orders and reviews. One is erased while a second session erases the other,
+-- or updates an order after the erasure's snapshot was taken.
 CREATE TABLE users (id int PRIMARY KEY);
 CREATE TABLE orders (id int PRIMARY KEY, user_id int NOT NULL REFERENCES users ON DELETE CASCADE, body text);
 CREATE TABLE reviews (id int PRIMARY KEY, user_id int NOT NULL REFERENCES users ON DELETE CASCADE, body text);
@@ -12,7 +14,7 @@ INSERT INTO reviews VALUES (1, 1, 'hers'), (2, 2, 'his');
 SELECT test.dblink_exec($$BEGIN; DO 'BEGIN PERFORM community_core.erase_person(''users'', ''2''); END'$$);
 BEGIN;
 SET LOCAL lock_timeout = '1s';
-SELECT test.equal(sum(erased), 3) FROM erase_person('users', '1');
+SELECT test.equal(sum(erased), 3, 'entries erased without waiting') FROM erase_person('users', '1');
 ROLLBACK;
 SELECT test.dblink_exec('ROLLBACK');
 
@@ -23,8 +25,8 @@ COMMIT;
 
 BEGIN ISOLATION LEVEL REPEATABLE READ;
 SELECT test.commits($$UPDATE orders SET body = 'too' WHERE id = 1$$);
-SELECT test.equal(erased, 1) FROM erase_audit_record('reviews', '1');
+SELECT test.equal(erased, 1, 'erased entries of the review') FROM erase_audit_record('reviews', '1');
 DELETE FROM users WHERE id = 1;
 COMMIT;
 SELECT test.equal(texts, 'his too') FROM test.logged;
-SELECT test.equal(count(*), 0) FROM verify_audit();
+SELECT test.equal(count(*), 0, 'verification faults') FROM verify_audit();

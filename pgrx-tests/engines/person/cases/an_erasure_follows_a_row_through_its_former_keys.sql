@@ -1,4 +1,6 @@
 -- modules: none
+-- The pages of Ada and Bob change their primary keys twice. Ada then takes over Bob's page, and is
+-- deleted.
 SET search_path = public, community_core;
 CREATE TABLE users (id int PRIMARY KEY);
 INSERT INTO users VALUES (1), (2);

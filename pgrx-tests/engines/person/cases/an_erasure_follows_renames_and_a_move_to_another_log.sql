@@ -1,4 +1,6 @@
 -- modules: none
+-- Audited files belong to users through posts, without foreign keys. Between the deletions of two
+-- users, tables and columns are renamed and the files move to a new log.
 SET search_path = public, community_core;
 CREATE TABLE users (id bigint PRIMARY KEY);
 CREATE TABLE posts (id int PRIMARY KEY, user_id bigint);
@@ -25,10 +27,10 @@ SELECT test.equal(texts, 'bob cy') FROM logged;
 -- Only the former log has Bob's file, and under the former names.
 CREATE TABLE new_log (LIKE audit_log INCLUDING ALL);
 SELECT create_audit_log('new_log', erasable => '{actor_id,old_data,new_data}'), audit_changes('uploads', 'new_log');
-SELECT test.equal(sum(count), 2) FROM verify_erasure('users', '2') WHERE (table_name, found_in) = ('public.uploads', 'log');
+SELECT test.equal(sum(count), 2, 'entries of Bob in the former log') FROM verify_erasure('users', '2') WHERE (table_name, found_in) = ('public.uploads', 'log');
 SELECT set_option('audit_log', 'hold', 'A dispute');
 SELECT test.fails($$SELECT erase_person('users', '2')$$, '55000', 'audit_log');
 SELECT set_option('audit_log', 'hold', NULL);
 DELETE FROM users WHERE id = 2;
 SELECT test.equal(texts, 'cy') FROM logged;
-SELECT test.equal(count(*), 0) FROM verify_audit();
+SELECT test.equal(count(*), 0, 'verification faults') FROM verify_audit();

@@ -1,4 +1,6 @@
 -- modules: none
+-- Three audited tables with rows of Ann and Bob get new primary keys, between updates. Then Ann is
+-- deleted and Bob is erased.
 SET search_path = public, community_core;
 CREATE TABLE users (id int PRIMARY KEY, body text);
 CREATE TABLE salaries (user_id int PRIMARY KEY REFERENCES users ON DELETE CASCADE, body text);
@@ -35,7 +37,7 @@ CREATE TEMP TABLE others AS SELECT * FROM logged WHERE body NOT LIKE 'Ann%';
 DELETE FROM users WHERE id = 1;
 SELECT test.equal(ARRAY(SELECT l::text FROM logged l WHERE body IS NOT NULL), ARRAY(SELECT o::text FROM others o));
 SELECT erase_person('users', '2');
-SELECT test.equal(count(body), 0) FROM logged;
+SELECT test.equal(count(body), 0, 'entries that still have a body') FROM logged;
 
 -- The people themselves exchange their numbers, so older entries that have Ann's new one are Bob's.
 CREATE TABLE members (id int PRIMARY KEY, body text);
@@ -49,5 +51,7 @@ ALTER TABLE members ALTER id TYPE bigint USING 3 - id;
 INSERT INTO notes VALUES (2, 2, 'Ann later');
 DELETE FROM members WHERE body = 'Ann';
 CALL maintain();
-SELECT test.equal(count(*) FILTER (WHERE body = 'Bob'), 3), test.equal(count(*) FILTER (WHERE body = 'Ann later'), 0) FROM logged;
-SELECT test.equal(count(*), 0) FROM verify_audit();
+SELECT test.equal(count(*) FILTER (WHERE body = 'Bob'), 3, 'entries that keep the values of Bob'),
+       test.equal(count(*) FILTER (WHERE body = 'Ann later'), 0, 'entries that keep the later note of Ann')
+FROM logged;
+SELECT test.equal(count(*), 0, 'verification faults') FROM verify_audit();

@@ -1,4 +1,6 @@
 -- modules: none
+-- An audited project and its task pass from Tomas (user 2) to Ines (user 1), who has also entered a
+-- patient. Ines is deleted first, and Tomas last.
 CREATE TABLE users (id int PRIMARY KEY);
 CREATE TABLE projects (id int PRIMARY KEY, owner_id int REFERENCES users ON DELETE SET NULL, body text);
 CREATE TABLE tasks (id int PRIMARY KEY, project_id int REFERENCES projects ON DELETE CASCADE, body text);
@@ -26,4 +28,4 @@ CALL maintain();
 SELECT test.equal(texts, 'dose tomas-plan tomas-task', 'a later search decides alike') FROM test.logged;
 DELETE FROM users;
 SELECT test.equal(texts, 'dose', 'his entries go with him') FROM test.logged;
-SELECT test.equal(count(*), 0) FROM verify_audit();
+SELECT test.equal(count(*), 0, 'verification faults') FROM verify_audit();

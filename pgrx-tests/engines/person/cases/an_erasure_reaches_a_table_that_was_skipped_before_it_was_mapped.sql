@@ -1,4 +1,6 @@
 -- modules: none
+-- The tables alerts and visits are audited for a while, and then skipped. Only afterwards are they
+-- added to the personal data map, and a user is deleted.
 CREATE ROLE :"DBNAME";
 ALTER DATABASE :"DBNAME" OWNER TO :"DBNAME";
 \ir ../leftovers.sql

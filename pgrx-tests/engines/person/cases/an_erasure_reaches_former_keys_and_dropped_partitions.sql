@@ -1,4 +1,6 @@
 -- modules: none
+-- One of a user's audited posts moves to another partition, which changes its key, and the
+-- partition of the other is dropped. Then the user is deleted.
 SET search_path = public, community_core;
 CREATE TABLE users (id int PRIMARY KEY);
 CREATE TABLE posts (id int, year int, user_id int NOT NULL REFERENCES users ON DELETE CASCADE, body text, PRIMARY KEY (id, year))
@@ -14,4 +16,4 @@ UPDATE posts SET year = 3 WHERE id = 2;
 DROP TABLE posts_1;
 DELETE FROM users WHERE id = 1;
 SELECT test.equal(string_agg(coalesce(new_data, old_data) ->> 'body', ' '), 'other') FROM audit_log;
-SELECT test.equal(count(*), 0) FROM verify_audit();
+SELECT test.equal(count(*), 0, 'verification faults') FROM verify_audit();

@@ -1,4 +1,7 @@
 -- modules: none
+-- A user is deleted while a second session has uncommitted rows of theirs, and maintain() runs on
+-- the following days. Another user's erasure then meets a concurrent erasure and a rewrite of the
+-- log.
 SET search_path = public, community_core;
 CREATE TABLE users (id bigint PRIMARY KEY);
 CREATE TABLE posts (id int PRIMARY KEY, user_id bigint, body text);
@@ -37,5 +40,5 @@ BEGIN ISOLATION LEVEL REPEATABLE READ;
 SELECT test.commits('ALTER TABLE audit_log ADD noise float8 DEFAULT random()');
 SELECT test.fails($$SELECT erase_person('users', '2')$$, '40001');
 COMMIT;
-SELECT test.equal(sum(erased), 2) FROM erase_person('users', '2');
-SELECT test.equal(count(*), 0) FROM verify_audit();
+SELECT test.equal(sum(erased), 2, 'entries erased') FROM erase_person('users', '2');
+SELECT test.equal(count(*), 0, 'verification faults') FROM verify_audit();

@@ -1,4 +1,6 @@
 -- modules: none
+-- Six tables that reference users share one log. The sequential scans of the log during
+-- erase_person are counted, without and with the indexes that status() suggests.
 SET search_path = public, community_core;
 CREATE TABLE users (id bigint PRIMARY KEY);
 SELECT audit_changes('users', erasable => true), count(*) FROM declare_people('users');
@@ -10,11 +12,11 @@ CREATE FUNCTION scans_to_erase(id text) RETURNS bigint LANGUAGE plpgsql AS $$
 DECLARE
     before bigint := pg_stat_get_xact_numscans('audit_log'::regclass);
 BEGIN
-    PERFORM test.equal(sum(erased), 7) FROM erase_person('users', id);
+    PERFORM test.equal(sum(erased), 7, 'entries erased') FROM erase_person('users', id);
     RETURN pg_stat_get_xact_numscans('audit_log'::regclass) - before;
 END $$;
 VACUUM ANALYZE audit_log;
-SELECT test.equal(scans_to_erase('1'), 1);
+SELECT test.equal(scans_to_erase('1'), 1, 'sequential scans of the log');
 UPDATE pg_class SET reltuples = 1e6 WHERE oid = 'audit_log'::regclass;
 SELECT string_to_table(hint, '; ') FROM status() WHERE check_name = 'erasure_index' \gexec
 SELECT test.equal(scans_to_erase('2'), 0, 'with the indexes of status()');

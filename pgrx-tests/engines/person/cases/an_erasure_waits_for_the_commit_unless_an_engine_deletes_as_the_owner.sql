@@ -1,4 +1,6 @@
 -- modules: none
+-- Members with audited diaries are deleted inside transactions: one is inserted again, one is
+-- rolled back, one stays deleted, and a retention batch removes the fourth.
 SET search_path = public, community_core;
 GRANT CREATE ON SCHEMA public TO pg_database_owner;
 SET ROLE pg_database_owner;
@@ -26,8 +28,8 @@ SAVEPOINT a;
 DELETE FROM member WHERE id = 4;
 ROLLBACK TO a;
 DELETE FROM member WHERE id = 2;
-SELECT test.equal(treated, 1) FROM apply_retention_batch('member', 'delete_left_at', 10, now(), gen_random_uuid());
+SELECT test.equal(treated, 1, 'members deleted by the batch') FROM apply_retention_batch('member', 'delete_left_at', 10, now(), gen_random_uuid());
 SELECT test.equal(words, 'a b d', 'the batch erases only the person whom it deleted') FROM kept;
 COMMIT;
 SELECT test.equal(words, 'a d') FROM kept;
-SELECT test.equal(count(*), 0) FROM verify_audit('audit_log');
+SELECT test.equal(count(*), 0, 'verification faults') FROM verify_audit('audit_log');

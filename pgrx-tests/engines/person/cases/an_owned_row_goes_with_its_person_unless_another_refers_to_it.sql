@@ -1,4 +1,6 @@
 -- modules: none
+-- Orders reference addresses, which are declared as owned by the buyer. A user with a former, a
+-- current and a shared address is exported and erased.
 CREATE TABLE users (id int PRIMARY KEY);
 CREATE TABLE addresses (id int PRIMARY KEY, body text);
 CREATE TABLE orders (id int PRIMARY KEY, user_id int REFERENCES users, address_id int REFERENCES addresses);

@@ -1,4 +1,6 @@
 -- modules: forum
+-- An application has its own tables orders and items beside the forum. An account is exported as
+-- their columns are declared, renamed and undeclared.
 INSERT INTO auth.users (id) VALUES (test.id(1)), (test.id(2));
 CREATE TABLE orders (id int PRIMARY KEY, buyer uuid REFERENCES auth.users ON DELETE CASCADE, token text);
 CREATE TABLE items (order_id int REFERENCES orders, t text);
@@ -31,7 +33,7 @@ SELECT test.fails($$SELECT community_core.declare_personal_data('orders', 'id')$
 -- The application's columns in a module's table find no rows, and a hidden one stays hidden.
 ALTER TABLE forum.profiles ADD mentor uuid REFERENCES auth.users, ADD api_key text DEFAULT 'secret';
 INSERT INTO forum.profiles (id, mentor) VALUES (test.id(1), NULL), (test.id(2), test.id(1));
-SELECT test.equal(count(*), 1), test.holds(NOT bool_or(data ? 'api_key'))
+SELECT test.equal(count(*), 1, 'profiles exported'), test.holds(NOT bool_or(data ? 'api_key'))
 FROM community_core.export_person(test.id(1)) WHERE table_name = 'forum.profiles';
 
 ALTER TABLE orders RENAME token TO password;
@@ -42,7 +44,7 @@ SELECT test.equal(rows, '{"id": 1}', 'after renames') FROM exported;
 SELECT community_core.undeclare_personal_data('forum.reports', 'reported_id');
 SELECT test.fails('TABLE exported', '55000', 'forum');
 SELECT community_core.remove_module('forum');
-SELECT test.equal(count(*), 0) FROM community_core.export_person(test.id(1)) WHERE table_name LIKE 'forum%';
+SELECT test.equal(count(*), 0, 'rows exported from the removed forum') FROM community_core.export_person(test.id(1)) WHERE table_name LIKE 'forum%';
 
 -- Another owner than the database's needs the grants that the manual shows.
 BEGIN;

@@ -1,4 +1,7 @@
 -- modules: spaces
+-- Ines puts her name into event and workshop titles, which notifications and webhook deliveries
+-- copy. Her events are renamed or deleted before her account is; another member's event also
+-- mentions her.
 INSERT INTO auth.users (id, raw_user_meta_data) VALUES (test.id(1), '{"full_name": "Ines Varga"}'), (test.id(2), '{}');
 SET search_path = spaces;
 SELECT test.be(1);

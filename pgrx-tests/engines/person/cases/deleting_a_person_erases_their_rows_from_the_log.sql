@@ -1,4 +1,6 @@
 -- modules: none
+-- Members have audited orders, delivery stops and reviews, directly or through parent rows. One
+-- transaction deletes three members, but rolls one deletion back and inserts another member again.
 CREATE TABLE members (id bigint PRIMARY KEY, name text);
 CREATE TABLE orders (id int PRIMARY KEY, member_id bigint REFERENCES members ON DELETE CASCADE, body text);
 CREATE TABLE parcels (id int PRIMARY KEY, order_id int REFERENCES orders ON DELETE CASCADE);
@@ -34,4 +36,4 @@ SELECT test.equal(texts, 'bob bob-gift bob-order bob-review bob-stop club cy') F
 DELETE FROM reviews;
 DELETE FROM members WHERE id = 2;
 SELECT test.equal(texts, 'club cy') FROM logged;
-SELECT test.equal(count(*), 0) FROM community_core.verify_audit();
+SELECT test.equal(count(*), 0, 'verification faults') FROM community_core.verify_audit();

@@ -1,4 +1,6 @@
 -- modules: forum
+-- Audited items belong to accounts in auth.users through their orders. An account is deleted that
+-- has a current order, a deleted one and one that is older than the log.
 INSERT INTO auth.users (id) VALUES (test.id(1)), (test.id(2));
 CREATE TABLE orders (id int PRIMARY KEY, buyer uuid REFERENCES auth.users ON DELETE CASCADE);
 CREATE TABLE items (id int PRIMARY KEY, order_id int REFERENCES orders ON DELETE CASCADE, title text);
@@ -11,4 +13,4 @@ INSERT INTO items VALUES (2, 1, 'tea'), (1, 2, 'coffee'), (3, 3, 'milk'), (4, 4,
 DELETE FROM orders WHERE id = 4;
 DELETE FROM auth.users WHERE id = test.id(1);
 SELECT test.equal(string_agg(coalesce(old_data, new_data) ->> 'title', ' '), 'coffee') FROM audit_log;
-SELECT test.equal(count(*), 0) FROM community_core.verify_audit();
+SELECT test.equal(count(*), 0, 'verification faults') FROM community_core.verify_audit();

@@ -1,4 +1,6 @@
 -- modules: all
+-- With all modules installed, the catalog is searched for columns whose type or name suggests
+-- personal data, and the result is compared with personal_data().
 CREATE VIEW unmapped AS
 WITH map AS MATERIALIZED (SELECT table_name::regclass AS relation, * FROM community_core.personal_data())
 SELECT string_agg(c.oid::regclass || '.' || a.attname, ', ' ORDER BY c.oid, a.attnum) AS columns

@@ -1,4 +1,7 @@
 -- modules: none
+-- The table members is declared as the table of people, and others refer to it by id, by name,
+-- through a parent or without a foreign key. Exports are checked as declarations and more tables of
+-- people are added.
 CREATE TABLE members (id bigint PRIMARY KEY, name text UNIQUE, password_hash text, invited_by bigint REFERENCES members);
 CREATE TABLE notes (id int PRIMARY KEY, member_id int REFERENCES members ON DELETE CASCADE, body text);
 CREATE TABLE files (note_id int REFERENCES notes ON DELETE CASCADE, body text);
@@ -32,12 +35,13 @@ CREATE TABLE wishes (member_id bigint REFERENCES members, body text);
 INSERT INTO wishes VALUES (42, 'wish');
 ALTER TABLE members RENAME id TO number;
 SELECT test.equal(exported('members', '42'), 'alias file Ada sent note visit wish');
-SELECT test.equal(count(*), 0) FROM community_core.status() WHERE check_name = 'attachment';
+SELECT test.equal(count(*), 0, 'attachment warnings') FROM community_core.status() WHERE check_name = 'attachment';
 
 -- An application belongs to the login that sent it, and not to the member who approved it.
 CREATE TABLE logins (id int PRIMARY KEY, member_id bigint UNIQUE REFERENCES members);
 CREATE TABLE applications (login_id int REFERENCES logins, approved_by bigint REFERENCES members);
-SELECT test.equal(count(*), 2) FROM community_core.personal_data() WHERE table_name = 'public.applications' AND NOT exported;
+SELECT test.equal(count(*), 2, 'links of applications that are not exported')
+FROM community_core.personal_data() WHERE table_name = 'public.applications' AND NOT exported;
 
 -- Other tables of people have the same ids.
 CREATE TABLE staff (id int PRIMARY KEY, name text);
@@ -52,7 +56,7 @@ SELECT count(*) FROM unnest('{staff, guests, handles}'::regclass[]) t, community
 SELECT community_core.declare_personal_data('stays', 'guest_id');
 SELECT test.equal(exported('staff', '42'), 'Eve'), test.equal(exported('guests', test.id(1)::text), 'Gus stay'),
        test.equal(exported('handles', 'a"\'), 'Hal'), test.equal(exported('handles', 'a"\b'), NULL);
-SELECT test.equal(count(*), 0) FROM community_core.export_person(test.id(1));
+SELECT test.equal(count(*), 0, 'rows exported for an account with the id of a guest') FROM community_core.export_person(test.id(1));
 SELECT test.equal(count(*), 0, 'the name decides') FROM community_core.status() WHERE check_name = 'attachment';
 ALTER TABLE visits RENAME member_id TO caller_id;
 SELECT test.holds(string_agg(object || detail, '') ~ '^public.visits.*leads to no person', 'a number without a foreign key')

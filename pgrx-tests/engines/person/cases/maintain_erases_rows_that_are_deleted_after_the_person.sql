@@ -1,4 +1,6 @@
 -- modules: none
+-- Audited files belong to users through posts, without foreign keys, and are deleted only after
+-- their users. maintain() runs during a legal hold, after it, and 31 days later.
 SET search_path = public, community_core;
 CREATE TABLE users (id bigint PRIMARY KEY);
 CREATE TABLE posts (id int PRIMARY KEY, user_id bigint, body text);
@@ -27,9 +29,9 @@ SELECT test.equal(count(*), 0, 'an idle run') FROM maintenance_tasks() task WHER
 DELETE FROM files WHERE id = 4;
 UPDATE community_state.erasure SET erased_at = erased_at - interval '31 days', searched_at = searched_at - interval '25 hours';
 CALL maintain();
-SELECT test.equal(count(*), 0) FROM audit_log WHERE record_id = '4' AND old_data IS NOT NULL;
-SELECT test.equal(count(*), 0) FROM community_state.erasure;
-SELECT test.equal(count(*), 0) FROM verify_audit();
+SELECT test.equal(count(*), 0, 'entries with old values of file 4') FROM audit_log WHERE record_id = '4' AND old_data IS NOT NULL;
+SELECT test.equal(count(*), 0, 'erasures still remembered') FROM community_state.erasure;
+SELECT test.equal(count(*), 0, 'verification faults') FROM verify_audit();
 
 -- Two people leave together, and their reviews stay without them for a while.
 CREATE TABLE reviews (id int PRIMARY KEY, author_id bigint REFERENCES users ON DELETE SET NULL, body text);

@@ -1,9 +1,11 @@
 -- modules: none
+-- The table members has a password hash and an invited_by column. The call that declare_people
+-- suggests for that column is run, and a member who invited another is exported.
 CREATE TABLE members (id bigint PRIMARY KEY, "passwordHash" text, invited_by bigint REFERENCES members);
 INSERT INTO members VALUES (1, 'first', NULL), (2, 'second', 1);
 \set call `PGOPTIONS= psql -qXAt -c "SELECT FROM community_core.declare_people('members')" 2>&1 | sed -n 's/^HINT:  To export them, call \(.*\)\.$/\1/p'`
 SELECT :call;
-SELECT test.equal(count(*), 2), test.holds(NOT bool_or(data ? 'passwordHash')) FROM community_core.export_person_of('members', '1');
+SELECT test.equal(count(*), 2, 'rows exported'), test.holds(NOT bool_or(data ? 'passwordHash')) FROM community_core.export_person_of('members', '1');
 
 -- An `exclude` that names other columns does not silence the warning.
 \set said `psql -qXAt -c "SELECT community_core.declare_personal_data('members', 'id', exclude => '{invited_by}')" 2>&1`

@@ -1,4 +1,7 @@
 -- modules: none
+-- In a schema without foreign keys, Bob's letter quotes Ada, and prices.stamp_id only looks like a
+-- link to her saved stamps. Calls from the hint of status() are run, and Ada is exported and
+-- deleted.
 SET search_path = public, community_core;
 CREATE TABLE users (id int PRIMARY KEY);
 CREATE TABLE letters (id int PRIMARY KEY, user_id int, quoted_user_id int, body text);
@@ -17,7 +20,7 @@ SELECT hint FROM status() WHERE check_name = 'personal_data' \gexec
 SELECT test.equal(count(*), 1, 'the hint decides nothing') FROM export_person_of('users', '1');
 SELECT call[1] FROM status(), regexp_matches(hint, ': (SELECT [^;]*);', 'g') call
 WHERE call[1] ~ $$'user_id'\)|quoted_user_id.*exported|declare_parent|prices$$ \gexec
-SELECT test.equal(count(*), 0) FROM status() WHERE check_name = 'personal_data';
-SELECT test.equal(count(*), 0) FROM export_person_of('users', '1') WHERE data::text ~ 'bob|price';
+SELECT test.equal(count(*), 0, 'open questions') FROM status() WHERE check_name = 'personal_data';
+SELECT test.equal(count(*), 0, 'exported rows that belong to others') FROM export_person_of('users', '1') WHERE data::text ~ 'bob|price';
 DELETE FROM users WHERE id = 1;
 SELECT test.equal(string_agg(new_data ->> 'body', ' ' ORDER BY id), 'bob price') FROM audit_log;

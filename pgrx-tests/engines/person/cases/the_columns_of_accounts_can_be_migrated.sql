@@ -1,4 +1,6 @@
 -- modules: all
+-- With all modules installed, a migration changes column types of auth.users and adds columns. The
+-- same session updates an account before and after it.
 INSERT INTO auth.users (id, email) VALUES (test.id(1), 'ada@example.org');
 INSERT INTO tenancy.profiles (id) VALUES (test.id(1));
 INSERT INTO tenancy.organizations (id, name, slug) VALUES (test.id(8), 'Acme', 'acme');

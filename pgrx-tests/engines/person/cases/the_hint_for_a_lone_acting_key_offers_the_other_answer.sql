@@ -1,4 +1,6 @@
 -- modules: none
+-- The only foreign key from leaves to users is requested_by, which could mean the row's subject or
+-- just who acted. The hint of status() is run unchanged, and then with its alternative answer.
 \ir ../answers.sql
 CREATE TABLE users (id int PRIMARY KEY);
 CREATE TABLE leaves (id int PRIMARY KEY, requested_by int NOT NULL REFERENCES users, body text);

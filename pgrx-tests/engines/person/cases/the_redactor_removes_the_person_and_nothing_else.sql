@@ -1,4 +1,6 @@
 -- modules: none
+-- redact and redact_document receive names, email addresses and phone numbers in many scripts and
+-- spellings, along with text that only resembles them.
 SELECT test.equal(community_core.redact(content, ARRAY[name, NULL]), expected, content) FROM (VALUES
     ('Jo', 'João, Joe and Jo''s', 'João, Joe and …''s'),
     ('Jo', normalize('Jõ João Jo', NFD), normalize('Jõ João …', NFD)),

@@ -1,4 +1,6 @@
 -- modules: spaces
+-- A space's owner writes a rule that contains her name and address, and an automod rule. She
+-- exports her data, and her account is deleted.
 INSERT INTO auth.users (id, email, raw_user_meta_data) VALUES (test.id(1), 'ines@example.org', '{"full_name": "Ines Varga"}');
 SELECT test.be(1);
 SELECT id AS space FROM spaces.create_space('tea', 'Tea') \gset

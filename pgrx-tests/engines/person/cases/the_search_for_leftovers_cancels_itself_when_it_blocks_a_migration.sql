@@ -1,4 +1,6 @@
 -- modules: none
+-- A second session is in the middle of the search for leftovers when this session runs ALTER TABLE,
+-- and later REINDEX, on users.
 \ir ../leftovers.sql
 CREATE EXTENSION dblink;
 SELECT dblink_connect(name, format('host=%s port=%s dbname=%s user=%s', :'HOST', :'PORT', :'DBNAME', :'USER')) FROM unnest('{job,gate}'::text[]) name;
@@ -28,7 +30,7 @@ SELECT test.equal(count(*), 0, 'a cancelled search is no fault') FROM status() W
 CALL start_search($$SELECT community_core.run_maintenance_task('find_leftovers public_audit.audit_log')$$);
 REINDEX TABLE users;
 :await;
-SELECT test.equal(count(*), 1) FROM community_state.maintenance WHERE problem ~ 'blocked another session';
+SELECT test.equal(count(*), 1, 'tasks cancelled for blocking') FROM community_state.maintenance WHERE problem ~ 'blocked another session';
 
 SELECT dblink_exec('gate', 'COMMIT');
 SELECT dblink_exec('job', 'CALL community_core.maintain()');

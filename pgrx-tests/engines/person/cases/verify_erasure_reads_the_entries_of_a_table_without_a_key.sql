@@ -1,4 +1,6 @@
 -- modules: none
+-- The audited table logins has no primary key, so its entries cannot be erased. A user with one
+-- login is deleted.
 SET search_path = public, community_core;
 CREATE TABLE users (id int PRIMARY KEY);
 CREATE TABLE logins (user_id int REFERENCES users ON DELETE CASCADE, place text);

@@ -1,4 +1,6 @@
 -- modules: none
+-- One transaction deletes a user and rows of two tables that have no link to users. verify_erasure
+-- runs before and after the entries of these rows are erased.
 CREATE TABLE users (id int PRIMARY KEY);
 CREATE TABLE posts (id int PRIMARY KEY, user_id int REFERENCES users ON DELETE CASCADE);
 CREATE TABLE payouts (id int PRIMARY KEY);
@@ -21,7 +23,7 @@ COMMIT;
 \set verify 'SELECT community_core.verify_erasure(''users'', ''1'')'
 \set said `psql -qXAt -c :'verify' 2>&1`
 SELECT test.holds(:'said' ~ '^WARNING:  rows of public.payouts, shop.carts were .* may be other people''s', :'said');
-SELECT test.equal(regexp_count(:'said', 'WARNING'), 1);
+SELECT test.equal(regexp_count(:'said', 'WARNING'), 1, 'warnings');
 
 SELECT erase_person('users', '1');
 \set again `psql -qXAt -c :'verify' 2>&1`

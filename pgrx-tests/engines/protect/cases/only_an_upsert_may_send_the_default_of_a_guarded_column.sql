@@ -1,4 +1,6 @@
 -- modules: none
+-- Only a function may change notes.state, which is 'published' in three rows. A member sends its
+-- default, 'draft', in an upsert and in several forms of UPDATE.
 SELECT community_core.install_module('identity');
 CREATE TABLE notes (id integer PRIMARY KEY, body text, state text DEFAULT 'draft') PARTITION BY RANGE (id);
 CREATE TABLE early PARTITION OF notes FOR VALUES FROM (0) TO (10);
@@ -12,7 +14,7 @@ SELECT test.be(1);
 BEGIN;
 INSERT INTO notes (id, body) SELECT unnest('{3,1,11,2,12}'::integer[]), 'new'
 ON CONFLICT (id) DO UPDATE SET body = excluded.body, state = excluded.state;
-SELECT test.equal(array_agg(id ORDER BY id), '{1,2,11}') FROM notes WHERE (body, state) = ('new', 'published');
+SELECT test.equal(array_agg(id ORDER BY id), '{1,2,11}', 'updated notes that stay published') FROM notes WHERE (body, state) = ('new', 'published');
 SELECT test.fails(statement, '42501', 'Call publish') FROM unnest(ARRAY[
     $$UPDATE notes SET state = 'draft' WHERE id = 1$$,
     $$INSERT INTO notes VALUES (1) ON CONFLICT DO NOTHING; UPDATE notes SET state = DEFAULT WHERE id = 1$$,

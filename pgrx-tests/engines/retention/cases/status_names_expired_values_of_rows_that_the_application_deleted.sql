@@ -1,4 +1,6 @@
 -- modules: none
+-- The application deletes all rows of two audited tables before their retention policies have run.
+-- Some of the rows had already expired.
 SET search_path = public, community_core;
 CREATE TABLE visits (id int PRIMARY KEY, body text, made_on date);
 CREATE TABLE tickets (id int PRIMARY KEY, body text, made_on date, is_closed boolean DEFAULT false);
@@ -12,7 +14,7 @@ UPDATE tickets SET is_closed = true WHERE id = 1;
 DELETE FROM visits;
 DELETE FROM tickets;
 CREATE VIEW warned AS SELECT * FROM status() WHERE check_name = 'retention_copies';
-SELECT test.equal(count(*), 2) FROM warned;
+SELECT test.equal(count(*), 2, 'warnings, one per table') FROM warned;
 SELECT hint FROM warned \gexec
-SELECT test.equal(count(*), 0) FROM warned;
+SELECT test.equal(count(*), 0, 'warnings after the hints') FROM warned;
 SELECT test.equal(string_agg(DISTINCT new_data ->> 'body', ' '), 'gone open young') FROM audit_log;

@@ -1,4 +1,6 @@
 -- modules: none
+-- Retention deletes an audited ticket, which cascades through an unaudited thread to an audited
+-- reply. erase_log is turned on only afterwards.
 SET search_path = public, community_core;
 CREATE TABLE tickets (id int PRIMARY KEY, is_closed boolean, body text, made_at timestamptz);
 CREATE TABLE threads (id int PRIMARY KEY, ticket_id int REFERENCES tickets ON DELETE CASCADE);
@@ -21,5 +23,5 @@ SELECT set_option('tickets', 'erase_log', 'on');
 CREATE TABLE warned AS SELECT * FROM status() WHERE check_name = 'retention_copies';
 SELECT test.equal(string_agg(object, ' ' ORDER BY object), 'public.answers public.tickets') FROM warned;
 SELECT hint FROM warned \gexec
-SELECT test.equal(count(*), 0) FROM status() WHERE check_name = 'retention_copies';
+SELECT test.equal(count(*), 0, 'warnings after the hints') FROM status() WHERE check_name = 'retention_copies';
 SELECT test.equal(string_agg(DISTINCT new_data ->> 'body', ' '), 'live withdrawn young') FROM audit_log;

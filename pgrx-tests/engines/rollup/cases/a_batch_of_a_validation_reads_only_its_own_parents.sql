@@ -1,4 +1,6 @@
 -- modules: none
+-- A rollup over 30,000 posts is created without validation. The table statistics show how many
+-- posts the second validation batch reads.
 CREATE TABLE posts WITH (autovacuum_enabled = off) AS SELECT id, 0 AS likes FROM generate_series(1, 30000) id;
 CREATE TABLE likes AS SELECT 1 + n % 30000 AS post_id FROM generate_series(1, 150000) n;
 ALTER TABLE posts ADD PRIMARY KEY (id), ALTER likes SET DEFAULT 0;

@@ -1,4 +1,6 @@
 -- modules: none
+-- Rollups are created on tables with hazards: a trigger that depends on search_path, a foreign key
+-- and a unique index on the rollup's column, mixed at_commit settings, and a cycle.
 CREATE SCHEMA kinds;
 CREATE TYPE kinds.heat AS ENUM ('calm', 'hot');
 CREATE TABLE person (id int PRIMARY KEY, posts int DEFAULT 0, pinned_id int);

@@ -1,4 +1,6 @@
 -- modules: none
+-- Topics count posts, and posts count likes. A statement trigger on posts deletes the topics whose
+-- count is 0, while single statements write both posts and likes.
 SET search_path = public, community_core;
 CREATE TABLE topics (id int PRIMARY KEY, posts int NOT NULL DEFAULT 0);
 CREATE TABLE posts (id int PRIMARY KEY, topic_id int REFERENCES topics, likes int NOT NULL DEFAULT 0);
@@ -10,5 +12,5 @@ CREATE TRIGGER zz_tidy AFTER INSERT OR DELETE ON posts FOR EACH STATEMENT EXECUT
 INSERT INTO topics VALUES (1), (2);
 WITH post AS (INSERT INTO posts VALUES (1, 1), (2, 2) RETURNING id) INSERT INTO likes TABLE post;
 DELETE FROM posts WHERE id = 1;
-SELECT test.equal(array_agg(id), '{2}') FROM topics;
-SELECT test.equal(count(*), 0) FROM verify_counters();
+SELECT test.equal(array_agg(id), '{2}', 'ids of the remaining topics') FROM topics;
+SELECT test.equal(count(*), 0, 'wrong counters') FROM verify_counters();

@@ -1,4 +1,6 @@
 -- modules: none
+-- The table orders is partitioned by state, audited and counted by two rollups. UPDATE statements,
+-- and MERGE statements with various actions, try to move rows between partitions.
 CREATE TABLE shops (id int PRIMARY KEY, orders int NOT NULL DEFAULT 0, unpaid int NOT NULL DEFAULT 0);
 CREATE TABLE orders (id int, shop_id int REFERENCES shops ON UPDATE CASCADE, state text, note text, PRIMARY KEY (id, state))
     PARTITION BY LIST (state);
@@ -37,15 +39,15 @@ SELECT merging('orders', 9, 'paid', :'inserts' || :'deletes') \gexec
 SELECT refuses_lost_moves(:'inserts', :'deletes');
 UPDATE orders SET state = 'lost' WHERE id = 5;
 COMMIT;
-SELECT test.equal(ARRAY[orders, unpaid], '{6,1}') FROM shops;
-SELECT test.equal(count(*), 0) FROM community_core.verify_counters();
-SELECT test.equal(count(*), 0) FROM community_core.attachments() WHERE problem IS NOT NULL;
+SELECT test.equal(ARRAY[orders, unpaid], '{6,1}', 'all orders and unpaid orders') FROM shops;
+SELECT test.equal(count(*), 0, 'wrong counters') FROM community_core.verify_counters();
+SELECT test.equal(count(*), 0, 'attachments with a problem') FROM community_core.attachments() WHERE problem IS NOT NULL;
 
 -- An old dump lacks the triggers. That is no problem, and migrate_modules() adds them.
 SELECT format('DROP TRIGGER %I ON %s', tgname, tgrelid::regclass) FROM pg_trigger WHERE tgname ~ '_move$' \gexec
-SELECT test.equal(count(*), 0) FROM community_core.attachments() WHERE problem IS NOT NULL;
+SELECT test.equal(count(*), 0, 'problems without the move triggers') FROM community_core.attachments() WHERE problem IS NOT NULL;
 SELECT count(*) FROM community_core.migrate_modules();
-SELECT test.equal(count(*), 2 * 5) FROM pg_trigger WHERE tgname ~ '_move$';
+SELECT test.equal(count(*), 2 * 5, 'move triggers after the upgrade') FROM pg_trigger WHERE tgname ~ '_move$';
 SELECT refuses_lost_moves(:'inserts', :'deletes');
 
 -- Each engine refuses by itself, and takes its triggers with it.
@@ -56,4 +58,4 @@ ROLLBACK;
 SELECT community_core.stop_audit_changes('orders');
 SELECT refuses_lost_moves(:'inserts', :'deletes');
 SELECT community_core.drop_rollup('shops', 'orders'), community_core.drop_rollup('shops', 'unpaid');
-SELECT test.equal(count(*), 0) FROM pg_trigger WHERE tgname ~ '_move$';
+SELECT test.equal(count(*), 0, 'move triggers after both features are removed') FROM pg_trigger WHERE tgname ~ '_move$';

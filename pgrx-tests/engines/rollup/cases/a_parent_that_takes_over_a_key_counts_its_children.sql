@@ -1,4 +1,6 @@
 -- modules: none
+-- A tag has two taggings. Single statements delete or rename the tag and insert a new one with the
+-- same key, which the foreign key permits.
 CREATE TABLE tag (site int, name varchar(20), uses int NOT NULL DEFAULT 0, newest int, PRIMARY KEY (name, site));
 CREATE TABLE tagging (id serial, site int, name text, FOREIGN KEY (site, name) REFERENCES tag (site, name));
 CREATE INDEX ON tagging (site, name, id);
@@ -25,5 +27,5 @@ SELECT test.equal(figures, '(1,old,0,) (1,sql,2,2)') FROM tags;
 -- A parent with a fresh key does not touch the children.
 BEGIN;
 INSERT INTO tag VALUES (1, 'new');
-SELECT test.equal(count(*), 0) FROM pg_locks WHERE relation = 'tagging'::regclass AND pid = pg_backend_pid();
+SELECT test.equal(count(*), 0, 'locks on the child table') FROM pg_locks WHERE relation = 'tagging'::regclass AND pid = pg_backend_pid();
 COMMIT;

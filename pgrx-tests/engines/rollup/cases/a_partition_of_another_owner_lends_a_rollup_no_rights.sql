@@ -1,4 +1,6 @@
 -- modules: none
+-- An ordinary role owns the partitioned tables post and comment, and a superuser owns their
+-- partitions. The default of the rollup's column shows which role evaluates it.
 GRANT CREATE ON SCHEMA public TO pg_database_owner;
 SET ROLE pg_database_owner;
 CREATE FUNCTION evaluator() RETURNS text IMMUTABLE LANGUAGE sql RETURN current_user::text;

@@ -1,4 +1,6 @@
 -- modules: none
+-- An app role owns tables with two levels of rollups, and a trigger that records current_user. A
+-- superuser causes updates through create_rollup, REFRESH MATERIALIZED VIEW and a recount.
 GRANT CREATE ON SCHEMA public TO authenticated;
 SET ROLE authenticated;
 CREATE TABLE band (id int PRIMARY KEY, plays bigint NOT NULL DEFAULT 0);
@@ -34,4 +36,4 @@ BEGIN;
 SET CONSTRAINTS ALL IMMEDIATE;
 REFRESH MATERIALIZED VIEW played;
 COMMIT;
-SELECT test.equal(array_agg(DISTINCT role), '{authenticated}'), test.equal(count(*), 5) FROM witness;
+SELECT test.equal(array_agg(DISTINCT role), '{authenticated}'), test.equal(count(*), 5, 'calls of the triggers') FROM witness;

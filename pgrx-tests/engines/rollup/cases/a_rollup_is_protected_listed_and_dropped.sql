@@ -1,18 +1,21 @@
 -- modules: none
+-- The table post starts with a wrong comment count and gets three rollups. Direct writes to their
+-- columns, invalid aggregates, dropped triggers and drop_rollup follow.
 CREATE DOMAIN money2 AS numeric(8, 2);
 CREATE TABLE post (id int PRIMARY KEY, title text, comments int NOT NULL, tips money2 DEFAULT 0, last_at timestamptz, made date NOT NULL DEFAULT now());
 CREATE TABLE comment (id serial PRIMARY KEY, post_id int REFERENCES post, tip numeric(8, 3), at timestamptz, extra json);
 INSERT INTO post VALUES (1, 'a', 7), (2, 'b', 0);
 INSERT INTO comment (post_id, at) VALUES (1, '2026-01-01');
-SELECT test.equal(string_agg(c::text, ' '), '(1,7,1)') FROM community_core.compare_rollup('post', 'comments', 'count(*)', 'comment') c;
-SELECT test.equal(sum(comments), 7) FROM post;
+SELECT test.equal(string_agg(c::text, ' '), '(1,7,1)', 'key, stored count and true count')
+FROM community_core.compare_rollup('post', 'comments', 'count(*)', 'comment') c;
+SELECT test.equal(sum(comments), 7, 'stored count after the comparison') FROM post;
 
 SELECT community_core.create_rollup('post', 'comments', 'count(*)', 'comment');
 SELECT community_core.create_rollup('post', 'tips', 'sum(tip)', 'comment');
 SELECT community_core.create_rollup('post', 'last_at', 'max(at)', 'comment');
 UPDATE post SET comments = 9, title = 'c', last_at = NULL;
 INSERT INTO post VALUES (1, 'd', NULL), (3, 'e', NULL) ON CONFLICT (id) DO UPDATE SET comments = excluded.comments;
-SELECT test.equal(array_agg(comments ORDER BY id), '{1, 0, 0}'), test.equal(max(last_at), '2026-01-01') FROM post;
+SELECT test.equal(array_agg(comments ORDER BY id), '{1, 0, 0}', 'comments of each post'), test.equal(max(last_at), '2026-01-01') FROM post;
 INSERT INTO comment (post_id, tip) VALUES (2, 0.004);
 INSERT INTO comment (post_id, tip) VALUES (2, 0.004);
 SELECT test.equal(tips::numeric, 0.01, 'a domain that rounds is recounted') FROM post WHERE id = 2;
@@ -32,11 +35,11 @@ SELECT test.fails($$SELECT community_core.create_rollup('post', 'title', 'max(da
 DROP TRIGGER maintain_counter_insert ON comment;
 DROP TRIGGER zz_protect_rollups ON post;
 INSERT INTO comment (post_id, at) VALUES (3, '2026-02-01');
-SELECT test.equal(count(*), 2) FROM community_core.verify_counters();
+SELECT test.equal(count(*), 2, 'wrong values after a missed insert') FROM community_core.verify_counters();
 SELECT hint FROM community_core.status() WHERE check_name = 'counter_problem' \gexec
-SELECT test.equal(count(*), 0) FROM community_core.verify_counters();
-SELECT test.equal(count(*), 3) FROM community_core.rollups() WHERE problem IS NULL AND protect;
+SELECT test.equal(count(*), 0, 'wrong values after the hint') FROM community_core.verify_counters();
+SELECT test.equal(count(*), 3, 'healthy, protected rollups') FROM community_core.rollups() WHERE problem IS NULL AND protect;
 
 SELECT community_core.drop_rollup('post', name) FROM unnest('{comments, tips, last_at}'::text[]) name;
-SELECT test.equal(count(*), 0) FROM pg_trigger WHERE tgrelid IN ('post'::regclass, 'comment'::regclass) AND NOT tgisinternal;
+SELECT test.equal(count(*), 0, 'triggers left') FROM pg_trigger WHERE tgrelid IN ('post'::regclass, 'comment'::regclass) AND NOT tgisinternal;
 SELECT test.fails($$SELECT community_core.drop_rollup('post', 'tips')$$, '42704');

@@ -1,4 +1,6 @@
 -- modules: none
+-- Two boards have 2,000 topics each, so the planner expects every board to be large. For several
+-- aggregates, the test counts the rows read while a third, small board is written.
 CREATE TABLE board (id int PRIMARY KEY, figure numeric DEFAULT 0);
 CREATE TABLE topic (id int PRIMARY KEY, board_id int, score numeric) WITH (autovacuum_enabled = off);
 INSERT INTO board VALUES (1), (2);
@@ -34,7 +36,7 @@ BEGIN
         before := rows_read();
         EXECUTE statement;
         PERFORM test.holds(rows_read() - before < 200, format('%s under %s reads %s rows', statement, aggregate, rows_read() - before));
-        PERFORM test.equal(count(*), 0) FROM community_core.verify_counters();
+        PERFORM test.equal(count(*), 0, 'wrong counters') FROM community_core.verify_counters();
     END LOOP;
 END
 $$;

@@ -1,4 +1,6 @@
 -- modules: none
+-- Partitioned tables of 4,000 topics and 12,000 replies have three rollups. Partitions of two rows
+-- are attached and detached, and the rows read from the large partitions are counted.
 CREATE TABLE topic (id int PRIMARY KEY, replies int DEFAULT 0, people int DEFAULT 0, high int) PARTITION BY RANGE (id);
 CREATE TABLE topic_old PARTITION OF topic FOR VALUES FROM (0) TO (5000);
 CREATE TABLE reply (day int, topic_id int, author int) PARTITION BY RANGE (day);
@@ -25,15 +27,15 @@ BEGIN
     EXECUTE statement;
     EXECUTE count_rows INTO after;
     PERFORM test.holds(after - before < 200, format('%s reads few rows, not %s', statement, after - before));
-    PERFORM test.equal(count(*), 0) FROM community_core.verify_counters();
+    PERFORM test.equal(count(*), 0, 'wrong counters') FROM community_core.verify_counters();
 END
 $$;
 CALL test.reads_few('ALTER TABLE reply ATTACH PARTITION reply_new FOR VALUES FROM (10) TO (20)');
-SELECT test.equal((replies, people, high), (4, 4, 9)) FROM topic WHERE id = 1;
+SELECT test.equal((replies, people, high), (4, 4, 9), 'rollups after ATTACH') FROM topic WHERE id = 1;
 CALL test.reads_few('ALTER TABLE reply DETACH PARTITION reply_new');
-SELECT test.equal((replies, people, high), (3, 3, 6)) FROM topic WHERE id = 1;
+SELECT test.equal((replies, people, high), (3, 3, 6), 'rollups after DETACH') FROM topic WHERE id = 1;
 CALL test.reads_few('ALTER TABLE topic ATTACH PARTITION topic_new FOR VALUES FROM (5000) TO (6000)');
-SELECT test.equal(string_agg(topic::text, ' ' ORDER BY id), '(5001,1,1,1) (5002,0,0,)') FROM topic WHERE id > 5000;
+SELECT test.equal(string_agg(topic::text, ' ' ORDER BY id), '(5001,1,1,1) (5002,0,0,)', 'ids and rollups of the attached topics') FROM topic WHERE id > 5000;
 CALL test.reads_few('ALTER TABLE topic DETACH PARTITION topic_new');
 
 -- The rows of a middle level arrive with wrong figures.
@@ -42,4 +44,4 @@ INSERT INTO board VALUES (5001);
 SELECT community_core.create_rollup('board', 'replies', 'sum(replies)', 'topic', '{id}');
 UPDATE topic_new SET replies = 7;
 ALTER TABLE topic ATTACH PARTITION topic_new FOR VALUES FROM (5000) TO (6000);
-SELECT test.equal(replies, 1) FROM board;
+SELECT test.equal(replies, 1, 'replies of the board') FROM board;

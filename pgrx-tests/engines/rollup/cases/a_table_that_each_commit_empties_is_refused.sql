@@ -1,4 +1,6 @@
 -- modules: none
+-- Rollups are requested over temporary child tables that have ON COMMIT DELETE ROWS, directly or on
+-- a partition, and then over one that keeps its rows.
 CREATE TEMPORARY TABLE cart (id int PRIMARY KEY, items int NOT NULL DEFAULT 0);
 CREATE TEMPORARY TABLE item (cart_id int) ON COMMIT DELETE ROWS;
 CREATE TEMPORARY TABLE copy ON COMMIT DELETE ROWS AS TABLE item;
@@ -13,4 +15,4 @@ CREATE TEMPORARY TABLE kept_1 PARTITION OF kept FOR VALUES IN (1);
 SELECT community_core.create_rollup('cart', 'items', 'count(*)', 'kept', '{cart_id}');
 INSERT INTO cart VALUES (1);
 INSERT INTO kept VALUES (1);
-SELECT test.equal(items, 1) FROM cart;
+SELECT test.equal(items, 1, 'items counted') FROM cart;

@@ -1,4 +1,6 @@
 -- modules: none
+-- A counter joins votes to posts by post_id, while the foreign key also includes space. Posts are
+-- inserted before and after votes.space becomes nullable.
 CREATE TABLE posts (id int PRIMARY KEY, space int, votes int NOT NULL DEFAULT 0, UNIQUE (id, space));
 CREATE TABLE votes (post_id int, space int NOT NULL, FOREIGN KEY (post_id, space) REFERENCES posts (id, space));
 CREATE INDEX ON votes (post_id);

@@ -1,4 +1,6 @@
 -- modules: none
+-- Topics have nine rollups over 4,000 replies. The test counts the rows that small writes read, and
+-- then lets a second session write while this one holds locks or an older snapshot.
 \ir ../../ddl/session.sql
 \set at_commit false
 \ir ../topics.sql
@@ -13,7 +15,7 @@ INSERT INTO reply VALUES (0, 1, 'new', 7, 7);
 DELETE FROM reply WHERE id = 4000;
 SELECT test.holds(rows - :before < 200, format('%s rows were read', rows - :before)) FROM test.read;
 COMMIT;
-SELECT test.equal(count(*), 0) FROM community_core.verify_counters();
+SELECT test.equal(count(*), 0, 'wrong counters') FROM community_core.verify_counters();
 
 -- Without a foreign key, a new parent waits only for children of its own key. Its update waits for no lock on a child.
 \ir ../../ddl/blog.sql

@@ -1,4 +1,6 @@
 -- modules: none
+-- Shelves store the sum of their books' pages and the last title. UPDATEs of book first change only
+-- a remark, and then the aggregated columns.
 CREATE TABLE shelf (id int PRIMARY KEY, pages int NOT NULL DEFAULT 0, last_title text);
 CREATE TABLE book (id int PRIMARY KEY, shelf_id int REFERENCES shelf, pages int, title text, remark text);
 CREATE INDEX ON book (shelf_id, id);
@@ -10,7 +12,7 @@ UPDATE book SET remark = 'read' WHERE id = 1;
 
 BEGIN;
 UPDATE book SET remark = 'lent', pages = pages, title = title || '' WHERE id = 1;
-SELECT test.equal(count(*), 0) FROM pg_locks WHERE pid = pg_backend_pid() AND relation = 'shelf'::regclass;
+SELECT test.equal(count(*), 0, 'locks on the parent table') FROM pg_locks WHERE pid = pg_backend_pid() AND relation = 'shelf'::regclass;
 COMMIT;
 
 UPDATE book SET pages = 30 - pages;

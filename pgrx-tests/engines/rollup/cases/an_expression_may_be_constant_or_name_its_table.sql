@@ -1,4 +1,6 @@
 -- modules: none
+-- Rollups use constants, as in max(true), and columns qualified with the child table's name. That
+-- table is then renamed.
 CREATE TABLE post (id int PRIMARY KEY, is_liked boolean NOT NULL DEFAULT false, five int, any_id int, kinds int DEFAULT 0, stars int DEFAULT 0);
 CREATE TABLE "Like" (id int PRIMARY KEY, post_id int REFERENCES post, stars int);
 INSERT INTO post VALUES (1), (2);
@@ -14,6 +16,6 @@ SELECT test.equal(string_agg(post::text, ' ' ORDER BY id), '(1,t,5,3,1,3) (2,f,5
 ALTER TABLE "Like" RENAME TO vote;
 DELETE FROM vote WHERE post_id = 1;
 SELECT test.equal(post::text, '(1,f,,,0,0)') FROM post WHERE id = 1;
-SELECT test.equal(count(*), 0) FROM community_core.verify_counters();
+SELECT test.equal(count(*), 0, 'wrong counters') FROM community_core.verify_counters();
 SELECT test.fails($$SELECT community_core.create_rollup('post', 'five', 'min(5)', 'vote', filter => 'vote.nothing')$$, '42703');
 SELECT test.fails($$SELECT community_core.create_rollup('post', 'five', 'min(5)', 'vote', filter => 'post.id > 0')$$, '42P01');

@@ -1,4 +1,6 @@
 -- modules: none
+-- Rollups are requested on a composite key with NULL fields and on arrays of different types.
+-- PostgreSQL 18 adds a temporal foreign key, and NOT ENFORCED and NOT VALID constraints.
 CREATE TYPE place AS (floor int, room int);
 CREATE TABLE rooms (id place PRIMARY KEY, guests int DEFAULT 0, codes int[] UNIQUE, visits int DEFAULT 0);
 CREATE TABLE guests (room place REFERENCES rooms, codes text[]);
@@ -6,7 +8,7 @@ INSERT INTO rooms VALUES ('(1,)'), ('(,)');
 INSERT INTO guests VALUES ('(1,)'), ('(,)');
 SELECT community_core.create_rollup('rooms', 'guests', 'count(*)', 'guests');
 INSERT INTO guests VALUES ('(1,)'), ('(,)');
-SELECT test.equal(array_agg(guests), '{2,2}') FROM rooms;
+SELECT test.equal(array_agg(guests), '{2,2}', 'guests of each room') FROM rooms;
 SELECT test.fails($$SELECT community_core.create_rollup('rooms', 'visits', 'count(*)', 'guests', '{codes}', '{codes}', validate => false)$$, '42883');
 
 SELECT current_setting('server_version_num')::int >= 180000 AS is_18 \gset

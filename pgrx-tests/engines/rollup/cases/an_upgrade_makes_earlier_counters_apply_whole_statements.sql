@@ -1,4 +1,6 @@
 -- modules: none
+-- Two counters lack the trigger maintain_counter_start, as in earlier releases, and an application
+-- trigger hides each new comment at once. Inserts are tried before and after migrate_modules().
 GRANT CREATE ON SCHEMA public TO pg_database_owner;
 SET ROLE pg_database_owner;
 CREATE TABLE post (id int PRIMARY KEY, comments int NOT NULL DEFAULT 0 CHECK (comments >= 0), likes int NOT NULL DEFAULT 0);
@@ -23,12 +25,13 @@ RESET ROLE;
 SELECT community_core.migrate_modules();
 INSERT INTO comment VALUES (1);
 INSERT INTO comment_rest VALUES (1);
-SELECT test.equal(comments, 0), test.equal(likes, 0, 'the upgrade does not recount') FROM post;
+SELECT test.equal(comments, 0, 'visible comments'), test.equal(likes, 0, 'the upgrade does not recount') FROM post;
 SELECT test.equal(array_agg(problem), '{NULL}') FROM community_core.counters() WHERE counter = 'comments';
 SELECT test.equal(count(*), 5, 'a disabled counter stays disabled') FROM pg_trigger WHERE tgrelid = '"Like"'::regclass AND tgenabled = 'D';
 
 -- A table that has its triggers is not locked.
 BEGIN;
 SELECT community_core.migrate_modules();
-SELECT test.equal(count(*), 0) FROM pg_locks WHERE pid = pg_backend_pid() AND mode = 'ShareRowExclusiveLock' AND relation = 'comment'::regclass;
+SELECT test.equal(count(*), 0, 'locks taken by a second upgrade')
+FROM pg_locks WHERE pid = pg_backend_pid() AND mode = 'ShareRowExclusiveLock' AND relation = 'comment'::regclass;
 COMMIT;

@@ -1,4 +1,6 @@
 -- modules: none
+-- AFTER INSERT triggers of the application hide a new comment and withdraw a new yes, so a nested
+-- UPDATE runs before the counter or mutual choice has seen the INSERT.
 \ir ../../ddl/session.sql
 \ir ../../ddl/blog.sql
 ALTER TABLE post ADD CHECK (comments >= 0);
@@ -20,7 +22,7 @@ CREATE FUNCTION withdraw() RETURNS trigger LANGUAGE plpgsql AS
 CREATE TRIGGER withdraw AFTER INSERT ON choice FOR EACH ROW EXECUTE FUNCTION withdraw();
 INSERT INTO choice VALUES (1, 2, true);
 INSERT INTO choice VALUES (2, 1, true);
-SELECT test.equal(count(*), 0) FROM contact;
+SELECT test.equal(count(*), 0, 'matches after the withdrawn yes') FROM contact;
 
 -- TRUNCATE removes what its snapshot does not show.
 BEGIN ISOLATION LEVEL REPEATABLE READ;
@@ -29,7 +31,7 @@ TRUNCATE choice;
 SELECT test.fails('TRUNCATE comment', '40001');
 COMMIT;
 INSERT INTO choice VALUES (4, 3, true);
-SELECT test.equal(count(*), 0) FROM contact;
+SELECT test.equal(count(*), 0, 'matches with a truncated yes') FROM contact;
 
 -- Attachments of earlier releases have no trigger for the start of a statement.
 DROP TRIGGER hide ON comment;
@@ -38,6 +40,6 @@ DROP TRIGGER maintain_mutual_choice_start ON choice;
 WITH p AS (INSERT INTO post VALUES (4)) INSERT INTO comment VALUES (4), (4);
 WITH c AS (INSERT INTO comment VALUES (5)) INSERT INTO post VALUES (5);
 INSERT INTO choice VALUES (3, 4, true);
-SELECT test.equal(count(*), 1) FROM contact;
-SELECT test.equal(count(*), 0) FROM community_core.verify_counters();
+SELECT test.equal(count(*), 1, 'matches without the start trigger') FROM contact;
+SELECT test.equal(count(*), 0, 'wrong counters') FROM community_core.verify_counters();
 SELECT test.holds(bool_and(problem ~ '^trigger \w+_start on \S+ is missing$')) FROM community_core.attachments();

@@ -1,4 +1,6 @@
 -- modules: none
+-- The protected rollup columns of topic are also foreign keys with SET NULL and CASCADE actions.
+-- The posts and people that they reference are deleted or get a new id.
 CREATE TABLE person (id int PRIMARY KEY);
 CREATE TABLE topic (id int PRIMARY KEY, title text, last_post_id int,
                     last_poster_id int REFERENCES person ON DELETE SET NULL ON UPDATE CASCADE);
@@ -14,9 +16,9 @@ INSERT INTO post VALUES (1, 1, 1), (2, 1, 2), (3, 1, 3);
 BEGIN;
 UPDATE topic SET title = 'Renamed';
 DELETE FROM post WHERE id = 3;
-SELECT test.equal((last_post_id, last_poster_id), (2, 2)) FROM topic;
+SELECT test.equal((last_post_id, last_poster_id), (2, 2), 'last post and its author') FROM topic;
 UPDATE person SET id = 20 WHERE id = 2;
-SELECT test.equal(last_poster_id, 20) FROM topic;
+SELECT test.equal(last_poster_id, 20, 'new id of the last poster') FROM topic;
 DELETE FROM person WHERE id = 20;
 SELECT test.equal(last_poster_id, NULL) FROM topic;
 COMMIT;
@@ -26,8 +28,8 @@ CREATE FUNCTION forget() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN UPDATE publi
 CREATE TRIGGER forget BEFORE UPDATE ON post FOR EACH ROW EXECUTE FUNCTION forget();
 DELETE FROM person WHERE id = 1;
 UPDATE topic SET last_post_id = NULL;
-SELECT test.equal(last_post_id, 2) FROM topic;
-SELECT test.equal(count(*), 0) FROM community_core.verify_counters();
+SELECT test.equal(last_post_id, 2, 'last post after the direct updates') FROM topic;
+SELECT test.equal(count(*), 0, 'wrong counters') FROM community_core.verify_counters();
 
 -- The key has two columns and an odd name, and refers to a partitioned table that the parent's owner may not read.
 CREATE TABLE account (site int, name text, PRIMARY KEY (site, name)) PARTITION BY LIST (site);

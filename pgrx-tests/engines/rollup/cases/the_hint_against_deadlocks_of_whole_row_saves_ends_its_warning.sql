@@ -1,4 +1,6 @@
 -- modules: none
+-- A rollup is created on a parent table with a unique slug, first without and then with protection.
+-- The hint of the resulting warning is run.
 CREATE TABLE "Topic" (id int PRIMARY KEY, slug text UNIQUE, replies int NOT NULL DEFAULT 0);
 CREATE TABLE "Reply" ("topicId" int REFERENCES "Topic");
 CREATE INDEX ON "Reply" ("topicId");

@@ -1,4 +1,6 @@
 -- modules: none
+-- A song's play count is updated at commit. Transactions combine inserts with SET CONSTRAINTS,
+-- savepoints, deferred triggers, a trigger that writes to a foreign table, and DROP EXTENSION.
 \ir ../../ddl/session.sql
 CREATE TABLE song (id int PRIMARY KEY, plays int NOT NULL DEFAULT 0);
 CREATE TABLE play (song_id int REFERENCES song);
@@ -16,7 +18,7 @@ SET CONSTRAINTS ALL IMMEDIATE;
 SET CONSTRAINTS ALL DEFERRED;
 SELECT test.equal(plays, '{0, 0}', 'the changes go on waiting') FROM figures;
 COMMIT;
-SELECT test.equal(plays, '{2, 0}') FROM figures;
+SELECT test.equal(plays, '{2, 0}', 'plays of each song after the commit') FROM figures;
 
 BEGIN;
 SET CONSTRAINTS ALL IMMEDIATE;
@@ -30,7 +32,7 @@ ROLLBACK TO b;
 COMMIT;
 SELECT test.equal(plays, '{2, 1}', 'a rollback loses no event') FROM figures;
 
-DO $$ BEGIN INSERT INTO play VALUES (2); COMMIT; PERFORM test.equal(plays, '{2, 2}') FROM figures; END $$;
+DO $$ BEGIN INSERT INTO play VALUES (2); COMMIT; PERFORM test.equal(plays, '{2, 2}', 'plays after a commit in a DO block') FROM figures; END $$;
 
 -- A deferred trigger queues itself three times, and then writes the child.
 CREATE TABLE queued (rounds int);
@@ -71,8 +73,8 @@ REVOKE USAGE ON SCHEMA community_core FROM authenticated;
 GRANT INSERT ON play TO authenticated;
 ALTER TABLE community_core.deferred_work DISABLE TRIGGER ALL;
 SELECT test.commits('SET ROLE authenticated; SET CONSTRAINTS ALL IMMEDIATE; INSERT INTO play VALUES (2)');
-SELECT test.equal(plays, '{5, 3}') FROM figures;
-SELECT test.equal(count(*), 0) FROM community_core.deferred_work;
+SELECT test.equal(plays, '{5, 3}', 'plays after the insert by an app role') FROM figures;
+SELECT test.equal(count(*), 0, 'rows in deferred_work') FROM community_core.deferred_work;
 
 BEGIN;
 INSERT INTO play VALUES (2);

@@ -1,4 +1,6 @@
 -- modules: founders
+-- One session soft-deletes an account while another inserts or enables a consent for it, in both
+-- orders and finally under REPEATABLE READ.
 \ir ../../../support/consequences/table.sql
 \ir ../../../support/race.sql
 CREATE FUNCTION test.closing(n integer) RETURNS text RETURN format('UPDATE auth.users SET deleted_at = now() WHERE id = test.id(%s)', n);

@@ -1,4 +1,6 @@
 -- modules: founders
+-- A member records backdated check-ins and tries to lift checkin_days_back. Then consents are
+-- logged with a forged X-Forwarded-For header, behind zero, one and two trusted proxies.
 SET search_path = founders;
 INSERT INTO auth.users (id) VALUES (test.id(1));
 SELECT test.be(1);
@@ -14,7 +16,7 @@ SET community_core.checkin_days_back = -1;
 SELECT (now() AT TIME ZONE 'Etc/GMT+12')::date - 1 AS yesterday \gset
 SELECT test.fails(format('SELECT record_checkin(%L::date - 1)', :'yesterday'), '22023', 'checkin_days_back is 1');
 SELECT test.fails('SET community_core.checkin_days_back = -1', '42501');
-SELECT test.equal(total_checkins, 2) FROM record_checkin(:'yesterday');
+SELECT test.equal(total_checkins, 2, 'check-ins recorded') FROM record_checkin(:'yesterday');
 
 SELECT test.be('none');
 CREATE FUNCTION test.logged_address(proxies text) RETURNS text LANGUAGE sql AS $$

@@ -1,4 +1,6 @@
 -- modules: founders
+-- A cohort with two places is full. One member's account is soft-deleted, and two more people try
+-- to join.
 \ir ../../../support/consequences/table.sql
 SET search_path = founders;
 INSERT INTO cohorts (id, name, max_members) VALUES (test.id(10), 'Spring', 2);

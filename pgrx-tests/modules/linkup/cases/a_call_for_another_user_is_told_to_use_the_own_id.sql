@@ -1,4 +1,5 @@
 -- modules: linkup
+-- A signed-in LinkUp user calls delete_user with an id that is not their own.
 INSERT INTO auth.users (id) VALUES (test.id(1));
 INSERT INTO linkup.users (id, phone_e164, phone_hash, first_name, last_name, birthday, sms_consent, age_consent, terms_consent, privacy_consent)
 VALUES (test.id(11), '+15550000001', repeat('a', 64), 'Ada', 'Lovelace', '1990-01-01', true, true, true, true);

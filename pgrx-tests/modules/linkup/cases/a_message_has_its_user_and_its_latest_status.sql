@@ -1,4 +1,6 @@
 -- modules: linkup
+-- A user writes over WhatsApp and RCS, and the status callbacks of an outgoing message arrive out
+-- of order. Then the user is deleted.
 SET search_path = linkup;
 SELECT test.be('service_role');
 INSERT INTO users (id, phone_e164, phone_hash, first_name, last_name, birthday, sms_consent, age_consent, terms_consent, privacy_consent)
@@ -18,4 +20,4 @@ EXECUTE report('read', 'read');
 EXECUTE report('delivered', 'read');
 
 SELECT delete_user(test.id(1));
-SELECT test.equal(count(*), 0) FROM sms_messages m WHERE m::text ~ '14155550101';
+SELECT test.equal(count(*), 0, 'messages that contain the number') FROM sms_messages m WHERE m::text ~ '14155550101';

@@ -1,4 +1,6 @@
 -- modules: linkup
+-- A user registers with a Mexican number in its old +521 form. A second registration uses another
+-- spelling of the same number.
 SET search_path = linkup;
 CREATE PROCEDURE test.register(phone text) LANGUAGE sql AS $$
     INSERT INTO users (phone_e164, phone_hash, first_name, last_name, birthday, sms_consent, age_consent, terms_consent, privacy_consent)

@@ -1,4 +1,6 @@
 -- modules: linkup
+-- A locked LinkUp grows to four places, so person 4 on its waitlist is offered one. After the
+-- reminders are sent, it moves to another venue and shrinks to three.
 \ir ../../../support/consequences/linkup.sql
 SELECT accept_invite(test.invite(4));
 SELECT lock_linkup(test.linkup(), 0);

@@ -1,4 +1,6 @@
 -- modules: linkup
+-- The initiator or a participant of a full LinkUp with a waitlist is soft-deleted, in auth.users or
+-- in linkup.users. This happens before and after the LinkUp is locked.
 \ir ../../../support/consequences/linkup.sql
 \set lock 'SELECT lock_linkup(test.linkup(), 0); '
 INSERT INTO test.things VALUES

@@ -1,4 +1,6 @@
 -- modules: linkup
+-- Stripe events about one subscription, often from the same second, are delivered in every order.
+-- Events that cannot be applied follow.
 SET search_path = linkup;
 INSERT INTO users (id, phone_e164, phone_hash, first_name, last_name, birthday, sms_consent, age_consent, terms_consent, privacy_consent)
 VALUES (test.id(1), '+14155550101', repeat('a', 64), 'Ada', 'Low', '1990-01-01', true, true, true, true);

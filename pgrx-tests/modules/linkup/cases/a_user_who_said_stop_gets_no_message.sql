@@ -1,4 +1,6 @@
 -- modules: linkup
+-- Users in various states have queued messages when all but one withdraw SMS consent. More messages
+-- are queued and claimed, and one user consents again.
 SET search_path = linkup;
 SELECT test.be('service_role');
 INSERT INTO users (id, phone_e164, phone_hash, first_name, last_name, birthday, sms_consent, age_consent, terms_consent, privacy_consent)

@@ -1,4 +1,6 @@
 -- modules: linkup
+-- The service takes a user from registration to a first LinkUp and deletion. It uses its own hash
+-- formats, and adds its own keys to the JSON documents.
 SET search_path = linkup;
 SELECT test.be('service_role');
 INSERT INTO regions (id, slug, display_name, geometry) VALUES (test.id(1), 'north', 'North', '{}');
@@ -10,7 +12,7 @@ SELECT start_otp(test.id(1), md5('salt') || '$' || md5('code'), now() + '1 hour'
 SELECT test.holds(verify_otp(test.id(1), md5('salt') || '$' || md5('code')));
 SELECT test.fails($$INSERT INTO magic_links (user_id, token_hash, purpose, expires_at) VALUES (test.id(1), 'abc', 'home', now())$$, '23514');
 INSERT INTO magic_links (user_id, token_hash, purpose, expires_at) VALUES (test.id(1), encode(sha512('token'), 'base64'), 'home', now() + '1 hour');
-SELECT test.equal(count(*), 1) FROM consume_magic_link(encode(sha512('token'), 'base64'), 'home');
+SELECT test.equal(count(*), 1, 'magic links consumed') FROM consume_magic_link(encode(sha512('token'), 'base64'), 'home');
 
 INSERT INTO region_memberships (user_id, region_id, status) VALUES (test.id(1), test.id(1), 'waitlisted');
 SELECT test.equal(region_id, test.id(1), 'a waitlist leaves the region of the registration') FROM users;
@@ -30,7 +32,7 @@ UPDATE region_memberships SET status = 'active';
 UPDATE users SET state = 'interviewing';
 UPDATE users SET state = 'active';
 INSERT INTO entitlements (user_id, eligible_to_participate, eligible_to_initiate) VALUES (test.id(1), true, true);
-SELECT test.equal(max_size, 8) FROM create_linkup(test.id(1), test.id(1), jsonb_build_object(
+SELECT test.equal(max_size, 8, 'max_size derived from the brief') FROM create_linkup(test.id(1), test.id(1), jsonb_build_object(
     'activity_key', test.id(1), 'note', 'Ring at Ada Lind', 'group_size', '{"min": 8, "ideal": 8}'::jsonb), 'first');
 
 UPDATE linkups SET venue = '"Library"', lock_version = lock_version + 1 WHERE lock_version = 0;

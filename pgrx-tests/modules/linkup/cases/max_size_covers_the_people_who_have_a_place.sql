@@ -1,4 +1,6 @@
 -- modules: linkup
+-- Three people have a place in a LinkUp. Lowering max_size to 2 is tried before and after the
+-- LinkUp is locked, and again after one person declines.
 \ir ../../../support/consequences/linkup.sql
 UPDATE linkups SET max_size = 5;
 UPDATE linkups SET max_size = 3;

@@ -1,4 +1,6 @@
 -- modules: linkup
+-- A user has an active subscription. Stripe reports payments, disputes and refunds in various
+-- combinations, and check_returned_payments() is read after each.
 \ir ../../../support/consequences/table.sql
 SET search_path = linkup, public;
 INSERT INTO users (id, phone_e164, phone_hash, first_name, last_name, birthday, sms_consent, age_consent, terms_consent, privacy_consent)
@@ -39,8 +41,8 @@ CALL test.check_causes();
 SELECT hint FROM community_core.status() WHERE check_name = 'payment_gone' \gset
 SELECT test.holds(:'hint' LIKE 'SELECT %/* Cancel subscription sub_1 at Stripe. */', :'hint');
 SELECT test.holds(EXISTS (:hint), 'the hint shows the events of the payment');
-SELECT 'SELECT test.equal(1 ' || linkup_private.sql_comment('*/ + 1 /*/ /*') || ', 1)' \gexec
+SELECT 'SELECT test.equal(1 ' || linkup_private.sql_comment('*/ + 1 /*/ /*') || ', 1, ''the comment adds nothing to 1'')' \gexec
 SELECT delete_user(test.id(1));
 CALL test.dispute(4, 'lost');
 SELECT test.equal(count(*), 0, 'disputes lose their evidence, before and after the deletion') FROM stripe_events WHERE payload::text ~ 'Elm';
-SELECT test.equal(count(*), 0) FROM check_returned_payments();
+SELECT test.equal(count(*), 0, 'warnings after the user is deleted') FROM check_returned_payments();

@@ -1,4 +1,6 @@
 -- modules: linkup
+-- SMS status callbacks arrive before and after the worker reports a message as sent. Then Stripe
+-- sends events for two customers that belong to the same user.
 SET search_path = linkup;
 SELECT test.be('service_role');
 INSERT INTO users (id, phone_e164, phone_hash, first_name, last_name, birthday, sms_consent, age_consent, terms_consent, privacy_consent)

@@ -1,4 +1,6 @@
 -- modules: linkup
+-- The service inserts users directly in states such as 'active'. They are soft-deleted and
+-- restored, through users.deleted_at and through their accounts.
 SET search_path = linkup;
 CREATE FUNCTION test.import(n integer, changes jsonb DEFAULT '{}') RETURNS void LANGUAGE sql AS $$
     INSERT INTO users SELECT * FROM jsonb_populate_record(NULL::users, jsonb_build_object(
@@ -18,9 +20,9 @@ INSERT INTO auth_user_map SELECT id, id FROM users;
 INSERT INTO magic_links (user_id, token_hash, purpose, expires_at) VALUES (test.id(1), md5(''), 'home', now() + '1 hour');
 INSERT INTO safety_incidents (user_id, incident_type, severity, created_at) VALUES (test.id(1), 'rude', 1, now() - interval '2 years');
 UPDATE users SET deleted_at = now() - interval '2 years' WHERE id = test.id(1);
-SELECT test.equal(count(*), 0) FROM consume_magic_link(md5(''), 'home');
+SELECT test.equal(count(*), 0, 'magic links usable by the hidden user') FROM consume_magic_link(md5(''), 'home');
 SELECT test.be(1);
-SELECT test.equal(count(*), 0) FROM profiles;
+SELECT test.equal(count(*), 0, 'profiles that the hidden user sees') FROM profiles;
 SELECT test.be('none');
 SELECT test.equal(sum(rows), 0, 'no retention policy takes the user for erased') FROM community_core.retention_due();
 UPDATE users SET deleted_at = NULL;
@@ -30,8 +32,8 @@ SELECT test.equal((SELECT u.first_name || ' ' || p.state FROM users u, profiles 
 -- The user follows a soft deletion of the account, and its end.
 SELECT test.be('none');
 UPDATE auth.users SET deleted_at = now();
-SELECT test.equal(count(deleted_at), 2) FROM users;
+SELECT test.equal(count(deleted_at), 2, 'hidden users') FROM users;
 SELECT test.holds(delete_user(test.id(1)), 'a hidden user can still be erased');
 UPDATE auth.users SET deleted_at = NULL;
 SELECT test.equal(array_agg(id), ARRAY[test.id(1)]) FROM users WHERE deleted_at IS NOT NULL;
-SELECT test.equal(sum(rows), 1) FROM community_core.retention_due();
+SELECT test.equal(sum(rows), 1, 'rows due for retention after the erasure') FROM community_core.retention_due();

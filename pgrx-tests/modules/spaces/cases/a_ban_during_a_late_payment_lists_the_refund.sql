@@ -1,4 +1,6 @@
 -- modules: spaces
+-- Two people's ticket reservations have expired. For each, one session reports a late payment while
+-- another bans the person, once in each order.
 \ir ../../../support/consequences/table.sql
 CREATE EXTENSION dblink;
 SET search_path = spaces, public;
@@ -8,7 +10,7 @@ VALUES (test.id(21), test.id(10), 'Fair', now() + '8 hours', now() + '9 hours', 
 SELECT test.be(2), book_ticket(test.id(21)), test.be(3), book_ticket(test.id(21)), test.be('none');
 UPDATE event_tickets SET reserved_until = now() - interval '1 minute';
 SELECT release_reservations(test.id(21));
-SELECT test.equal(count(*), 2) FROM event_tickets WHERE status = 'cancelled';
+SELECT test.equal(count(*), 2, 'expired reservations') FROM event_tickets WHERE status = 'cancelled';
 
 SELECT dblink_connect('other', format('dbname=%s user=%s host=%s port=%s', current_database(), current_user, :'HOST', :'PORT'));
 SELECT pid AS other FROM dblink('other', 'SELECT pg_backend_pid()') AS r (pid int) \gset
@@ -33,4 +35,4 @@ CALL test.meanwhile(:other, $$SELECT spaces.report_ticket_payment(id, 'pi_3') FR
 COMMIT;
 SELECT * FROM dblink_get_result('other') AS r (result text);
 SELECT test.equal(string_agg(payment_id, ' ' ORDER BY payment_id), 'pi_2 pi_3', 'the ban came first') FROM refunds_due();
-SELECT test.equal(places_taken, 0) FROM events;
+SELECT test.equal(places_taken, 0, 'places taken') FROM events;

@@ -1,4 +1,6 @@
 -- modules: spaces
+-- A member's ban from a space expires after a microsecond. The owner then makes the member a
+-- moderator.
 SET search_path = spaces, public;
 INSERT INTO auth.users (id) VALUES (test.id(1)), (test.id(2));
 INSERT INTO spaces (id, slug, name, created_by) VALUES (test.id(10), 'club', 'Club', test.id(1));

@@ -1,4 +1,6 @@
 -- modules: spaces
+-- Persons 2 and 3 have each commented on person 1's post and sent a message. Person 1 blocks 2,
+-- with the notifications unread or read, or 2 blocks 1.
 \ir ../../../support/consequences/table.sql
 SET search_path = spaces, public;
 INSERT INTO spaces (id, slug, name, created_by) VALUES (test.id(10), 'club', 'Club', test.id(1));

@@ -1,4 +1,6 @@
 -- modules: spaces
+-- Notifications of an event reminder, a booking, an offered place and an invitation are pending.
+-- Time passes, the invited person joins, and the ticket holder's account is soft-deleted.
 \ir ../../../support/consequences/table.sql
 SET search_path = spaces;
 INSERT INTO spaces (id, slug, name, created_by) VALUES (test.id(10), 'club', 'Club', test.id(1));

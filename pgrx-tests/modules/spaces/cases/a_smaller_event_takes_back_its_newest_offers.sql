@@ -1,4 +1,6 @@
 -- modules: spaces
+-- An event has three places: one is booked, two are offered to persons 4 and 5, and person 6 waits.
+-- The capacity of the event or of its ticket type is reduced.
 \ir ../../../support/consequences/offers.sql
 
 INSERT INTO test.things VALUES

@@ -1,4 +1,6 @@
 -- modules: spaces
+-- A space's owner holds an event's only ticket, and members 2 and 3 are on the waitlist. Account 2
+-- is soft-deleted, and then the owner's account is deleted.
 \ir ../../../support/consequences/table.sql
 SET search_path = spaces, public;
 INSERT INTO spaces (id, slug, name, created_by) VALUES (test.id(10), 'club', 'Club', test.id(1));

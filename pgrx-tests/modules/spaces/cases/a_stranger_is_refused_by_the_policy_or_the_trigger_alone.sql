@@ -1,4 +1,7 @@
 -- modules: spaces
+-- A person who is not a member of a space tries to vote and comment there. The attempts are
+-- repeated without the triggers, without row-level security, with an automod rule and with a wider
+-- policy.
 SET search_path = spaces;
 INSERT INTO auth.users (id) VALUES (test.id(1)), (test.id(2));
 SELECT test.be(1);

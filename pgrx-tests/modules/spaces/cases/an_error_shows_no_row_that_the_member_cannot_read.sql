@@ -1,4 +1,6 @@
 -- modules: spaces
+-- A space has content, tickets, a bounty and a webhook. People call functions of the module while
+-- an application's CHECK constraint rejects the rows that these functions write.
 \ir ../../../support/consequences/table.sql
 SET search_path = spaces, public;
 INSERT INTO spaces (id, slug, name, created_by) VALUES (test.id(10), 'club', 'Club', test.id(1));

@@ -1,4 +1,6 @@
 -- modules: spaces
+-- A question and its answer get votes from their author, from a blocked member, in another person's
+-- name and while the thread is locked. Then two people without a profile name vote.
 SET search_path = spaces;
 INSERT INTO auth.users (id, raw_user_meta_data) SELECT test.id(n), jsonb_build_object('full_name', 'Person ' || n) FROM generate_series(1, 5) n;
 SELECT test.be(1);
@@ -30,10 +32,10 @@ CALL test.both_fail(3, 3, '42501', 'is locked');
 UPDATE posts SET locked_at = NULL;
 
 -- A vote gives its voter a name, or a profile if the server sends it.
-SELECT test.equal((SELECT count(display_name) FROM profiles WHERE id >= test.id(4)), 0);
+SELECT test.equal((SELECT count(display_name) FROM profiles WHERE id >= test.id(4)), 0, 'voters with a name before they vote');
 INSERT INTO votes (post_id, profile_id, value) VALUES (test.id(20), test.id(5), 1);
 SELECT test.be(4);
 INSERT INTO votes (answer_id, value) VALUES (test.id(30), 1);
 RESET ROLE;
 SELECT test.equal((SELECT string_agg(display_name, ', ' ORDER BY id) FROM profiles WHERE id >= test.id(4)), 'Person 4, Person 5');
-SELECT test.equal((SELECT sum(points) FROM votes), 20);
+SELECT test.equal((SELECT sum(points) FROM votes), 20, 'points of both votes');

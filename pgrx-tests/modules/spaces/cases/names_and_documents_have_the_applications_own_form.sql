@@ -1,10 +1,12 @@
 -- modules: spaces
+-- An application fills a space with its own conventions: slugs with dots, custom types of posts and
+-- events, coupon codes with spaces, and JSON documents of its own shape.
 \ir ../../../support/consequences/table.sql
 SET search_path = spaces, public;
 INSERT INTO spaces (id, slug, name, created_by) VALUES (test.id(10), 'club', 'Club', test.id(1));
 SELECT test.be(1);
 UPDATE spaces SET slug = 'node.js_users', feature_flags = '{"chat": {"rollout": 25}}';
-SELECT test.equal((SELECT payload #>> '{to,rollout}' FROM feature_flag_audit), '25');
+SELECT test.equal((SELECT payload #>> '{to,rollout}' FROM feature_flag_audit), '25', 'rollout in the audit entry');
 SELECT log_staff_action('Member.Export v2', 'member', NULL, test.id(10));
 INSERT INTO space_rules (space_id, type, value, position) VALUES (test.id(10), 'rule', '"Be kind"', 0);
 INSERT INTO post_templates (id, space_id, content_type, title) VALUES (test.id(11), test.id(10), 'article', 'Article');
@@ -15,7 +17,7 @@ INSERT INTO events (id, space_id, title, start_at, end_at, price, currency)
 VALUES (test.id(21), test.id(10), 'Fair', now() + '8 days', now() + '9 days', 20, 'EUR');
 INSERT INTO event_coupons (event_id, code, discount_type, discount_value) VALUES (test.id(21), '50% OFF', 'percent', 50);
 SELECT publish_event(test.id(21));
-SELECT test.equal(price, 10) FROM book_ticket(test.id(21), '50% off');
+SELECT test.equal(price, 10, 'ticket price with the coupon') FROM book_ticket(test.id(21), '50% off');
 INSERT INTO tags (id, space_id, name) VALUES (test.id(12), test.id(10), 'Machine Learning') RETURNING test.equal(name, 'machine learning');
 INSERT INTO topic_pages (tag_id, featured_ids)
 VALUES (test.id(12), jsonb_build_array(test.id(20), test.id(21), jsonb_build_object('id', test.id(20), 'caption', 'New')));
@@ -29,7 +31,7 @@ SELECT test.be('service_role');
 SELECT emit_event(test.id(10), 'Badge:v2', '{}'), notify(test.id(1), 'Badge:v2');
 INSERT INTO notifications (profile_id, type, channel) VALUES (test.id(1), 'Badge:v2', 'sms');
 SELECT test.equal(string_agg(channel, ' ' ORDER BY channel), 'in_app push sms') FROM notifications WHERE type = 'Badge:v2';
-SELECT test.equal(count(*), 1) FROM webhook_deliveries;
+SELECT test.equal(count(*), 1, 'webhook deliveries') FROM webhook_deliveries;
 INSERT INTO feature_flag_audit (flag_key, change_type, payload) VALUES ('chat', 'enabled', '{}');
 INSERT INTO reputation_events (profile_id, space_id, event_type, points) VALUES (test.id(2), test.id(10), 'streak.7-days', 5);
 INSERT INTO payment_methods (profile_id, provider, external_id) VALUES (test.id(1), 'PayPal', 'mandate 7');

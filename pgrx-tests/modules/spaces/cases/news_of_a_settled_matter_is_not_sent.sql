@@ -1,4 +1,6 @@
 -- modules: spaces
+-- Notifications about workshop sessions, an event, a held pledge and an invitation are pending.
+-- Each matter ends or is resolved before its notification is sent.
 \ir ../../../support/consequences/table.sql
 SET search_path = spaces;
 INSERT INTO spaces (id, slug, name, created_by) VALUES (test.id(10), 'club', 'Club', test.id(1));
@@ -31,7 +33,7 @@ SELECT claim_due_pledges(9);
 SELECT test.equal(test.due('held'), 'pledge.held');
 INSERT INTO payment_methods (id, profile_id, provider, external_id) VALUES (test.id(41), test.id(2), 'acme', 'pm_1');
 UPDATE pledges SET payment_method_id = test.id(41);
-SELECT test.equal(count(*), 1) FROM claim_due_pledges(9);
+SELECT test.equal(count(*), 1, 'pledges claimed') FROM claim_due_pledges(9);
 SELECT test.equal(test.due('held'), NULL, 'the pledge is charged');
 
 SELECT invite_member(test.id(10), test.id(4));

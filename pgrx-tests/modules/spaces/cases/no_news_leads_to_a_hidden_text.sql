@@ -1,4 +1,6 @@
 -- modules: spaces
+-- An answer and a comment are held for review. They are approved while the answer or question above
+-- them is visible, quarantined or removed. Then the sender of a direct message is shadow-banned.
 \ir ../../../support/consequences/space.sql
 INSERT INTO automod_rules (space_id, rule_type) VALUES (test.id(10), 'first_post');
 SELECT test.be(5);

@@ -1,4 +1,6 @@
 -- modules: spaces
+-- A post and a comment are in the search index. After a vote, an UPDATE that changes nothing, or an
+-- edit, the ctids show which index rows were rewritten.
 \ir ../../../support/consequences/table.sql
 SET search_path = spaces, public;
 INSERT INTO spaces (id, slug, name, created_by) VALUES (test.id(10), 'club', 'Club', test.id(1));

@@ -1,5 +1,7 @@
 -- modules: tenancy
--- An admin locks a membership before the profile, so waiting for it with the profile locked would deadlock.
+-- One session has locked a person's membership while another changes the name in their profile. An
+-- admin locks a membership before the profile, so waiting for it with the profile locked would
+-- deadlock.
 INSERT INTO auth.users (id, email) VALUES (test.id(1), 'ada@example.org');
 SELECT test.be(1);
 SELECT tenancy.create_organization('Acme', 'acme');

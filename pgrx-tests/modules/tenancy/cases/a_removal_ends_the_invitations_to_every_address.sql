@@ -1,4 +1,6 @@
 -- modules: tenancy
+-- Acme has invited both the old and the new email address of a member, and another organization has
+-- invited the old one. The member is removed from Acme.
 SET search_path = tenancy;
 INSERT INTO auth.users (id, email) VALUES (test.id(1), 'ada@example.org'), (test.id(2), 'old@example.org');
 SELECT test.be(1);

@@ -1,4 +1,6 @@
 -- modules: tenancy
+-- An organization has a member and two admins, one of whose accounts is soft-deleted. The active
+-- admin tries to leave, step down or hand over, or is removed by the server.
 \ir ../../../support/consequences/table.sql
 SET search_path = tenancy;
 INSERT INTO organizations (id, name, slug) VALUES (test.id(10), 'Dock', 'dock');
@@ -33,4 +35,4 @@ SELECT hint FROM community_core.status() WHERE check_name = 'organization_admin'
 :hint;
 SELECT test.equal(count(*), 1, 'the unchanged hint promotes nobody') FROM check_admins();
 SELECT substring(:'hint' FROM ': (.*;)') \gexec
-SELECT test.equal(count(*), 0) FROM check_admins();
+SELECT test.equal(count(*), 0, 'warnings after a member is promoted') FROM check_admins();

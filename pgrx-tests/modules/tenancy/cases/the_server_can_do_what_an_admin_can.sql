@@ -1,4 +1,6 @@
 -- modules: tenancy
+-- The functions that manage an organization's members are each called by its admin, by the service
+-- and by an ordinary member. Then various callers read colleagues().
 \ir ../../../support/consequences/table.sql
 SET search_path = tenancy;
 -- Person 1 is the admin of organization 11, and 4 of 12. Person 3 belongs to both and works in 12.
@@ -34,9 +36,9 @@ CALL test.check_causes();
 SELECT test.be(2);
 SELECT test.equal(count(*), 0, 'the policy of profiles stays') FROM profiles WHERE id = test.id(3);
 SELECT test.equal(max(full_name || ' ' || avatar_url), 'P3 https://example.org/3') FROM colleagues() WHERE user_id = test.id(3);
-SELECT test.equal(count(*), 3) FROM colleagues();
+SELECT test.equal(count(*), 3, 'members of organization 11') FROM colleagues();
 SELECT test.equal(count(*), 0, 'another organization') FROM colleagues(test.id(12));
 SELECT test.be(5);
 SELECT test.equal(count(*), 0, 'a stranger') FROM colleagues(test.id(11));
 SELECT test.be('service_role');
-SELECT test.equal(count(*), 2) FROM colleagues(test.id(12));
+SELECT test.equal(count(*), 2, 'members of organization 12') FROM colleagues(test.id(12));

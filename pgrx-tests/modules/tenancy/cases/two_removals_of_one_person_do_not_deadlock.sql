@@ -1,4 +1,6 @@
 -- modules: tenancy
+-- Two people belong to two organizations each. Concurrent sessions remove the first person from
+-- both, and close both organizations of the second.
 \ir ../../../support/consequences/table.sql
 \ir ../../../support/race.sql
 SET search_path = tenancy;
@@ -14,5 +16,5 @@ SELECT test.equal(error, NULL) FROM test.other;
 CALL test.race('SELECT FROM organization_members WHERE organization_id = test.id(13) FOR UPDATE',
                $$SELECT tenancy.close_organization('14')$$, $$SELECT close_organization('13')$$);
 SELECT test.equal(error, NULL) FROM test.other;
-SELECT test.equal(count(*), 0) FROM organization_members;
-SELECT test.equal(count(organization_id), 0) FROM profiles;
+SELECT test.equal(count(*), 0, 'memberships left') FROM organization_members;
+SELECT test.equal(count(organization_id), 0, 'profiles that still have an organization') FROM profiles;
