@@ -3,6 +3,7 @@
 
 use super::table::Table;
 use crate::pg::catalog;
+use crate::pg::query::{self, Uncached};
 use crate::state;
 use pgrx::JsonB;
 use serde::Serialize;
@@ -63,13 +64,13 @@ impl DailyCheck {
             table.name.to_string().into(),
             finding.into(),
         ];
-        state::as_owner_of(TABLE, || catalog::written::<bool>(REMEMBER, &arguments));
+        state::as_owner_of(TABLE, || query::execute(Uncached(REMEMBER), &arguments));
     }
 
     /// Drops the finding, which makes the check due.
     pub fn forget(&self, table: &Table) {
         let arguments = [self.name.into(), table.name.to_string().into()];
-        state::as_owner_of(TABLE, || catalog::written::<bool>(FORGET, &arguments));
+        state::as_owner_of(TABLE, || query::execute(Uncached(FORGET), &arguments));
     }
 
     pub fn finding<T: DeserializeOwned>(&self, table: &Table) -> Option<T> {

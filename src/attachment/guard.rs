@@ -3,6 +3,7 @@
 use super::finding::{Finding, Severity};
 use super::fix::Fix;
 use crate::pg::context::with_settings;
+use crate::pg::query::Snapshot;
 use crate::pg::transaction::subtransaction;
 use pgrx::PgSqlErrorCode;
 use std::cell::Cell;
@@ -32,6 +33,8 @@ pub fn each<T, F: IntoIterator<Item = Finding>>(
 
 /// Returns the findings of `check`, or one finding with the error that it raised. The rollback releases its locks.
 pub fn run(check: impl FnOnce() -> Vec<Finding>) -> Vec<Finding> {
+    // The queries of one check must agree with each other, although other sessions commit.
+    let _snapshot = Snapshot::Active.enter();
     let found = subtransaction::attempt(|| {
         subtransaction::rehearse(|| with_settings(&[(c"lock_timeout", LOCK_TIMEOUT.get())], check))
     });

@@ -9,11 +9,11 @@ use super::kind::{Derived, Engine, Kind};
 use super::module_script;
 use super::table::Table;
 use crate::pg::catalog::lookup::Name;
-use crate::pg::catalog::{self, Required};
-use crate::pg::transaction::latest_snapshot;
+use crate::pg::catalog::{self};
+use crate::pg::query::{self, Snapshot};
 use crate::state;
+use pgrx::Uuid;
 use pgrx::datum::DatumWithOid;
-use pgrx::{Spi, Uuid};
 use serde::de::DeserializeOwned;
 use std::collections::BTreeMap;
 
@@ -232,27 +232,24 @@ pub fn follow_rename(former: &Name, now: &Name) {
 
 pub fn all() -> Vec<RememberedRule> {
     let read = || {
-        catalog::rows(ALL, &[], |row| {
-            Ok(RememberedRule {
-                id: row.required(1)?,
-                key: RuleKey {
-                    kind: row.required(2)?,
-                    name: row.required(3)?,
-                    table: row.required(4)?,
-                    partner: row.required(5)?,
-                },
-                other_names: row.required(6)?,
-                other_partners: row.required(7)?,
-                trigger: row.required(8)?,
-                argument: row.required(9)?,
-                former_columns: row.required(10)?,
-                former_partner_columns: row.required(11)?,
-                renamed_sources: serde_json::from_str(&row.required::<String>(12)?)
-                    .unwrap_or_default(),
-            })
+        query::rows(ALL, &[], |row| RememberedRule {
+            id: row.required(1),
+            key: RuleKey {
+                kind: row.required(2),
+                name: row.required(3),
+                table: row.required(4),
+                partner: row.required(5),
+            },
+            other_names: row.required(6),
+            other_partners: row.required(7),
+            trigger: row.required(8),
+            argument: row.required(9),
+            former_columns: row.required(10),
+            former_partner_columns: row.required(11),
+            renamed_sources: serde_json::from_str(&row.required::<String>(12)).unwrap_or_default(),
         })
     };
-    state::as_owner_of(TABLE, || latest_snapshot::reading(read)).unwrap_or_default()
+    state::as_owner_of(TABLE, || Snapshot::Latest.run(read)).unwrap_or_default()
 }
 
 /// Returns the rules of one kind whose table has this name, and then those whose table had it.
@@ -267,7 +264,5 @@ pub fn definitions<K: Kind + DeserializeOwned>(table: &Name) -> Vec<K> {
 
 /// The rows follow the catalog, so no older snapshot applies to them.
 fn write(statement: &str, arguments: &[DatumWithOid]) {
-    state::as_owner_of(TABLE, || {
-        Spi::connect_mut(|_| latest_snapshot::execute(statement, arguments))
-    });
+    state::as_owner_of(TABLE, || query::execute_on_latest(statement, arguments));
 }

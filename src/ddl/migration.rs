@@ -10,6 +10,7 @@ use crate::attachment::{check, names};
 use crate::error::{self, ddl as errors};
 use crate::pg::catalog;
 use crate::pg::catalog::lookup::{self, Name};
+use crate::pg::context::with_standard_sql;
 use crate::pg::context::{SAFE_SEARCH_PATH, with_ordinary_objects, with_settings};
 use crate::pg::owner_rights::as_owner;
 use crate::pg::transaction;
@@ -53,9 +54,7 @@ fn with_migration(work: impl FnOnce(&mut MigrationState)) {
                     .is_some()
                 {}
             }
-            with_settings(&[(c"jit", "off")], || {
-                with_ordinary_objects(|| work(&mut migration))
-            });
+            with_standard_sql(|| with_ordinary_objects(|| work(&mut migration)));
         }
     });
 }

@@ -25,6 +25,7 @@ use crate::error::required;
 use crate::pg::arguments::Regclass;
 use crate::pg::catalog::invalidation;
 use crate::pg::catalog::{self};
+use crate::pg::query::Snapshot;
 use crate::pg::trees::ddl_command::Event;
 use crate::settings;
 use pgrx::prelude::*;
@@ -34,6 +35,7 @@ use scope::Scope;
     sql = "CREATE FUNCTION before_ddl() RETURNS event_trigger LANGUAGE c AS 'MODULE_PATHNAME', '@FUNCTION_NAME@';"
 )]
 fn before_ddl(call: pg_sys::FunctionCallInfo) {
+    let _snapshot = Snapshot::PerQuery.enter();
     let Some(event) = Event::of(&call) else {
         return;
     };
@@ -50,6 +52,7 @@ fn before_ddl(call: pg_sys::FunctionCallInfo) {
     sql = "CREATE FUNCTION after_ddl() RETURNS event_trigger LANGUAGE c AS 'MODULE_PATHNAME', '@FUNCTION_NAME@';"
 )]
 fn after_ddl(call: pg_sys::FunctionCallInfo) {
+    let _snapshot = Snapshot::PerQuery.enter();
     let Some(event) = Event::of(&call) else {
         return;
     };
@@ -79,6 +82,7 @@ fn attachments(
         name!(problem, Option<String>),
     ),
 > {
+    let _snapshot = Snapshot::showing_own_writes().enter();
     let listed = match table {
         None => listing::all(&engines::all()),
         Some(table) => {
@@ -100,6 +104,7 @@ fn attachments(
 
 #[pg_extern]
 fn forget_rules(target: Option<Regclass>) -> i64 {
+    let _snapshot = Snapshot::PerQuery.enter();
     let target = catalog::open(required(target, "target").oid());
     catalog::require_owner(&target);
     lost::forget(&engines::all(), &Table::existing(target.oid()))

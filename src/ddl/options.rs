@@ -7,6 +7,7 @@ use crate::error::{self, attachment as errors, required};
 use crate::installer::adopted::{self, MODULE_ACCESS};
 use crate::pg::arguments::Regclass;
 use crate::pg::catalog::{self, qualified_name};
+use crate::pg::query::Snapshot;
 use crate::pg::transaction::table_lock::{letting_others_pass, lock_all};
 use pgrx::pg_sys::{LOCKMODE, Oid, ShareRowExclusiveLock};
 use pgrx::prelude::*;
@@ -33,6 +34,7 @@ fn options_in_data(relation: Oid) -> Vec<(&'static str, Option<String>)> {
 
 #[pg_extern]
 fn set_option(relation: Option<Regclass>, name: Option<&str>, value: Option<&str>) {
+    let _snapshot = Snapshot::PerQuery.enter();
     let (relation, name) = (required(relation, "relation"), required(name, "name"));
     catalog::require_owner(&relation.open());
     // The installer takes all of its locks together.
@@ -84,6 +86,7 @@ fn options(
         name!(accepts, &'static str),
     ),
 > {
+    let _snapshot = Snapshot::showing_own_writes().enter();
     let relation = relation.oid();
     let in_data = options_in_data(relation);
     TableIterator::new(

@@ -21,6 +21,7 @@ use crate::error::{self, required};
 use crate::pg::arguments::{Appended, Document, Regclass, Texts};
 use crate::pg::catalog::lookup::Name;
 use crate::pg::limited::{MB, NameList, Short};
+use crate::pg::query::Snapshot;
 use crate::pg::rows::changed_rows::Side;
 use crate::pg::rows::jsonb_argument::JsonbArgument;
 use crate::pg::rows::jsonb_text::JsonbText;
@@ -107,6 +108,7 @@ fn audit_changes(
     exclude: default!(Option<Texts>, "'{}'"),
     erasable: default!(Appended<bool, 4>, "NULL"),
 ) {
+    let _snapshot = Snapshot::PerQuery.enter();
     let target = Table::existing(required(target, "target").oid());
     let request = RecordingRequest {
         log: log.map(Regclass::oid),
@@ -137,6 +139,7 @@ fn audit_tables(
         name!(note, Option<String>),
     ),
 > {
+    let _snapshot = Snapshot::PerQuery.enter();
     let request = TablesRequest {
         tables: tables.map(|names| names.0),
         schema,
@@ -168,6 +171,7 @@ fn undo_transaction(
         name!(operation, Option<&'static str>),
     ),
 > {
+    let _snapshot = Snapshot::PerQuery.enter();
     let (target, entry) = (required(target, "target"), required(entry, "entry"));
     let request = UndoRequest {
         target: target.oid(),
@@ -196,6 +200,7 @@ fn undo_changes(
         name!(kept, Vec<String>),
     ),
 > {
+    let _snapshot = Snapshot::PerQuery.enter();
     let request = UndoRequest {
         target: required(target, "target").oid(),
         selection: match (&entry, &context) {
@@ -219,6 +224,7 @@ fn restore_row(
     overrides: default!(Option<JsonbArgument>, "'{}'"),
     before: default!(Option<bool>, "false"),
 ) -> JsonbText {
+    let _snapshot = Snapshot::PerQuery.enter();
     let request = RestoreRequest {
         table: required(target, "target").oid(),
         key: &required(key, "key"),
@@ -246,6 +252,7 @@ fn declare_people(
         name!(erasure, Option<String>),
     ),
 > {
+    let _snapshot = Snapshot::PerQuery.enter();
     let table = required(table, "table").oid();
     let links = person::map::people::declare(table, &all());
     person::questions::unerasable::warn_of_map(table);

@@ -3,6 +3,7 @@
 //! A subquery runs for each row, and its estimated cost makes PostgreSQL compile the query. A list of all permitted
 //! parents grows with the site. [`memoized`] looks up only the parents that the query meets, each once.
 
+use crate::pg::query::Snapshot;
 use pgrx::Uuid;
 use pgrx::prelude::*;
 
@@ -15,6 +16,7 @@ fn memoized(
     key: Uuid,
     call: pg_sys::FunctionCallInfo,
 ) -> Option<bool> {
+    let _snapshot = Snapshot::Active.enter();
     crate::pg::memoized::evaluate(call, condition?, key)
 }
 

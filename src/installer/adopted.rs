@@ -13,8 +13,9 @@ use crate::attachment::fix::{Action, Fix};
 use crate::attachment::options::Known;
 use crate::error;
 use crate::pg::catalog::lookup::Name;
-use crate::pg::catalog::{self, Required, columns, quote_ident, quote_qualified, unpinned};
+use crate::pg::catalog::{self, columns, quote_ident, quote_qualified, unpinned};
 use crate::pg::owner_rights::{as_state_owner, is_state_owner};
+use crate::pg::query;
 use crate::state::module_tables;
 use pgrx::pg_sys::Oid;
 
@@ -122,12 +123,12 @@ pub struct AdoptionFindings {
 /// Names the open columns that the application has added to tables which a module created.
 fn added_columns() -> Vec<Finding> {
     let tables: Vec<(Name, Vec<String>)> =
-        catalog::rows(include_str!("adoption/added_columns.sql"), &[], |row| {
+        query::rows(include_str!("adoption/added_columns.sql"), &[], |row| {
             let name = Name {
-                schema: row.required(1)?,
-                relation: row.required(2)?,
+                schema: row.required(1),
+                relation: row.required(2),
             };
-            Ok((name, row.required(3)?))
+            (name, row.required(3))
         });
     let mut all = Vec::new();
     for of_schema in tables.chunk_by(|(one, _), (other, _)| one.schema == other.schema) {

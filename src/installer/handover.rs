@@ -4,8 +4,9 @@ use super::registry;
 use crate::attachment::table::Table;
 use crate::attachment::{store, trigger};
 use crate::error::module as errors;
-use crate::pg::catalog::{self, Required, quote_ident};
+use crate::pg::catalog::{self, quote_ident};
 use crate::pg::owner_rights::as_state_owner;
+use crate::pg::query::{self, Record};
 use crate::{engines, state};
 use pgrx::pg_sys::Oid;
 use pgrx::prelude::*;
@@ -25,8 +26,8 @@ WHERE (n.nspname, c.relname) = ('auth', 'users')
 
 /// Changing an owner runs no code, and only the state's owner reads the registry. An obstacle is a warning, and nothing changes.
 pub fn hand_over() {
-    let read = |row: spi::SpiHeapTupleData| Ok((row.required(1)?, row.required(2)?));
-    let owners: Option<(Oid, String)> = catalog::rows(OWNERS, &[], read).pop();
+    let read = |row: &Record| (row.required(1), row.required(2));
+    let owners: Option<(Oid, String)> = query::rows(OWNERS, &[], read).pop();
     let Some((former, heir)) = owners.filter(|_| state::has("module")) else {
         return;
     };

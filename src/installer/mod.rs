@@ -48,9 +48,9 @@ use crate::attachment::compat::add_later_triggers;
 use crate::attachment::lost;
 use crate::engines;
 use crate::error::{self, required};
-use crate::pg::catalog;
 use crate::pg::context::with_ordinary_objects;
 use crate::pg::owner_rights::as_state_owner;
+use crate::pg::query::{self, Snapshot};
 use crate::pg::transaction::subtransaction;
 use crate::settings;
 use crate::state;
@@ -70,6 +70,7 @@ fn install_module(
     schema: default!(Option<&str>, "NULL"),
     part: default!(Option<&str>, "NULL"),
 ) -> String {
+    let _snapshot = Snapshot::PerQuery.enter();
     let module = definition::find(required(module, "module"));
     let schema = schema.unwrap_or(module.home());
     let is_due = as_state_owner(|| migration::is_due(schema));
@@ -96,6 +97,7 @@ fn plan_module(
         name!(detail, Option<String>),
     ),
 > {
+    let _snapshot = Snapshot::PerQuery.enter();
     let module = definition::find(required(module, "module"));
     migration::require_updated_extension();
     let findings = plan::plan(module, schema.unwrap_or(module.home()), part);
@@ -126,6 +128,7 @@ fn remove_module(
     drop_data: default!(Option<bool>, "false"),
     part: default!(Option<&str>, "NULL"),
 ) {
+    let _snapshot = Snapshot::PerQuery.enter();
     remove::remove(required(schema, "schema"), drop_data.unwrap_or(false), part);
 }
 
@@ -142,23 +145,24 @@ fn modules() -> TableIterator<
         name!(parts, Vec<String>),
     ),
 > {
+    let _snapshot = Snapshot::showing_own_writes().enter();
     let modules = as_state_owner(|| {
         if !registry::exists() {
             return Vec::new();
         }
-        catalog::rows(include_str!("modules.sql"), &[], |row| {
-            let text = |column: usize| row.get::<String>(column).map(Option::unwrap_or_default);
-            let number = |column: usize| row.get::<i64>(column).map(Option::unwrap_or_default);
-            let parts = row.get::<Vec<String>>(7)?.unwrap_or_default();
-            Ok((
-                text(1)?,
-                text(2)?,
-                text(3)?,
-                row.get(4)?,
-                number(5)?,
-                number(6)?,
+        query::rows(include_str!("modules.sql"), &[], |row| {
+            let text = |column: usize| row.value::<String>(column);
+            let number = |column: usize| row.value::<i64>(column);
+            let parts = row.value::<Vec<String>>(7);
+            (
+                text(1),
+                text(2),
+                text(3),
+                row.get(4),
+                number(5),
+                number(6),
                 parts,
-            ))
+            )
         })
     });
     TableIterator::new(modules)
@@ -179,6 +183,7 @@ fn verify_module(
         name!(actual, Option<String>),
     ),
 > {
+    let _snapshot = Snapshot::showing_own_writes().enter();
     let rows = as_state_owner(|| {
         let schemas = schema.map_or_else(registry::schemas, |schema| vec![schema.to_owned()]);
         let differences = schemas.into_iter().flat_map(|schema| {
@@ -226,6 +231,7 @@ fn migrate_modules() -> TableIterator<
         name!(error, Option<String>),
     ),
 > {
+    let _snapshot = Snapshot::PerQuery.enter();
     handover::hand_over();
     let mut budget = lock_budget::LockBudget::of_caller();
     let is_earlier = compat::are_due();
@@ -290,6 +296,7 @@ fn migrate(
 
 #[pg_extern]
 fn catch_up_batch() -> bool {
+    let _snapshot = Snapshot::PerQuery.enter();
     as_state_owner(|| {
         state::take_over();
         catch_up::run_batch()
@@ -298,6 +305,7 @@ fn catch_up_batch() -> bool {
 
 #[pg_extern]
 fn install_chosen_modules() {
+    let _snapshot = Snapshot::PerQuery.enter();
     with_ordinary_objects(|| install::install_chosen(&settings::modules()));
     // PostgreSQL hides notices while the extension's script runs.
     crate::pg::transaction::before_commit(|| {
@@ -309,6 +317,7 @@ fn install_chosen_modules() {
 
 #[pg_extern]
 fn upgrade_modules() {
+    let _snapshot = Snapshot::PerQuery.enter();
     // An update from an older release chains several scripts, and each ends with this call. Only the last has all functions.
     let is_last =
         !crate::pg::context::is_extension_script() || migration::outdated_extension().is_none();
@@ -326,6 +335,7 @@ fn upgrade_modules() {
 fn update_updated_at_column<'a>(
     trigger: &'a pgrx::PgTrigger<'a>,
 ) -> Result<Option<PgHeapTuple<'a, impl WhoAllocated>>, spi::Error> {
+    let _snapshot = Snapshot::PerQuery.enter();
     let Some(new) = trigger.new() else {
         return Ok(None);
     };

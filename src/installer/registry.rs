@@ -5,6 +5,7 @@ use super::compare::describe::{Description, FactKey};
 use super::topics::definition::{self, Module, VERSION};
 use crate::error;
 use crate::pg::catalog;
+use crate::pg::query::{self, Unpinned};
 use crate::state;
 use pgrx::prelude::*;
 
@@ -37,19 +38,19 @@ pub fn installed(schema: &str) -> Option<Installed> {
     if !exists() {
         return None;
     }
-    catalog::rows(
+    query::rows(
         "SELECT module, cardinality(parts), version, server_version, adopted, removed_at IS NOT NULL
          FROM community_state.module WHERE schema = $1",
         &[schema.into()],
         |row| {
-            Ok(Installed {
-                module: definition::find(&row.get::<String>(1)?.unwrap_or_default()),
-                parts: row.get::<i32>(2)?.unwrap_or_default() as usize,
-                version: row.get::<String>(3)?.unwrap_or_default(),
-                server_version: row.get::<i32>(4)?.unwrap_or_default(),
-                adopted: row.get::<Vec<String>>(5)?.unwrap_or_default(),
-                is_removed: row.get::<bool>(6)?.unwrap_or_default(),
-            })
+            Installed {
+                module: definition::find(&row.value::<String>(1)),
+                parts: row.value::<i32>(2) as usize,
+                version: row.value::<String>(3),
+                server_version: row.value::<i32>(4),
+                adopted: row.value::<Vec<String>>(5),
+                is_removed: row.value::<bool>(6),
+            }
         },
     )
     .pop()
@@ -161,7 +162,7 @@ pub fn objects(schema: &str, origin: Origin) -> Description {
     if !exists() {
         return Description::default();
     }
-    let facts = catalog::rows(
+    let facts = query::rows(
         "SELECT kind, relation, name, definition, is_private FROM community_state.module_object
          WHERE schema = $1 AND origin = $2 ORDER BY ordinal",
         &[schema.into(), origin.name().into()],
@@ -206,6 +207,5 @@ pub fn server_version() -> i32 {
 }
 
 pub fn run(sql: &str, arguments: &[pgrx::datum::DatumWithOid]) {
-    Spi::connect_mut(|client| client.update(sql, None, arguments).map(|_| ()))
-        .unwrap_or_else(|failure| error::spi(failure))
+    query::execute(Unpinned(sql), arguments);
 }

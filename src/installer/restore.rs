@@ -6,9 +6,9 @@
 
 use super::recognition;
 use crate::engines;
-use crate::pg::catalog::{self, Required, latest, run};
+use crate::pg::catalog::{self, latest, run};
 use crate::pg::owner_rights::as_owner;
-use crate::pg::transaction::latest_snapshot;
+use crate::pg::query::{self, Snapshot};
 use crate::pg::trees::ddl_command::Event;
 use crate::pg::writer;
 use pgrx::pg_sys::Oid;
@@ -39,6 +39,7 @@ backend_state! {
     sql = "CREATE FUNCTION after_create() RETURNS event_trigger LANGUAGE c AS 'MODULE_PATHNAME', '@FUNCTION_NAME@';"
 )]
 fn after_create(call: pg_sys::FunctionCallInfo) {
+    let _snapshot = Snapshot::PerQuery.enter();
     let user = catalog::current_user();
     let is_restore = Event::of(&call).is_some() && writer::is_restore(user);
     if !is_restore || latest::<bool>(HAS_DEFAULTS, &[]).is_empty() {
@@ -58,16 +59,14 @@ fn after_create(call: pg_sys::FunctionCallInfo) {
 }
 
 fn created() -> Vec<Object> {
-    latest_snapshot::reading(|| {
-        catalog::rows(include_str!("created.sql"), &[], |row| {
-            Ok(Object {
-                kind: row.required(1)?,
-                oid: row.required(2)?,
-                namespace: row.required(3)?,
-                schema: row.required(4)?,
-                name: row.required(5)?,
-                columns: row.required(6)?,
-            })
+    Snapshot::Latest.run(|| {
+        query::rows(include_str!("created.sql"), &[], |row| Object {
+            kind: row.required(1),
+            oid: row.required(2),
+            namespace: row.required(3),
+            schema: row.required(4),
+            name: row.required(5),
+            columns: row.required(6),
         })
     })
 }

@@ -161,14 +161,17 @@ fn is_set_to(name: &CStr, value: &CStr) -> bool {
     }
 }
 
-/// As [`with_settings`], with `enable_seqscan` and `jit` off.
+/// Runs `work` with the default values of the settings that change how SQL is read and printed.
+pub fn with_standard_sql<T>(work: impl FnOnce() -> T) -> T {
+    with_settings(&[], work)
+}
+
+/// As [`with_standard_sql`], with `enable_seqscan` off.
 pub fn preferring_indexes<T>(work: impl FnOnce() -> T) -> T {
-    // SAFETY: both are the variables of settings without hooks.
+    // SAFETY: this is the variable of a setting without hooks.
     unsafe {
         with_variable(&raw mut pg_sys::enable_seqscan, false, || {
-            with_variable(&raw mut pg_sys::jit_enabled, false, || {
-                with_settings(&[], work)
-            })
+            with_standard_sql(work)
         })
     }
 }

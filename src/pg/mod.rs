@@ -1,6 +1,6 @@
 //! Calls to PostgreSQL's C functions. No other folder has `unsafe` code.
 //!
-//! Read [`catalog`], [`context`] and [`statement`] first: most engines use them. The folders hold the rest by subject:
+//! Read [`catalog`], [`context`] and [`query`] first: most engines use them. The folders hold the rest by subject:
 //! [`catalog`] reads the catalog and caches it, [`trees`] reads parse trees, [`rows`] reads rows, [`transaction`] has locks,
 //! snapshots and the work before a commit, [`direct`] writes without an executor, and [`unwinding`] carries errors through Rust.
 
@@ -13,7 +13,6 @@ pub mod backtrace;
 pub mod catalog;
 pub mod claims;
 pub mod context;
-pub mod cursor;
 pub mod direct;
 #[cfg(any(test, feature = "pg_test"))]
 pub mod heap;
@@ -22,7 +21,7 @@ pub mod limited;
 pub mod memoized;
 pub mod owner_rights;
 pub mod placeholders;
-mod plan;
+pub mod query;
 pub mod random;
 pub mod refusal;
 pub mod removal;
@@ -31,7 +30,6 @@ pub mod rollup_write;
 pub mod rows;
 #[cfg(not(target_os = "macos"))]
 mod standby;
-pub mod statement;
 pub mod text_search;
 pub mod transaction;
 pub mod trees;

@@ -1,6 +1,7 @@
 //! Raises check violations with their table, column and constraint. pgrx's own reports lack these
 //! fields, so the trigger returns its refusal, and the error is raised outside pgrx's guard.
 
+use crate::pg::query::Snapshot;
 use crate::pg::rows::row::Row;
 use crate::pg::utf8;
 use pgrx::pg_sys::panic::{ErrorReport, pgrx_extern_c_guard};
@@ -50,6 +51,7 @@ pub unsafe fn run(call: pg_sys::FunctionCallInfo, judge: Judge) -> pg_sys::Datum
     // SAFETY: as the caller promises. All Rust values are dropped when the guard returns, before the error jumps.
     unsafe {
         let outcome = pgrx_extern_c_guard(|| {
+            let _snapshot = Snapshot::PerQuery.enter();
             let misplaced =
                 || -> ! { crate::error::raise(crate::error::input::misplaced_trigger()) };
             let trigger = PgTrigger::from_fcinfo(&*call).unwrap_or_else(|_| misplaced());

@@ -1,6 +1,7 @@
 //! Records the start, end, row count and error of installations, migrations and catch-ups. The caller acts as the state's owner.
 
 use crate::pg::catalog;
+use crate::pg::query::{self, Uncached};
 use pgrx::datum::{TimestampWithTimeZone, clock_timestamp};
 
 #[derive(Clone, Copy)]
@@ -75,7 +76,7 @@ impl ModuleRun {
             rows.into(),
             error.into(),
         ];
-        catalog::written::<bool>(RECORD, &arguments);
+        query::execute(Uncached(RECORD), &arguments);
     }
 }
 

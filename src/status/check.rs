@@ -7,7 +7,7 @@ use crate::engines::audit::recording::{self, OwnRecording};
 use crate::engines::person::questions::gaps::{self, Gaps};
 use crate::installer::adopted::{self, AdoptionFindings};
 use crate::pg::catalog;
-use crate::pg::context::with_settings;
+use crate::pg::context::with_standard_sql;
 use crate::pg::owner_rights::{as_owner, as_state_owner, engine_owners, is_state_owner};
 use crate::{engines, state};
 use std::cell::OnceCell;
@@ -112,7 +112,7 @@ impl Inspection {
 
 pub fn run_all(checks: &'static [Check]) -> Vec<Row> {
     guard::reset_lock_timeout();
-    with_settings(&[(c"jit", "off")], || {
+    with_standard_sql(|| {
         let has_state = state::has("module_object") && is_state_owner();
         let owners = engine_owners();
         let mut inspection = Inspection::default();

@@ -6,7 +6,7 @@
 use super::check::CheckRole::{Caller, StateOwner, TableOwners};
 use super::check::Precondition::{Always, HasTable, MayCall};
 use super::check::{Check, Probe};
-use super::{faults, modules, personal_data, query, samples};
+use super::{faults, modules, personal_data, samples, sql_check};
 use crate::engines::benchmark::setup::checks as benchmark;
 use crate::engines::{self, audit, input, pair, person, protect, retention, rollup};
 
@@ -23,7 +23,7 @@ macro_rules! checks {
 /// A function that runs a file of `queries/`.
 macro_rules! sql {
     ($file:literal) => {
-        |_| query::once(include_str!(concat!("queries/", $file)))
+        |_| sql_check::once(include_str!(concat!("queries/", $file)))
     };
 }
 

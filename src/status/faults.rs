@@ -2,7 +2,7 @@
 
 use super::check::{Inspection, Row};
 use super::progress::Obstacle;
-use super::query;
+use super::sql_check;
 use crate::attachment::cause::{self, Cause};
 use crate::attachment::finding::{Finding, Severity, Subject};
 use crate::attachment::fix::{Fix, select};
@@ -108,13 +108,13 @@ pub fn lost_triggers() -> Vec<Finding> {
     if !crate::state::has("module_object") || !is_state_owner() {
         return Vec::new();
     }
-    let mut lost = as_state_owner(|| query::once(include_str!("queries/triggers_lost.sql")));
+    let mut lost = as_state_owner(|| sql_check::once(include_str!("queries/triggers_lost.sql")));
     lost.retain(|finding| !audit::findings::was_ended(&finding.object));
     lost
 }
 
 pub fn late_tasks() -> Vec<Finding> {
-    query::findings(
+    sql_check::findings(
         include_str!("queries/maintenance_late.sql"),
         &[Obstacle::Lock.stored().into()],
     )

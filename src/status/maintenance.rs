@@ -6,6 +6,7 @@ use super::run::Run;
 use super::task::Task;
 use crate::error::required;
 use crate::pg::owner_rights::as_state_owner;
+use crate::pg::query::Snapshot;
 use crate::pg::transaction::subtransaction::{attempt, message};
 use pgrx::datum::Interval;
 use pgrx::prelude::*;
@@ -18,12 +19,14 @@ backend_state! {
 
 #[pg_extern]
 fn begin_maintenance(time_limit: Option<Interval>) {
+    let _snapshot = Snapshot::PerQuery.enter();
     RUN.take();
     RUN.set(Run::begin(time_limit));
 }
 
 #[pg_extern]
 fn continue_maintenance() -> bool {
+    let _snapshot = Snapshot::PerQuery.enter();
     let run = RUN.take().and_then(Run::step);
     let goes_on = run.is_some();
     RUN.set(run);
@@ -32,17 +35,20 @@ fn continue_maintenance() -> bool {
 
 #[pg_extern(stable)]
 fn maintenance_tasks() -> SetOfIterator<'static, String> {
+    let _snapshot = Snapshot::showing_own_writes().enter();
     let tasks = as_state_owner(|| Task::all(|failure| failure.rethrow()));
     SetOfIterator::new(tasks.into_iter().map(|task| task.statement))
 }
 
 #[pg_extern]
 fn run_maintenance_task(task: Option<&str>) -> bool {
+    let _snapshot = Snapshot::PerQuery.enter();
     !matches!(run_alone(required(task, "task")), Outcome::Problem(_))
 }
 
 #[pg_extern]
 fn run_maintenance_batch(task: Option<&str>) -> bool {
+    let _snapshot = Snapshot::PerQuery.enter();
     matches!(run_alone(required(task, "task")), Outcome::HasMore)
 }
 

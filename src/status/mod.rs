@@ -14,18 +14,19 @@ mod modules;
 mod outcome;
 mod personal_data;
 pub mod progress;
-mod query;
 mod recurring;
 mod remedy;
 mod report;
 mod run;
 mod samples;
 mod side_tables;
+mod sql_check;
 mod task;
 mod validation;
 mod verification;
 
 use crate::attachment::fix::{self, Fix};
+use crate::pg::query::Snapshot;
 use crate::state::restore;
 use check::Row;
 use pgrx::AnyNumeric;
@@ -56,6 +57,7 @@ fn status() -> TableIterator<
         name!(hint, Option<String>),
     ),
 > {
+    let _snapshot = Snapshot::showing_own_writes().enter();
     TableIterator::new(inspect().into_iter().map(|row| {
         let finding = row.finding;
         (
@@ -72,6 +74,7 @@ fn status() -> TableIterator<
 
 #[pg_extern(stable)]
 fn doctor() -> SetOfIterator<'static, String> {
+    let _snapshot = Snapshot::showing_own_writes().enter();
     SetOfIterator::new(match restore::table_without_key() {
         Some(table) => report::during_restore(table),
         None => report::lines(&inspect()),

@@ -1,7 +1,7 @@
 //! The checks of modules that need more than one query.
 
 use super::check::Inspection;
-use super::{query, recurring};
+use super::{recurring, sql_check};
 use crate::attachment::finding::Finding;
 use crate::attachment::fix::Fix;
 use crate::attachment::guard;
@@ -10,7 +10,7 @@ use crate::pg::context::with_settings;
 
 /// `install_module` restores revoked grants together with the missing objects, so then the owner must decide.
 pub fn missing_objects() -> Vec<Finding> {
-    let mut findings = query::once(include_str!("queries/rules.sql"));
+    let mut findings = sql_check::once(include_str!("queries/rules.sql"));
     for finding in &mut findings {
         let [Fix::Repair(repair)] = &finding.fixes[..] else {
             continue;
@@ -29,7 +29,7 @@ pub fn missing_objects() -> Vec<Finding> {
 }
 
 pub fn migrations(run: &Inspection) -> Vec<Finding> {
-    query::findings(
+    sql_check::findings(
         include_str!("queries/migration.sql"),
         &[run.check_name.into()],
     )
@@ -52,6 +52,6 @@ pub fn declared(run: &Inspection) -> Vec<Finding> {
 fn run_by_index<'a>(queries: impl Iterator<Item = &'a String>) -> Vec<Finding> {
     let by_index = [(c"enable_seqscan", "off"), (c"enable_bitmapscan", "off")];
     with_settings(&by_index, || {
-        guard::each(queries, |text| query::findings(text, &[]))
+        guard::each(queries, |text| sql_check::findings(text, &[]))
     })
 }

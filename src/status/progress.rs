@@ -1,8 +1,8 @@
 //! Reads and writes what `maintain` remembers. `community_state.maintenance` has the last result of each task, and
 //! `community_state.maintenance_progress` its tries since. The caller acts as the state's owner.
 
-use crate::error;
-use crate::pg::catalog::{self, Required};
+use crate::pg::catalog::{self};
+use crate::pg::query::{self, Uncached};
 use pgrx::JsonB;
 use pgrx::datum::DatumWithOid;
 use pgrx::prelude::*;
@@ -43,10 +43,10 @@ pub fn list(tasks: Vec<String>, is_complete: bool) -> HashMap<String, Tries> {
         &[tasks.into(), is_complete.into()],
     );
     let all = "SELECT task, tried_at, unfinished FROM community_state.maintenance_progress";
-    HashMap::from_iter(catalog::rows(all, &[], |row| {
-        let last = row.get(2)?.map(TimestampWithTimeZone::into_inner);
-        let unfinished = row.required(3)?;
-        Ok((row.required(1)?, Tries { last, unfinished }))
+    HashMap::from_iter(query::rows(all, &[], |row| {
+        let last = row.get(2).map(TimestampWithTimeZone::into_inner);
+        let unfinished = row.required(3);
+        (row.required(1), Tries { last, unfinished })
     }))
 }
 
@@ -100,12 +100,10 @@ pub fn finish(task: &str, problem: Option<&str>) {
 pub fn slices(task: &str) -> Slices {
     let read = "SELECT p.marks, p.place, extract(epoch FROM now() - coalesce(m.finished_at, p.listed_at))::float8
                 FROM community_state.maintenance_progress p LEFT JOIN community_state.maintenance m USING (task) WHERE task = $1";
-    let mut found = catalog::rows(read, &[task.into()], |row| {
-        Ok(Slices {
-            marks: row.get::<JsonB>(1)?.map(|marks| marks.0),
-            place: row.get::<JsonB>(2)?.map(|place| place.0),
-            seconds: row.required::<f64>(3)?.max(0.0),
-        })
+    let mut found = query::rows(read, &[task.into()], |row| Slices {
+        marks: row.get::<JsonB>(1).map(|marks| marks.0),
+        place: row.get::<JsonB>(2).map(|place| place.0),
+        seconds: row.required::<f64>(3).max(0.0),
     });
     found.pop().unwrap_or_default()
 }
@@ -132,5 +130,5 @@ pub fn forget_slices(task: &str) {
 }
 
 fn write(sql: &str, arguments: &[DatumWithOid]) {
-    Spi::run_with_args(sql, arguments).unwrap_or_else(|failure| error::spi(failure));
+    query::execute(Uncached(sql), arguments);
 }

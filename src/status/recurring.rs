@@ -1,6 +1,7 @@
 //! Reads the jobs, queues and checks that each module declares in `sql/<module>/recurring/`.
 
-use crate::pg::catalog::{self, Required};
+use crate::pg::catalog::{self};
+use crate::pg::query;
 use crate::sql_files;
 
 /// Returns the queries that list the statements of `maintain`.
@@ -24,11 +25,9 @@ pub struct ModuleCheck {
 
 pub fn module_checks() -> Vec<ModuleCheck> {
     let query = with_declared(include_str!("queries/module_checks.sql"), "checks.sql");
-    catalog::rows(&query, &[], |row| {
-        Ok(ModuleCheck {
-            name: row.required(1)?,
-            query: row.required(2)?,
-        })
+    query::rows(&query, &[], |row| ModuleCheck {
+        name: row.required(1),
+        query: row.required(2),
     })
 }
 

@@ -7,9 +7,8 @@ use super::outcome::Outcome;
 use super::progress::{self, Obstacle};
 use super::task::{Occasion, Task};
 use super::verification::SLICE;
-use crate::error;
-use crate::pg::catalog::{self, Required};
 use crate::pg::owner_rights::as_state_owner;
+use crate::pg::query::{self, Record, Unpinned};
 use crate::pg::transaction::deadline::Deadline;
 use crate::pg::transaction::maintenance_lock;
 use crate::pg::transaction::subtransaction::{message, sql_error_code};
@@ -43,11 +42,11 @@ impl Run {
     /// Returns `None` if another session is running.
     pub fn begin(time_limit: Option<Interval>) -> Option<Run> {
         let clock = "SELECT gen_random_uuid(), now, now + $1 FROM clock_timestamp() AS now";
-        let read = |row: spi::SpiHeapTupleData| {
-            let (id, start) = (row.required(1)?, row.required(2)?);
-            Ok((Occasion { id, start }, Deadline::at(row.get(3)?)))
+        let read = |row: &Record| {
+            let (id, start) = (row.required(1), row.required(2));
+            (Occasion { id, start }, Deadline::at(row.get(3)))
         };
-        let (occasion, deadline) = catalog::rows(clock, &[time_limit.into()], read).pop()?;
+        let (occasion, deadline) = query::rows(clock, &[time_limit.into()], read).pop()?;
         if !as_state_owner(maintenance_lock::try_take) {
             notice!("maintain() is running in another session, so this call does nothing");
             return None;
@@ -154,8 +153,7 @@ fn limit_waits(deadline: Deadline) {
     let wait = (deadline.time_left() / 4).min(LONGEST_WAIT).as_millis();
     let set = "SELECT pg_catalog.set_config('lock_timeout', $1, true),
                       pg_catalog.set_config('search_path', 'pg_catalog, pg_temp', true)";
-    Spi::run_with_args(set, &[wait.max(20).to_string().into()])
-        .unwrap_or_else(|failure| error::spi(failure));
+    query::execute(Unpinned(set), &[wait.max(20).to_string().into()]);
 }
 
 fn obstacle(failure: &CaughtError) -> Option<Obstacle> {

@@ -1,6 +1,6 @@
 //! The checks that read the application's rows. They read no large table in full, and check each table separately.
 
-use super::query;
+use super::sql_check;
 use crate::attachment::finding::Finding;
 use crate::attachment::guard;
 use crate::engines::retention::due::{self, Reading};
@@ -26,14 +26,14 @@ pub fn retention() -> Vec<Finding> {
             due.oldest.into(),
             due.is_sample.into(),
         ];
-        query::findings(include_str!("queries/retention_due.sql"), &arguments)
+        sql_check::findings(include_str!("queries/retention_due.sql"), &arguments)
     })
 }
 
 pub fn counters() -> Vec<Finding> {
     let mut findings = sample::check(SAMPLED_PARENTS, |(parent, column, sampled, wrong)| {
         let arguments = [parent.into(), column.into(), sampled.into(), wrong.into()];
-        query::findings(include_str!("queries/counter_drift.sql"), &arguments)
+        sql_check::findings(include_str!("queries/counter_drift.sql"), &arguments)
     });
     findings.sort_by(|one, other| one.object.cmp(&other.object));
     findings

@@ -2,6 +2,7 @@
 
 use crate::attachment;
 use crate::pg::catalog::side_table;
+use crate::pg::query::Snapshot;
 use pgrx::prelude::*;
 
 #[pg_extern(stable)]
@@ -13,6 +14,7 @@ fn side_tables() -> TableIterator<
         name!(problem, Option<&'static str>),
     ),
 > {
+    let _snapshot = Snapshot::showing_own_writes().enter();
     TableIterator::new(attachment::side_tables::all().into_iter().map(|named| {
         let problem = match &named.found {
             None => Some("missing"),
@@ -25,6 +27,7 @@ fn side_tables() -> TableIterator<
 
 #[pg_extern]
 fn protect_side_tables() -> i32 {
+    let _snapshot = Snapshot::PerQuery.enter();
     let mut protected = 0;
     for named in attachment::side_tables::all() {
         if let Some(side) = named.found.filter(|side| !side.is_bound && !named.is_apart) {

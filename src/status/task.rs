@@ -7,10 +7,9 @@ use crate::attachment::daily::DailyCheck;
 use crate::attachment::table::Table;
 use crate::engines::rollup::repair::validate;
 use crate::engines::{self, audit};
-use crate::error;
-use crate::pg::catalog::{self, Required, quote_literal};
-use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
+use crate::pg::catalog::quote_literal;
 use crate::pg::owner_rights::as_state_owner;
+use crate::pg::query::{self, Record, Uncached, Unpinned};
 use crate::pg::transaction::batch;
 use crate::pg::transaction::subtransaction::{attempt, sql_error_code};
 use crate::pg::trees::parser;
@@ -99,17 +98,17 @@ impl Task {
             return vec![self];
         }
         let policies = "SELECT target, table_name, policy FROM community_core.retention_policies()";
-        catalog::rows(policies, &[], |row| {
-            let (name, policy) = (row.required::<String>(2)?, row.required::<String>(3)?);
-            Ok(Task {
+        query::rows(policies, &[], |row| {
+            let (name, policy) = (row.required::<String>(2), row.required::<String>(3));
+            Task {
                 statement: format!("{} -- {name} {policy}", self.statement)
                     .replace(['\n', '\r'], " "),
                 work: Work::Retention {
-                    table: row.required(1)?,
+                    table: row.required(1),
                     policy,
                     after: None,
                 },
-            })
+            }
         })
     }
 
@@ -186,17 +185,21 @@ impl Task {
 }
 
 fn statements(query: &String) -> Vec<Placed> {
-    catalog::rows(query, &[], |row| {
-        let statement = row.required(3)?;
-        let kind: Option<String> = if row.columns() > 3 { row.get(4)? } else { None };
+    query::rows(query, &[], |row| {
+        let statement = row.required(3);
+        let kind: Option<String> = if row.column_count() > 3 {
+            row.get(4)
+        } else {
+            None
+        };
         let work = match kind.as_deref() {
             Some("batches") => Work::Batches,
             Some("catch_up") => Work::CatchUp,
             Some("retention") => Work::AllRetention,
             _ => Work::Statement,
         };
-        let place = (row.required(1)?, row.required(2)?);
-        Ok((place, Task { statement, work }))
+        let place = (row.required(1), row.required(2));
+        (place, Task { statement, work })
     })
 }
 
@@ -235,11 +238,11 @@ fn verification_of(function: &str, table: &str, work: Work) -> Placed {
 }
 
 fn counter_verifications() -> Vec<Placed> {
-    catalog::rows(PARENTS, &[], |row| {
-        let (name, children) = (row.required::<String>(1)?, row.required(2)?);
+    query::rows(PARENTS, &[], |row| {
+        let (name, children) = (row.required::<String>(1), row.required(2));
         let parent = name.clone();
         let work = Work::Rollups { parent, children };
-        Ok(verification_of("verify_counters", &name, work))
+        verification_of("verify_counters", &name, work)
     })
 }
 
@@ -257,9 +260,7 @@ fn verify_whole(statement: &str) -> Outcome {
 }
 
 fn count_rows(statement: &str) -> usize {
-    let rows =
-        Spi::connect_mut(|client| client.update(statement, None, &[]).map(|rows| rows.len()));
-    rows.unwrap_or_else(|failure| error::spi(failure))
+    query::execute(Unpinned(statement), &[])
 }
 
 fn validate_batch(parent: Oid) -> Outcome {
@@ -288,9 +289,10 @@ fn apply_retention(
         occasion.id.into(),
         after.take().into(),
     ];
-    let run = || Spi::get_three_with_args::<String, String, String>(batch, &arguments);
-    let (last, failure, name) =
-        with_settings(&[SAFE_SEARCH_PATH], run).unwrap_or_else(|failure| error::spi(failure));
+    let read = |row: &Record| [1, 2, 3].map(|column| row.get::<String>(column));
+    let [last, failure, name] = query::rows(Uncached(batch), &arguments, read)
+        .pop()
+        .unwrap_or_default();
     if let (Some(failure), Some(name)) = (&failure, name) {
         warning!("retention policy {policy} of {name}: {failure}");
     }

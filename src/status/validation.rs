@@ -6,6 +6,7 @@ use crate::error::{self, batch as errors, required};
 use crate::pg::arguments::{Regclass, Texts};
 use crate::pg::catalog::{self, lookup, quote_literal};
 use crate::pg::owner_rights::as_owner;
+use crate::pg::query::{self, Snapshot, Uncached};
 use crate::pg::transaction::batch;
 use pgrx::JsonB;
 use pgrx::pg_sys::Oid;
@@ -41,9 +42,9 @@ pub fn step(parent: Option<Oid>, after: &[String]) -> Option<ValidationStep> {
     };
     with_places(|| {
         let place = JsonB(json!(step.next));
-        catalog::written::<bool>(SAVE, &[task.as_str().into(), place.into()]);
+        query::execute(Uncached(SAVE), &[task.as_str().into(), place.into()]);
         if step.next.is_none() {
-            catalog::written::<bool>(FORGET, &[task.as_str().into()]);
+            query::execute(Uncached(FORGET), &[task.as_str().into()]);
         }
     });
     Some(step)
@@ -69,6 +70,7 @@ fn validate_rollups_step(
         name!(next, Option<Vec<String>>),
     ),
 > {
+    let _snapshot = Snapshot::PerQuery.enter();
     let after = after.map(|Texts(after)| after).unwrap_or_default();
     let next = || step(parent.map(Regclass::oid), &after);
     TableIterator::new(match batch::giving_way("validate_rollups", next) {
@@ -79,6 +81,7 @@ fn validate_rollups_step(
 
 #[pg_extern(volatile, parallel_unsafe)]
 fn require_commits(procedure: Option<String>) {
+    let _snapshot = Snapshot::PerQuery.enter();
     let procedure = required(procedure, "procedure");
     if !batch::can_commit() {
         error::raise(errors::cannot_commit(&procedure));

@@ -5,11 +5,13 @@ use super::log::Log;
 use super::log::shape::Shape;
 use super::recording::geometry::GeometryType;
 use crate::pg::catalog::columns;
+use crate::pg::query::Snapshot;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::pg_sys::Oid;
 
 /// Checks whether the log began under release 0.2.0, which sealed no renames.
 pub fn may_have_unsealed_name(log: Oid) -> bool {
+    let _snapshot = Snapshot::Active.enter();
     attempt_unless_locked(|| Shape::of(&Log::open(log)).has_untyped_entries).unwrap_or_default()
 }
 

@@ -9,7 +9,8 @@ use super::spec::Recording;
 use crate::attachment::store;
 use crate::error;
 use crate::pg::catalog::{self, side_table};
-use crate::pg::transaction::{latest_snapshot, table_lock};
+use crate::pg::query::Snapshot;
+use crate::pg::transaction::table_lock;
 use pgrx::pg_sys::{self, Oid};
 use std::collections::BTreeMap;
 
@@ -25,7 +26,7 @@ pub fn stop_recording(table: Oid) {
 pub fn drop_log(table: Oid) {
     lock(table);
     let log = Log::open(table);
-    if let Some((recorded, _)) = latest_snapshot::reading(|| recording::tables_of(table)).first() {
+    if let Some((recorded, _)) = Snapshot::Latest.run(|| recording::tables_of(table)).first() {
         error::raise(error::audit::still_recording(
             &log.name(),
             &table_name(*recorded),
@@ -40,7 +41,7 @@ pub fn drop_log(table: Oid) {
         .collect();
     let any_seal = log.sql(statements::ANY_SEAL);
     let has_seals = || {
-        latest_snapshot::reading(|| {
+        Snapshot::Latest.run(|| {
             log.owner_switch()
                 .run(|| !catalog::values::<bool>(&any_seal, &[]).is_empty())
         })

@@ -12,7 +12,7 @@ use crate::attachment::fix::{Fix, select};
 use crate::attachment::{guard, store};
 use crate::pg::catalog::lookup::Name;
 use crate::pg::catalog::{self, quote_literal};
-use crate::pg::transaction::latest_snapshot;
+use crate::pg::query::Snapshot;
 use crate::pg::transaction::subtransaction::rehearse;
 
 /// Reads the notes of each of the caller's logs that has its seals. Keeps no lock.
@@ -20,7 +20,7 @@ pub(super) fn notes_of_own_logs() -> impl Iterator<Item = (OpenLog, Vec<Note>)> 
     access::owned(None).into_iter().filter_map(|log| {
         let log = Log::look_up(log).ok()?;
         Name::parse(&log.seal)?.find()?;
-        let notes = rehearse(|| latest_snapshot::reading(|| note::all(&log)));
+        let notes = rehearse(|| Snapshot::Latest.run(|| note::all(&log)));
         Some((log, notes))
     })
 }

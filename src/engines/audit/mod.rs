@@ -57,6 +57,7 @@ pub mod undo;
 use crate::error::{self, required};
 use crate::pg::arguments::{Regclass, Texts};
 use crate::pg::catalog;
+use crate::pg::query::Snapshot;
 use crate::pg::transaction::subtransaction::{attempt, message};
 use access::{audited, owned};
 use log::note::Event;
@@ -76,6 +77,7 @@ fn create_audit_log(
     chain_by: default!(Option<Texts>, "NULL"),
     erasable: default!(Option<Texts>, "NULL"),
 ) {
+    let _snapshot = Snapshot::PerQuery.enter();
     let log = required(log, "log").oid();
     create::create(
         log,
@@ -86,16 +88,19 @@ fn create_audit_log(
 
 #[pg_extern]
 fn stop_audit_changes(target: Option<Regclass>) {
+    let _snapshot = Snapshot::PerQuery.enter();
     detach::stop_recording(required(target, "target").oid());
 }
 
 #[pg_extern]
 fn drop_audit_log(log: Option<Regclass>) {
+    let _snapshot = Snapshot::PerQuery.enter();
     detach::drop_log(required(log, "log").oid());
 }
 
 #[pg_extern]
 fn seal_audit_shape(log: default!(Option<Regclass>, "NULL")) {
+    let _snapshot = Snapshot::PerQuery.enter();
     for table in owned(log) {
         match attempt(|| seal_shape::seal(&Log::open(table), Default::default())) {
             Ok(_) => (),
@@ -111,6 +116,7 @@ fn seal_audit_shape(log: default!(Option<Regclass>, "NULL")) {
 
 #[pg_extern]
 fn audit_before_ddl(target: Regclass) {
+    let _snapshot = Snapshot::PerQuery.enter();
     catalog::require_owner(&target.open());
     log::setup::follow::before(target.oid());
     recording::follow::before(target.oid());
@@ -118,6 +124,7 @@ fn audit_before_ddl(target: Regclass) {
 
 #[pg_extern]
 fn audit_after_ddl(target: Regclass) {
+    let _snapshot = Snapshot::PerQuery.enter();
     catalog::require_owner(&target.open());
     log::setup::follow::after(target.oid());
     recording::follow::after(target.oid());
@@ -139,6 +146,7 @@ fn verify_audit(
         name!(detail, String),
     ),
 > {
+    let _snapshot = Snapshot::showing_own_writes().enter();
     let checkpoint = checkpoint.map(Checkpoint::parse);
     let faults = verify::verify(
         &audited(log, "verification"),
@@ -163,6 +171,7 @@ fn verify_audit_since(
         name!(detail, String),
     ),
 > {
+    let _snapshot = Snapshot::showing_own_writes().enter();
     let checkpoint = Checkpoint::parse(required(checkpoint, "checkpoint"));
     // A log of the checkpoint that the caller may not verify is a fault, so the others need no warning.
     let logs: Vec<_> = find::all()
@@ -178,6 +187,7 @@ fn verify_audit_since(
 
 #[pg_extern(stable)]
 fn audit_checkpoint(log: default!(Option<Regclass>, "NULL")) -> String {
+    let _snapshot = Snapshot::showing_own_writes().enter();
     let marks = audited(log, "checkpoint")
         .into_iter()
         .flat_map(checkpoint::take);
@@ -190,6 +200,7 @@ fn audit_checkpoint(log: default!(Option<Regclass>, "NULL")) -> String {
 fn erase_audit_subject(
     person: pgrx::Uuid,
 ) -> TableIterator<'static, (name!(log, String), name!(entries, i64))> {
+    let _snapshot = Snapshot::PerQuery.enter();
     TableIterator::new(everywhere::erase_from(
         access::erasable(None),
         &person.to_string(),
@@ -201,12 +212,14 @@ fn erase_audit_actor(
     actor: Option<&str>,
     log: default!(Option<Regclass>, "NULL"),
 ) -> TableIterator<'static, (name!(log, String), name!(entries, i64))> {
+    let _snapshot = Snapshot::PerQuery.enter();
     let person = personal::person(required(actor, "actor"));
     TableIterator::new(everywhere::erase_from(access::erasable(log), &person))
 }
 
 #[pg_extern]
 fn seal_audit(log: Option<Regclass>) -> i64 {
+    let _snapshot = Snapshot::PerQuery.enter();
     let log = required(log, "log");
     let log = Log::open(owned(Some(log))[0]);
     let entries = create::seal_all(&log);
@@ -226,9 +239,10 @@ fn audit_logs() -> TableIterator<
         name!(problem, Option<String>),
     ),
 > {
+    let _snapshot = Snapshot::Active.enter();
     // The rollback gives the locks back, so many logs need no more of them than one.
     let summary = |log| crate::pg::transaction::subtransaction::rehearse(|| verify::summary(log));
-    TableIterator::new(owned(None).into_iter().map(summary))
+    TableIterator::new(Snapshot::Active.iterate(owned(None).into_iter().map(summary)))
 }
 
 #[pg_extern(stable)]
@@ -237,12 +251,14 @@ fn export_audit(
     chain: default!(Option<String>, "NULL"),
     since: default!(Option<i64>, "0"),
 ) -> SetOfIterator<'static, String> {
+    let _snapshot = Snapshot::Active.enter();
     let since = required(since, "since");
     let log = audited(Some(required(log, "log")), "export")[0];
     if since < 0 {
         error::raise(error::audit::negative_sequence(since));
     }
-    SetOfIterator::new(Export::new(log, chain.as_deref(), Since::Number(since)))
+    let lines = Export::new(log, chain.as_deref(), Since::Number(since));
+    SetOfIterator::new(Snapshot::Active.iterate(lines))
 }
 
 #[pg_extern(stable)]
@@ -250,16 +266,19 @@ fn export_audit_since(
     log: Option<Regclass>,
     checkpoint: Option<&str>,
 ) -> SetOfIterator<'static, String> {
+    let _snapshot = Snapshot::Active.enter();
     let log = audited(Some(required(log, "log")), "export")[0];
     let sizes = Checkpoint::parse(required(checkpoint, "checkpoint")).sizes(log);
     if sizes.is_empty() {
         error::raise(error::audit::not_in_checkpoint(&log::table_name(log)));
     }
-    SetOfIterator::new(Export::new(log, None, Since::Sizes(sizes)))
+    let lines = Export::new(log, None, Since::Sizes(sizes));
+    SetOfIterator::new(Snapshot::Active.iterate(lines))
 }
 
 #[pg_extern]
 fn seal_audit_note(log: Option<Regclass>, note: Option<&str>) {
+    let _snapshot = Snapshot::PerQuery.enter();
     let log = Log::open(owned(Some(required(log, "log")))[0]);
     let text = required(note, "note");
     if text.trim().is_empty() || text.len() > 10_000 {
@@ -282,11 +301,13 @@ fn cut_audit_batch(
     log: Option<Regclass>,
     before: default!(Option<TimestampWithTimeZone>, "NULL"),
 ) -> TableIterator<'static, (name!(entries, i64), name!(has_more, bool))> {
+    let _snapshot = Snapshot::PerQuery.enter();
     TableIterator::once(cut::cut_batch(owned(Some(required(log, "log")))[0], before))
 }
 
 #[pg_extern(stable)]
 fn audit_logs_to_cut() -> SetOfIterator<'static, String> {
+    let _snapshot = Snapshot::showing_own_writes().enter();
     let due = owned(None)
         .into_iter()
         .filter(|log| options::is_due_for_cuts(*log));

@@ -10,13 +10,12 @@ use super::recording::operation::Operation;
 use crate::error;
 use crate::pg::catalog::{self, qualified_name};
 use crate::pg::context::with_settings;
+use crate::pg::query::{Record, Snapshot};
 use crate::pg::role_switch::RoleSwitch;
 use crate::pg::rows::moved_rows;
-use crate::pg::rows::record::Record;
 use crate::pg::rows::row;
 use crate::pg::rows::sent_rows::each_new_row;
 use crate::pg::rows::transition_tables::{count_rows, has_unpaired_row, with_transition_tables};
-use crate::pg::transaction::latest_snapshot;
 use pgrx::Uuid;
 use pgrx::prelude::*;
 
@@ -25,6 +24,7 @@ type Outcome<'a> = Result<Option<PgHeapTuple<'a, AllocatedByRust>>, PgHeapTupleE
 /// AFTER INSERT on a log: has the new entries sealed before the transaction commits.
 #[pg_trigger]
 fn audit_append<'a>(trigger: &'a PgTrigger<'a>) -> Outcome<'a> {
+    let _snapshot = Snapshot::PerQuery.enter();
     let log = Log::open(relation(trigger).oid());
     let recorded = capture::erasable_of(log.table);
     let erasable = recorded.as_deref().unwrap_or(&log.erasable);
@@ -32,12 +32,10 @@ fn audit_append<'a>(trigger: &'a PgTrigger<'a>) -> Outcome<'a> {
         Some(columns) => with_settings(&[UTF8_CLIENT], || {
             each_new_row(trigger, columns, |values| add(Row::of(&log, values)))
         }),
-        None => with_transition_tables(trigger, |client| {
+        None => with_transition_tables(trigger, |connection| {
             let read = |row: &Record| add(Row::read(&log, row, 1));
-            log.owner_switch().run(|| {
-                log.inserted
-                    .each_sized(client, count_rows(trigger), &[], read)
-            });
+            log.owner_switch()
+                .run(|| connection.for_each(log.inserted.sized(count_rows(trigger)), &[], read));
         }),
     });
     Ok(None)
@@ -48,6 +46,7 @@ fn audit_append<'a>(trigger: &'a PgTrigger<'a>) -> Outcome<'a> {
 fn audit_time<'a>(
     trigger: &'a PgTrigger<'a>,
 ) -> Result<Option<PgHeapTuple<'a, AllocatedByPostgres>>, PgHeapTupleError> {
+    let _snapshot = Snapshot::PerQuery.enter();
     let log = Log::open(relation(trigger).oid());
     Ok(row::Row::old_and_new(trigger).1.map(|mut entry| {
         let stamps = stamps::values(&log).map(|(column, value)| (column, Some(value)));
@@ -62,6 +61,7 @@ fn audit_time<'a>(
 /// BEFORE UPDATE, DELETE or TRUNCATE of a log: refuses it.
 #[pg_trigger]
 fn audit_append_only<'a>(trigger: &'a PgTrigger<'a>) -> Outcome<'a> {
+    let _snapshot = Snapshot::PerQuery.enter();
     let table = name(trigger);
     if !seal::is_changing(&table) {
         error::raise(error::audit::append_only(&table, operation(trigger).name()));
@@ -72,6 +72,7 @@ fn audit_append_only<'a>(trigger: &'a PgTrigger<'a>) -> Outcome<'a> {
 /// BEFORE UPDATE, DELETE or TRUNCATE of a side table: refuses it to all but the engine.
 #[pg_trigger]
 fn audit_protect<'a>(trigger: &'a PgTrigger<'a>) -> Outcome<'a> {
+    let _snapshot = Snapshot::PerQuery.enter();
     let table = name(trigger);
     if !seal::is_changing(&table) {
         error::raise(error::audit::protected(&table, operation(trigger).name()));
@@ -82,6 +83,7 @@ fn audit_protect<'a>(trigger: &'a PgTrigger<'a>) -> Outcome<'a> {
 /// AFTER DELETE on auth.users: erases the person from every log.
 #[pg_trigger]
 fn audit_erase_person<'a>(trigger: &'a PgTrigger<'a>) -> Outcome<'a> {
+    let _snapshot = Snapshot::PerQuery.enter();
     let id = trigger.old().map(|old| old.get_by_name::<Uuid>("id"));
     if let Some(Ok(Some(person))) = id {
         erase_rows_of(person);
@@ -98,7 +100,7 @@ fn erase_rows_of(account: Uuid) {
         if catalog::values::<bool>(may_call, &[role.into()]) == [true] {
             // The snapshot of the DELETE still shows the rows that its cascades removed.
             let call = "SELECT community_core.account_deleted($1)";
-            latest_snapshot::keeping_active(|| catalog::values::<bool>(call, &[account.into()]));
+            Snapshot::Active.run(|| catalog::values::<bool>(call, &[account.into()]));
         }
     });
 }
@@ -106,6 +108,7 @@ fn erase_rows_of(account: Uuid) {
 /// AFTER a change of a recorded table: writes its entries into the log.
 #[pg_trigger]
 fn audit_record<'a>(trigger: &'a PgTrigger<'a>) -> Outcome<'a> {
+    let _snapshot = Snapshot::PerQuery.enter();
     if has_unpaired_row(trigger) {
         error::raise(error::undo::skipped_move(&name(trigger)));
     }

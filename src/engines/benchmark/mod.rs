@@ -35,6 +35,7 @@
 use crate::error::required;
 use crate::pg::arguments::{Document, Regclass, Texts};
 use crate::pg::limited::Short;
+use crate::pg::query::Snapshot;
 use accuracy::{Accuracy, Basis};
 use changes::{report, rest};
 use name::BenchmarkName;
@@ -75,6 +76,7 @@ fn create_benchmark(
     maximum: default!(Option<f64>, "NULL"),
     band: default!(Option<i32>, "NULL"),
 ) {
+    let _snapshot = Snapshot::PerQuery.enter();
     let k = required(k, "k");
     let watch = watch.map(|Document(watch)| {
         let wanted = "{\"table\": \"column with the person's id\"}";
@@ -110,6 +112,7 @@ fn benchmark_table(
     maximum: default!(Option<f64>, "NULL"),
     dry_run: default!(Option<bool>, false),
 ) -> TableIterator<'static, (name!(state, String), name!(people, i64))> {
+    let _snapshot = Snapshot::PerQuery.enter();
     TableIterator::new(from_table::create(from_table::TableRequest {
         name: required(name, "name"),
         target: required(target, "target").oid(),
@@ -147,6 +150,7 @@ fn benchmark_once(
         name!(released_at, Option<TimestampWithTimeZone>),
     ),
 > {
+    let _snapshot = Snapshot::PerQuery.enter();
     let source = required(source, "source").trim().trim_end_matches(';');
     let grouping = Grouping {
         dimensions: required(dimensions, "dimensions").0,
@@ -160,11 +164,13 @@ fn benchmark_once(
 
 #[pg_extern(volatile, parallel_unsafe)]
 fn drop_benchmark(name: &str) {
+    let _snapshot = Snapshot::PerQuery.enter();
     create::drop(name);
 }
 
 #[pg_extern(volatile, parallel_unsafe)]
 fn refresh_benchmark(name: &str, full: default!(bool, false)) -> bool {
+    let _snapshot = Snapshot::PerQuery.enter();
     let is_done = refresh::refresh(name, full);
     if is_done && full {
         let name = BenchmarkName::find(name);
@@ -175,6 +181,7 @@ fn refresh_benchmark(name: &str, full: default!(bool, false)) -> bool {
 
 #[pg_extern(volatile, parallel_unsafe)]
 fn rest_benchmarks() -> i64 {
+    let _snapshot = Snapshot::PerQuery.enter();
     rest::rest_benchmarks()
 }
 
@@ -194,6 +201,7 @@ fn benchmark(
         name!(released_at, Option<TimestampWithTimeZone>),
     ),
 > {
+    let _snapshot = Snapshot::showing_own_writes().enter();
     TableIterator::new(as_rows(read::groups(&name).into_iter()))
 }
 
@@ -236,6 +244,7 @@ fn benchmarks() -> TableIterator<
         name!(refreshed_at, Option<TimestampWithTimeZone>),
     ),
 > {
+    let _snapshot = Snapshot::showing_own_writes().enter();
     TableIterator::new(read::benchmarks())
 }
 
@@ -252,6 +261,7 @@ fn benchmark_coverage(
         name!(published, Option<i64>),
     ),
 > {
+    let _snapshot = Snapshot::showing_own_writes().enter();
     TableIterator::new(coverage::coverage(&name))
 }
 
@@ -259,6 +269,7 @@ fn benchmark_coverage(
 fn benchmark_shares(
     name: Short,
 ) -> TableIterator<'static, (name!(dimensions, JsonB), name!(share, AnyNumeric))> {
+    let _snapshot = Snapshot::showing_own_writes().enter();
     TableIterator::new(coverage::shares(&name))
 }
 
@@ -266,6 +277,7 @@ fn benchmark_shares(
 fn benchmark_position(
     name: Short,
 ) -> TableIterator<'static, (name!(dimensions, JsonB), name!(position, &'static str))> {
+    let _snapshot = Snapshot::showing_own_writes().enter();
     TableIterator::new(position::position(&name))
 }
 
@@ -286,6 +298,7 @@ fn benchmark_accuracy(
         name!(is_far, bool),
     ),
 > {
+    let _snapshot = Snapshot::showing_own_writes().enter();
     let basis = if full {
         Basis::Source
     } else {
@@ -312,6 +325,7 @@ fn benchmark_accuracy(
 fn benchmark_changed<'a>(
     trigger: &'a PgTrigger<'a>,
 ) -> Result<Option<PgHeapTuple<'a, AllocatedByPostgres>>, PgTriggerError> {
+    let _snapshot = Snapshot::PerQuery.enter();
     report::report(trigger);
     Ok(trigger.new())
 }

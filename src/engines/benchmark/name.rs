@@ -4,12 +4,12 @@ use super::consent::ConsentRelation;
 use super::setup::tenant;
 use super::subject::IdType;
 use crate::engines::benchmark::compat::{Layout, OF_RELEASE};
+use crate::pg::catalog::each_row;
 use crate::pg::catalog::lookup;
 use crate::pg::catalog::{self, quote_ident};
 use crate::pg::limited::Growth;
+use crate::pg::query::{self, Record, Unpinned};
 use crate::pg::role_switch::RoleSwitch;
-use crate::pg::rows::record::Record;
-use crate::pg::statement::each_row;
 use crate::text::holes;
 use crate::{error, pg, settings};
 use pgrx::prelude::*;
@@ -294,7 +294,7 @@ pub fn with_settings<T>(work: impl FnOnce() -> T) -> T {
     pg::context::with_settings(&SETTINGS, work)
 }
 
-const SETTINGS: [(&std::ffi::CStr, &str); 9] = [
+const SETTINGS: [(&std::ffi::CStr, &str); 8] = [
     pg::context::SAFE_SEARCH_PATH,
     (c"TimeZone", "UTC"),
     (c"DateStyle", "ISO"),
@@ -302,14 +302,13 @@ const SETTINGS: [(&std::ffi::CStr, &str); 9] = [
     (c"bytea_output", "hex"),
     (c"extra_float_digits", "1"),
     (c"array_nulls", "on"),
-    // Compiling takes longer than a refresh, and rows from parallel workers cost less than the planner believes.
-    (c"jit", "off"),
+    // Rows from parallel workers cost less than the planner believes.
     (c"parallel_tuple_cost", "0"),
 ];
 
 fn search_path() -> Vec<String> {
     let schemas = "SELECT pg_catalog.current_schemas(false)::pg_catalog.text[]";
     let mut path = Vec::new();
-    each_row(schemas, &[], |row| path = row.value(1));
+    query::for_each(Unpinned(schemas), &[], |row| path = row.value(1));
     path
 }

@@ -1,7 +1,7 @@
 //! The id of a person: a uuid, an integer or a text.
 
+use crate::pg::query::Record;
 use crate::pg::rows::array;
-use crate::pg::rows::record::Record;
 use crate::pg::rows::row::{Row, Stored};
 use crate::pg::{catalog, claims};
 use pgrx::datum::{DatumWithOid, Uuid};

@@ -21,6 +21,7 @@ use crate::error::required;
 use crate::pg::arguments::{Document, Regclass};
 use crate::pg::catalog;
 use crate::pg::limited::{Long, Short};
+use crate::pg::query::Snapshot;
 use crate::pg::refusal::refusing_trigger;
 use crate::pg::utf8::Utf8;
 use crate::text::clean;
@@ -35,6 +36,7 @@ fn create_value_rules(
     checks: default!(Option<Document>, "'{}'"),
     quota: default!(Option<String>, "NULL"),
 ) {
+    let _snapshot = Snapshot::PerQuery.enter();
     attach::attach(
         required(table, "table").oid(),
         attach::texts(columns, "columns"),
@@ -45,6 +47,7 @@ fn create_value_rules(
 
 #[pg_extern]
 fn drop_value_rules(table: Option<Regclass>) {
+    let _snapshot = Snapshot::PerQuery.enter();
     attach::detach(required(table, "table").oid());
 }
 
@@ -60,6 +63,7 @@ fn value_rules(
         name!(requirement, String),
     ),
 > {
+    let _snapshot = Snapshot::showing_own_writes().enter();
     let table = catalog::open(table.oid());
     let rules = store::read(table.oid()).unwrap_or_default();
     let columns = values::columns(&table, rules).into_iter();
@@ -96,6 +100,7 @@ fn email_spellings(address: Short) -> Vec<Utf8> {
 fn count_quota<'a>(
     trigger: &'a PgTrigger<'a>,
 ) -> Result<Option<PgHeapTuple<'a, AllocatedByPostgres>>, PgTriggerError> {
+    let _snapshot = Snapshot::PerQuery.enter();
     quota::count(trigger);
     Ok(None)
 }

@@ -6,9 +6,9 @@ use crate::attachment::argument;
 use crate::attachment::table::Table;
 use crate::error;
 use crate::pg::catalog::trigger_cache::{Registry, Remembered};
+use crate::pg::query::{self, Statement};
 use crate::pg::role_switch::{RoleSwitch, SAFE_PATH};
 use crate::pg::rows::transition_tables;
-use crate::pg::statement::Statement;
 use crate::pg::{catalog, claims, owner_rights, writer};
 use pgrx::PgRelation;
 use pgrx::prelude::*;
@@ -52,7 +52,7 @@ pub fn count(trigger: &PgTrigger) {
             rows.into(),
             limit.into(),
         ];
-        if Spi::connect_mut(|client| quota.count.execute(client, &arguments)) > 0 {
+        if query::execute(&quota.count, &arguments) > 0 {
             return;
         }
         let reset = format!(

@@ -1,10 +1,10 @@
 //! Recognizes an upsert that repeats a stored value. Its BEFORE INSERT trigger has no old row to compare with.
 
 use crate::pg::catalog::lookup;
-use crate::pg::catalog::{self, Required, quote_ident};
+use crate::pg::catalog::{self, quote_ident};
 use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
+use crate::pg::query::{self, Snapshot, Statement};
 use crate::pg::rows::row::{Row, Stored};
-use crate::pg::statement::Statement;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use crate::pg::trees::tree;
 use pgrx::datum::DatumWithOid;
@@ -42,11 +42,10 @@ pub struct StoredValue {
 
 impl StoredValue {
     pub fn of(table: &PgRelation, column: &str) -> StoredValue {
-        let keys = catalog::rows(UNIQUE_KEYS, &[table.oid().into()], |row| {
-            let read_by = |place| -> pgrx::spi::Result<Vec<i16>> {
-                Ok(row
-                    .get::<String>(place)?
-                    .map_or(Vec::new(), |tree| tree::stored_columns(&tree)))
+        let keys = query::rows(UNIQUE_KEYS, &[table.oid().into()], |row| {
+            let read_by = |place| {
+                row.get::<String>(place)
+                    .map_or(Vec::new(), |tree| tree::stored_columns(&tree))
             };
             let names = |numbers: &[i16]| {
                 let numbers = numbers.iter().filter(|number| **number > 0);
@@ -54,14 +53,14 @@ impl StoredValue {
                     .filter_map(|number| lookup::column_name(table.oid(), *number))
                     .collect::<Vec<_>>()
             };
-            let (plain, mut in_expressions) = (row.required::<Vec<i16>>(1)?, read_by(2)?);
+            let (plain, mut in_expressions) = (row.required::<Vec<i16>>(1), read_by(2));
             in_expressions.retain(|number| !plain.contains(number));
-            Ok(ConflictKey {
+            ConflictKey {
                 plain: names(&plain),
                 in_expressions: names(&in_expressions),
-                in_predicate: names(&read_by(3)?),
-                predicate: row.get(4)?,
-            })
+                in_predicate: names(&read_by(3)),
+                predicate: row.get(4),
+            }
         });
         StoredValue {
             table: table.oid(),
@@ -121,15 +120,16 @@ impl ConflictQuery {
         );
         let types: Vec<_> = columns.iter().map(|column| column.type_oid).collect();
         ConflictQuery {
-            statement: Statement::new(sql, &types),
+            statement: Statement::new(sql, &types).unpinned(),
             in_predicate: key.predicate.is_some().then(|| columns.split_off(compared)),
             compared: columns,
         }
     }
 
     fn finds(&self, new: &Row) -> bool {
-        let has_row =
-            |arguments: &[DatumWithOid]| !self.statement.select(arguments, |_| Ok(())).is_empty();
+        let has_row = |arguments: &[DatumWithOid]| {
+            !query::rows(&self.statement, arguments, |_| ()).is_empty()
+        };
         let Some(mut arguments) = new.arguments(&self.compared) else {
             return false;
         };
@@ -140,6 +140,7 @@ impl ConflictQuery {
             let null = || vec![DatumWithOid::null_oid(column.type_oid)];
             arguments.extend(new.arguments(&[*column]).unwrap_or_else(null));
         }
+        let _snapshot = Snapshot::Active.enter();
         // The predicate may name a schema that the writer cannot use. The value then counts as new.
         attempt_unless_locked(|| with_settings(&[SAFE_SEARCH_PATH], || has_row(&arguments)))
             .unwrap_or(false)

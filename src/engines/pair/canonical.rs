@@ -10,9 +10,9 @@ use crate::pg::catalog::constraints::{self, KeyAction};
 use crate::pg::catalog::lookup;
 use crate::pg::catalog::trigger_cache::{Registry, Remembered};
 use crate::pg::catalog::{self, qualified_name, quote_ident, run};
+use crate::pg::query;
 use crate::pg::rows::column_order::ColumnOrder;
 use crate::pg::rows::row::Row;
-use crate::pg::transaction::latest_snapshot;
 use pgrx::AllocatedByPostgres;
 use pgrx::prelude::*;
 
@@ -35,9 +35,14 @@ pub fn create(table: pg_sys::Oid, pair: &CanonicalPair) {
             existing_rows::warn_of_sides(&table, pair);
         }
         store::write(table.oid, pair);
-        latest_snapshot::run(&format!(
-            "UPDATE {name} SET {low} = {high}, {high} = {low} WHERE {high} {less} {low}"
-        ));
+        query::connect(|connection| {
+            connection.execute_unpinned_on_latest(
+                &format!(
+                    "UPDATE {name} SET {low} = {high}, {high} = {low} WHERE {high} {less} {low}"
+                ),
+                &[],
+            )
+        });
         let required = [&pair.low, &pair.high]
             .into_iter()
             .filter(|column| !may_outlive_person(&table, column));

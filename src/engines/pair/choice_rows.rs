@@ -12,11 +12,11 @@ use crate::pg::catalog::trigger_cache::{Registry, Remembered};
 use crate::pg::catalog::{self, qualified_name, quote_ident};
 use crate::pg::catalog::{lookup, operators};
 use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
+use crate::pg::query::{self, Statement};
 use crate::pg::role_switch::{RoleSwitch, SAFE_PATH};
 use crate::pg::rows::row_set::Changes;
-use crate::pg::statement::Statement;
 use crate::pg::transaction::held_rows::{self, HeldKey, Purpose};
-use crate::pg::transaction::{latest_snapshot, open_statements, table_lock};
+use crate::pg::transaction::{open_statements, table_lock};
 use pgrx::PgRelation;
 use pgrx::prelude::*;
 use std::cell::Cell;
@@ -268,7 +268,7 @@ impl Maintenance {
             matches.is_some_and(|matches| !has_own_check(matches, &choice.low, &choice.high));
         let [a, b] = [&choice.chooser, &choice.target].map(|column| quote_ident(column));
         let self_choices = format!("{said} AND NOT {a} {0} {b} AND NOT {b} {0} {a}", names.less);
-        let statement = |sql| Statement::new(sql, &[]);
+        let statement = |sql| Statement::new(sql, &[]).unpinned();
         let reads: Vec<_> = choice
             .choice_key()
             .chain([&choice.choice])
@@ -323,22 +323,22 @@ impl Maintenance {
         RoleSwitch::unrestricted(self.owner)
             .under(SAFE_PATH)
             .run(|| {
-                Spi::connect_mut(|client| {
+                query::connect(|connection| {
                     changes
                         .old
                         .iter()
-                        .for_each(|rows| rows.register(client, "old_rows"));
+                        .for_each(|rows| rows.register(connection, "old_rows"));
                     changes
                         .new
                         .iter()
-                        .for_each(|rows| rows.register(client, "new_rows"));
+                        .for_each(|rows| rows.register(connection, "new_rows"));
                     if let (Some(find), Some(_)) = (&self.self_choices, &changes.new)
-                        && find.execute_sized(client, rows) > 0
+                        && connection.execute(find.sized(rows), &[]) > 0
                     {
                         error::raise(errors::same_person(&self.name));
                     }
                     for statement in statements {
-                        statement.execute_sized(client, rows);
+                        connection.execute(statement.sized(rows), &[]);
                     }
                     self.can_match
                         .set(self.can_match.get() || changes.new.is_some());
@@ -385,9 +385,10 @@ pub fn maintain(trigger: &PgTrigger) {
     let maintenance = BY_TRIGGER.with(|cache| cache.get(identity.oid, new));
     if is_truncate {
         // TRUNCATE also removes the choices that the transaction's snapshot does not show.
-        return RoleSwitch::unrestricted(maintenance.owner)
+        RoleSwitch::unrestricted(maintenance.owner)
             .under(SAFE_PATH)
-            .run(|| latest_snapshot::run(&maintenance.truncate));
+            .run(|| query::execute_on_latest(&maintenance.truncate, &[]));
+        return;
     }
     let table = choices.oid();
     let (key, is_last) = (

@@ -7,7 +7,7 @@ use crate::attachment::table::Table;
 use crate::error::{self, pair as errors};
 use crate::pg::catalog::operators;
 use crate::pg::catalog::{self, columns, quote_ident};
-use crate::pg::transaction::latest_snapshot;
+use crate::pg::query::Snapshot;
 use pgrx::PgLogLevel;
 
 /// Refuses pairs that cannot be ordered, and warns of what ordering does to the others. Runs as the table's owner.
@@ -51,7 +51,9 @@ pub fn inspect(table: &Table, pair: &CanonicalPair, less: &str) {
         let sql = format!(
             "SELECT count(*) || ', such as ' || min(format('(%s, %s)', x.{low}, x.{high})) FROM {name} x WHERE {condition}"
         );
-        latest_snapshot::reading(|| catalog::values::<String>(&sql, &[])).pop()
+        Snapshot::Latest
+            .run(|| catalog::values::<String>(&sql, &[]))
+            .pop()
     };
     let (twice, selves) = (
         find(&format!("{is_reversed} AND {has_mirror}")),

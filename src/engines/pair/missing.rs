@@ -8,8 +8,9 @@ use crate::attachment::fix::Fix;
 use crate::attachment::kind::Hooks;
 use crate::attachment::table::Table;
 use crate::attachment::{check, store};
-use crate::pg::catalog::{self, Required};
+use crate::pg::catalog::{self};
 use crate::pg::owner_rights::as_owner;
+use crate::pg::query;
 use crate::pg::transaction::rewrite;
 use serde::{Deserialize, Serialize};
 
@@ -53,11 +54,9 @@ fn count(choices: &Table) -> Option<MissedChoices> {
         withdrawn_choices(&names)
     );
     let read = || {
-        catalog::rows(&query, &[], |row| {
-            Ok(MissedChoices {
-                unmatched: row.required(1)?,
-                withdrawn: row.required(2)?,
-            })
+        query::rows(&query, &[], |row| MissedChoices {
+            unmatched: row.required(1),
+            withdrawn: row.required(2),
         })
     };
     as_owner(choices.owner, || rewrite::reading(&tables, read)).pop()

@@ -15,11 +15,13 @@ pub mod spec;
 
 use crate::error::required;
 use crate::pg::arguments::{Regclass, Texts};
+use crate::pg::query::Snapshot;
 use pgrx::AllocatedByPostgres;
 use pgrx::prelude::*;
 
 #[pg_extern]
 fn create_canonical_pair(table: Option<Regclass>, a: Option<&str>, b: Option<&str>) {
+    let _snapshot = Snapshot::PerQuery.enter();
     let table = required(table, "table").oid();
     let (low, high) = (required(a, "a").to_owned(), required(b, "b").to_owned());
     canonical::create(table, &spec::CanonicalPair { low, high });
@@ -34,6 +36,7 @@ fn create_mutual_choice(
     choice: Option<&str>,
     matches: Option<Regclass>,
 ) {
+    let _snapshot = Snapshot::PerQuery.enter();
     mutual_choice::create(&mutual_choice::Wanted {
         choices: required(choices, "choices").oid(),
         scope: required(scope, "scope").0,
@@ -46,11 +49,13 @@ fn create_mutual_choice(
 
 #[pg_extern]
 fn drop_canonical_pair(table: Option<Regclass>) -> bool {
+    let _snapshot = Snapshot::PerQuery.enter();
     canonical::remove(required(table, "table").oid())
 }
 
 #[pg_extern]
 fn drop_mutual_choice(choices: Option<Regclass>) -> bool {
+    let _snapshot = Snapshot::PerQuery.enter();
     mutual_choice::remove(required(choices, "choices").oid())
 }
 
@@ -59,6 +64,7 @@ fn rebuild_mutual_choice(
     choices: Option<Regclass>,
     make_matches: default!(Option<bool>, "true"),
 ) -> bool {
+    let _snapshot = Snapshot::PerQuery.enter();
     let choices = required(choices, "choices").oid();
     let matching = if required(make_matches, "make_matches") {
         mutual_choice::Matching::All
@@ -73,6 +79,7 @@ fn rebuild_mutual_choice(
 fn canonicalize_pair<'a>(
     trigger: &'a PgTrigger<'a>,
 ) -> Result<Option<PgHeapTuple<'a, AllocatedByPostgres>>, PgHeapTupleError> {
+    let _snapshot = Snapshot::PerQuery.enter();
     Ok(canonical::sort(trigger))
 }
 
@@ -81,6 +88,7 @@ fn canonicalize_pair<'a>(
 fn maintain_mutual_choice<'a>(
     trigger: &'a PgTrigger<'a>,
 ) -> Result<Option<PgHeapTuple<'a, AllocatedByPostgres>>, PgHeapTupleError> {
+    let _snapshot = Snapshot::PerQuery.enter();
     choice_rows::maintain(trigger);
     Ok(None)
 }

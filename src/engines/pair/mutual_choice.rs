@@ -12,7 +12,7 @@ use crate::error::{self, pair as errors};
 use crate::pg::catalog::side_table::{self, SideTable};
 use crate::pg::catalog::{self, columns, operators, qualified_name, quote_ident, run};
 use crate::pg::owner_rights::as_owner;
-use crate::pg::transaction::latest_snapshot;
+use crate::pg::query;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::prelude::*;
 use std::collections::BTreeSet;
@@ -105,7 +105,7 @@ pub fn create(wanted: &Wanted) {
         former_side.inspect(SideTable::drop_table);
         create_side_table(wanted.choices, &choice, &names);
         store::write(wanted.choices, &choice);
-        latest_snapshot::run(&fill);
+        query::connect(|connection| connection.execute_unpinned_on_latest(&fill, &[]));
     });
 }
 
@@ -124,7 +124,7 @@ pub fn rebuild(table: pg_sys::Oid, matching: Matching) -> bool {
         let fill = match_before_rebuild(&names, Some(&side), matching);
         side.drop_table();
         create_side_table(table, &choice, &names);
-        latest_snapshot::run(&fill);
+        query::execute_on_latest(&fill, &[]);
     });
     true
 }
@@ -142,7 +142,9 @@ fn match_before_rebuild(
         .map(|side| unseen_pairs(names, &side.name))
         .filter(is_readable);
     if let Some(pairs) = &unseen {
-        latest_snapshot::run(&insert_matches(names, pairs));
+        query::connect(|connection| {
+            connection.execute_unpinned_on_latest(&insert_matches(names, pairs), &[])
+        });
     }
     let said = source(names, &names.choices, "true");
     if unseen.is_some() || matching == Matching::Nothing {

@@ -4,7 +4,8 @@ use crate::attachment::table::Table;
 use crate::error::{self, pair as errors};
 use crate::pg::catalog::{self, qualified_name, quote_ident, run};
 use crate::pg::catalog::{lookup, operators};
-use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
+use crate::pg::context::with_settings;
+use crate::pg::query;
 use crate::pg::role_switch::RoleSwitch;
 use pgrx::PgRelation;
 use pgrx::prelude::*;
@@ -65,15 +66,11 @@ pub fn is_ordered(table: &Table, a: &str, b: &str) -> bool {
     };
     let (table, a, b) = (&table.name, quote_ident(a), quote_ident(b));
     let sql = format!("EXPLAIN (COSTS off) SELECT FROM {table} WHERE NOT ({a} {less} {b})");
-    let plan = with_settings(&[SAFE_SEARCH_PATH, (c"constraint_exclusion", "on")], || {
-        Spi::connect_mut(|client| -> spi::Result<Vec<Option<String>>> {
-            let lines = client.update(sql.as_str(), None, &[])?;
-            lines.map(|line| line.get(1)).collect()
-        })
+    let plan: Vec<String> = with_settings(&[(c"constraint_exclusion", "on")], || {
+        query::values(&sql, &[])
     });
-    let plan = plan.unwrap_or_else(|failure| error::spi(failure));
-    let mut lines = plan.into_iter().flatten();
-    lines.any(|line| line.contains("One-Time Filter: false"))
+    plan.iter()
+        .any(|line| line.contains("One-Time Filter: false"))
 }
 
 /// Adds `CHECK (low < high)`, unless constraints keep that order already.

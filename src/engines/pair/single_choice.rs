@@ -4,13 +4,12 @@
 use crate::pg::catalog::{Column, columns, lookup};
 use crate::pg::context::with_settings;
 use crate::pg::direct::flag_upsert::{self, PairFlag};
+use crate::pg::query::{self, Connection, Statement};
 use crate::pg::role_switch::SAFE_PATH;
 use crate::pg::rows::column_order::ColumnOrder;
 use crate::pg::rows::row_set::RowSet;
-use crate::pg::statement::Statement;
 use pgrx::datum::DatumWithOid;
 use pgrx::pg_sys::Oid;
-use pgrx::spi::{Spi, SpiClient};
 use std::cmp::Ordering;
 
 pub struct SingleChoice {
@@ -57,8 +56,9 @@ impl SingleChoice {
                 "INSERT INTO {side} ({key}, {own}) VALUES ({pair}, true) ON CONFLICT ({key}) DO UPDATE SET {own} = true RETURNING {other}"
             );
             Chooser {
-                say_yes: Statement::new(say_yes, &types),
-                insert_match: Statement::new(insert_matches(&format!("VALUES ({pair})")), &types),
+                say_yes: Statement::new(say_yes, &types).unpinned(),
+                insert_match: Statement::new(insert_matches(&format!("VALUES ({pair})")), &types)
+                    .unpinned(),
             }
         };
         Some(SingleChoice {
@@ -104,17 +104,15 @@ impl SingleChoice {
         if other_flag == Some(false) {
             return Some(());
         }
-        let finish_in_sql = |client: &mut SpiClient| {
+        let finish_in_sql = |connection: &Connection| {
             if other_flag.is_none() {
-                statements
-                    .say_yes
-                    .each(client, key, |row| other_flag = row.get(1));
+                connection.for_each(&statements.say_yes, key, |row| other_flag = row.get(1));
             }
             if other_flag == Some(true) {
-                statements.insert_match.execute(client, key);
+                connection.execute(&statements.insert_match, key);
             }
         };
-        with_settings(SAFE_PATH, || Spi::connect_mut(finish_in_sql));
+        with_settings(SAFE_PATH, || query::connect(finish_in_sql));
         Some(())
     }
 }

@@ -11,6 +11,7 @@ use crate::error::{self, person as errors};
 use crate::pg::catalog::{self, quote_literal};
 use crate::pg::claims;
 use crate::pg::owner_rights::as_owner;
+use crate::pg::query;
 use pgrx::Uuid;
 use pgrx::pg_sys::Oid;
 
@@ -153,8 +154,8 @@ fn addresses_of(ids: &[Uuid]) -> Vec<(String, String)> {
         )
     });
     let read = |query: String| {
-        catalog::rows(&query, &[ids.to_vec().into()], |row| {
-            Ok(row.get(1)?.zip(row.get(2)?))
+        query::rows(&query, &[ids.to_vec().into()], |row| {
+            row.get(1).zip(row.get(2))
         })
     };
     let mut addresses: Vec<_> = queries

@@ -32,6 +32,7 @@ use crate::pg::arguments::{Regclass, Texts};
 use crate::pg::catalog::{self, qualified_name};
 use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
 use crate::pg::limited::{self, List, Long, Short, Text};
+use crate::pg::query::Snapshot;
 use crate::pg::rows::jsonb_text::JsonbText;
 use crate::pg::trees::expression::Expression;
 use crate::pg::utf8::Utf8;
@@ -53,6 +54,7 @@ fn declare_personal_data(
     stays: default!(Option<bool>, "false"),
     dated_by: default!(Option<String>, "NULL"),
 ) {
+    let _snapshot = Snapshot::PerQuery.enter();
     let table = map::open_own(required(target, "target").oid());
     let key = required(column_name, "column_name");
     let mut columns: BTreeMap<String, Vec<Role>> = BTreeMap::new();
@@ -88,6 +90,7 @@ fn declare_personal_data(
 
 #[pg_extern]
 fn declare_parent(target: Option<Regclass>, column_name: Option<&str>, parent: Option<Regclass>) {
+    let _snapshot = Snapshot::PerQuery.enter();
     let table = map::open_own(required(target, "target").oid());
     let key = catalog::column(&table, required(column_name, "column_name")).name;
     let parent = Table::existing(catalog::open(required(parent, "parent").oid()).oid());
@@ -128,6 +131,7 @@ fn erase_person(
         name!(kept, i64),
     ),
 > {
+    let _snapshot = Snapshot::PerQuery.enter();
     let (people, id) = (required(people, "people").oid(), required(id, "id"));
     TableIterator::new(searching(|| request::erase_person(people, id)))
 }
@@ -146,6 +150,7 @@ fn verify_erasure(
         name!(count, i64),
     ),
 > {
+    let _snapshot = Snapshot::showing_own_writes().enter();
     let (people, id) = (required(people, "people").oid(), required(id, "id"));
     TableIterator::new(searching(|| {
         verification::verify(people, id, &required(texts, "texts").0)
@@ -154,30 +159,31 @@ fn verify_erasure(
 
 #[pg_extern]
 fn settle_leftovers(table_name: Option<&str>, action: Option<&str>) -> i64 {
+    let _snapshot = Snapshot::PerQuery.enter();
     let settlement = leftovers::Settlement::named(required(action, "action"));
     leftovers::settle(required(table_name, "table_name"), settlement)
 }
 
 #[pg_extern(stable)]
 fn has_due_erasures() -> bool {
+    let _snapshot = Snapshot::showing_own_writes().enter();
     notes::is_due() || !postponed::due().is_empty()
 }
 
 #[pg_extern]
 fn repeat_erasures() {
+    let _snapshot = Snapshot::PerQuery.enter();
     searching(request::search_again);
     searching(postponed::carry_out);
 }
 
 fn searching<T>(work: impl FnOnce() -> T) -> T {
-    with_settings(
-        &[SAFE_SEARCH_PATH, (c"timezone", "UTC"), (c"jit", "off")],
-        work,
-    )
+    with_settings(&[SAFE_SEARCH_PATH, (c"timezone", "UTC")], work)
 }
 
 #[pg_extern]
 fn undeclare_personal_data(target: Option<Regclass>, column_name: Option<&str>) -> bool {
+    let _snapshot = Snapshot::PerQuery.enter();
     let table = map::open_own(required(target, "target").oid()).oid();
     let column = required(column_name, "column_name");
     let was_remembered = former::forget(table, Some(column));
@@ -199,6 +205,7 @@ fn personal_data() -> TableIterator<
         name!(stays, bool),
     ),
 > {
+    let _snapshot = Snapshot::showing_own_writes().enter();
     let links = map::links().into_iter().filter(|link| !link.is_owned());
     TableIterator::new(links.map(|Link { table, entry, .. }| {
         (
@@ -219,11 +226,13 @@ fn personal_data() -> TableIterator<
 fn export_person_as_text(
     person: Option<Uuid>,
 ) -> TableIterator<'static, (name!(table_name, String), name!(data, String))> {
+    let _snapshot = Snapshot::showing_own_writes().enter();
     TableIterator::new(export::export(person))
 }
 
 #[pg_extern]
 fn undeclare_people(table: Option<Regclass>) -> bool {
+    let _snapshot = Snapshot::PerQuery.enter();
     people::undeclare(required(table, "table").oid())
 }
 
@@ -232,10 +241,9 @@ fn export_person_of(
     people: Option<Regclass>,
     id: Option<&str>,
 ) -> TableIterator<'static, (name!(table_name, String), name!(data, JsonbText))> {
+    let _snapshot = Snapshot::showing_own_writes().enter();
     let (people, id) = (required(people, "people").oid(), required(id, "id"));
-    let rows = with_settings(&[(c"timezone", "UTC"), (c"jit", "off")], || {
-        export::export_of(people, id)
-    });
+    let rows = with_settings(&[(c"timezone", "UTC")], || export::export_of(people, id));
     TableIterator::new(
         rows.into_iter()
             .map(|(table, data)| (table, JsonbText(data))),
@@ -244,6 +252,7 @@ fn export_person_of(
 
 #[pg_extern(stable, strict)]
 fn account_deleted(account: Uuid) -> bool {
+    let _snapshot = Snapshot::Active.enter();
     let note = |accounts: &pg_sys::Oid| {
         let source = DeletedFrom {
             key: ColumnRef::new(*accounts, "id"),
@@ -261,6 +270,7 @@ fn account_deleted(account: Uuid) -> bool {
 fn person_deleted<'a>(
     trigger: &'a PgTrigger<'a>,
 ) -> Result<Option<PgHeapTuple<'a, AllocatedByPostgres>>, PgHeapTupleError> {
+    let _snapshot = Snapshot::PerQuery.enter();
     people::note_deletion(trigger);
     Ok(None)
 }
@@ -327,6 +337,7 @@ fn delete_next_due_account(
     cutoff: Option<TimestampWithTimeZone>,
     after: default!(Option<Uuid>, "NULL"),
 ) -> TableIterator<'static, (name!(account, Uuid), name!(refusal, Option<String>))> {
+    let _snapshot = Snapshot::PerQuery.enter();
     TableIterator::new(due::delete_next(required(cutoff, "cutoff"), after))
 }
 

@@ -11,6 +11,7 @@ pub mod spec;
 
 use crate::error::required;
 use crate::pg::arguments::{Document, Regclass, Texts};
+use crate::pg::query::Snapshot;
 use crate::pg::rows::upsert;
 use pgrx::prelude::*;
 
@@ -23,6 +24,7 @@ fn protect_columns(
     initial: default!(Option<Texts>, "'{}'"),
     functions: default!(Option<Document>, "'{}'"),
 ) {
+    let _snapshot = Snapshot::PerQuery.enter();
     attach::attach(
         required(table, "table").oid(),
         &spec::Protection {
@@ -38,6 +40,7 @@ fn protect_columns(
 
 #[pg_extern]
 fn unprotect_columns(table: Option<Regclass>) -> bool {
+    let _snapshot = Snapshot::PerQuery.enter();
     attach::detach(required(table, "table").oid())
 }
 
@@ -46,6 +49,7 @@ fn unprotect_columns(table: Option<Regclass>) -> bool {
     sql = "CREATE FUNCTION protect_row() RETURNS trigger LANGUAGE c AS 'MODULE_PATHNAME', '@FUNCTION_NAME@';"
 )]
 fn protect_row(call: pg_sys::FunctionCallInfo) -> pgrx::Internal {
+    let _snapshot = Snapshot::PerQuery.enter();
     upsert::run_trigger(call, columns::protect)
 }
 

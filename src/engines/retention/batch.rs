@@ -6,6 +6,7 @@ use super::idle;
 use super::policy::{self, Policy};
 use crate::error::{self, retention as errors};
 use crate::pg::catalog::{self, qualified_name, quote_ident, run, written};
+use crate::pg::query::{self, Record};
 use crate::pg::removal::removing;
 use crate::pg::role_switch::RoleSwitch;
 use crate::pg::transaction::deferred::{Stage, finishing};
@@ -85,8 +86,8 @@ impl<'a> Batch<'a> {
             "SELECT count(*), min({age})::timestamptz
              FROM (SELECT {age} FROM {name} AS t{sample} WHERE {is_due} ORDER BY 1 LIMIT $2) AS t"
         );
-        let read = |row: spi::SpiHeapTupleData| Ok((row.get(1)?.unwrap_or_default(), row.get(2)?));
-        let due = catalog::rows(&count, &[self.cutoff.into(), at_most.into()], read);
+        let read = |row: &Record| (row.value(1), row.get(2));
+        let due = query::rows(&count, &[self.cutoff.into(), at_most.into()], read);
         due.into_iter().next().unwrap_or_default()
     }
 
@@ -95,7 +96,11 @@ impl<'a> Batch<'a> {
         written(&sql, &[self.cutoff.into(), after.into(), size.into()])
     }
 
-    fn treat<T: FromDatum + IntoDatum>(&self, explain: &str, rows: &[String]) -> Option<T> {
+    fn treat<T: FromDatum + IntoDatum + 'static>(
+        &self,
+        explain: &str,
+        rows: &[String],
+    ) -> Option<T> {
         let sql = format!("{explain}{}", self.treat);
         written(&sql, &[rows.to_vec().into()]).pop()
     }
@@ -299,7 +304,7 @@ pub fn apply(
             outcome.treated.into(),
             failure.into(),
         ];
-        Spi::run_with_args(&sql, &entry).unwrap_or_else(|failure| error::spi(failure));
+        query::execute(&sql, &entry);
         outcome
     })
 }

@@ -17,6 +17,7 @@ use self::spec::Retention;
 use crate::error::{self, required, retention as errors};
 use crate::pg::arguments::{Appended, Document, Regclass};
 use crate::pg::catalog;
+use crate::pg::query::Snapshot;
 use pgrx::datum::Interval;
 use pgrx::prelude::*;
 use pgrx::{AllocatedByPostgres, JsonB};
@@ -39,6 +40,7 @@ fn create_retention_policy(
     log: default!(Option<&str>, "'retention_log'"),
     name: default!(Appended<String, 8>, "NULL"),
 ) -> String {
+    let _snapshot = Snapshot::PerQuery.enter();
     let keep = required(keep, "keep");
     let (months, days, micros) = (keep.months(), keep.days(), keep.micros());
     let keep = safely(|| keep.to_string());
@@ -73,12 +75,14 @@ fn create_retention_policy(
 
 #[pg_extern]
 fn drop_retention_policy(target: Option<Regclass>, policy: Option<&str>) -> bool {
+    let _snapshot = Snapshot::PerQuery.enter();
     let (target, policy) = (required(target, "target").oid(), required(policy, "policy"));
     safely(|| create::remove(target, policy))
 }
 
 #[pg_extern(stable, strict)]
 fn has_retention_policy(target: Regclass, policy: &str) -> bool {
+    let _snapshot = Snapshot::showing_own_writes().enter();
     let policies = policy::all(Some(target.oid()));
     policies.iter().any(|one| one.spec.name == policy)
 }
@@ -99,6 +103,7 @@ fn retention_policies() -> TableIterator<
         name!(log, String),
     ),
 > {
+    let _snapshot = Snapshot::showing_own_writes().enter();
     TableIterator::new(policy::all(None).into_iter().map(|policy| {
         let spec = policy.spec;
         let columns = (!spec.columns.is_empty()).then(|| JsonB(json!(spec.columns)));
@@ -132,6 +137,7 @@ fn retention_due(
         name!(oldest, Option<TimestampWithTimeZone>),
     ),
 > {
+    let _snapshot = Snapshot::Active.enter();
     let now = required(now, "now");
     let all = due::all(now, at_most, due::Reading::Whole).into_iter();
     TableIterator::new(all.map(|one| {
@@ -163,6 +169,7 @@ fn apply_retention_batch(
         name!(failure, Option<String>),
     ),
 > {
+    let _snapshot = Snapshot::PerQuery.enter();
     let (target, policy) = (required(target, "target").oid(), required(policy, "policy"));
     let (size, now, run) = (
         required(batch, "batch"),

@@ -58,6 +58,7 @@ use self::spec::{Rollup, RollupKind};
 use crate::error::{self, required, rollup as errors};
 use crate::pg::arguments::{Regclass, Texts};
 use crate::pg::catalog;
+use crate::pg::query::{self, Snapshot};
 use crate::pg::rows::moved_rows;
 use crate::pg::trees::expression::Expression;
 use pgrx::prelude::*;
@@ -69,6 +70,7 @@ type TriggerResult<'a> = Result<Option<PgHeapTuple<'a, AllocatedByPostgres>>, Pg
 
 #[pg_trigger]
 fn maintain_counter<'a>(trigger: &'a PgTrigger<'a>) -> TriggerResult<'a> {
+    let _snapshot = Snapshot::PerQuery.enter();
     if !moved_rows::watch(trigger) {
         child_triggers::child_changed(trigger);
     }
@@ -77,6 +79,7 @@ fn maintain_counter<'a>(trigger: &'a PgTrigger<'a>) -> TriggerResult<'a> {
 
 #[pg_trigger]
 fn maintain_new_parent<'a>(trigger: &'a PgTrigger<'a>) -> TriggerResult<'a> {
+    let _snapshot = Snapshot::PerQuery.enter();
     Ok(new_parent::parent_changed(trigger))
 }
 
@@ -162,6 +165,7 @@ fn create_counter(
     parent_keys: Option<Texts>,
     filter: default!(Option<String>, "NULL"),
 ) {
+    let _snapshot = Snapshot::PerQuery.enter();
     create(
         child,
         child_keys,
@@ -181,6 +185,7 @@ fn create_sum(
     parent_keys: Option<Texts>,
     filter: default!(Option<String>, "NULL"),
 ) {
+    let _snapshot = Snapshot::PerQuery.enter();
     let counters = sums(value, sum, filter);
     create(child, child_keys, parent, parent_keys, counters);
 }
@@ -197,12 +202,14 @@ fn create_average(
     count: default!(Option<String>, "NULL"),
     filter: default!(Option<String>, "NULL"),
 ) {
+    let _snapshot = Snapshot::PerQuery.enter();
     let counters = averages(value, average, count, filter);
     create(child, child_keys, parent, parent_keys, counters);
 }
 
 #[pg_extern(volatile, parallel_unsafe)]
 fn drop_counter(child: Regclass, child_keys: Texts, parent: Regclass, counter: String) {
+    let _snapshot = Snapshot::PerQuery.enter();
     attach::drop(child.oid(), Some(&child_keys.0), parent.oid(), &counter);
 }
 
@@ -224,6 +231,7 @@ fn counters(
         name!(problem, Option<String>),
     ),
 > {
+    let _snapshot = Snapshot::showing_own_writes().enter();
     let attached = inspect::attached(parent.map(Regclass::oid)).into_iter();
     TableIterator::new(attached.map(|one| {
         let (child_key, parent_key): (Vec<_>, Vec<_>) = one.counter.key.into_iter().unzip();
@@ -255,13 +263,14 @@ fn verify_counters(
         name!(actual, Option<AnyNumeric>),
     ),
 > {
+    let _snapshot = Snapshot::showing_own_writes().enter();
     let mut all = Vec::new();
     inspect::each_counted(parent.map(Regclass::oid), |group| {
         let differences = group.differences(&group.all_parents());
-        all.extend(catalog::rows(&differences, &[], |row| {
-            let key = row.get::<String>(1)?.unwrap_or_default();
-            let counter = row.get::<String>(2)?.unwrap_or_default();
-            Ok((group.parent.clone(), key, counter, row.get(3)?, row.get(4)?))
+        all.extend(query::rows(&differences, &[], |row| {
+            let key = row.value::<String>(1);
+            let counter = row.value::<String>(2);
+            (group.parent.clone(), key, counter, row.get(3), row.get(4))
         }));
     });
     TableIterator::new(all)
@@ -272,7 +281,7 @@ pub fn count_differences(parent: pg_sys::Oid, condition: &str) -> usize {
     let mut count = 0;
     inspect::each_counted(Some(parent), |group| {
         let parents = format!("{} WHERE {condition}", group.all_parents());
-        count += catalog::rows(&group.differences(&parents), &[], |_| Ok(())).len();
+        count += query::rows(&group.differences(&parents), &[], |_| ()).len();
     });
     count
 }
@@ -290,6 +299,7 @@ fn counter_drift(
         name!(wrong, i64),
     ),
 > {
+    let _snapshot = Snapshot::showing_own_writes().enter();
     let parents = required(parents, "parents");
     if parents < 1 {
         error::raise(errors::bad_sample(parents));
@@ -302,6 +312,7 @@ fn recount_counters(
     parent: default!(Option<Regclass>, "NULL"),
     at_most: default!(Option<i64>, "NULL"),
 ) -> i64 {
+    let _snapshot = Snapshot::PerQuery.enter();
     inspect::recount(parent.map(Regclass::oid), at_most)
 }
 

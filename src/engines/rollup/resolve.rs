@@ -13,7 +13,7 @@ use crate::pg::catalog::defaults;
 use crate::pg::catalog::lookup::{self, Name};
 use crate::pg::catalog::{self, Column, qualified_name, quote_ident};
 use crate::pg::catalog::{columns, constraints, operators};
-use crate::pg::transaction::latest_snapshot;
+use crate::pg::query::Snapshot;
 use crate::pg::trees::expression::Expression;
 use pgrx::PgRelation;
 use pgrx::pg_sys::{self, Oid};
@@ -67,7 +67,7 @@ fn group(counters: &[&Rollup], child: &PgRelation) -> Group {
     let compares_alike = keys.iter().all(|key| comparison(key).types.is_some());
     let has_key_index = move || {
         let has = |one| Indexes::of(one, &catalog::open(table)).has_whole_key();
-        compares_alike && latest_snapshot::reading(|| own.iter().all(has))
+        compares_alike && Snapshot::Latest.run(|| own.iter().all(has))
     };
     Group {
         find_key_index: Box::new(has_key_index),

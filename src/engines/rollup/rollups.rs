@@ -14,6 +14,7 @@ use crate::pg::arguments::{Regclass, Texts};
 use crate::pg::catalog::lookup;
 use crate::pg::catalog::{self, open};
 use crate::pg::owner_rights::as_owner;
+use crate::pg::query::{self, Snapshot};
 use pgrx::prelude::*;
 
 fn request(
@@ -50,6 +51,7 @@ fn create_rollup(
     at_commit: default!(Option<bool>, "false"),
     validate: default!(Option<bool>, "true"),
 ) {
+    let _snapshot = Snapshot::PerQuery.enter();
     let request = request(
         parent, column, aggregate, child, child_key, parent_key, filter,
     );
@@ -94,6 +96,7 @@ fn compare_rollup(
         name!(actual, Option<String>),
     ),
 > {
+    let _snapshot = Snapshot::showing_own_writes().enter();
     let request = request(
         parent, column, aggregate, child, child_key, parent_key, filter,
     );
@@ -104,14 +107,14 @@ fn compare_rollup(
         let differences = groups(&spec, &child)
             .pop()
             .map(|group| group.differences(&group.all_parents()));
-        differences
-            .map(|sql| catalog::rows(&sql, &[], |row| Ok((row.get(1)?, row.get(5)?, row.get(6)?))))
+        differences.map(|sql| query::rows(&sql, &[], |row| (row.get(1), row.get(5), row.get(6))))
     });
     TableIterator::new(rows.unwrap_or_default())
 }
 
 #[pg_extern(volatile, parallel_unsafe)]
 fn drop_rollup(parent: Option<Regclass>, column: Option<String>) {
+    let _snapshot = Snapshot::PerQuery.enter();
     let (parent, column) = (required(parent, "parent").oid(), required(column, "column"));
     catalog::require_owner(&open(parent));
     let mut all = registry::of_parent(parent).into_iter();
@@ -142,6 +145,7 @@ fn rollups(
         name!(definition, String),
     ),
 > {
+    let _snapshot = Snapshot::showing_own_writes().enter();
     let attached = inspect::attached(parent.map(Regclass::oid)).into_iter();
     TableIterator::new(attached.map(|one| {
         let (aggregate, definition) = (

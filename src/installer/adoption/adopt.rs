@@ -16,6 +16,7 @@ use crate::installer::registry::{Origin, objects, run};
 use crate::installer::topics::definition::Module;
 use crate::installer::topics::placeholders::in_schema;
 use crate::pg::catalog::{self, quote_ident};
+use crate::pg::query;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::prelude::*;
 use std::collections::HashSet;
@@ -337,10 +338,10 @@ fn leads_to_parent(table: &str, constraint: &str, expected: &Description) -> boo
 
 /// Lets the roles that can use the adopted tables go on using all of their rows when row security comes, and tells so.
 pub fn keep_access(schema: &str, tables: &[String]) {
-    let access = catalog::rows(
+    let access = query::rows(
         include_str!("kept_access.sql"),
         &[schema.into(), tables.to_vec().into()],
-        |row| Ok((row.get::<Vec<String>>(1)?, row.get::<String>(2)?)),
+        |row| (row.get::<Vec<String>>(1), row.get::<String>(2)),
     );
     for (policies, effect) in access {
         policies

@@ -5,7 +5,7 @@ use crate::engines;
 use crate::installer::compare::describe::{Description, FactKey};
 use crate::installer::compare::difference::holds;
 use crate::installer::compare::kind::ObjectKind;
-use crate::pg::catalog::{self, Required};
+use crate::pg::query;
 use pgrx::PgSqlErrorCode::{ERRCODE_DUPLICATE_OBJECT, ERRCODE_DUPLICATE_TABLE};
 
 /// The types of tables and arrays are left out: the table is listed, and PostgreSQL renames an array type that is in the way.
@@ -70,13 +70,11 @@ impl SchemaObject {
 }
 
 fn named(schema: &str) -> Vec<SchemaObject> {
-    catalog::rows(NAMED, &[schema.into()], |row| {
-        Ok(SchemaObject {
-            name: row.required(1)?,
-            is_private: row.required(2)?,
-            what: row.required(3)?,
-            table: row.required(4)?,
-        })
+    query::rows(NAMED, &[schema.into()], |row| SchemaObject {
+        name: row.required(1),
+        is_private: row.required(2),
+        what: row.required(3),
+        table: row.required(4),
     })
 }
 

@@ -2,7 +2,6 @@
 
 use super::finding::{Effect, Finding};
 use crate::attachment::trigger_text::TriggerText;
-use crate::error;
 use crate::installer::compare::describe::{Description, FactKey};
 use crate::installer::compare::difference::Difference;
 use crate::installer::compare::facts::ColumnDefault;
@@ -12,6 +11,7 @@ use crate::installer::compare::wording::mentions;
 use crate::installer::topics::definition::Module;
 use crate::installer::topics::placeholders::in_schema;
 use crate::pg::catalog::{self, lookup, quote_ident};
+use crate::pg::query::{self, Unpinned};
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::PgSqlErrorCode::*;
 use pgrx::prelude::*;
@@ -168,7 +168,7 @@ fn is_widened(rule: &FactKey, found: &Description) -> bool {
 /// Counts the rows of a query. Returns None if it has none, or cannot run yet.
 pub fn count(schema: &str, query: &str) -> Option<i64> {
     let query = format!("SELECT pg_catalog.count(*) FROM ({query}) AS counted");
-    let count = || Spi::get_one::<i64>(&query).unwrap_or_else(|failure| error::spi(failure));
+    let count = || query::value::<i64>(Unpinned(&query), &[]);
     let count = in_schema(schema, || attempt_unless_locked(count)).ok()?;
     count.filter(|count| *count > 0)
 }

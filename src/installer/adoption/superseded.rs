@@ -10,6 +10,7 @@ use crate::installer::compare::facts::{admits_app_role, applies_to_reads};
 use crate::installer::compare::kind::ObjectKind;
 use crate::installer::registry::{Origin, objects, record_objects, run};
 use crate::pg::catalog;
+use crate::pg::query;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::prelude::*;
 
@@ -40,7 +41,7 @@ pub fn drop_at_opening(module: &str, schema: &str, table: &str) -> Description {
 
 fn drop_matching(module: &str, schema: &str, matches: impl Fn(&FactKey) -> bool) -> Description {
     let query = include_str!("superseded.sql");
-    let mut facts = catalog::rows(query, &[module.into(), schema.into()], FactKey::read);
+    let mut facts = query::rows(query, &[module.into(), schema.into()], FactKey::read);
     facts.retain(|(key, _)| matches(key));
     for (key, _) in &facts {
         run(&format!("DROP {}", key.name), &[]);

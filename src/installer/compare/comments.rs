@@ -5,7 +5,8 @@ use super::describe::{Description, FactKey};
 use super::kind::ObjectKind;
 use crate::installer::registry::{Origin, objects, record_objects, run};
 use crate::installer::topics::existing::code;
-use crate::pg::catalog::{self, quote_literal};
+use crate::pg::catalog::quote_literal;
+use crate::pg::query;
 use crate::pg::trees::parser::Statement;
 use std::collections::HashMap;
 
@@ -109,7 +110,7 @@ fn last_part(name: &str) -> &str {
 
 /// The comments on the schema's relations, columns, routines and types, keyed by the words of COMMENT ON.
 fn comments(schema: &str) -> Description {
-    let facts = catalog::rows(
+    let facts = query::rows(
         "SELECT 'comment', CASE WHEN o.type LIKE '% column' THEN 'column' ELSE o.type END || ' ' || o.identity, '', d.description, false
          FROM pg_namespace n JOIN pg_depend m ON m.refclassid = 'pg_namespace'::regclass AND m.refobjid = n.oid
          JOIN pg_description d ON d.classoid = m.classid AND d.objoid = m.objid

@@ -4,7 +4,8 @@ use super::kind::ObjectKind;
 use crate::error;
 use crate::installer::topics::placeholders::{SchemaNames, search_path};
 use crate::pg::catalog;
-use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
+use crate::pg::context::with_settings;
+use crate::pg::query::{self, Cursor, Record};
 use crate::text::holes;
 use pgrx::prelude::*;
 use rustc_hash::FxHashSet;
@@ -64,17 +65,17 @@ impl FactKey {
     }
 
     /// Reads a fact from a row of kind, relation, name, definition and is_private.
-    pub fn read(row: spi::SpiHeapTupleData) -> spi::Result<(FactKey, String)> {
-        let text = |column: usize| row.get::<String>(column).map(Option::unwrap_or_default);
-        let kind = text(1)?;
+    pub fn read(row: &Record) -> (FactKey, String) {
+        let text = |column: usize| row.value::<String>(column);
+        let kind = text(1);
         let key = FactKey {
             kind: ObjectKind::named(&kind)
                 .unwrap_or_else(|| error::raise(error::module::unknown_kind(&kind))),
-            is_private: row.get(5)?.unwrap_or_default(),
-            relation: text(2)?,
-            name: text(3)?,
+            is_private: row.value(5),
+            relation: text(2),
+            name: text(3),
         };
-        Ok((key, text(4)?))
+        (key, text(4))
     }
 }
 
@@ -197,21 +198,13 @@ fn facts(schema: &str, names: Option<Vec<String>>) -> Description {
         (c"search_path", path.as_str()),
         (c"quote_all_identifiers", "off"),
     ];
-    let facts = Spi::connect(|client| -> spi::Result<Vec<(FactKey, String)>> {
-        let mut cursor = with_settings(&[SAFE_SEARCH_PATH], || {
-            client.open_cursor(
-                &catalog::with_triggers(include_str!("describe.sql")),
-                &[namespaces.into(), names.into()],
-            )
-        });
-        with_settings(&by_name, || {
-            cursor
-                .fetch(std::ffi::c_long::MAX)?
-                .map(FactKey::read)
-                .collect()
-        })
+
+    // The query is parsed under the pinned path, but prints names relative to the module's schema.
+    let sql = query::with_triggers(include_str!("describe.sql"));
+    let mut cursor = Cursor::open(&sql, &[namespaces.into(), names.into()]);
+    let mut facts = Vec::new();
+    with_settings(&by_name, || {
+        cursor.fetch(u32::MAX, |row| facts.push(FactKey::read(row)))
     });
-    Description {
-        facts: facts.unwrap_or_else(|failure| error::spi(failure)),
-    }
+    Description { facts }
 }

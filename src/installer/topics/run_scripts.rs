@@ -9,8 +9,9 @@ use crate::installer::adoption::adopt;
 use crate::installer::compare::describe::FactKey;
 use crate::installer::compare::kind::ObjectKind;
 use crate::installer::registry::run;
-use crate::pg::catalog::{self, Required, quote_ident};
+use crate::pg::catalog::{self, quote_ident};
 use crate::pg::context::with_settings;
+use crate::pg::query;
 use crate::pg::transaction::subtransaction::{attempt, sql_error_code};
 use crate::pg::trees::parser::{Statement, StatementKind};
 use pgrx::prelude::*;
@@ -93,10 +94,10 @@ impl Run<'_> {
                 .collect::<Vec<_>>()
         });
         let qualified = format!("{}.{name}", quote_ident(self.schema));
-        let rules: Vec<(String, Option<String>, String)> = catalog::rows(
+        let rules: Vec<(String, Option<String>, String)> = query::rows(
             include_str!("table_rules.sql"),
             &[qualified.into(), policies.into()],
-            |row| Ok((row.required(1)?, row.get(2)?, row.required(3)?)),
+            |row| (row.required(1), row.get(2), row.required(3)),
         );
         for (kind, name, statement) in rules {
             let is_changed = |key: &FactKey| {

@@ -4,7 +4,7 @@ use super::definition::Module;
 use super::placeholders::{self, SchemaNames};
 use super::stand_in;
 use crate::pg::catalog::{self, quote_ident};
-use crate::pg::context::with_settings;
+use crate::pg::context::with_standard_sql;
 use crate::pg::trees::parser::{Statement, StatementKind, split};
 
 pub struct Script {
@@ -31,7 +31,7 @@ impl Script {
         let names = SchemaNames::of(schema);
         let statements = |text: &String| {
             let text = placeholders::fill_types(text, |table, name| column_type(home, table, name));
-            with_settings(&[], || split(&names.fill(&text)))
+            with_standard_sql(|| split(&names.fill(&text)))
         };
         let statements: Vec<_> = topics.iter().flat_map(statements).collect();
         let (mut tables, mut private_tables) = (Vec::new(), Vec::new());

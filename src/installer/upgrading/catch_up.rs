@@ -9,13 +9,12 @@
 
 use crate::engines::rollup::repair::validate::recount_batch;
 use crate::engines::rollup::spec::recount_step;
-use crate::error;
 use crate::installer::registry::run;
 use crate::installer::topics::placeholders::in_schema;
-use crate::pg::catalog::{self, Required};
+use crate::pg::catalog::{self};
+use crate::pg::query::{self, Uncached, Unpinned};
 use crate::pg::transaction::batch::giving_way;
 use crate::state::module_run::{Ending, ModuleRun, RunKind};
-use pgrx::prelude::*;
 
 /// Begins the statement of a step that recounts a table. That statement is not SQL.
 const RECOUNT: &str = "RECOUNT ";
@@ -81,19 +80,15 @@ fn first_batch() -> bool {
 }
 
 fn next() -> Option<(String, i32, String, Option<String>)> {
-    Spi::connect_mut(|client| {
-        let step = client.update(NEXT, None, &[])?.next();
-        step.map(|row| {
-            Ok((
-                row.required(1)?,
-                row.required(2)?,
-                row.required(3)?,
-                row.get(4)?,
-            ))
-        })
-        .transpose()
+    query::rows(Uncached(NEXT), &[], |row| {
+        (
+            row.required(1),
+            row.required(2),
+            row.required(3),
+            row.get(4),
+        )
     })
-    .unwrap_or_else(|failure| error::spi(failure))
+    .pop()
 }
 
 /// Runs a step's statement, and returns the next position.
@@ -105,9 +100,5 @@ fn batch(statement: &str, position: Option<String>) -> Option<String> {
         run(statement, &[]);
         return None;
     }
-    Spi::connect_mut(|client| {
-        let result = client.update(statement, None, &[position.into()])?.next();
-        result.map_or(Ok(None), |row| row.get(1))
-    })
-    .unwrap_or_else(|failure| error::spi(failure))
+    query::value(Unpinned(statement), &[position.into()])
 }

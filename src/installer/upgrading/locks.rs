@@ -3,7 +3,6 @@
 use super::migration;
 use crate::attachment::trigger_text::TriggerText;
 use crate::engines::retention::spec::Retention;
-use crate::error;
 use crate::installer::apply::change::ModuleChange;
 use crate::installer::apply::statements::qualified;
 use crate::installer::compare::comments;
@@ -12,9 +11,9 @@ use crate::installer::compare::kind::ObjectKind;
 use crate::installer::compare::wording::{is_or_serves, mentions, names_in};
 use crate::installer::topics::existing::{code, engine_read_by};
 use crate::installer::topics::placeholders::in_schema;
+use crate::pg::query::{self, Unpinned};
 use crate::pg::trees::parser::{Statement, StatementKind};
 use pgrx::pg_sys::{self, LOCKMODE, Oid};
-use pgrx::prelude::*;
 use std::collections::{BTreeMap, BTreeSet};
 
 const COMMENT: u32 = pg_sys::ShareUpdateExclusiveLock;
@@ -76,11 +75,8 @@ impl Locks {
     pub fn resolve(&self, schema: &str) -> Vec<(Oid, LOCKMODE)> {
         let find = |(name, mode): (&String, &u32)| {
             let sql = "SELECT pg_catalog.to_regclass($1)::pg_catalog.oid";
-            let found = Spi::get_one_with_args(sql, &[qualified(name).into()]);
-            Some((
-                found.unwrap_or_else(|failure| error::spi(failure))?,
-                *mode as LOCKMODE,
-            ))
+            let relation = query::value(Unpinned(sql), &[qualified(name).into()])?;
+            Some((relation, *mode as LOCKMODE))
         };
         in_schema(schema, || self.0.iter().filter_map(find).collect())
     }

@@ -18,9 +18,10 @@ use crate::installer::compare::kind::ObjectKind;
 use crate::installer::registry::{self, Origin, objects, record_objects, run};
 use crate::installer::topics::definition::{Module, VERSION};
 use crate::installer::topics::placeholders::{SchemaNames, in_schema};
-use crate::pg::catalog::{self, Required, lookup, quote_ident};
+use crate::pg::catalog::{self, lookup, quote_ident};
 use crate::pg::context::with_settings;
 use crate::pg::owner_rights::{as_owner, engine_owners};
+use crate::pg::query;
 use crate::pg::transaction::subtransaction::{attempt, rehearse};
 use crate::pg::trees::parser::split;
 use crate::state::module_run::{ModuleRun, RunKind, has_migration_failed};
@@ -47,14 +48,9 @@ FROM pg_locks l WHERE l.pid = pg_backend_pid() AND l.locktype = 'relation' AND l
 /// way long before a deadlock is detected. If a table stays busy, the steps will wait for it themselves.
 pub fn locks_of_engines() -> Vec<(Oid, LOCKMODE)> {
     let briefly = [(c"lock_timeout", "50ms"), (c"client_min_messages", "error")];
-    let held = || {
-        catalog::rows(HELD_LOCKS, &[], |row| {
-            Ok((row.required(1)?, row.required(2)?))
-        })
-    };
+    let held = || query::rows(HELD_LOCKS, &[], |row| (row.required(1), row.required(2)));
     let held_before: Vec<(Oid, LOCKMODE)> = held();
     let find = || {
-        run("SELECT", &[]);
         with_settings(&briefly, run_steps_of_engines);
         held()
     };

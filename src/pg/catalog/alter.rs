@@ -2,12 +2,11 @@
 //! table. The user needs no privilege on the extension, and no event trigger fires.
 
 use crate::pg::catalog;
+use crate::pg::query::{self, Snapshot};
 use crate::pg::role_switch::{RoleSwitch, SAFE_PATH};
-use crate::pg::transaction::latest_snapshot;
 use crate::pg::transaction::table_lock::lock_all;
 use pgrx::datum::DatumWithOid;
 use pgrx::pg_sys::{self, LOCKMODE, Oid};
-use pgrx::prelude::*;
 use std::ffi::CString;
 use std::ptr::null_mut;
 
@@ -31,7 +30,7 @@ pub fn disable_trigger(table: Oid, trigger: Oid) {
 
 fn update_trigger(table: Oid, update: &str, arguments: &[DatumWithOid]) {
     lock_all(&[(table, pg_sys::ShareRowExclusiveLock as LOCKMODE)]);
-    as_superuser(|| Spi::connect_mut(|_| latest_snapshot::execute(update, arguments)));
+    as_superuser(|| query::execute_on_latest(update, arguments));
     // SAFETY: raises an ordinary ERROR if the table is gone.
     unsafe {
         pg_sys::CacheInvalidateRelcacheByRelid(table);
@@ -45,7 +44,7 @@ pub fn copy_trigger(trigger: Oid, table: Oid, after_each_delete: bool) {
     let definition =
         "SELECT pg_get_triggerdef(oid) FROM pg_trigger WHERE oid = $1 AND tgqual IS NULL";
     for definition in
-        latest_snapshot::reading(|| catalog::values::<String>(definition, &[trigger.into()]))
+        Snapshot::Latest.run(|| catalog::values::<String>(definition, &[trigger.into()]))
     {
         let (sql, none) = (CString::new(definition).unwrap_or_default(), Oid::INVALID);
         // SAFETY: the text is one CREATE TRIGGER. CreateTrigger prefers the given table to the statement's, and locks it.

@@ -20,21 +20,17 @@ pub mod view_columns;
 pub use columns::Column;
 
 use crate::error;
-use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
+use crate::pg::context::with_standard_sql;
+use crate::pg::query::{self, Record, Snapshot, Unpinned};
 use crate::pg::rows::row::Stored;
-use crate::pg::statement::Statement;
-use crate::pg::transaction::latest_snapshot;
 use pgrx::datum::DatumWithOid;
 use pgrx::prelude::*;
 use pgrx::{PgRelation, pg_sys};
-use rustc_hash::FxHashMap;
-use std::cell::RefCell;
 use std::ffi::{CStr, CString};
-use std::ops::Deref;
 
 /// Returns the name as SQL writes it, with quotes only if it needs them.
 pub fn quote_ident(name: &str) -> String {
-    with_settings(&[], || pgrx::spi::quote_identifier(name))
+    with_standard_sql(|| pgrx::spi::quote_identifier(name))
 }
 
 /// Returns `schema.name` as SQL writes it.
@@ -141,90 +137,25 @@ pub fn base_type(type_oid: pg_sys::Oid) -> pg_sys::Oid {
     unsafe { pg_sys::getBaseType(type_oid) }
 }
 
-/// Replaces `@triggers@` in a constant query by the subquery that lists the triggers.
-pub fn with_triggers(query: &'static str) -> String {
-    query.replace(
-        "@triggers@",
-        concat!("(", include_str!("triggers.sql"), ")"),
-    )
-}
+// These remain until their callers have moved to `pg::query`.
+pub use crate::pg::query::{execute_ddl as run, is_true, values};
 
-/// The text of a query. A constant is planned once per backend, because planning a query of the catalog takes longer than
-/// running it. A text that was built is planned each time.
-pub trait Query {
-    fn statement(self, arguments: &[DatumWithOid]) -> impl Deref<Target = Statement>;
-}
-
-impl Query for &'static str {
-    fn statement(self, arguments: &[DatumWithOid]) -> impl Deref<Target = Statement> {
-        backend_state! {
-            /// Never freed: when the process exits, the memory contexts of the plans are gone.
-            static KEPT: RefCell<FxHashMap<&'static str, &'static Statement>> = RefCell::default();
-        }
-        let new = || &*Box::leak(Box::new(Statement::like(&with_triggers(self), arguments)));
-        KEPT.with_borrow_mut(|kept| *kept.entry(self).or_insert_with(new))
-    }
-}
-
-impl Query for &String {
-    fn statement(self, arguments: &[DatumWithOid]) -> impl Deref<Target = Statement> {
-        Box::new(Statement::once(self, arguments))
-    }
-}
-
-/// Runs a query of the catalog and returns its first column without NULLs.
-pub fn values<T: FromDatum + IntoDatum>(sql: impl Query, arguments: &[DatumWithOid]) -> Vec<T> {
-    let values = rows(sql, arguments, |row| row.get::<T>(1));
-    values.into_iter().flatten().collect()
-}
-
-/// Runs a query of the catalog that returns one boolean. NULL and a missing row count as false.
-pub fn is_true(sql: impl Query, arguments: &[DatumWithOid]) -> bool {
-    values::<bool>(sql, arguments) == [true]
-}
-
-/// Runs a query of the catalog and returns what `read` makes of each row.
-pub fn rows<T>(
-    sql: impl Query,
+pub fn latest<T: FromDatum + IntoDatum + 'static>(
+    sql: &'static str,
     arguments: &[DatumWithOid],
-    read: impl FnMut(pgrx::spi::SpiHeapTupleData) -> pgrx::spi::Result<T>,
 ) -> Vec<T> {
-    with_settings(&[SAFE_SEARCH_PATH], || {
-        sql.statement(arguments).select(arguments, read)
-    })
+    Snapshot::Latest.run(|| values(sql, arguments))
 }
 
-/// As [`values`], on the catalog as it is now, whatever the transaction's snapshot shows.
-pub fn latest<T: FromDatum + IntoDatum>(sql: &'static str, arguments: &[DatumWithOid]) -> Vec<T> {
-    latest_snapshot::reading(|| values(sql, arguments))
+pub fn written<T: FromDatum + IntoDatum + 'static>(
+    sql: &str,
+    arguments: &[DatumWithOid],
+) -> Vec<T> {
+    Snapshot::PerQuery.run(|| values(Unpinned(sql), arguments))
 }
 
-/// Runs a statement that writes, locks, or must see the latest writes. Returns its first column without NULLs.
-pub fn written<T: FromDatum + IntoDatum>(sql: &str, arguments: &[DatumWithOid]) -> Vec<T> {
-    let values = Spi::connect_mut(|client| -> pgrx::spi::Result<Vec<Option<T>>> {
-        let rows = client.update(sql, None, arguments)?;
-        rows.map(|row| row.get(1)).collect()
-    });
-    let values = values.unwrap_or_else(|failure| error::spi(failure));
-    values.into_iter().flatten().collect()
-}
-
-/// Reads a column of a row that is never NULL.
-pub trait Required {
-    fn required<T: FromDatum + IntoDatum>(&self, column: usize) -> pgrx::spi::Result<T>;
-}
-
-impl Required for pgrx::spi::SpiHeapTupleData<'_> {
-    fn required<T: FromDatum + IntoDatum>(&self, column: usize) -> pgrx::spi::Result<T> {
-        let value = self.get(column)?;
-        Ok(value.unwrap_or_else(|| error::raise(error::unexpected_null(column))))
-    }
-}
-
-/// Runs statements that define objects, in which names are qualified. NOTICEs are not shown.
-pub fn run(sql: &str) {
-    let settings = [SAFE_SEARCH_PATH, (c"client_min_messages", "warning")];
-    with_settings(&settings, || Spi::run(sql)).unwrap_or_else(|failure| error::spi(failure));
+pub fn each_row(sql: &str, arguments: &[DatumWithOid], read: impl FnMut(&Record)) {
+    query::for_each(Unpinned(sql), arguments, read);
 }
 
 /// Returns a type as SQL writes it, such as `numeric(5,2)`.

@@ -1,6 +1,6 @@
 //! Reads rows of a system catalog by an index, without planner and executor. The user's tables are not locked.
 
-use crate::pg::transaction::latest_snapshot;
+use crate::pg::query::Snapshot;
 use pgrx::pg_sys::{self, LOCKMODE, Oid};
 
 /// An index of a catalog that begins with a column of OIDs.
@@ -31,7 +31,7 @@ impl CatalogIndex {
         let lock = pg_sys::AccessShareLock as LOCKMODE;
         // SAFETY: the catalog is open and the snapshot is active while the scans run. Each scan gets a key of its own,
         // because systable_beginscan may overwrite the column's number. After an ERROR the abort closes scan and catalog.
-        latest_snapshot::reading(|| unsafe {
+        Snapshot::Latest.run(|| unsafe {
             let catalog = pg_sys::table_open(self.catalog.into(), lock);
             for &values in keys {
                 pgrx::check_for_interrupts!();

@@ -2,7 +2,7 @@
 //! out of date.
 
 use crate::pg::catalog::invalidation::{self, Change, Watcher};
-use crate::pg::transaction::latest_snapshot;
+use crate::pg::query::Snapshot;
 use pgrx::pg_sys;
 use rustc_hash::FxHashMap;
 use std::cell::{Cell, RefCell};
@@ -54,7 +54,7 @@ impl<T: Remembered> Registry<T> {
         }
         let before = CHANGES.get();
         // The entry outlives the transaction, whose own snapshot may be older than the last ALTER TABLE.
-        let what = latest_snapshot::reading(work_out);
+        let what = Snapshot::Latest.run(work_out);
         // If something changed meanwhile, `work_out` may have read it before. Such an entry is used once.
         let fresh = Rc::new(Known {
             what,

@@ -1,7 +1,8 @@
 //! Finds an application's triggers that fail when an engine writes their table. Engines write with
 //! `search_path = pg_catalog, pg_temp`, where a function without a path of its own finds no unqualified name.
 
-use crate::pg::catalog::{self, Required, lookup};
+use crate::pg::catalog::lookup;
+use crate::pg::query::{self, Record};
 use pgrx::PgList;
 use pgrx::pg_sys::{self, Oid};
 
@@ -32,12 +33,12 @@ pub struct Unpinned {
 }
 
 impl Unpinned {
-    fn read(row: pgrx::spi::SpiHeapTupleData) -> pgrx::spi::Result<Unpinned> {
-        Ok(Unpinned {
-            trigger: row.required(1)?,
-            reason: row.required(2)?,
-            remedy: row.required(3)?,
-        })
+    fn read(row: &Record) -> Unpinned {
+        Unpinned {
+            trigger: row.required(1),
+            reason: row.required(2),
+            remedy: row.required(3),
+        }
     }
 }
 
@@ -54,7 +55,7 @@ pub type Search = fn(Oid, Write) -> Vec<Unpinned>;
 pub fn find(table: Oid, write: Write) -> Vec<Unpinned> {
     let (event, columns) = write.event_and_columns();
     let arguments = [table.into(), event.into(), columns.into()];
-    catalog::rows(include_str!("unpinned.sql"), &arguments, Unpinned::read)
+    query::rows(include_str!("unpinned.sql"), &arguments, Unpinned::read)
 }
 
 /// As [`find`], for each procedural trigger that the write fires and that has no path, whatever its text is. A search of
@@ -67,7 +68,7 @@ pub fn find_all(table: Oid, write: Write) -> Vec<Unpinned> {
         columns.into(),
         search_path().into(),
     ];
-    catalog::rows(include_str!("pathless.sql"), &arguments, Unpinned::read)
+    query::rows(include_str!("pathless.sql"), &arguments, Unpinned::read)
 }
 
 /// Returns the schemas of the present search path.

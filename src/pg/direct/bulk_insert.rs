@@ -4,9 +4,8 @@
 use crate::error;
 use crate::pg::catalog::{self, lookup};
 use crate::pg::direct::open_table::{self, ColumnLayout, Executor, OpenTable};
+use crate::pg::query::{self, Statement};
 use crate::pg::rows::column_default::{ColumnDefault, Evaluator};
-use crate::pg::statement::Statement;
-use pgrx::Spi;
 use pgrx::datum::DatumWithOid;
 use pgrx::pg_sys::{self, Oid, TupleTableSlot};
 use std::ptr::null_mut;
@@ -56,11 +55,10 @@ fn insert_each<'a, T, const COLUMNS: usize>(
     let sql = format!("INSERT INTO {table} ({names}) VALUES ({parameters})");
     let mut insert = None;
     for item in items {
-        Spi::connect_mut(|client| {
+        query::connect(|connection| {
             let row = values(item);
-            insert
-                .get_or_insert_with(|| Statement::like(&sql, &row))
-                .execute(client, &row)
+            let insert = insert.get_or_insert_with(|| Statement::like(&sql, &row));
+            connection.execute(&*insert, &row)
         });
     }
 }

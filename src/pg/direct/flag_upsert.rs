@@ -3,8 +3,9 @@
 //! conflict, this leaves the write to SQL.
 
 use crate::pg::direct::open_table::{self, Executor, OpenTable};
+use crate::pg::query::snapshot;
 use crate::pg::rows::transition_tables::read_values;
-use crate::pg::transaction::{self, latest_snapshot};
+use crate::pg::transaction::{self};
 use pgrx::datum::DatumWithOid;
 use pgrx::pg_sys::{self, Datum, ItemPointerData, Oid};
 use std::ptr::null_mut;
@@ -24,7 +25,7 @@ pub fn set_flag(table: Oid, key: &[&DatumWithOid], flag: PairFlag) -> Option<boo
     // SAFETY: reads backend state.
     let has_snapshot = unsafe { pg_sys::ActiveSnapshotSet() };
     // SQL raises the serialization failures of the stricter isolation levels.
-    if latest_snapshot::is_needed()
+    if snapshot::is_repeatable_read()
         || !has_snapshot
         || !described.allows_direct_insert()
         || !described.types().eq(types.chain([pg_sys::BOOLOID; 2]))

@@ -1,8 +1,8 @@
 //! Collects lists of arguments as rows that SQL reads by a name. The columns are called `p1`, `p2` and so on.
 
+use crate::pg::query::Connection;
 use pgrx::datum::DatumWithOid;
 use pgrx::pg_sys;
-use pgrx::spi::SpiClient;
 use std::ffi::{CStr, CString};
 
 /// The rows move to a temporary file beyond `work_mem`. After an ERROR, the abort frees them.
@@ -61,7 +61,7 @@ impl ArgumentRows {
     }
 
     /// Makes the rows readable under a name. The connection must end before the set does.
-    pub fn register(&self, _connected: &SpiClient, name: &'static CStr) {
+    pub fn register(&self, _connected: &Connection, name: &'static CStr) {
         // SAFETY: SPI is connected, so the entry lives as long as the connection. PostgreSQL only reads the name.
         unsafe {
             let size = size_of::<pg_sys::EphemeralNamedRelationData>();

@@ -11,7 +11,6 @@ pub mod jsonb_format;
 pub mod jsonb_text;
 pub mod materialized;
 pub mod moved_rows;
-pub mod record;
 pub mod referential_action;
 pub mod reused_key;
 pub mod row;

@@ -6,10 +6,10 @@ use crate::pg::catalog::constraints::{self, ForeignKey};
 use crate::pg::catalog::trigger_cache::{Registry, Remembered};
 use crate::pg::catalog::{self, Column, lookup, operators, quote_ident};
 use crate::pg::owner_rights::as_owner;
+use crate::pg::query::{self, Statement};
 use crate::pg::rows::row::{Row, Stored};
-use crate::pg::statement::Statement;
+use pgrx::PgRelation;
 use pgrx::pg_sys::{self, Oid};
-use pgrx::{PgRelation, Spi};
 use std::cell::OnceCell;
 
 backend_state! {
@@ -95,7 +95,7 @@ impl ReferenceQuery {
     /// Reads the referenced table as its owner, as the foreign key does.
     fn misses(&self, row: &Row) -> bool {
         row.arguments(&self.columns).is_some_and(|key| {
-            let find = || Spi::connect_mut(|client| self.statement.execute(client, &key));
+            let find = || query::execute(&self.statement, &key);
             as_owner(self.owner, find) == 0
         })
     }

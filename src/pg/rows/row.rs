@@ -55,7 +55,7 @@ impl<'a> Row<'a> {
     /// Returns the value of a column of any type as text.
     pub fn text(&self, column: Stored) -> Option<String> {
         // SAFETY: the value has the column's type.
-        Some(unsafe { crate::pg::rows::record::output(self.value(column)?, column.type_oid) })
+        Some(unsafe { crate::pg::query::record::output(self.value(column)?, column.type_oid) })
     }
 
     /// Returns the stored bytes of a value of variable length.

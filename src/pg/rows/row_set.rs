@@ -1,9 +1,9 @@
 //! Sets of rows that SQL reads by a name: transition tables, and rows that were copied out of them as bytes.
 
 use crate::pg::catalog::{self, Column};
+use crate::pg::query::Connection;
 use crate::pg::rows::row::{Stored, is_same};
 use pgrx::datum::DatumWithOid;
-use pgrx::spi::SpiClient;
 use pgrx::{PgRelation, PgTrigger, pg_sys};
 
 /// Rows of one table.
@@ -118,7 +118,7 @@ impl RowSet {
     }
 
     /// Makes the rows readable under a name. The set must outlive the connection.
-    pub fn register(&self, _connected: &SpiClient, name: &str) {
+    pub fn register(&self, _connected: &Connection, name: &str) {
         // SAFETY: SPI is connected, so the name and the description live as long as the connection.
         unsafe {
             let size = size_of::<pg_sys::EphemeralNamedRelationData>();

@@ -11,6 +11,7 @@
 
 use crate::pg::catalog;
 use crate::pg::context::as_origin;
+use crate::pg::query::Snapshot;
 use crate::pg::role_switch::RoleSwitch;
 use crate::pg::transaction;
 use crate::pg::transaction::rollback::{self, Forget};
@@ -175,6 +176,7 @@ pub(super) fn table() -> Option<Oid> {
     sql = "CREATE FUNCTION run_deferred_work() RETURNS trigger LANGUAGE c AS 'MODULE_PATHNAME', '@FUNCTION_NAME@';"
 )]
 fn run_deferred_work(call: pg_sys::FunctionCallInfo) {
+    let _snapshot = Snapshot::PerQuery.enter();
     if is_statement_event(call) {
         AFTER_QUERY.get().into_iter().for_each(|work| work());
     } else if FIRED_AT_ONCE.get().is_some() {
@@ -206,6 +208,7 @@ fn only_held_rows_are_due() -> bool {
     sql = "CREATE FUNCTION suspend_deferred_work() RETURNS event_trigger LANGUAGE c AS 'MODULE_PATHNAME', '@FUNCTION_NAME@';"
 )]
 fn suspend_deferred_work() {
+    let _snapshot = Snapshot::PerQuery.enter();
     let held_rows = REQUESTS.with_borrow(|all| {
         let request = all.iter().find(|one| one.stage == Stage::HeldRows);
         request.map(|one| one.work)
@@ -224,6 +227,7 @@ fn suspend_deferred_work() {
     sql = "CREATE FUNCTION resume_deferred_work() RETURNS event_trigger LANGUAGE c AS 'MODULE_PATHNAME', '@FUNCTION_NAME@';"
 )]
 fn resume_deferred_work() {
+    let _snapshot = Snapshot::PerQuery.enter();
     if let Some(table) = table().filter(|_| is_requested()) {
         queue_deferred(table);
     }

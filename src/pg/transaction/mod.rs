@@ -10,7 +10,6 @@ pub mod deadline;
 pub mod deferred;
 pub mod held_rows;
 pub mod key_lock;
-pub mod latest_snapshot;
 pub mod lock_waiters;
 pub mod maintenance_lock;
 pub mod open_statements;
@@ -21,6 +20,7 @@ pub mod subtransaction;
 pub mod table_lock;
 mod timer;
 
+use crate::pg::query::Snapshot;
 use crate::pg::unguarded;
 use pgrx::pg_sys::{self, TransactionId};
 use pgrx::{PgMemoryContexts, pg_guard};
@@ -115,6 +115,7 @@ fn first_before_commit(work: fn()) {
 }
 
 fn run_waiting() {
+    let _snapshot = Snapshot::PerQuery.enter();
     while let Some(work) = WAITING.with_borrow_mut(VecDeque::pop_front) {
         // SAFETY: the transaction still runs, so it can take a snapshot, and its memory outlives the call. Memory that
         // was current before may belong to a procedure that commits many times.

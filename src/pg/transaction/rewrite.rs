@@ -1,10 +1,11 @@
 //! Locks tables before a reader relies on its snapshot. A rewrite, such as that of `ALTER … TYPE`, stores every row anew,
 //! so an older snapshot sees an empty table.
 
-use super::{latest_snapshot, table_lock};
+use super::table_lock;
 use crate::error;
 use crate::pg::catalog::lookup::{self, Name};
-use crate::pg::catalog::{self, Required};
+use crate::pg::catalog::{self};
+use crate::pg::query::{self, Snapshot, snapshot};
 use pgrx::pg_sys::{self, Oid};
 
 /// OFFSET keeps the index scan.
@@ -43,12 +44,12 @@ fn lock(tables: &[Oid]) -> Option<Oid> {
     share(&partitions);
     let all = [[tables, &partitions].concat().into()];
     let files = || {
-        catalog::rows(FILES, &all, |row| {
-            Ok((row.required::<Oid>(1)?, row.required::<Oid>(2)?))
+        query::rows(FILES, &all, |row| {
+            (row.required::<Oid>(1), row.required::<Oid>(2))
         })
     };
-    let now = latest_snapshot::reading(files);
-    let mut seen = latest_snapshot::keeping_active(files).into_iter();
+    let now = Snapshot::Latest.run(files);
+    let mut seen = Snapshot::Active.run(files).into_iter();
     seen.find(|file| !now.contains(file))
         .map(|(table, _)| table)
 }
@@ -64,8 +65,8 @@ fn raise(table: Oid) -> ! {
 pub fn reading<T>(tables: &[Oid], work: impl FnOnce() -> T) -> T {
     match lock(tables) {
         None => work(),
-        Some(table) if latest_snapshot::is_needed() => raise(table),
-        Some(_) => latest_snapshot::reading(work),
+        Some(table) if snapshot::is_repeatable_read() => raise(table),
+        Some(_) => Snapshot::Latest.run(work),
     }
 }
 

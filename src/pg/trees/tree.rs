@@ -1,7 +1,7 @@
 //! Reads PostgreSQL's expression trees.
 
 use crate::pg::catalog::lookup::{is_builtin, text};
-use crate::pg::rows::record::output;
+use crate::pg::query::record::output;
 use crate::pg::utf8;
 use pgrx::pg_sys::{self, Node, NodeTag, Oid};
 use pgrx::{FromDatum, PgList, is_a, pg_guard};

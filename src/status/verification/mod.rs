@@ -9,6 +9,7 @@ pub mod walk;
 
 use super::outcome::Outcome;
 use super::progress;
+use crate::pg::query::Snapshot;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -29,6 +30,8 @@ struct Cursor<Place> {
 
 /// Checks up to `limit` new rows and `limit` others. Returns `None` for a table that is to be checked whole.
 pub fn step<W: Walk>(task: &str, walk: &W, limit: i64) -> Option<Outcome> {
+    // The size of the table and its slices must come from one snapshot.
+    let _snapshot = Snapshot::Active.enter();
     let rows = walk.rows();
     if rows <= SLICE {
         progress::forget_slices(task);

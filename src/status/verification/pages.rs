@@ -6,8 +6,9 @@
 use super::walk::{Faults, Walk};
 use crate::attachment::table::Table;
 use crate::engines::rollup;
-use crate::pg::catalog::{self, Required};
+use crate::pg::catalog::{self};
 use crate::pg::context::with_settings;
+use crate::pg::query::{self, Record};
 
 /// Finds the pages of the largest partition and of all, the partitions with pages, and the rows of a page by the statistics.
 const SIZE: &str = "
@@ -28,16 +29,16 @@ struct Size {
 impl Size {
     /// Estimates the rows. Statistics can be missing or old, so it also counts one page.
     fn of(table: &Table) -> Size {
-        let read = |row: pgrx::spi::SpiHeapTupleData| {
-            Ok((
-                row.required(1)?,
-                row.required(2)?,
-                row.required(3)?,
-                row.required(4)?,
-            ))
+        let read = |row: &Record| {
+            (
+                row.required(1),
+                row.required(2),
+                row.required(3),
+                row.required(4),
+            )
         };
         let (pages, all_pages, partitions, by_statistics): (i64, i64, i64, f64) =
-            catalog::rows(SIZE, &[table.oid.into()], read)
+            query::rows(SIZE, &[table.oid.into()], read)
                 .pop()
                 .unwrap_or_default();
         let middle = all_pages / partitions.max(1) / 2;
@@ -159,10 +160,6 @@ fn between(from: Tid, until: Option<Tid>) -> String {
 
 /// Keeps the planner from reading a whole table or index for a slice.
 fn by_ranges<T>(work: impl FnOnce() -> T) -> T {
-    let settings = [
-        (c"enable_seqscan", "off"),
-        (c"cpu_index_tuple_cost", "10"),
-        (c"jit", "off"),
-    ];
+    let settings = [(c"enable_seqscan", "off"), (c"cpu_index_tuple_cost", "10")];
     with_settings(&settings, work)
 }

@@ -5,7 +5,7 @@ use crate::attachment::finding::Finding;
 use crate::attachment::fix::Fix;
 use crate::engines::audit::log::table_name;
 use crate::engines::audit::recording::OwnRecording;
-use crate::pg::catalog::{self, Required};
+use crate::pg::query;
 use pgrx::pg_sys::Oid;
 use std::collections::BTreeSet;
 
@@ -21,16 +21,16 @@ fn of_log(log: Oid, recordings: &[OwnRecording]) -> Vec<Finding> {
     let tables: Vec<_> = recorded.map(|one| one.table.oid).collect();
     let arguments = [log.into(), tables.into(), accepted::roles(log).into()];
     let enable = format!("ALTER TABLE {} ENABLE ROW LEVEL SECURITY", table_name(log));
-    catalog::rows(include_str!("readers.sql"), &arguments, |row| {
-        let grantee: String = row.required(1)?;
-        let role: String = row.required(2)?;
-        let tables: String = row.required(3)?;
+    query::rows(include_str!("readers.sql"), &arguments, |row| {
+        let grantee: String = row.required(1);
+        let role: String = row.required(2);
+        let tables: String = row.required(3);
         let object = format!("{} {grantee}", table_name(log));
         let detail =
             format!("role {role} reads all entries, but row security limits it on {tables}");
-        Ok(Finding::warning(object, detail).with_fixes([
+        Finding::warning(object, detail).with_fixes([
             Fix::choice("to show only what the log's policies allow", &enable),
             Fix::choice("if it may read all", accepted::call(log, &grantee)),
-        ]))
+        ])
     })
 }

@@ -7,7 +7,8 @@ use crate::attachment::table::Table;
 use crate::engines::audit::log::{Log, find};
 use crate::engines::audit::reading::column_name::ColumnName;
 use crate::engines::audit::recording::{OwnRecording, secrets};
-use crate::pg::catalog::{self, Required, columns, quote_ident};
+use crate::pg::catalog::{columns, quote_ident};
+use crate::pg::query;
 use pgrx::pg_sys::{JSONBOID, TEXTOID};
 use std::collections::BTreeMap;
 
@@ -39,8 +40,8 @@ fn read_values(table: &Table) {
     let log = Log::open(table.oid);
     let mut all: Sightings = CHECK.finding(table).unwrap_or_default();
     let found = log.owner_switch().run(|| {
-        catalog::rows(&log.sql(include_str!("secret_values.sql")), &[], |row| {
-            Ok(ColumnName::of(&row.required::<Vec<String>>(1)?).zip(row.get(2)?))
+        query::rows(&log.sql(include_str!("secret_values.sql")), &[], |row| {
+            ColumnName::of(&row.required::<Vec<String>>(1)).zip(row.get(2))
         })
     });
     all.extend(found.into_iter().flatten());

@@ -3,8 +3,9 @@
 use super::reader::Reader;
 use super::statements;
 use crate::engines::audit::reading::entry::{Entry, timestamp};
+use crate::pg::catalog::each_row;
 use crate::pg::context::with_settings;
-use crate::pg::statement::each_row;
+use crate::pg::query;
 use crate::pg::transaction;
 use pgrx::prelude::*;
 use std::cell::LazyCell;
@@ -125,12 +126,14 @@ fn wrote_after(
     let mut is_found = false;
     if reader.layout.has_exact_times() {
         let read = || {
-            reader
-                .is_open
-                .read(&[time.into(), start.into(), id.into()], |_| is_found = true)
+            query::for_each(
+                &reader.is_open,
+                &[time.into(), start.into(), id.into()],
+                |_| is_found = true,
+            )
         };
         // After a large transaction, the planner expects a scan to find such an entry at once. Mostly there is none.
-        let settings = [(c"jit", "off"), (c"enable_seqscan", "off")];
+        let settings = [(c"enable_seqscan", "off")];
         reader
             .log
             .owner_switch()

@@ -28,6 +28,7 @@ use super::reading::image::{self, Image};
 use crate::error::required;
 use crate::pg::arguments::Regclass;
 use crate::pg::limited::Short;
+use crate::pg::query::Snapshot;
 use crate::pg::rows::jsonb_text::JsonbText;
 use crate::pg::rows::materialized;
 use crate::pg::rows::stored_jsonb::StoredJsonb;
@@ -57,6 +58,7 @@ fn audit_history(
         name!(context, Option<String>),
     ),
 > {
+    let _snapshot = Snapshot::showing_own_writes().enter();
     let changes = order::stored_changes(&find(target, key, log));
     materialized::TableIterator::new(changes.into_iter().map(|change| {
         let word = change.word().to_owned();
@@ -104,6 +106,7 @@ fn audit_feed(
         name!(changes, Option<JsonbText>),
     ),
 > {
+    let _snapshot = Snapshot::showing_own_writes().enter();
     let request = FeedRequest {
         key: key.as_deref(),
         actor: actor.as_deref(),
@@ -115,7 +118,7 @@ fn audit_feed(
         page_size,
     };
     let feed = Feed::open(required(target, "target").oid(), request);
-    TableIterator::new(feed.map(|line| {
+    TableIterator::new(Snapshot::Active.iterate(feed).map(|line| {
         let word = line.entry.word().to_owned();
         let origin = Rc::unwrap_or_clone(line.entry.origin);
         (
@@ -140,6 +143,7 @@ fn audit_row_at(
     at: Option<TimestampWithTimeZone>,
     log: default!(Option<Regclass>, "NULL"),
 ) -> Option<JsonbText> {
+    let _snapshot = Snapshot::showing_own_writes().enter();
     row::row_at(&find(target, key, log), required(at, "at")).map(jsonb)
 }
 
@@ -149,6 +153,7 @@ fn erase_audit_record(
     key: Option<&str>,
     log: default!(Option<Regclass>, "NULL"),
 ) -> TableIterator<'static, (name!(erased, i64), name!(kept, i64))> {
+    let _snapshot = Snapshot::PerQuery.enter();
     let (target, key) = (required(target, "target"), required(key, "key"));
     TableIterator::once(erase::erase_record(
         target.oid(),
@@ -162,9 +167,9 @@ fn audit_table_at(
     target: Option<Regclass>,
     at: Option<TimestampWithTimeZone>,
 ) -> SetOfIterator<'static, JsonbText> {
-    SetOfIterator::new(
-        table::rows_at(required(target, "target").oid(), required(at, "at")).map(jsonb),
-    )
+    let _snapshot = Snapshot::showing_own_writes().enter();
+    let rows = table::rows_at(required(target, "target").oid(), required(at, "at"));
+    SetOfIterator::new(Snapshot::Active.iterate(rows).map(jsonb))
 }
 
 #[pg_extern(stable)]
@@ -178,7 +183,9 @@ fn verify_recording(
         name!(columns, Vec<String>),
     ),
 > {
-    TableIterator::new(table::differences(required(target, "target").oid()))
+    let _snapshot = Snapshot::showing_own_writes().enter();
+    let differences = table::differences(required(target, "target").oid());
+    TableIterator::new(Snapshot::Active.iterate(differences))
 }
 
 fn find(target: Option<Regclass>, key: Option<Short>, log: Option<Regclass>) -> Record {

@@ -21,10 +21,9 @@ use crate::engines::audit::spec::Recording;
 use crate::error;
 use crate::pg::catalog::trigger_cache::{Registry, Remembered};
 use crate::pg::catalog::{self, quote_literal};
-use crate::pg::rows::record::{Record, jsonb_text};
+use crate::pg::query::record::{Record, jsonb_text};
+use crate::pg::query::{Snapshot, Statement};
 use crate::pg::rows::stored_jsonb::StoredJsonb;
-use crate::pg::statement::Statement;
-use crate::pg::transaction::latest_snapshot;
 use crate::text::holes;
 use pgrx::pg_sys::Oid;
 use pgrx::prelude::*;
@@ -86,10 +85,8 @@ impl Reader {
         let new = || Rc::new(Reader::new(table, None, &[]));
         let cached = READERS.with(|readers| readers.get(table, || RefCell::new(new())));
         let known = cached.borrow().clone();
-        if known.may_be_copy
-            && latest_snapshot::reading(|| note::last(&known.log)) != known.last_note
-        {
-            cached.replace(latest_snapshot::reading(new));
+        if known.may_be_copy && Snapshot::Latest.run(|| note::last(&known.log)) != known.last_note {
+            cached.replace(Snapshot::Latest.run(new));
         }
         cached.borrow().clone()
     }
@@ -167,17 +164,18 @@ impl Reader {
             statements::HAS_UNKEYED,
             statements::UNKEYED,
         ]
-        .map(|statement| Statement::new(reader.sql(statement, None), &types));
+        .map(|statement| Statement::new(reader.sql(statement, None), &types).unpinned());
         let types = [
             pg_sys::TIMESTAMPTZOID,
             pg_sys::TIMESTAMPTZOID,
             pg_sys::TEXTOID,
         ];
-        reader.any_unkeyed = Statement::new(reader.sql(statements::ANY_UNKEYED, None), &[]);
+        reader.any_unkeyed =
+            Statement::new(reader.sql(statements::ANY_UNKEYED, None), &[]).unpinned();
         reader.is_open = Statement::new(reader.sql(statements::IS_OPEN, None), &types);
         if reader.has_former_keys() && reader.can_compare(Source::Key) {
             let sql = reader.sql(statements::UNMOVED, None);
-            reader.unmoved = Some(Statement::new(sql, &[pg_sys::TEXTARRAYOID]));
+            reader.unmoved = Some(Statement::new(sql, &[pg_sys::TEXTARRAYOID]).unpinned());
         }
         reader
     }

@@ -4,8 +4,8 @@ use super::reader::{Reader, parsed};
 use crate::engines::audit::reading::entry::{Entry, KEY_COLUMNS};
 use crate::engines::audit::reading::key::RowKey;
 use crate::pg::context::preferring_indexes;
+use crate::pg::query::{self, Record as Row};
 use crate::pg::rows::jsonb_text::JsonbText;
-use crate::pg::rows::record::Record as Row;
 use crate::pg::rows::stored_jsonb::StoredJsonb;
 use crate::pg::transaction::rewrite;
 use pgrx::datum::DatumWithOid;
@@ -49,15 +49,15 @@ impl Record {
     fn has_unkeyed_for(&self, arguments: &[DatumWithOid]) -> bool {
         let reader = &self.reader;
         if !reader.has_seen_unkeyed.get() {
-            reader
-                .any_unkeyed
-                .read(&[], |_| reader.has_seen_unkeyed.set(true));
+            query::for_each(&reader.any_unkeyed, &[], |_| {
+                reader.has_seen_unkeyed.set(true)
+            });
         }
         let mut has_unkeyed = false;
         if reader.has_seen_unkeyed.get() {
-            reader
-                .has_unkeyed
-                .read(arguments, |row| has_unkeyed = row.required(1));
+            query::for_each(&reader.has_unkeyed, arguments, |row| {
+                has_unkeyed = row.required(1)
+            });
         }
         has_unkeyed
     }
@@ -92,7 +92,7 @@ impl Record {
         }
         let statement = reader.unmoved.as_ref()?;
         let mut changes = Some(Vec::new());
-        statement.read(&[self.key.ids.clone().into()], |row| {
+        query::for_each(statement, &[self.key.ids.clone().into()], |row| {
             match (KEY_COLUMNS.map(|column| row.bytes(column)), &mut changes) {
                 ([Some(_), None], Some(changes)) => changes.extend(reader.change(row)),
                 _ => changes = None,
@@ -107,9 +107,9 @@ impl Record {
         let arguments = self.arguments();
         let mut changes = Vec::new();
         let mut add = |row: &Row| changes.extend(reader.change(row));
-        reader.keyed.read(&arguments, &mut add);
+        query::for_each(&reader.keyed, &arguments, &mut add);
         if self.has_unkeyed_for(&arguments) {
-            reader.unkeyed.read(&arguments, &mut add);
+            query::for_each(&reader.unkeyed, &arguments, &mut add);
         }
         changes
     }

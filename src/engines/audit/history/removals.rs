@@ -8,8 +8,7 @@ use crate::engines::audit::reading::timeline::RemovalExtent;
 use crate::engines::audit::recording::bounds;
 use crate::pg::catalog::{self, Column, quote_ident};
 use crate::pg::owner_rights::as_owner;
-use crate::pg::statement::Statement;
-use crate::pg::transaction::latest_snapshot;
+use crate::pg::query::{self, Snapshot, Statement};
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::pg_sys;
 use std::collections::HashMap;
@@ -101,8 +100,11 @@ fn test(reader: &Reader, (extent, version): &Area) -> Statement {
 
 /// Bounds that can no longer be evaluated, as after the rename of their type, may have held any row.
 fn passes(reader: &Reader, test: &Statement, key: &str) -> bool {
-    let read = || test.select(&[key.into(), reader.table.into()], |row| row.get::<bool>(1));
-    let result =
-        attempt_unless_locked(|| as_owner(reader.owner, || latest_snapshot::keeping_active(read)));
+    let read = || {
+        query::rows(test, &[key.into(), reader.table.into()], |row| {
+            row.get::<bool>(1)
+        })
+    };
+    let result = attempt_unless_locked(|| as_owner(reader.owner, || Snapshot::Active.run(read)));
     result != Ok(vec![Some(false)])
 }

@@ -5,6 +5,7 @@ use super::record::Record;
 use super::replay::Replay;
 use super::{order, spelling, table, version};
 use crate::engines::audit::compat;
+use crate::engines::audit::log::ENTRY_SETTINGS;
 use crate::engines::audit::log::table_name;
 use crate::engines::audit::reading::entry::Entry;
 use crate::engines::audit::reading::image::{self, Image};
@@ -13,8 +14,9 @@ use crate::engines::audit::recording::{self, images};
 use crate::engines::audit::source::Source;
 use crate::error;
 use crate::pg::catalog;
+use crate::pg::query::Snapshot;
 use crate::pg::role_switch::RoleSwitch;
-use crate::pg::transaction::{latest_snapshot, rewrite};
+use crate::pg::transaction::rewrite;
 use pgrx::prelude::*;
 
 /// Returns the row as it was at `time`, or None if the log knows none.
@@ -23,7 +25,7 @@ pub fn row_at(record: &Record, time: TimestampWithTimeZone) -> Option<Image> {
     reader.require_time();
     reader.require_new_values();
     // The entries and the live row must stem from one snapshot.
-    latest_snapshot::keeping_active(|| {
+    Snapshot::Active.run(|| {
         let changes = order::changes(record);
         version::require_all_visible(record, &changes);
         let instant = Instant::of_row(reader, time, &changes);
@@ -132,14 +134,14 @@ fn live_row(record: &Record) -> Option<Image> {
         return None;
     }
     rewrite::refuse(&[reader.table]);
-    let columns = latest_snapshot::reading(|| images::columns(reader.table, &reader.recording));
+    let columns = Snapshot::Latest.run(|| images::columns(reader.table, &reader.recording));
     let sql = format!(
         "SELECT r.\"audit image\"::text FROM {} r WHERE {}",
         images::of_table(&table_name(reader.table), &columns),
         spelling::has_key(record)
     );
     let found = RoleSwitch::restricted(reader.owner)
-        .under(&table::READING)
+        .under(&ENTRY_SETTINGS)
         .run(|| catalog::values::<String>(&sql, &[]))
         .pop();
     image::parse(&found?)

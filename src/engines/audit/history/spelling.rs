@@ -7,6 +7,7 @@ use crate::pg::catalog::operators;
 use crate::pg::catalog::{self, Column, quote_ident, quote_literal};
 use crate::pg::context::with_settings;
 use crate::pg::owner_rights;
+use crate::pg::query::Snapshot;
 use crate::pg::transaction::subtransaction::{attempt, sql_error_code};
 use pgrx::PgSqlErrorCode;
 use pgrx::pg_sys::{self, Oid};
@@ -58,6 +59,7 @@ fn respelled(record: &Record, key: &str) -> Record {
 }
 
 fn key_in_table(record: &Record) -> Option<String> {
+    let _snapshot = Snapshot::Active.enter();
     let key = &record.reader.key.columns;
     record.reader.key.loose.iter().flatten().next()?;
     let of_row = |column: &Column| format!("r.{}", quote_ident(&column.name));

@@ -18,16 +18,14 @@ use crate::engines::audit::recording::{self, images};
 use crate::engines::audit::source::Source;
 use crate::error;
 use crate::pg::catalog;
-use crate::pg::context::Setting;
-use crate::pg::cursor::Cursor;
+use crate::pg::query::{self, Cursor, Snapshot};
 use crate::pg::role_switch::RoleSwitch;
-use crate::pg::transaction::{self, latest_snapshot, rewrite};
+use crate::pg::transaction::{self, rewrite};
 use pgrx::pg_sys::Oid;
 use pgrx::pg_sys::panic::ErrorReport;
 use pgrx::prelude::*;
 use std::collections::VecDeque;
 use std::rc::Rc;
-use std::sync::LazyLock;
 
 const PORTION: u32 = 200;
 
@@ -65,7 +63,7 @@ impl Merge {
         starts: Vec<TimestampWithTimeZone>,
     ) -> Merge {
         let name = table_name(reader.table);
-        let columns = latest_snapshot::reading(|| images::columns(reader.table, &reader.recording));
+        let columns = Snapshot::Latest.run(|| images::columns(reader.table, &reader.recording));
         if reader
             .key
             .columns
@@ -78,10 +76,10 @@ impl Merge {
         let changes = reader.sql(statements::BY_KEY, None);
         Merge {
             live_cursor: RoleSwitch::restricted(reader.owner)
-                .under(&READING)
+                .under(&ENTRY_SETTINGS)
                 .run(|| Cursor::open(&live, &[after.is_none().into()])),
             changes_cursor: RoleSwitch::restricted(reader.log.owner)
-                .under(&READING)
+                .under(&ENTRY_SETTINGS)
                 .run(|| Cursor::open(&changes, &[after.into(), starts.into()])),
             live: VecDeque::new(),
             changes: VecDeque::new(),
@@ -99,7 +97,7 @@ impl Merge {
         } = self;
         if live.is_empty() && !self.live_cursor.is_over() {
             RoleSwitch::restricted(reader.owner)
-                .under(&READING)
+                .under(&ENTRY_SETTINGS)
                 .run(|| {
                     self.live_cursor.fetch(PORTION, |row| {
                         let image = |column| row.text(column).as_deref().and_then(image::parse);
@@ -113,7 +111,7 @@ impl Merge {
         }
         while changes.is_empty() && !self.changes_cursor.is_over() {
             RoleSwitch::restricted(reader.log.owner)
-                .under(&READING)
+                .under(&ENTRY_SETTINGS)
                 .run(|| {
                     self.changes_cursor.fetch(PORTION, |row| {
                         let key = row.get(OWN_COLUMNS + 3);
@@ -151,19 +149,13 @@ impl Iterator for Merge {
     }
 }
 
-/// The settings of entries. Compiling a reader's query would take longer than running it.
-pub static READING: LazyLock<Vec<Setting>> =
-    LazyLock::new(|| [&ENTRY_SETTINGS[..], &[(c"jit", "off")]].concat());
-
 const ACCESS: &str = "
 SELECT has_table_privilege(oid, 'SELECT') AND has_schema_privilege(relnamespace, 'USAGE'), row_security_active(oid)
 FROM pg_class WHERE oid = $1";
 
 /// Returns the error for a caller who may not see all rows of a table.
 pub fn refusal(table: Oid) -> Option<ErrorReport> {
-    let access = catalog::rows(ACCESS, &[table.into()], |row| {
-        Ok((row.get(1)?, row.get(2)?))
-    });
+    let access = query::rows(ACCESS, &[table.into()], |row| (row.get(1), row.get(2)));
     match access.first() {
         Some((Some(true), Some(false))) => None,
         Some((Some(true), _)) => Some(error::audit::filtered_rows(&table_name(table))),
@@ -179,7 +171,7 @@ fn open<T>(table: Oid, work: impl FnOnce(Rc<Reader>) -> T) -> T {
     require(log);
     rewrite::reading(&[table, log], || {
         // The locks may have brought the news of a migration.
-        latest_snapshot::keeping_active(|| work(Reader::of(table, None)))
+        Snapshot::Active.run(|| work(Reader::of(table, None)))
     })
 }
 

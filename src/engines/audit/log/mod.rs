@@ -27,17 +27,16 @@ use crate::attachment::options as stored_options;
 use crate::attachment::table::Table;
 use crate::error;
 use crate::pg::catalog::constraints;
+use crate::pg::catalog::each_row;
 use crate::pg::catalog::lookup::Name;
 use crate::pg::catalog::side_table;
 use crate::pg::catalog::trigger_cache::{Known, Registry, Remembered};
 use crate::pg::catalog::{self, quote_ident, quote_qualified};
 use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
+use crate::pg::query::{Record, Snapshot, Statement};
 use crate::pg::role_switch::RoleSwitch;
-use crate::pg::rows::record::Record;
 use crate::pg::rows::row::Stored;
 use crate::pg::rows::sent_rows::Sending;
-use crate::pg::statement::{Statement, each_row};
-use crate::pg::transaction::latest_snapshot;
 use crate::pg::utf8;
 use crate::text::holes;
 use columns::Bytes;
@@ -386,7 +385,7 @@ impl Log {
     /// Checks whether the log has a row, also one that is newer than the transaction's snapshot.
     pub fn has_entries(&self) -> bool {
         let sql = self.sql(statements::ANY_ENTRY);
-        latest_snapshot::reading(|| {
+        Snapshot::Latest.run(|| {
             self.owner_switch()
                 .run(|| !catalog::values::<bool>(&sql, &[]).is_empty())
         })

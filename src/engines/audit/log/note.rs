@@ -4,8 +4,8 @@ use super::Log;
 use crate::attachment::options;
 use crate::engines::audit::spec::{AuditLog, Mapping, Privacy, key_columns};
 use crate::pg::catalog;
-use crate::pg::statement::each_row;
-use crate::pg::transaction::latest_snapshot;
+use crate::pg::catalog::each_row;
+use crate::pg::query::{self, Snapshot};
 use pgrx::PgRelation;
 use pgrx::datum::TimestampWithTimeZone;
 use pgrx::datum::datetime_support::clock_timestamp;
@@ -241,7 +241,7 @@ pub fn all(log: &Log) -> Vec<Note> {
 
 /// Returns the terms of the last note on them. Reads the latest notes, whatever the transaction's snapshot shows.
 pub fn terms(log: &Log) -> Option<Terms> {
-    let mut notes = latest_snapshot::reading(|| all(log)).into_iter().rev();
+    let mut notes = Snapshot::Latest.run(|| all(log)).into_iter().rev();
     notes.find_map(|note| match note.event {
         Event::Terms(terms) => Some(terms),
         _ => None,
@@ -258,7 +258,7 @@ pub fn is_held(log: &Log) -> bool {
 pub fn last(log: &Log) -> i64 {
     let mut last = 0;
     log.owner_switch()
-        .run(|| log.last_note.read(&[], |row| last = row.value(1)));
+        .run(|| query::for_each(&log.last_note, &[], |row| last = row.value(1)));
     last
 }
 

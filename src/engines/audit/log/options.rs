@@ -10,7 +10,7 @@ use crate::attachment::options::{self, Known};
 use crate::engines::audit::exposure::accepted;
 use crate::error;
 use crate::pg::context::with_settings;
-use crate::pg::transaction::latest_snapshot;
+use crate::pg::query::Snapshot;
 use crate::pg::transaction::subtransaction::{attempt, attempt_unless_locked, rehearse};
 use crate::pg::{catalog, library};
 use pgrx::pg_sys::Oid;
@@ -160,7 +160,7 @@ pub fn seal_terms(log: &Log) {
         keep,
         hold: options::stored(log.table, HOLD),
     };
-    if terms != Cuts::of(&latest_snapshot::reading(|| note::all(log))).terms {
+    if terms != Cuts::of(&Snapshot::Latest.run(|| note::all(log))).terms {
         seal::note(log, Event::Terms(terms));
     }
 }

@@ -12,8 +12,8 @@ use super::statements;
 use super::stored_secrets;
 use crate::pg::catalog::columns;
 use crate::pg::catalog::defaults;
+use crate::pg::catalog::each_row;
 use crate::pg::catalog::{self, quote_ident};
-use crate::pg::statement::each_row;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 

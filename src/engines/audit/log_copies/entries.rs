@@ -12,11 +12,11 @@ use crate::engines::audit::reading::entry::Entry;
 use crate::engines::audit::reading::image::{self, Image};
 use crate::engines::audit::source::Source;
 use crate::pg::catalog;
+use crate::pg::catalog::each_row;
 use crate::pg::context::preferring_indexes;
 use crate::pg::limited::Growth;
 use crate::pg::owner_rights::as_owner;
-use crate::pg::rows::record::Record;
-use crate::pg::statement::each_row;
+use crate::pg::query::Record;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 /// The memory that a search needs for one entry, apart from its values.

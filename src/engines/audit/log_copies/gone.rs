@@ -6,13 +6,12 @@ use crate::attachment::table::Table;
 use crate::engines::audit::log::removal::subjects::Subjects;
 use crate::engines::audit::log::{ENTRY_SETTINGS, note, personal};
 use crate::engines::audit::spec::key_columns;
+use crate::pg::catalog::each_row;
 use crate::pg::context::preferring_indexes;
-use crate::pg::cursor::Cursor;
 use crate::pg::limited::{MB, in_scratch_memory, require_room};
 use crate::pg::owner_rights::as_owner;
+use crate::pg::query::{Cursor, Record};
 use crate::pg::role_switch::RoleSwitch;
-use crate::pg::rows::record::Record;
-use crate::pg::statement::each_row;
 use pgrx::pg_sys::Oid;
 use std::collections::{BTreeMap, BTreeSet};
 

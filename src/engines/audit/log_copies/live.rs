@@ -6,12 +6,11 @@ use crate::engines::audit::reading::image::Image;
 use crate::engines::audit::recording::entry_sql::hashed_if;
 use crate::engines::audit::recording::mapping::greatest_number;
 use crate::engines::audit::spec::key_columns;
+use crate::pg::catalog::each_row;
 use crate::pg::catalog::{self, operators, quote_ident};
 use crate::pg::context::with_settings;
 use crate::pg::owner_rights::as_owner;
-use crate::pg::rows::record::Record;
-use crate::pg::statement::each_row;
-use crate::pg::transaction;
+use crate::pg::query::Record;
 use crate::pg::transaction::subtransaction::{attempt, is_about_values};
 use pgrx::pg_sys::{self, Oid};
 use std::collections::HashMap;
@@ -113,12 +112,7 @@ fn join(
         if keys.iter().any(|key| key.starts_with("sha256:")) {
             return run(&by_text);
         }
-        let is_writing = transaction::id().is_some();
-        let typed = attempt(|| {
-            // Until a subtransaction has an id, its queries do not see the earlier changes of this statement.
-            is_writing.then(transaction::current);
-            run(&by_type)
-        });
+        let typed = attempt(|| run(&by_type));
         match typed {
             Err(failure) if is_about_values(&failure) => run(&by_text),
             Err(failure) => failure.rethrow(),

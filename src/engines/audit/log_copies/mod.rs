@@ -28,7 +28,6 @@ use crate::attachment::table::Table;
 use crate::attachment::{store, trigger};
 use crate::pg::catalog::quote_ident;
 use crate::pg::catalog::quote_literal;
-use crate::pg::transaction;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::pg_sys::Oid;
 use std::cell::OnceCell;
@@ -170,8 +169,6 @@ impl Recorded {
     /// Erases the values of the rows from all their entries, at once or after a log's hold.
     pub fn erase(&self, keys: &[String]) {
         if !keys.is_empty() {
-            // With a transaction id, the readers see the entries that the calling statement has written.
-            transaction::current();
             let (_, kept) = erase::erase_records(self.readers(), keys);
             warn_of_kept(&self.table, kept);
         }

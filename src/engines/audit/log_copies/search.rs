@@ -1,9 +1,10 @@
 //! Finds rows by the values that their entries hold. One query serves all tables and columns of a log.
 
 use super::logged_table::{DatedColumn, LoggedTable};
-use crate::pg::catalog::{self, Required, quote_ident};
+use crate::pg::catalog::quote_ident;
 use crate::pg::owner_rights::as_owner;
-use crate::pg::transaction::{latest_snapshot, rewrite};
+use crate::pg::query::{self, snapshot};
+use crate::pg::transaction::rewrite;
 use pgrx::datum::{DatumWithOid, TimestampWithTimeZone};
 use pgrx::pg_sys::Oid;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
@@ -37,7 +38,7 @@ pub fn keys(wanted: &[EntrySearch], since: Option<TimestampWithTimeZone>) -> Vec
             .count();
         let values = format!("${}", 2 + place);
         for logged in one.logs {
-            if latest_snapshot::is_needed() {
+            if snapshot::is_repeatable_read() {
                 let table = logged.reader().map(|reader| reader.table);
                 rewrite::refuse(
                     &table
@@ -78,8 +79,8 @@ pub fn keys(wanted: &[EntrySearch], since: Option<TimestampWithTimeZone>) -> Vec
     let mut keys = vec![BTreeSet::new(); wanted.len()];
     for ((log, role), scan) in scans {
         as_owner(role, || {
-            catalog::rows(&scan.sql(&log), &arguments, |row| {
-                Ok(keys[row.required::<i32>(1)? as usize].insert(row.required::<String>(2)?))
+            query::rows(&scan.sql(&log), &arguments, |row| {
+                keys[row.required::<i32>(1) as usize].insert(row.required::<String>(2))
             })
         });
     }

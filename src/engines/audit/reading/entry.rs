@@ -4,7 +4,7 @@ use super::image::Image;
 use super::layout::EntryLayout;
 use super::names::Alias;
 use crate::engines::audit::recording::operation::Operation;
-use crate::pg::rows::record::Record;
+use crate::pg::query::Record;
 use pgrx::datum::TimestampWithTimeZone;
 use std::rc::Rc;
 

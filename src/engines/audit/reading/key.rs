@@ -5,9 +5,9 @@ use crate::engines::audit::log::ENTRY_SETTINGS;
 use crate::engines::audit::log::note::Identity;
 use crate::engines::audit::recording::entry_sql::{HASH_LENGTH, hashed_if};
 use crate::error;
-use crate::pg::catalog::{self, Column, Required};
+use crate::pg::catalog::{self, Column};
 use crate::pg::context::with_settings;
-use crate::pg::statement::Statement;
+use crate::pg::query::{self, Statement};
 use crate::pg::{claims, owner_rights};
 use pgrx::PgRelation;
 use pgrx::pg_sys::{self, Oid};
@@ -85,12 +85,12 @@ impl KeyReader {
             };
         }
         let read = || {
-            self.convert.select(&[texts.clone().into()], |row| {
-                Ok((
-                    row.required::<String>(1)?,
-                    row.required::<String>(2)?,
-                    row.required::<String>(3)?,
-                ))
+            query::rows(&self.convert, &[texts.clone().into()], |row| {
+                (
+                    row.required::<String>(1),
+                    row.required::<String>(2),
+                    row.required::<String>(3),
+                )
             })
         };
         let (id, hashed, array) =

@@ -15,7 +15,7 @@ use crate::engines::audit::spec::Recording;
 use crate::error::{self, audit as errors};
 use crate::pg::catalog::trigger_cache::{Registry, Remembered};
 use crate::pg::catalog::{self, lookup};
-use crate::pg::transaction::latest_snapshot;
+use crate::pg::query::Snapshot;
 use pgrx::pg_sys::Oid;
 use std::cell::{OnceCell, RefCell};
 use std::collections::HashSet;
@@ -101,8 +101,8 @@ impl LogScope {
         let new = || Rc::new(LogScope::new(target));
         let cached = SCOPES.with(|scopes| scopes.get(target, || RefCell::new(new())));
         let known = cached.borrow().clone();
-        if latest_snapshot::reading(|| note::last(&known.layout.log)) != known.last_note {
-            cached.replace(latest_snapshot::reading(new));
+        if Snapshot::Latest.run(|| note::last(&known.layout.log)) != known.last_note {
+            cached.replace(Snapshot::Latest.run(new));
         }
         cached.borrow().clone()
     }

@@ -19,10 +19,10 @@ use crate::error;
 use crate::pg::catalog::trigger_cache::{Registry, Remembered};
 use crate::pg::catalog::{self, columns};
 use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
+use crate::pg::query::{self, Statement};
 use crate::pg::role_switch::RoleSwitch;
 use crate::pg::rows::argument_rows::with_argument_rows;
 use crate::pg::rows::transition_tables::count_rows;
-use crate::pg::statement::Statement;
 use crate::pg::transaction::subtransaction::{attempt, is_about_values};
 use crate::pg::{claims, removal};
 use pgrx::PgRelation;
@@ -148,9 +148,9 @@ impl Recorder {
             if changed.count() == 0 && !variant.is_one {
                 return;
             }
-            with_settings(&[(c"jit", "off"), SAFE_SEARCH_PATH], || {
-                Spi::connect_mut(|client| {
-                    changed.register(client, ROWS);
+            with_settings(&[SAFE_SEARCH_PATH], || {
+                query::connect(|connection| {
+                    changed.register(connection, ROWS);
                     let arguments = arguments(user, self.has_other_actors);
                     let sql = if rows > MANY && entries.can_combine() {
                         entries.insert_combined(
@@ -160,9 +160,9 @@ impl Recorder {
                     } else if is_removal || variant.is_one {
                         entries.insert(variant)
                     } else {
-                        return self.insert.each_sized(client, rows, &arguments, |_| ());
+                        return connection.for_each(self.insert.sized(rows), &arguments, |_| ());
                     };
-                    Statement::like(&sql, &arguments).execute(client, &arguments)
+                    connection.execute(&Statement::like(&sql, &arguments), &arguments)
                 })
             });
         });
@@ -176,7 +176,7 @@ impl Recorder {
             let direct = self.direct.as_ref();
             if !direct.is_some_and(|entry| entry.write(&self.erasable, &inputs)) {
                 with_settings(&[SAFE_SEARCH_PATH], || {
-                    Spi::connect_mut(|client| self.insert_one.execute(client, &inputs))
+                    query::execute(&self.insert_one, &inputs)
                 });
             }
         })

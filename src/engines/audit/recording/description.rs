@@ -11,7 +11,7 @@ use crate::pg::catalog::defaults;
 use crate::pg::catalog::types::{self, PgType};
 use crate::pg::catalog::{self, Column, column_value, lookup};
 use crate::pg::context::with_settings;
-use crate::pg::transaction::latest_snapshot;
+use crate::pg::query::Snapshot;
 use pgrx::pg_sys::{self, Oid};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -59,7 +59,7 @@ impl Description {
             let facts = types::nested_facts(column.type_oid, |field| field.name.clone());
             facts.into_iter().map(move |fact| (number, fact))
         };
-        latest_snapshot::reading(|| Description {
+        Snapshot::Latest.run(|| Description {
             columns: recording.image_columns(table),
             nested: all.iter().flat_map(facts).collect(),
             numbers: all.iter().map(|column| column.number).collect(),

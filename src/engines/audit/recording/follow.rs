@@ -15,7 +15,7 @@ use crate::error;
 use crate::pg::catalog;
 use crate::pg::catalog::lookup::{self, Name};
 use crate::pg::context::message_start;
-use crate::pg::transaction::latest_snapshot;
+use crate::pg::query::Snapshot;
 use crate::pg::trees::ddl_command::{Action, Command, Target};
 use pgrx::PgRelation;
 use pgrx::pg_sys::{self, Oid};
@@ -44,7 +44,7 @@ pub fn before(table: Oid) {
         return;
     };
     let relation = catalog::open(table);
-    let before = latest_snapshot::reading(|| FormerRecording {
+    let before = Snapshot::Latest.run(|| FormerRecording {
         message: message_start(),
         description: Description::of(table, &found),
         rewritten: Vec::new(),
@@ -161,7 +161,7 @@ fn follow_recording(
         let log = Log::look_up(super::log_of(relation, found)?).ok()?;
         log.has_entries().then_some(log)
     };
-    let table = latest_snapshot::reading(|| Identity::of(relation));
+    let table = Snapshot::Latest.run(|| Identity::of(relation));
     let former = before.identity.clone();
     let identity = |name: &Name| Identity {
         schema: name.schema.clone(),

@@ -9,7 +9,7 @@ use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::Recording;
 use crate::error;
 use crate::pg::catalog::{self, lookup, quote_ident};
-use crate::pg::transaction::latest_snapshot;
+use crate::pg::query::Snapshot;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::PgLogLevel;
 use pgrx::pg_sys::Oid;
@@ -111,9 +111,8 @@ pub fn may_note(log: &Log, owner: Oid, table: &Identity, recording: &Recording) 
     let mut names = [table.clone()]
         .into_iter()
         .chain(above.map(|table| identity(&table)));
-    latest_snapshot::reading(|| {
-        names.any(|name| has_note(log, &name) || has_entry(log, &name, recording))
-    })
+    Snapshot::Latest
+        .run(|| names.any(|name| has_note(log, &name) || has_entry(log, &name, recording)))
 }
 
 fn has_note(log: &Log, name: &Identity) -> bool {
@@ -160,7 +159,7 @@ pub fn may_have_truncation(log: &Log, table: &Identity, recording: &Recording) -
         "SELECT true FROM ONLY {} WHERE {id} IS NULL AND ({operation}::text = 'TRUNCATE' AND {name}::text = ANY ($1)) IS NOT FALSE LIMIT 1",
         log.name()
     );
-    latest_snapshot::reading(|| {
+    Snapshot::Latest.run(|| {
         let known = Alias {
             table: Oid::INVALID,
             identity: table.clone(),

@@ -1,6 +1,7 @@
 //! Builds the SQL that records a PostGIS geometry as its text where GeoJSON, which `to_jsonb` writes, would not reproduce it.
 
-use crate::pg::catalog::{self, Required, lookup};
+use crate::pg::catalog::lookup;
+use crate::pg::query;
 use pgrx::pg_sys::Oid;
 
 /// Finds the schema of PostGIS if type $1 is `geometry` or its array.
@@ -21,11 +22,9 @@ impl GeometryType {
         if lookup::is_builtin(base_type) {
             return None;
         }
-        let mut found = catalog::rows(TYPE, &[base_type.into()], |row| {
-            Ok(GeometryType {
-                schema: row.required(1)?,
-                is_array: row.required(2)?,
-            })
+        let mut found = query::rows(TYPE, &[base_type.into()], |row| GeometryType {
+            schema: row.required(1),
+            is_array: row.required(2),
         });
         found.pop()
     }

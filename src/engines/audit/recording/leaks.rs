@@ -18,7 +18,7 @@ use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::Recording;
 use crate::error;
 use crate::pg::catalog::{self, lookup};
-use crate::pg::transaction::latest_snapshot;
+use crate::pg::query::Snapshot;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::PgLogLevel;
 use std::cell::LazyCell;
@@ -41,7 +41,7 @@ pub fn may_be_logged(table: &Table, recording: &Recording, column: Option<&str>)
         return false;
     };
     let layout = || EntryLayout::new(Log::open(log), vec![recording.mapping.clone()]);
-    attempt_unless_locked(|| latest_snapshot::reading(|| search(&layout(), table, column)))
+    attempt_unless_locked(|| Snapshot::Latest.run(|| search(&layout(), table, column)))
         .unwrap_or(true)
 }
 
@@ -113,7 +113,7 @@ fn origin(notes: &[Note], table: &Table, column: &str) -> (Vec<String>, Option<i
 /// Returns the notes of a table's log, unless it is damaged.
 fn notes_of(table: &Table) -> Rc<[Note]> {
     let read = || Some(notes::of(&Log::open(super::present_log(table.oid)?)));
-    attempt_unless_locked(|| latest_snapshot::reading(read))
+    attempt_unless_locked(|| Snapshot::Latest.run(read))
         .ok()
         .flatten()
         .unwrap_or_default()

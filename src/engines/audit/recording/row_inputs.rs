@@ -9,11 +9,11 @@ use crate::engines::audit::spec::Recording;
 use crate::error;
 use crate::pg::catalog;
 use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
+use crate::pg::query::{self, Statement};
 use crate::pg::rows::changed_rows::{ChangedRow, Side, each_changed_row};
 use crate::pg::rows::row::Stored;
 use crate::pg::rows::stored_jsonb::StoredJsonb;
 use crate::pg::rows::transition_tables::count_rows;
-use crate::pg::statement::Statement;
 use pgrx::datum::DatumWithOid;
 use pgrx::prelude::*;
 use std::cell::LazyCell;
@@ -169,7 +169,7 @@ impl RowInputs {
         if size > LARGE || is_geometry || texts.is_some_and(|texts| !texts.is_empty()) {
             let arguments = [row.argument(side, place), texts.cloned().into()];
             with_settings(&[SAFE_SEARCH_PATH], || {
-                statement.read(&arguments, |row| short = row.jsonb(1))
+                query::for_each(statement, &arguments, |row| short = row.jsonb(1))
             });
         }
         short

@@ -17,10 +17,11 @@ use crate::pg::catalog::quote_qualified;
 use crate::pg::catalog::unpinned::{self, Write};
 use crate::pg::catalog::{self, qualified_name};
 use crate::pg::owner_rights;
+use crate::pg::query::{self, Snapshot};
 use crate::pg::transaction::subtransaction::{
     attempt, attempt_unless_locked, is_about_values, message,
 };
-use crate::pg::transaction::{latest_snapshot, table_lock};
+use crate::pg::transaction::table_lock;
 use crate::settings;
 use crate::text::holes;
 use crate::text::secret::looks_secret;
@@ -176,9 +177,8 @@ fn note_start(table: &PgRelation, log: &Log) {
     let any_row = format!("SELECT true FROM {} LIMIT 1", qualified_name(table));
     let owner = catalog::owner(table);
     let read = || {
-        latest_snapshot::reading(|| {
-            owner_rights::as_owner(owner, || catalog::values::<bool>(&any_row, &[]))
-        })
+        Snapshot::Latest
+            .run(|| owner_rights::as_owner(owner, || catalog::values::<bool>(&any_row, &[])))
     };
     if seal::is_in_use(log) || attempt_unless_locked(read).is_ok_and(|rows| !rows.is_empty()) {
         seal::note(
@@ -217,8 +217,7 @@ pub fn plan_inserts(table: &PgRelation, log: &Log, recording: &Recording) -> Res
             entries.insert(Variant::default())
         );
         let plan = || {
-            Spi::run_with_args(&sql, &arguments(None, false))
-                .unwrap_or_else(|failure| error::spi(failure))
+            query::execute(&sql, &arguments(None, false));
         };
         match attempt(|| owner_rights::as_owner(catalog::owner(table), plan)) {
             Ok(()) => (),

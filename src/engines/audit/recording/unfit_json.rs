@@ -1,8 +1,8 @@
 //! Finds the `json` values of a statement that `jsonb` cannot hold, such as those with `\u0000` or half an emoji.
 
 use super::entry_sql::Entries;
+use crate::pg::query::{self, Statement};
 use crate::pg::rows::transition_tables::with_transition_tables;
-use crate::pg::statement::Statement;
 use crate::pg::transaction::subtransaction::{attempt, is_about_values};
 use pgrx::prelude::*;
 
@@ -39,17 +39,17 @@ impl Probe {
     pub fn unfit(&self, trigger: &PgTrigger, rows: i64) -> Vec<String> {
         let mut unfit = Vec::new();
         if fails(|| {
-            with_transition_tables(trigger, |client| {
-                self.convert_all.each_sized(client, rows, &[], |_| ())
+            with_transition_tables(trigger, |connection| {
+                connection.for_each(self.convert_all.sized(rows), &[], |_| ())
             })
         }) {
-            with_transition_tables(trigger, |client| {
-                self.texts.each_sized(client, rows, &[], |row| {
+            with_transition_tables(trigger, |connection| {
+                connection.for_each(self.texts.sized(rows), &[], |row| {
                     let text: String = row.value(1);
-                    // The outer connection frees the argument.
+                    // The connection frees the argument.
                     if fails(|| {
-                        Spi::connect(|_| {
-                            self.convert_one.select(&[text.as_str().into()], |_| Ok(()))
+                        query::connect(|connection| {
+                            connection.for_each(&self.convert_one, &[text.as_str().into()], |_| ())
                         })
                     }) {
                         unfit.push(text);

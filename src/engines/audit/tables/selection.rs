@@ -3,7 +3,7 @@
 use crate::attachment::table::Table;
 use crate::error::{self, audit as errors};
 use crate::pg::catalog::{self, lookup};
-use crate::pg::statement::each_row;
+use crate::pg::query::{self, Unpinned};
 use pgrx::pg_sys::Oid;
 
 /// The arguments of `audit_tables`.
@@ -115,7 +115,7 @@ impl Selection {
 
 fn current_schema() -> String {
     let mut schema = None;
-    each_row("SELECT pg_catalog.current_schema()", &[], |row| {
+    query::for_each(Unpinned("SELECT pg_catalog.current_schema()"), &[], |row| {
         schema = row.text(1)
     });
     schema.unwrap_or_else(|| error::raise(errors::no_current_schema()))

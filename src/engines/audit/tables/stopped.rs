@@ -8,7 +8,7 @@ use crate::engines::audit::log::note::{self, Event};
 use crate::engines::audit::log::sealing::seal;
 use crate::engines::audit::reading::names::{self, Alias};
 use crate::engines::audit::spec::Recording;
-use crate::pg::transaction::latest_snapshot;
+use crate::pg::query::Snapshot;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use std::collections::BTreeSet;
 
@@ -39,8 +39,8 @@ pub fn follow_renames(mut renamed: Vec<[Table; 2]>) {
         .filter(|log| is_whole(log))
     {
         // A damaged log must not stop the migration of a table that it may never have known.
-        let notes = attempt_unless_locked(|| latest_snapshot::reading(|| note::all(&log)))
-            .unwrap_or_default();
+        let notes =
+            attempt_unless_locked(|| Snapshot::Latest.run(|| note::all(&log))).unwrap_or_default();
         for [former, now] in &renamed {
             let last = names::last_switch(&notes, former).map(|note| &note.event);
             if matches!(last, Some(Event::RecordingStopped { .. }))

@@ -10,7 +10,7 @@ use crate::attachment::kind::Engine;
 use crate::engines::audit::reading::layout::EntryLayout;
 use crate::engines::audit::source::Source;
 use crate::error::{self, undo as errors};
-use crate::pg::transaction::{self, subtransaction::attempt_unless_locked};
+use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::PgLogLevel;
 use pgrx::pg_sys::{Oid, panic::ErrorReport};
 
@@ -107,11 +107,7 @@ impl UndoCall<'_> {
             self.prepare(undo, entries, writer, conflicts);
         } else {
             // The call fails in any case. It looks for further conflicts, but another error must not hide the first one.
-            let _ = attempt_unless_locked(|| {
-                // Queries are read-only, and cannot lock rows, until the subtransaction has an id.
-                transaction::current();
-                self.prepare(undo, entries, writer, conflicts)
-            });
+            let _ = attempt_unless_locked(|| self.prepare(undo, entries, writer, conflicts));
         }
         conflicts.raise_any(Some(&self.arguments));
         let order = writer.write(Some(&self.arguments));

@@ -15,9 +15,9 @@ use crate::engines::audit::recording::images::ImageColumn;
 use crate::engines::audit::recording::operation::Operation;
 use crate::error::{self, undo as errors};
 use crate::pg::catalog::constraints::KeyAction;
+use crate::pg::catalog::each_row;
 use crate::pg::catalog::{lookup, quote_ident, triggers};
 use crate::pg::role_switch::RoleSwitch;
-use crate::pg::statement::each_row;
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 

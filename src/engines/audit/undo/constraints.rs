@@ -7,9 +7,10 @@ use super::write::UndoWrite;
 use crate::engines::audit::log::ENTRY_SETTINGS;
 use crate::engines::audit::recording::operation::Operation;
 use crate::pg::catalog::constraints::{self, ForeignKey, KeyAction};
-use crate::pg::catalog::{self, Required};
+use crate::pg::catalog::each_row;
+use crate::pg::catalog::{self};
+use crate::pg::query;
 use crate::pg::role_switch::RoleSwitch;
-use crate::pg::statement::each_row;
 use std::collections::HashMap;
 
 /// A foreign key, as it links the tables of an undo.
@@ -130,16 +131,16 @@ WHERE i.indrelid = ANY ($1) AND (i.indisunique OR i.indisexclusion) AND parts.va
   AND (i.indrelid = $1[1] OR NOT EXISTS (SELECT FROM pg_inherits WHERE inhrelid = i.indexrelid))";
 
 pub fn unique_indexes(table: usize, target: &UndoTarget) -> Vec<UniqueIndex> {
-    catalog::rows(UNIQUE_INDEXES, &[target.relatives.clone().into()], |row| {
-        let numbers = row.required::<Vec<i16>>(1)?;
-        Ok(UniqueIndex {
+    query::rows(UNIQUE_INDEXES, &[target.relatives.clone().into()], |row| {
+        let numbers = row.required::<Vec<i16>>(1);
+        UniqueIndex {
             table,
-            columns: catalog::lookup::column_names(row.required(6)?, &numbers),
-            values: row.required(2)?,
-            predicate: row.required(3)?,
-            conflict: row.required(4)?,
-            is_deferrable: row.required(5)?,
-        })
+            columns: catalog::lookup::column_names(row.required(6), &numbers),
+            values: row.required(2),
+            predicate: row.required(3),
+            conflict: row.required(4),
+            is_deferrable: row.required(5),
+        }
     })
 }
 

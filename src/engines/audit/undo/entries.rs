@@ -10,9 +10,10 @@ use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::Recording;
 use crate::error::{self, undo as errors};
 use crate::pg::catalog;
-use crate::pg::context::with_settings;
+use crate::pg::catalog::each_row;
+use crate::pg::context::with_standard_sql;
 use crate::pg::limited::{MB, require_room};
-use crate::pg::statement::each_row;
+use crate::pg::query::{self, Unpinned};
 use crate::pg::utf8::Utf8;
 use crate::text::holes;
 use pgrx::datum::DatumWithOid;
@@ -144,9 +145,11 @@ pub fn may_be_meant_as_key(layout: &EntryLayout, named: &UndoEntry, all: &[UndoE
             table.into(),
             timestamp(origin.time).into(),
         ];
-        each_row(&layout.sql(LATER_CHANGE_OF_KEY), &arguments, |_| {
-            is_found = true
-        });
+        query::for_each(
+            Unpinned(&layout.sql(LATER_CHANGE_OF_KEY)),
+            &arguments,
+            |_| is_found = true,
+        );
     }
     is_found
 }
@@ -155,7 +158,7 @@ pub fn may_be_meant_as_key(layout: &EntryLayout, named: &UndoEntry, all: &[UndoE
 pub fn of_transaction(layout: &EntryLayout, entry: &str) -> Vec<UndoEntry> {
     let arguments = [DatumWithOid::from(entry)];
     require_visible(layout, COUNT, &arguments, "transaction");
-    let mut entries = with_settings(&[(c"jit", "off")], || {
+    let mut entries = with_standard_sql(|| {
         require_memory(layout, entry);
         read(layout, OF_TRANSACTION, &arguments)
     });
@@ -175,7 +178,7 @@ pub fn of_context(layout: &EntryLayout, context: &str) -> Vec<String> {
     let query = format!("SELECT <facts>, NULL, NULL {OF_CONTEXT} ORDER BY <order>");
     let mut latest = HashMap::new();
     let mut position = 0_usize;
-    each_row(&sql(layout, &query), &arguments, |row| {
+    query::for_each(Unpinned(&sql(layout, &query)), &arguments, |row| {
         let entry = Entry::read(layout, row, PackedRow::parse);
         position += 1;
         if is_change(&entry) {
@@ -198,7 +201,7 @@ fn require_visible(layout: &EntryLayout, count: &str, arguments: &[DatumWithOid]
     if catalog::is_filtered(log.table) {
         let count = sql(layout, count);
         let mut visible = 0;
-        each_row(&count, arguments, |row| visible = row.value(1));
+        query::for_each(Unpinned(&count), arguments, |row| visible = row.value(1));
         let count_all = || catalog::values::<i64>(&count, arguments);
         if log.owner_switch().run(count_all) != [visible] {
             error::raise(errors::hidden_entries(&log.name(), subject));
@@ -271,7 +274,7 @@ pub fn has_transaction(layout: &EntryLayout, name: &TransactionName) -> bool {
 
 fn read(layout: &EntryLayout, statement: &str, arguments: &[DatumWithOid]) -> Vec<UndoEntry> {
     let mut entries = Vec::<UndoEntry>::new();
-    each_row(&sql(layout, statement), arguments, |row| {
+    query::for_each(Unpinned(&sql(layout, statement)), arguments, |row| {
         let mut entry = Entry::read(layout, row, PackedRow::parse);
         // A million entries of one statement keep one copy of their origin.
         if let Some(last) = entries.last().filter(|last| last.origin == entry.origin) {

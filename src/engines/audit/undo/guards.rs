@@ -7,7 +7,6 @@ use crate::engines::audit::recording;
 use crate::engines::audit::spec::{AuditLog, Recording};
 use crate::error::{self, undo as errors};
 use crate::pg::catalog::{self, lookup};
-use crate::pg::transaction;
 use crate::state::module_tables;
 use pgrx::pg_sys::Oid;
 
@@ -21,8 +20,6 @@ pub fn open_log(table: Oid) -> (OpenLog, Recording) {
     let Some((log, recording)) = log.zip(store::read::<Recording>(table)) else {
         error::raise(error::audit::not_recorded(&table_name(table)))
     };
-    // With a transaction id, each query sees what the transactions did that this one has waited for.
-    transaction::current();
     (Log::open(log), recording)
 }
 

@@ -8,8 +8,8 @@ use super::target::UndoTarget;
 use super::write::UndoWrite;
 use crate::engines::audit::recording::operation::Operation;
 use crate::pg::catalog::quote_ident;
+use crate::pg::query::{self, Unpinned};
 use crate::pg::rows::argument_rows::with_argument_rows;
-use crate::pg::statement::Statement;
 use pgrx::prelude::*;
 use std::collections::{BTreeSet, HashMap};
 use std::rc::Rc;
@@ -150,7 +150,7 @@ pub fn run(commands: &[UndoCommand]) {
                 for portion in command.rows.chunks(100) {
                     pgrx::check_for_interrupts!();
                     // The connection frees the texts.
-                    Spi::connect(|_| {
+                    query::connect(|_| {
                         for (key, values) in portion {
                             rows.add(&[
                                 place.into(),
@@ -161,9 +161,9 @@ pub fn run(commands: &[UndoCommand]) {
                     });
                 }
             }
-            Spi::connect_mut(|client| {
-                rows.register(client, c"undo_rows");
-                Statement::once(&sql, &[]).execute(client, &[])
+            query::connect(|connection| {
+                rows.register(connection, c"undo_rows");
+                connection.execute(Unpinned(&sql), &[])
             });
         },
     );

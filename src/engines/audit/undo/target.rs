@@ -14,11 +14,8 @@ use crate::pg::catalog::{
     self, column_value, columns, lookup, operators, quote_ident, quote_literal,
 };
 use crate::pg::owner_rights;
+use crate::pg::query::{self, Record, Snapshot, Unpinned};
 use crate::pg::role_switch::RoleSwitch;
-use crate::pg::rows::record::Record;
-use crate::pg::statement::Statement;
-use crate::pg::transaction::latest_snapshot;
-use pgrx::Spi;
 use pgrx::pg_sys::Oid;
 use pgrx::pg_sys::panic::ErrorReport;
 use serde_json::{Map, Value};
@@ -77,7 +74,7 @@ impl UndoTarget {
             };
             Some((name.clone(), described))
         };
-        let images = latest_snapshot::reading(|| images::columns(oid, &Recording::default()));
+        let images = Snapshot::Latest.run(|| images::columns(oid, &Recording::default()));
         UndoTarget {
             columns: images.into_iter().filter_map(describe).collect(),
             name: table.name.to_string(),
@@ -230,14 +227,15 @@ impl UndoTarget {
         let from = self.keys("pg_catalog.unnest($1) WITH ORDINALITY");
         let sql = format!(r#"SELECT k."audit rest", {value} FROM {from}, {rows} {rest}"#);
         // The connection frees the argument.
-        Spi::connect(|_| {
+        query::connect(|_| {
             let keys = [keys
                 .iter()
                 .map(|key| self.encode(key, &self.key))
                 .collect::<Vec<_>>()
                 .into()];
-            Statement::once(&sql, &keys)
-                .read(&keys, |row| read(row.value::<i64>(1) as usize - 1, row));
+            query::for_each(Unpinned(&sql), &keys, |row| {
+                read(row.value::<i64>(1) as usize - 1, row)
+            });
         });
     }
 

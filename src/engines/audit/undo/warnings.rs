@@ -14,6 +14,7 @@ use crate::engines::audit::recording::operation::Operation;
 use crate::engines::audit::spec::Recording;
 use crate::error::undo as errors;
 use crate::pg::catalog::constraints::KeyAction;
+use crate::pg::query::Snapshot;
 use crate::pg::transaction::subtransaction::{attempt_unless_locked, rehearse};
 use crate::pg::{catalog, owner_rights};
 use pgrx::PgLogLevel;
@@ -119,6 +120,7 @@ fn has_other_subscripts(target: &UndoTarget, column: &str) -> bool {
 
 /// Names each other log that has entries of the transaction, unless the running transaction has undone those too.
 pub fn of_other_logs(attachments: &[Attachment], own: Oid, transaction: &TransactionName) {
+    let _snapshot = Snapshot::Active.enter();
     let mut seen = vec![own];
     for attachment in attachments {
         if let Some(recording) = attachment.typed::<Recording>()

@@ -14,7 +14,7 @@ use crate::engines::audit::recording::operation::Operation;
 use crate::error::{self, undo as errors};
 use crate::pg::catalog::{self, constraints::KeyAction};
 use crate::pg::context::with_settings;
-use crate::pg::transaction::latest_snapshot;
+use crate::pg::query::Snapshot;
 use pgrx::pg_sys::Oid;
 
 #[derive(Default)]
@@ -36,7 +36,7 @@ pub struct UndoWriter {
 /// Runs `work` under the settings that read an entry's values. Its entries get this context, unless the session has set one.
 pub fn in_context<T>(context: &str, work: impl FnOnce() -> T) -> T {
     let has_context = "SELECT current_setting('community_core.audit_context') <> ''";
-    let mut settings = [&TEXT_SETTINGS[..], &[(c"jit", "off")]].concat();
+    let mut settings = TEXT_SETTINGS.to_vec();
     if catalog::values::<bool>(has_context, &[]) != [true] {
         settings.push((c"community_core.audit_context", context));
     }
@@ -58,7 +58,7 @@ impl UndoWriter {
 
     /// Locks the rows of the writes, and reads their live values.
     pub fn lock(&mut self) {
-        latest_snapshot::reading(|| {
+        Snapshot::Latest.run(|| {
             self.keys = constraints::foreign_keys(&self.targets);
             for (place, target) in self.targets.iter().enumerate() {
                 self.indexes

@@ -12,8 +12,8 @@ use crate::engines::benchmark::options;
 use crate::engines::benchmark::reading::figures::round;
 use crate::engines::benchmark::reading::read::{Benchmark, Figures, Label};
 use crate::error;
-use crate::pg::statement::each_row;
-use crate::pg::transaction::{self, subtransaction::attempt_unless_locked};
+use crate::pg::catalog::each_row;
+use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::PgLogLevel;
 use serde::{Deserialize, Serialize};
 use std::cell::LazyCell;
@@ -146,11 +146,7 @@ pub fn apply_verdicts(name: &BenchmarkName, wrong: &mut WrongTotals) {
 
 /// Runs at the end of a full refresh. A source that fails only for rows outside the range does not stop the refresh.
 pub fn store_verdicts(name: &BenchmarkName) {
-    let found = attempt_unless_locked(|| {
-        // Without a transaction id of its own, the subtransaction would read under the snapshot from before the refresh.
-        transaction::current();
-        Benchmark::open(name, verdicts)
-    });
+    let found = attempt_unless_locked(|| Benchmark::open(name, verdicts));
     match (found, view(name)) {
         (Ok(found), Some(view)) if found != stored(name) => VERDICTS.remember(&view, &found),
         (Ok(_), _) => (),

@@ -5,7 +5,7 @@ use crate::engines::benchmark::reading::figures::Histogram;
 use crate::engines::benchmark::reading::read::{Benchmark, Label};
 use crate::engines::benchmark::setup::{anonymous, views};
 use crate::pg::limited::{Growth, require_room};
-use crate::pg::rows::record::Record;
+use crate::pg::query::Record;
 use crate::pg::transaction::rewrite;
 use std::collections::BTreeMap;
 use std::iter::zip;

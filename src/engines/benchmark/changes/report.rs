@@ -7,12 +7,11 @@ use crate::attachment::argument;
 use crate::engines::benchmark::name::{BenchmarkName, SOURCE, with_settings};
 use crate::engines::benchmark::spec;
 use crate::engines::benchmark::subject::{IdType, Subject};
-use crate::error;
 use crate::pg::catalog;
 use crate::pg::catalog::trigger_cache::{Registry, Remembered};
+use crate::pg::query::{self, Statement, Unpinned};
 use crate::pg::role_switch::RoleSwitch;
 use crate::pg::rows::row::{Row, Stored};
-use crate::pg::statement::Statement;
 use crate::pg::transaction;
 use crate::pg::transaction::deferred::{self, Stage};
 use pgrx::prelude::*;
@@ -139,9 +138,7 @@ pub fn enqueue_noted() {
         if benchmark.oid("queue").is_some() && benchmark.id_type() == id_type {
             let people = id_type.array(Some(&people));
             let statement = benchmark.sql("INSERT INTO <queue> SELECT pg_catalog.unnest($1)");
-            RoleSwitch::restricted(owner)
-                .run(|| Spi::run_with_args(&statement, &[people]))
-                .unwrap_or_else(|failure| error::spi(failure));
+            RoleSwitch::restricted(owner).run(|| query::execute(Unpinned(&statement), &[people]));
         }
     }
     if transaction::id() == Some(transaction::current()) {
@@ -198,7 +195,7 @@ impl Reporter {
                 consent.as_ref(),
                 benchmark.has_series(),
             ),
-            hide: Statement::new(sql(HIDE), &[id_type.oid()]),
+            hide: Statement::new(sql(HIDE), &[id_type.oid()]).unpinned(),
             hide_if_outdated: Statement::new(
                 sql(if benchmark.has_series() {
                     HIDE_IF_OUTDATED_IN_SERIES
@@ -230,12 +227,12 @@ impl Reporter {
 
     /// Hides the block of a person, or all blocks.
     fn hide(&self, person: Option<&Subject>) {
-        Spi::connect_mut(|client| self.hide.execute(client, &[self.id_type.one(person)]));
+        query::connect(|connection| connection.execute(&self.hide, &[self.id_type.one(person)]));
     }
 
     fn hide_if_outdated(&self, person: &Subject, is_deletion: bool) {
         let arguments = [self.id_type.one(Some(person)), is_deletion.into()];
-        let run = || Spi::connect_mut(|client| self.hide_if_outdated.execute(client, &arguments));
+        let run = || query::execute(&self.hide_if_outdated, &arguments);
         if with_settings(run) == 0 {
             self.note(person);
         }

@@ -9,8 +9,7 @@ use crate::engines::benchmark::setup::source::SourceColumns;
 use crate::error::{self, benchmark as errors};
 use crate::pg::catalog::quote_ident;
 use crate::pg::limited::Growth;
-use crate::pg::rows::record::Record;
-use crate::pg::statement::each_row;
+use crate::pg::query::{self, Record, Unpinned};
 use crate::pg::utf8;
 use rustc_hash::FxHashMap;
 use std::collections::BTreeMap;
@@ -95,7 +94,7 @@ pub fn read(
         refuses: false,
         rows: Vec::new(),
     };
-    each_row(&query, &[], |row| reader.add(row));
+    query::for_each(Unpinned(&query), &[], |row| reader.add(row));
     reader.finish_subject();
     reader.answers
 }

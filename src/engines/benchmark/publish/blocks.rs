@@ -4,7 +4,7 @@ use super::deal::{self, Value};
 use super::statements as sql;
 use crate::engines::benchmark::name::BenchmarkName;
 use crate::engines::benchmark::subject::IdType;
-use crate::pg::rows::record::Record;
+use crate::pg::query::Record;
 use pgrx::datum::DatumWithOid;
 use rustc_hash::FxHashMap;
 use std::cell::OnceCell;

@@ -5,7 +5,8 @@ use super::deal::{self, Value};
 use crate::engines::benchmark::compat::Layout;
 use crate::engines::benchmark::subject::Subject;
 use crate::pg::direct::bulk_insert::insert_all;
-use crate::pg::rows::{self, record::Record, typed_datum};
+use crate::pg::query::Record;
+use crate::pg::rows::{self, typed_datum};
 use pgrx::datum::DatumWithOid;
 
 /// The number of the last block, and a seed for dealing.

@@ -13,8 +13,7 @@ use crate::engines::benchmark::options;
 use crate::engines::benchmark::setup::{anonymous, checks, definition, unwatched};
 use crate::engines::benchmark::subject::Subject;
 use crate::error;
-use crate::pg::rows::record::Record;
-use crate::pg::transaction;
+use crate::pg::query::Record;
 use pgrx::prelude::*;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -62,8 +61,6 @@ pub fn refresh(name: &str, full: bool) -> bool {
 
 impl Refresh<'_> {
     fn begin(name: &BenchmarkName) -> Option<Refresh<'_>> {
-        // Assigns a transaction id, so that the following statements may write and see each other's changes.
-        transaction::current();
         definition::restore(name);
         let read = |row: &Record| {
             let flags = [2, 3, 4, 6].map(|column| row.value::<bool>(column));

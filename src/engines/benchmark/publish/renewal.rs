@@ -8,7 +8,7 @@ use super::blocks::{Blocks, Series, buckets, values};
 use super::deal::{self, Value};
 use crate::engines::benchmark::compat::{Layout, NONE_DUE};
 use crate::engines::benchmark::name::with_part;
-use crate::pg::rows::record::Record;
+use crate::pg::query::Record;
 use std::iter::repeat_n;
 
 /// The labels whose time of day has passed since their last review.

@@ -6,7 +6,7 @@ use super::deal::{self, Value};
 use super::form::{Candidate, Dealer, array};
 use super::labels::{Census, Label, Waiting};
 use crate::engines::benchmark::name::collect_rows;
-use crate::pg::rows::record::Record;
+use crate::pg::query::Record;
 use rustc_hash::FxHashMap;
 use std::collections::BTreeMap;
 

@@ -3,7 +3,7 @@
 use super::read::{Benchmark, Figures, Hidden, Label, as_reader};
 use crate::engines::benchmark::publish::deal::{self, Value};
 use crate::engines::benchmark::publish::labels::least_for_total;
-use crate::pg::{catalog, statement::each_row};
+use crate::pg::{catalog, catalog::each_row};
 use pgrx::prelude::*;
 use pgrx::{AnyNumeric, JsonB};
 use std::collections::BTreeMap;

@@ -2,7 +2,7 @@
 
 use super::figures::round;
 use super::read::{Figures, Label, as_reader};
-use crate::pg::rows::record::Record;
+use crate::pg::query::Record;
 use pgrx::JsonB;
 use std::cell::LazyCell;
 use std::collections::BTreeMap;

@@ -15,6 +15,7 @@ use crate::engines::benchmark::spec::Holds;
 use crate::engines::benchmark::subject::IdType;
 use crate::pg::catalog::side_table;
 use crate::pg::catalog::{self, lookup, quote_ident, run};
+use crate::pg::query::{self, Unpinned};
 use crate::pg::role_switch::RoleSwitch;
 use crate::pg::transaction::rewrite;
 use crate::{error, settings};
@@ -196,7 +197,7 @@ pub fn check_range(minimum: Option<f64>, maximum: Option<f64>) {
 /// Finds a table along the caller's search path.
 fn find_table(name: &str) -> Option<pg_sys::Oid> {
     let find = "SELECT pg_catalog.to_regclass($1)::pg_catalog.oid";
-    Spi::get_one_with_args(find, &[name.into()]).unwrap_or_else(|failure| error::spi(failure))
+    query::value(Unpinned(find), &[name.into()])
 }
 
 /// Returns the type of the ids in the consent table.

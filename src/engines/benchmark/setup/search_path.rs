@@ -4,7 +4,8 @@
 use crate::engines::benchmark::name::{BenchmarkName, SOURCE};
 use crate::error;
 use crate::pg::catalog;
-use crate::pg::transaction::{latest_snapshot, rewrite, subtransaction};
+use crate::pg::query;
+use crate::pg::transaction::{rewrite, subtransaction};
 use pgrx::PgSqlErrorCode::{
     ERRCODE_UNDEFINED_FUNCTION, ERRCODE_UNDEFINED_OBJECT, ERRCODE_UNDEFINED_TABLE,
 };
@@ -41,7 +42,9 @@ pub fn require_none(name: &BenchmarkName) {
     if remedies.is_empty() {
         return;
     }
-    let Err(failure) = subtransaction::attempt(|| latest_snapshot::run(&name.sql(ONE_ROW))) else {
+    let Err(failure) =
+        subtransaction::attempt(|| query::execute_on_latest(&name.sql(ONE_ROW), &[]))
+    else {
         return;
     };
     // Another error depends on the row, and the refresh reports it.

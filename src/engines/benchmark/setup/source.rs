@@ -3,6 +3,7 @@
 use crate::engines::benchmark::series;
 use crate::error::{self, benchmark as errors};
 use crate::pg::catalog::{lookup::Name, quote_ident};
+use crate::pg::query::{self, Unpinned};
 use crate::pg::transaction::subtransaction::{attempt, sql_error_code};
 use pgrx::pg_sys::panic::ErrorReport;
 use pgrx::prelude::*;
@@ -21,21 +22,7 @@ impl SourceColumns {
     /// Parses the source under the caller's search path.
     pub fn of(source: &str, fixed: [&'static str; 3]) -> SourceColumns {
         let statement = format!("SELECT * FROM (\n{source}\n) AS source LIMIT 0");
-        let describe = || {
-            Spi::connect(|client| {
-                let rows = client.select(&statement, None, &[])?;
-                let column = |place| {
-                    Ok((
-                        rows.column_name(place)?,
-                        rows.column_type_oid(place)?.value(),
-                    ))
-                };
-                (1..=rows.columns()?)
-                    .map(column)
-                    .collect::<pgrx::spi::Result<_>>()
-            })
-            .unwrap_or_else(|failure| error::spi(failure))
-        };
+        let describe = || query::columns(Unpinned(&statement));
         let is_name = Name::parse(source)
             .or(Name::parse(&format!("schema.{source}")))
             .is_some();

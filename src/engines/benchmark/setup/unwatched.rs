@@ -3,7 +3,7 @@
 
 use super::triggers;
 use crate::engines::benchmark::name::{BenchmarkName, SOURCE};
-use crate::pg::rows::record::Record;
+use crate::pg::query::Record;
 use crate::pg::trees::clock;
 use pgrx::pg_sys::Oid;
 

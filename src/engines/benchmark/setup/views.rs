@@ -8,6 +8,7 @@ use crate::engines::benchmark::options::OPTIONS;
 use crate::engines::benchmark::subject::IdType;
 use crate::error;
 use crate::pg::catalog::{self, quote_ident, quote_literal, run};
+use crate::pg::query::{self, Unpinned};
 use crate::pg::transaction::subtransaction::{attempt, sql_error_code};
 use pgrx::prelude::*;
 
@@ -108,7 +109,7 @@ pub fn rows_outside_range(name: &BenchmarkName) -> String {
 /// Creates or replaces a view. A view with other columns is dropped first, which fails if another view reads it.
 fn replace(view: &str, query: &str) {
     let statement = format!("CREATE OR REPLACE VIEW {view} AS {query}");
-    let create = || Spi::run(&statement).unwrap_or_else(|failure| error::spi(failure));
+    let create = || query::execute(Unpinned(&statement), &[]);
     if let Err(failure) = attempt(create) {
         if sql_error_code(&failure) != PgSqlErrorCode::ERRCODE_INVALID_TABLE_DEFINITION {
             failure.rethrow();

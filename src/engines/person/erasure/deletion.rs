@@ -154,7 +154,7 @@ fn erase_noted() {
     deleted.retain(|one| !transaction::is_rolled_back(one.by));
     while let Some(source) = deleted.first().map(|one| one.source.clone()) {
         let (own, others) = deleted.into_iter().partition(|one| one.source == source);
-        with_settings(&[SAFE_SEARCH_PATH, (c"jit", "off")], || erase(&source, own));
+        with_settings(&[SAFE_SEARCH_PATH], || erase(&source, own));
         deleted = others;
     }
 }

@@ -13,7 +13,6 @@ use crate::engines::person::map::search::{self, Person, Referenced, Value, Value
 use crate::pg::catalog;
 use crate::pg::catalog::lookup::Name;
 use crate::pg::owner_rights::as_owner;
-use crate::pg::transaction;
 use crate::pg::transaction::subtransaction::{attempt, message, sql_error_code};
 use pgrx::PgSqlErrorCode;
 use pgrx::datum::TimestampWithTimeZone;
@@ -42,11 +41,6 @@ impl Reason {
 
     /// Returns the message of an error that must not stop a deletion, and raises any other.
     fn attempt<T>(self, work: impl FnOnce() -> T) -> Result<T, String> {
-        let work = || {
-            // With a transaction id, each query takes its snapshot after its locks, and sees what the statement has written.
-            (self != Reason::Verification).then(transaction::current);
-            work()
-        };
         match self {
             Reason::Deletion => attempt(work).map_err(|failure| {
                 if is_passing(sql_error_code(&failure)) {

@@ -3,6 +3,7 @@
 use crate::error::{self, person as errors};
 use crate::pg::catalog;
 use crate::pg::owner_rights::as_owner;
+use crate::pg::query::{self, Uncached};
 use crate::pg::transaction::deferred::{Stage, finishing};
 use crate::pg::transaction::subtransaction::{attempt, message};
 use pgrx::Uuid;
@@ -31,14 +32,12 @@ pub fn delete_next(
     // A deferred refusal would end the whole run at the commit.
     catalog::run("SET CONSTRAINTS ALL IMMEDIATE");
     as_owner(role, || {
-        let next = Spi::get_one_with_args::<Uuid>(NEXT, &[cutoff.into(), after.into()]);
-        let account = next.unwrap_or_else(|failure| error::spi(failure))?;
+        let account: Uuid = query::value(Uncached(NEXT), &[cutoff.into(), after.into()])?;
         let delete = "WITH gone AS (DELETE FROM auth.users WHERE id = $1 RETURNING 1) SELECT count(*) FROM gone";
-        let delete = || Spi::get_one_with_args::<i64>(delete, &[account.into()]);
+        let delete = || query::value::<i64>(Uncached(delete), &[account.into()]);
         let refusal = match finishing(Stage::Erasure, || attempt(delete)) {
-            Ok(Ok(Some(0))) => Some("a trigger or a policy skipped the deletion".to_owned()),
-            Ok(Ok(_)) => None,
-            Ok(Err(failure)) => error::spi(failure),
+            Ok(Some(0)) => Some("a trigger or a policy skipped the deletion".to_owned()),
+            Ok(_) => None,
             Err(failure) => Some(message(&failure)),
         };
         Some((account, refusal))

@@ -5,8 +5,9 @@ use crate::attachment::argument;
 use crate::engines::person::map::as_modules_owner;
 use crate::engines::person::map::search::Value;
 use crate::pg::catalog::lookup::Name;
-use crate::pg::catalog::{self, Required, written};
+use crate::pg::catalog::{self};
 use crate::pg::limited::Growth;
+use crate::pg::query::{self, Uncached};
 use crate::pg::transaction;
 use pgrx::datum::TimestampWithTimeZone;
 use pgrx::pg_sys::Oid;
@@ -117,7 +118,7 @@ pub fn write(people: Oid, id: &str, parents: FoundKeys, kind: NoteKind) {
             (kind == NoteKind::RowStays).into(),
             (kind == NoteKind::Waiting).into(),
         ];
-        as_modules_owner(|| written::<bool>(WRITE, &arguments));
+        as_modules_owner(|| query::execute(Uncached(WRITE), &arguments));
     }
 }
 
@@ -127,7 +128,7 @@ pub fn add(people: Oid, ids: Vec<String>, found: FoundKeys) {
         let (tables, keys) = stored(found, ids.len() > 1);
         let keys = argument::write(&keys);
         let arguments = [people.into(), ids.into(), tables.into(), keys.into()];
-        as_modules_owner(|| written::<bool>(ADD, &arguments));
+        as_modules_owner(|| query::execute(Uncached(ADD), &arguments));
     }
 }
 
@@ -154,14 +155,14 @@ pub fn read(person: Option<(Oid, &str)>) -> Vec<ErasureNote> {
     let (people, id) = person.unzip();
     let mut growth = Growth::default();
     as_modules_owner(|| {
-        catalog::rows(READ, &[people.into(), id.into()], |row| {
+        query::rows(READ, &[people.into(), id.into()], |row| {
             let (mut parents, mut shared) = (FoundKeys::default(), FoundKeys::default());
-            let text = row.required::<String>(6)?;
+            let text = row.required::<String>(6);
             growth.add(20 * text.len());
             let mut keys: Vec<StoredKeys> = serde_json::from_str(&text).unwrap_or_default();
             let stamp = keys.iter_mut().rev().find_map(|keys| keys.stamp.take());
             // A table that was dropped before the erasure is NULL.
-            let tables = row.required::<Vec<Option<Oid>>>(5)?;
+            let tables = row.required::<Vec<Option<Oid>>>(5);
             for (table, keys) in tables.into_iter().map(Option::unwrap_or_default).zip(keys) {
                 let found = if keys.is_shared {
                     &mut shared
@@ -170,33 +171,33 @@ pub fn read(person: Option<(Oid, &str)>) -> Vec<ErasureNote> {
                 };
                 found.add((table, keys.origin), keys.values);
             }
-            Ok(ErasureNote {
-                people: row.required(1)?,
-                id: row.required(2)?,
-                row_stays: row.required(3)?,
-                since: row.required(4)?,
-                searched_at: row.required::<TimestampWithTimeZone>(8)?.into_inner(),
-                erased_at: row.required(7)?,
+            ErasureNote {
+                people: row.required(1),
+                id: row.required(2),
+                row_stays: row.required(3),
+                since: row.required(4),
+                searched_at: row.required::<TimestampWithTimeZone>(8).into_inner(),
+                erased_at: row.required(7),
                 parents,
                 shared,
                 stamp,
-            })
+            }
         })
     })
 }
 
 /// Records a finished search, which ends the notes that are older than 30 days.
 pub fn finish(people: Oid, ids: Vec<String>) {
-    as_modules_owner(|| written::<bool>(SEARCHED, &[people.into(), ids.into()]));
+    as_modules_owner(|| query::execute(Uncached(SEARCHED), &[people.into(), ids.into()]));
 }
 
 /// Moves a note to another table of people, unless that has a note with the same id.
 pub fn move_to(note: &ErasureNote, people: Oid) {
     let arguments = [note.people.into(), note.id.as_str().into(), people.into()];
-    as_modules_owner(|| written::<bool>(MOVE, &arguments));
+    as_modules_owner(|| query::execute(Uncached(MOVE), &arguments));
 }
 
 pub fn forget(people: Oid, ids: Vec<String>) {
     let delete = "DELETE FROM community_state.erasure WHERE people::oid = $1 AND id = ANY ($2)";
-    as_modules_owner(|| written::<bool>(delete, &[people.into(), ids.into()]));
+    as_modules_owner(|| query::execute(Uncached(delete), &[people.into(), ids.into()]));
 }

@@ -58,11 +58,7 @@ pub struct Trails<'a> {
 }
 
 pub fn with_trails<T>(work: impl FnOnce(&Trails) -> T) -> T {
-    let settings = [
-        SAFE_SEARCH_PATH,
-        (c"jit", "off"),
-        (c"cursor_tuple_fraction", "1"),
-    ];
+    let settings = [SAFE_SEARCH_PATH, (c"cursor_tuple_fraction", "1")];
     with_settings(&settings, || {
         let accounts = ColumnRef::new(catalog::find("auth", "users").unwrap_or_default(), "id");
         let mut links = Vec::new();

@@ -21,9 +21,10 @@ use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::{self, entries};
 use crate::error::{self, person as errors};
 use crate::pg::catalog::lookup::Name;
-use crate::pg::catalog::{self, quote_ident, quote_literal, unpinned, written};
+use crate::pg::catalog::{self, quote_ident, quote_literal, unpinned};
 use crate::pg::context::with_settings;
 use crate::pg::limited::{Growth, in_scratch_memory};
+use crate::pg::query::{self, Uncached};
 use crate::pg::rows::spool::{Extent, Spool};
 use crate::pg::transaction::lock_waiters;
 use crate::state;
@@ -83,10 +84,7 @@ struct LeftoverCounts {
 fn count(log: &Table) {
     // The search leaves recent entries to the repeated erasures, whose own task may come later in this call.
     if notes::is_due() {
-        with_settings(
-            &[(c"timezone", "UTC"), (c"jit", "off")],
-            request::search_again,
-        );
+        with_settings(&[(c"timezone", "UTC")], request::search_again);
     }
     let mut counts = BTreeMap::new();
     leads::with_trails(|trails| {
@@ -238,7 +236,7 @@ fn write_marks(sql: &str, log: &Table, leftovers: &[Leftover], settlement: Settl
     let entries: Vec<_> = leftovers.iter().map(|one| one.entry.as_str()).collect();
     let is_accepted = settlement == Settlement::AcceptUnknown;
     let arguments = [log.oid.into(), entries.into(), is_accepted.into()];
-    if state::as_owner_of(search::MARKS, || written::<bool>(sql, &arguments)).is_none() {
+    if state::as_owner_of(search::MARKS, || query::execute(Uncached(sql), &arguments)).is_none() {
         error::raise(errors::outdated_state());
     }
 }

@@ -6,10 +6,11 @@ use crate::engines::audit::log_copies::gone::{self, LogScan};
 use crate::engines::audit::log_copies::postponed;
 use crate::engines::person::erasure::logged_rows::LoggedRows;
 use crate::engines::person::erasure::row_history::RowStatus;
+use crate::pg::catalog::each_row;
 use crate::pg::catalog::lookup::Name;
 use crate::pg::limited::{Growth, in_scratch_memory};
-use crate::pg::statement::each_row;
-use crate::pg::transaction::{latest_snapshot, rewrite};
+use crate::pg::query::Snapshot;
+use crate::pg::transaction::rewrite;
 use crate::state;
 use pgrx::pg_sys::Oid;
 use serde::{Deserialize, Serialize};
@@ -56,7 +57,7 @@ pub fn with_tables_locked(trails: &Trails, log: &Table, work: impl FnOnce()) {
         tables.extend(trails.people.iter().map(|key| key.table));
         tables.remove(&Oid::INVALID);
         let tables: Vec<_> = tables.into_iter().collect();
-        latest_snapshot::reading(|| rewrite::reading(&tables, work));
+        Snapshot::Latest.run(|| rewrite::reading(&tables, work));
     }
 }
 

@@ -10,7 +10,8 @@ use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::logged_table::{DatedColumn, EntryNames, LoggedTable, NOW};
 use crate::engines::person::spec::{Entry, Holds, Role};
 use crate::pg::catalog::lookup::{self, Name};
-use crate::pg::catalog::{self, Required, written};
+use crate::pg::catalog::{self};
+use crate::pg::query::{self, Uncached};
 use crate::state;
 use pgrx::Uuid;
 use pgrx::datum::TimestampWithTimeZone;
@@ -127,7 +128,10 @@ impl FormerLink {
             .collect();
         if !self.logs.is_empty() {
             state::as_owner_of(TABLE, || {
-                written::<bool>(INSERT, &[ended_at.into(), argument::write(&self).into()])
+                query::execute(
+                    Uncached(INSERT),
+                    &[ended_at.into(), argument::write(&self).into()],
+                )
             });
         }
     }
@@ -252,12 +256,12 @@ impl StoredLink {
 
 pub fn read() -> Vec<StoredLink> {
     let rows = || {
-        catalog::rows(READ, &[], |row| {
-            let id = row.required(1)?;
-            let ended_at = row.required::<TimestampWithTimeZone>(2)?.into_inner();
-            Ok(serde_json::from_str(&row.required::<String>(3)?)
+        query::rows(READ, &[], |row| {
+            let id = row.required(1);
+            let ended_at = row.required::<TimestampWithTimeZone>(2).into_inner();
+            serde_json::from_str(&row.required::<String>(3))
                 .ok()
-                .map(|link| StoredLink { id, ended_at, link }))
+                .map(|link| StoredLink { id, ended_at, link })
         })
     };
     state::as_owner_of(TABLE, rows)
@@ -370,7 +374,7 @@ fn forget_if(is_meant: impl Fn(&FormerLink) -> bool) -> bool {
         .map(|stored| stored.id)
         .collect();
     !ids.is_empty()
-        && state::as_owner_of(TABLE, || written::<bool>(FORGET, &[ids.into()])).is_some()
+        && state::as_owner_of(TABLE, || query::execute(Uncached(FORGET), &[ids.into()])).is_some()
 }
 
 /// Adds the new names of renamed tables, given as pairs of the former name and the new one.
@@ -386,7 +390,7 @@ pub fn follow_renames(renamed: &[(Name, Name)]) {
         let after = argument::write(&link);
         if after != before {
             state::as_owner_of(TABLE, || {
-                written::<bool>(UPDATE, &[id.into(), after.into()])
+                query::execute(Uncached(UPDATE), &[id.into(), after.into()])
             });
         }
     }

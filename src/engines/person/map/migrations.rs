@@ -18,7 +18,7 @@ use crate::pg::catalog::lookup;
 use crate::pg::catalog::{self, constraints};
 use crate::pg::context::{is_extension_script, message_start};
 use crate::pg::owner_rights::as_owner;
-use crate::pg::transaction::latest_snapshot;
+use crate::pg::query::Snapshot;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use crate::pg::trees::ddl_command::{Action, Command, Event, Target};
 use crate::pg::trees::trigger_command::TriggerCommand;
@@ -93,7 +93,7 @@ pub fn after_statement(event: &Event) {
     {
         guarded(|| {
             let end = clock_timestamp();
-            let now = latest_snapshot::reading(map::links);
+            let now = Snapshot::Latest.run(map::links);
             for RecordedLink {
                 link,
                 people,
@@ -208,7 +208,7 @@ fn recorded_links() -> Vec<RecordedLink> {
         return Vec::new();
     }
     let mut found = Vec::new();
-    for link in latest_snapshot::reading(map::links) {
+    for link in Snapshot::Latest.run(map::links) {
         if recorded.contains(&link.table.oid) && is_worth_storing(&link) {
             let served = all_people
                 .iter()

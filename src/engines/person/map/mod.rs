@@ -22,9 +22,10 @@ use super::spec::Entry;
 use crate::attachment::table::Table;
 use crate::attachment::{argument, check, store, trigger};
 use crate::pg::catalog::constraints::KeyAction;
-use crate::pg::catalog::{self, Required};
-use crate::pg::context::with_settings;
+use crate::pg::catalog::{self};
+use crate::pg::context::with_standard_sql;
 use crate::pg::owner_rights::as_owner;
+use crate::pg::query;
 use pgrx::{PgRelation, pg_sys};
 
 const TRIGGER: &str = "personal_data_";
@@ -43,18 +44,18 @@ pub fn as_modules_owner<T>(work: impl FnOnce() -> T) -> T {
 /// Returns all entries, ordered by table and column.
 pub fn links() -> Vec<Link> {
     let read = || {
-        catalog::rows(include_str!("map.sql"), &[], |row| {
+        query::rows(include_str!("map.sql"), &[], |row| {
             let mut entry: Entry =
-                argument::read(TRIGGER, "a table of the map", &[row.required(2)?]);
+                argument::read(TRIGGER, "a table of the map", &[row.required(2)]);
             let action = row
-                .get::<String>(3)?
+                .get::<String>(3)
                 .and_then(|letter| letter.bytes().next())
                 .map(KeyAction::of);
             entry.erasure = entry.erasure.or(action.map(foreign_keys::sentence));
-            Ok(Table::of(row.required(1)?).zip(Some(entry)))
+            Table::of(row.required(1)).zip(Some(entry))
         })
     };
-    with_settings(&[(c"jit", "off")], || {
+    with_standard_sql(|| {
         let (entries, keys) = (
             as_modules_owner(read).into_iter().flatten(),
             ForeignKeys::read(),

@@ -19,7 +19,8 @@ use crate::engines::person::map::link::{Link, Withheld};
 use crate::engines::person::map::{self, as_modules_owner, former};
 use crate::engines::person::spec::{Holds, Id};
 use crate::pg::catalog::constraints::KeyAction;
-use crate::pg::catalog::{self, Required, columns};
+use crate::pg::catalog::{self, columns};
+use crate::pg::query;
 use pgrx::pg_sys::Oid;
 use std::collections::HashSet;
 
@@ -65,11 +66,11 @@ pub fn look_alikes(people: &Declared, links: &[Link]) -> Vec<Link> {
         link.entry.holds == Holds::Person && !is_key(link) && !link.may_hold_values()
     });
     let names = HashSet::<&String>::from_iter(mapped.map(|link| &link.column.name));
-    let columns = catalog::rows(WITHOUT_KEY, &[tables(links).into()], |row| {
-        Ok((
-            ColumnRef::new(row.required(1)?, &row.required::<String>(2)?),
-            row.required::<Oid>(3)?,
-        ))
+    let columns = query::rows(WITHOUT_KEY, &[tables(links).into()], |row| {
+        (
+            ColumnRef::new(row.required(1), &row.required::<String>(2)),
+            row.required::<Oid>(3),
+        )
     });
     // Among several tables of people, a name such as owner_id does not say which one it means.
     let has_one_table = defaults::declared().len() == 1;

@@ -17,8 +17,9 @@ use crate::engines::person::map::search::{self, Values};
 use crate::engines::person::spec::{Holds, Id};
 use crate::error::person as errors;
 use crate::pg::catalog::lookup::Name;
-use crate::pg::catalog::{self, Required, quote_ident, quote_literal};
+use crate::pg::catalog::{self, quote_ident, quote_literal};
 use crate::pg::owner_rights::as_owner;
+use crate::pg::query;
 use pgrx::pg_sys::Oid;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
@@ -286,14 +287,13 @@ impl LogSearch<'_> {
             log.table.name,
             hits.join(", "),
         );
-        catalog::rows(&sql, &[], |row| {
-            let hit = row.required::<String>(2)?;
+        query::rows(&sql, &[], |row| {
+            let hit = row.required::<String>(2);
             let (kind, column) = hit.split_once(' ').unwrap_or_default();
             *tally
                 .counts
-                .entry([row.required(1)?, column.to_owned(), kind.to_owned()])
-                .or_default() += row.required::<i64>(3)?;
-            Ok(())
+                .entry([row.required(1), column.to_owned(), kind.to_owned()])
+                .or_default() += row.required::<i64>(3);
         });
     }
 
@@ -334,24 +334,24 @@ impl LogSearch<'_> {
             .iter()
             .filter(|link| link.entry.holds == Holds::Person && link.column.name != "id");
         let mapped = HashSet::<&String>::from_iter(mapped.map(|link| &link.column.name));
-        catalog::rows(&sql, &[self.id.as_str().into()], |row| {
-            let column = row.required::<String>(2)?;
+        query::rows(&sql, &[self.id.as_str().into()], |row| {
+            let column = row.required::<String>(2);
             if !mapped.contains(&column) && !refers_to(&column, &self.people.name.relation) {
-                return Ok(());
+                return;
             }
-            let name = match (row.get::<i32>(3)?, row.get::<String>(5)?) {
+            let name = match (row.get::<i32>(3), row.get::<String>(5)) {
                 (Some(index), _) => {
                     let name = &recorded[index as usize].0;
                     // The other searches cover the present columns of a recorded table, and its entries without a key.
-                    if row.required(6)?
+                    if row.required(6)
                         || Table::named(name).is_some_and(|table| table.column(&column).is_some())
                     {
-                        return Ok(());
+                        return;
                     }
                     name.clone()
                 }
                 (None, Some(table)) => Name::new(
-                    &row.get::<String>(4)?
+                    &row.get::<String>(4)
                         .unwrap_or(log.table.name.schema.clone()),
                     &table,
                 ),
@@ -359,11 +359,10 @@ impl LogSearch<'_> {
             };
             tally.add_entry(
                 log.table.oid,
-                &row.required::<String>(1)?,
+                &row.required::<String>(1),
                 &name.to_string(),
                 &column,
             );
-            Ok(())
         });
     }
 }

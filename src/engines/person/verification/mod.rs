@@ -16,8 +16,9 @@ use crate::attachment::table::Table;
 use crate::error::{self, person as errors};
 use crate::pg::catalog::columns;
 use crate::pg::catalog::types::PgType;
-use crate::pg::catalog::{self, Required, quote_ident, quote_literal};
+use crate::pg::catalog::{self, quote_ident, quote_literal};
 use crate::pg::owner_rights::as_owner;
+use crate::pg::query;
 use crate::pg::transaction::rewrite;
 use pgrx::PgLogLevel;
 use pgrx::pg_sys::Oid;
@@ -111,13 +112,13 @@ fn is_callers(table: &Table) -> bool {
 
 /// Returns the logs and the other tables that the caller may read, and warns of the rest.
 fn readable_tables() -> (Vec<Table>, Vec<Table>) {
-    let tables = catalog::rows(TABLES, &[], |row| {
-        Ok((
-            row.required::<Oid>(1)?,
-            row.required::<bool>(2)?,
-            row.required::<bool>(3)?,
-            row.required::<bool>(4)?,
-        ))
+    let tables = query::rows(TABLES, &[], |row| {
+        (
+            row.required::<Oid>(1),
+            row.required::<bool>(2),
+            row.required::<bool>(3),
+            row.required::<bool>(4),
+        )
     });
     let mut logs = Vec::new();
     let mut others = Vec::new();

@@ -8,7 +8,7 @@ use super::figure::{Figure, Method};
 use crate::engines::rollup::write::extreme::Extreme;
 use crate::pg::catalog::constraints;
 use crate::pg::catalog::{Column, quote_literal};
-use crate::pg::statement::Statement;
+use crate::pg::query::Statement;
 use pgrx::pg_sys;
 use std::cell::OnceCell;
 use std::ffi::CStr;
@@ -86,9 +86,9 @@ impl Group {
     /// Returns the settings for planning a statement that reads the children of the parents of one write.
     ///
     /// With few parents, the planner expects each to have a large share of the children. It would scan them all for a
-    /// small or new parent, and compile the statement at each run.
+    /// small or new parent.
     pub fn planner_settings(&self) -> Vec<(&'static CStr, &'static str)> {
-        let mut settings = vec![(c"jit", "off")];
+        let mut settings = Vec::new();
         if self.has_key_index() {
             settings.push((c"enable_seqscan", "off"));
         }
@@ -101,7 +101,9 @@ impl Group {
 
     /// Prepares a statement that reads the children of the parents of one write.
     pub fn statement(&self, sql: String, parameters: &[pg_sys::Oid]) -> Statement {
-        Statement::new(sql, parameters).planned_under(self.planner_settings())
+        Statement::new(sql, parameters)
+            .unpinned()
+            .planned_under(self.planner_settings())
     }
 
     pub fn keys(&self, one: impl Fn(usize, &KeyColumns) -> String) -> String {

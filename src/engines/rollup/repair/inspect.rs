@@ -14,6 +14,7 @@ use crate::engines::rollup::write::levels;
 use crate::pg::catalog::lookup::{self, Name};
 use crate::pg::catalog::{self, open};
 use crate::pg::owner_rights::as_owner;
+use crate::pg::query::{self, Snapshot};
 use crate::pg::rollup_write::as_rollup_write;
 use crate::pg::transaction::rewrite;
 use crate::pg::transaction::table_lock::lock_all;
@@ -119,6 +120,8 @@ pub fn each_counted_if(
     mut is_wanted: impl FnMut(&Table, &Rollup) -> bool,
     mut work: impl FnMut(&Group),
 ) {
+    // `each` applies the pending changes of this transaction, and `work` must see the result.
+    let _snapshot = Snapshot::showing_own_writes().enter();
     each(
         children,
         |child, counter| is_wanted(child, counter) && !counter.pending,
@@ -158,10 +161,10 @@ pub fn recount(parent: Option<pg_sys::Oid>, at_most: Option<i64>) -> i64 {
                 group.all_parents(),
             );
             child_triggers::before_recount(group.child_oid);
-            Spi::connect_mut(|client| {
-                corrected += as_rollup_write(|| recount::correct(client, group, "true", left));
+            query::connect(|connection| {
+                corrected += as_rollup_write(|| recount::correct(connection, group, "true", left));
                 if at_most.is_none_or(|at_most| corrected < at_most) {
-                    require_latest(client, group, || group.wrong(&parents));
+                    require_latest(connection, group, || group.wrong(&parents));
                 }
             });
         },

@@ -12,11 +12,9 @@ use crate::engines::rollup::write::{child_triggers, target};
 use crate::pg::catalog::{self, lookup, open};
 use crate::pg::context::with_settings;
 use crate::pg::owner_rights::as_owner;
+use crate::pg::query::{self, Statement, snapshot};
 use crate::pg::rollup_write::as_rollup_write;
-use crate::pg::statement::Statement;
-use crate::pg::transaction::latest_snapshot;
 use pgrx::pg_sys::Oid;
-use pgrx::prelude::*;
 
 /// Returns a query of the rows that one statement has attached or detached, with their number as a hint to the planner.
 /// Returns `None` if the owner cannot read them all: the table was dropped, is another role's, or the snapshot is old.
@@ -26,7 +24,7 @@ fn rows(table: &Table, moved: &[Oid]) -> Option<String> {
         return None;
     };
     let top = Table::of(*top).filter(|top| top.owner == table.owner)?;
-    if latest_snapshot::is_needed() {
+    if snapshot::is_repeatable_read() {
         return None;
     }
     let count = format!("SELECT count(*) FROM {}", top.name);
@@ -52,7 +50,7 @@ pub fn of_child(child: &Table, spec: &Rollups, moved: &[Oid], is_added: bool) ->
     };
     let statement = |sql: String| {
         let sql = format!("WITH {name} AS NOT MATERIALIZED ({rows}) {sql}");
-        Statement::new(sql, &[])
+        Statement::new(sql, &[]).unpinned()
     };
     levels::flush(child.oid);
     as_owner(child.owner, || {
@@ -60,7 +58,7 @@ pub fn of_child(child: &Table, spec: &Rollups, moved: &[Oid], is_added: bool) ->
         for same in all.chunk_by(|a, b| a.parent_oid == b.parent_oid) {
             let deltas: Vec<_> = same.iter().map(|group| Delta(group, sets)).collect();
             let lock = statement(changes::lock(&deltas));
-            Spi::connect_mut(|client| target::lock_all(client, &lock, 0, &same[0].parent));
+            query::connect(|connection| target::lock_all(connection, &lock, 0, &same[0].parent));
             for delta in deltas {
                 let sql = if delta.0.is_indexed {
                     delta.apply()
@@ -69,7 +67,9 @@ pub fn of_child(child: &Table, spec: &Rollups, moved: &[Oid], is_added: bool) ->
                 };
                 let update = statement(sql).planned_under(delta.0.planner_settings());
                 with_settings(&[ALL_DIGITS], || {
-                    Spi::connect_mut(|client| as_rollup_write(|| update.execute(client, &[])))
+                    query::connect(|connection| {
+                        as_rollup_write(|| connection.execute(&update, &[]))
+                    })
                 });
             }
         }
@@ -112,8 +112,8 @@ fn recount_parents(group: &Group, rows: &str) {
     let can_lack_key = group.can_lack_key();
     let without_key = can_lack_key.then(|| group.lacks_key());
     for condition in [is_new].into_iter().chain(without_key) {
-        Spi::connect_mut(|client| {
-            as_rollup_write(|| recount::correct(client, group, &condition, None))
+        query::connect(|connection| {
+            as_rollup_write(|| recount::correct(connection, group, &condition, None))
         });
     }
 }

@@ -6,10 +6,9 @@
 use crate::engines::rollup::queries::group::Group;
 use crate::error::{self, rollup as errors};
 use crate::pg::context::{message_start, with_settings};
-use crate::pg::statement::Statement;
-use crate::pg::transaction::{self, latest_snapshot};
+use crate::pg::query::{Connection, Statement, Unpinned, snapshot};
+use crate::pg::transaction::{self};
 use pgrx::prelude::*;
-use pgrx::spi::SpiClient;
 use std::cell::RefCell;
 
 /// A child and a timing, with the start of the period in which they were recounted.
@@ -44,38 +43,38 @@ pub fn was_counted(child: pg_sys::Oid, at_commit: bool) -> bool {
 
 /// Sets the figures of at most so many parents `p` right that meet the condition, and returns of how many.
 pub fn correct(
-    client: &mut SpiClient,
+    connection: &Connection,
     group: &Group,
     condition: &str,
     at_most: Option<i64>,
 ) -> i64 {
-    let lock = Statement::new(group.lock_wrong(condition), &[pg_sys::INT8OID]);
+    let lock = Statement::new(group.lock_wrong(condition), &[pg_sys::INT8OID]).unpinned();
     let mut places: Option<Vec<String>> = None;
-    lock.each(client, &[at_most.into()], |row| places = row.get(1));
+    connection.for_each(&lock, &[at_most.into()], |row| places = row.get(1));
     let Some(places) = places else {
         return 0;
     };
     let (correct, places) = (group.correct_at(condition), [places.into()]);
     // Planning for the actual places tells the planner how many there are.
-    Statement::once(&correct, &places).execute(client, &places) as i64
+    connection.execute(Unpinned(&correct), &places) as i64
 }
 
 /// As [`require_latest`], for the parents of one write.
-pub fn look_again(client: &mut SpiClient, group: &Group, wrong: impl FnOnce() -> String) {
-    if latest_snapshot::is_needed() {
+pub fn look_again(connection: &Connection, group: &Group, wrong: impl FnOnce() -> String) {
+    if snapshot::is_repeatable_read() {
         with_settings(&group.planner_settings(), || {
-            require_latest(client, group, wrong)
+            require_latest(connection, group, wrong)
         });
     }
 }
 
 /// Raises 40001 if children were committed that this transaction does not see. `wrong` returns the wrong parents. In a
 /// tree, some of those only wait for the change of the level below, and the transaction's own snapshot shows them too.
-pub fn require_latest(client: &mut SpiClient, group: &Group, wrong: impl FnOnce() -> String) {
-    if latest_snapshot::is_needed() {
+pub fn require_latest(connection: &Connection, group: &Group, wrong: impl FnOnce() -> String) {
+    if snapshot::is_repeatable_read() {
         let wrong = wrong();
-        let latest = latest_snapshot::execute(&wrong, &[]);
-        if latest > 0 && latest != Statement::new(wrong, &[]).execute(client, &[]) {
+        let latest = connection.execute_unpinned_on_latest(&wrong, &[]);
+        if latest > 0 && latest != connection.execute(&Statement::new(wrong, &[]).unpinned(), &[]) {
             error::raise(errors::children_are_newer(&group.child));
         }
     }

@@ -10,6 +10,7 @@ use crate::engines::rollup::queries::group::Group;
 use crate::engines::rollup::setup::indexes::Indexes;
 use crate::engines::rollup::spec::{Rollup, Rollups};
 use crate::pg::catalog::{self, open};
+use crate::pg::query;
 use crate::pg::trees::unindexed::affordable_percent;
 use pgrx::pg_sys::{AccessShareLock, LOCKMODE, Oid};
 
@@ -136,13 +137,12 @@ impl Sample {
             parents = format!("FROM (SELECT * {parents} ORDER BY random() LIMIT {most}) AS p");
         }
         let mut all = Vec::new();
-        catalog::rows(&group.drift(&parents), &[], |row| {
-            let looked_at = row.get::<i64>(1)?.unwrap_or_default();
+        query::rows(&group.drift(&parents), &[], |row| {
+            let looked_at = row.value::<i64>(1);
             for (i, figure) in group.figures.iter().enumerate() {
-                let wrong = row.get::<i64>(i + 2)?.unwrap_or_default();
+                let wrong = row.get::<i64>(i + 2).unwrap_or_default();
                 all.push((group.parent.clone(), figure.name.clone(), looked_at, wrong));
             }
-            Ok(())
         });
         all
     }

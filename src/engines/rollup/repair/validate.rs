@@ -16,6 +16,7 @@ use crate::engines::rollup::write::levels;
 use crate::pg::catalog::operators;
 use crate::pg::catalog::{self, open, quote_literal};
 use crate::pg::owner_rights::as_owner;
+use crate::pg::query;
 use crate::pg::rollup_write::as_rollup_write;
 use crate::pg::transaction::batch::keep_writers_out;
 use pgrx::pg_sys::Oid;
@@ -160,9 +161,9 @@ fn batch(group: &Group, after: Option<&[String]>, step: &mut ValidationStep) -> 
         step.checked += catalog::values::<i64>(&format!("SELECT count(*) {parents}"), &[])
             .iter()
             .sum::<i64>();
-        Spi::connect_mut(|client| {
-            step.corrected += as_rollup_write(|| recount::correct(client, group, &range, None));
-            recount::require_latest(client, group, || group.wrong(&parents));
+        query::connect(|connection| {
+            step.corrected += as_rollup_write(|| recount::correct(connection, group, &range, None));
+            recount::require_latest(connection, group, || group.wrong(&parents));
         });
     }
     end.unwrap_or_default()

@@ -9,7 +9,8 @@ use crate::engines::rollup::spec::{Rollup, RollupKind};
 use crate::error::rollup as errors;
 use crate::pg::catalog::constraints::{self, KeyAction};
 use crate::pg::catalog::lookup::Name;
-use crate::pg::catalog::{self, Required, open, qualified_name, quote_ident};
+use crate::pg::catalog::{self, open, qualified_name, quote_ident};
+use crate::pg::query;
 use pgrx::PgLogLevel;
 use pgrx::pg_sys::Oid;
 
@@ -29,8 +30,8 @@ ORDER BY 2, 1"#;
 
 pub fn warn_of_writers(counter: &Rollup, child: Oid, parent: Oid) {
     let arguments = [child.into(), parent.into(), counter.column.as_str().into()];
-    let found = catalog::rows(WRITERS, &arguments, |row| {
-        Ok((row.required::<String>(1)?, row.required::<String>(2)?))
+    let found = query::rows(WRITERS, &arguments, |row| {
+        (row.required::<String>(1), row.required::<String>(2))
     });
     for (trigger, table) in found {
         errors::second_writer(&trigger, &table, &counter.title()).report(PgLogLevel::WARNING);

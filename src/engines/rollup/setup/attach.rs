@@ -12,6 +12,7 @@ use crate::engines::rollup::write::levels;
 use crate::error::{self, rollup as errors};
 use crate::pg::catalog::{self, open, qualified_name, quote_ident, run};
 use crate::pg::owner_rights::as_owner;
+use crate::pg::query;
 use crate::pg::rollup_write::as_rollup_write;
 use pgrx::pg_sys;
 use pgrx::prelude::*;
@@ -117,9 +118,9 @@ fn count(child: pg_sys::Oid, new: &Rollups) {
     let (groups, mut replaced) = (groups(new, &open(child)), 0);
     for group in groups {
         child_triggers::before_recount(child);
-        Spi::connect_mut(|client| {
-            replaced += as_rollup_write(|| recount::correct(client, &group, "true", None));
-            require_latest(client, &group, || group.wrong(&group.all_parents()));
+        query::connect(|connection| {
+            replaced += as_rollup_write(|| recount::correct(connection, &group, "true", None));
+            require_latest(connection, &group, || group.wrong(&group.all_parents()));
         });
     }
     if replaced > 0 {

@@ -2,7 +2,8 @@
 
 use crate::engines::rollup::spec::{Rollup, RollupKind, Sort};
 use crate::pg::catalog::lookup;
-use crate::pg::catalog::{self, Required, qualified_name, quote_ident};
+use crate::pg::catalog::{self, qualified_name, quote_ident};
+use crate::pg::query;
 use crate::pg::trees::expression::Expression;
 use pgrx::PgRelation;
 use pgrx::pg_sys::Oid;
@@ -65,12 +66,9 @@ impl<'a> Indexes<'a> {
             let column = of_child.iter().find(|column| column.number == number);
             column.is_none_or(|column| column.collation == collation)
         };
-        let indexes = catalog::rows(INDEXES, &[child.oid().into()], |row| {
-            let (names, options) = (
-                row.required::<Vec<String>>(1)?,
-                row.required::<Vec<i16>>(2)?,
-            );
-            let predicate = row.get::<String>(3)?.unwrap_or_default();
+        let indexes = query::rows(INDEXES, &[child.oid().into()], |row| {
+            let (names, options) = (row.required::<Vec<String>>(1), row.required::<Vec<i16>>(2));
+            let predicate = row.value::<String>(3);
             // A partial index helps only if the rollup's rows are all in it.
             let is_implied = conjuncts(&predicate).iter().all(|one| known.contains(one));
             let columns = names.into_iter().zip(options).map(|(name, option)| Sort {
@@ -81,13 +79,13 @@ impl<'a> Indexes<'a> {
             let mut columns: Vec<_> = columns.filter(|column| !is_fixed(column)).collect();
             let is_read = |column: &&Sort| read.contains(&column.expression);
             let skipped = columns.iter().take_while(is_read).count();
-            let mut collations = zip(row.required::<Vec<i16>>(5)?, row.required::<Vec<Oid>>(6)?);
-            let sorts_plainly = row.required(4)? && collations.all(keeps_collation);
+            let mut collations = zip(row.required::<Vec<i16>>(5), row.required::<Vec<Oid>>(6));
+            let sorts_plainly = row.required(4) && collations.all(keeps_collation);
             let index = Index {
                 columns: columns.split_off(skipped),
                 is_certain: is_implied && skipped == 0 && sorts_plainly,
             };
-            Ok((is_implied || text.contains(&predicate)).then_some(index))
+            (is_implied || text.contains(&predicate)).then_some(index)
         });
         Indexes {
             counter,

@@ -9,6 +9,7 @@ use crate::engines::rollup::plan::{self, Plan};
 use crate::engines::rollup::queries::group::Group;
 use crate::engines::rollup::registry::is_tracked;
 use crate::engines::rollup::repair::recount::{self, counted, require_latest};
+use crate::pg::query;
 use crate::pg::role_switch::{RoleSwitch, SAFE_PATH};
 use crate::pg::rollup_write::as_rollup_write;
 use crate::pg::rows::row_set::Changes;
@@ -103,9 +104,9 @@ fn recount_all(plan: &Plan) {
         RoleSwitch::unrestricted(plan.owner)
             .under(SAFE_PATH)
             .run(|| {
-                Spi::connect_mut(|client| {
-                    as_rollup_write(|| recount::correct(client, group, "true", None));
-                    require_latest(client, group, || group.wrong(&group.all_parents()));
+                query::connect(|connection| {
+                    as_rollup_write(|| recount::correct(connection, group, "true", None));
+                    require_latest(connection, group, || group.wrong(&group.all_parents()));
                 });
             });
     }

@@ -13,13 +13,13 @@ use crate::engines::rollup::resolve::find_table;
 use crate::pg::catalog::lookup::{self, Name};
 use crate::pg::catalog::trigger_cache::{Registry, Remembered};
 use crate::pg::context::as_origin;
+use crate::pg::query::{self, Snapshot};
 use crate::pg::role_switch::{RoleSwitch, SAFE_PATH};
 use crate::pg::rollup_write::{as_rollup_write, is_rollup_write};
 use crate::pg::rows::row_set::Changes;
 use crate::pg::transaction::held_rows::{self, HeldKey, Purpose};
-use crate::pg::transaction::{self, deferred, open_statements};
+use crate::pg::transaction::{deferred, open_statements};
 use pgrx::pg_sys::Oid;
-use pgrx::prelude::*;
 use std::cell::RefCell;
 use std::cmp::Reverse;
 
@@ -220,17 +220,18 @@ fn visit_with_held(own: Vec<ChildRows>, held: &[(bool, HeldKey)]) {
 
 /// Applies the steps of one table of parents.
 fn visit(steps: &[ChildRows]) {
-    transaction::current();
-    Spi::connect_mut(|client| {
+    // A reader such as `verify_counters` also applies pending changes.
+    let _snapshot = Snapshot::PerQuery.enter();
+    query::connect(|connection| {
         for ChildRows { plan, changes, .. } in steps {
             for (name, rows) in row_names(plan.child)
                 .iter()
                 .zip([&changes.old, &changes.new])
             {
-                rows.iter().for_each(|rows| rows.register(client, name));
+                rows.iter().for_each(|rows| rows.register(connection, name));
             }
             for rows in &changes.others {
-                rows.register(client, &new_parents_name(plan.child, rows.table.oid()));
+                rows.register(connection, &new_parents_name(plan.child, rows.table.oid()));
             }
         }
         for same in steps.chunk_by(|a, b| a.plan.owner == b.plan.owner) {
@@ -238,7 +239,7 @@ fn visit(steps: &[ChildRows]) {
                 .under(SAFE_PATH)
                 .run(|| {
                     Target::lock_together(
-                        client,
+                        connection,
                         same.iter().map(|step| (step.target, step.changes)),
                     );
                     for step @ ChildRows {
@@ -250,7 +251,7 @@ fn visit(steps: &[ChildRows]) {
                         let at_commit = target.first().at_commit;
                         let can_add = !was_counted(plan.child, at_commit)
                             && (plan.is_tracked || !target.needs_order());
-                        as_rollup_write(|| target.apply(client, changes, can_add));
+                        as_rollup_write(|| target.apply(connection, changes, can_add));
                         // The parent's triggers may have written children, which a recount has seen.
                         if target.recounts(changes) && (!plan.is_tracked || step.is_held()) {
                             counted(plan.child, at_commit);

@@ -5,8 +5,9 @@
 
 use crate::engines::rollup::queries::group::Group;
 use crate::pg::catalog::{Column, operators};
+use crate::pg::query::snapshot;
 use crate::pg::transaction::advisory_lock::{self, Of};
-use crate::pg::transaction::{self, latest_snapshot, table_lock};
+use crate::pg::transaction::{self, table_lock};
 use pgrx::datum::DatumWithOid;
 use pgrx::pg_sys::{ExclusiveLock, INT8OID, TransactionId};
 use std::cell::Cell;
@@ -19,7 +20,7 @@ backend_state! {
 /// Checks whether a write should queue. A DELETE takes no lock for the foreign key, so PostgreSQL queues it on the row.
 /// Under REPEATABLE READ, a writer that has waited nearly always fails.
 pub fn serves(is_insert: bool) -> bool {
-    is_insert && !latest_snapshot::is_needed()
+    is_insert && !snapshot::is_repeatable_read()
 }
 
 /// PostgreSQL's hash of a bigint folds its halves, so the keys `tenant << 32 | number` would share queues.

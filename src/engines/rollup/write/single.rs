@@ -7,11 +7,10 @@ use crate::engines::rollup::queries::group::Group;
 use crate::engines::rollup::queries::one_child::OneChild;
 use crate::engines::rollup::repair::recount::look_again;
 use crate::pg::catalog::{self, Column};
+use crate::pg::query::{Connection, Statement};
 use crate::pg::rows::row_set::RowSet;
-use crate::pg::statement::Statement;
 use crate::pg::transaction::row_lock;
 use pgrx::datum::DatumWithOid;
-use pgrx::spi::SpiClient;
 
 pub struct Single {
     /// The columns that the group reads, those of the key first. A partition may have its own order of columns.
@@ -42,7 +41,7 @@ impl Single {
             .collect();
         let types: Vec<_> = columns.iter().map(|column| column.type_oid).collect();
         let child = OneChild::of(group, &columns, sets.has_new)?;
-        let statement = |sql| Statement::new(sql, &types);
+        let statement = |sql| Statement::new(sql, &types).unpinned();
         let look = (!group.only_adds()).then(|| group.statement(child.look(), &types));
         Some(Single {
             columns,
@@ -60,67 +59,68 @@ impl Single {
     }
 
     /// Returns whether the work is done.
-    pub fn apply(&self, client: &mut SpiClient, delta: Delta, rows: &RowSet) -> bool {
+    pub fn apply(&self, connection: &Connection, delta: Delta, rows: &RowSet) -> bool {
         rows.with_first_row(&self.columns, |child| {
             if has_null(&child[..self.key_length]) {
                 return true;
             }
             let is_applied = match &self.look {
-                None if queue::serves(delta.1.has_new) => self.add(client, delta.0, child),
-                None => self.settle(client, child),
+                None if queue::serves(delta.1.has_new) => self.add(connection, delta.0, child),
+                None => self.settle(connection, child),
                 Some(look) => {
-                    self.settle(client, child) || self.lock_and_look(client, delta, look, child)
+                    self.settle(connection, child)
+                        || self.lock_and_look(connection, delta, look, child)
                 }
             };
-            is_applied || self.changes_nothing(client, child)
+            is_applied || self.changes_nothing(connection, child)
         })
     }
 
-    fn settle(&self, client: &mut SpiClient, child: &[DatumWithOid]) -> bool {
+    fn settle(&self, connection: &Connection, child: &[DatumWithOid]) -> bool {
         self.settle
             .as_ref()
-            .is_some_and(|settle| settle.execute(client, child) > 0)
+            .is_some_and(|settle| connection.execute(settle, child) > 0)
     }
 
-    fn changes_nothing(&self, client: &mut SpiClient, child: &[DatumWithOid]) -> bool {
+    fn changes_nothing(&self, connection: &Connection, child: &[DatumWithOid]) -> bool {
         self.any_change
             .as_ref()
-            .is_some_and(|any| any.execute(client, child) == 0)
+            .is_some_and(|any| connection.execute(any, child) == 0)
     }
 
     fn lock_and_look(
         &self,
-        client: &mut SpiClient,
+        connection: &Connection,
         delta: Delta,
         look: &Statement,
         child: &[DatumWithOid],
     ) -> bool {
         let mut stays = false;
-        let is_locked = self.lock.each(client, child, |row| stays = row.value(1)) > 0;
+        let is_locked = connection.for_each(&self.lock, child, |row| stays = row.value(1)) > 0;
         if is_locked && !stays {
-            look.execute(client, child);
-            look_again(client, delta.0, || delta.wrong());
+            connection.execute(look, child);
+            look_again(connection, delta.0, || delta.wrong());
         }
         is_locked
     }
 
-    fn add(&self, client: &mut SpiClient, group: &Group, child: &[DatumWithOid]) -> bool {
+    fn add(&self, connection: &Connection, group: &Group, child: &[DatumWithOid]) -> bool {
         let queue = ParentQueue::of(group, &self.columns[..self.key_length], child);
-        if let Some(is_added) = queue.if_empty(|| self.settle(client, child)) {
+        if let Some(is_added) = queue.if_empty(|| self.settle(connection, child)) {
             is_added
-        } else if self.changes_nothing(client, child) {
+        } else if self.changes_nothing(connection, child) {
             true
-        } else if queue.is_shared() || self.must_pass_queue(client, child) {
-            self.settle(client, child)
+        } else if queue.is_shared() || self.must_pass_queue(connection, child) {
+            self.settle(connection, child)
         } else {
-            queue.in_turn(|| self.settle(client, child))
+            queue.in_turn(|| self.settle(connection, child))
         }
     }
 
     /// Checks whether the parent is missing, or locked by this transaction. The sessions in its queue then wait for this one.
-    fn must_pass_queue(&self, client: &mut SpiClient, child: &[DatumWithOid]) -> bool {
+    fn must_pass_queue(&self, connection: &Connection, child: &[DatumWithOid]) -> bool {
         let mut must_pass = true;
-        self.find.each(client, child, |parent| {
+        connection.for_each(&self.find, child, |parent| {
             must_pass = row_lock::may_be_held(parent.required(1), parent.required(2));
         });
         must_pass

@@ -9,12 +9,10 @@ use crate::engines::rollup::repair::recount::look_again;
 use crate::error::{self, rollup as errors};
 use crate::pg::catalog;
 use crate::pg::context::with_settings;
+use crate::pg::query::{Connection, Statement, snapshot};
 use crate::pg::rows::row::Stored;
 use crate::pg::rows::row_set::{Changes, RowSet};
-use crate::pg::statement::Statement;
-use crate::pg::transaction::latest_snapshot;
 use pgrx::pg_sys::Oid;
-use pgrx::spi::SpiClient;
 use rustc_hash::FxHashMap;
 use std::cell::{Cell, OnceCell, RefCell};
 use std::rc::Rc;
@@ -74,14 +72,14 @@ struct Renewal {
 }
 
 fn statement(sql: String) -> Statement {
-    Statement::new(sql, &[])
+    Statement::new(sql, &[]).unpinned()
 }
 
 /// Runs a statement of [`changes::lock`] until it has locked each parent that it found. Returns their number.
-pub fn lock_all(client: &mut SpiClient, lock: &Statement, rows: i64, parent: &str) -> i64 {
+pub fn lock_all(connection: &Connection, lock: &Statement, rows: i64, parent: &str) -> i64 {
     for _ in 0..MOST_LOCK_ATTEMPTS {
         let (mut locked, mut found) = (0_i64, 0_i64);
-        lock.each_sized(client, rows, &[], |row| {
+        connection.for_each(lock.sized(rows), &[], |row| {
             (locked, found) = (row.value(1), row.value(2))
         });
         if locked >= found {
@@ -141,7 +139,7 @@ impl Target {
 
     /// Locks the parents of several children, all of one table, in one order.
     pub fn lock_together<'a>(
-        client: &mut SpiClient,
+        connection: &Connection,
         all: impl Iterator<Item = (&'a Target, &'a Changes)>,
     ) {
         let all: Vec<_> = all.filter(|(_, changes)| changes.count() > 0).collect();
@@ -160,7 +158,7 @@ impl Target {
         let lock = Rc::clone(locks.entry(combination.collect()).or_insert_with(new));
         first.joint_locks.replace(locks);
         let rows = all.iter().map(|(_, changes)| changes.count()).sum();
-        lock_all(client, &lock, rows, &first.first().parent);
+        lock_all(connection, &lock, rows, &first.first().parent);
     }
 
     /// Returns a group, for the names and the timing that all of them have.
@@ -204,9 +202,9 @@ impl Target {
     }
 
     /// The changes are registered with `client`. Without `can_add`, the changed parents are recounted.
-    pub fn apply(&self, client: &mut SpiClient, changes: &Changes, can_add: bool) {
+    pub fn apply(&self, connection: &Connection, changes: &Changes, can_add: bool) {
         if let Some(rows) = changes.new.as_ref().or(changes.old.as_ref()) {
-            let mut apply = || self.apply_children(client, changes, rows, can_add);
+            let apply = || self.apply_children(connection, changes, rows, can_add);
             if self.groups.iter().all(Group::only_adds) {
                 apply()
             } else {
@@ -218,14 +216,14 @@ impl Target {
                 .renewals
                 .get_or_init(|| self.groups.iter().map(Renewal::of).collect());
             for (renewal, group) in renewals.iter().zip(&self.groups) {
-                renewal.run(client, group, parents.count());
+                renewal.run(connection, group, parents.count());
             }
         }
     }
 
     fn apply_children(
         &self,
-        client: &mut SpiClient,
+        connection: &Connection,
         changes: &Changes,
         some: &RowSet,
         can_add: bool,
@@ -237,43 +235,43 @@ impl Target {
                 self.singles[usize::from(sets.has_new)].get_or_init(|| Single::of(delta, some));
             if single
                 .as_ref()
-                .is_some_and(|one| one.apply(client, delta, some))
+                .is_some_and(|one| one.apply(connection, delta, some))
             {
                 return;
             }
         }
         let new = || Rc::new(SetStatements::of(&self.deltas(changes)));
         let work = Rc::clone(self.work.borrow_mut().entry(sets).or_insert_with(new));
-        if self.lock(client, &work, rows) == 0 {
+        if self.lock(connection, &work, rows) == 0 {
             return;
         }
         for (update, group) in work.updates.iter().zip(&self.groups) {
             let delta = Delta(group, sets);
             if !can_add || group.reads_children() && !group.is_indexed {
-                update.correct.execute_sized(client, rows);
-                look_again(client, group, || group.wrong_each(&delta.parents()));
+                connection.execute(update.correct.sized(rows), &[]);
+                look_again(connection, group, || group.wrong_each(&delta.parents()));
                 continue;
             }
-            update.apply.execute_sized(client, rows);
+            connection.execute(update.apply.sized(rows), &[]);
             if group.reads_children() {
                 // Another session may have written a child that left the parent as it was.
-                look_again(client, group, || delta.wrong());
+                look_again(connection, group, || delta.wrong());
             }
             let not_finite = update
                 .any_not_finite
                 .as_ref()
-                .filter(|_| latest_snapshot::is_needed());
-            if not_finite.is_some_and(|any| any.execute_sized(client, rows) > 0) {
-                look_again(client, group, || group.wrong_each(&delta.parents()));
+                .filter(|_| snapshot::is_repeatable_read());
+            if not_finite.is_some_and(|any| connection.execute(any.sized(rows), &[]) > 0) {
+                look_again(connection, group, || group.wrong_each(&delta.parents()));
             }
         }
     }
 
     /// Locks the changed parents, and returns their number. It waits for transactions that insert missing ones.
-    fn lock(&self, client: &mut SpiClient, work: &SetStatements, rows: i64) -> i64 {
+    fn lock(&self, connection: &Connection, work: &SetStatements, rows: i64) -> i64 {
         let lock =
-            |client: &mut SpiClient| lock_all(client, &work.lock, rows, &self.first().parent);
-        let locked = lock(client);
+            |connection: &Connection| lock_all(connection, &work.lock, rows, &self.first().parent);
+        let locked = lock(connection);
         let is_complete = locked == rows * self.groups.len() as i64;
         if is_complete || !self.groups.iter().any(|group| group.child_first) {
             return locked;
@@ -282,16 +280,16 @@ impl Target {
         let all: Vec<_> = all
             .filter_map(|(one, group)| group.child_first.then_some(&one.orphans))
             .collect();
-        let missing = orphans::lock(client, self.first().parent_oid, &all, rows);
+        let missing = orphans::lock(connection, self.first().parent_oid, &all, rows);
         for (orphans, missing) in all.iter().zip(missing) {
             if missing > 0
-                && latest_snapshot::is_needed()
-                && latest_snapshot::execute(orphans.sql(), &[]) < missing
+                && snapshot::is_repeatable_read()
+                && connection.execute_unpinned_on_latest(orphans.sql(), &[]) < missing
             {
                 error::raise(errors::parent_is_newer(&self.first().parent));
             }
         }
-        lock(client)
+        lock(connection)
     }
 }
 
@@ -334,8 +332,7 @@ impl Renewal {
             // The planner would expect only 200 parents from EXISTS. A parent that comes twice does no harm.
             correct_many: statement(
                 group.correct_many(&format!("{all}, {new} AS n WHERE {is_it}")),
-            )
-            .planned_under(vec![(c"jit", "off")]),
+            ),
             correct_without_key: can_lack_key
                 .then(|| group.statement(group.correct(&without_key), &[])),
             parents,
@@ -343,9 +340,9 @@ impl Renewal {
     }
 
     /// The transaction has written the parents, so they are locked.
-    fn run(&self, client: &mut SpiClient, group: &Group, rows: i64) {
+    fn run(&self, connection: &Connection, group: &Group, rows: i64) {
         if group.child_first {
-            orphans::lock(client, group.parent_oid, &[&self.hashes], rows);
+            orphans::lock(connection, group.parent_oid, &[&self.hashes], rows);
         }
         let with_key = if rows < MANY_PARENTS {
             &self.correct
@@ -353,8 +350,8 @@ impl Renewal {
             &self.correct_many
         };
         for correct in [with_key].into_iter().chain(&self.correct_without_key) {
-            correct.execute_sized(client, rows);
+            connection.execute(correct.sized(rows), &[]);
         }
-        look_again(client, group, || group.wrong_each(&self.parents));
+        look_again(connection, group, || group.wrong_each(&self.parents));
     }
 }

@@ -20,7 +20,7 @@ use crate::engines::audit::spec::AuditLog;
 use crate::error::{self, audit as errors};
 use crate::pg::catalog::quote_qualified;
 use crate::pg::context::preferring_indexes;
-use crate::pg::transaction::{latest_snapshot, rewrite};
+use crate::pg::transaction::rewrite;
 use pgrx::PgLogLevel;
 use pgrx::datum::TimestampWithTimeZone;
 use pgrx::pg_sys::Oid;
@@ -111,10 +111,10 @@ impl Feed {
         }
     }
 
-    /// Runs a query under the snapshot of the calling statement, so that all portions show one state.
+    /// Runs the query for one portion, after any rewrite of the log has finished.
     fn reading<T>(&self, read: impl FnOnce() -> T) -> T {
         rewrite::reading(&[self.query.scope.layout.log.table], || {
-            latest_snapshot::keeping_active(|| preferring_indexes(read))
+            preferring_indexes(read)
         })
     }
 

@@ -11,11 +11,11 @@ use crate::engines::audit::reading::layout::{EntryLayout, IS, of_log};
 use crate::engines::audit::reading::scope::LogScope;
 use crate::engines::audit::source::Source;
 use crate::error::{self, audit as errors};
+use crate::pg::catalog::each_row;
 use crate::pg::catalog::{self, lookup, quote_ident, quote_literal};
 use crate::pg::claims;
 use crate::pg::context::{Setting, with_settings};
-use crate::pg::rows::record::Record as Row;
-use crate::pg::statement::each_row;
+use crate::pg::query::{self, Record as Row, Unpinned};
 use crate::pg::utf8::Utf8;
 use pgrx::datum::{DatumWithOid, TimestampWithTimeZone};
 use std::collections::{BTreeMap, BTreeSet};
@@ -195,7 +195,9 @@ impl FeedQuery {
         let text = |text: &str| Utf8(text.to_owned());
         let mut arguments: Vec<DatumWithOid> = vec![self.since.into(), entry.map(text).into()];
         arguments.extend(self.texts.iter().map(|one| DatumWithOid::from(text(one))));
-        with_settings(self.planner_settings, || each_row(sql, &arguments, read));
+        with_settings(self.planner_settings, || {
+            query::for_each(Unpinned(sql), &arguments, read)
+        });
     }
 
     /// Checks whether a page can begin before this entry. A number can, even if its entry was cut.

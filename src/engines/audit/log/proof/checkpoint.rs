@@ -8,6 +8,7 @@ use crate::engines::audit::log::hash::START;
 use crate::engines::audit::log::note::{self, Event, Note, Terms};
 use crate::engines::audit::log::{Log, find, table_name};
 use crate::error;
+use crate::pg::query::Snapshot;
 use crate::pg::transaction;
 use crate::pg::transaction::subtransaction::{attempt, attempt_unless_locked, message};
 use pgrx::pg_sys::Oid;
@@ -132,6 +133,7 @@ impl Checkpoint {
 
 /// Returns the present name of a log, then its former ones.
 fn names(table: Oid) -> Vec<String> {
+    let _snapshot = Snapshot::Active.enter();
     let former = attempt_unless_locked(|| note::former_names(&Log::open(table)));
     [vec![table_name(table)], former.unwrap_or_default()].concat()
 }
@@ -146,6 +148,7 @@ pub fn is_taken(name: &str) -> bool {
 /// Finds the chains that do not continue the lines, and the cuts that these did not allow. A log that cannot be read
 /// continues none.
 fn broken(table: Oid, marks: &[Mark], chain: Option<&str>) -> Vec<Fault> {
+    let _snapshot = Snapshot::Active.enter();
     let scope = Scope::of_chain(chain);
     let wanted = marks.iter().filter(|mark| scope.has_whole(&mark.chain));
     let fault = |mark: &Mark, notes: &[Note]| {
@@ -227,6 +230,7 @@ fn remark(mark: &Mark, notes: &[Note]) -> String {
 
 /// Returns the present end of each chain. A log that cannot be read has none, and a warning says why.
 pub fn take(table: Oid) -> Vec<Mark> {
+    let _snapshot = Snapshot::Active.enter();
     let marks = attempt(|| ends(&Log::open(table)));
     marks.unwrap_or_else(|failure| {
         warning!(

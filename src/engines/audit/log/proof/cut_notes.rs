@@ -5,7 +5,7 @@ use super::scope::{self, Range};
 use crate::engines::audit::log::note::{Event, Note, Terms};
 use crate::engines::audit::log::removal::pack;
 use crate::engines::audit::log::{Log, statements};
-use crate::pg::statement::each_row;
+use crate::pg::catalog::each_row;
 use pgrx::datum::DatumWithOid;
 use pgrx::datum::datetime_support::clock_timestamp;
 use std::collections::BTreeMap;

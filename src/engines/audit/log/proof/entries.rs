@@ -10,9 +10,9 @@ use crate::engines::audit::log::shape::Shape;
 use crate::engines::audit::log::statements;
 use crate::engines::audit::log::stored_secrets;
 use crate::pg::catalog;
+use crate::pg::catalog::each_row;
 use crate::pg::context::with_settings;
-use crate::pg::rows::record::Record;
-use crate::pg::statement::each_row;
+use crate::pg::query::Record;
 use rustc_hash::FxHashMap;
 use sha2::{Digest, Sha256};
 use std::collections::{BTreeMap, BTreeSet};
@@ -40,7 +40,7 @@ fn in_parallel<T>(work: impl FnOnce() -> T) -> T {
         [true] => (c"parallel_tuple_cost", "0"),
         _ => (c"max_parallel_workers_per_gather", "0"),
     };
-    with_settings(&[workers, (c"work_mem", "64MB"), (c"jit", "off")], work)
+    with_settings(&[workers, (c"work_mem", "64MB")], work)
 }
 
 /// The seals whose entry was found: for each chain, a bit for each sequence number.

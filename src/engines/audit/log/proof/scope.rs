@@ -4,7 +4,7 @@ use crate::engines::audit::log::hash::{Hash, from_bytes};
 use crate::engines::audit::log::note::CHAIN as NOTES;
 use crate::engines::audit::log::sealing::lane;
 use crate::engines::audit::log::{Log, statements};
-use crate::pg::statement::each_row;
+use crate::pg::catalog::each_row;
 use pgrx::datum::DatumWithOid;
 use std::collections::BTreeMap;
 

@@ -17,7 +17,8 @@ use crate::engines::audit::log::shape::Shape;
 use crate::engines::audit::log::stored_secrets;
 use crate::engines::audit::log::{Log, statements, table_name};
 use crate::pg::catalog;
-use crate::pg::statement::each_row;
+use crate::pg::catalog::each_row;
+use crate::pg::query::Snapshot;
 use crate::pg::transaction::rewrite;
 use crate::pg::transaction::subtransaction::{attempt, message, sql_error_code};
 use pgrx::pg_sys::Oid;
@@ -106,6 +107,7 @@ pub fn verify_ranges(
 }
 
 fn has_chain(log: &Log, chain: &str) -> bool {
+    let _snapshot = Snapshot::Active.enter();
     let sql = log.sql(statements::HAS_CHAIN);
     !log.owner_switch()
         .run(|| catalog::values::<bool>(&sql, &[lane::with_lanes(chain).into()]))
@@ -117,6 +119,9 @@ fn has_chain(log: &Log, chain: &str) -> bool {
 
 /// Returns the faults of a log. One that cannot be read has a single fault that says why.
 fn verify_log(table: Oid, scope: impl FnOnce(&Log) -> Scope) -> Vec<Fault> {
+    // Entries, seals and heads are read by separate queries. A commit between two of them would
+    // look like tampering.
+    let _snapshot = Snapshot::Active.enter();
     let faults = attempt(|| {
         // The lock takes in the news of a migration that the verifier has waited for.
         let _locked = catalog::open(table);
@@ -291,6 +296,7 @@ fn account_for_later_orders(log: &Log, chain: &mut Chain, after: i64) {
 
 /// Returns the log's name, its number of chains and of sealed entries, and what weakens its protection.
 pub fn summary(table: Oid) -> (String, Option<i64>, Option<i64>, Option<String>) {
+    let _snapshot = Snapshot::Active.enter();
     let read = attempt(|| {
         let log = Log::open(table);
         let mut ends = Scope::Whole.ends(&log);
@@ -318,6 +324,7 @@ pub fn summary(table: Oid) -> (String, Option<i64>, Option<i64>, Option<String>)
 
 /// Returns the causes of the problem that [`summary`] reports. A log that cannot be read has none.
 pub fn weaknesses(table: Oid) -> Vec<Cause> {
+    let _snapshot = Snapshot::Active.enter();
     let read = attempt(|| {
         let log = Log::open(table);
         let mut causes = protection::causes(&log);

@@ -11,9 +11,10 @@ use crate::engines::audit::log::shape::Shape;
 use crate::engines::audit::log::{Log, statements};
 use crate::error;
 use crate::pg::catalog;
+use crate::pg::catalog::each_row;
 use crate::pg::context::with_settings;
-use crate::pg::statement::{Statement, each_row};
-use crate::pg::transaction::{latest_snapshot, table_lock};
+use crate::pg::query::{self, Snapshot, Statement, snapshot};
+use crate::pg::transaction::table_lock;
 use pgrx::pg_sys::Oid;
 use pgrx::prelude::*;
 use std::collections::BTreeMap;
@@ -30,7 +31,7 @@ FROM make_interval(secs => $2 / 1e6) AS span, least(now() - $1::interval, now() 
 /// Removes a batch of the entries that were written before `before`, or else of those that `keep` lets go. Returns their
 /// number, and whether the batch was full.
 pub fn cut_batch(table: Oid, before: Option<TimestampWithTimeZone>) -> (i64, bool) {
-    if latest_snapshot::is_needed() {
+    if snapshot::is_repeatable_read() {
         error::raise(error::audit::cut_in_snapshot());
     }
     // The locks keep out other cuts, and changes of the terms.
@@ -45,7 +46,7 @@ pub fn cut_batch(table: Oid, before: Option<TimestampWithTimeZone>) -> (i64, boo
     }
     // With a snapshot for each query, an erasure that commits meanwhile would seem to lack its order.
     let scope = Scope::Ranges(ranges.clone());
-    let faults = latest_snapshot::reading(|| verify::faults(&log, &shape, &scope));
+    let faults = Snapshot::Latest.run(|| verify::faults(&log, &shape, &scope));
     let varying = varying_fills(&log, &shape, &ranges).map(|compared| compared.faults);
     let is_harmless = |kind| kind == FaultKind::Unsealed;
     if let Some(fault) = faults
@@ -175,8 +176,8 @@ fn delete(log: &Log, ranges: &[Range]) -> (i64, Option<i64>) {
     let (mut count, mut latest) = (0, None);
     let types = [pg_sys::TEXTOID, pg_sys::INT8OID, pg_sys::INT8OID];
     let [cut, pack] = [statements::CUT, pack::PACK].map(|sql| Statement::new(log.sql(sql), &types));
-    with_settings(&[(c"enable_seqscan", "off"), (c"jit", "off")], || {
-        Spi::connect_mut(|client| {
+    with_settings(&[(c"enable_seqscan", "off")], || {
+        query::connect(|connection| {
             for Range {
                 chain,
                 after,
@@ -184,11 +185,11 @@ fn delete(log: &Log, ranges: &[Range]) -> (i64, Option<i64>) {
             } in ranges
             {
                 let range = [chain.as_str().into(), (*after).into(), (*until).into()];
-                cut.each(client, &range, |row| {
+                connection.for_each(&cut, &range, |row| {
                     count += row.required::<i64>(1);
                     latest = latest.max(row.get(2).map(TimestampWithTimeZone::into_inner));
                 });
-                pack.each(client, &range, |_| ());
+                connection.for_each(&pack, &range, |_| ());
             }
         })
     });

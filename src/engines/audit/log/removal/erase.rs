@@ -11,11 +11,12 @@ use crate::engines::audit::log::sealing::seal;
 use crate::engines::audit::log::sealing::unsealed::{self, Item, PORTION};
 use crate::engines::audit::log::{Log, note, statements, stored_secrets};
 use crate::error;
-use crate::pg::catalog::{quote_ident, quote_literal, written};
+use crate::pg::catalog::each_row;
+use crate::pg::catalog::{quote_ident, quote_literal};
 use crate::pg::context::{message_start, with_settings};
 use crate::pg::library;
-use crate::pg::statement::each_row;
-use crate::pg::transaction::{self, latest_snapshot};
+use crate::pg::query::{self, snapshot};
+use crate::pg::transaction::{self};
 use pgrx::pg_sys::{Oid, TimestampTz};
 use pgrx::prelude::*;
 use std::cell::Cell;
@@ -24,11 +25,10 @@ use std::ffi::CStr;
 use std::rc::Rc;
 
 /// With any other plan, each portion would read the whole log or all seals.
-const BY_INDEX: [(&CStr, &str); 4] = [
+const BY_INDEX: [(&CStr, &str); 3] = [
     (c"enable_seqscan", "off"),
     (c"enable_hashjoin", "off"),
     (c"enable_mergejoin", "off"),
-    (c"jit", "off"),
 ];
 
 /// An entry from which a subject is to be erased.
@@ -51,8 +51,6 @@ impl ErasedEntry {
 /// Erases the subjects from sealed and unsealed entries, and returns the number of these.
 pub fn erase_subjects(log: &Log, subjects: &Subjects) -> i64 {
     transaction::require_writable(c"an erasure");
-    // Statements can lock rows only in a transaction that has an id.
-    transaction::current();
     seal::changing(log, || {
         with_settings(&BY_INDEX, || {
             erase_sealed(log, subjects) + erase_unsealed(log, subjects)
@@ -70,7 +68,7 @@ fn erase_sealed(log: &Log, subjects: &Subjects) -> i64 {
     for portion in chosen.chunks(PORTION) {
         erase_portion(log, subjects, portion, &mut orders);
     }
-    if latest_snapshot::is_needed() && subjects.has_newer_entry(log, &visible) {
+    if snapshot::is_repeatable_read() && subjects.has_newer_entry(log, &visible) {
         error::raise(error::audit::conflict(&log.name()));
     }
     let mut count = 0;
@@ -125,7 +123,7 @@ fn erase_portion<'a>(
         order.erased.insert(seals[index].sequence, gone);
     }
     arguments.push(texts.into());
-    written::<bool>(&log.sql(statements::STORE_PERSONAL), &arguments);
+    query::execute(&log.sql(statements::STORE_PERSONAL), &arguments);
 }
 
 /// Warns that a log on hold loses values, once for each message of the client.
@@ -197,7 +195,7 @@ fn erase_values(log: &Log, entries: &mut [ErasedEntry]) {
             log.key(),
             log.key_type().sql(),
         );
-        written::<bool>(&update, &[ids.into()]);
+        query::execute(&update, &[ids.into()]);
     }
 }
 
@@ -208,7 +206,7 @@ fn each_entry(
     mut read: impl FnMut(usize, &mut ErasedEntry, &Values),
 ) {
     let ids: Vec<_> = entries.iter().map(|entry| entry.id.clone()).collect();
-    log.by_keys.read(&[ids.into()], |row| {
+    query::for_each(&log.by_keys, &[ids.into()], |row| {
         let index = row.required::<i64>(1) as usize;
         read(index, &mut entries[index], &log.values(row, 2));
     });

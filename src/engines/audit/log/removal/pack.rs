@@ -4,7 +4,7 @@
 //! follow from these. So a cut seal takes 40 bytes, and all readers see the seals as they were.
 
 use crate::engines::audit::log::hash::{Hash, from_bytes, link};
-use crate::pg::rows::record::Record;
+use crate::pg::query::Record;
 use pgrx::prelude::*;
 
 /// Stands for the time of an entry that was there before its log.

@@ -5,9 +5,10 @@ use super::subjects::Subjects;
 use crate::engines::audit::access;
 use crate::engines::audit::log::options::ON_HOLD;
 use crate::engines::audit::log::{Log, note, personal};
-use crate::pg::catalog::{self, Required, written};
+use crate::pg::catalog::each_row;
+use crate::pg::catalog::{self};
 use crate::pg::claims;
-use crate::pg::statement::each_row;
+use crate::pg::query::{self, Uncached};
 use crate::{error, state};
 use pgrx::pg_sys::Oid;
 use std::collections::{BTreeMap, BTreeSet};
@@ -38,7 +39,12 @@ pub fn refuse(log: &Log) -> ! {
 /// Notes that a person or a record is to be erased, from all entries or from these. Refuses before ALTER EXTENSION UPDATE.
 pub fn add(log: &Log, subject: &str, only: Option<&BTreeSet<String>>) {
     let entries = only.map(|entries| entries.iter().cloned().collect::<Vec<_>>());
-    let insert = || written::<bool>(ADD, &[log.table.into(), subject.into(), entries.into()]);
+    let insert = || {
+        query::execute(
+            Uncached(ADD),
+            &[log.table.into(), subject.into(), entries.into()],
+        )
+    };
     state::as_owner_of(TABLE, insert).unwrap_or_else(|| refuse(log));
 }
 
@@ -66,8 +72,8 @@ pub fn due() -> Vec<Oid> {
 pub fn carry_out() {
     for table in due() {
         let read = || {
-            catalog::rows(NEXT, &[table.into()], |row| {
-                Ok((row.required::<String>(1)?, row.get::<Vec<String>>(2)?))
+            query::rows(NEXT, &[table.into()], |row| {
+                (row.required::<String>(1), row.get::<Vec<String>>(2))
             })
         };
         let mut next = state::as_owner_of(TABLE, read).unwrap_or_default();
@@ -78,7 +84,7 @@ pub fn carry_out() {
             erase_all(&log, next);
         }
         state::as_owner_of(TABLE, || {
-            written::<bool>(DONE, &[table.into(), done.into()])
+            query::execute(Uncached(DONE), &[table.into(), done.into()])
         });
     }
 }

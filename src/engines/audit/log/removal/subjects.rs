@@ -3,8 +3,8 @@
 use crate::engines::audit::log::Log;
 use crate::engines::audit::log::personal::Secret;
 use crate::pg::catalog;
-use crate::pg::statement::each_row;
-use crate::pg::transaction::latest_snapshot;
+use crate::pg::catalog::each_row;
+use crate::pg::query::Snapshot;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Finds the seals with values of the subjects $1, by one probe of the index for each. The operator `?|` would compare each
@@ -95,7 +95,7 @@ impl Subjects<'_> {
 
     /// Checks whether a subject has an entry that the transaction's snapshot hides. That snapshot shows the seals `visible`.
     pub fn has_newer_entry(&self, log: &Log, visible: &BTreeSet<FoundSeal>) -> bool {
-        latest_snapshot::reading(|| {
+        Snapshot::Latest.run(|| {
             let latest = self.seals(log);
             let newer: Vec<_> = latest
                 .difference(visible)

@@ -14,10 +14,11 @@ use crate::engines::audit::log::{Log, Row, statements, stored_secrets};
 use crate::pg::catalog::{self, invalidation};
 use crate::pg::direct::direct_table;
 use crate::pg::owner_rights::as_owner;
+use crate::pg::query::{Snapshot, snapshot};
 use crate::pg::random;
 use crate::pg::role_switch::RoleSwitch;
 use crate::pg::transaction::deferred::{self, Stage};
-use crate::pg::transaction::{self, latest_snapshot, rewrite};
+use crate::pg::transaction::{self, rewrite};
 use pgrx::pg_sys::{Oid, TimestampTz};
 use std::cell::RefCell;
 
@@ -34,7 +35,7 @@ pub fn is_changing(table: &str) -> bool {
 /// Runs `work` with the rights of the log's owner. It may change what the triggers of the log protect.
 pub fn changing<T>(log: &Log, work: impl FnOnce() -> T) -> T {
     // Under READ COMMITTED, each statement that writes takes its snapshot after its locks.
-    if latest_snapshot::is_needed() {
+    if snapshot::is_repeatable_read() {
         rewrite::refuse(&log.tables());
     }
     attach(log);
@@ -96,7 +97,7 @@ pub fn is_replica(log: &Log) -> bool {
 /// Checks whether the log has seals. One without any can still take a dump's data, unless it gets a note.
 pub fn is_in_use(log: &Log) -> bool {
     let sql = log.sql(statements::IS_IN_USE);
-    latest_snapshot::reading(|| {
+    Snapshot::Latest.run(|| {
         log.owner_switch()
             .run(|| catalog::values::<bool>(&sql, &[]))
     }) == [true]
@@ -193,7 +194,6 @@ fn sealing(log: &Log, wanted: Wanted, work: impl FnOnce(&mut Heads)) {
     if wanted.is_empty() {
         return;
     }
-    transaction::current();
     attach(log);
     let mut heads = Heads::open(log);
     let is_plain = heads.is_plain();

@@ -6,13 +6,13 @@ use crate::engines::audit::log::note::{Event, Fill};
 use crate::engines::audit::log::proof::entries;
 use crate::engines::audit::log::proof::scope::Scope;
 use crate::engines::audit::log::shape::Shape;
-use crate::pg::transaction::latest_snapshot;
+use crate::pg::query::Snapshot;
 use std::collections::BTreeMap;
 
 /// Seals what neither the digests nor earlier notes cover, and returns the shape. `added` has the fills of the columns
 /// that the running statement has added, by their places.
 pub fn seal(log: &Log, added: BTreeMap<usize, Option<Fill>>) -> Shape {
-    let mut shape = latest_snapshot::reading(|| Shape::of(log));
+    let mut shape = Snapshot::Latest.run(|| Shape::of(log));
     let is_new = |shape: &Shape, place: usize| !shape.sealed.contains_key(&log.columns[place].name);
     let needs_note = !added.is_empty() || !shape.unsealed.is_empty() || shape.has_untyped_entries;
     if !log.is_typed || !needs_note || !shape.latest.iter().any(|place| is_new(&shape, *place)) {
@@ -32,7 +32,7 @@ pub fn seal(log: &Log, added: BTreeMap<usize, Option<Fill>>) -> Shape {
         guess.fills[*place] = value.clone();
     }
     let compare =
-        |shape: &Shape| latest_snapshot::reading(|| entries::compare(log, shape, &Scope::Whole));
+        |shape: &Shape| Snapshot::Latest.run(|| entries::compare(log, shape, &Scope::Whole));
     if guess.fills != shape.fills && !compare(&guess).has_changes() {
         shape = guess;
     }

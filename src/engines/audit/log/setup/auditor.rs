@@ -5,6 +5,7 @@ use crate::engines::audit::log::find;
 use crate::pg::catalog::lookup;
 use crate::pg::catalog::{self, quote_ident};
 use crate::pg::owner_rights;
+use crate::pg::query;
 use pgrx::pg_sys::Oid;
 
 pub const OPTION: &str = "auditor";
@@ -69,8 +70,8 @@ fn dismiss(former: &str) {
 }
 
 fn change(verb: &str, privileges: &'static str, preposition: &str, name: &str) {
-    let listed = catalog::rows(privileges, &[role(name).into()], |row| {
-        Ok(row.get::<String>(1)?.zip(row.get::<Oid>(2)?))
+    let listed = query::rows(privileges, &[role(name).into()], |row| {
+        row.get::<String>(1).zip(row.get::<Oid>(2))
     });
     for (privilege, grantor) in listed.into_iter().flatten() {
         let command = format!("{verb} {privilege} {preposition} {}", quote_ident(name));

@@ -16,12 +16,11 @@ use crate::error;
 use crate::pg::catalog::constraints;
 use crate::pg::catalog::defaults;
 use crate::pg::catalog::lookup;
-use crate::pg::catalog::{self, Required, quote_ident};
+use crate::pg::catalog::{self, quote_ident};
+use crate::pg::query::{self, Snapshot, Statement, snapshot};
 
 use crate::pg::catalog::side_table;
 use crate::pg::owner_rights;
-use crate::pg::statement::Statement;
-use crate::pg::transaction::latest_snapshot;
 use pgrx::PgRelation;
 use pgrx::pg_sys::{self, Oid};
 use pgrx::prelude::*;
@@ -95,7 +94,7 @@ pub fn create(table: Oid, chain_by: Option<Vec<String>>, erasable: Option<Vec<St
     if is_new {
         seal_all(&log);
         // The transaction's snapshot hides rows that were committed before the lock.
-        if latest_snapshot::is_needed() && latest_snapshot::reading(|| !is_sealed_as_it_is(&log)) {
+        if snapshot::is_repeatable_read() && Snapshot::Latest.run(|| !is_sealed_as_it_is(&log)) {
             error::raise(error::audit::newer_rows(&name));
         }
         return;
@@ -128,15 +127,14 @@ fn is_sealed_as_it_is(log: &Log) -> bool {
 /// Returns the definition that `drop_audit_log` has sealed, if the table was a log before.
 pub fn dropped_definition(table: &PgRelation) -> Option<AuditLog> {
     let name = catalog::qualified_name(table);
-    let candidates = catalog::rows(LEFT_SEALS, &[table.oid().into()], |row| {
-        let seals = row.required(3)?;
+    let candidates = query::rows(LEFT_SEALS, &[table.oid().into()], |row| {
+        let seals = row.required(3);
         let has_columns = ["chain", "sequence", "erasure"]
             .iter()
             .all(|name| lookup::column_number(seals, name).is_some());
-        Ok(row
-            .get::<String>(1)?
-            .zip(row.get::<bool>(2)?)
-            .filter(|_| has_columns))
+        row.get::<String>(1)
+            .zip(row.get::<bool>(2))
+            .filter(|_| has_columns)
     });
     candidates
         .into_iter()
@@ -210,10 +208,10 @@ fn continued(
 
 /// Returns names for the tables of seals and heads. Tables that exist belong to this log, as far as anybody can tell.
 fn side_tables(log: Oid) -> [String; 2] {
-    let names = catalog::rows(SIDE_TABLES, &[log.into()], |row| {
+    let names = query::rows(SIDE_TABLES, &[log.into()], |row| {
         let is_side_table = |table| lookup::column_number(table, "hash").is_some();
-        let is_free = row.required::<Vec<Oid>>(3)?.into_iter().all(is_side_table);
-        Ok(is_free.then_some([row.required(1)?, row.required(2)?]))
+        let is_free = row.required::<Vec<Oid>>(3).into_iter().all(is_side_table);
+        is_free.then_some([row.required(1), row.required(2)])
     });
     let no_name = || {
         error::raise(error::audit::wrong_table(
@@ -394,8 +392,8 @@ pub fn seal_all(log: &Log) -> i64 {
     let mut items = Vec::new();
     let mut count = 0;
     log.owner_switch().run(|| {
-        Spi::connect_mut(|client| {
-            Statement::new(unsealed, &[]).each(client, &[], |row| {
+        query::connect(|connection| {
+            connection.for_each(&Statement::new(unsealed, &[]), &[], |row| {
                 let row = Row::read(log, row, 1);
                 if !waiting.contains_key(&row.key) {
                     items.push(seal::item(log, row, &log.erasable));

@@ -15,8 +15,9 @@ use crate::error;
 use crate::pg::catalog::defaults;
 use crate::pg::catalog::types;
 use crate::pg::context::message_start;
+use crate::pg::query::Snapshot;
 use crate::pg::transaction::subtransaction::{attempt, message};
-use crate::pg::transaction::{latest_snapshot, table_lock};
+use crate::pg::transaction::table_lock;
 use crate::pg::{catalog, owner_rights};
 use pgrx::pg_sys::{self, Oid};
 use std::cell::RefCell;
@@ -55,7 +56,7 @@ pub fn before(table: Oid) {
     };
     let before = FormerLog {
         message: message_start(),
-        log: latest_snapshot::reading(|| describe(&log)),
+        log: Snapshot::Latest.run(|| describe(&log)),
         types: types(&catalog::open(table)),
     };
     BEFORE.with_borrow_mut(|all| {
@@ -135,7 +136,7 @@ fn storage(log: Oid) -> BTreeSet<StorageFact> {
 }
 
 fn follow_log(log: &Log, before: &LogDescription) {
-    let now = latest_snapshot::reading(|| describe(log));
+    let now = Snapshot::Latest.run(|| describe(log));
     if now == *before {
         return;
     }
@@ -217,12 +218,12 @@ fn follow_columns(log: &Log, before: &[PersonalColumn], may_differ: bool) {
         }
         added.insert(
             place,
-            latest_snapshot::reading(|| log.owner_switch().run(|| fill(log, place, may_differ))),
+            Snapshot::Latest.run(|| log.owner_switch().run(|| fill(log, place, may_differ))),
         );
     }
     let shape = seal_shape::seal(log, added);
     if may_differ
-        && latest_snapshot::reading(|| entries::compare(log, &shape, &Scope::Whole).has_changes())
+        && Snapshot::Latest.run(|| entries::compare(log, &shape, &Scope::Whole).has_changes())
     {
         refuse(log, "entries would differ from their seals");
     }
@@ -243,7 +244,7 @@ fn fill(log: &Log, place: usize, is_rewritten: bool) -> Option<Fill> {
 
 /// Has the recordings write the former default into a NOT NULL column that has lost it.
 fn keep_recordings_working(log: &Log, column: &str, default: Option<&String>) {
-    for (table, mut found) in latest_snapshot::reading(|| recording::tables_of(log.table)) {
+    for (table, mut found) in Snapshot::Latest.run(|| recording::tables_of(log.table)) {
         if found.mapping.contains_key(column) {
             continue;
         }

@@ -2,8 +2,8 @@
 
 use crate::engines::audit::log::Log;
 use crate::pg::catalog::{self, lookup, scan};
+use crate::pg::query::Snapshot;
 use crate::pg::transaction::advisory_lock::{self, Of};
-use crate::pg::transaction::latest_snapshot;
 use pgrx::pg_sys::{self, Oid};
 
 /// Checks whether log $1 has pages. $3 also asks that its sequence $2 was never used.
@@ -43,9 +43,7 @@ fn advance_if(log: &Log, is_unused: bool) {
             // Without the lock, a second session could set the sequence back after the first has used it.
             let turn = Of::Row(sequence, 0);
             advisory_lock::take(turn, pg_sys::ExclusiveLock);
-            latest_snapshot::reading(|| {
-                catalog::values::<i64>(&log.sql(ADVANCE), &[sequence.into()])
-            });
+            Snapshot::Latest.run(|| catalog::values::<i64>(&log.sql(ADVANCE), &[sequence.into()]));
             advisory_lock::release(turn, pg_sys::ExclusiveLock);
         }
     });

@@ -8,6 +8,7 @@ use crate::engines::audit::log::Log;
 use crate::engines::audit::log::find::PROTECT;
 use crate::pg::catalog;
 use crate::pg::catalog::lookup::Name;
+use crate::pg::query;
 use pgrx::pg_sys::Oid;
 
 /// A trigger, as `pg_get_triggerdef` shows it.
@@ -101,12 +102,8 @@ fn find_faults(log: &Log) -> Vec<Cause> {
             continue;
         };
         for guard in guards(log).iter().filter(|guard| guard.table == *table) {
-            let found = catalog::rows(TRIGGER, &[(*oid).into(), guard.name.into()], |row| {
-                Ok((
-                    row.get::<String>(1)?,
-                    row.get::<bool>(2)?,
-                    row.get::<bool>(3)?,
-                ))
+            let found = query::rows(TRIGGER, &[(*oid).into(), guard.name.into()], |row| {
+                (row.get::<String>(1), row.get::<bool>(2), row.get::<bool>(3))
             });
             let trigger = || TriggerName {
                 table: catalog::lookup::Name::of(*oid).unwrap_or_default(),

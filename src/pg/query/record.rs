@@ -1,16 +1,19 @@
-//! Hands the rows of a statement to Rust one by one, without storing or copying them.
+//! Hands the rows of a query to Rust, from SPI's buffer or directly from the executor.
 
 use crate::error;
+use crate::pg::limited::Growth;
 use crate::pg::rows::stored_jsonb::StoredJsonb;
 use crate::pg::rows::{jsonb_format, varlena_bytes};
 use crate::pg::unguarded;
+use pgrx::PgTupleDesc;
 use pgrx::array::Scalar;
 use pgrx::datum::UnboxDatum;
 use pgrx::prelude::*;
 use std::ffi::CStr;
 
-/// The row that the executor has just produced. Columns count from 1.
+/// A row of a query's result. Columns count from 1.
 pub struct Record<'a> {
+    descriptor: pg_sys::TupleDesc,
     types: &'a [pg_sys::Oid],
     values: &'a [pg_sys::Datum],
     nulls: &'a [bool],
@@ -21,9 +24,23 @@ impl Record<'_> {
     #[inline]
     pub fn get<T: FromDatum + IntoDatum + 'static>(&self, column: usize) -> Option<T> {
         let i = column - 1;
+        if self.nulls[i] {
+            return None;
+        }
         // SAFETY: the value has this type, which `try_from_datum` compares with T.
-        let value = unsafe { T::try_from_datum(self.values[i], self.nulls[i], self.types[i]) };
+        let value = unsafe { T::try_from_datum(self.values[i], false, self.types[i]) };
         value.unwrap_or_else(|failure| error::spi(failure.into()))
+    }
+
+    /// Returns the value of the column with this name, unless it is NULL or the query lacks it.
+    pub fn named<T: FromDatum + IntoDatum + 'static>(&self, name: &str) -> Option<T> {
+        // SAFETY: the descriptor lives as long as the row, and this wrapper does not free it.
+        let columns = unsafe { PgTupleDesc::from_pg_unchecked(self.descriptor) };
+        self.get(columns.iter().position(|column| column.name() == name)? + 1)
+    }
+
+    pub fn column_count(&self) -> usize {
+        self.types.len()
     }
 
     /// Returns the value of a column, or `T::default()` for NULL.
@@ -115,6 +132,48 @@ pub(in crate::pg) unsafe fn output(value: pg_sys::Datum, type_oid: pg_sys::Oid) 
     }
 }
 
+/// Passes each row of SPI's buffer to `read`, which is expected to keep a copy.
+pub(super) fn read_stored(table: &pg_sys::SPITupleTable, read: &mut dyn FnMut(&Record)) {
+    let descriptor = table.tupdesc;
+    // SAFETY: a table of SPI has a descriptor.
+    let types = unsafe { column_types(descriptor) };
+    let mut values = vec![pg_sys::Datum::null(); types.len()];
+    let mut nulls = vec![true; types.len()];
+
+    let mut growth = Growth::default();
+    for i in 0..table.numvals as usize {
+        // SAFETY: the table has `numvals` tuples, and both vectors have an element for each column.
+        unsafe {
+            let tuple = *table.vals.add(i);
+            growth.add(4 * (*tuple).t_len as usize);
+            pg_sys::heap_deform_tuple(tuple, descriptor, values.as_mut_ptr(), nulls.as_mut_ptr());
+        }
+        read(&Record {
+            descriptor,
+            types: &types,
+            values: &values,
+            nulls: &nulls,
+        });
+    }
+}
+
+pub(super) fn stored_columns(table: &pg_sys::SPITupleTable) -> Vec<(String, pg_sys::Oid)> {
+    // SAFETY: a table of SPI has a descriptor, and this wrapper does not free it.
+    let columns = unsafe { PgTupleDesc::from_pg_unchecked(table.tupdesc) };
+    columns
+        .iter()
+        .map(|column| (column.name().to_owned(), column.atttypid))
+        .collect()
+}
+
+/// # Safety
+/// `descriptor` is valid.
+unsafe fn column_types(descriptor: pg_sys::TupleDesc) -> Vec<pg_sys::Oid> {
+    // SAFETY: as the caller says. This wrapper does not free the descriptor.
+    let columns = unsafe { PgTupleDesc::from_pg_unchecked(descriptor) };
+    columns.iter().map(|column| column.atttypid).collect()
+}
+
 /// A destination of rows. PostgreSQL knows its first field only.
 #[repr(C)]
 pub struct Receiver<'a> {
@@ -156,8 +215,7 @@ unsafe extern "C-unwind" fn start(
 ) {
     // SAFETY: the pointer comes from `as_ptr`, and the executor describes the rows that follow.
     unsafe {
-        let types = (1..=(*columns).natts).map(|number| pg_sys::SPI_gettypeid(columns, number));
-        (*receiver.cast::<Receiver>()).types = types.collect();
+        (*receiver.cast::<Receiver>()).types = column_types(columns);
     }
 }
 
@@ -189,6 +247,7 @@ unsafe extern "C-unwind" fn receive(
         }
         let executor = pg_sys::MemoryContextSwitchTo(*of_row);
         read(&Record {
+            descriptor: (*slot).tts_tupleDescriptor,
             types,
             values: std::slice::from_raw_parts((*slot).tts_values, types.len()),
             nulls: std::slice::from_raw_parts((*slot).tts_isnull, types.len()),

@@ -12,55 +12,45 @@ use crate::attachment::cause::TriggerName;
 use crate::attachment::finding::{Finding, Severity};
 use crate::attachment::fix::{self, Fix};
 use crate::pg::catalog::lookup::Name;
-use crate::pg::catalog::{self, Query, Required};
+use crate::pg::query::{self, Query, Record};
 use pgrx::datum::DatumWithOid;
-use pgrx::spi::{self, SpiHeapTupleData};
-use pgrx::{FromDatum, IntoDatum};
 
 /// Runs a query without caching its plan, which may contain the OIDs of roles and functions as constants.
 pub fn once(query: &'static str) -> Vec<Finding> {
-    findings(&catalog::with_triggers(query), &[])
+    findings(&query::with_triggers(query), &[])
 }
 
 pub fn findings(query: impl Query, arguments: &[DatumWithOid]) -> Vec<Finding> {
-    catalog::rows(query, arguments, |row| {
-        let names: Vec<String> = optional(&row, "triggers")?.unwrap_or_default();
+    query::rows(query, arguments, |row| {
+        let names: Vec<String> = row.named("triggers").unwrap_or_default();
         let triggers = names.chunks_exact(3).map(|name| TriggerName {
             table: Name::new(&name[0], &name[1]),
             name: name[2].clone(),
         });
-        Ok(Finding {
-            object: row.required(1)?,
-            level: Severity::parse(row.get::<String>(2)?.as_deref()),
-            value: row.get(3)?,
-            detail: row.required(4)?,
-            fixes: fixes(&row)?,
-            heading: optional(&row, "heading")?,
-            explanation: optional(&row, "explanation")?,
+        Finding {
+            object: row.required(1),
+            level: Severity::parse(row.get::<String>(2).as_deref()),
+            value: row.get(3),
+            detail: row.required(4),
+            fixes: fixes(row),
+            heading: row.named("heading"),
+            explanation: row.named("explanation"),
             triggers: triggers.collect(),
             ..Finding::default()
-        })
+        }
     })
 }
 
-fn fixes(row: &SpiHeapTupleData) -> spi::Result<Vec<Fix>> {
-    let text = |name| optional::<String>(row, name);
-    let mut fixes = text("hint")?.map_or_else(Vec::new, |hint| fix::parse(&hint));
-    if let (Some(purpose), Some(sql)) = (text("purpose")?, text("repair")?) {
+fn fixes(row: &Record) -> Vec<Fix> {
+    let text = |name| row.named::<String>(name);
+    let mut fixes = text("hint").map_or_else(Vec::new, |hint| fix::parse(&hint));
+    if let (Some(purpose), Some(sql)) = (text("purpose"), text("repair")) {
         fixes.push(Fix::repair(purpose, sql));
     }
-    fixes.extend(text("advice")?.map(Fix::Advice));
-    let choices: Vec<String> = optional(row, "choices")?.unwrap_or_default();
+    fixes.extend(text("advice").map(Fix::Advice));
+    let choices: Vec<String> = row.named("choices").unwrap_or_default();
     for choice in choices.chunks_exact(2) {
         fixes.push(Fix::choice(&choice[0], &choice[1]));
     }
-    Ok(fixes)
-}
-
-fn optional<T: FromDatum + IntoDatum>(
-    row: &SpiHeapTupleData,
-    name: &str,
-) -> spi::Result<Option<T>> {
-    row.get_datum_by_name(name)
-        .map_or(Ok(None), |column| column.value())
+    fixes
 }

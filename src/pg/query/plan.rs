@@ -24,13 +24,14 @@ const SMALL: u32 = 4096;
 
 impl Plan {
     /// Parses a statement. SPI must be connected.
-    pub fn prepare(sql: &str, types: &[pg_sys::Oid], options: u32) -> Plan {
+    pub fn prepare(sql: &str, types: &[pg_sys::Oid]) -> Plan {
         garbage::collect();
         let sql = CString::new(sql).unwrap_or_default();
         // SAFETY: SPI copies the text and the types. `drop` frees the kept plan.
         let prepared = unsafe {
             let (count, types) = (types.len() as i32, types.as_ptr().cast_mut());
-            let plan = pg_sys::SPI_prepare_cursor(sql.as_ptr(), count, types, options as i32);
+            let options = pg_sys::CURSOR_OPT_GENERIC_PLAN as i32;
+            let plan = pg_sys::SPI_prepare_cursor(sql.as_ptr(), count, types, options);
             pg_sys::SPI_keepplan(plan);
             plan
         };

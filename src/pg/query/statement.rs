@@ -1,0 +1,101 @@
+//! Prepared statements, for generated SQL that runs many times, such as the UPDATE of a rollup.
+
+use super::executor::{Execution, Query};
+use super::plan::Plan;
+use crate::pg::context::Setting;
+use pgrx::datum::DatumWithOid;
+use pgrx::pg_sys::{self, Oid};
+use std::cell::OnceCell;
+
+/// A statement that is parsed at its first run, and keeps a generic plan until it is dropped.
+pub struct Statement {
+    sql: String,
+    parameters: Vec<Oid>,
+    is_pinned: bool,
+    planner_settings: Vec<Setting<'static>>,
+    /// The plans for transition tables of fewer than 10, 100 and 1,000 rows. A statement that reads
+    /// no transition table uses only the first.
+    plans: [OnceCell<Plan>; 3],
+}
+
+impl Statement {
+    /// `parameters` are the types of $1, $2 and so on.
+    pub fn new(sql: String, parameters: &[Oid]) -> Statement {
+        Statement {
+            sql,
+            parameters: parameters.to_vec(),
+            is_pinned: true,
+            planner_settings: Vec::new(),
+            plans: Default::default(),
+        }
+    }
+
+    /// As [`Statement::new`], but takes the types of the parameters from sample arguments.
+    pub fn like(sql: &str, arguments: &[DatumWithOid]) -> Statement {
+        let types: Vec<_> = arguments.iter().map(DatumWithOid::oid).collect();
+        Statement::new(sql.to_owned(), &types)
+    }
+
+    /// Lets the statement run with the current search path. Either the caller sets a safe path, or
+    /// the SQL qualifies every name and operator, which saves a frequent statement that cost.
+    pub fn unpinned(mut self) -> Statement {
+        self.is_pinned = false;
+        self
+    }
+
+    /// Applies these settings while the statement is planned, but not while it runs.
+    pub fn planned_under(mut self, settings: Vec<Setting<'static>>) -> Statement {
+        self.planner_settings = settings;
+        self
+    }
+
+    pub fn sql(&self) -> &str {
+        &self.sql
+    }
+
+    /// Chooses the plan for transition tables with this many rows. The plan of a one-row INSERT
+    /// would be slow for a bulk load. From 1,000 rows on, each run is planned anew.
+    pub fn sized(&self, transition_rows: i64) -> impl Query {
+        SizedStatement {
+            statement: self,
+            transition_rows,
+        }
+    }
+}
+
+impl Query for &Statement {
+    fn is_pinned(&self) -> bool {
+        self.is_pinned
+    }
+
+    fn submit(&self, execution: &Execution) -> i32 {
+        self.sized(0).submit(execution)
+    }
+}
+
+struct SizedStatement<'a> {
+    statement: &'a Statement,
+    transition_rows: i64,
+}
+
+impl Query for SizedStatement<'_> {
+    fn is_pinned(&self) -> bool {
+        self.statement.is_pinned
+    }
+
+    fn submit(&self, execution: &Execution) -> i32 {
+        let statement = self.statement;
+        let magnitude = self.transition_rows.max(1).ilog10() as usize;
+        let single_use = OnceCell::new();
+        let slot = statement.plans.get(magnitude).unwrap_or(&single_use);
+
+        let plan = slot.get_or_init(|| Plan::prepare(&statement.sql, &statement.parameters));
+        if !statement.planner_settings.is_empty() {
+            plan.make_under(&statement.planner_settings);
+        }
+
+        // SAFETY: SPI is connected, and the executor compares the types of the arguments with the
+        // plan's. The receiver in the options outlives the call.
+        plan.run(|plan| unsafe { pg_sys::SPI_execute_plan_extended(plan, &execution.options) })
+    }
+}
