@@ -4,6 +4,7 @@ use super::kind::Engine;
 use super::store::{self, Attachment};
 use super::trigger::{self, Definition};
 use crate::pg::catalog::{self, lookup};
+use crate::pg::query::{self, Snapshot};
 use pgrx::pg_sys::{self, LOCKMODE, Oid};
 
 /// Returns the statement that makes trigger $2 fire in the same sessions as trigger $1, unless those are the usual ones.
@@ -32,8 +33,9 @@ pub fn add_later_triggers(engines: &[&'static Engine]) {
         let model = &of.triggers[0];
         definition.create(&of.table.name, &model.argument);
         let arguments = [model.oid.into(), definition.name.as_str().into()];
-        for statement in catalog::latest::<String>(SAME_SESSIONS, &arguments) {
-            catalog::run(&statement);
+        for statement in Snapshot::Latest.run(|| query::values::<String>(SAME_SESSIONS, &arguments))
+        {
+            query::execute_ddl(&statement);
         }
     }
 }

@@ -2,8 +2,7 @@
 //! first call and then daily. `status` reads no data for them, and reports what they have remembered.
 
 use super::table::Table;
-use crate::pg::catalog;
-use crate::pg::query::{self, Uncached};
+use crate::pg::query::{self, Snapshot, Uncached};
 use crate::state;
 use pgrx::JsonB;
 use serde::Serialize;
@@ -48,7 +47,7 @@ impl DailyCheck {
         if subjects.is_empty() {
             return subjects;
         }
-        let read = || catalog::values(RECENT, &[self.name.into()]);
+        let read = || query::values(RECENT, &[self.name.into()]);
         let Some(recent) = state::as_owner_of(TABLE, read) else {
             return Vec::new();
         };
@@ -75,7 +74,9 @@ impl DailyCheck {
 
     pub fn finding<T: DeserializeOwned>(&self, table: &Table) -> Option<T> {
         let arguments = [self.name.into(), table.name.to_string().into()];
-        let stored = state::as_owner_of(TABLE, || catalog::latest::<JsonB>(FINDING, &arguments));
+        let stored = state::as_owner_of(TABLE, || {
+            Snapshot::Latest.run(|| query::values::<JsonB>(FINDING, &arguments))
+        });
         serde_json::from_value(stored?.pop()?.0).ok()
     }
 

@@ -1,13 +1,14 @@
 //! Writes values as SQL literals, for the calls that hints offer.
 
 use super::argument;
-use crate::pg::catalog::{self, quote_literal};
+use crate::pg::catalog::quote_literal;
+use crate::pg::query;
 use serde::Serialize;
 
 /// Writes texts as an argument of a call.
 pub fn text_array<'a>(texts: impl IntoIterator<Item = &'a String>) -> String {
     let texts: Vec<_> = texts.into_iter().cloned().collect();
-    catalog::values::<String>("SELECT quote_literal($1::text)", &[texts.into()]).concat()
+    query::values::<String>("SELECT quote_literal($1::text)", &[texts.into()]).concat()
 }
 
 /// Writes a text or NULL as an argument of a call.

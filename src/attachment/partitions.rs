@@ -7,7 +7,7 @@ use super::trigger::{self, Definition, Trigger};
 use crate::pg::catalog::lookup::{self, Name};
 use crate::pg::catalog::{self, alter};
 use crate::pg::owner_rights::as_owner;
-use crate::pg::query::Snapshot;
+use crate::pg::query::{self, Snapshot};
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::pg_sys::Oid;
 
@@ -76,7 +76,7 @@ pub fn adopt(attachment: &Attachment, partition: Oid) {
 pub fn is_empty(partition: Oid) -> bool {
     Table::of(partition).is_some_and(|table| {
         let any = format!("SELECT true FROM {} LIMIT 1", table.name);
-        let read = || Snapshot::Latest.run(|| catalog::values::<bool>(&any, &[]));
+        let read = || Snapshot::Latest.run(|| query::values::<bool>(&any, &[]));
         attempt_unless_locked(|| as_owner(table.owner, read)).is_ok_and(|rows| rows.is_empty())
     })
 }

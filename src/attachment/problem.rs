@@ -4,9 +4,10 @@ use super::cause::{Cause, TriggerName};
 use super::table::{Table, TableColumn};
 use super::trigger;
 use crate::error::{self, attachment as errors};
+use crate::pg::catalog::base_type;
 use crate::pg::catalog::unpinned::{self, Write};
-use crate::pg::catalog::{base_type, latest};
 use crate::pg::catalog::{lookup, operators};
+use crate::pg::query::{self, Snapshot};
 use pgrx::pg_sys::Oid;
 use pgrx::pg_sys::panic::ErrorReport;
 use std::collections::BTreeSet;
@@ -115,7 +116,10 @@ impl Check<'_> {
 
     /// Checks that the table's owner may insert into another table.
     pub fn may_insert(&mut self, other: &Table) {
-        if latest::<bool>(MAY_INSERT, &[other.oid.into(), self.table.owner.into()]) == [false] {
+        if Snapshot::Latest
+            .run(|| query::values::<bool>(MAY_INSERT, &[other.oid.into(), self.table.owner.into()]))
+            == [false]
+        {
             let names = [self.table, other].map(|table| table.name.to_string());
             self.refuse(errors::may_not_write(&names[0], &names[1]));
         }
@@ -179,7 +183,7 @@ impl Check<'_> {
 /// Checks whether an INSERT can put a value of this type into the column.
 pub fn accepts(column: &TableColumn, type_oid: Oid) -> bool {
     let types = [base_type(type_oid).into(), column.base_type.into()];
-    !latest::<bool>(HAS_ASSIGNMENT_CAST, &types).is_empty()
+    Snapshot::Latest.run(|| query::is_true(HAS_ASSIGNMENT_CAST, &types))
 }
 
 /// Checks whether an index can compare the values of both columns.

@@ -9,7 +9,6 @@ use super::kind::{Derived, Engine, Kind};
 use super::module_script;
 use super::table::Table;
 use crate::pg::catalog::lookup::Name;
-use crate::pg::catalog::{self};
 use crate::pg::query::{self, Snapshot};
 use crate::state;
 use pgrx::Uuid;
@@ -255,7 +254,9 @@ pub fn all() -> Vec<RememberedRule> {
 /// Returns the rules of one kind whose table has this name, and then those whose table had it.
 pub fn definitions<K: Kind + DeserializeOwned>(table: &Name) -> Vec<K> {
     let arguments = [kind_of(K::engine()).into(), table.to_string().into()];
-    let texts = state::as_owner_of(TABLE, || catalog::latest::<String>(DEFINITIONS, &arguments));
+    let texts = state::as_owner_of(TABLE, || {
+        Snapshot::Latest.run(|| query::values::<String>(DEFINITIONS, &arguments))
+    });
     let texts = texts.into_iter().flatten();
     texts
         .filter_map(|text| serde_json::from_str(&text).ok())

@@ -7,6 +7,7 @@ use super::{store, trigger};
 use crate::pg::catalog::lookup::{self, Name};
 use crate::pg::catalog::side_table::{self, SideTable};
 use crate::pg::catalog::{self};
+use crate::pg::query::{self, Snapshot};
 use crate::{error, settings};
 use pgrx::PgLogLevel;
 use serde::Deserialize;
@@ -91,10 +92,10 @@ pub fn schema_for(table: &Table) -> String {
     }
     let create = "SELECT format('CREATE SCHEMA %I AUTHORIZATION %s', $1, $2::regrole)
                   WHERE NOT EXISTS (SELECT FROM pg_namespace WHERE nspname = $1::name)";
-    for statement in
-        catalog::latest::<String>(create, &[schema.as_str().into(), table.owner.into()])
+    for statement in Snapshot::Latest
+        .run(|| query::values::<String>(create, &[schema.as_str().into(), table.owner.into()]))
     {
-        catalog::run(&statement);
+        query::execute_ddl(&statement);
     }
     schema
 }

@@ -2,7 +2,8 @@
 
 use crate::error;
 use crate::pg::catalog::lookup::{self, Name};
-use crate::pg::catalog::{self, Column, columns, constraints, latest, scan};
+use crate::pg::catalog::{self, Column, columns, constraints, scan};
+use crate::pg::query::{self, Snapshot};
 use pgrx::pg_sys::Oid;
 use std::collections::BTreeSet;
 
@@ -105,7 +106,9 @@ impl Table {
 
     /// Returns the columns of each key that ON CONFLICT can name.
     pub fn unique_keys(&self, without_index: Option<Oid>) -> Vec<BTreeSet<String>> {
-        let keys = latest::<Vec<i16>>(UNIQUE_KEYS, &[self.oid.into(), without_index.into()]);
+        let keys = Snapshot::Latest.run(|| {
+            query::values::<Vec<i16>>(UNIQUE_KEYS, &[self.oid.into(), without_index.into()])
+        });
         keys.iter()
             .map(|key| BTreeSet::from_iter(lookup::column_names(self.oid, key)))
             .collect()
@@ -117,7 +120,7 @@ impl Table {
 
     /// Returns the columns that an INSERT must name.
     pub fn required_columns(&self) -> Vec<String> {
-        if !latest::<bool>(FILLING_TRIGGERS, &[self.oid.into()]).is_empty() {
+        if Snapshot::Latest.run(|| query::is_true(FILLING_TRIGGERS, &[self.oid.into()])) {
             return Vec::new();
         }
         let all = columns::all(self.oid).into_iter();
@@ -152,10 +155,12 @@ impl Table {
     /// Checks whether one CHECK constraint reads all these columns.
     pub fn has_check_on(&self, columns: &[&TableColumn]) -> bool {
         let numbers: Vec<_> = columns.iter().map(|column| column.number).collect();
-        !latest::<bool>(HAS_CHECK, &[self.oid.into(), numbers.into()]).is_empty()
+        Snapshot::Latest.run(|| query::is_true(HAS_CHECK, &[self.oid.into(), numbers.into()]))
     }
 
     fn has(&self, sql: &'static str) -> bool {
-        !latest::<bool>(sql, &[self.oid.into()]).is_empty()
+        !Snapshot::Latest
+            .run(|| query::values::<bool>(sql, &[self.oid.into()]))
+            .is_empty()
     }
 }

@@ -1,7 +1,8 @@
 //! Reads the extension's triggers from the latest catalog, and defines new ones. Reading takes no lock.
 
 use crate::pg::catalog::lookup::{self, Name};
-use crate::pg::catalog::{self, quote_ident, quote_literal};
+use crate::pg::catalog::{quote_ident, quote_literal};
+use crate::pg::query;
 
 pub use crate::pg::catalog::triggers::{
     Trigger, may_be_on, on, originals_on, tables, tables_calling, tables_whose,
@@ -96,7 +97,7 @@ impl Definition {
         let transitions = self
             .transitions
             .map(|tables| format!("REFERENCING {tables}"));
-        catalog::run(&format!(
+        query::execute_ddl(&format!(
             "CREATE OR REPLACE TRIGGER {name} {events} ON {table} {transitions} FOR EACH {level}
              EXECUTE FUNCTION community_core.{function}({argument})",
             name = quote_ident(&self.name),
@@ -111,5 +112,5 @@ impl Definition {
 /// Drops a trigger with the current user's rights, unless it went with that of a partitioned table.
 pub fn drop(table: &Name, trigger: &str) {
     let trigger = quote_ident(trigger);
-    catalog::run(&format!("DROP TRIGGER IF EXISTS {trigger} ON {table}"));
+    query::execute_ddl(&format!("DROP TRIGGER IF EXISTS {trigger} ON {table}"));
 }
