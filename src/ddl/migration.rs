@@ -13,6 +13,7 @@ use crate::pg::catalog::lookup::{self, Name};
 use crate::pg::context::with_standard_sql;
 use crate::pg::context::{SAFE_SEARCH_PATH, with_ordinary_objects, with_settings};
 use crate::pg::owner_rights::as_owner;
+use crate::pg::query;
 use crate::pg::transaction;
 use crate::pg::transaction::deferred::{self, Stage};
 use crate::pg::transaction::table_lock::{lock_all, try_with_lock};
@@ -174,7 +175,7 @@ fn catch_up_at_commit() {
         if migration.is_behind() || migration.all().any(Watch::has_other_columns) {
             migration.refuse_damage();
             // An engine acts in a restricted context, where no trigger can be deferred.
-            catalog::run("SET CONSTRAINTS ALL IMMEDIATE");
+            query::execute_ddl("SET CONSTRAINTS ALL IMMEDIATE");
             migration.catch_up();
             migration.all().for_each(Watch::adopt_columns);
         }

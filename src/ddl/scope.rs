@@ -4,7 +4,8 @@ use super::mentions::{self, Mentions};
 use crate::attachment::store::{self, Attachment};
 use crate::attachment::trigger;
 use crate::engines;
-use crate::pg::catalog::{latest, lookup, quote_ident, scan, type_name};
+use crate::pg::catalog::{lookup, quote_ident, scan, type_name};
+use crate::pg::query::{self, Snapshot};
 use crate::pg::trees::ddl_command::{Action, Command, Target};
 use pgrx::pg_sys::Oid;
 use std::collections::HashSet;
@@ -45,9 +46,13 @@ impl Scope {
             match target {
                 Target::Relation(oid) => {
                     relations.push(*oid);
-                    types.extend(latest::<Oid>(COMPOSITE, &[(*oid).into()]));
+                    types.extend(
+                        Snapshot::Latest.run(|| query::values::<Oid>(COMPOSITE, &[(*oid).into()])),
+                    );
                 }
-                Target::Role(role) => relations.extend(latest::<Oid>(OF_ROLE, &[(*role).into()])),
+                Target::Role(role) => relations.extend(
+                    Snapshot::Latest.run(|| query::values::<Oid>(OF_ROLE, &[(*role).into()])),
+                ),
                 Target::Schema(name) => {
                     relations.extend(lookup::members_of(name, "pg_class"));
                     types.extend(lookup::members_of(name, "pg_type"));
@@ -61,10 +66,15 @@ impl Scope {
             }
         }
         if !types.is_empty() {
-            relations.extend(latest::<Oid>(
-                OF_TYPES,
-                &[reachable(types, |types| latest(CONTAINING, &[types.to_vec().into()])).into()],
-            ));
+            relations.extend(Snapshot::Latest.run(|| {
+                query::values::<Oid>(
+                    OF_TYPES,
+                    &[reachable(types, |types| {
+                        Snapshot::Latest.run(|| query::values(CONTAINING, &[types.to_vec().into()]))
+                    })
+                    .into()],
+                )
+            }));
         }
         // A new partition leaves the other partitions of its table as they are.
         let siblings_stay = match command.action {
@@ -137,7 +147,7 @@ impl Scope {
 fn users(relations: &[Oid]) -> Vec<Oid> {
     let parents = relations.iter().copied().flat_map(scan::parents);
     parents
-        .chain(latest::<Oid>(VIEWS, &[relations.to_vec().into()]))
+        .chain(Snapshot::Latest.run(|| query::values::<Oid>(VIEWS, &[relations.to_vec().into()])))
         .collect()
 }
 

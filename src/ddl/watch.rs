@@ -10,7 +10,8 @@ use crate::attachment::{check, partitions};
 use crate::error::{self, ddl as errors};
 use crate::pg::catalog::alter;
 use crate::pg::catalog::lookup::{self, Name};
-use crate::pg::catalog::{quote_ident, run};
+use crate::pg::catalog::quote_ident;
+use crate::pg::query;
 use crate::pg::trees::ddl_command::{Action, Command, Target};
 use pgrx::pg_sys::Oid;
 use rustc_hash::FxHashSet;
@@ -187,7 +188,7 @@ impl Watch {
         if table.name.schema != former.name.schema {
             let schema = quote_ident(&table.name.schema);
             for side in sides.into_iter().filter_map(Name::of) {
-                run(&format!("ALTER TABLE {side} SET SCHEMA {schema}"));
+                query::execute_ddl(&format!("ALTER TABLE {side} SET SCHEMA {schema}"));
             }
         }
     }
