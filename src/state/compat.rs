@@ -1,6 +1,7 @@
 //! Brings the registry of release 0.2.0 to the present format.
 
 use crate::pg::catalog;
+use crate::pg::query;
 
 pub fn migrate_registry() {
     let registry = catalog::find("community_state", "module_object");
@@ -8,6 +9,6 @@ pub fn migrate_registry() {
         .and_then(|table| catalog::columns::named(table, "is_private"))
         .is_none()
     {
-        catalog::run(include_str!("registry_of_0_2_0.sql"));
+        query::execute_ddl(include_str!("registry_of_0_2_0.sql"));
     }
 }

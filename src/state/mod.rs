@@ -14,6 +14,7 @@ pub mod restore;
 use crate::pg::catalog::lookup::{self, Name};
 use crate::pg::catalog::{self, alter};
 use crate::pg::owner_rights::as_owner;
+use crate::pg::query::{self, Snapshot};
 use pgrx::pg_sys::Oid;
 
 /// Returns the schema and its tables, if their owner is not the current user.
@@ -50,13 +51,13 @@ pub fn as_owner_of<T>(table: &str, work: impl FnOnce() -> T) -> Option<T> {
 pub fn create() {
     take_over();
     if !has("module") {
-        catalog::run(include_str!("registry.sql"));
+        query::execute_ddl(include_str!("registry.sql"));
     } else {
         compat::migrate_registry();
     }
     for (name, definition) in ADDED_TABLES {
         if !has(name) {
-            catalog::run(definition);
+            query::execute_ddl(definition);
         }
     }
     create_progress();
@@ -65,14 +66,14 @@ pub fn create() {
 /// Creates the table that `maintain` needs even before the update.
 pub fn create_progress() {
     if !has("maintenance_progress") {
-        catalog::run(include_str!("progress.sql"));
+        query::execute_ddl(include_str!("progress.sql"));
     }
 }
 
 /// Gives an open schema to the state's owner, as whom the caller acts. No statement runs as the former owner.
 pub fn take_over() {
     let state_owner = catalog::current_user();
-    for found in catalog::latest::<Vec<Oid>>(OF_FORMER_OWNER, &[]) {
+    for found in Snapshot::Latest.run(|| query::values::<Vec<Oid>>(OF_FORMER_OWNER, &[])) {
         if let [schema, tables @ ..] = &found[..] {
             alter::set_schema_owner(*schema, state_owner);
             tables
@@ -85,7 +86,7 @@ pub fn take_over() {
 /// Opens the schema if it has no module, and closes it otherwise. The caller acts as the state's owner.
 pub fn follow_modules() {
     if has("module") {
-        let statements = catalog::values::<String>(include_str!("open.sql"), &[]);
-        statements.iter().for_each(|one| catalog::run(one));
+        let statements = query::values::<String>(include_str!("open.sql"), &[]);
+        statements.iter().for_each(|one| query::execute_ddl(one));
     }
 }

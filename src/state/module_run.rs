@@ -81,20 +81,18 @@ impl ModuleRun {
 }
 
 fn written_rows(schema: &str) -> i64 {
-    catalog::values(WRITTEN_ROWS, &[schema.into()])
-        .pop()
-        .unwrap_or_default()
+    query::value(WRITTEN_ROWS, &[schema.into()]).unwrap_or_default()
 }
 
 pub fn has_migration_failed(schema: &str) -> bool {
     let latest = "SELECT error IS NOT NULL FROM community_state.module_run WHERE (schema, kind) = ($1, 'migration') ORDER BY started_at DESC LIMIT 1";
-    catalog::values::<bool>(latest, &[schema.into()]) == [true]
+    query::is_true(latest, &[schema.into()])
 }
 
 /// Records the error of a batch of the catch-up, which always works on the first schema that has steps.
 pub fn fail_catch_up(error: &str) {
     let first = "SELECT min(schema) FROM community_state.catch_up JOIN community_state.module USING (schema) WHERE removed_at IS NULL";
-    for schema in catalog::values::<String>(first, &[]) {
+    for schema in query::values::<String>(first, &[]) {
         ModuleRun::start(&schema, RunKind::CatchUp).end(Ending::Failed(error));
     }
 }

@@ -1,8 +1,8 @@
 //! Tells the tables of modules from those of the application.
 
 use super::as_owner_of;
-use crate::pg::catalog::latest;
 use crate::pg::catalog::lookup::Name;
+use crate::pg::query::{self, Snapshot};
 
 /// The modules have thousands of objects, so this reads only those of the table's schema.
 const MODULE: &str = "
@@ -17,7 +17,9 @@ fn module(table: &Name, may_be_removed: bool) -> Option<String> {
         table.relation.as_str().into(),
         may_be_removed.into(),
     ];
-    as_owner_of("module_object", || latest(MODULE, &arguments).pop())?
+    as_owner_of("module_object", || {
+        Snapshot::Latest.run(|| query::value(MODULE, &arguments))
+    })?
 }
 
 /// Checks whether a module has the table, or has left it behind.
@@ -35,5 +37,8 @@ pub fn columns(table: &Name) -> Vec<String> {
     let query = "SELECT name FROM community_state.module_object
                  WHERE (schema, origin, kind, relation) = ($1, 'module', 'column', $2) ORDER BY name";
     let arguments = [table.schema.as_str().into(), table.relation.as_str().into()];
-    as_owner_of("module_object", || latest(query, &arguments)).unwrap_or_default()
+    as_owner_of("module_object", || {
+        Snapshot::Latest.run(|| query::values(query, &arguments))
+    })
+    .unwrap_or_default()
 }

@@ -3,6 +3,7 @@
 
 use crate::error::{self, batch as errors};
 use crate::pg::catalog::{self, constraints};
+use crate::pg::query;
 
 /// Any role can choose its `application_name`, so only the owners count. A superuser is a member of every role.
 const RESTORING: &str = "
@@ -42,12 +43,11 @@ pub fn refuse_if_running() {
     }
     // The backend of pg_restore outlasts the program for a moment, and a script may call maintain() next.
     let mut pauses = 0;
-    while let Some(pid) = catalog::values::<i32>(RESTORING, &[catalog::current_user().into()]).pop()
-    {
+    while let Some(pid) = query::value::<i32>(RESTORING, &[catalog::current_user().into()]) {
         if pauses == 10 {
             error::raise(errors::restore_is_running(pid));
         }
-        catalog::values::<bool>(PAUSE, &[]);
+        query::values::<bool>(PAUSE, &[]);
         pauses += 1;
     }
 }
