@@ -6,9 +6,9 @@ use crate::attachment::guard;
 use crate::engines::audit::recording::{self, OwnRecording};
 use crate::engines::person::questions::gaps::{self, Gaps};
 use crate::installer::adopted::{self, AdoptionFindings};
-use crate::pg::catalog;
 use crate::pg::context::with_standard_sql;
 use crate::pg::owner_rights::{as_owner, as_state_owner, engine_owners, is_state_owner};
+use crate::pg::query;
 use crate::{engines, state};
 use std::cell::OnceCell;
 use std::collections::HashMap;
@@ -55,7 +55,7 @@ impl Precondition {
         match *self {
             Precondition::Always => true,
             Precondition::HasTable(table) => state::has(table),
-            Precondition::MayCall(function) => catalog::is_true(may_call, &[function.into()]),
+            Precondition::MayCall(function) => query::is_true(may_call, &[function.into()]),
         }
     }
 }

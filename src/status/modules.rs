@@ -5,8 +5,8 @@ use super::{recurring, sql_check};
 use crate::attachment::finding::Finding;
 use crate::attachment::fix::Fix;
 use crate::attachment::guard;
-use crate::pg::catalog;
 use crate::pg::context::with_settings;
+use crate::pg::query;
 
 /// `install_module` restores revoked grants together with the missing objects, so then the owner must decide.
 pub fn missing_objects() -> Vec<Finding> {
@@ -16,8 +16,7 @@ pub fn missing_objects() -> Vec<Finding> {
             continue;
         };
         let schema = [finding.object.as_str().into()];
-        let revoked =
-            catalog::values::<String>(include_str!("queries/revoked_grants.sql"), &schema);
+        let revoked = query::values::<String>(include_str!("queries/revoked_grants.sql"), &schema);
         if let Some(first) = revoked.first() {
             let condition = format!(
                 "if the revoked grants may return too, such as {first} (verify_module() lists them all)"

@@ -1,6 +1,5 @@
 //! Reads the jobs, queues and checks that each module declares in `sql/<module>/recurring/`.
 
-use crate::pg::catalog::{self};
 use crate::pg::query;
 use crate::sql_files;
 
@@ -11,7 +10,7 @@ pub fn task_queries() -> String {
 
 /// Returns one check of `status` for each queue.
 pub fn queue_checks() -> Vec<String> {
-    catalog::values(
+    query::values(
         &with_declared(include_str!("queries/queues.sql"), "queues.sql"),
         &[],
     )

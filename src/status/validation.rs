@@ -33,7 +33,7 @@ pub fn step(parent: Option<Oid>, after: &[String]) -> Option<ValidationStep> {
     let pending = Pending::next(parent)?;
     let task = task(pending.parent());
     let stored = || {
-        let place = with_places(|| catalog::values::<JsonB>(PLACE, &[task.as_str().into()]).pop());
+        let place = with_places(|| query::value::<JsonB>(PLACE, &[task.as_str().into()]));
         serde_json::from_value::<Vec<String>>(place??.0).ok()
     };
     let step = match after {

@@ -6,7 +6,6 @@
 use super::walk::{Faults, Walk};
 use crate::attachment::table::Table;
 use crate::engines::rollup;
-use crate::pg::catalog::{self};
 use crate::pg::context::with_settings;
 use crate::pg::query::{self, Record};
 
@@ -44,7 +43,7 @@ impl Size {
         let middle = all_pages / partitions.max(1) / 2;
         let range = between((middle, 0), Some((middle + 1, 0)));
         let count = format!("SELECT count(*) FROM {} AS p WHERE {range}", table.name);
-        let counted = by_ranges(|| catalog::values::<i64>(&count, &[])).pop();
+        let counted = by_ranges(|| query::values::<i64>(&count, &[])).pop();
         let rows_of_page =
             by_statistics.max(counted.unwrap_or(0) as f64 / partitions.max(1) as f64);
         Size {
@@ -94,7 +93,7 @@ impl Pages {
             "SELECT max(p.ctid)::text FROM {} AS p WHERE {range}",
             self.parent.name
         );
-        let last = by_ranges(|| catalog::values::<String>(&last, &[])).pop()?;
+        let last = by_ranges(|| query::values::<String>(&last, &[])).pop()?;
         let (page, item) = last.trim_matches(['(', ')']).split_once(',')?;
         Some((page.parse().ok()?, item.parse::<i64>().ok()? + 1))
     }
