@@ -157,7 +157,7 @@ pub fn findings() -> AdoptionFindings {
         access: added_columns(),
         ..AdoptionFindings::default()
     };
-    for schema in &catalog::values::<String>(schemas, &[]) {
+    for schema in &query::values::<String>(schemas, &[]) {
         let module = registry::require(schema).module;
         let before = objects(schema, Origin::Before);
         let definition = objects(schema, Origin::Module);

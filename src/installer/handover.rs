@@ -4,7 +4,7 @@ use super::registry;
 use crate::attachment::table::Table;
 use crate::attachment::{store, trigger};
 use crate::error::module as errors;
-use crate::pg::catalog::{self, quote_ident};
+use crate::pg::catalog::quote_ident;
 use crate::pg::owner_rights::as_state_owner;
 use crate::pg::query::{self, Record};
 use crate::{engines, state};
@@ -32,13 +32,13 @@ pub fn hand_over() {
         return;
     };
     let all = "SELECT schema FROM community_state.module";
-    let schemas = as_state_owner(|| catalog::values::<String>(all, &[]));
+    let schemas = as_state_owner(|| query::values::<String>(all, &[]));
     if schemas.is_empty() {
         return;
     }
     let role = quote_ident(&heir);
     if as_state_owner(|| registry::installed("auth")).is_none()
-        && !catalog::values::<bool>(UNREADABLE_ACCOUNTS, &[heir.as_str().into()]).is_empty()
+        && query::is_true(UNREADABLE_ACCOUNTS, &[heir.as_str().into()])
     {
         return errors::unreadable_accounts(&role).report(PgLogLevel::WARNING);
     }
@@ -47,8 +47,8 @@ pub fn hand_over() {
             .report(PgLogLevel::WARNING);
     }
     let arguments = [schemas.into(), former.into(), heir.as_str().into()];
-    for statement in catalog::values::<String>(include_str!("handover.sql"), &arguments) {
-        catalog::run(&statement);
+    for statement in query::values::<String>(include_str!("handover.sql"), &arguments) {
+        query::execute_ddl(&statement);
     }
     notice!(
         "the modules, and their owner's other objects in their schemas, now belong to {role}, the owner of the database"

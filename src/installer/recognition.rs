@@ -3,7 +3,7 @@
 use super::compat::RETIRED;
 use super::topics::definition::{IDENTITY, IDENTITY_SCHEMA, MODULES, Module};
 use super::topics::placeholders::{SchemaNames, fill_types};
-use crate::pg::catalog::latest;
+use crate::pg::query::{self, Snapshot};
 use crate::pg::trees::parser::{StatementKind, split};
 use std::cell::OnceCell;
 use std::collections::HashSet;
@@ -43,7 +43,8 @@ fn modules() -> impl Iterator<Item = &'static Module> {
 
 fn holds(schema: &str, module: &Module) -> bool {
     (module.name != IDENTITY.name || schema == IDENTITY_SCHEMA)
-        && !latest::<bool>(HAS_FUNCTION, &[schema.into(), module.landmark.into()]).is_empty()
+        && Snapshot::Latest
+            .run(|| query::is_true(HAS_FUNCTION, &[schema.into(), module.landmark.into()]))
 }
 
 fn names(module: &Module) -> HashSet<String> {

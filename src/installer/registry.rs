@@ -4,7 +4,6 @@
 use super::compare::describe::{Description, FactKey};
 use super::topics::definition::{self, Module, VERSION};
 use crate::error;
-use crate::pg::catalog;
 use crate::pg::query::{self, Unpinned};
 use crate::state;
 use pgrx::prelude::*;
@@ -31,7 +30,7 @@ pub fn is_restoring() -> bool {
 }
 
 fn is_true(query: &'static str) -> bool {
-    catalog::values::<bool>(query, &[]) == [true]
+    query::is_true(query, &[])
 }
 
 pub fn installed(schema: &str) -> Option<Installed> {
@@ -71,7 +70,7 @@ pub fn schemas() -> Vec<String> {
     }
     let schemas =
         "SELECT schema FROM community_state.module WHERE removed_at IS NULL ORDER BY schema";
-    catalog::values(schemas, &[])
+    query::values(schemas, &[])
 }
 
 /// Records that the first `parts` parts are installed. `adopted` adds to the tables adopted before.
@@ -99,7 +98,7 @@ pub fn record(module: &Module, schema: &str, parts: usize, adopted: &[String]) {
 /// Checks whether this release recorded the schema's objects from the same topic files.
 pub fn is_of_this_release(module: &Module, schema: &str, parts: usize) -> bool {
     let query = "SELECT fingerprint FROM community_state.module WHERE (schema, version) = ($1, $2) AND removed_at IS NULL";
-    let recorded = catalog::values::<String>(query, &[schema.into(), VERSION.into()]).pop();
+    let recorded = query::value::<String>(query, &[schema.into(), VERSION.into()]);
     recorded.is_some_and(|recorded| recorded == module.fingerprint(parts))
 }
 

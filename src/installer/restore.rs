@@ -6,7 +6,7 @@
 
 use super::recognition;
 use crate::engines;
-use crate::pg::catalog::{self, latest, run};
+use crate::pg::catalog::{self};
 use crate::pg::owner_rights::as_owner;
 use crate::pg::query::{self, Snapshot};
 use crate::pg::trees::ddl_command::Event;
@@ -42,7 +42,7 @@ fn after_create(call: pg_sys::FunctionCallInfo) {
     let _snapshot = Snapshot::PerQuery.enter();
     let user = catalog::current_user();
     let is_restore = Event::of(&call).is_some() && writer::is_restore(user);
-    if !is_restore || latest::<bool>(HAS_DEFAULTS, &[]).is_empty() {
+    if !is_restore || !Snapshot::Latest.run(|| query::is_true(HAS_DEFAULTS, &[])) {
         return;
     }
     as_owner(user, || {
@@ -84,7 +84,9 @@ fn close_if_ours(object: Object) {
 
 fn close(kind: &str, oid: Oid) {
     let arguments = [kind.into(), oid.into()];
-    for statement in latest::<String>(include_str!("revoke_defaults.sql"), &arguments) {
-        run(&statement);
+    for statement in Snapshot::Latest
+        .run(|| query::values::<String>(include_str!("revoke_defaults.sql"), &arguments))
+    {
+        query::execute_ddl(&statement);
     }
 }

@@ -7,6 +7,7 @@ use super::usage::TableUsage;
 use crate::installer::topics::definition::Module;
 use crate::pg::catalog::{self, quote_qualified};
 use crate::pg::context::with_settings;
+use crate::pg::query;
 use serde_json::json;
 
 const MODULE: &str = "tenancy";
@@ -32,8 +33,7 @@ pub fn leak(module: &Module, usage: TableUsage, grantee: Option<&str>) -> Option
             COLUMN.into(),
             (grantee == Some(role)).into(),
         ];
-        let condition =
-            catalog::values::<String>(include_str!("readable_rows.sql"), &arguments).pop()?;
+        let condition = query::value::<String>(include_str!("readable_rows.sql"), &arguments)?;
         // The row of NULLs stands for the future rows of an empty table.
         let rows = format!(
             "SELECT FROM ((TABLE {table} LIMIT {SAMPLED_ROWS}) UNION ALL SELECT (NULL::{table}).*) AS {TABLE} WHERE {condition} LIMIT 1"

@@ -15,7 +15,7 @@ use crate::installer::compare::kind::ObjectKind;
 use crate::installer::registry::{Origin, objects, run};
 use crate::installer::topics::definition::Module;
 use crate::installer::topics::placeholders::in_schema;
-use crate::pg::catalog::{self, quote_ident};
+use crate::pg::catalog::quote_ident;
 use crate::pg::query;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::prelude::*;
@@ -242,8 +242,7 @@ impl Former {
 /// Raises an error if the current role cannot create objects in `schema`, or if another ordinary role can.
 /// Otherwise another role's functions and operators could run with its rights.
 pub fn require_own_schema(schema: &str) {
-    let refused = catalog::values::<String>(
-        "SELECT format(CASE WHEN can_create THEN 'role %2$I can create objects in schema %1$I'
+    let refused = query::values::<String>("SELECT format(CASE WHEN can_create THEN 'role %2$I can create objects in schema %1$I'
                             ELSE 'role %3$I cannot create objects in schema %1$I' END, n.nspname, r.rolname, current_user)
          FROM pg_namespace n
          CROSS JOIN LATERAL (SELECT has_schema_privilege(n.oid, 'CREATE') AND has_schema_privilege(n.oid, 'USAGE')) AS own (can_create)

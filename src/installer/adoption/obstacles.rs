@@ -36,8 +36,7 @@ pub fn in_auth(module: &Module, parts: usize) -> Vec<Finding> {
     let topics = module.topics(parts).concat();
     let mut functions = vec!["uid", "jwt", "role", "email"];
     functions.retain(|name| topics.contains(&format!("auth.{name}()")));
-    let missing = catalog::values::<String>(
-        "SELECT f.name FROM unnest($1) AS f (name), pg_namespace n
+    let missing = query::values::<String>("SELECT f.name FROM unnest($1) AS f (name), pg_namespace n
          WHERE n.nspname = 'auth' AND NOT EXISTS (
              SELECT FROM pg_proc p WHERE (p.pronamespace, p.proname) = (n.oid, f.name::name) AND p.pronargs = p.pronargdefaults)",
         &[functions.into()],

@@ -5,6 +5,7 @@ use crate::attachment::store;
 use crate::engines::protect::spec::Protection;
 use crate::installer::compare::kind::ObjectKind;
 use crate::pg::catalog::{self, quote_qualified};
+use crate::pg::query;
 
 /// Returns `None` if app roles reach none of the columns `own`, whose names are quoted.
 pub fn describe(usage: TableUsage, own: &[String]) -> Option<String> {
@@ -27,7 +28,7 @@ pub fn describe(usage: TableUsage, own: &[String]) -> Option<String> {
             .collect::<Vec<_>>()
             .into(),
     ];
-    let mut ways = catalog::values::<String>(include_str!("open_columns.sql"), &arguments);
+    let mut ways = query::values::<String>(include_str!("open_columns.sql"), &arguments);
     if ways.is_empty() {
         let other = openings.iter().find(|key| key.relation != usage.table)?;
         let verb = match other.kind {

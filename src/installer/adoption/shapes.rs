@@ -12,6 +12,7 @@ use crate::installer::compare::kind::ObjectKind;
 use crate::installer::compare::rollup_list;
 use crate::installer::compare::wording::mentions;
 use crate::pg::catalog::{self, lookup};
+use crate::pg::query;
 use pgrx::PgSqlErrorCode::*;
 
 /// The trigger functions of the engines that need one ordinary table: logs and mutual choices.
@@ -154,7 +155,7 @@ impl Adoption<'_> {
 
 /// A unique key of a partitioned table must include the partition key.
 fn unfit_partition_key(name: &str, table: &Table, new: &[Difference]) -> Option<String> {
-    let columns = catalog::values::<String>(PARTITION_KEY, &[table.oid.into()]);
+    let columns = query::values::<String>(PARTITION_KEY, &[table.oid.into()]);
     let rules = new.iter().filter(|rule| rule.key.relation == name);
     let mut keys = rules
         .filter_map(|rule| rule.expected.as_deref())

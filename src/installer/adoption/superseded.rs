@@ -9,7 +9,6 @@ use crate::installer::compare::describe::{Description, FactKey, Touched};
 use crate::installer::compare::facts::{admits_app_role, applies_to_reads};
 use crate::installer::compare::kind::ObjectKind;
 use crate::installer::registry::{Origin, objects, record_objects, run};
-use crate::pg::catalog;
 use crate::pg::query;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::prelude::*;
@@ -63,7 +62,7 @@ fn is_recursive(policy: &FactKey, definition: &str) -> bool {
     ) else {
         return false;
     };
-    let readers = catalog::values::<String>(include_str!("invoker_views.sql"), &[table.into()]);
+    let readers = query::values::<String>(include_str!("invoker_views.sql"), &[table.into()]);
     let is_queried = |reader: &String| {
         condition.match_indices(reader).any(|(start, _)| {
             condition[..start].ends_with([' ', '('])

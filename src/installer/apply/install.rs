@@ -17,8 +17,9 @@ use crate::installer::topics::script::Script;
 use crate::installer::topics::{defaults, stand_in};
 use crate::installer::upgrading::migration;
 use crate::installer::upgrading::scope::Scope;
-use crate::pg::catalog::{self, quote_ident};
+use crate::pg::catalog::quote_ident;
 use crate::pg::owner_rights::as_state_owner;
+use crate::pg::query;
 use crate::pg::transaction::subtransaction::rehearse;
 use crate::state::module_run::{Ending, ModuleRun, RunKind};
 use crate::{error, state};
@@ -80,8 +81,7 @@ pub fn prepare(module: &Module, schema: &str) -> Option<usize> {
 
 /// Raises an error if the application's own schema `auth` lacks what all modules need.
 fn require_usable_auth() {
-    let missing = catalog::values::<String>(
-        "SELECT 'table auth.users' FROM pg_namespace n
+    let missing = query::values::<String>("SELECT 'table auth.users' FROM pg_namespace n
          WHERE nspname = 'auth' AND NOT EXISTS (SELECT FROM pg_class WHERE (relnamespace, relname) = (n.oid, 'users'))
          UNION ALL
          SELECT 'function auth.uid()' FROM pg_namespace n
@@ -222,10 +222,10 @@ pub fn check_schema_name(module: &Module, schema: &str) {
 }
 
 pub fn schema_exists(schema: &str) -> bool {
-    catalog::values::<bool>(
+    query::is_true(
         "SELECT true FROM pg_namespace WHERE nspname = $1",
         &[schema.into()],
-    ) == [true]
+    )
 }
 
 /// Installs what the setting `community_core.modules` names, unless the tables come with a dump.

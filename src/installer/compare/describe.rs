@@ -3,7 +3,6 @@
 use super::kind::ObjectKind;
 use crate::error;
 use crate::installer::topics::placeholders::{SchemaNames, search_path};
-use crate::pg::catalog;
 use crate::pg::context::with_settings;
 use crate::pg::query::{self, Cursor, Record};
 use crate::text::holes;
@@ -189,7 +188,7 @@ pub fn describe(schema: &str) -> Description {
 
 /// With `names`, it may leave out other relations and functions.
 fn facts(schema: &str, names: Option<Vec<String>>) -> Description {
-    let namespaces = catalog::values::<pg_sys::Oid>(
+    let namespaces = query::values::<pg_sys::Oid>(
         "SELECT oid FROM pg_namespace WHERE nspname IN ($1, $1 || '_private') ORDER BY nspname <> $1",
         &[schema.into()],
     );

@@ -15,6 +15,7 @@ use crate::installer::upgrading::migration;
 use crate::pg::catalog::side_table;
 use crate::pg::catalog::{self, quote_ident};
 use crate::pg::owner_rights::as_state_owner;
+use crate::pg::query;
 use crate::pg::transaction::subtransaction::{attempt, sql_error_code};
 use crate::{engines, error};
 use pgrx::prelude::*;
@@ -172,7 +173,7 @@ fn drop_objects(schema: &str, own: &Description, drop_data: bool) {
                 drop_unless_needed(&statement);
             }
         }
-        for statement in catalog::values::<String>(UNUSED_TRIGGER, &[]) {
+        for statement in query::values::<String>(UNUSED_TRIGGER, &[]) {
             drop_unless_needed(&statement);
         }
         for (policy, table) in adopt::KEPT_ACCESS
@@ -261,9 +262,7 @@ fn announce(
         let rows = "SELECT coalesce(sum(greatest(c.reltuples, 0)), 0)::bigint
                     FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
                     WHERE n.nspname IN ($1, $1 || '_private') AND c.relkind = 'r' AND c.relname = ANY ($2)";
-        let rows = catalog::values::<i64>(rows, &[schema.into(), names.into()])
-            .pop()
-            .unwrap_or_default();
+        let rows = query::value::<i64>(rows, &[schema.into(), names.into()]).unwrap_or_default();
         notice!(
             "dropping {} tables with about {rows} rows in schema {schema_name}",
             tables.len()

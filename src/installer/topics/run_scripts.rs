@@ -177,7 +177,7 @@ impl Run<'_> {
     /// The names of the schema's routines, found by what depends on the schema: each of many schemas that hold
     /// a module has routines of the same names, and to look for a name reads them all.
     fn routine_names(&self) -> HashSet<String> {
-        let names = catalog::values::<String>(
+        let names = query::values::<String>(
             "SELECT DISTINCT p.proname::text
              FROM pg_namespace n
              JOIN pg_depend d ON d.refclassid = 'pg_namespace'::regclass AND d.refobjid = n.oid
@@ -191,8 +191,7 @@ impl Run<'_> {
     /// The routines called `name`, as GRANT and REVOKE write them. Not as regprocedure does, which reads all
     /// routines of that name in the database.
     fn signatures(&self, name: &str) -> Vec<String> {
-        catalog::values(
-            "SELECT format('%I.%I(%s)', n.nspname, p.proname, pg_get_function_identity_arguments(p.oid))
+        query::values("SELECT format('%I.%I(%s)', n.nspname, p.proname, pg_get_function_identity_arguments(p.oid))
              FROM pg_proc p JOIN pg_namespace n ON n.oid = p.pronamespace
              WHERE n.nspname IN ($1, $1 || '_private') AND p.proname = $2::name",
             &[self.schema.into(), name.into()],

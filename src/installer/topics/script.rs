@@ -3,8 +3,9 @@
 use super::definition::Module;
 use super::placeholders::{self, SchemaNames};
 use super::stand_in;
-use crate::pg::catalog::{self, quote_ident};
+use crate::pg::catalog::quote_ident;
 use crate::pg::context::with_standard_sql;
+use crate::pg::query;
 use crate::pg::trees::parser::{Statement, StatementKind, split};
 
 pub struct Script {
@@ -58,5 +59,5 @@ fn column_type(schema: &str, table: &str, column: &str) -> Option<String> {
                  FROM pg_attribute a JOIN pg_class c ON c.oid = a.attrelid JOIN pg_namespace n ON n.oid = c.relnamespace
                  WHERE n.nspname IN ($1, $1 || '_private') AND c.relname = $2::name AND a.attname = $3
                    AND a.attnum > 0 AND NOT a.attisdropped";
-    catalog::values(query, &[schema.into(), table.into(), column.into()]).pop()
+    query::value(query, &[schema.into(), table.into(), column.into()])
 }

@@ -11,7 +11,6 @@ use crate::engines::rollup::repair::validate::recount_batch;
 use crate::engines::rollup::spec::recount_step;
 use crate::installer::registry::run;
 use crate::installer::topics::placeholders::in_schema;
-use crate::pg::catalog::{self};
 use crate::pg::query::{self, Uncached, Unpinned};
 use crate::pg::transaction::batch::giving_way;
 use crate::state::module_run::{Ending, ModuleRun, RunKind};
@@ -45,7 +44,7 @@ pub fn pending(schema: &str) -> Vec<String> {
         return Vec::new();
     }
     let steps = "SELECT step FROM community_state.catch_up WHERE schema = $1";
-    catalog::values(steps, &[schema.into()])
+    query::values(steps, &[schema.into()])
 }
 
 /// Does one batch of the first step, unless it meets a lock. Returns false if there is no step.

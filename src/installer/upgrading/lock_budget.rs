@@ -1,7 +1,7 @@
 //! Spreads the caller's `lock_timeout` over all waits of an upgrade. The work between the waits does not count.
 
-use crate::pg::catalog;
 use crate::pg::context::with_settings;
+use crate::pg::query;
 use crate::pg::transaction::table_lock::lock_all;
 use pgrx::pg_sys::{LOCKMODE, Oid};
 use std::time::{Duration, Instant};
@@ -15,7 +15,7 @@ impl LockBudget {
     pub fn of_caller() -> LockBudget {
         let timeout =
             "SELECT setting::int8 FROM pg_settings WHERE name = 'lock_timeout' AND setting <> '0'";
-        let milliseconds = catalog::values::<i64>(timeout, &[]).pop();
+        let milliseconds = query::value::<i64>(timeout, &[]);
         LockBudget {
             left: milliseconds.map(|all| Duration::from_millis(all.unsigned_abs())),
         }

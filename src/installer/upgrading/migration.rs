@@ -32,8 +32,8 @@ use pgrx::pg_sys::{LOCKMODE, Oid};
 pub fn migrate_engines() {
     // This is no step, because an owner of logs may lack EXECUTE on a function of a later release.
     let may_seal = "SELECT has_function_privilege(to_regprocedure('community_core.seal_audit_shape(regclass)'), 'EXECUTE')";
-    if catalog::values::<bool>(may_seal, &[]) == [true] {
-        catalog::run("SELECT community_core.seal_audit_shape()");
+    if query::is_true(may_seal, &[]) {
+        query::execute_ddl("SELECT community_core.seal_audit_shape()");
     }
     run_steps_of_engines();
     missed_withdrawals::apply();
@@ -73,7 +73,7 @@ fn run_steps_of_engines() {
 pub fn outdated_extension() -> Option<String> {
     let installed =
         "SELECT extversion FROM pg_catalog.pg_extension WHERE extname = 'community_core'";
-    let version = catalog::values::<String>(installed, &[]).pop()?;
+    let version = query::value::<String>(installed, &[])?;
     let release = numbers(&version);
     (!release.is_empty() && release < numbers(VERSION)).then_some(version)
 }
@@ -264,7 +264,7 @@ pub fn pass_on_grants(schema: &str, obsolete: &FactKey, expected: &Description) 
 /// Copies the grants of replaced functions, or of the one called `function`.
 pub fn grant_to_successors(schema: &str, function: Option<&str>) {
     let grants = include_str!("successor_grants.sql");
-    for grant in catalog::values::<String>(grants, &[schema.into(), function.into()]) {
+    for grant in query::values::<String>(grants, &[schema.into(), function.into()]) {
         run(&grant, &[]);
     }
 }

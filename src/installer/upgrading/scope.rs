@@ -6,7 +6,8 @@ use crate::installer::compare::describe::{Description, FactKey};
 use crate::installer::compare::difference::{Deviation, Difference, compare};
 use crate::installer::compare::kind::ObjectKind;
 use crate::installer::registry::{Origin, objects};
-use crate::pg::catalog::{self, quote_ident};
+use crate::pg::catalog::quote_ident;
+use crate::pg::query;
 use std::collections::HashSet;
 
 /// Reading a table of up to 256 kB takes no longer than changing its definition.
@@ -58,7 +59,7 @@ impl Scope {
             }
         });
         let tables: Vec<_> = costly.iter().map(|one| one.key.relation.clone()).collect();
-        let large = catalog::values::<String>(LARGE_TABLES, &[schema.into(), tables.into()]);
+        let large = query::values::<String>(LARGE_TABLES, &[schema.into(), tables.into()]);
         for Difference { key, .. } in costly {
             if !large.contains(&key.relation) {
             } else if key.kind == ObjectKind::Index {
