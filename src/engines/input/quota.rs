@@ -61,7 +61,7 @@ pub fn count(trigger: &PgTrigger) {
             quota.usage
         );
         // A caller without an account has no count. The table's own rules decide about that caller.
-        if let Some(time) = catalog::values::<String>(&reset, &arguments[..2]).pop() {
+        if let Some(time) = query::value::<String>(&reset, &arguments[..2]) {
             error::raise(error::input::quota_exceeded(&quota.name, limit, &time));
         }
     });
