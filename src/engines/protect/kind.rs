@@ -7,7 +7,7 @@ use crate::attachment::names::Names;
 use crate::attachment::problem::{Check, Level};
 use crate::attachment::table::Table;
 use crate::attachment::trigger::Definition;
-use crate::pg::catalog::latest;
+use crate::pg::query::{self, Snapshot};
 
 const FUNCTION: &str = "protect_row";
 
@@ -62,7 +62,7 @@ impl Kind for Protection {
             let needs_default =
                 self.columns().any(|own| *own == name) && !self.immutable.contains(&name);
             let arguments = [table.oid.into(), self.maintained.contains(&name).into()];
-            if needs_default && !latest::<bool>(HAS_CLIENT, &arguments).is_empty() {
+            if needs_default && Snapshot::Latest.run(|| query::is_true(HAS_CLIENT, &arguments)) {
                 let text = format!(
                     "column \"{name}\" of {} is NOT NULL and has no default, so a client's INSERT fails",
                     table.name
