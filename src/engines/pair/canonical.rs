@@ -9,8 +9,8 @@ use crate::error::{self, pair as errors};
 use crate::pg::catalog::constraints::{self, KeyAction};
 use crate::pg::catalog::lookup;
 use crate::pg::catalog::trigger_cache::{Registry, Remembered};
-use crate::pg::catalog::{self, qualified_name, quote_ident, run};
-use crate::pg::query;
+use crate::pg::catalog::{self, qualified_name, quote_ident};
+use crate::pg::query::{self, Snapshot};
 use crate::pg::rows::column_order::ColumnOrder;
 use crate::pg::rows::row::Row;
 use pgrx::AllocatedByPostgres;
@@ -50,7 +50,7 @@ pub fn create(table: pg_sys::Oid, pair: &CanonicalPair) {
             .map(|column| format!("ALTER {} SET NOT NULL", quote_ident(column)))
             .collect();
         if !clauses.is_empty() {
-            run(&format!("ALTER TABLE {name} {}", clauses.join(", ")));
+            query::execute_ddl(&format!("ALTER TABLE {name} {}", clauses.join(", ")));
         }
         add_order_check(&table, &pair.low, &pair.high);
     });
@@ -75,8 +75,10 @@ WHERE conrelid = $1 AND contype = 'c' AND cardinality(conkey) = 2 AND conkey <@ 
   AND (conname ~ '_pair_check$' OR conname = (SELECT (relname || '_pair_check')::name FROM pg_class WHERE oid = $1))";
 
 pub fn drop_check(table: pg_sys::Oid, columns: Vec<i16>) {
-    for statement in catalog::latest::<String>(OWN_CHECK, &[table.into(), columns.into()]) {
-        run(&statement);
+    for statement in
+        Snapshot::Latest.run(|| query::values::<String>(OWN_CHECK, &[table.into(), columns.into()]))
+    {
+        query::execute_ddl(&statement);
     }
 }
 

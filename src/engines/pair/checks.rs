@@ -8,7 +8,8 @@ use crate::error::{self, pair as errors};
 use crate::pg::catalog::constraints::{self, KeyAction};
 use crate::pg::catalog::lookup;
 use crate::pg::catalog::unpinned::Write;
-use crate::pg::catalog::{columns, has_privileges_of, latest, quote_ident};
+use crate::pg::catalog::{columns, has_privileges_of, quote_ident};
+use crate::pg::query::{self, Snapshot};
 use pgrx::pg_sys::BOOLOID;
 use std::collections::BTreeSet;
 
@@ -35,12 +36,12 @@ pub fn pair(check: &mut Check, spec: &CanonicalPair) -> Option<()> {
 
 fn stores_pairs_once(check: &mut Check, low: &TableColumn, high: &TableColumn) {
     let table = check.table;
-    if latest::<bool>(
-        HAS_KEY,
-        &[table.oid.into(), vec![low.number, high.number].into()],
-    )
-    .is_empty()
-    {
+    if !Snapshot::Latest.run(|| {
+        query::is_true(
+            HAS_KEY,
+            &[table.oid.into(), vec![low.number, high.number].into()],
+        )
+    }) {
         let name = &table.name;
         let [low, high] = [low, high].map(|column| quote_ident(&column.name));
         let sentence = format!("{name} has no unique key on its pair, and can store one twice");

@@ -6,8 +6,8 @@ use super::spec::CanonicalPair;
 use crate::attachment::table::Table;
 use crate::error::{self, pair as errors};
 use crate::pg::catalog::operators;
-use crate::pg::catalog::{self, columns, quote_ident};
-use crate::pg::query::Snapshot;
+use crate::pg::catalog::{columns, quote_ident};
+use crate::pg::query::{self, Snapshot};
 use pgrx::PgLogLevel;
 
 /// Refuses pairs that cannot be ordered, and warns of what ordering does to the others. Runs as the table's owner.
@@ -52,7 +52,7 @@ pub fn inspect(table: &Table, pair: &CanonicalPair, less: &str) {
             "SELECT count(*) || ', such as ' || min(format('(%s, %s)', x.{low}, x.{high})) FROM {name} x WHERE {condition}"
         );
         Snapshot::Latest
-            .run(|| catalog::values::<String>(&sql, &[]))
+            .run(|| query::values::<String>(&sql, &[]))
             .pop()
     };
     let (twice, selves) = (

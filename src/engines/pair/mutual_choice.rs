@@ -10,7 +10,7 @@ use crate::attachment::table::Table;
 use crate::attachment::{check, side_tables, store};
 use crate::error::{self, pair as errors};
 use crate::pg::catalog::side_table::{self, SideTable};
-use crate::pg::catalog::{self, columns, operators, qualified_name, quote_ident, run};
+use crate::pg::catalog::{self, columns, operators, qualified_name, quote_ident};
 use crate::pg::owner_rights::as_owner;
 use crate::pg::query;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
@@ -135,8 +135,9 @@ fn match_before_rebuild(
     former: Option<&SideTable>,
     matching: Matching,
 ) -> String {
-    let is_readable =
-        |pairs: &String| attempt_unless_locked(|| run(&format!("{pairs} LIMIT 0"))).is_ok();
+    let is_readable = |pairs: &String| {
+        attempt_unless_locked(|| query::execute_ddl(&format!("{pairs} LIMIT 0"))).is_ok()
+    };
     let former = former.filter(|_| matching == Matching::New);
     let unseen = former
         .map(|side| unseen_pairs(names, &side.name))
@@ -185,8 +186,8 @@ pub fn yes_keys(table: &Table, choice: &MutualChoice, rows: ColumnTexts) -> Vec<
             );
         }
         // The text of an array or a composite value is JSON, which its type cannot read.
-        attempt_unless_locked(|| catalog::written(&some, &arguments))
-            .unwrap_or_else(|_| catalog::written(&all, &[]))
+        attempt_unless_locked(|| query::values(&some, &arguments))
+            .unwrap_or_else(|_| query::values(&all, &[]))
     })
 }
 
@@ -262,7 +263,7 @@ fn create_side_table(choices: pg_sys::Oid, choice: &MutualChoice, names: &Choice
     let is_ours = |side: &SideTable| {
         let comment = "SELECT obj_description($1, 'pg_class')";
         side.is_bound
-            || catalog::values::<String>(comment, &[side.oid.into()]) == [SIDE_COMMENT]
+            || query::values::<String>(comment, &[side.oid.into()]) == [SIDE_COMMENT]
                 && !is_used_by_another(side, choices)
     };
     if let Some(former) = choice.side(&table).filter(is_ours) {
@@ -273,7 +274,7 @@ fn create_side_table(choices: pg_sys::Oid, choice: &MutualChoice, names: &Choice
     let columns: Vec<_> = columns
         .map(|(from, to)| format!("{from} AS {to}"))
         .collect();
-    run(&format!(
+    query::execute_ddl(&format!(
         "CREATE TABLE {state} AS SELECT {}, true AS low_yes, true AS high_yes FROM {} AS c WITH NO DATA;
          ALTER TABLE {state} ADD PRIMARY KEY ({}), ENABLE ROW LEVEL SECURITY;
          REVOKE ALL ON {state} FROM PUBLIC, anon, authenticated, service_role;

@@ -2,10 +2,10 @@
 
 use crate::attachment::table::Table;
 use crate::error::{self, pair as errors};
-use crate::pg::catalog::{self, qualified_name, quote_ident, run};
+use crate::pg::catalog::{self, qualified_name, quote_ident};
 use crate::pg::catalog::{lookup, operators};
 use crate::pg::context::with_settings;
-use crate::pg::query;
+use crate::pg::query::{self, Snapshot};
 use crate::pg::role_switch::RoleSwitch;
 use pgrx::PgRelation;
 use pgrx::prelude::*;
@@ -26,8 +26,7 @@ pub fn altering_tables<T>(
     work: impl FnOnce() -> T,
 ) -> T {
     let deferrable = |is_deferred: bool| {
-        catalog::values::<String>(
-            "SELECT string_agg(format('%I.%I', n.nspname, c.conname), ', ')
+        query::values::<String>("SELECT string_agg(format('%I.%I', n.nspname, c.conname), ', ')
              FROM pg_constraint c JOIN pg_namespace n ON n.oid = c.connamespace
              WHERE (c.conrelid = ANY ($1) OR c.confrelid = ANY ($1)) AND c.condeferrable AND c.condeferred >= $2",
             &[tables.to_vec().into(), is_deferred.into()],
@@ -35,11 +34,11 @@ pub fn altering_tables<T>(
     };
     RoleSwitch::restricted(owner).run(|| {
         for names in deferrable(false) {
-            run(&format!("SET CONSTRAINTS {names} IMMEDIATE"));
+            query::execute_ddl(&format!("SET CONSTRAINTS {names} IMMEDIATE"));
         }
         let result = work();
         for names in deferrable(true) {
-            run(&format!("SET CONSTRAINTS {names} DEFERRED"));
+            query::execute_ddl(&format!("SET CONSTRAINTS {names} DEFERRED"));
         }
         result
     })
@@ -81,7 +80,7 @@ pub fn add_order_check(table: &Table, low: &str, high: &str) {
     let less = less(table, low, high).unwrap_or("<".into());
     let (name, check) = (&table.name, format!("{}_pair_check", table.name.relation));
     let [low, high, check] = [low, high, check.as_str()].map(quote_ident);
-    run(&format!(
+    query::execute_ddl(&format!(
         "ALTER TABLE {name} ADD CONSTRAINT {check} CHECK ({low} {less} {high})"
     ));
 }
@@ -97,5 +96,5 @@ pub fn has_own_check(table: pg_sys::Oid, low: &str, high: &str) -> bool {
         .into_iter()
         .filter_map(|name| lookup::column_number(table, name))
         .collect();
-    !catalog::latest::<bool>(STRICT_CHECK, &[table.into(), columns.into()]).is_empty()
+    Snapshot::Latest.run(|| query::is_true(STRICT_CHECK, &[table.into(), columns.into()]))
 }
