@@ -13,7 +13,7 @@ use crate::pg::catalog::defaults;
 use crate::pg::catalog::lookup::{self, Name};
 use crate::pg::catalog::{self, Column, qualified_name, quote_ident};
 use crate::pg::catalog::{columns, constraints, operators};
-use crate::pg::query::Snapshot;
+use crate::pg::query::{self, Snapshot};
 use crate::pg::trees::expression::Expression;
 use pgrx::PgRelation;
 use pgrx::pg_sys::{self, Oid};
@@ -152,7 +152,7 @@ pub fn collate(collation: Oid) -> String {
     if collation == pg_sys::InvalidOid {
         return String::new();
     }
-    let name = catalog::values::<String>("SELECT $1::regcollation::text", &[collation.into()]);
+    let name = query::values::<String>("SELECT $1::regcollation::text", &[collation.into()]);
     format!(" COLLATE {}", name.concat())
 }
 

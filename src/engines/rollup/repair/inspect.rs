@@ -146,7 +146,7 @@ fn awaits_recount(parent: &str) -> bool {
         "SELECT true FROM community_state.catch_up JOIN community_state.module USING (schema)
                 WHERE step = $1 AND removed_at IS NULL";
     catalog::find_named(c"community_state", c"catch_up").is_some_and(is_readable)
-        && !catalog::values::<bool>(step, &[recount_step(parent).into()]).is_empty()
+        && query::is_true(step, &[recount_step(parent).into()])
 }
 
 /// Sets wrong figures right, and returns the number of parents.

@@ -9,7 +9,7 @@ use crate::engines::rollup::resolve::groups;
 use crate::engines::rollup::spec::Rollups;
 use crate::engines::rollup::write::levels;
 use crate::engines::rollup::write::{child_triggers, target};
-use crate::pg::catalog::{self, lookup, open};
+use crate::pg::catalog::{lookup, open};
 use crate::pg::context::with_settings;
 use crate::pg::owner_rights::as_owner;
 use crate::pg::query::{self, Statement, snapshot};
@@ -28,7 +28,7 @@ fn rows(table: &Table, moved: &[Oid]) -> Option<String> {
         return None;
     }
     let count = format!("SELECT count(*) FROM {}", top.name);
-    let count = as_owner(table.owner, || catalog::written::<i64>(&count, &[])).pop()?;
+    let count = as_owner(table.owner, || query::values::<i64>(&count, &[])).pop()?;
     Some(format!("SELECT * FROM {} LIMIT {count}", top.name))
 }
 

@@ -100,7 +100,7 @@ struct Sample {
 
 impl Sample {
     fn of(group: &Group, parents: i32) -> Sample {
-        let rows = |table: Oid| catalog::values(ROWS, &[table.into()]).pop().unwrap_or(1.0);
+        let rows = |table: Oid| query::value(ROWS, &[table.into()]).unwrap_or(1.0);
         let (wanted, all): (f64, f64) = (parents.into(), rows(group.parent_oid));
         let affordable = wanted * CHILDREN_EACH * all / rows(group.child_oid);
         Sample {

@@ -151,14 +151,14 @@ fn batch(group: &Group, after: Option<&[String]>, step: &mut ValidationStep) -> 
         group.parents_where(&range),
         BATCH - 1
     );
-    let end = catalog::values::<Vec<String>>(&end, &[]).pop();
+    let end = query::value::<Vec<String>>(&end, &[]);
     let ranges = match &end {
         Some(key) => vec![format!("{range} AND {}", compare(group, key, false))],
         None => vec![range, group.lacks_key()],
     };
     for range in ranges {
         let parents = group.parents_where(&range);
-        step.checked += catalog::values::<i64>(&format!("SELECT count(*) {parents}"), &[])
+        step.checked += query::values::<i64>(&format!("SELECT count(*) {parents}"), &[])
             .iter()
             .sum::<i64>();
         query::connect(|connection| {

@@ -78,7 +78,7 @@ pub fn warn_of_constraints(counter: &Rollup, parent: Oid) {
                 .report(PgLogLevel::WARNING);
         }
     }
-    for index in catalog::values::<String>(UNIQUE_INDEXES, &arguments) {
+    for index in query::values::<String>(UNIQUE_INDEXES, &arguments) {
         errors::unique_figure(&index, &title).report(PgLogLevel::WARNING);
     }
 }
@@ -102,7 +102,7 @@ pub fn warn_of_whole_row_saves(rollup: &Rollup, child: Oid, parent: Oid) {
         // An ORM names the row by its primary key, and sets all other columns.
         let unsaved = constraints::primary_key(parent)
             .map_or(key.referenced_columns.clone(), |own| own.columns);
-        for index in catalog::values::<String>(SECOND_KEY, &[parent.into(), unsaved.into()]) {
+        for index in query::values::<String>(SECOND_KEY, &[parent.into(), unsaved.into()]) {
             let child = qualified_name(&open(child));
             errors::whole_row_save(&rollup.parent, &index, &child, &quote_ident(&key.name()))
                 .report(PgLogLevel::WARNING);

@@ -10,7 +10,7 @@ use crate::engines::rollup::spec::{COUNTER_COMMENT, Children, Rollup, Rollups};
 use crate::engines::rollup::write::child_triggers;
 use crate::engines::rollup::write::levels;
 use crate::error::{self, rollup as errors};
-use crate::pg::catalog::{self, open, qualified_name, quote_ident, run};
+use crate::pg::catalog::{self, open, qualified_name, quote_ident};
 use crate::pg::owner_rights::as_owner;
 use crate::pg::query;
 use crate::pg::rollup_write::as_rollup_write;
@@ -24,7 +24,7 @@ pub fn name_of(table: pg_sys::Oid) -> String {
 
 /// Keeps other sessions from writing until the transaction ends. They lock a child before its parent, too.
 fn lock(child: pg_sys::Oid, parent: pg_sys::Oid) {
-    run(&format!(
+    query::execute_ddl(&format!(
         "LOCK TABLE {}, {} IN SHARE ROW EXCLUSIVE MODE",
         name_of(child),
         name_of(parent)
@@ -105,7 +105,7 @@ fn count(child: pg_sys::Oid, new: &Rollups) {
     if let Some(pending) = new.counters.iter().find(|counter| counter.pending) {
         for group in groups(new, &open(child)) {
             // Two arrays or enums share an operator class, and may still have no `=`.
-            catalog::values::<i32>(
+            query::values::<i32>(
                 &format!("{} LIMIT 0", group.wrong(&group.all_parents())),
                 &[],
             );
@@ -182,9 +182,9 @@ fn replace_comment(table: pg_sys::Oid, column: &str, old: Option<&str>, new: Opt
         new.into(),
         number.into(),
     ];
-    catalog::values::<String>(change, &arguments)
+    query::values::<String>(change, &arguments)
         .iter()
-        .for_each(|change| run(change));
+        .for_each(|change| query::execute_ddl(change));
 }
 
 /// Creates or drops the triggers of a child, its partitions and one of its parents.
@@ -239,9 +239,8 @@ fn require_zero_default(counter: &Rollup, child: pg_sys::Oid, parent: pg_sys::Oi
         return;
     }
     let name = &counter.column;
-    let is_zero = constant_default(&open(parent), name).and_then(|default| {
-        catalog::values(&format!("SELECT ({default})::numeric = 0"), &[]).pop()
-    });
+    let is_zero = constant_default(&open(parent), name)
+        .and_then(|default| query::value(&format!("SELECT ({default})::numeric = 0"), &[]));
     if !is_zero.unwrap_or(call == Call::Rollup) {
         error::raise(errors::counter_default(
             name,

@@ -10,6 +10,7 @@ use crate::pg::catalog::constraints;
 use crate::pg::catalog::defaults;
 use crate::pg::catalog::unpinned::Write;
 use crate::pg::catalog::{self, emptied_tables, lookup, operators};
+use crate::pg::query::{self, Snapshot};
 use crate::pg::trees::expression::Expression;
 use pgrx::pg_sys::{self, Oid};
 
@@ -131,7 +132,11 @@ fn argument(check: &mut Check, counter: &Rollup, column: &TableColumn) -> Option
         RollupKind::Count | RollupKind::First | RollupKind::Last => (),
     }
     if counter.kind.picks() && base != column.base_type {
-        let category = |of: Oid| catalog::latest::<String>(CATEGORY, &[of.into()]).concat();
+        let category = |of: Oid| {
+            Snapshot::Latest
+                .run(|| query::values::<String>(CATEGORY, &[of.into()]))
+                .concat()
+        };
         let cast = || format!("({sql})::{}", catalog::type_name(column.base_type, -1));
         if ![category(base), "S".to_owned()].contains(&category(column.base_type))
             || !parse(check.table, cast).is_ok_and(|cast| cast.is_immutable)

@@ -9,6 +9,7 @@ use crate::engines::rollup::spec::Rollup;
 use crate::pg::catalog::column_value;
 use crate::pg::catalog::trigger_cache::{Registry, Remembered};
 use crate::pg::catalog::{self, stored};
+use crate::pg::query;
 use crate::pg::role_switch::{RoleSwitch, SAFE_PATH};
 use crate::pg::rollup_write::is_rollup_write;
 use crate::pg::rows::column_default::OwnMemory;
@@ -180,7 +181,7 @@ impl ChildRollups {
                     "SELECT ({start})::{}::text",
                     catalog::type_name(base, modifier)
                 );
-                catalog::values::<String>(&text, &[]).pop()
+                query::value::<String>(&text, &[])
             });
             InitialFigure {
                 column: stored(&column),
