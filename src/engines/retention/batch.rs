@@ -5,7 +5,7 @@ use super::copies::{Copies, chosen};
 use super::idle;
 use super::policy::{self, Policy};
 use crate::error::{self, retention as errors};
-use crate::pg::catalog::{self, qualified_name, quote_ident, run, written};
+use crate::pg::catalog::{self, qualified_name, quote_ident};
 use crate::pg::query::{self, Record};
 use crate::pg::removal::removing;
 use crate::pg::role_switch::RoleSwitch;
@@ -93,7 +93,7 @@ impl<'a> Batch<'a> {
 
     fn choose(&self, explain: &str, size: i32, after: Option<&str>) -> Vec<String> {
         let sql = format!("{explain}{}", self.choose);
-        written(&sql, &[self.cutoff.into(), after.into(), size.into()])
+        query::values(&sql, &[self.cutoff.into(), after.into(), size.into()])
     }
 
     fn treat<T: FromDatum + IntoDatum + 'static>(
@@ -102,7 +102,7 @@ impl<'a> Batch<'a> {
         rows: &[String],
     ) -> Option<T> {
         let sql = format!("{explain}{}", self.treat);
-        written(&sql, &[rows.to_vec().into()]).pop()
+        query::value(&sql, &[rows.to_vec().into()])
     }
 
     fn apply(&self, size: i32, after: Option<&str>) -> Outcome {
@@ -262,7 +262,7 @@ pub fn apply(
     };
     RoleSwitch::restricted(catalog::owner(&table)).run(|| {
         // Deferred triggers of the owner fire now and as the owner, not at the end with the rights of the caller.
-        run("SET CONSTRAINTS ALL IMMEDIATE");
+        query::execute_ddl("SET CONSTRAINTS ALL IMMEDIATE");
         let cutoff = policy.cutoff(now);
         let apply = || Batch::of(&table, policy, cutoff).apply(size, after);
         let outcome = finishing(Stage::Erasure, || attempt(|| removing(table.oid(), apply)));

@@ -10,7 +10,8 @@ use crate::pg::catalog::columns;
 use crate::pg::catalog::constraints::{self, ForeignKey, KeyAction};
 use crate::pg::catalog::lookup;
 use crate::pg::catalog::operators;
-use crate::pg::catalog::{self, written};
+use crate::pg::catalog::{self};
+use crate::pg::query;
 use pgrx::pg_sys::Oid;
 use std::collections::HashSet;
 
@@ -140,7 +141,7 @@ impl Copies {
                     chosen("p"),
                     cascade.join
                 );
-                let mut children = written::<String>(&sql, &[rows.clone().into()]);
+                let mut children = query::values::<String>(&sql, &[rows.clone().into()]);
                 children.retain(|row| seen.insert(row.clone()));
                 if !children.is_empty() {
                     open.push((cascade.child, children));
@@ -160,7 +161,7 @@ fn keys(recorded: &Recorded, rows: &[String]) -> Vec<String> {
         recorded.table.name,
         chosen("t")
     );
-    written(&sql, &[rows.to_vec().into()])
+    query::values(&sql, &[rows.to_vec().into()])
 }
 
 /// Returns the end of a FROM list and a WHERE clause, which limit the table `alias` to the rows $1.

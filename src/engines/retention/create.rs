@@ -9,7 +9,8 @@ use crate::attachment::{check, module_script, side_tables, store};
 use crate::error::{self, retention as errors};
 use crate::pg::catalog::lookup;
 use crate::pg::catalog::lookup::Name;
-use crate::pg::catalog::{self, qualified_name, quote_ident, quote_literal, run};
+use crate::pg::catalog::{self, qualified_name, quote_ident, quote_literal};
+use crate::pg::query;
 use crate::pg::role_switch::RoleSwitch;
 use crate::pg::trees::expression::Expression;
 use pgrx::PgRelation;
@@ -190,7 +191,7 @@ fn make_log(schema: &str, policy: &Policy, owner: pg_sys::Oid) {
                 error::raise(errors::not_a_log(&name));
             }
         }
-        None => run(&format!(
+        None => query::execute_ddl(&format!(
             "CREATE TABLE {name} (
                  id         uuid        NOT NULL DEFAULT pg_catalog.gen_random_uuid(),
                  run_id     uuid        NOT NULL,
@@ -207,7 +208,7 @@ fn make_log(schema: &str, policy: &Policy, owner: pg_sys::Oid) {
             quote_ident(&format!("{log}_pkey"))
         )),
     }
-    run(&format!(
+    query::execute_ddl(&format!(
         "SELECT community_core.create_audit_log({}::pg_catalog.regclass)",
         quote_literal(&name)
     ));

@@ -9,6 +9,7 @@ use crate::engines::audit::log_copies::logged_table::LoggedTable;
 use crate::engines::audit::log_copies::{NEW, OLD, Recorded, Source};
 use crate::pg::catalog::{self, lookup, operators, quote_ident, quote_literal};
 use crate::pg::owner_rights::as_owner;
+use crate::pg::query;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::datum::datetime_support::now;
 use pgrx::pg_sys::Oid;
@@ -68,15 +69,14 @@ fn search(table: Oid, policies: &[&Policy]) -> Option<Finding> {
         return None;
     }
     logs.iter().find_map(|logged| {
-        let percent = catalog::values::<f64>(PERCENT, &[logged.log().oid.into()]).pop()?;
+        let percent = query::value::<f64>(PERCENT, &[logged.log().oid.into()])?;
         let sample = keys(
             policies,
             table,
             logged,
             &format!(" TABLESAMPLE SYSTEM ({percent}) REPEATABLE (0)"),
         )?;
-        let rows =
-            catalog::values::<i64>(&format!("SELECT count(*) FROM ({sample}) k"), &[]).pop()?;
+        let rows = query::value::<i64>(&format!("SELECT count(*) FROM ({sample}) k"), &[])?;
         let all = keys(policies, table, logged, "")?;
         let call = format!(
             "community_core.erase_audit_record({}, k.key)",
@@ -157,8 +157,7 @@ fn live_row(table: &Table) -> Option<String> {
 /// Returns SQL that is true if `image` has values that are due by the policy, and that the table no longer has.
 fn is_due(policy: &Policy, table: &Table, logged: &LoggedTable, live: &str) -> Option<String> {
     let spec = &policy.spec;
-    let cutoff =
-        catalog::values::<String>("SELECT $1::text", &[policy.cutoff(now()).into()]).pop()?;
+    let cutoff = query::value::<String>("SELECT $1::text", &[policy.cutoff(now()).into()])?;
     let cutoff = format!("{}::timestamptz", quote_literal(&cutoff));
     let is_gone = format!(
         "NOT EXISTS ({live}) AND {}",

@@ -1,7 +1,7 @@
 //! Keeps runs without work from filling the log. One such entry a day shows that a policy is being applied.
 
 use super::policy::Policy;
-use crate::pg::catalog;
+use crate::pg::query;
 use pgrx::prelude::*;
 
 /// The log has no index for this search, and today's entries nearly always lie in its last pages.
@@ -14,9 +14,9 @@ pub fn is_logged(log: &str, policy: &Policy, cutoff: TimestampWithTimeZone) -> b
                              AND cutoff > $3 - interval '1 day' AND cutoff < $3 + interval '1 day'"
     );
     let page = "SELECT greatest(pg_relation_size($1::regclass) / current_setting('block_size')::int - $2, 0)";
-    let page = catalog::values::<i64>(page, &[log.into(), RECENT_PAGES.into()]);
+    let page = query::values::<i64>(page, &[log.into(), RECENT_PAGES.into()]);
     let page = page.first().unwrap_or(&0);
     let sql = format!("SELECT EXISTS ({entries} AND ctid >= '({page},0)') OR EXISTS ({entries})");
     let (table, name) = (policy.table_name.as_str(), policy.spec.name.as_str());
-    catalog::values::<bool>(&sql, &[table.into(), name.into(), cutoff.into()]) == [true]
+    query::is_true(&sql, &[table.into(), name.into(), cutoff.into()])
 }

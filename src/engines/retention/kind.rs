@@ -14,6 +14,7 @@ use crate::pg::catalog::lookup::Name;
 use crate::pg::catalog::unpinned::Write;
 use crate::pg::catalog::{self, quote_literal};
 use crate::pg::owner_rights::as_owner;
+use crate::pg::query;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::pg_sys::{DATEOID, TIMESTAMPOID, TIMESTAMPTZOID};
 
@@ -194,6 +195,6 @@ fn try_cast(table: &Table, sql: &str, type_name: &str) -> Result<(), String> {
         return Ok(());
     }
     let query = format!("SELECT ({})::text", cast.sql);
-    let evaluate = || drop(catalog::values::<String>(&query, &[]));
+    let evaluate = || drop(query::values::<String>(&query, &[]));
     attempt_unless_locked(|| as_owner(table.owner, evaluate))
 }

@@ -6,6 +6,7 @@ use crate::attachment::trigger;
 use crate::error::{self, retention as errors};
 use crate::pg::catalog::{self, qualified_name};
 use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
+use crate::pg::query;
 use pgrx::PgRelation;
 use pgrx::prelude::*;
 
@@ -19,7 +20,7 @@ impl Policy {
     /// Returns the time before which a row is due.
     pub fn cutoff(&self, now: TimestampWithTimeZone) -> TimestampWithTimeZone {
         let keep = self.spec.keep.as_str();
-        let cutoff = catalog::values("SELECT $1 - $2::interval", &[now.into(), keep.into()]);
+        let cutoff = query::values("SELECT $1 - $2::interval", &[now.into(), keep.into()]);
         cutoff.into_iter().next().unwrap_or(now)
     }
 }
