@@ -31,14 +31,14 @@ pub fn export(person: Option<Uuid>) -> Vec<(String, String)> {
     let ids = as_modules_owner(|| ids_of(id));
     let is_guest = catalog::role(c"anon") == Some(catalog::current_user());
     let is_own = !is_guest && claims::user().is_some_and(|caller| ids.contains(&caller));
-    if !is_own && catalog::values::<bool>("SELECT community_core.is_service()", &[]) != [true] {
+    if !is_own && !query::is_true("SELECT community_core.is_service()", &[]) {
         error::raise(errors::not_yours(&id.to_string()));
     }
     let (mut rows, mut addresses) = (Vec::new(), Vec::new());
     if catalog::find("auth", "users").is_some() {
         as_modules_owner(|| {
             addresses = addresses_of(&ids);
-            let accounts = catalog::values::<String>(ACCOUNT, &[ids.clone().into()]);
+            let accounts = query::values::<String>(ACCOUNT, &[ids.clone().into()]);
             rows.extend(
                 accounts
                     .into_iter()
@@ -71,7 +71,7 @@ pub fn person_of(people: Oid, id: &str) -> Person {
         "SELECT $1::{}::text",
         catalog::type_name(catalog::base_type(key.type_oid), -1)
     );
-    let ids = as_owner(table.owner, || catalog::values(&spell, &[id.into()]));
+    let ids = as_owner(table.owner, || query::values(&spell, &[id.into()]));
     Person {
         ids,
         ..Person::default()
@@ -93,7 +93,7 @@ pub fn export_of(people: Oid, id: &str) -> Vec<(String, String)> {
 }
 
 fn require_complete_map() {
-    let incomplete = || catalog::values::<String>(include_str!("incomplete.sql"), &[]);
+    let incomplete = || query::values::<String>(include_str!("incomplete.sql"), &[]);
     if let Some(schema) = as_modules_owner(incomplete).first() {
         error::raise(errors::incomplete_map(schema));
     }
@@ -114,7 +114,7 @@ fn collect(links: &[Link], person: &Person) -> Vec<(String, String)> {
     let mut rows = Vec::new();
     for own in conditions.chunk_by(|one, other| one.0.table.oid == other.0.table.oid) {
         let (table, query) = (&own[0].0.table, query(own.to_vec()));
-        let found = as_owner(table.owner, || catalog::values::<String>(&query, &[]));
+        let found = as_owner(table.owner, || query::values::<String>(&query, &[]));
         rows.extend(found.into_iter().map(|row| (table.name.to_string(), row)));
     }
     rows
@@ -128,11 +128,11 @@ pub fn rehearse(link: &Link) {
         ..Person::default()
     };
     let query = query(vec![(link, search::condition(link, &[], &anybody))]) + " LIMIT 0";
-    as_owner(link.table.owner, || catalog::values::<String>(&query, &[]));
+    as_owner(link.table.owner, || query::values::<String>(&query, &[]));
 }
 
 fn schemas_with(kind: &str, relation: &str, name: &str) -> Vec<String> {
-    catalog::values(SCHEMAS_WITH, &[kind.into(), relation.into(), name.into()])
+    query::values(SCHEMAS_WITH, &[kind.into(), relation.into(), name.into()])
 }
 
 fn ids_of(person: Uuid) -> Vec<Uuid> {
@@ -140,7 +140,7 @@ fn ids_of(person: Uuid) -> Vec<Uuid> {
     for (from, to) in [("user_id", "auth_user_id"), ("auth_user_id", "user_id")] {
         for schema in &schemas {
             let query = format!("SELECT {to} FROM {schema}.auth_user_map WHERE {from} = ANY ($1)");
-            ids.extend(catalog::values::<Uuid>(&query, &[ids.clone().into()]));
+            ids.extend(query::values::<Uuid>(&query, &[ids.clone().into()]));
         }
     }
     ids

@@ -14,8 +14,9 @@ use crate::engines::person::map::foreign_keys::{ColumnRef, ForeignKeys};
 use crate::engines::person::map::link::Link;
 use crate::engines::person::map::search::{self, Person, Value, Values};
 use crate::engines::person::spec::{Holds, Id};
-use crate::pg::catalog::{self, quote_ident};
+use crate::pg::catalog::quote_ident;
 use crate::pg::owner_rights::as_owner;
+use crate::pg::query;
 use std::cell::{OnceCell, RefCell};
 use std::collections::{HashMap, HashSet};
 
@@ -350,7 +351,7 @@ impl<'a> Attribution<'a> {
                     search::any_of(own.map(|(link_index, link)| condition(link, link_index))),
                 );
             shared.extend(as_owner(first.table.owner, || {
-                catalog::values::<Value>(&sql, &[])
+                query::values::<Value>(&sql, &[])
             }));
         }
         shared

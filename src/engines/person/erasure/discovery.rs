@@ -10,9 +10,9 @@ use crate::engines::audit::log_copies::search::{self as log_search, EntrySearch}
 use crate::engines::person::map::case::Takes;
 use crate::engines::person::map::link::Link;
 use crate::engines::person::map::search::{self, Person, Referenced, Value, Values, Visit};
-use crate::pg::catalog;
 use crate::pg::catalog::lookup::Name;
 use crate::pg::owner_rights::as_owner;
+use crate::pg::query;
 use crate::pg::transaction::subtransaction::{attempt, message, sql_error_code};
 use pgrx::PgSqlErrorCode;
 use pgrx::datum::TimestampWithTimeZone;
@@ -241,7 +241,7 @@ pub fn live_keys(link: &Link, values: &[Value], rows: &LoggedRows) -> BTreeSet<S
         row_key(&link.table),
         link.table.name
     );
-    let keys = as_owner(link.table.owner, || catalog::values::<String>(&sql, &[]));
+    let keys = as_owner(link.table.owner, || query::values::<String>(&sql, &[]));
     match rows.logs.first() {
         Some(logged) => keys.iter().flat_map(|key| logged.spellings(key)).collect(),
         None => keys.into_iter().collect(),
@@ -256,7 +256,7 @@ pub fn meets(link: &Link, history: &RowHistory, condition: &str) -> bool {
         table.name
     );
     let row = [history.last.json().into()];
-    !as_owner(table.owner, || catalog::values::<bool>(&sql, &row)).is_empty()
+    !as_owner(table.owner, || query::values::<bool>(&sql, &row)).is_empty()
 }
 
 /// Checks whether a row's last value is one of `wanted`, and the row meets the link's condition.

@@ -30,7 +30,7 @@ pub fn delete_next(
         caller
     };
     // A deferred refusal would end the whole run at the commit.
-    catalog::run("SET CONSTRAINTS ALL IMMEDIATE");
+    query::execute_ddl("SET CONSTRAINTS ALL IMMEDIATE");
     as_owner(role, || {
         let account: Uuid = query::value(Uncached(NEXT), &[cutoff.into(), after.into()])?;
         let delete = "WITH gone AS (DELETE FROM auth.users WHERE id = $1 RETURNING 1) SELECT count(*) FROM gone";

@@ -4,7 +4,7 @@ use super::job;
 use super::logged_rows::{self, LoggedRows};
 use crate::engines::audit::log_copies::Recorded;
 use crate::engines::person::map::defaults;
-use crate::pg::catalog;
+use crate::pg::query;
 use std::collections::{BTreeMap, BTreeSet};
 
 const HAS_LARGE: &str = "
@@ -15,7 +15,7 @@ const IS_LARGE: &str = "SELECT true FROM pg_class WHERE oid = $1 AND pg_has_role
 /// Returns the large logs of the caller, each with the statements that create the indexes which an erasure lacks.
 pub fn missing_indexes() -> BTreeMap<String, BTreeSet<String>> {
     let mut missing = BTreeMap::<_, BTreeSet<_>>::new();
-    if catalog::values::<bool>(HAS_LARGE, &[]).is_empty() {
+    if !query::is_true(HAS_LARGE, &[]) {
         return missing;
     }
     for people in defaults::all_people() {
@@ -33,7 +33,7 @@ pub fn missing_indexes() -> BTreeMap<String, BTreeSet<String>> {
             let recorded = Recorded::erasable(link.table.oid).map(|one| one.searchable());
             for logged in LoggedRows::new(&link.table, recorded.unwrap_or_default(), &links).logs {
                 let log = logged.log();
-                if !catalog::values::<bool>(IS_LARGE, &[log.oid.into()]).is_empty() {
+                if query::is_true(IS_LARGE, &[log.oid.into()]) {
                     missing
                         .entry(log.name.to_string())
                         .or_default()

@@ -5,7 +5,6 @@ use crate::attachment::argument;
 use crate::engines::person::map::as_modules_owner;
 use crate::engines::person::map::search::Value;
 use crate::pg::catalog::lookup::Name;
-use crate::pg::catalog::{self};
 use crate::pg::limited::Growth;
 use crate::pg::query::{self, Uncached};
 use crate::pg::transaction;
@@ -93,7 +92,7 @@ pub fn exists() -> bool {
 }
 
 pub fn is_due() -> bool {
-    exists() && !as_modules_owner(|| catalog::values::<bool>(IS_DUE, &[])).is_empty()
+    exists() && !as_modules_owner(|| query::values::<bool>(IS_DUE, &[])).is_empty()
 }
 
 /// Notes a person with the keys of their parent rows. An earlier note keeps its keys, and its 30 days begin anew.

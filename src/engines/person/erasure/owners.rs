@@ -11,6 +11,7 @@ use crate::engines::person::map::case::{LinkCase, Takes};
 use crate::engines::person::map::link::Link;
 use crate::engines::person::map::{self, defaults};
 use crate::pg::catalog::{self, lookup};
+use crate::pg::query;
 use std::collections::HashSet;
 
 pub fn findings() -> Vec<Finding> {
@@ -45,8 +46,7 @@ fn finding(link: &Link, people: &Table) -> Option<Finding> {
         return None;
     }
     let other = if owns_log { people } else { &log };
-    let owner =
-        catalog::values::<String>("SELECT $1::regrole::text", &[other.owner.into()]).concat();
+    let owner = query::values::<String>("SELECT $1::regrole::text", &[other.owner.into()]).concat();
     let choice = |condition, call: String| Fix::choice(condition, fix::select(&call));
     let detail = format!(
         "deleting a person from {} does not erase this table's log entries, because {} has another owner",

@@ -6,10 +6,9 @@ use crate::engines::audit::log_copies::gone::{self, LogScan};
 use crate::engines::audit::log_copies::postponed;
 use crate::engines::person::erasure::logged_rows::LoggedRows;
 use crate::engines::person::erasure::row_history::RowStatus;
-use crate::pg::catalog::each_row;
 use crate::pg::catalog::lookup::Name;
 use crate::pg::limited::{Growth, in_scratch_memory};
-use crate::pg::query::Snapshot;
+use crate::pg::query::{self, Snapshot, Uncached};
 use crate::pg::transaction::rewrite;
 use crate::state;
 use pgrx::pg_sys::Oid;
@@ -181,7 +180,7 @@ fn apply_marks(log: Oid, leftovers: &mut Vec<Leftover>) {
     let entries: Vec<_> = leftovers.iter().map(|one| one.entry.as_str()).collect();
     let mut is_accepted = HashMap::<String, bool>::new();
     state::as_owner_of(MARKS, || {
-        each_row(sql, &[log.into(), entries.into()], |row| {
+        query::for_each(Uncached(sql), &[log.into(), entries.into()], |row| {
             is_accepted.insert(row.required(1), row.required(2));
         })
     });

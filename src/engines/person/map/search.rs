@@ -8,6 +8,7 @@ use crate::error::{self, person as errors};
 use crate::pg::catalog::{self, quote_ident, quote_literal};
 use crate::pg::catalog::{lookup, operators};
 use crate::pg::owner_rights::as_owner;
+use crate::pg::query;
 use pgrx::pg_sys;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
@@ -127,7 +128,7 @@ pub fn read_table(visit: &Visit, person: &Person) -> Referenced {
             link.table.name,
             condition(link, values, person)
         );
-        as_owner(link.table.owner, || catalog::values(&sql, &[]))
+        as_owner(link.table.owner, || query::values(&sql, &[]))
     };
     keys.iter().map(read).collect()
 }
@@ -248,7 +249,7 @@ pub fn present(key: &ColumnRef, mut ids: Vec<String>) -> HashSet<String> {
         table.name
     );
     HashSet::from_iter(as_owner(table.owner, || {
-        catalog::values::<String>(&sql, &[ids.into()])
+        query::values::<String>(&sql, &[ids.into()])
     }))
 }
 

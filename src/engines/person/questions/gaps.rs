@@ -50,7 +50,7 @@ pub struct Gaps {
 
 /// Returns the application's tables, but for those that are declared to have nobody's rows.
 fn tables(links: &[Link]) -> Vec<Oid> {
-    let mut tables = as_modules_owner(|| catalog::values::<Oid>(TABLES, &[]));
+    let mut tables = as_modules_owner(|| query::values::<Oid>(TABLES, &[]));
     let nobodys: Vec<_> = links.iter().filter(|link| link.frees_table()).collect();
     tables.retain(|table| nobodys.iter().all(|link| link.table.oid != *table));
     tables

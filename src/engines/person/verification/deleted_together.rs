@@ -4,7 +4,8 @@
 use crate::engines::audit::log_copies::Source;
 use crate::engines::audit::log_copies::logged_table::LoggedTable;
 use crate::pg::catalog::lookup::Name;
-use crate::pg::catalog::{self, quote_literal};
+use crate::pg::catalog::quote_literal;
+use crate::pg::query;
 use pgrx::datum::TimestampWithTimeZone;
 
 const DELETIONS: &str =
@@ -19,7 +20,7 @@ pub fn time_of_deletion(people: &LoggedTable, id: &str) -> Option<TimestampWithT
         layout.is_among(Source::Key),
         people.is_own
     );
-    catalog::values(&sql, &[people.spellings(id).into()]).pop()
+    query::value(&sql, &[people.spellings(id).into()])
 }
 
 /// Returns the tables of one log that keep values of rows which a transaction with one of these starts has deleted.
@@ -42,7 +43,7 @@ pub fn tables(recorded: &[&(Name, LoggedTable)], starts: &[TimestampWithTimeZone
             String::from_iter(names),
             first.layout.sql(&kept)
         );
-        found.extend(catalog::values::<String>(&sql, &[starts.to_vec().into()]));
+        found.extend(query::values::<String>(&sql, &[starts.to_vec().into()]));
     }
     found
 }

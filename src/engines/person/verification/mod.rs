@@ -200,7 +200,7 @@ fn warn_of_shared_keys(people: Oid, links: &[Link]) {
             search::condition(link, &Vec::from_iter(values), &nobody),
         );
         let any = format!("SELECT true FROM {table} t WHERE {condition} LIMIT 1");
-        if as_owner(link.table.owner, || catalog::values::<bool>(&any, &[])) == [true] {
+        if as_owner(link.table.owner, || query::values::<bool>(&any, &[])) == [true] {
             errors::rows_of_several(&table, &link.column.name).report(PgLogLevel::WARNING);
         }
     }
@@ -282,7 +282,7 @@ format!("concat({column}) COLLATE \"C\" ~ {pattern}")};
             table.name,
             search::any_of(tests.iter().map(|(_, test)| test.clone()))
         );
-        let counts = catalog::values::<Vec<i64>>(&sql, &[]);
+        let counts = query::values::<Vec<i64>>(&sql, &[]);
         let found = tests
             .into_iter()
             .zip(counts.concat())
