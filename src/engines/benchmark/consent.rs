@@ -10,6 +10,7 @@ use crate::attachment::table::Table;
 use crate::error;
 use crate::pg::catalog::lookup;
 use crate::pg::catalog::{self, quote_ident, quote_literal};
+use crate::pg::query::{self, Snapshot};
 use crate::pg::transaction::rewrite;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use crate::pg::trees::view_inputs::{FilteredView, Inputs};
@@ -87,7 +88,8 @@ pub fn check_view(check: &mut Check, view: &Table) {
         }
     }
     if check.wants_warnings
-        && let Some(role) = catalog::latest::<String>(OPEN_TO, &[view.oid.into()]).pop()
+        && let Some(role) =
+            Snapshot::Latest.run(|| query::value::<String>(OPEN_TO, &[view.oid.into()]))
     {
         let remedy = format!("ALTER VIEW {name} SET (security_invoker)");
         let error = error::benchmark::open_view(&name, &role, &remedy);
@@ -168,11 +170,11 @@ impl Columns {
             "SELECT {column}::text = {literal}{checks} FROM (SELECT {literal}::{column_type} AS {column}, true AS {enabled}) AS consent",
             column = quote_ident(&category.name),
             literal = quote_literal(wanted),
-            checks = catalog::values::<String>(CHECKS, &columns).concat(),
+            checks = query::values::<String>(CHECKS, &columns).concat(),
             column_type = catalog::type_name(category.type_oid, category.type_mod),
             enabled = quote_ident(&enabled.name),
         );
-        if !attempt_unless_locked(|| catalog::values::<bool>(&query, &[]))
+        if !attempt_unless_locked(|| query::values::<bool>(&query, &[]))
             .is_ok_and(|fits| fits == [true])
         {
             error::raise(error::benchmark::impossible_category(

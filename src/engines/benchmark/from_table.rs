@@ -12,9 +12,9 @@ use super::setup::triggers::{self, Purpose};
 use super::setup::{create, source, views};
 use crate::attachment::{options, table::Table};
 use crate::error::{self, benchmark as errors};
-use crate::pg::catalog::each_row;
-use crate::pg::catalog::{self, Column, columns, constraints, quote_ident, run};
+use crate::pg::catalog::{self, Column, columns, constraints, quote_ident};
 use crate::pg::owner_rights::as_owner;
+use crate::pg::query;
 use crate::pg::role_switch::RoleSwitch;
 use crate::pg::transaction::{subtransaction::rehearse, table_lock::lock_all};
 use crate::pg::trees::expression::Expression;
@@ -136,9 +136,9 @@ impl TableBenchmark {
         if let Some(view) = name.oid(CONSENTS)
             && columns::named(view, "user_id").as_ref().map(id_type) != Some(id_type(&self.subject))
         {
-            run(&name.sql("DROP VIEW IF EXISTS <source>, <consents>"));
+            query::execute_ddl(&name.sql("DROP VIEW IF EXISTS <source>, <consents>"));
         }
-        run(&format!(
+        query::execute_ddl(&format!(
             "CREATE OR REPLACE VIEW {} WITH (security_invoker) AS
              SELECT t.{} AS user_id, '{CATEGORY}' AS category, ({}) IS TRUE AS enabled, true AS {CONSENTS_MARK} FROM {} AS t",
             name.sql("<consents>"),
@@ -224,7 +224,7 @@ impl TableBenchmark {
         let (minimum, maximum) = self.measure.range.unwrap_or(measure::WIDEST_RANGE);
         let mut states = Vec::new();
         with_settings(|| {
-            each_row(&query, &[minimum.into(), maximum.into()], |row| {
+            query::for_each(&query, &[minimum.into(), maximum.into()], |row| {
                 states.push((row.value(1), row.value(2)));
             });
         });
@@ -251,7 +251,7 @@ fn starts_cooldown(name: &BenchmarkName, trial: &BenchmarkName, definition: &Def
     let query = name.sql(
         "SELECT subject::text FROM <people> WHERE block IS NOT NULL EXCEPT SELECT subject::text FROM <withdrawn>",
     ) + &trial.sql(" EXCEPT SELECT subject::text FROM <people> WHERE NOT $1 LIMIT 1");
-    !catalog::values::<String>(&query, &[definition.invalidates_blocks(name).into()]).is_empty()
+    !query::values::<String>(&query, &[definition.invalidates_blocks(name).into()]).is_empty()
 }
 
 /// Checks whether the trial publishes a person of a failed deal, which only the real benchmark remembers.
@@ -259,5 +259,5 @@ fn includes_withheld(name: &BenchmarkName, trial: &BenchmarkName) -> bool {
     let query = name.sql("SELECT subject::text FROM <people> WHERE <tried> IS NOT NULL")
         + &trial
             .sql(" INTERSECT SELECT subject::text FROM <people> WHERE block IS NOT NULL LIMIT 1");
-    !catalog::values::<String>(&query, &[]).is_empty()
+    !query::values::<String>(&query, &[]).is_empty()
 }

@@ -15,9 +15,10 @@ use crate::attachment::table::Table;
 use crate::attachment::trigger::Definition;
 use crate::pg::catalog::columns;
 use crate::pg::catalog::lookup::{self, Name};
+use crate::pg::catalog::quote_literal;
 use crate::pg::catalog::side_table;
-use crate::pg::catalog::{latest, quote_literal, run};
 use crate::pg::owner_rights::as_owner;
+use crate::pg::query::{self, Snapshot};
 use crate::pg::trees::ddl_command::{Action, Target};
 use pgrx::pg_sys::Oid;
 
@@ -121,7 +122,10 @@ impl Kind for Benchmark {
         if self.holds == Holds::Consent {
             let column = table.column(self.category_column.as_deref().unwrap_or("category"))?;
             let (name, category) = (&column.name, self.category.as_str());
-            if latest::<bool>(HAS_LABEL, &[column.base_type.into(), category.into()]) == [false] {
+            if Snapshot::Latest.run(|| {
+                query::values::<bool>(HAS_LABEL, &[column.base_type.into(), category.into()])
+            }) == [false]
+            {
                 let text = format!(
                     "column \"{name}\" of {} has no label \"{category}\"",
                     table.name
@@ -303,8 +307,10 @@ impl Benchmark {
             return;
         };
         let [old, new] = [former, &present].map(|name| quote_literal(&name.to_string()));
-        for statement in latest::<String>(RENAMED_VIEW, &[view.into(), old.into(), new.into()]) {
-            as_owner(table.owner, || run(&statement));
+        for statement in Snapshot::Latest
+            .run(|| query::values::<String>(RENAMED_VIEW, &[view.into(), old.into(), new.into()]))
+        {
+            as_owner(table.owner, || query::execute_ddl(&statement));
         }
         // The transaction's earlier writes are noted under the old name.
         report_everybody(table, &part(&present, "queue"));
@@ -326,6 +332,6 @@ fn parts(view: &Name) -> impl Iterator<Item = Name> {
 /// Puts everybody into the queue, or among the withdrawn.
 fn report_everybody(table: &Table, list: &Name) {
     as_owner(table.owner, || {
-        run(&format!("INSERT INTO {list} VALUES (NULL)"))
+        query::execute_ddl(&format!("INSERT INTO {list} VALUES (NULL)"))
     });
 }

@@ -4,11 +4,10 @@ use super::consent::ConsentRelation;
 use super::setup::tenant;
 use super::subject::IdType;
 use crate::engines::benchmark::compat::{Layout, OF_RELEASE};
-use crate::pg::catalog::each_row;
 use crate::pg::catalog::lookup;
 use crate::pg::catalog::{self, quote_ident};
 use crate::pg::limited::Growth;
-use crate::pg::query::{self, Record, Unpinned};
+use crate::pg::query::{self, Record, Uncached, Unpinned};
 use crate::pg::role_switch::RoleSwitch;
 use crate::text::holes;
 use crate::{error, pg, settings};
@@ -84,7 +83,7 @@ pub struct BenchmarkName {
 impl BenchmarkName {
     /// Reads `name` or `schema.name` as SQL does.
     pub fn parse(text: &str) -> (Option<String>, String) {
-        let parts: Vec<Vec<String>> = catalog::values("SELECT parse_ident($1)", &[text.into()]);
+        let parts: Vec<Vec<String>> = query::values("SELECT parse_ident($1)", &[text.into()]);
         let mut parts = parts.into_iter().flatten().rev();
         let (table, schema) = (parts.next().unwrap_or_default(), parts.next());
         if table.len() > LONGEST || parts.next().is_some() {
@@ -126,7 +125,7 @@ impl BenchmarkName {
             schema,
             table: relation,
         };
-        let is_view = || !catalog::values::<pg_sys::Oid>(VIEW_OWNER, &[view.into()]).is_empty();
+        let is_view = || !query::values::<pg_sys::Oid>(VIEW_OWNER, &[view.into()]).is_empty();
         (name.oid("benchmark").is_some() && is_view()).then_some(name)
     }
 
@@ -253,7 +252,7 @@ impl BenchmarkName {
     pub fn owner(&self) -> Option<pg_sys::Oid> {
         match self.oid("benchmark") {
             Some(table) => Some(catalog::owner(&catalog::open(table))),
-            None => catalog::values(VIEW_OWNER, &[self.oid("")?.into()]).pop(),
+            None => query::value(VIEW_OWNER, &[self.oid("")?.into()]),
         }
     }
 
@@ -278,7 +277,7 @@ impl BenchmarkName {
 /// As [`each_row`], for a caller that keeps each row until the end of the refresh. Raises 53200 if memory is short.
 pub fn collect_rows(sql: &str, arguments: &[DatumWithOid], mut keep: impl FnMut(&Record)) {
     let mut growth = Growth::default();
-    each_row(sql, arguments, |row| {
+    query::for_each(Uncached(sql), arguments, |row| {
         growth.add(BYTES_PER_PERSON);
         keep(row);
     });

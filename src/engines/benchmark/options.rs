@@ -5,7 +5,7 @@ use super::publish::blocks::Blocks;
 use super::publish::{renewal, statements as sql};
 use crate::attachment::options::Known;
 use crate::engines::benchmark::compat::Layout;
-use crate::pg::catalog::run;
+use crate::pg::query;
 use pgrx::pg_sys::Oid;
 
 pub const OPTIONS: [Known; 3] = [UNANIMOUS, MIN_COVERAGE, MAX_ERROR];
@@ -80,13 +80,16 @@ fn apply_unanimous(view: Oid, former: Option<&str>) {
         return;
     }
     name.owner_switch().run(|| {
-        run(&name.sql(sql::WAIT_FOR_REFRESH));
+        query::execute_ddl(&name.sql(sql::WAIT_FOR_REFRESH));
         if is_shown && name.layout() >= Layout::V0_4 {
-            run(&name
-                .sql("UPDATE <people> SET tried = NULL WHERE block IS NULL AND tried IS NOT NULL"));
+            query::execute_ddl(
+                &name.sql(
+                    "UPDATE <people> SET tried = NULL WHERE block IS NULL AND tried IS NOT NULL",
+                ),
+            );
         } else if let Some(blocks) = Blocks::open(&name, is_shown).filter(|_| !is_shown) {
             renewal::retire_equal(&blocks);
-            run(&name.sql(sql::date(&name)));
+            query::execute_ddl(&name.sql(sql::date(&name)));
         }
     });
 }

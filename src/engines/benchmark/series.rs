@@ -6,7 +6,8 @@
 use super::changes::rest;
 use super::name::BenchmarkName;
 use crate::pg::catalog::constraints;
-use crate::pg::catalog::{self, run};
+use crate::pg::catalog::{self};
+use crate::pg::query;
 
 /// The name of the column in the source and in the view.
 pub const COLUMN: &str = "series";
@@ -26,7 +27,9 @@ pub fn switch(name: &BenchmarkName) {
         rest::rest_everybody(name);
     }
     if let Some(key) = constraints::primary_key(name.required("people")) {
-        run(&(name.sql("ALTER TABLE <people> DROP CONSTRAINT ") + &catalog::quote_ident(&key.name)));
+        query::execute_ddl(
+            &(name.sql("ALTER TABLE <people> DROP CONSTRAINT ") + &catalog::quote_ident(&key.name)),
+        );
     }
-    run(&name.sql(if name.has_series() { REMOVE } else { ADD }));
+    query::execute_ddl(&name.sql(if name.has_series() { REMOVE } else { ADD }));
 }

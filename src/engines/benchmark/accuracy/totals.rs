@@ -12,7 +12,7 @@ use crate::engines::benchmark::options;
 use crate::engines::benchmark::reading::figures::round;
 use crate::engines::benchmark::reading::read::{Benchmark, Figures, Label};
 use crate::error;
-use crate::pg::catalog::each_row;
+use crate::pg::query;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::PgLogLevel;
 use serde::{Deserialize, Serialize};
@@ -89,7 +89,7 @@ pub fn judge(benchmark: &Benchmark, published: &Published, truths: &Truths) -> W
     let (rules, max_error) = (benchmark.rules, options::max_error(&benchmark.name));
     let of_published = LazyCell::new(|| {
         let mut averages = BTreeMap::<Option<String>, f64>::new();
-        each_row(&benchmark.sql(OF_PUBLISHED), &[], |row| {
+        query::for_each(&benchmark.sql(OF_PUBLISHED), &[], |row| {
             averages.insert(row.text(1), row.value(2));
         });
         averages

@@ -98,7 +98,7 @@ pub fn report(trigger: &PgTrigger) {
         CachedTrigger::Complete(reporter) => report_row(reporter, trigger),
         CachedTrigger::Broken(benchmark) if benchmark.oid("withdrawn").is_some() => {
             RoleSwitch::restricted(catalog::owner(&identity.relation))
-                .run(|| catalog::run(&benchmark.sql(SUSPEND)));
+                .run(|| query::execute_ddl(&benchmark.sql(SUSPEND)));
         }
         CachedTrigger::Broken(_) => (),
     }

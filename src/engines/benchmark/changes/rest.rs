@@ -4,7 +4,8 @@ use crate::engines::benchmark::compat::Layout;
 use crate::engines::benchmark::name::BenchmarkName;
 use crate::engines::benchmark::publish::statements as sql;
 use crate::engines::benchmark::setup::triggers;
-use crate::pg::catalog::{self, run};
+use crate::pg::catalog::{self};
+use crate::pg::query;
 use std::collections::BTreeSet;
 
 /// Retires all blocks, and keeps only the time until which each person rests.
@@ -25,16 +26,16 @@ ON CONFLICT (person) DO UPDATE SET rests_until = excluded.rests_until";
 
 /// Retires all blocks. The caller has locked the benchmark against refreshes.
 pub fn start_over(name: &BenchmarkName) {
-    run(&name.sql(START_OVER));
+    query::execute_ddl(&name.sql(START_OVER));
     if name.layout() >= Layout::V0_4 {
         // The monthly deal then falls on the end of the rest.
-        run(&name.sql("UPDATE <benchmark> SET deal_in = NULL WHERE one"));
+        query::execute_ddl(&name.sql("UPDATE <benchmark> SET deal_in = NULL WHERE one"));
     }
 }
 
 /// Forms no block for 30 days, because the benchmark cannot tell which people it has published.
 pub fn rest_everybody(name: &BenchmarkName) {
-    run(&name.sql(REST_EVERYBODY));
+    query::execute_ddl(&name.sql(REST_EVERYBODY));
 }
 
 /// Lets the caller's benchmarks publish nothing for 30 days, and returns their number.
@@ -45,7 +46,7 @@ pub fn rest_benchmarks() -> i64 {
     });
     for name in &names {
         name.owner_switch().run(|| {
-            run(&name.sql(sql::WAIT_FOR_REFRESH));
+            query::execute_ddl(&name.sql(sql::WAIT_FOR_REFRESH));
             start_over(name);
             rest_everybody(name);
         });

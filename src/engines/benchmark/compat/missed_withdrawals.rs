@@ -5,7 +5,8 @@ use crate::engines::benchmark::changes::{hidden, report};
 use crate::engines::benchmark::name::BenchmarkName;
 use crate::engines::benchmark::setup::triggers;
 use crate::error;
-use crate::pg::catalog::{self, run};
+use crate::pg::catalog::{self};
+use crate::pg::query;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::PgLogLevel;
 use std::collections::BTreeSet;
@@ -36,7 +37,7 @@ pub fn apply() {
                     }
                     // A failing source must neither stop the upgrade nor stay published.
                     Err(reason) => {
-                        run(&name.sql(report::SUSPEND));
+                        query::execute_ddl(&name.sql(report::SUSPEND));
                         error::benchmark::unreadable_source(&name.view(), &reason)
                             .report(PgLogLevel::WARNING);
                     }
@@ -53,5 +54,5 @@ fn hide(name: &BenchmarkName) -> Option<i64> {
         || !table.virtual_columns().is_empty()
         || !consent.is_keyed() && !name.rows(HAS_REFUSAL, &[], |_| ()).is_empty();
     let statement = is_concerned.then(|| name.sql(&hidden::stamp(name, HIDE)))?;
-    catalog::written(&statement, &[]).pop()
+    query::value(&statement, &[])
 }

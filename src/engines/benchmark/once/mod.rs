@@ -15,8 +15,8 @@ use super::setup::create::refuse;
 use super::setup::measure::{self, Grouping, Measure};
 use super::setup::source::SourceColumns;
 use crate::error;
-use crate::pg::catalog;
 use crate::pg::limited::{self, MB};
+use crate::pg::query;
 use crate::pg::trees::parser;
 use partition::{Partition, Person, Unanimous};
 use pgrx::prelude::*;
@@ -174,7 +174,7 @@ impl Publication {
                 .set_detail(self.reasons.join("\n"))
                 .report(PgLogLevel::NOTICE);
         }
-        let released_at = catalog::values("SELECT date_trunc('day', now(), 'UTC')", &[]).pop();
+        let released_at = query::value("SELECT date_trunc('day', now(), 'UTC')", &[]);
         let published = std::mem::take(&mut self.published);
         published.into_iter().map(move |group| {
             let figures = Figures {

@@ -6,10 +6,10 @@ use super::form::{Candidate, Dealer, array};
 use crate::engines::benchmark::name::BYTES_PER_PERSON;
 use crate::engines::benchmark::setup::anonymous;
 use crate::engines::benchmark::subject::Subject;
-use crate::pg::catalog::each_row;
 use crate::pg::context::with_settings;
 use crate::pg::direct::bulk_insert::insert_all;
 use crate::pg::limited::Growth;
+use crate::pg::query;
 use crate::pg::rows::typed_datum;
 use pgrx::prelude::*;
 use rustc_hash::FxHashMap;
@@ -80,7 +80,7 @@ pub fn fill(blocks: &Blocks) -> Option<Vec<Subject>> {
         let buckets = array(&bins, |bin| bin[bin.len() - 1]);
         let counts = array(&bins, |bin| bin.len() as i64);
         let (label, count) = (label.as_bytes().into(), (count as i64).into());
-        each_row(
+        query::for_each(
             &first_group,
             &[label, count, buckets, counts, before],
             |_| (),
@@ -118,7 +118,7 @@ fn read_source(blocks: &Blocks) -> Option<(Vec<Combination>, Vec<Subject>)> {
     let (mut people, mut read, mut is_unique) = (FxHashMap::default(), Vec::new(), true);
     let mut growth = Growth::default();
     let query = anonymous::leave_out(blocks.name, FROM_SOURCE);
-    each_row(&blocks.name.sql(&query), &[], |row| {
+    query::for_each(&blocks.name.sql(&query), &[], |row| {
         let label = row.bytes(5).unwrap_or_default();
         let combination = places.get(label).copied().unwrap_or_else(|| {
             places.insert(label.to_vec(), combinations.len());

@@ -3,7 +3,8 @@
 use super::read::{Benchmark, Figures, Hidden, Label, as_reader};
 use crate::engines::benchmark::publish::deal::{self, Value};
 use crate::engines::benchmark::publish::labels::least_for_total;
-use crate::pg::{catalog, catalog::each_row};
+use crate::pg::catalog;
+use crate::pg::query;
 use pgrx::prelude::*;
 use pgrx::{AnyNumeric, JsonB};
 use std::collections::BTreeMap;
@@ -81,7 +82,7 @@ pub fn coverage(name: &str) -> Vec<Coverage> {
 
 fn groups(benchmark: &Benchmark, with_unanimous: bool) -> BTreeMap<Label, CoveredGroup> {
     let mut groups: BTreeMap<Label, CoveredGroup> = BTreeMap::new();
-    each_row(&benchmark.sql(PEOPLE), &[with_unanimous.into()], |row| {
+    query::for_each(&benchmark.sql(PEOPLE), &[with_unanimous.into()], |row| {
         let tried: Vec<_> = row
             .value::<Vec<f64>>(5)
             .into_iter()

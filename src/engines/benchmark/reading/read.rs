@@ -7,8 +7,8 @@ use crate::engines::benchmark::name::BenchmarkName;
 use crate::engines::benchmark::setup::{definition, triggers};
 use crate::engines::benchmark::subject::IdType;
 use crate::engines::benchmark::{options, series};
-use crate::pg::query::Record;
-use crate::pg::{catalog, catalog::each_row, owner_rights, transaction};
+use crate::pg::query::{self, Record};
+use crate::pg::{catalog, owner_rights, transaction};
 use crate::{error, settings};
 use pgrx::prelude::*;
 use pgrx::{AnyNumeric, JsonB};
@@ -128,7 +128,7 @@ impl Benchmark {
         let is_member =
             !owner_rights::is_service(catalog::current_user()) || IdType::Text.caller().is_some();
         let mut groups: BTreeMap<Label, Sum> = BTreeMap::new();
-        each_row(&self.sql(sums), &[], |row| {
+        query::for_each(&self.sql(sums), &[], |row| {
             let bins = Vec::from_iter(zip(row.numbers::<f64>(2), row.numbers::<i64>(3)));
             let mut writers = row.value::<Vec<i64>>(6).into_iter();
             let is_own = writers.any(|writer| transaction::is_own((writer as u32).into()));
@@ -196,7 +196,7 @@ impl Benchmark {
     /// Counts the people of each group at the last refresh.
     fn sizes(&self) -> BTreeMap<Label, i64> {
         let mut sizes = BTreeMap::new();
-        each_row(&self.name.sql(SIZES), &[], |row| {
+        query::for_each(&self.name.sql(SIZES), &[], |row| {
             for group in self.groups_of(&row.value(1)) {
                 *sizes.entry(group).or_default() += row.value::<i64>(2);
             }
@@ -275,7 +275,7 @@ pub fn listed(name: &BenchmarkName) -> Option<Listed> {
     let read = |r: &Record| (name.view(), r.value(1), r.value(2), r.value(3), r.get(4));
     let from = |relation: &str| {
         let mut found = None;
-        each_row(&format!("{statement} FROM {relation}"), &[], |row| {
+        query::for_each(&format!("{statement} FROM {relation}"), &[], |row| {
             found = Some(read(row))
         });
         found

@@ -3,6 +3,7 @@
 use crate::engines::benchmark::name::{BenchmarkName, with_part};
 use crate::engines::benchmark::subject::IdType;
 use crate::pg::catalog;
+use crate::pg::query;
 use crate::settings;
 use pgrx::pg_sys::{BOOLOID, UUIDOID};
 
@@ -23,7 +24,7 @@ pub fn are_left_out(name: &BenchmarkName) -> bool {
             .into_iter()
             .all(|(name, wanted)| {
                 catalog::columns::named(users, name).is_some_and(|column| column.type_oid == wanted)
-                    && catalog::values::<bool>(MAY_READ, &[users.into(), name.into()]) == [true]
+                    && query::is_true(MAY_READ, &[users.into(), name.into()])
             })
     };
     !settings::allows_anonymous_sign_ins()

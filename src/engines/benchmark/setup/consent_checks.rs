@@ -5,7 +5,8 @@ use crate::engines::benchmark::consent::ConsentRelation;
 use crate::engines::benchmark::name::BenchmarkName;
 use crate::error::benchmark as errors;
 use crate::pg::catalog::lookup::{self, Name};
-use crate::pg::catalog::{self, columns, constraints, quote_ident};
+use crate::pg::catalog::{columns, constraints, quote_ident};
+use crate::pg::query;
 use crate::pg::transaction::subtransaction::attempt;
 use crate::pg::trees::column_origin::Origin;
 use pgrx::pg_sys::{self, Oid, panic::ErrorReport};
@@ -115,7 +116,7 @@ pub fn nobody_consents(
     let holds = |find: &dyn Fn() -> Vec<bool>| attempt(find).is_ok_and(|found| found == [true]);
     let has_rows = |table: Name| {
         holds(&|| {
-            catalog::values(
+            query::values(
                 &format!("SELECT true FROM {table} OFFSET {} LIMIT 1", k - 1),
                 &[],
             )
@@ -124,7 +125,7 @@ pub fn nobody_consents(
     let mut tables = values
         .iter()
         .filter_map(|(table, _)| Name::of((*table).into()));
-    (!holds(&|| catalog::values(IS_OF_MODULE, &names)) && tables.any(has_rows)).then(|| {
+    (!holds(&|| query::values(IS_OF_MODULE, &names)) && tables.any(has_rows)).then(|| {
         errors::nobody_consents(&name.view(), &consent.relation.name.to_string(), &category)
     })
 }

@@ -14,7 +14,7 @@ use crate::engines::benchmark::publish::labels::MOST_DIMENSIONS;
 use crate::engines::benchmark::spec::Holds;
 use crate::engines::benchmark::subject::IdType;
 use crate::pg::catalog::side_table;
-use crate::pg::catalog::{self, lookup, quote_ident, run};
+use crate::pg::catalog::{self, lookup, quote_ident};
 use crate::pg::query::{self, Unpinned};
 use crate::pg::role_switch::RoleSwitch;
 use crate::pg::transaction::rewrite;
@@ -70,13 +70,13 @@ pub fn create(definition: &Definition) {
         let gains_series = definition.has_series && !name.has_series();
         with_settings(|| {
             if !exists {
-                run(&name.sql(&with_part(
+                query::execute_ddl(&name.sql(&with_part(
                     include_str!("tables.sql"),
                     "id",
                     &id_type.name(),
                 )));
             } else if name.layout() < Layout::V0_4 {
-                MIGRATIONS.into_iter().for_each(run);
+                MIGRATIONS.into_iter().for_each(query::execute_ddl);
             }
         });
         // Locks the application's tables and the view before the benchmark's tables, as writers and readers do.
@@ -111,11 +111,11 @@ pub fn create(definition: &Definition) {
             views::keep_private(name.tables().chain(name.oid(SOURCE)).collect());
             if is_new {
                 // The next refresh reads everything again.
-                run(&name.sql("INSERT INTO <queue> VALUES (NULL)"));
+                query::execute_ddl(&name.sql("INSERT INTO <queue> VALUES (NULL)"));
             }
             if missed_changes && exists {
                 // People may have withdrawn while a trigger was missing.
-                run(&name.sql(report::SUSPEND));
+                query::execute_ddl(&name.sql(report::SUSPEND));
             }
             if definition.purpose == Purpose::Publish {
                 checks::warn_at_creation(&name, tables.iter().map(|table| table.oid));
@@ -217,8 +217,7 @@ fn require_one_spelling(relation: pg_sys::Oid, column: &str) {
     let find =
         "SELECT $1::regclass::text FROM pg_collation WHERE oid = $2 AND NOT collisdeterministic";
     let collation = catalog::columns::named(relation, column).map(|found| found.collation);
-    if let Some(table) = catalog::values::<String>(find, &[relation.into(), collation.into()]).pop()
-    {
+    if let Some(table) = query::value::<String>(find, &[relation.into(), collation.into()]) {
         error::raise(error::benchmark::nondeterministic_ids(&table, column));
     }
 }
@@ -306,7 +305,7 @@ fn require_source_types(types: &[pg_sys::Oid], name: &BenchmarkName, id_type: Id
         require_type(&source, "observed_at", types[1], pg_sys::TIMESTAMPTZOID);
     }
     let is_number = "SELECT typcategory = 'N' FROM pg_type WHERE oid = $1";
-    if catalog::values::<bool>(is_number, &[types[2].into()]) != [true] {
+    if !query::is_true(is_number, &[types[2].into()]) {
         require_type(&source, "value", types[2], pg_sys::NUMERICOID);
     }
 }
@@ -321,11 +320,11 @@ pub fn drop(name: &str) {
         let definition = format!("{}_benchmark", name.table);
         remembered::forget_partner(&lookup::Name::new(&name.schema, &definition));
         let view = name.oid("").and_then(Table::of);
-        run(&name.sql("DROP VIEW IF EXISTS <view>, <source>"));
+        query::execute_ddl(&name.sql("DROP VIEW IF EXISTS <view>, <source>"));
         if name.own_consent_view().is_some() {
-            run(&name.sql("DROP VIEW <consents>"));
+            query::execute_ddl(&name.sql("DROP VIEW <consents>"));
         }
-        run(&name.sql(&format!("DROP TABLE IF EXISTS <{}>", TABLES.join(">, <"))));
+        query::execute_ddl(&name.sql(&format!("DROP TABLE IF EXISTS <{}>", TABLES.join(">, <"))));
         if let Some(view) = view {
             totals::VERDICTS.forget(&view);
         }

@@ -8,7 +8,8 @@ use crate::engines::benchmark::reading::figures;
 use crate::engines::benchmark::series;
 use crate::engines::benchmark::subject::IdType;
 use crate::error;
-use crate::pg::catalog::{self, run};
+use crate::pg::catalog::{self};
+use crate::pg::query;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::datum::DatumWithOid;
 use pgrx::prelude::*;
@@ -85,7 +86,7 @@ impl Definition<'_> {
     /// Stores the definition. Blocks that were formed under another one retire.
     pub fn store(&self, name: &BenchmarkName, id_type: IdType) {
         // Takes the strongest lock first: a later upgrade of the lock could deadlock.
-        run(&name.sql("LOCK TABLE <benchmark>; SELECT FROM <benchmark> FOR UPDATE"));
+        query::execute_ddl(&name.sql("LOCK TABLE <benchmark>; SELECT FROM <benchmark> FOR UPDATE"));
         if self.invalidates_blocks(name) {
             rest::start_over(name);
             let name = name.view();
@@ -95,9 +96,10 @@ impl Definition<'_> {
             series::switch(name);
         }
         for clauses in name.rows(WRITE, &self.arguments(), |row| row.value::<String>(1)) {
-            run(&(name.sql("ALTER TABLE <benchmark> ") + &clauses));
+            query::execute_ddl(&(name.sql("ALTER TABLE <benchmark> ") + &clauses));
         }
-        let convert = || run(&name.sql(&with_part(CONVERT_IDS, "id", &id_type.name())));
+        let convert =
+            || query::execute_ddl(&name.sql(&with_part(CONVERT_IDS, "id", &id_type.name())));
         if name.id_type() != id_type && attempt_unless_locked(convert).is_err() {
             error::raise(error::benchmark::other_ids(&name.view(), &id_type.name()));
         }
@@ -127,6 +129,8 @@ pub fn restore(name: &BenchmarkName) {
         if defaults(name).is_none() {
             error::raise(error::benchmark::no_definition(&name.view()));
         }
-        run(&name.sql("INSERT INTO <benchmark> DEFAULT VALUES ON CONFLICT DO NOTHING"));
+        query::execute_ddl(
+            &name.sql("INSERT INTO <benchmark> DEFAULT VALUES ON CONFLICT DO NOTHING"),
+        );
     }
 }

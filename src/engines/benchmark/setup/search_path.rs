@@ -3,8 +3,7 @@
 
 use crate::engines::benchmark::name::{BenchmarkName, SOURCE};
 use crate::error;
-use crate::pg::catalog;
-use crate::pg::query;
+use crate::pg::query::{self, Snapshot};
 use crate::pg::transaction::{rewrite, subtransaction};
 use pgrx::PgSqlErrorCode::{
     ERRCODE_UNDEFINED_FUNCTION, ERRCODE_UNDEFINED_OBJECT, ERRCODE_UNDEFINED_TABLE,
@@ -38,7 +37,7 @@ pub fn require_none(name: &BenchmarkName) {
         .oid(SOURCE)
         .map(rewrite::under_view)
         .unwrap_or_default();
-    let remedies = catalog::latest::<String>(REMEDIES, &[views.into()]);
+    let remedies = Snapshot::Latest.run(|| query::values::<String>(REMEDIES, &[views.into()]));
     if remedies.is_empty() {
         return;
     }

@@ -2,6 +2,7 @@
 
 use crate::error;
 use crate::pg::catalog::{self, lookup};
+use crate::pg::query;
 use pgrx::pg_sys::Oid;
 use std::collections::BTreeSet;
 
@@ -20,7 +21,7 @@ WHERE r.ev_class = $1 AND d.refobjid <> $1 AND d.refclassid = 'pg_class'::regcla
 
 /// Returns the schemas from which a benchmark reads, given its source and its tables with triggers.
 pub fn schemas(source: Option<Oid>, watched: Vec<Oid>) -> BTreeSet<String> {
-    BTreeSet::from_iter(catalog::values(SCHEMAS, &[source.into(), watched.into()]))
+    BTreeSet::from_iter(query::values(SCHEMAS, &[source.into(), watched.into()]))
 }
 
 /// Raises an error if the benchmark now reads another schema in place of a former one. Tenants may share further schemas,
@@ -35,7 +36,7 @@ pub fn require_same(view: &str, former: &BTreeSet<String>, present: &BTreeSet<St
 /// Raises an error if the search path is that of another tenant. Such a path lacks a schema that the source reads, and has
 /// in its place a schema with tables of the same names.
 pub fn require_own(view: &str, source: Option<Oid>, path: &[String]) {
-    let read = catalog::values(READ, &[source.into()]).into_iter();
+    let read = query::values(READ, &[source.into()]).into_iter();
     let read: Vec<_> = read.filter_map(lookup::Name::of).collect();
     let schemas: BTreeSet<_> = read.iter().map(|table| &table.schema).collect();
     for theirs in schemas.iter().filter(|schema| !path.contains(schema)) {

@@ -7,7 +7,7 @@ use crate::engines::benchmark::name::{BenchmarkName, SOURCE};
 use crate::engines::benchmark::options::OPTIONS;
 use crate::engines::benchmark::subject::IdType;
 use crate::error;
-use crate::pg::catalog::{self, quote_ident, quote_literal, run};
+use crate::pg::catalog::{self, quote_ident, quote_literal};
 use crate::pg::query::{self, Unpinned};
 use crate::pg::transaction::subtransaction::{attempt, sql_error_code};
 use pgrx::prelude::*;
@@ -114,13 +114,13 @@ fn replace(view: &str, query: &str) {
         if sql_error_code(&failure) != PgSqlErrorCode::ERRCODE_INVALID_TABLE_DEFINITION {
             failure.rethrow();
         }
-        run(&format!("DROP VIEW {view}"));
+        query::execute_ddl(&format!("DROP VIEW {view}"));
         create();
     }
 }
 
 fn view_text(view: pg_sys::Oid) -> Option<String> {
-    catalog::values("SELECT pg_get_viewdef($1)", &[view.into()]).pop()
+    query::value("SELECT pg_get_viewdef($1)", &[view.into()])
 }
 
 /// Creates the view that is read. It calls a function, so that neither EXPLAIN nor a condition of a reader's own sees
@@ -137,7 +137,7 @@ pub fn create_published(name: &BenchmarkName, dimensions: &[String], types: &[pg
         quote_literal(&name.view()),
     );
     let readers = |with_guests: bool| {
-        catalog::values::<String>(READERS, &[name.oid("").into(), with_guests.into()])
+        query::values::<String>(READERS, &[name.oid("").into(), with_guests.into()])
     };
     let former = name.oid("");
     let former_readers = former.map(|_| readers(true));
@@ -150,19 +150,20 @@ pub fn create_published(name: &BenchmarkName, dimensions: &[String], types: &[pg
         }
         let grants = former_readers.unwrap_or_else(|| readers(false));
         keep_private(vec![view]);
-        grants.iter().for_each(|grant| run(grant));
+        grants.iter().for_each(|grant| query::execute_ddl(grant));
     }
 }
 
 /// Takes back what default privileges grant, and keeps everybody but the owner out by row security, too.
 pub fn keep_private(parts: Vec<pg_sys::Oid>) {
-    let statements: Vec<String> = catalog::values(
-        "SELECT format('REVOKE ALL ON %s FROM %s', c.oid::regclass,
+    let statements: Vec<String> = query::values("SELECT format('REVOKE ALL ON %s FROM %s', c.oid::regclass,
                        CASE acl.grantee WHEN 0 THEN 'PUBLIC' ELSE acl.grantee::regrole::text END)
          FROM pg_class c, aclexplode(c.relacl) acl WHERE c.oid = ANY ($1) AND acl.grantee <> c.relowner
          UNION SELECT format('ALTER TABLE %s ENABLE ROW LEVEL SECURITY', c.oid::regclass)
          FROM pg_class c WHERE c.oid = ANY ($1) AND c.relkind = 'r' AND NOT c.relrowsecurity",
         &[parts.into()],
     );
-    statements.iter().for_each(|statement| run(statement));
+    statements
+        .iter()
+        .for_each(|statement| query::execute_ddl(statement));
 }
