@@ -5,6 +5,7 @@ use super::log::{Log, find, table_name};
 use crate::error;
 use crate::pg::arguments::Regclass;
 use crate::pg::catalog::{self, lookup};
+use crate::pg::query;
 use pgrx::PgLogLevel;
 use pgrx::pg_sys::Oid;
 
@@ -72,7 +73,7 @@ fn is_only_recorded(table: Oid) -> bool {
 }
 
 fn owner_name(log: Oid) -> String {
-    catalog::values::<String>(
+    query::values::<String>(
         "SELECT relowner::regrole::text FROM pg_class WHERE oid = $1",
         &[log.into()],
     )

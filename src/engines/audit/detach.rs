@@ -9,7 +9,7 @@ use super::spec::Recording;
 use crate::attachment::store;
 use crate::error;
 use crate::pg::catalog::{self, side_table};
-use crate::pg::query::Snapshot;
+use crate::pg::query::{self, Snapshot};
 use crate::pg::transaction::table_lock;
 use pgrx::pg_sys::{self, Oid};
 use std::collections::BTreeMap;
@@ -43,7 +43,7 @@ pub fn drop_log(table: Oid) {
     let has_seals = || {
         Snapshot::Latest.run(|| {
             log.owner_switch()
-                .run(|| !catalog::values::<bool>(&any_seal, &[]).is_empty())
+                .run(|| !query::values::<bool>(&any_seal, &[]).is_empty())
         })
     };
     let is_whole = sides.len() == 2;
@@ -63,7 +63,7 @@ pub fn drop_log(table: Oid) {
     auditor::replace(table, auditor.as_deref());
     for side in sides.iter().filter(|_| is_unused) {
         side_table::release(side.oid);
-        catalog::run(&format!("DROP TABLE {}", side.name));
+        query::execute_ddl(&format!("DROP TABLE {}", side.name));
     }
 }
 

@@ -12,7 +12,7 @@ use crate::attachment::fix::{Fix, select};
 use crate::attachment::{guard, store};
 use crate::pg::catalog::lookup::Name;
 use crate::pg::catalog::{self, quote_literal};
-use crate::pg::query::Snapshot;
+use crate::pg::query::{self, Snapshot};
 use crate::pg::transaction::subtransaction::rehearse;
 
 /// Reads the notes of each of the caller's logs that has its seals. Keeps no lock.
@@ -116,7 +116,7 @@ pub fn auditors() -> Vec<Finding> {
         .collect();
     let finding = |(log, name): &(_, String)| {
         let known: Vec<_> = named.iter().map(|(_, name)| name.clone()).collect();
-        let successor = match &catalog::values::<String>(RENAMED, &[known.into()])[..] {
+        let successor = match &query::values::<String>(RENAMED, &[known.into()])[..] {
             [only] => quote_literal(only),
             _ => "NULL".to_owned(),
         };

@@ -7,7 +7,7 @@ use super::log::proof::scope::Scope;
 use super::log::proof::verify;
 use super::log::shape::Shape;
 use super::log::{Log, statements, table_name};
-use crate::pg::catalog;
+use crate::pg::query;
 use pgrx::pg_sys::Oid;
 use std::collections::BTreeMap;
 
@@ -22,8 +22,7 @@ pub fn own_logs() -> Vec<(Oid, String)> {
 pub fn lock_and_measure(table: Oid) -> BTreeMap<String, i64> {
     let log = Log::open(table);
     let lock = log.sql("SELECT true FROM <log> l, <seal> s WHERE false");
-    log.owner_switch()
-        .run(|| catalog::values::<bool>(&lock, &[]));
+    log.owner_switch().run(|| query::values::<bool>(&lock, &[]));
     let ends = Scope::Whole.ends(&log).into_iter();
     ends.map(|(chain, (size, _))| (chain, size)).collect()
 }
@@ -47,6 +46,6 @@ pub fn count_faults_outside_ranges(table: Oid) -> usize {
     let all_chains = [None::<Vec<String>>.into()];
     let count = log
         .owner_switch()
-        .run(|| catalog::values::<i64>(&count, &all_chains));
+        .run(|| query::values::<i64>(&count, &all_chains));
     count.into_iter().sum::<i64>() as usize
 }

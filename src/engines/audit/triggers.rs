@@ -10,7 +10,7 @@ use super::recording::operation::Operation;
 use crate::error;
 use crate::pg::catalog::{self, qualified_name};
 use crate::pg::context::with_settings;
-use crate::pg::query::{Record, Snapshot};
+use crate::pg::query::{self, Record, Snapshot};
 use crate::pg::role_switch::RoleSwitch;
 use crate::pg::rows::moved_rows;
 use crate::pg::rows::row;
@@ -97,10 +97,10 @@ fn erase_rows_of(account: Uuid) {
     let may_call = "SELECT has_function_privilege($1, to_regproc('community_core.account_deleted'), 'EXECUTE')";
     let role = catalog::role(c"pg_database_owner").unwrap_or_default();
     RoleSwitch::unrestricted(role).run(|| {
-        if catalog::values::<bool>(may_call, &[role.into()]) == [true] {
+        if query::is_true(may_call, &[role.into()]) {
             // The snapshot of the DELETE still shows the rows that its cascades removed.
             let call = "SELECT community_core.account_deleted($1)";
-            Snapshot::Active.run(|| catalog::values::<bool>(call, &[account.into()]));
+            Snapshot::Active.run(|| query::values::<bool>(call, &[account.into()]));
         }
     });
 }

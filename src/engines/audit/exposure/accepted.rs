@@ -6,7 +6,8 @@ use crate::engines::audit::log::setup::auditor;
 use crate::engines::audit::log::{Log, table_name};
 use crate::engines::audit::reading::column_name::ColumnName;
 use crate::error;
-use crate::pg::catalog::{self, quote_ident, quote_literal};
+use crate::pg::catalog::{quote_ident, quote_literal};
+use crate::pg::query;
 use crate::pg::transaction::subtransaction::attempt;
 use pgrx::pg_sys::Oid;
 use std::collections::BTreeSet;
@@ -44,7 +45,7 @@ fn split(list: &str) -> Vec<Vec<String>> {
         letter == ',' && !is_quoted
     });
     items
-        .flat_map(|item| catalog::values("SELECT parse_ident($1)", &[item.into()]))
+        .flat_map(|item| query::values("SELECT parse_ident($1)", &[item.into()]))
         .collect()
 }
 

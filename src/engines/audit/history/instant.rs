@@ -3,7 +3,6 @@
 use super::reader::Reader;
 use super::statements;
 use crate::engines::audit::reading::entry::{Entry, timestamp};
-use crate::pg::catalog::each_row;
 use crate::pg::context::with_settings;
 use crate::pg::query;
 use crate::pg::transaction;
@@ -25,7 +24,7 @@ impl Instant {
         if reader.layout.has_exact_times() {
             let sql = reader.sql(statements::OPEN, None);
             reader.log.owner_switch().run(|| {
-                each_row(&sql, &[time.into()], |row| {
+                query::for_each(&sql, &[time.into()], |row| {
                     let start = row.required::<TimestampWithTimeZone>(1);
                     open.insert((start.into_inner(), row.text(2)));
                 })

@@ -9,8 +9,9 @@ use crate::engines::audit::reading::entry::Entry;
 use crate::engines::audit::reading::image::{self, Image};
 use crate::engines::audit::recording::operation::Operation;
 use crate::pg::catalog::lookup;
+use crate::pg::owner_rights;
+use crate::pg::query;
 use crate::pg::rows::stored_jsonb::StoredJsonb;
-use crate::pg::{catalog, owner_rights};
 use pgrx::prelude::*;
 use std::collections::HashMap;
 use std::rc::Rc;
@@ -177,8 +178,7 @@ fn is_in(reader: &Reader, table: pg_sys::Oid, row: Option<&Image>) -> bool {
         return true;
     }
     let bounds =
-        catalog::values::<String>("SELECT pg_get_partition_constraintdef($1)", &[table.into()])
-            .pop();
+        query::value::<String>("SELECT pg_get_partition_constraintdef($1)", &[table.into()]);
     let (Some(bounds), Some(row)) = (bounds, row) else {
         return true;
     };
@@ -191,7 +191,7 @@ fn is_in(reader: &Reader, table: pg_sys::Oid, row: Option<&Image>) -> bool {
         table_name(table)
     );
     owner_rights::as_owner(reader.owner, || {
-        catalog::values::<bool>(&sql, &[image::json(&row).into()])
+        query::values::<bool>(&sql, &[image::json(&row).into()])
     }) == [true]
 }
 

@@ -82,7 +82,7 @@ fn test(reader: &Reader, (extent, version): &Area) -> Statement {
     let columns = &reader.timeline.columns;
     let describe = |column: &Column| {
         let collate = "SELECT 'COLLATE ' || nullif($1, 0)::regcollation";
-        let collate = catalog::values::<String>(collate, &[column.collation.into()]).concat();
+        let collate = query::values::<String>(collate, &[column.collation.into()]).concat();
         let type_name = catalog::type_name(column.type_oid, column.type_mod);
         let former = columns.name(column.name.clone(), columns.present(), *version);
         let [name, former] =

@@ -13,8 +13,7 @@ use crate::engines::audit::reading::timeline::ChangeKind;
 use crate::engines::audit::recording::{self, images};
 use crate::engines::audit::source::Source;
 use crate::error;
-use crate::pg::catalog;
-use crate::pg::query::Snapshot;
+use crate::pg::query::{self, Snapshot};
 use crate::pg::role_switch::RoleSwitch;
 use crate::pg::transaction::rewrite;
 use pgrx::prelude::*;
@@ -142,7 +141,7 @@ fn live_row(record: &Record) -> Option<Image> {
     );
     let found = RoleSwitch::restricted(reader.owner)
         .under(&ENTRY_SETTINGS)
-        .run(|| catalog::values::<String>(&sql, &[]))
+        .run(|| query::values::<String>(&sql, &[]))
         .pop();
     image::parse(&found?)
 }

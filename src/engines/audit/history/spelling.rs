@@ -7,7 +7,7 @@ use crate::pg::catalog::operators;
 use crate::pg::catalog::{self, Column, quote_ident, quote_literal};
 use crate::pg::context::with_settings;
 use crate::pg::owner_rights;
-use crate::pg::query::Snapshot;
+use crate::pg::query::{self, Snapshot};
 use crate::pg::transaction::subtransaction::{attempt, sql_error_code};
 use pgrx::PgSqlErrorCode;
 use pgrx::pg_sys::{self, Oid};
@@ -50,7 +50,7 @@ pub fn as_in_log(record: Record) -> Vec<Record> {
     );
     let keys = log
         .owner_switch()
-        .run(|| catalog::values::<String>(&sql, &[]));
+        .run(|| query::values::<String>(&sql, &[]));
     keys.iter().map(|key| respelled(&record, key)).collect()
 }
 
@@ -73,11 +73,7 @@ fn key_in_table(record: &Record) -> Option<String> {
         table_name(record.reader.table),
         has_key(record)
     );
-    let read = || {
-        with_settings(&ENTRY_SETTINGS, || {
-            catalog::values::<String>(&sql, &[]).pop()
-        })
-    };
+    let read = || with_settings(&ENTRY_SETTINGS, || query::value::<String>(&sql, &[]));
     match attempt(|| owner_rights::as_owner(record.reader.owner, read)) {
         Ok(key) => key,
         // The history stays readable if the owner may not read the table.

@@ -17,7 +17,6 @@ use crate::engines::audit::recording::operation::Operation;
 use crate::engines::audit::recording::{self, images};
 use crate::engines::audit::source::Source;
 use crate::error;
-use crate::pg::catalog;
 use crate::pg::query::{self, Cursor, Snapshot};
 use crate::pg::role_switch::RoleSwitch;
 use crate::pg::transaction::{self, rewrite};
@@ -269,7 +268,7 @@ fn obstacle(reader: &Reader, at: TimestampWithTimeZone) -> Option<String> {
         let sql = reader.sql(statements::HAS_EARLIER, None);
         !reader
             .log
-            .with_text_settings(|| catalog::values::<bool>(&sql, &[at.into()]))
+            .with_text_settings(|| query::values::<bool>(&sql, &[at.into()]))
             .is_empty()
     };
     let has_started = at.into_inner() >= transaction::start()
@@ -289,7 +288,7 @@ fn has_earlier_chain(reader: &Reader, at: TimestampWithTimeZone) -> bool {
         .flat_map(|alias| lane::with_lanes(&alias.identity.name))
         .collect();
     let sql = reader.log.sql(log::statements::HAS_BEGUN);
-    let found = || catalog::values::<bool>(&sql, &[chains.into(), at.into()]);
+    let found = || query::values::<bool>(&sql, &[chains.into(), at.into()]);
     column.is_some_and(|column| reader.log.spec.chain_by == [column.as_str()])
         && !reader.log.owner_switch().run(found).is_empty()
 }

@@ -27,13 +27,12 @@ use crate::attachment::options as stored_options;
 use crate::attachment::table::Table;
 use crate::error;
 use crate::pg::catalog::constraints;
-use crate::pg::catalog::each_row;
 use crate::pg::catalog::lookup::Name;
 use crate::pg::catalog::side_table;
 use crate::pg::catalog::trigger_cache::{Known, Registry, Remembered};
 use crate::pg::catalog::{self, quote_ident, quote_qualified};
 use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
-use crate::pg::query::{Record, Snapshot, Statement};
+use crate::pg::query::{self, Record, Snapshot, Statement};
 use crate::pg::role_switch::RoleSwitch;
 use crate::pg::rows::row::Stored;
 use crate::pg::rows::sent_rows::Sending;
@@ -344,7 +343,7 @@ impl Log {
     pub fn hash_at(&self, chain: &str, sequence: i64) -> Option<hash::Hash> {
         let (sql, mut found) = (self.sql(statements::SEAL_AT), None);
         self.owner_switch().run(|| {
-            each_row(&sql, &[chain.into(), sequence.into()], |row| {
+            query::for_each(&sql, &[chain.into(), sequence.into()], |row| {
                 found = pack::unpack(chain, row).find(|seal| seal.sequence == sequence)
             })
         });
@@ -387,7 +386,7 @@ impl Log {
         let sql = self.sql(statements::ANY_ENTRY);
         Snapshot::Latest.run(|| {
             self.owner_switch()
-                .run(|| !catalog::values::<bool>(&sql, &[]).is_empty())
+                .run(|| !query::values::<bool>(&sql, &[]).is_empty())
         })
     }
 

@@ -3,8 +3,6 @@
 use super::Log;
 use crate::attachment::options;
 use crate::engines::audit::spec::{AuditLog, Mapping, Privacy, key_columns};
-use crate::pg::catalog;
-use crate::pg::catalog::each_row;
 use crate::pg::query::{self, Snapshot};
 use pgrx::PgRelation;
 use pgrx::datum::TimestampWithTimeZone;
@@ -231,7 +229,7 @@ impl Note {
 /// Returns the role that the session acts as.
 pub fn role() -> String {
     let role = "SELECT coalesce(nullif(current_setting('role'), 'none'), session_user::text)";
-    catalog::values::<String>(role, &[]).concat()
+    query::values::<String>(role, &[]).concat()
 }
 
 /// Returns the notes of a log, the oldest first.
@@ -268,7 +266,7 @@ pub fn in_table(seal: &str) -> Vec<Note> {
         "SELECT erasure::text, sequence, written_at FROM {seal} WHERE chain = $1 AND erasure IS NOT NULL ORDER BY sequence"
     );
     let mut notes = Vec::new();
-    each_row(&sql, &[CHAIN.into()], |row| {
+    query::for_each(&sql, &[CHAIN.into()], |row| {
         // The verifier reports a text that was changed.
         if let Some(Ok(note)) = row.text(1).as_deref().map(serde_json::from_str) {
             notes.push(Note {
@@ -293,7 +291,7 @@ pub fn moment(microseconds: i64) -> String {
 
 fn formatted(microseconds: i64, pattern: &str) -> String {
     let text = "SELECT to_char(timestamp '2000-01-01' + make_interval(secs => $1 / 1e6), $2)";
-    catalog::values::<String>(text, &[microseconds.into(), pattern.into()]).concat()
+    query::values::<String>(text, &[microseconds.into(), pattern.into()]).concat()
 }
 
 /// Returns the names that the log had before, the latest first.

@@ -10,9 +10,9 @@ use crate::attachment::options::{self, Known};
 use crate::engines::audit::exposure::accepted;
 use crate::error;
 use crate::pg::context::with_settings;
-use crate::pg::query::Snapshot;
+use crate::pg::library;
+use crate::pg::query::{self, Snapshot};
 use crate::pg::transaction::subtransaction::{attempt, attempt_unless_locked, rehearse};
-use crate::pg::{catalog, library};
 use pgrx::pg_sys::Oid;
 use pgrx::pg_sys::panic::ErrorReport;
 use std::cmp::Ordering;
@@ -117,7 +117,7 @@ SELECT keep::text FROM CAST($1 AS interval) AS keep
 WHERE keep > interval '0' AND keep <= interval '1000 years' AND now() - keep < now() AND $1 !~* '^[ @+]*[0-9.]+ *m? *$'";
 
 fn parse_keep(text: &str) -> Option<String> {
-    let read = || catalog::values::<String>(INTERVAL, &[text.into()]).pop();
+    let read = || query::value::<String>(INTERVAL, &[text.into()]);
     attempt(|| with_settings(&[(c"IntervalStyle", "postgres")], read)).ok()?
 }
 
@@ -156,7 +156,7 @@ pub fn seal_terms(log: &Log) {
     let keep = options::stored(log.table, KEEP);
     let microseconds = "SELECT (extract(epoch FROM $1::interval) * 1e6)::int8";
     let terms = Terms {
-        keep_microseconds: catalog::values(microseconds, &[keep.as_deref().into()]).pop(),
+        keep_microseconds: query::value(microseconds, &[keep.as_deref().into()]),
         keep,
         hold: options::stored(log.table, HOLD),
     };

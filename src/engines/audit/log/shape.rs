@@ -12,8 +12,8 @@ use super::statements;
 use super::stored_secrets;
 use crate::pg::catalog::columns;
 use crate::pg::catalog::defaults;
-use crate::pg::catalog::each_row;
-use crate::pg::catalog::{self, quote_ident};
+use crate::pg::catalog::quote_ident;
+use crate::pg::query;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
@@ -103,7 +103,7 @@ impl Shape {
     /// counts as their fill if the catalog agrees with the oldest entries.
     fn read_oldest_entries(&mut self, log: &Log) {
         let mut lacking_in_typed = 0;
-        each_row(
+        query::for_each(
             &log.sql(statements::OLDEST),
             &self.cuts.arguments(),
             |row| {
@@ -194,9 +194,7 @@ fn fill_in_catalog(log: &Log, place: usize) -> Option<Fill> {
         log.sent[place],
         quote_ident(name)
     );
-    Some(Fill::Same(hex::encode(
-        catalog::values::<Vec<u8>>(&sql, &[]).pop()?,
-    )))
+    Some(Fill::Same(hex::encode(query::value::<Vec<u8>>(&sql, &[])?)))
 }
 
 /// Returns the defaults that are constants, as SQL by the name of the column.

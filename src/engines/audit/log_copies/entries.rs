@@ -12,11 +12,10 @@ use crate::engines::audit::reading::entry::Entry;
 use crate::engines::audit::reading::image::{self, Image};
 use crate::engines::audit::source::Source;
 use crate::pg::catalog;
-use crate::pg::catalog::each_row;
 use crate::pg::context::preferring_indexes;
 use crate::pg::limited::Growth;
 use crate::pg::owner_rights::as_owner;
-use crate::pg::query::Record;
+use crate::pg::query::{self, Record};
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 /// The memory that a search needs for one entry, apart from its values.
@@ -139,7 +138,7 @@ pub fn read(logged: &LoggedTable, keys: &[String]) -> HashMap<String, Vec<Entry>
         found.entry(key).or_default().push(entry);
     };
     as_owner(logged.role, || {
-        preferring_indexes(|| each_row(&sql, &[keys.to_vec().into()], add))
+        preferring_indexes(|| query::for_each(&sql, &[keys.to_vec().into()], add))
     });
     for entries in found.values_mut() {
         match logged.layout.log.key_type() {
@@ -196,7 +195,7 @@ pub fn erase(logged: &LoggedTable, rows: &BTreeMap<String, BTreeSet<String>>) ->
             logged.has_values()
         );
         let entries: Vec<_> = rows.values().flatten().cloned().collect();
-        let kept = preferring_indexes(|| catalog::written::<i64>(&kept, &[entries.into()]));
+        let kept = preferring_indexes(|| query::values::<i64>(&kept, &[entries.into()]));
         (erased, kept.into_iter().sum())
     })
 }

@@ -6,11 +6,10 @@ use crate::attachment::table::Table;
 use crate::engines::audit::log::removal::subjects::Subjects;
 use crate::engines::audit::log::{ENTRY_SETTINGS, note, personal};
 use crate::engines::audit::spec::key_columns;
-use crate::pg::catalog::each_row;
 use crate::pg::context::preferring_indexes;
 use crate::pg::limited::{MB, in_scratch_memory, require_room};
 use crate::pg::owner_rights::as_owner;
-use crate::pg::query::{Cursor, Record};
+use crate::pg::query::{self, Cursor, Record};
 use crate::pg::role_switch::RoleSwitch;
 use pgrx::pg_sys::Oid;
 use std::collections::{BTreeMap, BTreeSet};
@@ -137,7 +136,7 @@ impl LogScan<'_> {
         let arguments = [entries.into(), logged.key_columns().to_vec().into()];
         let mut found = Vec::new();
         let add = |row: &Record| found.push((row.required(1), row.value(2)));
-        as_owner(logged.role, || each_row(&sql, &arguments, add));
+        as_owner(logged.role, || query::for_each(&sql, &arguments, add));
         found
     }
 }

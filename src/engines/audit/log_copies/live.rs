@@ -6,11 +6,10 @@ use crate::engines::audit::reading::image::Image;
 use crate::engines::audit::recording::entry_sql::hashed_if;
 use crate::engines::audit::recording::mapping::greatest_number;
 use crate::engines::audit::spec::key_columns;
-use crate::pg::catalog::each_row;
 use crate::pg::catalog::{self, operators, quote_ident};
 use crate::pg::context::with_settings;
 use crate::pg::owner_rights::as_owner;
-use crate::pg::query::Record;
+use crate::pg::query::{self, Record};
 use crate::pg::transaction::subtransaction::{attempt, is_about_values};
 use pgrx::pg_sys::{self, Oid};
 use std::collections::HashMap;
@@ -104,7 +103,7 @@ fn join(
             "SELECT k.number{values} FROM unnest($1) WITH ORDINALITY k (key, number), {} t{test}",
             table.name
         );
-        each_row(&sql, &[keys.into()], |row| {
+        query::for_each(&sql, &[keys.into()], |row| {
             read(row.required::<i64>(1) as usize - 1, row)
         });
     };

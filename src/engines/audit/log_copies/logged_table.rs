@@ -16,6 +16,7 @@ use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::{Mapping, Recording};
 use crate::pg::catalog::{self, quote_ident, quote_literal};
 use crate::pg::owner_rights::as_owner;
+use crate::pg::query;
 use pgrx::pg_sys::{self, Oid};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -289,7 +290,7 @@ impl LoggedTable {
             self.has_values(),
             String::from_iter(tests)
         );
-        as_owner(self.role, || catalog::values::<i64>(&sql, &[]))
+        as_owner(self.role, || query::values::<i64>(&sql, &[]))
             .into_iter()
             .sum()
     }
@@ -350,7 +351,7 @@ impl LoggedTable {
                 image.as_str().into(),
                 name.as_str().into(),
             ];
-            catalog::values::<bool>(HAS_INDEX, &arguments).is_empty()
+            !query::is_true(HAS_INDEX, &arguments)
         };
         let log = self.layout.log.name();
         let statement = |(image, name): (String, String)| {

@@ -64,7 +64,7 @@ impl KeyReader {
                 column.type_mod.into(),
                 column.collation.into(),
             ];
-            catalog::values(LOOSE, &arguments).pop()
+            query::value(LOOSE, &arguments)
         };
         KeyReader {
             table: name,

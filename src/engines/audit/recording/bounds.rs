@@ -6,8 +6,9 @@ use crate::attachment::table::Table;
 use crate::engines::audit::log::ENTRY_SETTINGS;
 use crate::engines::audit::log::note::Event;
 use crate::engines::audit::spec::Recording;
-use crate::pg::catalog::{self, lookup};
+use crate::pg::catalog::lookup;
 use crate::pg::context::with_settings;
+use crate::pg::query::{self, Snapshot};
 use crate::pg::transaction::subtransaction::rehearse;
 use pgrx::pg_sys::Oid;
 
@@ -21,14 +22,16 @@ SELECT true FROM pg_partition_ancestors($1) JOIN pg_partitioned_table ON partdef
 
 /// Returns the condition that the rows of a partition meet. In it, `$2` stands for the OID of the recorded table.
 pub fn of(partition: Oid, table: Oid) -> String {
-    let read = || catalog::latest::<String>(BOUNDS, &[partition.into(), table.into()]);
+    let read = || {
+        Snapshot::Latest.run(|| query::values::<String>(BOUNDS, &[partition.into(), table.into()]))
+    };
     // The rollback releases the locks, which a DROP would otherwise have to upgrade.
     rehearse(|| with_settings(&ENTRY_SETTINGS, read)).concat()
 }
 
 /// Seals the bounds of a truncated table, if it is a default partition or lies in one.
 pub fn note_truncation(partition: Oid) {
-    if catalog::latest::<bool>(IS_IN_DEFAULT, &[partition.into()]).is_empty() {
+    if !Snapshot::Latest.run(|| query::is_true(IS_IN_DEFAULT, &[partition.into()])) {
         return;
     }
     let recorded = |table| Table::of(table).zip(store::read::<Recording>(table));

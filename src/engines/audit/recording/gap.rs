@@ -9,7 +9,7 @@ use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::Recording;
 use crate::error;
 use crate::pg::catalog::{self, lookup, quote_ident};
-use crate::pg::query::Snapshot;
+use crate::pg::query::{self, Snapshot};
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::PgLogLevel;
 use pgrx::pg_sys::Oid;
@@ -102,7 +102,7 @@ SELECT true FROM pg_class c, pg_roles r WHERE c.oid = $1 AND (r.oid = $2 OR r.ro
 /// log has never recorded needs a role that may write it. A table that it knows needs no privilege.
 pub fn may_note(log: &Log, owner: Oid, table: &Identity, recording: &Recording) -> bool {
     let roles = [log.table.into(), owner.into(), note::role().into()];
-    if !catalog::latest::<bool>(MAY_WRITE, &roles).is_empty() {
+    if Snapshot::Latest.run(|| query::is_true(MAY_WRITE, &roles)) {
         return true;
     }
     // The notes and most entries of a partition have the name of a table above it.
@@ -144,7 +144,7 @@ fn has_entry(log: &Log, name: &Identity, recording: &Recording) -> bool {
     !tests.is_empty()
         && !log
             .owner_switch()
-            .run(|| catalog::values::<bool>(&sql, &arguments))
+            .run(|| query::values::<bool>(&sql, &arguments))
             .is_empty()
 }
 
@@ -171,7 +171,7 @@ pub fn may_have_truncation(log: &Log, table: &Identity, recording: &Recording) -
             .map(|alias| alias.identity.name)
             .collect();
         log.owner_switch()
-            .run(|| catalog::values::<bool>(&sql, &[names.into()]))
+            .run(|| query::values::<bool>(&sql, &[names.into()]))
             == [true]
     })
 }

@@ -12,10 +12,10 @@ use crate::engines::audit::log::note::Cause;
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::Recording;
 use crate::error::audit as errors;
-use crate::pg::catalog::latest;
 use crate::pg::catalog::lookup::Name;
 use crate::pg::catalog::quote_literal;
 use crate::pg::catalog::unpinned::Write;
+use crate::pg::query::{self, Snapshot};
 use crate::pg::trees::ddl_command::Command;
 
 const HAS_CAST: &str = "
@@ -87,7 +87,7 @@ impl Kind for Recording {
             let source = table.column(source)?;
             let types = [source.base_type.into(), column.base_type.into()];
             if source.base_type != column.base_type
-                && latest::<bool>(HAS_CAST, &types).is_empty()
+                && !Snapshot::Latest.run(|| query::is_true(HAS_CAST, &types))
                 && !are_comparable(&source, &column)
             {
                 check.refuse(errors::wrong_mapping(&format!(

@@ -17,8 +17,8 @@ use crate::engines::audit::reading::notes;
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::Recording;
 use crate::error;
-use crate::pg::catalog::{self, lookup};
-use crate::pg::query::Snapshot;
+use crate::pg::catalog::lookup;
+use crate::pg::query::{self, Snapshot};
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::PgLogLevel;
 use std::cell::LazyCell;
@@ -73,7 +73,7 @@ fn search(layout: &EntryLayout, table: &Table, column: Option<&str>) -> bool {
         since.into(),
     ];
     log.owner_switch().run(|| {
-        if let Some(answer) = catalog::values(&layout.sql(HAS_VALUES), &arguments).pop() {
+        if let Some(answer) = query::value(&layout.sql(HAS_VALUES), &arguments) {
             return answer;
         }
         let chains: Vec<_> = tables
@@ -82,7 +82,7 @@ fn search(layout: &EntryLayout, table: &Table, column: Option<&str>) -> bool {
             .collect();
         log.spec.chain_by.is_empty()
             || log.spec.chain_by != layout.filled(&[Source::Table])
-            || catalog::values::<bool>(&log.sql(statements::HAS_CHAIN), &[chains.into()]) == [true]
+            || query::is_true(&log.sql(statements::HAS_CHAIN), &[chains.into()])
     })
 }
 

@@ -11,6 +11,7 @@ use crate::pg::catalog::defaults;
 use crate::pg::catalog::lookup;
 use crate::pg::catalog::types::PgType;
 use crate::pg::catalog::{self, Column, columns, quote_ident, quote_literal, triggers};
+use crate::pg::query;
 use pgrx::PgRelation;
 use pgrx::pg_sys::{self, Oid};
 use serde_json::Value;
@@ -365,16 +366,12 @@ fn check_constant(log: &Log, field: &Field, value: &str) {
     let checks = "SELECT pg_get_expr(conbin, conrelid) FROM pg_constraint WHERE conrelid = $1 AND contype = 'c' AND conkey = ARRAY[$2]";
     let number = lookup::column_number(log.table, &field.name);
     let (name, value) = (quote_ident(&field.name), quote_literal(value));
-    for check in catalog::values::<String>(checks, &[log.table.into(), number.into()]) {
+    for check in query::values::<String>(checks, &[log.table.into(), number.into()]) {
         let sql = format!(
             "SELECT {check} FROM (SELECT {value}::{} AS {name}) l",
             field.type_name
         );
-        if log
-            .owner_switch()
-            .run(|| catalog::values::<bool>(&sql, &[]))
-            == [false]
-        {
+        if log.owner_switch().run(|| query::values::<bool>(&sql, &[])) == [false] {
             invalid(&format!("a constraint of column {name} refuses {value}"));
         }
     }

@@ -178,7 +178,7 @@ fn note_start(table: &PgRelation, log: &Log) {
     let owner = catalog::owner(table);
     let read = || {
         Snapshot::Latest
-            .run(|| owner_rights::as_owner(owner, || catalog::values::<bool>(&any_row, &[])))
+            .run(|| owner_rights::as_owner(owner, || query::values::<bool>(&any_row, &[])))
     };
     if seal::is_in_use(log) || attempt_unless_locked(read).is_ok_and(|rows| !rows.is_empty()) {
         seal::note(
@@ -243,7 +243,7 @@ fn ready_made_log(table: &PgRelation) -> Oid {
 /// Creates the ready-made log. Only its owner may read it.
 pub fn create_ready_made(schema: &str, owner: Oid) -> Oid {
     let name = quote_qualified(schema, READY_MADE);
-    catalog::run(&holes::fill(include_str!("ready_made_log.sql"), |hole| {
+    query::execute_ddl(&holes::fill(include_str!("ready_made_log.sql"), |hole| {
         (hole == "log").then(|| name.clone())
     }));
     create::revoke_all(&name);
@@ -254,8 +254,8 @@ pub fn create_ready_made(schema: &str, owner: Oid) -> Oid {
         Some(vec!["table_name".to_owned()]),
         Some(erasable.to_vec()),
     );
-    let owner = catalog::values::<String>("SELECT $1::regrole::text", &[owner.into()]);
-    catalog::run(&format!("ALTER TABLE {name} OWNER TO {}", owner.concat()));
+    let owner = query::values::<String>("SELECT $1::regrole::text", &[owner.into()]);
+    query::execute_ddl(&format!("ALTER TABLE {name} OWNER TO {}", owner.concat()));
     Log::open(log).attach_side_tables();
     log
 }

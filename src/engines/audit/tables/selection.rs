@@ -2,8 +2,8 @@
 
 use crate::attachment::table::Table;
 use crate::error::{self, audit as errors};
-use crate::pg::catalog::{self, lookup};
-use crate::pg::query::{self, Unpinned};
+use crate::pg::catalog::lookup;
+use crate::pg::query::{self, Snapshot, Unpinned};
 use pgrx::pg_sys::Oid;
 
 /// The arguments of `audit_tables`.
@@ -39,7 +39,7 @@ impl Selection {
     pub fn of(request: &TablesRequest) -> Selection {
         let schema = request.schema.clone().unwrap_or_else(current_schema);
         let exists = "SELECT true FROM pg_namespace WHERE nspname::text = $1";
-        if catalog::latest::<bool>(exists, &[schema.as_str().into()]).is_empty() {
+        if !Snapshot::Latest.run(|| query::is_true(exists, &[schema.as_str().into()])) {
             error::raise(errors::unknown_schema(&schema));
         }
         let mut members = lookup::members_of(&schema, "pg_class");

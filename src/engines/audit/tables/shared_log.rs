@@ -12,6 +12,7 @@ use crate::engines::audit::spec::Recording;
 use crate::error::{self, audit as errors};
 use crate::pg::catalog::{self, lookup};
 use crate::pg::context::with_settings;
+use crate::pg::query::{self, Snapshot};
 use crate::settings;
 use crate::state::module_tables;
 use pgrx::pg_sys::{NAMEDATALEN, Oid};
@@ -21,7 +22,7 @@ SELECT true FROM pg_class WHERE oid = $1 AND has_any_column_privilege($2, oid, '
 
 /// Checks whether the table's owner may write entries.
 pub fn takes(log: Oid, table: &Table) -> bool {
-    !catalog::latest::<bool>(MAY_WRITE, &[log.into(), table.owner.into()]).is_empty()
+    Snapshot::Latest.run(|| query::is_true(MAY_WRITE, &[log.into(), table.owner.into()]))
 }
 
 fn home(schema: &str) -> String {

@@ -4,7 +4,8 @@ use crate::attachment::kind::Engine;
 use crate::attachment::table::Table;
 use crate::attachment::{secrets, store};
 use crate::engines::audit::spec::AuditLog;
-use crate::pg::catalog::{self, columns, lookup};
+use crate::pg::catalog::{columns, lookup};
+use crate::pg::query::{self, Snapshot};
 use crate::state::module_tables;
 
 /// The tables in which migration tools list the migrations that have run.
@@ -67,7 +68,7 @@ impl SkipReason {
         let mut shapes = engines.iter().flat_map(|engine| engine.creates);
         let reason = if lookup::is_partition(table.oid) {
             SkipReason::Partition
-        } else if !catalog::latest::<bool>(IS_OF_EXTENSION, &[table.oid.into()]).is_empty()
+        } else if Snapshot::Latest.run(|| query::is_true(IS_OF_EXTENSION, &[table.oid.into()]))
             || table.name.schema == "community_state"
         {
             SkipReason::Extension

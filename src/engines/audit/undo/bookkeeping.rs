@@ -6,9 +6,10 @@ use super::statements::{self, UndoCommand};
 use super::target::UndoTarget;
 use crate::engines::audit::log::ENTRY_SETTINGS;
 use crate::engines::audit::recording::operation::Operation;
-use crate::pg::catalog::{self, quote_ident};
+use crate::pg::catalog::quote_ident;
 use crate::pg::context::with_settings;
 use crate::pg::owner_rights;
+use crate::pg::query;
 use crate::pg::transaction::subtransaction::{attempt_unless_locked, rehearse};
 use pgrx::pg_sys;
 use std::collections::BTreeMap;
@@ -26,7 +27,7 @@ impl Stamps {
         }
         let present = |type_name: &String| {
             let sql = format!("SELECT to_jsonb(now()::{type_name})::text");
-            with_settings(&ENTRY_SETTINGS, || catalog::values::<String>(&sql, &[])).concat()
+            with_settings(&ENTRY_SETTINGS, || query::values::<String>(&sql, &[])).concat()
         };
         self.0
             .entry(column.type_name.clone())

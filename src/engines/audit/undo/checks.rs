@@ -15,8 +15,8 @@ use crate::engines::audit::recording::images::ImageColumn;
 use crate::engines::audit::recording::operation::Operation;
 use crate::error::{self, undo as errors};
 use crate::pg::catalog::constraints::KeyAction;
-use crate::pg::catalog::each_row;
 use crate::pg::catalog::{lookup, quote_ident, triggers};
+use crate::pg::query;
 use crate::pg::role_switch::RoleSwitch;
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
@@ -320,7 +320,7 @@ pub fn find_new_children(
     RoleSwitch::restricted(child.owner)
         .under(&ENTRY_SETTINGS)
         .run(|| {
-            each_row(&sql, &[values.into()], |row| {
+            query::for_each(&sql, &[values.into()], |row| {
                 if !row
                     .text(2)
                     .as_deref()

@@ -7,7 +7,6 @@ use super::write::UndoWrite;
 use crate::engines::audit::log::ENTRY_SETTINGS;
 use crate::engines::audit::recording::operation::Operation;
 use crate::pg::catalog::constraints::{self, ForeignKey, KeyAction};
-use crate::pg::catalog::each_row;
 use crate::pg::catalog::{self};
 use crate::pg::query;
 use crate::pg::role_switch::RoleSwitch;
@@ -198,7 +197,7 @@ impl UniqueIndex {
         RoleSwitch::restricted(target.table.owner)
             .under(&ENTRY_SETTINGS)
             .run(|| {
-                each_row(&sql, &arguments, |row| {
+                query::for_each(&sql, &arguments, |row| {
                     let [first, then] = [(&freeing, 1), (&taking, 2)]
                         .map(|(all, column)| all[row.value::<i64>(column) as usize - 1]);
                     edges.extend((first != then).then_some(Edge { first, then, bond }));

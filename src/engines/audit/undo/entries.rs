@@ -10,7 +10,6 @@ use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::Recording;
 use crate::error::{self, undo as errors};
 use crate::pg::catalog;
-use crate::pg::catalog::each_row;
 use crate::pg::context::with_standard_sql;
 use crate::pg::limited::{MB, require_room};
 use crate::pg::query::{self, Unpinned};
@@ -202,7 +201,7 @@ fn require_visible(layout: &EntryLayout, count: &str, arguments: &[DatumWithOid]
         let count = sql(layout, count);
         let mut visible = 0;
         query::for_each(Unpinned(&count), arguments, |row| visible = row.value(1));
-        let count_all = || catalog::values::<i64>(&count, arguments);
+        let count_all = || query::values::<i64>(&count, arguments);
         if log.owner_switch().run(count_all) != [visible] {
             error::raise(errors::hidden_entries(&log.name(), subject));
         }
@@ -213,7 +212,7 @@ fn require_visible(layout: &EntryLayout, count: &str, arguments: &[DatumWithOid]
 fn require_memory(layout: &EntryLayout, entry: &str) {
     let (mut rows, mut text) = (0_i64, 0_i64);
     layout.log.owner_switch().run(|| {
-        each_row(&sql(layout, SIZE), &[entry.into()], |row| {
+        query::for_each(&sql(layout, SIZE), &[entry.into()], |row| {
             (rows, text) = (row.value(1), row.value(2))
         })
     });
@@ -240,7 +239,7 @@ pub fn each_without_key(
 ) {
     let arguments = [timestamp(since).into(), operation.name().into()];
     layout.log.owner_switch().run(|| {
-        each_row(&layout.sql(WITHOUT_KEY), &arguments, |row| {
+        query::for_each(&layout.sql(WITHOUT_KEY), &arguments, |row| {
             take(Entry::read(layout, row, PackedRow::parse))
         })
     });
@@ -257,7 +256,7 @@ pub fn each_of_rows(
     let sql = layout.sql(OF_ROWS) + &layout.is_named(&table.aliases);
     let keys: Vec<_> = keys.iter().cloned().collect();
     layout.log.owner_switch().run(|| {
-        each_row(&sql, &[keys.into(), timestamp(since).into()], |row| {
+        query::for_each(&sql, &[keys.into(), timestamp(since).into()], |row| {
             let entry = Entry::read(layout, row, PackedRow::parse);
             if entry.origin.among(&table.aliases).is_some() {
                 take(entry);
@@ -268,7 +267,7 @@ pub fn each_of_rows(
 
 pub fn has_transaction(layout: &EntryLayout, name: &TransactionName) -> bool {
     let arguments = [timestamp(name.start).into(), name.id.as_str().into()];
-    let find = || catalog::values::<bool>(&layout.sql(HAS_TRANSACTION), &arguments);
+    let find = || query::values::<bool>(&layout.sql(HAS_TRANSACTION), &arguments);
     layout.is_dated_by_start && layout.log.owner_switch().run(find) == [true]
 }
 

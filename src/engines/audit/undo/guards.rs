@@ -6,7 +6,8 @@ use crate::engines::audit::log::{Log, OpenLog, table_name};
 use crate::engines::audit::recording;
 use crate::engines::audit::spec::{AuditLog, Recording};
 use crate::error::{self, undo as errors};
-use crate::pg::catalog::{self, lookup};
+use crate::pg::catalog::lookup;
+use crate::pg::query;
 use crate::state::module_tables;
 use pgrx::pg_sys::Oid;
 
@@ -35,7 +36,7 @@ pub fn table_of_log(target: Oid) -> Oid {
 /// Checks whether the caller has one of the privileges on a column of the table.
 pub fn has_privilege(table: Oid, privileges: &str) -> bool {
     let sql = "SELECT has_any_column_privilege($1, $2)";
-    catalog::values::<bool>(sql, &[table.into(), privileges.into()]) == [true]
+    query::is_true(sql, &[table.into(), privileges.into()])
 }
 
 /// Checks whether deleting a row of the table erases a person.

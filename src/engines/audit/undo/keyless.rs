@@ -5,7 +5,8 @@ use super::target::UndoTarget;
 use super::write::UndoWrite;
 use crate::engines::audit::log::ENTRY_SETTINGS;
 use crate::engines::audit::recording::mapping;
-use crate::pg::catalog::{self, quote_ident};
+use crate::pg::catalog::quote_ident;
+use crate::pg::query;
 use crate::pg::role_switch::RoleSwitch;
 use pgrx::pg_sys;
 use std::collections::BTreeSet;
@@ -53,6 +54,6 @@ pub fn count(
     }
     let found = RoleSwitch::restricted(target.table.owner)
         .under(&ENTRY_SETTINGS)
-        .run(|| catalog::values::<i64>(&sql, &[Vec::from_iter(rows).into()]));
+        .run(|| query::values::<i64>(&sql, &[Vec::from_iter(rows).into()]));
     found.iter().sum::<i64>() as usize
 }

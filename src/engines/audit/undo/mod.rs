@@ -48,7 +48,8 @@ use super::reading::scope::{ListedTable, LogScope, bearer};
 use super::recording::operation::Operation;
 use crate::attachment::kind::Derived;
 use crate::error::{self, undo as errors};
-use crate::pg::catalog::{self, lookup::Name};
+use crate::pg::catalog::lookup::Name;
+use crate::pg::query;
 use crate::pg::transaction::advisory_lock::{self, Of};
 use crate::pg::transaction::table_lock;
 use arguments::{UndoArguments, UndoRequest, UndoSelection};
@@ -364,7 +365,7 @@ fn places(tables: &[Rc<ListedTable>], entries: &[UndoEntry]) -> Vec<usize> {
 
 fn may_insert(target: &UndoTarget) -> bool {
     let sql = "SELECT has_table_privilege($1, 'INSERT')";
-    catalog::values::<bool>(sql, &[target.table.oid.into()]) == [true] && !target.is_filtered()
+    query::is_true(sql, &[target.table.oid.into()]) && !target.is_filtered()
 }
 
 /// Refuses to delete a person: that starts an erasure, which nothing can undo.

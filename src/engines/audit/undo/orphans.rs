@@ -11,7 +11,8 @@ use crate::engines::audit::log::removal::postponed;
 use crate::engines::audit::log::{Log, note, table_name};
 use crate::engines::audit::recording::operation::Operation;
 use crate::error::undo as errors;
-use crate::pg::catalog::{self, constraints::KeyAction};
+use crate::pg::catalog::constraints::KeyAction;
+use crate::pg::query;
 use crate::state;
 use pgrx::pg_sys::Oid;
 use std::cell::LazyCell;
@@ -115,6 +116,6 @@ fn optional_columns(key: &TargetLink, target: &UndoTarget, write: &UndoWrite) ->
 fn awaits_erasure(log: Oid) -> bool {
     let sql = "SELECT true FROM community_state.erasure WHERE searched_at = '-infinity' LIMIT 1";
     note::is_held(&Log::open(log))
-        || state::as_owner_of("erasure", || catalog::is_true(sql, &[])) == Some(true)
+        || state::as_owner_of("erasure", || query::is_true(sql, &[])) == Some(true)
         || postponed::due().contains(&log)
 }

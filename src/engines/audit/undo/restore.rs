@@ -18,6 +18,7 @@ use crate::engines::audit::log::{ENTRY_SETTINGS, table_name};
 use crate::engines::audit::recording::images::ImageColumn;
 use crate::error::{self, undo as errors};
 use crate::pg::catalog;
+use crate::pg::query;
 use crate::pg::role_switch::RoleSwitch;
 use crate::pg::rows::changed_rows::Side;
 use crate::pg::transaction::table_lock;
@@ -247,7 +248,7 @@ fn stamp_columns(target: &UndoTarget) -> Vec<String> {
 fn readable_row(target: &UndoTarget, key: &PackedRow) -> String {
     let readable =
         "SELECT name FROM unnest($2) name WHERE has_column_privilege($1, name, 'SELECT')";
-    let columns = catalog::values::<String>(
+    let columns = query::values::<String>(
         readable,
         &[target.table.oid.into(), target.recorded().into()],
     );

@@ -14,9 +14,9 @@ use crate::engines::audit::recording::operation::Operation;
 use crate::engines::audit::spec::Recording;
 use crate::error::undo as errors;
 use crate::pg::catalog::constraints::KeyAction;
-use crate::pg::query::Snapshot;
+use crate::pg::owner_rights;
+use crate::pg::query::{self, Snapshot};
 use crate::pg::transaction::subtransaction::{attempt_unless_locked, rehearse};
-use crate::pg::{catalog, owner_rights};
 use pgrx::PgLogLevel;
 use pgrx::pg_sys::Oid;
 use std::collections::BTreeSet;
@@ -115,7 +115,7 @@ fn has_other_subscripts(target: &UndoTarget, column: &str) -> bool {
         "SELECT true FROM (SELECT {column}::text COLLATE \"C\" FROM {} LIMIT 100) r (value) WHERE value LIKE '%[%:%]={{%' LIMIT 1",
         target.name
     );
-    owner_rights::as_owner(target.table.owner, || catalog::values::<bool>(&sql, &[])) == [true]
+    owner_rights::as_owner(target.table.owner, || query::values::<bool>(&sql, &[])) == [true]
 }
 
 /// Names each other log that has entries of the transaction, unless the running transaction has undone those too.

@@ -12,9 +12,9 @@ use crate::attachment::trigger;
 use crate::engines::audit::log::TEXT_SETTINGS;
 use crate::engines::audit::recording::operation::Operation;
 use crate::error::{self, undo as errors};
-use crate::pg::catalog::{self, constraints::KeyAction};
+use crate::pg::catalog::constraints::KeyAction;
 use crate::pg::context::with_settings;
-use crate::pg::query::Snapshot;
+use crate::pg::query::{self, Snapshot};
 use pgrx::pg_sys::Oid;
 
 #[derive(Default)]
@@ -37,7 +37,7 @@ pub struct UndoWriter {
 pub fn in_context<T>(context: &str, work: impl FnOnce() -> T) -> T {
     let has_context = "SELECT current_setting('community_core.audit_context') <> ''";
     let mut settings = TEXT_SETTINGS.to_vec();
-    if catalog::values::<bool>(has_context, &[]) != [true] {
+    if !query::is_true(has_context, &[]) {
         settings.push((c"community_core.audit_context", context));
     }
     with_settings(&settings, work)

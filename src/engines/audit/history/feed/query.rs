@@ -11,11 +11,10 @@ use crate::engines::audit::reading::layout::{EntryLayout, IS, of_log};
 use crate::engines::audit::reading::scope::LogScope;
 use crate::engines::audit::source::Source;
 use crate::error::{self, audit as errors};
-use crate::pg::catalog::each_row;
-use crate::pg::catalog::{self, lookup, quote_ident, quote_literal};
+use crate::pg::catalog::{lookup, quote_ident, quote_literal};
 use crate::pg::claims;
 use crate::pg::context::{Setting, with_settings};
-use crate::pg::query::{self, Record as Row, Unpinned};
+use crate::pg::query::{self, Record as Row, Snapshot, Unpinned};
 use crate::pg::utf8::Utf8;
 use pgrx::datum::{DatumWithOid, TimestampWithTimeZone};
 use std::collections::{BTreeMap, BTreeSet};
@@ -140,7 +139,7 @@ impl FeedQuery {
 
     fn has_hash_index(&self, column: &str) -> bool {
         let arguments = [self.scope.layout.log.table.into(), column.into()];
-        !catalog::latest::<bool>(HAS_HASH_INDEX, &arguments).is_empty()
+        Snapshot::Latest.run(|| query::is_true(HAS_HASH_INDEX, &arguments))
     }
 
     /// Keeps the entries that `audit_history` lists for a row.
@@ -289,7 +288,7 @@ impl FeedQuery {
         let sql = layout.sql(LAST_MOMENTS);
         let mut ends = BTreeMap::new();
         layout.log.owner_switch().run(|| {
-            each_row(&sql, &[starts.into(), ids.into()], |row| {
+            query::for_each(&sql, &[starts.into(), ids.into()], |row| {
                 ends.insert((row.get(1), row.text(2)), microseconds(row, 3));
             })
         });
@@ -310,7 +309,7 @@ fn page_order(layout: &EntryLayout) -> Vec<String> {
         error::raise(errors::unordered_log(&log.name()))
     };
     let number = lookup::column_number(log.table, time);
-    if catalog::latest::<bool>(LEADS_INDEX, &[log.table.into(), number.into()]).is_empty() {
+    if !Snapshot::Latest.run(|| query::is_true(LEADS_INDEX, &[log.table.into(), number.into()])) {
         error::raise(errors::unindexed_feed(&log.name(), &quote_ident(time)));
     }
     let moment = layout.sql("coalesce(<happened_at>, '-infinity')");

@@ -5,7 +5,7 @@ use super::scope::{self, Range};
 use crate::engines::audit::log::note::{Event, Note, Terms};
 use crate::engines::audit::log::removal::pack;
 use crate::engines::audit::log::{Log, statements};
-use crate::pg::catalog::each_row;
+use crate::pg::query;
 use pgrx::datum::DatumWithOid;
 use pgrx::datum::datetime_support::clock_timestamp;
 use std::collections::BTreeMap;
@@ -81,7 +81,7 @@ fn latest_times(log: &Log, ranges: &[Range]) -> Vec<Option<i64>> {
     );
     let (mut so_far, mut times) = (vec![None; ranges.len()], vec![None; ranges.len()]);
     log.owner_switch().run(|| {
-        each_row(&sql, &arguments, |row| {
+        query::for_each(&sql, &arguments, |row| {
             let place = row.required::<i64>(5) as usize - 1;
             let range = &ranges[place];
             for seal in pack::unpack(&range.chain, row).filter(|seal| seal.sequence > range.after) {

@@ -9,10 +9,8 @@ use crate::engines::audit::log::sealing::unsealed;
 use crate::engines::audit::log::shape::Shape;
 use crate::engines::audit::log::statements;
 use crate::engines::audit::log::stored_secrets;
-use crate::pg::catalog;
-use crate::pg::catalog::each_row;
 use crate::pg::context::with_settings;
-use crate::pg::query::Record;
+use crate::pg::query::{self, Record};
 use rustc_hash::FxHashMap;
 use sha2::{Digest, Sha256};
 use std::collections::{BTreeMap, BTreeSet};
@@ -36,7 +34,7 @@ impl Compared {
 /// Parallel workers turn the values into bytes, which costs more than the planner expects, while this backend hashes.
 /// Workers write text in the database's encoding, so another one than UTF8 gets none.
 fn in_parallel<T>(work: impl FnOnce() -> T) -> T {
-    let workers = match catalog::values("SELECT getdatabaseencoding() = 'UTF8'", &[])[..] {
+    let workers = match query::values("SELECT getdatabaseencoding() = 'UTF8'", &[])[..] {
         [true] => (c"parallel_tuple_cost", "0"),
         _ => (c"max_parallel_workers_per_gather", "0"),
     };
@@ -114,7 +112,7 @@ pub fn compare(log: &Log, shape: &Shape, scope: &Scope) -> Compared {
         }
     };
     log.owner_switch()
-        .run(|| in_parallel(|| each_row(&sql, &arguments, read)));
+        .run(|| in_parallel(|| query::for_each(&sql, &arguments, read)));
     for ((place, chain), mut hashes) in varying {
         hashes.sort_unstable();
         let hash = hex::encode(Sha256::digest(hashes.as_flattened()));

@@ -10,9 +10,7 @@ use crate::engines::audit::log::setup::protection;
 use crate::engines::audit::log::shape::Shape;
 use crate::engines::audit::log::{Log, statements, stored_secrets};
 use crate::error;
-use crate::pg::catalog;
-use crate::pg::catalog::each_row;
-use crate::pg::query::Record;
+use crate::pg::query::{self, Record};
 use crate::pg::transaction::rewrite;
 use pgrx::pg_sys::Oid;
 use serde_json::{Map, Value, json};
@@ -70,7 +68,7 @@ impl Export {
                 }));
             }
             lines.extend(unsealed_entries(&log, only));
-            catalog::values::<String>(&log.sql(statements::SEALED_CHAINS), &[])
+            query::values::<String>(&log.sql(statements::SEALED_CHAINS), &[])
         });
         sealed.retain(|chain| scope.has_whole(chain));
         let chains = sealed
@@ -88,7 +86,7 @@ impl Export {
         let log = Log::open(self.table);
         let mut last = after;
         log.owner_switch().run(|| {
-            each_row(
+            query::for_each(
                 &log.sql(statements::EXPORT),
                 &[chain.as_str().into(), after.into()],
                 |found| {
@@ -166,7 +164,7 @@ fn header(log: &Log, only: Option<&str>) -> Value {
 fn unsealed_entries(log: &Log, only: Option<&str>) -> Vec<Value> {
     let waiting = unsealed::entries(log.table);
     let mut lines = Vec::new();
-    each_row(
+    query::for_each(
         &log.sql(statements::UNSEALED),
         &[only.map(|chain| vec![chain]).into()],
         |row| {

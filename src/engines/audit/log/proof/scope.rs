@@ -4,7 +4,7 @@ use crate::engines::audit::log::hash::{Hash, from_bytes};
 use crate::engines::audit::log::note::CHAIN as NOTES;
 use crate::engines::audit::log::sealing::lane;
 use crate::engines::audit::log::{Log, statements};
-use crate::pg::catalog::each_row;
+use crate::pg::query;
 use pgrx::datum::DatumWithOid;
 use std::collections::BTreeMap;
 
@@ -68,7 +68,7 @@ impl Scope {
     pub fn ends(&self, log: &Log) -> Ends {
         let mut ends = Ends::new();
         log.owner_switch().run(|| {
-            each_row(&log.sql(statements::HEADS), &[self.names().into()], |row| {
+            query::for_each(&log.sql(statements::HEADS), &[self.names().into()], |row| {
                 ends.insert(row.required(1), (row.required(2), from_bytes(row.bytes(3))));
             })
         });

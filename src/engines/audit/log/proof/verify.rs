@@ -17,8 +17,7 @@ use crate::engines::audit::log::shape::Shape;
 use crate::engines::audit::log::stored_secrets;
 use crate::engines::audit::log::{Log, statements, table_name};
 use crate::pg::catalog;
-use crate::pg::catalog::each_row;
-use crate::pg::query::Snapshot;
+use crate::pg::query::{self, Snapshot};
 use crate::pg::transaction::rewrite;
 use crate::pg::transaction::subtransaction::{attempt, message, sql_error_code};
 use pgrx::pg_sys::Oid;
@@ -100,7 +99,7 @@ pub fn verify_ranges(
         let sealed = log.sql(statements::SEALED_CHAINS);
         let sealed = log
             .owner_switch()
-            .run(|| catalog::values::<String>(&sealed, &[]));
+            .run(|| query::values::<String>(&sealed, &[]));
         let sealed = sealed.into_iter().map(|chain| (chain, 0));
         Scope::Ranges(choose(sealed.chain(sizes).collect::<BTreeMap<_, _>>()))
     })
@@ -110,7 +109,7 @@ fn has_chain(log: &Log, chain: &str) -> bool {
     let _snapshot = Snapshot::Active.enter();
     let sql = log.sql(statements::HAS_CHAIN);
     !log.owner_switch()
-        .run(|| catalog::values::<bool>(&sql, &[lane::with_lanes(chain).into()]))
+        .run(|| query::values::<bool>(&sql, &[lane::with_lanes(chain).into()]))
         .is_empty()
         || unsealed::portions(log.table)
             .flatten()
@@ -198,7 +197,7 @@ fn links(log: &Log, scope: &Scope, cuts: &Cuts, matched: &mut Matched) -> Vec<Fa
     };
     let (sql, arguments) = scope.query(log, statements::SEALS, statements::SEALS_OF_RANGES);
     let (mut chains, mut cut, mut wanted) = (Vec::<Chain>::new(), 0, i64::MIN..=i64::MAX);
-    each_row(&sql, &arguments, |row| {
+    query::for_each(&sql, &arguments, |row| {
         let name = row.bytes(5).unwrap_or_default();
         if chains
             .last()
@@ -285,7 +284,7 @@ fn links(log: &Log, scope: &Scope, cuts: &Cuts, matched: &mut Matched) -> Vec<Fa
 fn account_for_later_orders(log: &Log, chain: &mut Chain, after: i64) {
     if chain.awaits_orders() {
         let arguments = [chain.name.clone().into(), after.into()];
-        each_row(&log.sql(statements::LATER_ORDERS), &arguments, |row| {
+        query::for_each(&log.sql(statements::LATER_ORDERS), &arguments, |row| {
             let order: String = row.required(1);
             if order_digest(&order) == from_bytes(row.bytes(2)) {
                 chain.account_for(&order);

@@ -10,10 +10,8 @@ use crate::engines::audit::log::sealing::seal;
 use crate::engines::audit::log::shape::Shape;
 use crate::engines::audit::log::{Log, statements};
 use crate::error;
-use crate::pg::catalog;
-use crate::pg::catalog::each_row;
 use crate::pg::context::with_settings;
-use crate::pg::query::{self, Snapshot, Statement, snapshot};
+use crate::pg::query::{self, Snapshot, Statement, Uncached, snapshot};
 use crate::pg::transaction::table_lock;
 use pgrx::pg_sys::Oid;
 use pgrx::prelude::*;
@@ -109,9 +107,11 @@ fn allowed(
     };
     let mut limits = None;
     log.with_text_settings(|| {
-        each_row(LIMIT, &[keep.as_str().into(), microseconds.into()], |row| {
-            limits = Some((row.required::<TimestampWithTimeZone>(1), row.required(2)))
-        })
+        query::for_each(
+            Uncached(LIMIT),
+            &[keep.as_str().into(), microseconds.into()],
+            |row| limits = Some((row.required::<TimestampWithTimeZone>(1), row.required(2))),
+        )
     });
     match (limits, before) {
         (Some((_, rounded)), None) => rounded,
@@ -124,7 +124,7 @@ fn allowed(
 fn due_ranges(log: &Log, shape: &Shape, before: TimestampWithTimeZone) -> Vec<Range> {
     let [chains, ends] = shape.cuts.arguments();
     let mut due = Vec::<(String, i64)>::new();
-    each_row(
+    query::for_each(
         &log.sql(statements::DUE_CHAINS),
         &[chains, ends, before.into()],
         |row| due.push((row.required(1), row.required(2))),
@@ -137,9 +137,7 @@ fn due_ranges(log: &Log, shape: &Shape, before: TimestampWithTimeZone) -> Vec<Ra
             room.into(),
             before.into(),
         ];
-        if let Some(end) =
-            catalog::values::<i64>(&log.sql(statements::END_OF_CUT), &arguments).pop()
-        {
+        if let Some(end) = query::value::<i64>(&log.sql(statements::END_OF_CUT), &arguments) {
             let until = end.min(after + room);
             room -= until - after;
             ranges.push(Range {

@@ -11,7 +11,6 @@ use crate::engines::audit::log::sealing::seal;
 use crate::engines::audit::log::sealing::unsealed::{self, Item, PORTION};
 use crate::engines::audit::log::{Log, note, statements, stored_secrets};
 use crate::error;
-use crate::pg::catalog::each_row;
 use crate::pg::catalog::{quote_ident, quote_literal};
 use crate::pg::context::{message_start, with_settings};
 use crate::pg::library;
@@ -93,7 +92,7 @@ fn erase_portion<'a>(
     let mut locked = Vec::new();
     let mut unreadable = Vec::new();
     let mut entries = Vec::new();
-    each_row(&log.sql(statements::LOCK_PERSONAL), &arguments, |row| {
+    query::for_each(&log.sql(statements::LOCK_PERSONAL), &arguments, |row| {
         let index = row.required::<i64>(1) as usize;
         let Some(secrets) = stored_secrets::read(row.get(2)) else {
             return unreadable.push(&seals[index].entry);

@@ -5,7 +5,7 @@ use super::postponed;
 use super::subjects::Subjects;
 use crate::engines::audit::log::sealing::seal;
 use crate::engines::audit::log::{Log, table_name};
-use crate::pg::catalog;
+use crate::pg::query;
 use crate::pg::transaction::subtransaction::{
     attempt, attempt_unless_locked, message, sql_error_code,
 };
@@ -64,7 +64,7 @@ fn waits(table: Oid, person: &str) -> bool {
     let Ok(Some(log)) = attempt_unless_locked(waiting) else {
         return false;
     };
-    match catalog::values::<i32>("SELECT pg_trigger_depth()", &[])[..] {
+    match query::values::<i32>("SELECT pg_trigger_depth()", &[])[..] {
         [0] => postponed::refuse(&log),
         _ => postponed::add(&log, person, None),
     }

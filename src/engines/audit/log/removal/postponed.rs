@@ -5,8 +5,6 @@ use super::subjects::Subjects;
 use crate::engines::audit::access;
 use crate::engines::audit::log::options::ON_HOLD;
 use crate::engines::audit::log::{Log, note, personal};
-use crate::pg::catalog::each_row;
-use crate::pg::catalog::{self};
 use crate::pg::claims;
 use crate::pg::query::{self, Uncached};
 use crate::{error, state};
@@ -54,7 +52,7 @@ pub fn entries<'k>(log: Oid, keys: impl Iterator<Item = &'k str>) -> BTreeSet<St
     let subjects: Vec<_> = keys.map(personal::record).collect();
     let mut entries = BTreeSet::new();
     state::as_owner_of(TABLE, || {
-        each_row(sql, &[log.into(), subjects.into()], |row| {
+        query::for_each(Uncached(sql), &[log.into(), subjects.into()], |row| {
             entries.extend(row.text(1))
         })
     });
@@ -64,7 +62,7 @@ pub fn entries<'k>(log: Oid, keys: impl Iterator<Item = &'k str>) -> BTreeSet<St
 /// Returns the logs that have postponed erasures and no longer wait.
 pub fn due() -> Vec<Oid> {
     let mut logs =
-        state::as_owner_of(TABLE, || catalog::values::<Oid>(LOGS, &[])).unwrap_or_default();
+        state::as_owner_of(TABLE, || query::values::<Oid>(LOGS, &[])).unwrap_or_default();
     logs.retain(|log| !Log::look_up(*log).is_ok_and(|log| must_wait(&log)));
     logs
 }

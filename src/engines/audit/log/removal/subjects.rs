@@ -2,9 +2,7 @@
 
 use crate::engines::audit::log::Log;
 use crate::engines::audit::log::personal::Secret;
-use crate::pg::catalog;
-use crate::pg::catalog::each_row;
-use crate::pg::query::Snapshot;
+use crate::pg::query::{self, Snapshot};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Finds the seals with values of the subjects $1, by one probe of the index for each. The operator `?|` would compare each
@@ -79,10 +77,10 @@ impl Subjects<'_> {
         let [seals, _] = log.side_tables();
         let arguments = [seals.into(), (names.len() > FEW_PROBES).into()];
         let probes =
-            names.len() == 1 || !catalog::values::<i64>(PREPARE_INDEX, &arguments).is_empty();
+            names.len() == 1 || !query::values::<i64>(PREPARE_INDEX, &arguments).is_empty();
         let sql = log.sql(if probes { PROBE } else { SCAN });
         let mut found = BTreeSet::new();
-        each_row(&sql, &[names.into()], |row| {
+        query::for_each(&sql, &[names.into()], |row| {
             found.insert(FoundSeal {
                 chain: row.required(1),
                 sequence: row.required(2),
@@ -107,7 +105,7 @@ impl Subjects<'_> {
             let entries =
                 log.sql("SELECT true FROM ONLY <log> l WHERE <key> = ANY ($1::<key_type>[])");
             let sql = format!("{entries} AND {is_of_table} LIMIT 1");
-            !catalog::values::<bool>(&sql, &[newer.into()]).is_empty()
+            !query::values::<bool>(&sql, &[newer.into()]).is_empty()
         })
     }
 }

@@ -11,10 +11,10 @@ use crate::engines::audit::log::note::{self, Event, Note};
 use crate::engines::audit::log::personal::{Erasable, Salt, secrets};
 use crate::engines::audit::log::proof::chain::order_digest;
 use crate::engines::audit::log::{Log, Row, statements, stored_secrets};
-use crate::pg::catalog::{self, invalidation};
+use crate::pg::catalog::invalidation;
 use crate::pg::direct::direct_table;
 use crate::pg::owner_rights::as_owner;
-use crate::pg::query::{Snapshot, snapshot};
+use crate::pg::query::{self, Snapshot, snapshot};
 use crate::pg::random;
 use crate::pg::role_switch::RoleSwitch;
 use crate::pg::transaction::deferred::{self, Stage};
@@ -91,16 +91,13 @@ pub fn text_item(log: &Log, name: &str, text: String) -> Item {
 /// Checks whether the log is a logical replica, which receives its seals from its publisher.
 pub fn is_replica(log: &Log) -> bool {
     let subscribed = "SELECT true FROM pg_subscription_rel WHERE srrelid = $1";
-    !catalog::values::<bool>(subscribed, &[log.table.into()]).is_empty()
+    query::is_true(subscribed, &[log.table.into()])
 }
 
 /// Checks whether the log has seals. One without any can still take a dump's data, unless it gets a note.
 pub fn is_in_use(log: &Log) -> bool {
     let sql = log.sql(statements::IS_IN_USE);
-    Snapshot::Latest.run(|| {
-        log.owner_switch()
-            .run(|| catalog::values::<bool>(&sql, &[]))
-    }) == [true]
+    Snapshot::Latest.run(|| log.owner_switch().run(|| query::values::<bool>(&sql, &[]))) == [true]
 }
 
 /// Seals a note now, unless the log is a replica.

@@ -31,7 +31,7 @@ pub fn name(log: Oid) -> Option<String> {
 
 pub fn role(name: &str) -> Option<Oid> {
     let role = "SELECT oid FROM pg_roles WHERE rolname::text = $1";
-    catalog::values(role, &[name.into()]).pop()
+    query::value(role, &[name.into()])
 }
 
 /// Checks whether the current user has the privileges of the log's auditor.
@@ -63,7 +63,7 @@ fn dismiss(former: &str) {
     };
     if !find::all().into_iter().any(is_served) {
         change("REVOKE", FUNCTIONS, "FROM", former);
-        if catalog::values::<bool>(USES_SCHEMA, &[role.into()]) == [false] {
+        if query::values::<bool>(USES_SCHEMA, &[role.into()]) == [false] {
             change("REVOKE", SCHEMA, "FROM", former);
         }
     }
@@ -75,6 +75,6 @@ fn change(verb: &str, privileges: &'static str, preposition: &str, name: &str) {
     });
     for (privilege, grantor) in listed.into_iter().flatten() {
         let command = format!("{verb} {privilege} {preposition} {}", quote_ident(name));
-        owner_rights::as_owner(grantor, || catalog::run(&command));
+        owner_rights::as_owner(grantor, || query::execute_ddl(&command));
     }
 }

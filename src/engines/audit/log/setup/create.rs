@@ -165,8 +165,8 @@ fn erase_with_account(name: &str) {
     if id.is_none_or(|id| id.type_oid != pg_sys::UUIDOID) {
         return;
     }
-    match catalog::values::<bool>(ACCOUNTS, &[]).first() {
-        Some(true) => catalog::run(
+    match query::values::<bool>(ACCOUNTS, &[]).first() {
+        Some(true) => query::execute_ddl(
             "CREATE TRIGGER audit_erase_person AFTER DELETE ON auth.users FOR EACH ROW
              EXECUTE FUNCTION community_core.audit_erase_person()",
         ),
@@ -242,7 +242,7 @@ fn key(relation: &PgRelation, name: &str) -> String {
 fn check(relation: &PgRelation, name: &str, spec: &AuditLog) {
     let oid = relation.oid();
     let inherits = !lookup::inheritance_relatives(oid).is_empty();
-    if let Some(reason) = catalog::values::<String>(UNFIT, &[oid.into(), inherits.into()]).first() {
+    if let Some(reason) = query::values::<String>(UNFIT, &[oid.into(), inherits.into()]).first() {
         error::raise(error::audit::wrong_table(name, reason));
     }
     let mut writing = constraints::foreign_keys(oid);
@@ -332,7 +332,7 @@ fn times(table: Oid) -> Vec<String> {
 }
 
 fn exists(table: &str) -> bool {
-    !catalog::values::<Oid>("SELECT to_regclass($1)::oid", &[table.into()]).is_empty()
+    !query::values::<Oid>("SELECT to_regclass($1)::oid", &[table.into()]).is_empty()
 }
 
 /// Creates the tables of seals and heads if they are missing.
@@ -341,7 +341,7 @@ fn create_side_tables(log: &Log) {
     let [seal_name, head_name] = &log.spec.side_tables;
     let name = |table: &str, suffix: &str| quote_ident(&format!("{table}_{suffix}"));
     let is_new = !exists(seal);
-    catalog::run(&format!(
+    query::execute_ddl(&format!(
         "CREATE TABLE IF NOT EXISTS {seal} (
              chain text COLLATE \"C\" NOT NULL, sequence bigint NOT NULL, entry {key_type}, written_at timestamptz,
              digest bytea NOT NULL, hash bytea NOT NULL, personal jsonb, erasure json,
@@ -355,7 +355,7 @@ fn create_side_tables(log: &Log) {
         name(head_name, "pkey"),
     ));
     if !log.spec.erasable.is_empty() {
-        catalog::run(&format!(
+        query::execute_ddl(&format!(
             "CREATE INDEX IF NOT EXISTS {} ON {seal} USING gin (jsonb_path_query_array(personal, '$[*].person'))
                  WHERE personal IS NOT NULL",
             name(seal_name, "person_idx")
@@ -363,20 +363,20 @@ fn create_side_tables(log: &Log) {
     }
     // Finds the orders of a chain. To build it on existing seals would stop their writers, so `status()` offers it there.
     if is_new {
-        catalog::run(&format!(
+        query::execute_ddl(&format!(
             "CREATE INDEX ON {seal} (chain, sequence) WHERE erasure IS NOT NULL"
         ));
     }
     for table in [seal, head] {
         revoke_all(table);
-        catalog::run(&format!("ALTER TABLE {table} ENABLE ROW LEVEL SECURITY"));
+        query::execute_ddl(&format!("ALTER TABLE {table} ENABLE ROW LEVEL SECURITY"));
     }
 }
 
 /// Revokes what default privileges have granted to others than the owner.
 pub fn revoke_all(table: &str) {
-    for grantee in catalog::values::<String>(GRANTEES, &[table.into()]) {
-        catalog::run(&format!("REVOKE ALL ON {table} FROM {grantee}"));
+    for grantee in query::values::<String>(GRANTEES, &[table.into()]) {
+        query::execute_ddl(&format!("REVOKE ALL ON {table} FROM {grantee}"));
     }
 }
 
@@ -415,7 +415,7 @@ fn count_unsealed(log: &Log) -> i64 {
         log.sql(statements::UNSEALED)
     );
     log.owner_switch().run(|| {
-        catalog::values::<i64>(&count, &[None::<Vec<String>>.into()])
+        query::values::<i64>(&count, &[None::<Vec<String>>.into()])
             .iter()
             .sum()
     })

@@ -15,7 +15,7 @@ use crate::error;
 use crate::pg::catalog::defaults;
 use crate::pg::catalog::types;
 use crate::pg::context::message_start;
-use crate::pg::query::Snapshot;
+use crate::pg::query::{self, Snapshot};
 use crate::pg::transaction::subtransaction::{attempt, message};
 use crate::pg::transaction::table_lock;
 use crate::pg::{catalog, owner_rights};
@@ -121,7 +121,7 @@ enum StorageFact {
 /// Lists the file of a log, its columns' types, and the labels and fields of each type within these.
 fn storage(log: Oid) -> BTreeSet<StorageFact> {
     let file = "SELECT relfilenode::bigint FROM pg_class WHERE oid = $1";
-    let mut facts: BTreeSet<_> = catalog::values(file, &[log.into()])
+    let mut facts: BTreeSet<_> = query::values(file, &[log.into()])
         .into_iter()
         .map(StorageFact::File)
         .collect();
@@ -232,11 +232,9 @@ fn follow_columns(log: &Log, before: &[PersonalColumn], may_differ: bool) {
 /// Reads the fill of a column that was just added. Only a rewrite can give each entry its own value.
 fn fill(log: &Log, place: usize, is_rewritten: bool) -> Option<Fill> {
     let (name, bytes) = (log.name(), &log.sent[place]);
-    let first =
-        catalog::values::<Vec<u8>>(&format!("SELECT {bytes} FROM ONLY {name} l LIMIT 1"), &[])
-            .pop();
+    let first = query::value::<Vec<u8>>(&format!("SELECT {bytes} FROM ONLY {name} l LIMIT 1"), &[]);
     let other = format!("SELECT true FROM ONLY {name} l WHERE {bytes} IS DISTINCT FROM $1 LIMIT 1");
-    if is_rewritten && !catalog::values::<bool>(&other, &[first.clone().into()]).is_empty() {
+    if is_rewritten && query::is_true(&other, &[first.clone().into()]) {
         return Some(Fill::Each(BTreeMap::new()));
     }
     first.map(|value| Fill::Same(hex::encode(value)))
@@ -254,7 +252,7 @@ fn keep_recordings_working(log: &Log, column: &str, default: Option<&String>) {
         };
         let text = |default| {
             log.with_text_settings(|| {
-                catalog::values::<String>(&format!("SELECT ({default})::text"), &[]).pop()
+                query::value::<String>(&format!("SELECT ({default})::text"), &[])
             })
         };
         let Some(text) = default.and_then(text) else {

@@ -1,8 +1,8 @@
 //! Moves the sequence of a log's key behind its entries. Logical replication copies rows, but no sequences.
 
 use crate::engines::audit::log::Log;
-use crate::pg::catalog::{self, lookup, scan};
-use crate::pg::query::Snapshot;
+use crate::pg::catalog::{lookup, scan};
+use crate::pg::query::{self, Snapshot};
 use crate::pg::transaction::advisory_lock::{self, Of};
 use pgrx::pg_sys::{self, Oid};
 
@@ -33,17 +33,17 @@ fn advance_if(log: &Log, is_unused: bool) {
         .into_iter()
         .flat_map(|key| scan::owned_sequences(log.table, key));
     let may_lag = |sequence: &Oid| {
-        catalog::values::<bool>(
+        query::is_true(
             MAY_LAG,
             &[log.table.into(), (*sequence).into(), is_unused.into()],
-        ) == [true]
+        )
     };
     log.owner_switch().run(|| {
         for sequence in sequences.filter(may_lag) {
             // Without the lock, a second session could set the sequence back after the first has used it.
             let turn = Of::Row(sequence, 0);
             advisory_lock::take(turn, pg_sys::ExclusiveLock);
-            Snapshot::Latest.run(|| catalog::values::<i64>(&log.sql(ADVANCE), &[sequence.into()]));
+            Snapshot::Latest.run(|| query::values::<i64>(&log.sql(ADVANCE), &[sequence.into()]));
             advisory_lock::release(turn, pg_sys::ExclusiveLock);
         }
     });

@@ -23,7 +23,7 @@ pub const CHANGES: &str = "BEFORE DELETE OR UPDATE OR TRUNCATE";
 /// Creates or repairs the triggers. Those that refuse changes fire also where `session_replication_role` is `replica`.
 pub fn install(log: &Log) {
     let always = |table: &str, trigger: &str| {
-        catalog::run(&format!(
+        query::execute_ddl(&format!(
             "ALTER TABLE {table} ENABLE ALWAYS TRIGGER {trigger}"
         ))
     };
@@ -88,8 +88,7 @@ pub fn causes(log: &Log) -> Vec<Cause> {
 }
 
 fn find_faults(log: &Log) -> Vec<Cause> {
-    let found =
-        |table: &str| catalog::values::<Oid>("SELECT to_regclass($1)::oid", &[table.into()]).pop();
+    let found = |table: &str| query::value::<Oid>("SELECT to_regclass($1)::oid", &[table.into()]);
     let tables = [
         (log.name(), Some(log.table)),
         (log.seal.clone(), found(&log.seal)),
@@ -124,7 +123,7 @@ fn find_faults(log: &Log) -> Vec<Cause> {
             faults.push(cause);
         }
         faults.extend(
-            catalog::values::<String>(MEDDLERS, &[(*oid).into()])
+            query::values::<String>(MEDDLERS, &[(*oid).into()])
                 .into_iter()
                 .map(Cause::Other),
         );
