@@ -47,6 +47,7 @@ pub extern "C-unwind" fn _PG_init() {
 
 #[cfg(any(test, feature = "pg_test"))]
 #[path = "../pgrx-tests/mod.rs"]
+#[allow(clippy::disallowed_types)]
 mod claims;
 
 #[cfg(test)]

@@ -1,6 +1,7 @@
 //! Describes the library that this session has loaded. After an update, an open session still has the former one.
 
-use crate::pg::catalog::{self, lookup};
+use crate::pg::catalog::lookup;
+use crate::pg::query::{self, Snapshot};
 use crate::pg::role_switch::{RoleSwitch, SAFE_PATH};
 use pgrx::pg_sys::{self, panic::ErrorReport};
 use std::cmp::Ordering;
@@ -32,7 +33,7 @@ WHERE datname = current_database() AND backend_type = 'client backend' AND pid <
 pub fn older_sessions() -> Vec<String> {
     RoleSwitch::restricted(pg_sys::BOOTSTRAP_SUPERUSERID.into())
         .under(SAFE_PATH)
-        .run(|| catalog::values(OLDER_SESSIONS, &[file().into()]))
+        .run(|| query::values(OLDER_SESSIONS, &[file().into()]))
 }
 
 /// Compares the version of the extension in this database with `version`. Returns `None` unless both consist of numbers.
@@ -41,7 +42,7 @@ pub fn compare_extension_with(version: &str) -> Option<Ordering> {
         version.split('.').map(|part| part.parse().ok()).collect()
     };
     let query = "SELECT extversion FROM pg_extension WHERE extname = 'community_core'";
-    let installed = catalog::latest::<String>(query, &[]).pop()?;
+    let installed = Snapshot::Latest.run(|| query::value::<String>(query, &[]))?;
     Some(numbers(&installed)?.cmp(&numbers(version)?))
 }
 

@@ -4,6 +4,7 @@
 use crate::error;
 use crate::pg::catalog;
 use crate::pg::context::with_settings;
+use crate::pg::query;
 use crate::pg::role_switch::{RoleSwitch, SAFE_PATH};
 use pgrx::pg_sys;
 
@@ -17,7 +18,7 @@ FROM pg_database d JOIN pg_roles r ON r.oid = d.datdba LEFT JOIN pg_namespace n 
 LEFT JOIN pg_class c ON (c.relnamespace, c.relname) = (n.oid, 'module') WHERE d.datname = current_database()";
 
 fn state_owner() -> pg_sys::Oid {
-    let found = catalog::values(STATE_OWNER, &[]).pop();
+    let found = query::value(STATE_OWNER, &[]);
     found.unwrap_or_else(catalog::current_user)
 }
 
@@ -31,7 +32,7 @@ pub fn as_state_owner<T>(work: impl FnOnce() -> T) -> T {
     let state_owner = state_owner();
     if !catalog::has_privileges_of(catalog::current_user(), state_owner) {
         let name = "SELECT rolname::text FROM pg_roles WHERE oid = $1";
-        let name = catalog::values::<String>(name, &[state_owner.into()]).concat();
+        let name = query::values::<String>(name, &[state_owner.into()]).concat();
         error::raise(error::module::not_state_owner(&name));
     }
     // Only the registry of the format before release 0.2.0 has this table.
@@ -62,7 +63,7 @@ pub fn engine_owners() -> Vec<pg_sys::Oid> {
                   UNION ALL
                   SELECT FROM pg_namespace n, aclexplode(n.nspacl) g
                   WHERE n.nspname = 'community_core' AND pg_has_role(c.relowner, nullif(g.grantee, 0), 'USAGE'))";
-    catalog::values(owners, &[])
+    query::values(owners, &[])
 }
 
 /// Checks whether the caller has the privileges of `service_role` or of `owner`. The caller is the role of SET ROLE,

@@ -1,6 +1,6 @@
 //! Makes each write on a standby fail with 25006.
 //!
-//! pgrx takes a transaction id before it runs a statement that may write, and PostgreSQL refuses that during recovery with an
+//! Some of our writes acquire a transaction id before they run any statement, and PostgreSQL refuses that during recovery with an
 //! internal error. The linker routes the call here, as [`crate::pg::unwinding`] describes.
 
 use pgrx::pg_sys::TransactionId;

@@ -1,7 +1,6 @@
 //! Changes the engines' own objects as a consequence of a user's DDL, as PostgreSQL changes a table's indexes with the
 //! table. The user needs no privilege on the extension, and no event trigger fires.
 
-use crate::pg::catalog;
 use crate::pg::query::{self, Snapshot};
 use crate::pg::role_switch::{RoleSwitch, SAFE_PATH};
 use crate::pg::transaction::table_lock::lock_all;
@@ -44,7 +43,7 @@ pub fn copy_trigger(trigger: Oid, table: Oid, after_each_delete: bool) {
     let definition =
         "SELECT pg_get_triggerdef(oid) FROM pg_trigger WHERE oid = $1 AND tgqual IS NULL";
     for definition in
-        Snapshot::Latest.run(|| catalog::values::<String>(definition, &[trigger.into()]))
+        Snapshot::Latest.run(|| query::values::<String>(definition, &[trigger.into()]))
     {
         let (sql, none) = (CString::new(definition).unwrap_or_default(), Oid::INVALID);
         // SAFETY: the text is one CREATE TRIGGER. CreateTrigger prefers the given table to the statement's, and locks it.
@@ -113,7 +112,7 @@ pub fn set_owner(relation: Oid, owner: Oid) {
 /// Gives a schema to a role, whatever the caller's rights are.
 pub fn set_schema_owner(schema: Oid, owner: Oid) {
     let statement = "SELECT format('ALTER SCHEMA %s OWNER TO %s', $1::regnamespace, $2::regrole)";
-    for statement in catalog::values::<String>(statement, &[schema.into(), owner.into()]) {
-        as_superuser(|| catalog::run(&statement));
+    for statement in query::values::<String>(statement, &[schema.into(), owner.into()]) {
+        as_superuser(|| query::execute_ddl(&statement));
     }
 }

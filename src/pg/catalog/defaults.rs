@@ -1,7 +1,8 @@
 //! Reads the defaults and generation expressions of columns, and the values with which columns were added.
 
 use super::columns::Column;
-use super::{latest, lookup, type_name};
+use super::{lookup, type_name};
+use crate::pg::query::{self, Snapshot};
 use crate::pg::trees::{constant, tree};
 use pgrx::pg_sys::Oid;
 
@@ -25,9 +26,9 @@ WHERE attrelid = ANY ($3) AND (attrelid = $1 OR atthasmissing) AND attname = $2:
 ORDER BY atthasmissing DESC LIMIT 1";
 
 fn read(query: &'static str, table: Oid, column: &Column) -> Option<String> {
-    column
-        .has_default
-        .then(|| latest(query, &[table.into(), column.number.into()]).pop())?
+    column.has_default.then(|| {
+        Snapshot::Latest.run(|| query::value(query, &[table.into(), column.number.into()]))
+    })?
 }
 
 /// Returns the column's own default as SQL. A generated column has none.
@@ -43,7 +44,7 @@ pub fn effective(table: Oid, column: &Column) -> Option<String> {
     if column.has_default {
         own(table, column)
     } else {
-        latest(DOMAIN_DEFAULT, &[column.type_oid.into()]).pop()
+        Snapshot::Latest.run(|| query::value(DOMAIN_DEFAULT, &[column.type_oid.into()]))
     }
 }
 
@@ -67,11 +68,11 @@ pub fn inputs(table: Oid, column: &Column) -> Vec<String> {
 
 /// Returns SQL for the value that the existing rows got in a new column. PostgreSQL forgets it when it rewrites the table.
 pub fn added_value(table: Oid, column: &str) -> Option<String> {
-    latest(ADDED_VALUE, &[table.into(), column.into()]).pop()
+    Snapshot::Latest.run(|| query::value(ADDED_VALUE, &[table.into(), column.into()]))
 }
 
 /// As [`added_value`], as JSON. It also knows a NULL, and the value in the partitions.
 pub fn added_json(table: Oid, column: &str) -> Option<String> {
     let family = [vec![table], lookup::partitions(table)].concat();
-    latest(ADDED_JSON, &[table.into(), column.into(), family.into()]).pop()
+    Snapshot::Latest.run(|| query::value(ADDED_JSON, &[table.into(), column.into(), family.into()]))
 }

@@ -1,5 +1,6 @@
 //! Looks up relations and columns in the catalog. Takes no lock and needs no privilege.
 
+use crate::pg::query::{self, Snapshot};
 use pgrx::PgList;
 use pgrx::pg_sys::{self, Oid};
 use std::ffi::{CStr, CString, c_char};
@@ -190,7 +191,7 @@ WHERE classid = (SELECT $2::regclass)";
 
 /// Returns the objects of a schema that lie in a catalog, such as `pg_class`.
 pub fn members_of(schema: &str, catalog: &str) -> Vec<Oid> {
-    super::latest(MEMBERS, &[schema.into(), catalog.into()])
+    Snapshot::Latest.run(|| query::values(MEMBERS, &[schema.into(), catalog.into()]))
 }
 
 /// Returns the names of the columns that the partition keys of these tables read.

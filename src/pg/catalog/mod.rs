@@ -21,9 +21,7 @@ pub use columns::Column;
 
 use crate::error;
 use crate::pg::context::with_standard_sql;
-use crate::pg::query::{self, Record, Snapshot, Unpinned};
 use crate::pg::rows::row::Stored;
-use pgrx::datum::DatumWithOid;
 use pgrx::prelude::*;
 use pgrx::{PgRelation, pg_sys};
 use std::ffi::{CStr, CString};
@@ -135,27 +133,6 @@ pub fn has_column(relation: &PgRelation, name: &str) -> bool {
 pub fn base_type(type_oid: pg_sys::Oid) -> pg_sys::Oid {
     // SAFETY: a look-up in the catalog's cache, which raises an ordinary ERROR for an unknown type.
     unsafe { pg_sys::getBaseType(type_oid) }
-}
-
-// These remain until their callers have moved to `pg::query`.
-pub use crate::pg::query::{execute_ddl as run, is_true, values};
-
-pub fn latest<T: FromDatum + IntoDatum + 'static>(
-    sql: &'static str,
-    arguments: &[DatumWithOid],
-) -> Vec<T> {
-    Snapshot::Latest.run(|| values(sql, arguments))
-}
-
-pub fn written<T: FromDatum + IntoDatum + 'static>(
-    sql: &str,
-    arguments: &[DatumWithOid],
-) -> Vec<T> {
-    Snapshot::PerQuery.run(|| values(Unpinned(sql), arguments))
-}
-
-pub fn each_row(sql: &str, arguments: &[DatumWithOid], read: impl FnMut(&Record)) {
-    query::for_each(Unpinned(sql), arguments, read);
 }
 
 /// Returns a type as SQL writes it, such as `numeric(5,2)`.

@@ -5,7 +5,8 @@
 //! triggers on the table.
 
 use crate::pg::catalog::lookup::{self, Name};
-use crate::pg::catalog::{self, alter, scan};
+use crate::pg::catalog::{alter, scan};
+use crate::pg::query;
 use crate::pg::transaction::advisory_lock::{self, Of};
 use pgrx::pg_sys;
 
@@ -78,7 +79,7 @@ pub struct SideTable {
 impl SideTable {
     pub fn drop_table(&self) {
         release(self.oid);
-        catalog::run(&format!("DROP TABLE {}", self.name));
+        query::execute_ddl(&format!("DROP TABLE {}", self.name));
     }
 }
 

@@ -3,6 +3,7 @@
 
 use super::lookup::{self, text};
 use super::scan::{self, CatalogIndex};
+use crate::pg::query::{self, Snapshot};
 use pgrx::FromDatum;
 use pgrx::pg_sys::{self, FormData_pg_trigger, Oid};
 use rustc_hash::FxHashMap;
@@ -195,15 +196,17 @@ WHERE f.proname = ANY ($1::name[]) AND f.pronamespace = (SELECT to_regnamespace(
 
 /// Returns all tables that can have a trigger of the extension.
 pub fn tables() -> Vec<Oid> {
-    reachable(super::latest(
-        "SELECT DISTINCT tgrelid FROM pg_trigger WHERE tgnargs = 1",
-        &[],
-    ))
+    reachable(Snapshot::Latest.run(|| {
+        query::values(
+            "SELECT DISTINCT tgrelid FROM pg_trigger WHERE tgnargs = 1",
+            &[],
+        )
+    }))
 }
 
 /// Returns the tables with a trigger of one of the functions.
 pub fn tables_calling(functions: &[&str]) -> Vec<Oid> {
-    reachable(super::latest(CALLING, &[functions.to_vec().into()]))
+    reachable(Snapshot::Latest.run(|| query::values(CALLING, &[functions.to_vec().into()])))
 }
 
 /// Returns those of `tables` with a trigger of one of the functions whose argument `is_wanted` accepts.

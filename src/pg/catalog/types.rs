@@ -4,6 +4,7 @@
 use super::{columns, lookup};
 use crate::error;
 use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
+use crate::pg::query::{self, Snapshot};
 use pgrx::pg_sys::{self, Datum, Oid, SysCacheIdentifier};
 use std::ffi::CStr;
 
@@ -155,7 +156,8 @@ pub fn nested_facts(type_oid: Oid, of_field: fn(&columns::Column) -> String) -> 
         let found = PgType::of(part);
         if found.kind == b'e' {
             facts.extend(
-                super::latest::<String>(labels, &[part.into()])
+                Snapshot::Latest
+                    .run(|| query::values::<String>(labels, &[part.into()]))
                     .into_iter()
                     .map(NestedFact::Label),
             );

@@ -1,6 +1,6 @@
 //! Lists the columns that a view reads, directly or through other views.
 
-use crate::pg::catalog;
+use crate::pg::query::{self, Snapshot};
 use crate::pg::transaction::rewrite;
 use pgrx::pg_sys::Oid;
 
@@ -17,7 +17,8 @@ pub struct ReadColumn {
 }
 
 pub fn of(view: Oid) -> Vec<ReadColumn> {
-    let rows = catalog::latest::<Vec<Oid>>(COLUMNS, &[rewrite::under_view(view).into()]);
+    let rows = Snapshot::Latest
+        .run(|| query::values::<Vec<Oid>>(COLUMNS, &[rewrite::under_view(view).into()]));
     let column = |row: Vec<Oid>| ReadColumn {
         relation: row[0],
         number: row[1].to_u32() as i16,

@@ -1,5 +1,7 @@
 //! Connects to SPI, and runs a [`Query`] with its search path and the current snapshot mode.
 
+#![allow(clippy::disallowed_types)]
+
 use super::record::{self, Receiver, Record};
 use super::snapshot::{self, Snapshot};
 use crate::error;

@@ -3,8 +3,9 @@
 
 use super::subtransaction::{attempt, sql_error_code};
 use crate::error::{self, batch as errors};
-use crate::pg::catalog::{self, lookup};
+use crate::pg::catalog::lookup;
 use crate::pg::context::{message_start, with_settings};
+use crate::pg::query;
 use pgrx::PgSqlErrorCode::{ERRCODE_LOCK_NOT_AVAILABLE, ERRCODE_T_R_DEADLOCK_DETECTED};
 use pgrx::pg_sys::{self, LOCKMODE, Oid, TimestampTz};
 use std::cell::Cell;
@@ -59,7 +60,7 @@ pub fn giving_way<T>(procedure: &str, batch: impl FnOnce() -> T) -> Option<T> {
     }
     // Writers have the rows for four fifths of the time.
     let pause = f64::from(4 * wait) / 1000.0;
-    catalog::values::<bool>("SELECT true FROM pg_sleep($1)", &[pause.into()]);
+    query::values::<bool>("SELECT true FROM pg_sleep($1)", &[pause.into()]);
     FAILURES.set(Some(Failures {
         call,
         since,

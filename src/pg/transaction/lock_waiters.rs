@@ -3,7 +3,8 @@
 
 use super::subtransaction::sql_error_code;
 use super::timer::Timer;
-use crate::pg::{catalog, transaction};
+use crate::pg::query;
+use crate::pg::transaction;
 use pgrx::PgSqlErrorCode;
 use pgrx::pg_sys::{self, LOCKMASK, LOCKTAG, Oid};
 use std::sync::atomic::{AtomicPtr, Ordering};
@@ -50,7 +51,7 @@ fn held_locks() -> Vec<HeldLock> {
             held.push(HeldLock { tag, conflicts });
             if tag.locktag_type == pg_sys::LockTagType::LOCKTAG_RELATION as u8 {
                 let table = Oid::from(tag.locktag_field2);
-                for index in catalog::values::<Oid>(INDEXES, &[table.into()]) {
+                for index in query::values::<Oid>(INDEXES, &[table.into()]) {
                     tag.locktag_field2 = index.to_u32();
                     held.push(HeldLock { tag, conflicts });
                 }

@@ -4,7 +4,6 @@
 use super::table_lock;
 use crate::error;
 use crate::pg::catalog::lookup::{self, Name};
-use crate::pg::catalog::{self};
 use crate::pg::query::{self, Snapshot, snapshot};
 use pgrx::pg_sys::{self, Oid};
 
@@ -22,7 +21,7 @@ SELECT relation FROM used";
 
 /// Returns a view and the relations that it reads, directly or through other views.
 pub fn under_view(view: Oid) -> Vec<Oid> {
-    catalog::latest(UNDER_VIEW, &[view.into()])
+    Snapshot::Latest.run(|| query::values(UNDER_VIEW, &[view.into()]))
 }
 
 /// Locks the tables and their partitions for reading. Returns one that was rewritten after the active snapshot.

@@ -1,8 +1,8 @@
 //! Locks several relations at once, without deadlocks.
 
 use crate::error;
-use crate::pg::catalog;
 use crate::pg::context::with_settings;
+use crate::pg::query;
 use crate::pg::transaction::subtransaction::{attempt, sql_error_code};
 use pgrx::PgSqlErrorCode;
 use pgrx::pg_sys::{self, LOCKMODE, Oid};
@@ -66,7 +66,7 @@ pub fn letting_others_pass(work: impl Fn()) {
         }
         // In a long wait, the others have four fifths of the time.
         let pause = (patience * round.min(4)).min(left());
-        catalog::values::<bool>(
+        query::values::<bool>(
             "SELECT true FROM pg_sleep($1)",
             &[pause.as_secs_f64().into()],
         );

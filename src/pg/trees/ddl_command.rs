@@ -1,7 +1,7 @@
 //! Reads the statement that fired an event trigger from its parse tree.
 
-use crate::pg::catalog;
 use crate::pg::catalog::lookup::text;
+use crate::pg::query;
 use pgrx::pg_sys::{self, AlterTableType as Alter, Node, NodeTag, ObjectType as Object, Oid};
 use pgrx::{PgList, is_a};
 use std::ptr::null_mut;
@@ -193,9 +193,7 @@ fn command(action: Action, targets: impl IntoIterator<Item = Target>) -> Command
 /// Returns the schema that holds an extension's types, functions and operators.
 fn schema_of(extension: &str) -> Option<Target> {
     let sql = "SELECT nspname::text FROM pg_extension JOIN pg_namespace n ON n.oid = extnamespace WHERE extname = $1::name";
-    catalog::values(sql, &[extension.into()])
-        .pop()
-        .map(Target::Schema)
+    query::value(sql, &[extension.into()]).map(Target::Schema)
 }
 
 fn renaming(target: Target) -> Command {

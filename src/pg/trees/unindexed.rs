@@ -1,6 +1,6 @@
 //! Finds large tables that a query reads whole for lack of an index.
 
-use crate::pg::catalog;
+use crate::pg::query;
 use pgrx::pg_sys::Oid;
 
 /// Reading this many pages takes a few milliseconds.
@@ -18,5 +18,5 @@ HAVING sum(pages) FILTER (WHERE NOT EXISTS (
 /// Returns the percentage of the table that is quick to read. Returns `None` if the table is small, or if an index begins
 /// with one of `columns`.
 pub fn affordable_percent(table: Oid, columns: Vec<String>) -> Option<f64> {
-    catalog::values(SHARE, &[table.into(), columns.into(), FEW_PAGES.into()]).pop()
+    query::value(SHARE, &[table.into(), columns.into(), FEW_PAGES.into()])
 }

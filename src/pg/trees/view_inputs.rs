@@ -3,7 +3,8 @@
 //! `pg_depend` cannot tell: it lacks references to whole rows, and has the unused columns of a `SELECT *`.
 
 use crate::pg::catalog::defaults;
-use crate::pg::catalog::{Column, columns, latest, lookup, scan};
+use crate::pg::catalog::{Column, columns, lookup, scan};
+use crate::pg::query::{self, Snapshot};
 use pgrx::pg_sys::{self, Node, NodeTag, Oid, Query, RTEKind};
 use pgrx::{PgList, is_a, pg_guard};
 use std::collections::{BTreeSet, HashMap};
@@ -107,7 +108,9 @@ impl FilteredView {
 }
 
 fn copy_of_query(view: Oid) -> Option<*mut Query> {
-    let text = CString::new(latest::<Vec<u8>>(VIEW_QUERY, &[view.into()]).pop()?).ok()?;
+    let text =
+        CString::new(Snapshot::Latest.run(|| query::value::<Vec<u8>>(VIEW_QUERY, &[view.into()]))?)
+            .ok()?;
     // SAFETY: PostgreSQL wrote the action of the rule as a list of analyzed queries. Reading copies all strings.
     unsafe { PgList::<Query>::from_pg(pg_sys::stringToNode(text.as_ptr()).cast()).head() }
 }
