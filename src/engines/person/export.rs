@@ -12,6 +12,7 @@ use crate::pg::catalog::{self, quote_literal};
 use crate::pg::claims;
 use crate::pg::owner_rights::as_owner;
 use crate::pg::query;
+use crate::pg::transaction::rewrite;
 use pgrx::Uuid;
 use pgrx::pg_sys::Oid;
 
@@ -34,19 +35,7 @@ pub fn export(person: Option<Uuid>) -> Vec<(String, String)> {
     if !is_own && !query::is_true("SELECT community_core.is_service()", &[]) {
         error::raise(errors::not_yours(&id.to_string()));
     }
-    let (mut rows, mut addresses) = (Vec::new(), Vec::new());
-    if catalog::find("auth", "users").is_some() {
-        as_modules_owner(|| {
-            addresses = addresses_of(&ids);
-            let accounts = query::values::<String>(ACCOUNT, &[ids.clone().into()]);
-            rows.extend(
-                accounts
-                    .into_iter()
-                    .map(|row| ("auth.users".to_owned(), row)),
-            );
-        });
-    }
-    let ids = ids.iter().map(Uuid::to_string).collect();
+
     let mut links = map::links();
     // A number can be the id of another table's person, and no account has one.
     let has_people = !defaults::declared().is_empty();
@@ -56,8 +45,30 @@ pub fn export(person: Option<Uuid>) -> Vec<(String, String)> {
             && !search::holds_uuids(link)
     };
     links.retain(|link| link.serves(None) && link.entry.exported && !is_number(link));
-    rows.extend(collect(&links, &Person { ids, addresses }));
-    rows
+
+    let accounts = catalog::find("auth", "users");
+    let tables: Vec<_> = links
+        .iter()
+        .map(|link| link.table.oid)
+        .chain(accounts)
+        .collect();
+    rewrite::reading_consistently(&tables, || {
+        let (mut rows, mut addresses) = (Vec::new(), Vec::new());
+        if accounts.is_some() {
+            as_modules_owner(|| {
+                addresses = addresses_of(&ids);
+                let accounts = query::values::<String>(ACCOUNT, &[ids.clone().into()]);
+                rows.extend(
+                    accounts
+                        .into_iter()
+                        .map(|row| ("auth.users".to_owned(), row)),
+                );
+            });
+        }
+        let ids = ids.iter().map(Uuid::to_string).collect();
+        rows.extend(collect(&links, &Person { ids, addresses }));
+        rows
+    })
 }
 
 /// Returns a person of a declared table, with the id as the table spells it.
@@ -89,7 +100,9 @@ pub fn export_of(people: Oid, id: &str) -> Vec<(String, String)> {
     {
         require_complete_map();
     }
-    collect(&links, &person)
+
+    let tables: Vec<_> = links.iter().map(|link| link.table.oid).collect();
+    rewrite::reading_consistently(&tables, || collect(&links, &person))
 }
 
 fn require_complete_map() {

@@ -15,6 +15,7 @@ use crate::pg::catalog::lookup;
 use crate::pg::catalog::{self, open};
 use crate::pg::owner_rights::as_owner;
 use crate::pg::query::{self, Snapshot};
+use crate::pg::transaction::rewrite;
 use pgrx::prelude::*;
 
 fn request(
@@ -102,12 +103,16 @@ fn compare_rollup(
     );
     let spec = Rollups::of(request.counter());
     check::require(request.child, &spec);
-    let child = open(request.child);
-    let rows = as_owner(catalog::owner(&child), || {
-        let differences = groups(&spec, &child)
-            .pop()
-            .map(|group| group.differences(&group.all_parents()));
-        differences.map(|sql| query::rows(&sql, &[], |row| (row.get(1), row.get(5), row.get(6))))
+
+    let rows = rewrite::reading(&[request.child, request.parent], || {
+        let child = open(request.child);
+        as_owner(catalog::owner(&child), || {
+            let differences = groups(&spec, &child)
+                .pop()
+                .map(|group| group.differences(&group.all_parents()));
+            differences
+                .map(|sql| query::rows(&sql, &[], |row| (row.get(1), row.get(5), row.get(6))))
+        })
     });
     TableIterator::new(rows.unwrap_or_default())
 }

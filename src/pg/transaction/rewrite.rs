@@ -69,6 +69,19 @@ pub fn reading<T>(tables: &[Oid], work: impl FnOnce() -> T) -> T {
     }
 }
 
+/// As [`reading`], but all queries of `work` share one snapshot, which also shows the writes of the
+/// calling statement. Otherwise a row that moves between two tables could appear twice or never.
+pub fn reading_consistently<T>(tables: &[Oid], work: impl FnOnce() -> T) -> T {
+    let mode = if snapshot::has_written() {
+        // The new snapshot must be younger than a migration that these locks wait for.
+        lock(tables);
+        Snapshot::New
+    } else {
+        Snapshot::Active
+    };
+    mode.run(|| reading(tables, work))
+}
+
 /// Locks the tables, and raises 40001 unless the active snapshot shows their rows. It is for a caller that cannot change
 /// its snapshot.
 pub fn refuse(tables: &[Oid]) {
