@@ -19,6 +19,7 @@ pub mod guard;
 pub mod kind;
 pub mod listing;
 pub mod literal;
+pub mod locks;
 pub mod lost;
 pub mod module_script;
 pub mod names;

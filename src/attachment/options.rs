@@ -57,6 +57,11 @@ pub fn stored(relation: Oid, name: &str) -> Option<String> {
     read(relation).remove(name)
 }
 
+/// Checks whether this is the only option that is set. Resetting it drops the trigger that stores it.
+pub fn is_last(relation: Oid, name: &str) -> bool {
+    read(relation).keys().eq([name])
+}
+
 /// Stores the value that an option has already, without telling its engine.
 pub fn adopt(relation: Oid, name: &str, value: Option<String>) {
     let mut all = read(relation);

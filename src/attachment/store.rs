@@ -5,7 +5,7 @@ use super::names::{Memory, Names, Uses};
 use super::options;
 use super::remembered::{self, RuleKey};
 use super::table::Table;
-use super::trigger::{self, Trigger};
+use super::trigger::{self, Definition, Trigger};
 use crate::pg::catalog::{self, lookup, view_columns};
 use crate::pg::transaction::rewrite;
 use pgrx::pg_sys::Oid;
@@ -122,9 +122,7 @@ pub fn write<K: Kind>(table: Oid, spec: &K) {
 fn write_triggers(engine: &'static Engine, table: Oid, spec: &dyn Kind) {
     let (table, definitions) = (Table::existing(table), spec.triggers());
     remember(engine, &table, spec);
-    drop_triggers(engine, &table, spec, &|trigger| {
-        !definitions.iter().any(|wanted| wanted.name == trigger.name)
-    });
+    drop_triggers(engine, &table, spec, &definitions);
     for definition in &definitions {
         definition.create(&table.name, &spec.text());
     }
@@ -165,14 +163,14 @@ fn rules_replaced_by(engine: &'static Engine, table: &Table, spec: &dyn Kind) ->
 /// Drops the triggers that a table of the caller's has for the purpose of `spec`. The engine's options go with its last
 /// attachment.
 pub fn remove<K: Kind>(table: Oid, spec: &K) {
-    catalog::require_owner(&catalog::open(table));
+    catalog::require_own_table(table);
     let target = Table::existing(table);
     let detached = rules_replaced_by(K::engine(), &target, spec);
     detached.iter().for_each(RuleKey::forget);
     if detached.is_empty() {
         remembered::forget(&target, spec);
     }
-    drop_triggers(K::engine(), &target, spec, &|_| true);
+    drop_triggers(K::engine(), &target, spec, &[]);
     if !K::engine().options.is_empty() && !has::<K>(table) {
         options::forget(table, K::engine().options);
     }
@@ -196,12 +194,37 @@ fn copies(engine: &'static Engine, table: &Table) -> Vec<Table> {
     }
 }
 
-fn drop_triggers(
+/// Returns the table and those of its partitions from which [`write`] or [`remove`] would drop a
+/// trigger, if only the triggers `kept` are to remain.
+pub(super) fn tables_losing_triggers<K: Kind>(
+    table: Oid,
+    spec: &K,
+    kept: &[Definition],
+) -> Vec<Oid> {
+    let obsolete = obsolete_triggers(K::engine(), &Table::existing(table), spec, kept);
+    let mut tables: Vec<_> = obsolete.iter().map(|trigger| trigger.table).collect();
+    for of_partition in trigger::on(&lookup::partitions(table)) {
+        if of_partition.is_inherited && obsolete.iter().any(|one| one.name == of_partition.name) {
+            tables.push(of_partition.table);
+        }
+    }
+    tables
+}
+
+fn drop_triggers(engine: &'static Engine, table: &Table, spec: &dyn Kind, kept: &[Definition]) {
+    for obsolete in obsolete_triggers(engine, table, spec, kept) {
+        trigger::drop(&Table::existing(obsolete.table).name, &obsolete.name);
+    }
+}
+
+fn obsolete_triggers(
     engine: &'static Engine,
     table: &Table,
     spec: &dyn Kind,
-    is_obsolete: &dyn Fn(&Trigger) -> bool,
-) {
+    kept: &[Definition],
+) -> Vec<Trigger> {
+    let is_obsolete = |trigger: &Trigger| !kept.iter().any(|wanted| wanted.name == trigger.name);
+    let mut obsolete = Vec::new();
     let (label, names) = (spec.label(table), spec.triggers());
     for place in [table].into_iter().chain(&copies(engine, table)) {
         let (mut found, unreadable) = group(&[engine], trigger::on(&[place.oid]));
@@ -214,10 +237,11 @@ fn drop_triggers(
         for trigger in triggers.chain(unreadable.map(|one| one.trigger)) {
             // A partition's inherited triggers go with those of its table.
             if is_obsolete(&trigger) && (place.oid == table.oid || !trigger.is_inherited) {
-                trigger::drop(&place.name, &trigger.name);
+                obsolete.push(trigger);
             }
         }
     }
+    obsolete
 }
 
 impl Attachment {

@@ -1,6 +1,6 @@
 //! The SQL functions that set and list options.
 
-use crate::attachment::options::{Known, adopt, stored};
+use crate::attachment::options::{Known, adopt, is_last, stored};
 use crate::engines;
 use crate::engines::audit::log;
 use crate::error::{self, attachment as errors, required};
@@ -9,7 +9,7 @@ use crate::pg::arguments::Regclass;
 use crate::pg::catalog::{self, qualified_name};
 use crate::pg::query::Snapshot;
 use crate::pg::transaction::table_lock::{letting_others_pass, lock_all};
-use pgrx::pg_sys::{LOCKMODE, Oid, ShareRowExclusiveLock};
+use pgrx::pg_sys::{AccessExclusiveLock, LOCKMODE, Oid, ShareRowExclusiveLock};
 use pgrx::prelude::*;
 
 /// Returns each option with the name of its engine.
@@ -45,7 +45,14 @@ fn set_option(relation: Option<Regclass>, name: Option<&str>, value: Option<&str
 }
 
 fn lock_and_set(relation: &Regclass, name: &str, value: Option<&str>) {
-    lock_all(&[(relation.oid(), ShareRowExclusiveLock as LOCKMODE)]);
+    let drops_trigger = value.is_none() && is_last(relation.oid(), name);
+    let mode = if drops_trigger {
+        AccessExclusiveLock
+    } else {
+        ShareRowExclusiveLock
+    };
+    lock_all(&[(relation.oid(), mode as LOCKMODE)]);
+
     let options = options_of(relation.oid());
     let Some(option) = options.iter().find(|option| option.name == name) else {
         let is_of_logs = log::options::OPTIONS

@@ -65,11 +65,12 @@ END
 $do$;
 
 -- The exports of a log read it in portions, so a commit can also arrive between two of their lines.
+-- generate_series is NULL from the second line on, so the other session sells only once.
 SET search_path = public, community_core;
 BEGIN;
 INSERT INTO test.downloads SELECT;
 SELECT format('SELECT test.holds((%s), %L)',
-              replace(is_right, '::jsonb)', $$::jsonb, test.dblink_exec('other', CASE generate_series(1, 1) WHEN 1 THEN 'CALL sell()' END))$$),
+              replace(is_right, '::jsonb)', $$::jsonb, test.dblink_exec('other', repeat('CALL sell()', generate_series(1, 1))))$$),
               'an export ignores a commit after its first line')
 FROM test.readers WHERE is_right ~ 'export_audit' \gexec
 COMMIT;

@@ -2,20 +2,24 @@
 
 use super::log::note::Event;
 use super::log::sealing::{seal, seal_shape};
-use super::log::setup::{auditor, protection};
+use super::log::setup::{auditor, create, protection};
 use super::log::{Log, statements, table_name};
 use super::recording::{self, gap, setup};
 use super::spec::Recording;
+use crate::attachment::locks::SetupLocks;
 use crate::attachment::store;
 use crate::error;
 use crate::pg::catalog::{self, side_table};
 use crate::pg::query::{self, Snapshot};
-use crate::pg::transaction::table_lock;
-use pgrx::pg_sys::{self, Oid};
+use pgrx::pg_sys::Oid;
 use std::collections::BTreeMap;
 
 pub fn stop_recording(table: Oid) {
-    lock(table);
+    catalog::require_own_table(table);
+    SetupLocks::default()
+        .for_removal(table, &Recording::default())
+        .acquire();
+
     let Some(found) = store::read::<Recording>(table) else {
         error::raise(error::audit::not_recorded(&table_name(table)))
     };
@@ -24,7 +28,12 @@ pub fn stop_recording(table: Oid) {
 }
 
 pub fn drop_log(table: Oid) {
-    lock(table);
+    catalog::require_own_table(table);
+    SetupLocks::default()
+        .block_everybody([table])
+        .block_everybody(create::side_tables_of(table))
+        .acquire();
+
     let log = Log::open(table);
     if let Some((recorded, _)) = Snapshot::Latest.run(|| recording::tables_of(table)).first() {
         error::raise(error::audit::still_recording(
@@ -65,9 +74,4 @@ pub fn drop_log(table: Oid) {
         side_table::release(side.oid);
         query::execute_ddl(&format!("DROP TABLE {}", side.name));
     }
-}
-
-fn lock(table: Oid) {
-    catalog::require_owner(&catalog::open(table));
-    table_lock::lock_all(&[(table, pg_sys::AccessExclusiveLock as pg_sys::LOCKMODE)]);
 }

@@ -16,9 +16,9 @@ use crate::pg::catalog::{self, Column, columns, constraints, quote_ident};
 use crate::pg::owner_rights::as_owner;
 use crate::pg::query;
 use crate::pg::role_switch::RoleSwitch;
-use crate::pg::transaction::{subtransaction::rehearse, table_lock::lock_all};
+use crate::pg::transaction::subtransaction::rehearse;
 use crate::pg::trees::expression::Expression;
-use pgrx::pg_sys::{AccessExclusiveLock, LOCKMODE, Oid, ShareRowExclusiveLock};
+use pgrx::pg_sys::Oid;
 use pgrx::{PgLogLevel, PgRelation};
 
 const CATEGORY: &str = "benchmarks";
@@ -53,12 +53,9 @@ pub fn create(request: TableRequest) -> Vec<(String, i64)> {
         return rehearse(|| benchmark.dry_run(&benchmark.choose_name(given_name)));
     }
     let name = benchmark.choose_name(given_name);
-    // Writers and refreshes read the consent view while they hold these locks. Acquire them in the same order, before
-    // replacing that view.
-    lock_all(&[(benchmark.table.oid, ShareRowExclusiveLock as LOCKMODE)]);
-    for relation in [name.oid(""), name.oid("benchmark")].into_iter().flatten() {
-        lock_all(&[(relation, AccessExclusiveLock as LOCKMODE)]);
-    }
+    create::locks(&name, &[benchmark.table.oid])
+        .block_everybody(name.own_consent_view())
+        .acquire();
     as_owner(benchmark.table.owner, || {
         let consent = benchmark.create_consent_view(&name);
         create::create(&benchmark.definition(given_name, consent, Purpose::Publish));

@@ -3,6 +3,7 @@
 use super::quota_settings;
 use super::rule::Rule;
 use super::spec::{Quota, Sentences, ValueRules};
+use crate::attachment::locks::SetupLocks;
 use crate::attachment::{check, store};
 use crate::error;
 use crate::pg::arguments::Document;
@@ -19,7 +20,7 @@ pub fn texts(document: Option<Document>, argument: &str) -> Texts {
 }
 
 pub fn attach(table: Oid, columns: Texts, sentences: Texts, quota: Option<String>) {
-    catalog::require_owner(&catalog::open(table));
+    catalog::require_own_table(table);
     for rule in columns.values() {
         Rule::parse(rule);
     }
@@ -29,6 +30,13 @@ pub fn attach(table: Oid, columns: Texts, sentences: Texts, quota: Option<String
     };
     check::require(table, &rules);
     let sentences = by_column(&catalog::open(table), sentences);
+
+    let mut locks = SetupLocks::default().for_write(table, &rules);
+    if quota.is_none() {
+        locks = locks.for_removal(table, &Quota::default());
+    }
+    locks.acquire();
+
     store::write(table, &rules);
     store::write(table, &sentences);
     let Some(quota) = quota else {
@@ -64,6 +72,13 @@ fn by_column(table: &PgRelation, sentences: Texts) -> Sentences {
 }
 
 pub fn detach(table: Oid) {
+    catalog::require_own_table(table);
+    SetupLocks::default()
+        .for_removal(table, &ValueRules::default())
+        .for_removal(table, &Sentences::default())
+        .for_removal(table, &Quota::default())
+        .acquire();
+
     store::remove(table, &ValueRules::default());
     store::remove(table, &Sentences::default());
     store::remove(table, &Quota::default());

@@ -1,8 +1,9 @@
 //! Keeps pairs in canonical order: creates the trigger and the constraint, and runs the trigger.
 
 use super::existing_rows;
-use super::setup::{add_order_check, altering_tables, has_own_check, less, open};
+use super::setup::{add_order_check, altering_tables, has_own_check, is_ordered, less};
 use super::spec::CanonicalPair;
+use crate::attachment::locks::SetupLocks;
 use crate::attachment::table::Table;
 use crate::attachment::{argument, check, module_script, store};
 use crate::error::{self, pair as errors};
@@ -10,6 +11,7 @@ use crate::pg::catalog::constraints::{self, KeyAction};
 use crate::pg::catalog::lookup;
 use crate::pg::catalog::trigger_cache::{Registry, Remembered};
 use crate::pg::catalog::{self, qualified_name, quote_ident};
+use crate::pg::owner_rights::as_owner;
 use crate::pg::query::{self, Snapshot};
 use crate::pg::rows::column_order::ColumnOrder;
 use crate::pg::rows::row::Row;
@@ -17,8 +19,8 @@ use pgrx::AllocatedByPostgres;
 use pgrx::prelude::*;
 
 pub fn create(table: pg_sys::Oid, pair: &CanonicalPair) {
-    // PostgreSQL refuses to alter a table that is open.
-    drop(open(table));
+    catalog::require_own_table(table);
+    lock_for_create(&Table::existing(table), pair);
     check::require(table, pair);
     let table = Table::existing(table);
     let name = &table.name;
@@ -56,6 +58,19 @@ pub fn create(table: pg_sys::Oid, pair: &CanonicalPair) {
     });
 }
 
+/// Blocks readers only if [`create`] will run ALTER TABLE, to add NOT NULL or the CHECK.
+fn lock_for_create(table: &Table, pair: &CanonicalPair) {
+    let CanonicalPair { low, high } = pair;
+    let mut locks = SetupLocks::default().for_write(table.oid, pair);
+    if !may_outlive_person(table, low)
+        || !may_outlive_person(table, high)
+        || !as_owner(table.owner, || is_ordered(table, low, high))
+    {
+        locks = locks.block_everybody([table.oid]);
+    }
+    locks.acquire();
+}
+
 /// Checks whether deleting a person may empty the column. Django does that itself, under a deferred key without an action.
 fn may_outlive_person(table: &Table, column: &String) -> bool {
     constraints::foreign_keys(table.oid).iter().any(|key| {
@@ -84,7 +99,11 @@ pub fn drop_check(table: pg_sys::Oid, columns: Vec<i16>) {
 
 /// Drops the trigger and its CHECK, and returns whether there was a trigger.
 pub fn remove(table: pg_sys::Oid) -> bool {
-    drop(open(table));
+    catalog::require_own_table(table);
+    SetupLocks::default()
+        .for_removal(table, &CanonicalPair::default())
+        .acquire();
+
     let Some(CanonicalPair { low, high }) = store::take(table) else {
         return false;
     };

@@ -1,10 +1,11 @@
 //! Creates mutual choices. Each call builds the side table anew from the choices, so that a second call repairs it.
 
 use super::choice_rows::{ChoiceNames, insert_matches, set_flags, source, unseen_pairs, upsert};
-use super::setup::{add_order_check, altering_tables, is_ordered, open};
+use super::setup::{add_order_check, altering_tables, is_ordered};
 use super::spec::MutualChoice;
 use super::{checks, missing};
 use crate::attachment::kind::ColumnTexts;
+use crate::attachment::locks::SetupLocks;
 use crate::attachment::problem::are_comparable;
 use crate::attachment::table::Table;
 use crate::attachment::{check, side_tables, store};
@@ -36,7 +37,12 @@ pub enum Matching {
 }
 
 pub fn create(wanted: &Wanted) {
-    let (choices, matches) = (open(wanted.choices), open(wanted.matches));
+    catalog::require_own_table(wanted.choices);
+    catalog::require_own_table(wanted.matches);
+    lock_for_create(wanted);
+
+    let choices = catalog::open(wanted.choices);
+    let matches = catalog::open(wanted.matches);
     let owner = catalog::owner(&choices);
     for column in [wanted.chooser, wanted.target, wanted.choice] {
         catalog::column(&choices, column);
@@ -109,9 +115,44 @@ pub fn create(wanted: &Wanted) {
     });
 }
 
+/// Returns the locks for dropping or replacing the side table of the choices.
+fn side_table_locks(choices: pg_sys::Oid) -> SetupLocks {
+    SetupLocks::default()
+        .block_writers([choices])
+        .block_everybody(former_side(choices).map(|side| side.oid))
+}
+
+/// Returns the table of matches that the triggers on the choices write, if there are any.
+fn current_matches(choices: pg_sys::Oid) -> Option<pg_sys::Oid> {
+    let choice = store::read::<MutualChoice>(choices)?;
+    Table::of(choices)?
+        .beside(&choice.schema, &choice.matches)
+        .find()
+}
+
+/// Blocks the readers of the matches only if [`create`] must restore a dropped CHECK.
+fn lock_for_create(wanted: &Wanted) {
+    let mut locks = side_table_locks(wanted.choices).block_writers([wanted.matches]);
+    let matches = Table::existing(wanted.matches);
+    if current_matches(wanted.choices) == Some(matches.oid)
+        && let Some(MutualChoice { low, high, .. }) = store::read(wanted.choices)
+        && !as_owner(matches.owner, || is_ordered(&matches, &low, &high))
+    {
+        locks = locks.block_everybody([matches.oid]);
+    }
+    locks.acquire();
+}
+
 /// Builds the side table anew for the present types and values of the choices. Returns false if there is none.
 pub fn rebuild(table: pg_sys::Oid, matching: Matching) -> bool {
-    let choices = open(table);
+    catalog::require_own_table(table);
+    let mut locks = side_table_locks(table);
+    if matching != Matching::Nothing {
+        locks = locks.block_writers(current_matches(table));
+    }
+    locks.acquire();
+
+    let choices = catalog::open(table);
     let (Some(choice), Some(side)) = (store::read(table), former_side(table)) else {
         return false;
     };
@@ -193,7 +234,11 @@ pub fn yes_keys(table: &Table, choice: &MutualChoice, rows: ColumnTexts) -> Vec<
 
 /// Drops the triggers and the side table, and returns whether there were triggers.
 pub fn remove(choices: pg_sys::Oid) -> bool {
-    drop(open(choices));
+    catalog::require_own_table(choices);
+    side_table_locks(choices)
+        .for_removal(choices, &MutualChoice::default())
+        .acquire();
+
     let side = former_side(choices);
     let existed = store::take::<MutualChoice>(choices).is_some();
     side.inspect(SideTable::drop_table);

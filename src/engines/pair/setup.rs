@@ -2,21 +2,13 @@
 
 use crate::attachment::table::Table;
 use crate::error::{self, pair as errors};
-use crate::pg::catalog::{self, qualified_name, quote_ident};
 use crate::pg::catalog::{lookup, operators};
+use crate::pg::catalog::{qualified_name, quote_ident};
 use crate::pg::context::with_settings;
 use crate::pg::query::{self, Snapshot};
 use crate::pg::role_switch::RoleSwitch;
 use pgrx::PgRelation;
 use pgrx::prelude::*;
-
-/// Opens a table of the caller's. Other sessions can read it until the transaction ends, but not write.
-pub fn open(table: pg_sys::Oid) -> PgRelation {
-    let lock = pg_sys::ShareRowExclusiveLock as pg_sys::LOCKMODE;
-    let relation = catalog::open_table(table, lock);
-    catalog::require_owner(&relation);
-    relation
-}
 
 /// Runs `work` as the owner of the tables. PostgreSQL refuses to alter a table with deferred triggers that have yet to
 /// fire, so they fire before and during `work`.

@@ -184,8 +184,9 @@ fn searching<T>(work: impl FnOnce() -> T) -> T {
 #[pg_extern]
 fn undeclare_personal_data(target: Option<Regclass>, column_name: Option<&str>) -> bool {
     let _snapshot = Snapshot::PerQuery.enter();
-    let table = map::open_own(required(target, "target").oid()).oid();
+    let table = required(target, "target").oid();
     let column = required(column_name, "column_name");
+    map::lock_for_removal(table, column);
     let was_remembered = former::forget(table, Some(column));
     map::remove(table, column) || was_remembered
 }

@@ -1,6 +1,7 @@
 //! Checks the lists of a protection, and creates its triggers.
 
 use super::spec::Protection;
+use crate::attachment::locks::SetupLocks;
 use crate::attachment::{check, module_script, store};
 use crate::error;
 use crate::pg::catalog::lookup::Name;
@@ -18,7 +19,9 @@ pub fn functions(document: Value) -> BTreeMap<String, String> {
 }
 
 pub fn attach(table: Oid, protection: &Protection) {
-    catalog::require_owner(&catalog::open(table));
+    catalog::require_own_table(table);
+    SetupLocks::default().for_write(table, protection).acquire();
+
     check::require(table, protection);
     let mut seen = HashSet::new();
     for name in protection.columns() {
@@ -38,6 +41,11 @@ pub fn attach(table: Oid, protection: &Protection) {
 
 /// Returns false if the table had no protection.
 pub fn detach(table: Oid) -> bool {
+    catalog::require_own_table(table);
+    SetupLocks::default()
+        .for_removal(table, &Protection::default())
+        .acquire();
+
     let Some(former) = store::take(table) else {
         return false;
     };

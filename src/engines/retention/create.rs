@@ -4,11 +4,13 @@
 use super::batch::Batch;
 use super::policy::{Policy, all, open, safely};
 use super::spec::{LOGGED, Retention, TRIGGER};
+use crate::attachment::locks::SetupLocks;
 use crate::attachment::table::Table;
 use crate::attachment::{check, module_script, side_tables, store};
 use crate::error::{self, retention as errors};
 use crate::pg::catalog::lookup;
 use crate::pg::catalog::lookup::Name;
+use crate::pg::catalog::side_table;
 use crate::pg::catalog::{self, qualified_name, quote_ident, quote_literal};
 use crate::pg::query;
 use crate::pg::role_switch::RoleSwitch;
@@ -27,26 +29,21 @@ pub fn create(
     columns: Option<Value>,
     name: Option<&str>,
 ) -> String {
-    let relation = open(table, pg_sys::ShareRowExclusiveLock);
+    let relation = open(table, pg_sys::AccessShareLock);
     let (table_name, owner) = (qualified_name(&relation), catalog::owner(&relation));
     spec.columns = expressions(&relation, &spec, columns);
     let condition = spec.condition.filter(|text| !text.trim().is_empty());
     spec.condition =
         condition.map(|text| Expression::of_condition("condition", &text, &relation).sql);
     spec.name = policy_name(name, &spec);
-    let mut replaced = all(Some(table));
-    // A policy keeps its name when its age column is renamed. The same call with the new column still replaces it.
-    let is_same = |old: &Retention| {
-        !old.is_named
-            && !spec.is_named
-            && (&old.action, &old.age_column) == (&spec.action, &spec.age_column)
-    };
-    replaced.retain(|old| old.spec.name == spec.name || is_same(&old.spec));
+    spec.log_schema = log_schema(&Table::existing(table), &spec.log);
+    lock_for_create(&Table::existing(table), &spec);
+
+    let replaced = replaced_by(table, &spec);
     warn(&spec, &replaced);
     if spec.columns.is_empty() || spec.summary.is_some() {
         warn_of_cascades(table, &table_name);
     }
-    spec.log_schema = log_schema(&Table::existing(table), &spec.log);
     let policy = Policy {
         table,
         table_name,
@@ -70,6 +67,37 @@ pub fn create(
     };
     safely(|| RoleSwitch::restricted(owner).run(work));
     policy.spec.name
+}
+
+/// Returns the policies of the table that a new one replaces.
+fn replaced_by(table: pg_sys::Oid, spec: &Retention) -> Vec<Policy> {
+    let mut replaced = all(Some(table));
+    // A policy keeps its name when its age column is renamed. The same call with the new column still replaces it.
+    let is_same = |old: &Retention| {
+        !old.is_named
+            && !spec.is_named
+            && (&old.action, &old.age_column) == (&spec.action, &spec.age_column)
+    };
+    replaced.retain(|old| old.spec.name == spec.name || is_same(&old.spec));
+    replaced
+}
+
+/// Locks the table, and also an existing log, because [`make_log`] calls `create_audit_log` again.
+fn lock_for_create(table: &Table, spec: &Retention) {
+    let mut locks = SetupLocks::default().for_write(table.oid, spec);
+    for old in replaced_by(table.oid, spec) {
+        if old.spec.name != spec.name {
+            locks = locks.for_removal(table.oid, &old.spec);
+        }
+    }
+    if let Some(log) = Table::named(&table.beside(&spec.log_schema, &spec.log))
+        && log.owner == table.owner
+    {
+        locks = locks
+            .block_writers([log.oid])
+            .block_everybody(side_table::bound_to(log.oid));
+    }
+    locks.acquire();
 }
 
 /// Returns the schema of the log, unless it is the table's. A log that exists goes on, and a new default one lies in the
@@ -136,13 +164,17 @@ fn warn_of_cascades(table: pg_sys::Oid, name: &str) {
 
 /// Drops a policy, and returns whether there was one.
 pub fn remove(table: pg_sys::Oid, name: &str) -> bool {
-    let lock = pg_sys::ShareRowExclusiveLock as pg_sys::LOCKMODE;
-    catalog::require_owner(&catalog::open_table(table, lock));
+    catalog::require_own_table(table);
     let policies = all(Some(table));
-    let policy = policies.iter().find(|policy| policy.spec.name == name);
-    policy
-        .inspect(|policy| store::remove(table, &policy.spec))
-        .is_some()
+    let Some(policy) = policies.iter().find(|policy| policy.spec.name == name) else {
+        return false;
+    };
+
+    SetupLocks::default()
+        .for_removal(table, &policy.spec)
+        .acquire();
+    store::remove(table, &policy.spec);
+    true
 }
 
 /// Reads the columns of an action, and resolves their expressions.

@@ -144,7 +144,7 @@ fn create(
         attach::name_of(parent),
     );
     for table in [child, parent] {
-        catalog::require_owner(&catalog::open(table));
+        catalog::require_own_table(table);
     }
     for counter in &mut counters {
         counter.parent.clone_from(&parent_name);

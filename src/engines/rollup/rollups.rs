@@ -121,7 +121,7 @@ fn compare_rollup(
 fn drop_rollup(parent: Option<Regclass>, column: Option<String>) {
     let _snapshot = Snapshot::PerQuery.enter();
     let (parent, column) = (required(parent, "parent").oid(), required(column, "column"));
-    catalog::require_owner(&open(parent));
+    catalog::require_own_table(parent);
     let mut all = registry::of_parent(parent).into_iter();
     let Some((child, _)) = all.find(|(_, counter)| counter.column == column) else {
         error::raise(errors::no_such_rollup(&column, &attach::name_of(parent)))

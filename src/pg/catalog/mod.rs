@@ -112,6 +112,11 @@ pub fn require_owner(relation: &PgRelation) {
     }
 }
 
+/// Raises 42809 unless the relation is a table, and 42501 unless the current user owns it. Keeps no lock.
+pub fn require_own_table(table: pg_sys::Oid) {
+    require_owner(&open(table));
+}
+
 /// Returns a column, or raises 42703 with its name and the table's.
 pub fn column(relation: &PgRelation, name: &str) -> Column {
     relation

@@ -25,7 +25,7 @@ pub fn erase_record(table: Oid, key: &str, log: Option<Oid>) -> (i64, i64) {
         None => all_readers(table),
     };
     if let Some(log) = log {
-        catalog::require_owner(&catalog::open(log));
+        catalog::require_own_table(log);
     }
     if let Some(reader) = readers
         .iter()
@@ -41,7 +41,7 @@ pub fn erase_records(readers: &[Rc<Reader>], keys: &[String]) -> (i64, i64) {
     let mut sum = (0, 0);
     for reader in readers {
         if reader.is_present {
-            catalog::require_owner(&catalog::open(reader.log.table));
+            catalog::require_own_table(reader.log.table);
         } else if !access::owns(reader.log.table) {
             access::warn_of_erasure(reader.log.table);
             continue;

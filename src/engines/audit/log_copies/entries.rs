@@ -178,7 +178,7 @@ pub fn live_rows(
 pub fn erase(logged: &LoggedTable, rows: &BTreeMap<String, BTreeSet<String>>) -> (i64, i64) {
     let log = &logged.layout.log;
     as_owner(logged.role, || {
-        catalog::require_owner(&catalog::open(log.table));
+        catalog::require_own_table(log.table);
         let records = rows
             .iter()
             .map(|(key, entries)| (personal::record(key), entries.clone()));

@@ -3,6 +3,7 @@
 use super::entry_sql::{Entries, Variant, arguments};
 use super::operation::Operation;
 use super::{description, gap, leaks, mapping};
+use crate::attachment::locks::SetupLocks;
 use crate::attachment::table::Table;
 use crate::attachment::{module_script, side_tables, store};
 use crate::engines::audit::log::Log;
@@ -21,12 +22,11 @@ use crate::pg::query::{self, Snapshot};
 use crate::pg::transaction::subtransaction::{
     attempt, attempt_unless_locked, is_about_values, message,
 };
-use crate::pg::transaction::table_lock;
 use crate::settings;
 use crate::text::holes;
 use crate::text::secret::looks_secret;
 use pgrx::PgRelation;
-use pgrx::pg_sys::{self, Oid};
+use pgrx::pg_sys::Oid;
 use pgrx::prelude::*;
 use serde_json::Value;
 
@@ -51,8 +51,13 @@ pub fn attach(table: Oid, request: RecordingRequest, is_rollup: &leaks::RollupTe
         erasable,
         planned,
     } = request;
-    catalog::require_owner(&catalog::open(table));
-    table_lock::lock_all(&[(table, pg_sys::ShareRowExclusiveLock as pg_sys::LOCKMODE)]);
+    catalog::require_own_table(table);
+    let mut locks = SetupLocks::default().block_writers([table]);
+    if log.is_none() && super::present_log(table).is_none() {
+        locks = locks.block_writers(create::accounts_without_trigger());
+    }
+    locks.acquire();
+
     let relation = catalog::open(table);
     let before = store::read::<Recording>(table);
     let log_before = before
@@ -153,7 +158,7 @@ pub fn attach(table: Oid, request: RecordingRequest, is_rollup: &leaks::RollupTe
     drop(relation);
     // A partition is recorded for the statements that name it; the triggers of the table see the others.
     for table in super::with_partitions(table) {
-        catalog::require_owner(&catalog::open(table));
+        catalog::require_own_table(table);
     }
     let write = || store::write(table, &recording);
     if is_continued {

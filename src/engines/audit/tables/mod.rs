@@ -17,11 +17,12 @@ use super::recording::setup::{self, RecordingRequest};
 use super::recording::{self, mapping};
 use super::spec::{Privacy, Recording};
 use crate::attachment::kind::Engine;
+use crate::attachment::locks::SetupLocks;
 use crate::attachment::table::Table;
 use crate::attachment::{remembered, store};
+use crate::engines::audit::log::setup::create::accounts_without_trigger;
 use crate::error;
-use crate::pg::catalog::{self, constraints, lookup};
-use crate::pg::transaction::table_lock;
+use crate::pg::catalog::{self, constraints};
 use crate::text::secret::{may_hold_tokens, words};
 use pgrx::PgLogLevel;
 use pgrx::pg_sys::Oid;
@@ -45,15 +46,16 @@ pub fn record(request: &TablesRequest, engines: &[&'static Engine]) -> Vec<Table
     let selection = Selection::of(request);
     let mut planner = Planner::new(&selection, engines, given);
     let mut steps = planner.steps();
-    let locks: Vec<_> = steps
-        .iter()
-        .flat_map(|(table, step)| {
-            let family = [table.oid].into_iter().chain(lookup::partitions(table.oid));
-            family.filter_map(|member| Some((member, step.lock()?)))
-        })
-        .collect();
+
+    let mut locks = SetupLocks::default();
+    for (table, step) in &steps {
+        locks = step.add_lock(table.oid, locks);
+    }
+    if planner.log().is_none() && steps.iter().any(|(table, step)| step.needs_log(table)) {
+        locks = locks.block_writers(accounts_without_trigger());
+    }
     if !locks.is_empty() {
-        table_lock::lock_all(&locks);
+        locks.acquire();
         planner = Planner::new(&selection, engines, given);
         steps = planner.steps();
     }

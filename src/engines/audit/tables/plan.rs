@@ -4,6 +4,7 @@ use super::selection::{NamedIn, Selected, Selection};
 use super::shared_log;
 use super::skip::SkipReason;
 use crate::attachment::kind::Engine;
+use crate::attachment::locks::SetupLocks;
 use crate::attachment::table::Table;
 use crate::attachment::{secrets, store};
 use crate::engines::audit::findings;
@@ -14,7 +15,7 @@ use crate::engines::audit::spec::{Privacy, Recording, add_missing};
 use crate::error::{self, audit as errors};
 use crate::pg::catalog::{self, lookup};
 use crate::text::secret::looks_like_copy;
-use pgrx::pg_sys::{self, LOCKMODE, Oid};
+use pgrx::pg_sys::Oid;
 use std::cell::OnceCell;
 
 pub enum TableStep {
@@ -30,13 +31,11 @@ pub enum TableStep {
 }
 
 impl TableStep {
-    pub fn lock(&self) -> Option<LOCKMODE> {
+    pub fn add_lock(&self, table: Oid, locks: SetupLocks) -> SetupLocks {
         match self {
-            TableStep::Leave(_) | TableStep::NoteStop => None,
-            TableStep::Start(_) | TableStep::Renew(_) => {
-                Some(pg_sys::ShareRowExclusiveLock as LOCKMODE)
-            }
-            TableStep::Stop => Some(pg_sys::AccessExclusiveLock as LOCKMODE),
+            TableStep::Leave(_) | TableStep::NoteStop => locks,
+            TableStep::Start(_) | TableStep::Renew(_) => locks.block_writers([table]),
+            TableStep::Stop => locks.block_everybody([table]),
         }
     }
 
@@ -97,7 +96,7 @@ impl<'a> Planner<'a> {
         let table = &one.table;
         let reason = SkipReason::of(table, self.engines);
         if one.named_in == Some(NamedIn::Tables) {
-            catalog::require_owner(&catalog::open(table.oid));
+            catalog::require_own_table(table.oid);
         } else if reason.is_some_and(SkipReason::is_foreign) {
             return TableStep::Leave(reason);
         }

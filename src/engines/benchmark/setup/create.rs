@@ -4,6 +4,7 @@ use super::definition::Definition;
 use super::source::{FIXED, SourceColumns};
 use super::triggers::{self, Purpose, Watched};
 use super::{checks, search_path, tenant, views};
+use crate::attachment::locks::SetupLocks;
 use crate::attachment::{check, remembered, side_tables, table::Table};
 use crate::engines::benchmark::accuracy::totals;
 use crate::engines::benchmark::changes::report;
@@ -52,6 +53,11 @@ pub fn create(definition: &Definition) {
         table,
     };
     require_available(&name);
+    if definition.purpose == Purpose::Publish {
+        let watched: Vec<_> = tables.iter().map(|table| table.oid).collect();
+        locks(&name, &watched).acquire();
+    }
+
     RoleSwitch::restricted(catalog::owner(&consent)).run(|| {
         columns.require_category(&consent, definition.category);
         let source = SourceColumns::of(definition.source, FIXED);
@@ -79,7 +85,6 @@ pub fn create(definition: &Definition) {
                 MIGRATIONS.into_iter().for_each(query::execute_ddl);
             }
         });
-        // Locks the application's tables and the view before the benchmark's tables, as writers and readers do.
         let missed_changes = with_settings(|| {
             triggers::create(
                 definition.category,
@@ -133,6 +138,22 @@ pub fn create(definition: &Definition) {
             side_table::bind(part, consent.oid());
         }
     }
+}
+
+/// Returns the locks for giving a benchmark triggers on the tables `watched`, and on no others. An
+/// existing benchmark also has its views and its definition replaced.
+pub fn locks(name: &BenchmarkName, watched: &[pg_sys::Oid]) -> SetupLocks {
+    let locks = SetupLocks::default().block_writers(watched.iter().copied());
+    if !name.is_owned_by(catalog::current_user()) {
+        return locks;
+    }
+
+    let mut no_longer_watched = triggers::tables(name);
+    no_longer_watched.retain(|table| !watched.contains(table));
+    let replaced = ["", SOURCE, "benchmark"].map(|part| name.oid(part));
+    locks
+        .block_everybody(no_longer_watched)
+        .block_everybody(replaced.into_iter().flatten())
 }
 
 /// Raises 42P07 if one of the benchmark's views would replace a view of the user's.
@@ -314,6 +335,10 @@ fn require_source_types(types: &[pg_sys::Oid], name: &BenchmarkName, id_type: Id
 pub fn drop(name: &str) {
     let name = BenchmarkName::find(name);
     name.require_owner();
+    locks(&name, &[])
+        .block_everybody(name.tables().chain(name.own_consent_view()))
+        .acquire();
+
     name.tables().for_each(side_table::release);
     name.owner_switch().run(|| {
         triggers::drop_all(&name, |_| true);

@@ -85,8 +85,8 @@ impl Definition<'_> {
 
     /// Stores the definition. Blocks that were formed under another one retire.
     pub fn store(&self, name: &BenchmarkName, id_type: IdType) {
-        // Takes the strongest lock first: a later upgrade of the lock could deadlock.
-        query::execute_ddl(&name.sql("LOCK TABLE <benchmark>; SELECT FROM <benchmark> FOR UPDATE"));
+        // Under REPEATABLE READ, this raises 40001 if a refresh has committed since the snapshot.
+        query::execute_ddl(&name.sql("SELECT FROM <benchmark> FOR UPDATE"));
         if self.invalidates_blocks(name) {
             rest::start_over(name);
             let name = name.view();

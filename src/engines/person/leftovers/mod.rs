@@ -175,7 +175,7 @@ fn settle_in(
 ) -> i64 {
     let logged = &rows.logs[log_index];
     let log = logged.log();
-    catalog::require_owner(&catalog::open(log.oid));
+    catalog::require_own_table(log.oid);
     if settlement != Settlement::AcceptUnknown && logged.is_held() {
         error::raise(errors::held(&log.name.to_string()));
     }

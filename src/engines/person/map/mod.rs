@@ -19,6 +19,7 @@ pub mod search;
 use self::foreign_keys::ForeignKeys;
 use self::link::Link;
 use super::spec::Entry;
+use crate::attachment::locks::SetupLocks;
 use crate::attachment::table::Table;
 use crate::attachment::{argument, check, store, trigger};
 use crate::pg::catalog::constraints::KeyAction;
@@ -79,8 +80,9 @@ pub fn links() -> Vec<Link> {
 }
 
 pub fn open_own(table: pg_sys::Oid) -> PgRelation {
-    catalog::require_owner(&catalog::open(table));
-    catalog::open_table(table, pg_sys::ShareRowExclusiveLock as pg_sys::LOCKMODE)
+    catalog::require_own_table(table);
+    SetupLocks::default().block_writers([table]).acquire();
+    catalog::open(table)
 }
 
 /// Stores an entry, in place of the one with the same key.
@@ -89,6 +91,16 @@ pub fn store(table: pg_sys::Oid, mut entry: Entry) {
     entry.trigger = declared(table, &key).map_or_else(|| free_name(table, &key), |old| old.trigger);
     check::require(table, &entry);
     store::write(table, &entry);
+}
+
+/// Checks that the caller owns the table, and locks it for [`remove`].
+pub fn lock_for_removal(table: pg_sys::Oid, key: &str) {
+    catalog::require_own_table(table);
+    let mut locks = SetupLocks::default().block_writers([table]);
+    if let Some(entry) = declared(table, key) {
+        locks = locks.for_removal(table, &entry);
+    }
+    locks.acquire();
 }
 
 /// Drops the entry of a column, and returns whether there was one.

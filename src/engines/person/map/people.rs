@@ -4,6 +4,7 @@ use super::foreign_keys::ColumnRef;
 use super::link::{Link, Withheld};
 use super::{former, migrations};
 use crate::attachment::kind::Engine;
+use crate::attachment::locks::SetupLocks;
 use crate::attachment::table::Table;
 use crate::attachment::{argument, check, store};
 use crate::engines::person::erasure::deletion::{self, DeletedFrom};
@@ -54,7 +55,11 @@ fn report_withheld(link: &Link, engines: &[&'static Engine]) {
 }
 
 pub fn undeclare(table: Oid) -> bool {
-    drop(map::open_own(table));
+    catalog::require_own_table(table);
+    SetupLocks::default()
+        .for_removal(table, &People::default())
+        .acquire();
+
     former::forget_people(table);
     store::take::<People>(table).is_some()
 }

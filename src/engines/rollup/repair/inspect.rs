@@ -29,7 +29,7 @@ fn children() -> Vec<pg_sys::Oid> {
 /// Returns the children of `parent`, or of each parent that the caller owns, with their counters for it. Takes no lock.
 pub fn of_caller(parent: Option<pg_sys::Oid>) -> Vec<(Table, Rollups)> {
     let of_parent = parent.map(|parent| {
-        catalog::require_owner(&open(parent));
+        catalog::require_own_table(parent);
         registry::children_of(parent)
     });
     let mut all = Vec::new();

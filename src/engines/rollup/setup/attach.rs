@@ -2,6 +2,7 @@
 
 use super::advice;
 use super::exact::ExactCalls;
+use crate::attachment::locks::SetupLocks;
 use crate::attachment::{check, store};
 use crate::engines::rollup::registry::{self, counters_of};
 use crate::engines::rollup::repair::recount::{self, require_latest};
@@ -22,13 +23,20 @@ pub fn name_of(table: pg_sys::Oid) -> String {
     qualified_name(&open(table))
 }
 
-/// Keeps other sessions from writing until the transaction ends. They lock a child before its parent, too.
-fn lock(child: pg_sys::Oid, parent: pg_sys::Oid) {
-    query::execute_ddl(&format!(
-        "LOCK TABLE {}, {} IN SHARE ROW EXCLUSIVE MODE",
-        name_of(child),
-        name_of(parent)
-    ));
+/// Locks both tables for [`write_triggers`], and returns the child's new rollups. `new_rollups` runs
+/// once to choose the lock modes, and again because another call may have committed during the wait.
+fn lock(
+    child: pg_sys::Oid,
+    parent: pg_sys::Oid,
+    mut new_rollups: impl FnMut() -> Rollups,
+) -> Rollups {
+    levels::flush(child);
+    let spec = new_rollups();
+    SetupLocks::default()
+        .for_write(child, &spec)
+        .for_write(parent, &children_of(parent, child, &spec))
+        .acquire();
+    new_rollups()
 }
 
 /// The function that a user called.
@@ -60,10 +68,32 @@ pub fn create(child: pg_sys::Oid, parent: pg_sys::Oid, counters: Vec<Rollup>, ca
             }
         }
     });
-    levels::flush(child);
-    lock(child, parent);
+    let spec = lock(child, parent, || {
+        with_added(child, parent, &mut new.counters, call)
+    });
+    let counters = &new.counters;
+    write_triggers(child, parent, &spec);
+    for counter in counters {
+        replace_comment(parent, &counter.column, None, Some(COUNTER_COMMENT));
+    }
+    as_owner(owner, || {
+        for counter in counters {
+            advice::warn_of_lock_order(counter, child, parent);
+        }
+        count(child, &new);
+        tell_of_recounts(child, counters, spec);
+    });
+}
+
+/// Returns the rollups of a child, with `counters` in place of those for the same columns.
+fn with_added(
+    child: pg_sys::Oid,
+    parent: pg_sys::Oid,
+    counters: &mut [Rollup],
+    call: Call,
+) -> Rollups {
     let mut spec = counters_of(child);
-    for new in &mut new.counters {
+    for new in counters.iter_mut() {
         refuse_second_counter(new, child, parent);
         // A parent that does not exist was renamed.
         let is_replaced = |old: &mut Rollup| {
@@ -76,22 +106,11 @@ pub fn create(child: pg_sys::Oid, parent: pg_sys::Oid, counters: Vec<Rollup>, ca
             (new.protect, new.at_commit) = (old.protect, old.at_commit);
         }
     }
-    let counters = &new.counters;
     spec.counters.extend(counters.iter().cloned());
     // Attaching a counter again must not look like a change.
     spec.counters
         .sort_by(|a, b| (&a.parent, &a.column).cmp(&(&b.parent, &b.column)));
-    write_triggers(child, parent, &spec);
-    for counter in counters {
-        replace_comment(parent, &counter.column, None, Some(COUNTER_COMMENT));
-    }
-    as_owner(owner, || {
-        for counter in counters {
-            advice::warn_of_lock_order(counter, child, parent);
-        }
-        count(child, &new);
-        tell_of_recounts(child, counters, spec);
-    });
+    spec
 }
 
 /// Corrects the figures of new counters, and says how many parents had others, if any.
@@ -148,21 +167,22 @@ fn tell_of_recounts(child: pg_sys::Oid, new: &[Rollup], mut all: Rollups) {
 /// Takes away the counter of a column. `key` are the child's columns, if the caller names them.
 pub fn drop(child: pg_sys::Oid, key: Option<&[String]>, parent: pg_sys::Oid, column: &str) {
     for table in [child, parent] {
-        catalog::require_owner(&open(table));
+        catalog::require_own_table(table);
     }
-    levels::flush(child);
-    lock(child, parent);
-    let (child_name, parent_name) = (name_of(child), name_of(parent));
-    let mut spec = counters_of(child);
-    let before = spec.counters.len();
-    spec.counters.retain(|counter| {
-        counter.parent != parent_name
-            || counter.column != column
-            || key.is_some_and(|key| !counter.key.iter().map(|(child, _)| child).eq(key))
+    let spec = lock(child, parent, || {
+        let (child_name, parent_name) = (name_of(child), name_of(parent));
+        let mut spec = counters_of(child);
+        let before = spec.counters.len();
+        spec.counters.retain(|counter| {
+            counter.parent != parent_name
+                || counter.column != column
+                || key.is_some_and(|key| !counter.key.iter().map(|(child, _)| child).eq(key))
+        });
+        if spec.counters.len() == before {
+            error::raise(errors::no_such_counter(column, &parent_name, &child_name));
+        }
+        spec
     });
-    if spec.counters.len() == before {
-        error::raise(errors::no_such_counter(column, &parent_name, &child_name));
-    }
     write_triggers(child, parent, &spec);
     remove_comment(parent, column);
 }
@@ -189,26 +209,32 @@ fn replace_comment(table: pg_sys::Oid, column: &str, old: Option<&str>, new: Opt
 
 /// Creates or drops the triggers of a child, its partitions and one of its parents.
 fn write_triggers(child: pg_sys::Oid, parent: pg_sys::Oid, spec: &Rollups) {
+    store::write(child, spec);
+    store::write(parent, &children_of(parent, child, spec));
+}
+
+/// Returns the argument that the parent's triggers need once `child` has the rollups `spec`.
+fn children_of(parent: pg_sys::Oid, child: pg_sys::Oid, spec: &Rollups) -> Children {
     let (child_name, parent_name) = (name_of(child), name_of(parent));
     let is_counted = spec.counters.iter().any(|one| one.parent == parent_name);
-    store::write(child, spec);
+
     let mut children = registry::named_children(parent);
     children.retain(|name| *name != child_name && find_table(name).is_some());
+
+    let protects = |rollups: &Rollups| {
+        rollups
+            .counters
+            .iter()
+            .any(|one| one.parent == parent_name && one.protect)
+    };
+    let mut others = children.iter().filter_map(|name| find_table(name));
+    let protect = protects(spec) || others.any(|other| protects(&counters_of(other)));
+
     if is_counted {
         children.push(child_name);
         children.sort_by(Ord::cmp);
     }
-    let protects = |child: &String| {
-        let counters = find_table(child)
-            .map(counters_of)
-            .unwrap_or_default()
-            .counters;
-        counters
-            .iter()
-            .any(|one| one.parent == parent_name && one.protect)
-    };
-    let protect = children.iter().any(protects);
-    store::write(parent, &Children { children, protect });
+    Children { children, protect }
 }
 
 /// Two counters of one column would undo each other.

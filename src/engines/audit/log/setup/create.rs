@@ -3,6 +3,7 @@
 
 use super::key_sequence;
 use super::protection;
+use crate::attachment::locks::SetupLocks;
 use crate::engines::audit::log::note::{self, Event};
 use crate::engines::audit::log::proof::fault::FaultKind;
 use crate::engines::audit::log::proof::verify;
@@ -27,9 +28,18 @@ use pgrx::prelude::*;
 use std::collections::{BTreeMap, BTreeSet};
 
 pub fn create(table: Oid, chain_by: Option<Vec<String>>, erasable: Option<Vec<String>>) {
-    let relation = catalog::open_table(table, pg_sys::ShareRowExclusiveLock as pg_sys::LOCKMODE);
+    catalog::require_own_table(table);
+    let mut locks = SetupLocks::default()
+        .block_writers([table])
+        .block_everybody(side_tables_of(table));
+    if erasable.as_ref().is_some_and(|columns| !columns.is_empty()) {
+        locks = locks.block_writers(accounts_without_trigger());
+    }
+    locks.acquire();
+
+    let relation = catalog::open(table);
     let name = catalog::qualified_name(&relation);
-    catalog::require_owner(&relation);
+
     let before = Log::look_up(table).ok();
     if let Some(log) = find::of_recorded(table).filter(|_| before.is_none()) {
         error::audit::recorded_log(&name, &catalog::quote_literal(&name), &log)
@@ -115,6 +125,21 @@ pub fn create(table: Oid, chain_by: Option<Vec<String>>, erasable: Option<Vec<St
             "{unsealed} entries of audit log {name} have no seal. Look at them with verify_audit, then call seal_audit."
         );
     }
+}
+
+/// Returns the tables with the seals and the heads of a present or former log.
+pub fn side_tables_of(table: Oid) -> Vec<Oid> {
+    match Log::look_up(table) {
+        Ok(log) => log.tables().split_off(1),
+        Err(_) => side_table::bound_to(table).collect(),
+    }
+}
+
+/// Returns `auth.users` if creating an erasable log would add a trigger to it. Callers lock it with
+/// their own tables, because a sign-up writes it first, and then a table such as `profiles`.
+pub fn accounts_without_trigger() -> Option<Oid> {
+    let accounts = catalog::find("auth", "users")?;
+    query::is_true(ACCOUNTS, &[]).then_some(accounts)
 }
 
 fn is_sealed_as_it_is(log: &Log) -> bool {
