@@ -1,8 +1,8 @@
 //! Builds the crate again when a file is added to `sql/`, which `include_dir!` does not notice by itself.
 
-/// The functions of PostgreSQL that `src/pg/unwinding/` and `src/pg/standby.rs` wrap.
+/// The functions of PostgreSQL that `src/pg/unwinding/` wraps.
 const WRAPPED: &str = "
-    CopyErrorData DecrTupleDescRefCount errfinish FreeExecutorState GetCurrentTransactionId MemoryContextDelete pfree
+    CopyErrorData DecrTupleDescRefCount errfinish FreeExecutorState MemoryContextDelete pfree
     RelationClose relation_close SPI_cursor_close SPI_finish";
 
 fn main() {

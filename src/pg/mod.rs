@@ -28,8 +28,6 @@ pub mod removal;
 pub mod role_switch;
 pub mod rollup_write;
 pub mod rows;
-#[cfg(not(target_os = "macos"))]
-mod standby;
 pub mod text_search;
 pub mod transaction;
 pub mod trees;

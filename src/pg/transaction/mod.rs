@@ -39,7 +39,13 @@ pub fn current() -> TransactionId {
     // SAFETY: gives the running transaction an id if it has none.
     unsafe {
         match unguarded::GetCurrentTransactionIdIfAny() {
-            pg_sys::InvalidTransactionId => pg_sys::GetCurrentTransactionId(),
+            pg_sys::InvalidTransactionId => {
+                // On a standby, this raises 25006 in place of the next call's internal error.
+                pg_sys::PreventCommandDuringRecovery(
+                    c"a function of community_core that writes".as_ptr(),
+                );
+                pg_sys::GetCurrentTransactionId()
+            }
             id => id,
         }
     }
