@@ -20,7 +20,6 @@ use crate::pg::query;
 use crate::pg::rollup_write::as_rollup_write;
 use crate::pg::transaction::batch::keep_writers_out;
 use pgrx::pg_sys::Oid;
-use pgrx::prelude::*;
 use serde_json::json;
 use std::collections::BTreeSet;
 
