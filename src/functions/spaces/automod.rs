@@ -108,7 +108,10 @@ pub fn rule(rule_type: &str, config: &str) -> Result<Rule, String> {
             (AutomodKind::RateLimit(count), Action::Refuse, message)
         }
         ("first_post", (count, None, None, None)) => {
-            let message = "What a new member writes is looked at first.";
+            let message = match config.action {
+                Some(Action::Refuse) => "New members of this space cannot post this.",
+                Some(Action::Hold) | None => "What a new member writes is looked at first.",
+            };
             let count = count.map_or(1, |Count(count)| count);
             (AutomodKind::FirstPost(count), Action::Hold, message)
         }
@@ -117,7 +120,10 @@ pub fn rule(rule_type: &str, config: &str) -> Result<Rule, String> {
             (AutomodKind::BannedDomain(domains), Action::Refuse, message)
         }
         ("trust_score", (None, None, None, Some(Points(minimum)))) => {
-            let message = "It is looked at until its author is better known.";
+            let message = match config.action {
+                Some(Action::Refuse) => "You need more reputation in this space to post this.",
+                Some(Action::Hold) | None => "It is looked at until its author is better known.",
+            };
             (AutomodKind::TrustScore(minimum), Action::Hold, message)
         }
         _ => return Err(format!("$: {FIELDS}")),
