@@ -260,6 +260,20 @@ COMMENT ON FUNCTION follow_soft_deletion() IS
 CREATE OR REPLACE TRIGGER users_follow_soft_deletion AFTER UPDATE OF state ON users
     FOR EACH ROW WHEN (NEW.state = 'deleted' AND NEW.phone_e164 <> 'deleted:' || NEW.id) EXECUTE FUNCTION follow_soft_deletion();
 
+CREATE OR REPLACE FUNCTION @private@.follow_deleted_at() RETURNS trigger
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    PERFORM @private@.lock_for_deletion(NEW.id);
+    PERFORM @schema@.remove_from_linkups(NEW.id);
+    RETURN NULL;
+END;
+$$;
+COMMENT ON FUNCTION @private@.follow_deleted_at() IS
+    'Trigger: removes a soft-deleted user from upcoming LinkUps. After a bulk load without triggers, expire_due does that.';
+CREATE OR REPLACE TRIGGER users_follow_deleted_at AFTER UPDATE OF deleted_at ON users
+    FOR EACH ROW WHEN (OLD.deleted_at IS NULL AND NEW.deleted_at IS NOT NULL AND NEW.state <> 'deleted')
+    EXECUTE FUNCTION @private@.follow_deleted_at();
+
 CREATE OR REPLACE FUNCTION delete_user_of_account() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN

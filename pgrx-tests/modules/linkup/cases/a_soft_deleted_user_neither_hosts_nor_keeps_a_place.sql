@@ -11,7 +11,9 @@ INSERT INTO test.causes
 SELECT earlier || format(deletion, test.id(person)), expected
 FROM (VALUES
     ('UPDATE auth.users SET deleted_at = now() WHERE id = %L'),
-    ('UPDATE users SET deleted_at = now() WHERE id = %L; SELECT expire_due()')) AS ways (deletion), (VALUES
+    ('UPDATE users SET deleted_at = now() WHERE id = %L'),
+    ('SET session_replication_role = replica; UPDATE users SET deleted_at = now() WHERE id = %L;
+      RESET session_replication_role; SELECT expire_due()')) AS ways (deletion), (VALUES
     ('', 1, 'canceled | - | canceled waitlist_closed'),
     (:'lock', 1, 'canceled | - | canceled waitlist_closed'),
     ('', 2, 'broadcasting | 3 | moved_up'),

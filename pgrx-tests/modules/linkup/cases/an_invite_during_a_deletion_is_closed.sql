@@ -11,5 +11,11 @@ CALL test.race('UPDATE auth.users SET deleted_at = now() WHERE id = test.id(4)',
 CALL test.race(test.inviting(5), 'UPDATE auth.users SET deleted_at = now() WHERE id = test.id(5)');
 SELECT test.equal(string_agg(state::text, ' ' ORDER BY invited_user_id), 'closed closed closed closed') FROM linkup_invites;
 
+UPDATE auth.users SET deleted_at = NULL;
+DELETE FROM linkup_invites;
+CALL test.race('UPDATE linkup.users SET deleted_at = now() WHERE id = test.id(4)', test.inviting(4));
+CALL test.race(test.inviting(5), 'UPDATE linkup.users SET deleted_at = now() WHERE id = test.id(5)');
+SELECT test.equal(string_agg(state::text, ' '), 'closed closed') FROM linkup_invites;
+
 CALL test.race('SELECT delete_user(test.id(6))', $$SELECT linkup.create_linkup(test.id(6), test.id(9), '{"activity_key": "tea"}', 'tea')$$);
 SELECT test.holds(error ~ 'may not initiate') FROM test.other;
