@@ -32,6 +32,7 @@ DECLARE
     account pg_catalog.uuid;
     refusal pg_catalog.text;
     before  bigint;
+    brief_attempts int := 10;
 BEGIN
     -- No operator of another role may run with the caller's rights. A COMMIT ends the setting.
     PERFORM pg_catalog.set_config('search_path', 'pg_catalog, pg_temp', true);
@@ -42,13 +43,33 @@ BEGIN
     IF pg_catalog.has_function_privilege('community_core.require_commits(pg_catalog.text)', 'EXECUTE') THEN
         PERFORM community_core.require_commits('delete_due_accounts');
     END IF;
+    -- A role with the grants of an earlier release lacks this function.
+    IF NOT has_function_privilege('community_core.try_delete_next_due_account(timestamptz, uuid)', 'EXECUTE') THEN
+        brief_attempts := 0;
+    END IF;
     deleted := 0;
     -- A last admin can go once the other members have gone, so refused accounts get another try.
     LOOP
         before := deleted;
         refused := '{}';
         LOOP
-            SELECT d.* INTO account, refusal FROM community_core.delete_next_due_account(now() - keep, account) d;
+            FOR attempt IN 1..brief_attempts + 1 LOOP
+                IF attempt > brief_attempts THEN
+                    SELECT d.* INTO account, refusal FROM community_core.delete_next_due_account(now() - keep, account) d;
+                    EXIT;
+                END IF;
+                BEGIN
+                    SELECT d.* INTO account, refusal FROM community_core.try_delete_next_due_account(now() - keep, account) d;
+                    EXIT;
+                EXCEPTION WHEN lock_not_available OR deadlock_detected THEN
+                    NULL;
+                END;
+                -- The attempt is rolled back. But a session that met a row of one of its finished
+                -- subtransactions waits until the whole transaction ends.
+                COMMIT;
+                PERFORM pg_catalog.set_config('search_path', 'pg_catalog, pg_temp', true);
+                PERFORM pg_sleep(0.1 * attempt);
+            END LOOP;
             COMMIT;
             PERFORM pg_catalog.set_config('search_path', 'pg_catalog, pg_temp', true);
             EXIT WHEN account IS NULL;
@@ -226,6 +247,10 @@ $$;
 COMMENT ON PROCEDURE delete_due_accounts(interval, bigint, jsonb) IS
 $$Deletes the accounts whose `deleted_at` is old enough, each in its own transaction.
 
+To avoid deadlocks, a deletion that waits 50 ms for a lock is rolled back and retried. After ten such attempts, which
+take about six seconds, the last attempt waits for its locks. A caller without EXECUTE on `try_delete_next_due_account`
+makes only that last attempt.
+
 Arguments:
 - keep: How long an account is retained after its `deleted_at`.
 - deleted: Returns the number of deleted accounts.
@@ -239,6 +264,9 @@ Errors:
 Example:
 CALL community_core.delete_due_accounts('30 days');
 $$;
+
+COMMENT ON FUNCTION try_delete_next_due_account(timestamptz, uuid) IS
+'Internal. As delete_next_due_account, but raises 55P03 after waiting 50 ms for a lock.';
 
 COMMENT ON FUNCTION delete_next_due_account(timestamptz, uuid) IS
 $$Deletes one due account, as a step of `delete_due_accounts`.

@@ -339,7 +339,20 @@ fn delete_next_due_account(
     after: default!(Option<Uuid>, "NULL"),
 ) -> TableIterator<'static, (name!(account, Uuid), name!(refusal, Option<String>))> {
     let _snapshot = Snapshot::PerQuery.enter();
-    TableIterator::new(due::delete_next(required(cutoff, "cutoff"), after))
+    TableIterator::new(due::delete_next(
+        required(cutoff, "cutoff"),
+        after,
+        due::OnLockError::ReturnAsRefusal,
+    ))
+}
+
+#[pg_extern]
+fn try_delete_next_due_account(
+    cutoff: Option<TimestampWithTimeZone>,
+    after: Option<Uuid>,
+) -> TableIterator<'static, (name!(account, Uuid), name!(refusal, Option<String>))> {
+    let _snapshot = Snapshot::PerQuery.enter();
+    TableIterator::new(due::try_delete_next(required(cutoff, "cutoff"), after))
 }
 
 /// Trigger function of the map's entries. It fires before TRUNCATE and does nothing: the trigger only stores the entry.
@@ -361,6 +374,7 @@ extension_sql_file!(
         redact,
         redact_document_text,
         delete_next_due_account,
+        try_delete_next_due_account,
         personal_data_entry
     ]
 );
