@@ -106,16 +106,36 @@ $$;
 COMMENT ON FUNCTION lock_administered_organization(uuid, uuid) IS
     'Locks an organization for one of its admins or the server, and returns it. organization_id: by default the admin''s current one, for the server the only one of member_id. Errors: 42501 not an admin, 22023 the server must name it, 23503 there is none. For other functions.';
 
+-- Anybody can become an admin by creating an organization, and a member's role is copied to
+-- profiles, where a role such as superadmin may apply to the whole site. Call this after the write,
+-- so that a role that does not exist gets the error of the CHECK constraint.
+CREATE OR REPLACE FUNCTION @private@.require_assignable_role(role text) RETURNS void
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    IF role NOT IN ('admin', 'member', 'viewer') AND NOT @schema@.acts_as_server() THEN
+        RAISE EXCEPTION 'only the server can assign the role "%"', role
+            USING ERRCODE = 'check_violation', HINT = 'Make this call as service_role.';
+    END IF;
+END
+$$;
+COMMENT ON FUNCTION @private@.require_assignable_role(text) IS
+    'Internal. Raises 23514 if a person assigns a role other than admin, member or viewer. Stable.';
+
 CREATE OR REPLACE FUNCTION set_member_role(member_id uuid, role text, organization_id uuid DEFAULT NULL) RETURNS void
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     administered uuid := @schema@.lock_administered_organization(organization_id, member_id);
+    former_role  text;
 BEGIN
+    SELECT m.role INTO former_role FROM @schema@.organization_members m
+    WHERE m.user_id = member_id AND m.organization_id = administered FOR NO KEY UPDATE;
     UPDATE @schema@.organization_members m SET role = set_member_role.role
     WHERE m.user_id = member_id AND m.organization_id = administered;
     IF NOT FOUND THEN
         RAISE EXCEPTION 'your organization has no member "%"', member_id
             USING ERRCODE = 'insufficient_privilege', HINT = 'Find members in organization_members.';
+    ELSIF set_member_role.role IS DISTINCT FROM former_role THEN
+        PERFORM @private@.require_assignable_role(set_member_role.role);
     END IF;
     PERFORM @private@.require_active_admin(administered);
 EXCEPTION WHEN integrity_constraint_violation THEN @raise_without_row@;
@@ -125,11 +145,11 @@ COMMENT ON FUNCTION set_member_role(uuid, text, uuid) IS
 $$Sets a member's role in an organization.
 Arguments:
 - member_id: The member, by the id of the account.
-- role: `admin`, `member`, or another role that an adopted `profiles` allows.
+- role: `admin`, `member`, or another role that an adopted `profiles` allows. Of these other roles, a person can pass only `viewer` and the member's present role.
 - organization_id: The organization. NULL means the caller's current one. The service must pass it if the member belongs to several.
 Errors:
 - 22023: The service must name the organization.
-- 23514: The role has another value, or the organization would lose its last active admin.
+- 23514: The role is not valid, only the service can assign it, or the organization would lose its last active admin.
 - 42501: The caller is neither an admin nor the service, or the organization has no such member.
 Example:
 -- As Ada:
@@ -196,6 +216,7 @@ BEGIN
     DO UPDATE SET role = excluded.role, invited_by = excluded.invited_by,
                   expires_at = excluded.expires_at
     RETURNING i.id INTO invitation;
+    PERFORM @private@.require_assignable_role(invite_member.role);
     RETURN invitation;
 END
 $$;
@@ -205,11 +226,11 @@ $$Invites a person to an organization for seven days, and returns the id of the 
 Your application sends the id to the person. A second call renews the open invitation.
 Arguments:
 - email: The person's e-mail address.
-- role: `admin`, `member`, or another role that an adopted `profiles` allows.
+- role: `admin`, `member`, or another role that an adopted `profiles` allows. Of these other roles, a person can pass only `viewer`.
 - organization_id: The organization. NULL means the caller's current one. The service must pass it.
 Errors:
 - 22023: The service must name the organization.
-- 23514: The person is already a member, or the address or the role is not valid.
+- 23514: The person is already a member, the address or the role is not valid, or only the service can assign the role.
 - 42501: The caller is neither an admin nor the service.
 Example:
 -- As Ada:

@@ -68,6 +68,9 @@ errors! {
     own_change_replaced(object: &str, schema: &str) ERRCODE_WARNING,
         "your change of {object} in schema \"{schema}\" is undone, because this release needs its own definition",
         "Make the change again if you still need it.";
+    invitations_expired(count: usize, table: &str) ERRCODE_WARNING,
+        "the update expired {count} of the open invitations in {table}, because only the server can now assign a role other than admin, member or viewer",
+        "To renew an invitation that was intended, call invite_member as service_role.";
     old_sessions(count: i64) ERRCODE_WARNING,
         "{count} other sessions are older than the library's file, and their writes may fail after this update",
         "Reconnect them, those of a pooler included.";

@@ -3,7 +3,10 @@
 use super::registry;
 use super::upgrading::migration::{grant_to_successors, numbers};
 use crate::attachment::secrets;
-use crate::{engines, state};
+use crate::pg::catalog::{self, quote_qualified};
+use crate::pg::context::with_settings;
+use crate::{engines, error, state};
+use pgrx::PgLogLevel;
 
 /// Functions and views that only the dumps of earlier releases have.
 pub const RETIRED: [&str; 12] = [
@@ -36,6 +39,42 @@ pub fn run() {
 pub fn can_be_brief(schema: &str) -> bool {
     registry::installed(schema)
         .is_some_and(|installed| numbers(&installed.version) >= numbers("0.3.0"))
+}
+
+/// Checks whether the schema has a module that was last installed or upgraded before `release`.
+pub fn is_older_than(schema: &str, release: &str) -> bool {
+    registry::installed(schema)
+        .is_some_and(|installed| numbers(&installed.version) < numbers(release))
+}
+
+/// Expires tenancy's open invitations to a role such as `superadmin`, which any organization's admin
+/// could send before 0.9.0. Call it before the registry records the new release.
+///
+/// A file in `migrations/` would make every upgrade of tenancy block requests, and one in
+/// `catch_up/` would leave the invitations valid until it runs.
+pub fn expire_invitations_to_other_roles(module: &str, schema: &str) {
+    const TABLE: &str = "organization_invitations";
+    if module != "tenancy"
+        || !is_older_than(schema, "0.9.0")
+        || catalog::find(schema, TABLE).is_none()
+    {
+        return;
+    }
+
+    let table = quote_qualified(schema, TABLE);
+    let expire = format!(
+        "UPDATE {table} SET expires_at = now()
+         WHERE role NOT IN ('admin', 'member', 'viewer') AND invited_by IS NOT NULL
+           AND accepted_at IS NULL AND expires_at > now()
+         RETURNING true"
+    );
+    // With this setting, the table is not read if its CHECK constraint allows no other role.
+    let expired = with_settings(&[(c"constraint_exclusion", "on")], || {
+        catalog::written::<bool>(&expire, &[]).len()
+    });
+    if expired > 0 {
+        error::module::invitations_expired(expired, &table).report(PgLogLevel::WARNING);
+    }
 }
 
 /// Copies the grants of each function that the upgrade script has renamed to `"<name> replaced"`.

@@ -11,6 +11,7 @@ use crate::installer::compare::describe::{Description, FactKey, Touched};
 use crate::installer::compare::difference::Difference;
 use crate::installer::compare::facts::ColumnDefault;
 use crate::installer::compare::kind::ObjectKind;
+use crate::installer::compat;
 use crate::installer::registry::{self, Origin, objects, record_objects, run};
 use crate::installer::topics::defaults;
 use crate::installer::topics::definition::Module;
@@ -133,6 +134,7 @@ impl ModuleChange {
         finding::warn(&self.findings);
         let is_new = registry::installed(schema).is_none();
         migration::queue_catch_up(schema);
+        compat::expire_invitations_to_other_roles(module.name, schema);
         registry::record(module, schema, parts, &self.former.adopted);
         record_objects(schema, Origin::Before, &self.former.facts);
         adopt::keep_access(schema, &self.former.adopted);
