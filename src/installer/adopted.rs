@@ -3,7 +3,7 @@
 use super::adoption::table_access::{self, Access};
 use super::adoption::usage::TableUsage;
 use super::adoption::{addresses, open_columns, superseded};
-use super::compare::describe::FactKey;
+use super::compare::describe::{Description, FactKey};
 use super::compare::kind::ObjectKind;
 use super::registry::{self, Origin, objects, record_objects};
 use super::upgrading::migration;
@@ -93,6 +93,7 @@ pub fn set_access(table: Oid, value: Option<&str>) {
             schema,
             table: relation,
             definition,
+            before: &before,
         };
         let access = chosen.unwrap_or_else(|| Access::default_for(usage));
         for (key, _) in &mut before.facts {
@@ -139,6 +140,7 @@ fn added_columns() -> Vec<Finding> {
                 schema,
                 table: &name.relation,
                 definition,
+                before: &Description::default(),
             };
             all.extend(open_columns::describe(usage, own).map(|detail| {
                 Finding::warning(quote_qualified(schema, usage.table), detail).with_fix(Fix::choice(

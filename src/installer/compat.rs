@@ -5,6 +5,7 @@ use super::upgrading::migration::{grant_to_successors, numbers};
 use crate::attachment::secrets;
 use crate::pg::catalog::{self, quote_qualified};
 use crate::pg::context::with_settings;
+use crate::pg::query;
 use crate::{engines, error, state};
 use pgrx::PgLogLevel;
 
@@ -65,12 +66,11 @@ pub fn expire_invitations_to_other_roles(module: &str, schema: &str) {
     let expire = format!(
         "UPDATE {table} SET expires_at = now()
          WHERE role NOT IN ('admin', 'member', 'viewer') AND invited_by IS NOT NULL
-           AND accepted_at IS NULL AND expires_at > now()
-         RETURNING true"
+           AND accepted_at IS NULL AND expires_at > now()"
     );
     // With this setting, the table is not read if its CHECK constraint allows no other role.
     let expired = with_settings(&[(c"constraint_exclusion", "on")], || {
-        catalog::written::<bool>(&expire, &[]).len()
+        query::execute(&expire, &[])
     });
     if expired > 0 {
         error::module::invitations_expired(expired, &table).report(PgLogLevel::WARNING);

@@ -12,10 +12,11 @@ use crate::installer::compare::describe::{Description, FactKey, Touched};
 use crate::installer::compare::difference::compare;
 use crate::installer::compare::facts::{ColumnDefault, Grant};
 use crate::installer::compare::kind::ObjectKind;
+use crate::installer::compat;
 use crate::installer::registry::{Origin, objects, run};
 use crate::installer::topics::definition::Module;
 use crate::installer::topics::placeholders::in_schema;
-use crate::pg::catalog::quote_ident;
+use crate::pg::catalog::{quote_ident, quote_qualified};
 use crate::pg::query;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::prelude::*;
@@ -32,6 +33,8 @@ pub struct Former {
     made: HashSet<FactKey>,
     /// The module's policies and grants that would open a closed table.
     withheld: HashSet<FactKey>,
+    /// Withheld grants that an earlier release made, and that this upgrade leaves to the owner.
+    left_to_owner: HashSet<FactKey>,
 }
 
 impl Former {
@@ -43,6 +46,7 @@ impl Former {
             known: HashSet::new(),
             made: HashSet::new(),
             withheld: HashSet::new(),
+            left_to_owner: HashSet::new(),
         }
     }
 
@@ -67,17 +71,42 @@ impl Former {
             .iter()
             .filter(|(key, _)| adopted.contains(&key.relation));
         facts.facts.extend(theirs.cloned());
-        let tables = table_access::adopted(schema, &facts, expected).into_iter();
+
+        let before = facts.clone();
+        let tables = table_access::adopted(schema, &before, expected).into_iter();
         let withheld = tables
             .flat_map(|usage| table_access::decide(usage, &mut facts, &made, found))
             .collect();
-        Former {
+
+        let mut former = Former {
             facts,
             adopted,
             known: ours,
             made: made.facts.into_iter().map(|(key, _)| key).collect(),
             withheld,
+            left_to_owner: HashSet::new(),
+        };
+        if compat::is_older_than(schema, "0.9.0") {
+            former.leave_grants_to_owner(schema, expected, found);
         }
+        former
+    }
+
+    /// Treats the grants that are withheld only since 0.9.0 as the owner's, so that the upgrade does
+    /// not revoke them. An application may rely on `join_space` although `space_members` is closed.
+    fn leave_grants_to_owner(&mut self, schema: &str, expected: &Description, found: &Description) {
+        let mut grants = &self.withheld & &self.made;
+        for usage in table_access::adopted(schema, &self.facts, expected) {
+            if !Access::recorded(&self.facts, usage.table).is_some_and(Access::is_open) {
+                for key in usage.basic_openings() {
+                    grants.remove(key);
+                }
+            }
+        }
+
+        self.made.retain(|key| !grants.contains(key));
+        grants.retain(|key| found.get(key).is_some());
+        self.left_to_owner = grants;
     }
 
     /// Returns the obstacles to an installation, and then its dangers.
@@ -118,6 +147,7 @@ impl Former {
             schema,
             tables: &self.adopted,
             withheld: &self.withheld,
+            before: &self.facts,
             expected,
             found,
         };
@@ -162,7 +192,10 @@ impl Former {
     fn access_warnings(&self, usage: TableUsage) -> Vec<Finding> {
         match Access::recorded(&self.facts, usage.table) {
             Some(Access::Withheld) if self.is_new(usage) => table_access::omissions(usage),
-            Some(Access::Withheld | Access::Off) => Vec::from_iter(self.lost_functions(usage)),
+            Some(Access::Withheld | Access::Off) => {
+                let warnings = [self.lost_functions(usage), self.retained_functions(usage)];
+                warnings.into_iter().flatten().collect()
+            }
             Some(Access::Given) => {
                 Vec::from_iter(table_access::exposure(usage, &self.facts).map(|exposure| {
                     let detail = format!(
@@ -192,6 +225,24 @@ impl Former {
                 .collect::<Vec<_>>()
                 .join(", "),
             table_access::admin_warning(usage),
+            table_access::choice(usage, Access::On)
+        );
+        Some(Effect::Warn.of(&FactKey::of(ObjectKind::Access, usage.table, ""), detail))
+    }
+
+    /// Warns that members can still write a closed table, through the grants in `left_to_owner`.
+    fn retained_functions(&self, usage: TableUsage) -> Option<Finding> {
+        let mut grants = usage.openings();
+        grants.retain(|key| self.left_to_owner.contains(key));
+        if grants.is_empty() {
+            return None;
+        }
+
+        let functions: Vec<_> = grants.iter().map(|key| key.bare_name()).collect();
+        let detail = format!(
+            "table {} is closed, but app roles can still write it through {}; a new installation does not grant these functions; revoke them as doctor() shows, or open the table with {}",
+            quote_qualified(usage.schema, usage.table),
+            functions.join(", "),
             table_access::choice(usage, Access::On)
         );
         Some(Effect::Warn.of(&FactKey::of(ObjectKind::Access, usage.table, ""), detail))

@@ -84,6 +84,7 @@ pub struct Adoption<'a> {
     pub withheld: &'a HashSet<FactKey>,
     pub expected: &'a Description,
     pub found: &'a Description,
+    pub before: &'a Description,
 }
 
 impl Adoption<'_> {
@@ -124,6 +125,7 @@ impl Adoption<'_> {
             schema: self.schema,
             table,
             definition: self.expected,
+            before: self.before,
         }
     }
 

@@ -9,7 +9,7 @@ use crate::pg::query;
 
 /// Returns `None` if app roles reach none of the columns `own`, whose names are quoted.
 pub fn describe(usage: TableUsage, own: &[String]) -> Option<String> {
-    let openings = usage.openings();
+    let openings = usage.basic_openings();
     if own.is_empty() || openings.is_empty() {
         return None;
     }

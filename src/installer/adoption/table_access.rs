@@ -73,7 +73,7 @@ pub fn own_columns(usage: TableUsage) -> Vec<String> {
 /// Returns the adopted tables that the definition has. A removed part leaves others in `before`.
 pub fn adopted<'a>(
     schema: &'a str,
-    before: &Description,
+    before: &'a Description,
     definition: &'a Description,
 ) -> Vec<TableUsage<'a>> {
     let tables = definition.of_kind(ObjectKind::Table);
@@ -83,6 +83,7 @@ pub fn adopted<'a>(
             schema,
             table: &key.relation,
             definition,
+            before,
         })
         .collect()
 }
@@ -101,7 +102,7 @@ pub fn decide(
             definition: made,
             ..usage
         };
-        if earlier.openings().is_empty() {
+        if earlier.basic_openings().is_empty() {
             Access::default_for(usage)
         } else {
             Access::Given
@@ -185,8 +186,8 @@ pub fn exposure(usage: TableUsage, before: &Description) -> Option<String> {
 
 /// Returns the end of a sentence about tenancy's `profiles`, whose column `role` the application may use for its own admins.
 pub fn admin_warning(usage: TableUsage) -> &'static str {
-    if usage.table == "profiles" && usage.is_of_tenancy() {
-        "; while the table is open, anybody can get the role admin in it by creating an organization"
+    if usage.table == "profiles" && usage.is_of_module("tenancy") {
+        "; while the table is open, anybody can get the role admin in it by creating an organization, and can then assign the roles admin, member and viewer"
     } else {
         ""
     }
@@ -220,17 +221,21 @@ pub fn omissions(usage: TableUsage) -> Vec<Finding> {
             detail += &format!("; {consequence} {}", Vec::from_iter(names).join(", "));
         }
     }
+    detail += "; the module's other functions and triggers can still write the table";
     detail += admin_warning(usage);
     detail += &format!(
         "; if they may read and write your columns too, run {}",
         choice(usage, Access::On)
     );
     let warning = Effect::Warn.of(&FactKey::of(ObjectKind::Table, table, ""), detail);
+    let basic = usage.basic_openings();
     let omit = |key: &&FactKey| {
-        Effect::Omit.of(
-            key,
-            format!("it would open your columns {own} of table {table}"),
-        )
+        let reason = if basic.contains(key) {
+            format!("it would open your columns {own} of table {table}")
+        } else {
+            format!("it would let app roles write table {table}")
+        };
+        Effect::Omit.of(key, reason)
     };
     [warning]
         .into_iter()

@@ -5,6 +5,7 @@ use crate::installer::compare::describe::{Description, FactKey};
 use crate::installer::compare::facts::{FunctionHead, Grant, admits_app_role};
 use crate::installer::compare::kind::ObjectKind;
 use crate::installer::compare::wording::{called_in, mentions, names_in};
+use crate::installer::topics::definition;
 use crate::pg::catalog::quote_ident;
 use crate::pg::catalog::unpinned::{self, Unpinned, Write};
 use pgrx::pg_sys::Oid;
@@ -33,17 +34,74 @@ const READING: [(&str, &str); 7] = [
     ("unread_posts", "community_posts"),
 ];
 
-/// The functions of tenancy that write a table from which the application may derive rights of its own, each with that table.
-const WRITING: [(&str, &str); 9] = [
-    ("accept_invitation", "profiles"),
-    ("close_organization", "organizations"),
-    ("close_organization", "profiles"),
-    ("create_organization", "organizations"),
-    ("create_organization", "profiles"),
-    ("hand_over_organization", "profiles"),
-    ("remove_member", "profiles"),
-    ("set_member_role", "profiles"),
-    ("switch_organization", "profiles"),
+/// Functions that write a table from which an application may derive privileges. App roles do not
+/// get them while the table is closed.
+struct Writers {
+    module: &'static str,
+    table: &'static str,
+    /// The functions are withheld only if the table had this column before its adoption.
+    if_it_had: Option<&'static str>,
+    functions: &'static [&'static str],
+    /// Releases before 0.9.0 granted the functions although the table was closed.
+    were_granted: bool,
+}
+
+/// This deliberately omits most functions that write a table. Otherwise a column `phone` in
+/// `profiles` would disable most of spaces, and members could lose `block_member` or `delete_user`.
+const WRITING: [Writers; 5] = [
+    Writers {
+        module: "forum",
+        table: "profiles",
+        if_it_had: Some("current_goal_id"),
+        functions: &["complete_goal", "pause_goal", "resume_goal", "start_goal"],
+        were_granted: true,
+    },
+    Writers {
+        module: "spaces",
+        table: "space_members",
+        if_it_had: None,
+        functions: &[
+            "invite_member",
+            "join_space",
+            "set_member_role",
+            "set_member_status",
+        ],
+        were_granted: true,
+    },
+    Writers {
+        module: "tenancy",
+        table: "organization_members",
+        if_it_had: None,
+        functions: &[
+            "accept_invitation",
+            "create_organization",
+            "hand_over_organization",
+            "set_member_role",
+        ],
+        were_granted: true,
+    },
+    Writers {
+        module: "tenancy",
+        table: "organizations",
+        if_it_had: None,
+        functions: &["close_organization", "create_organization"],
+        were_granted: false,
+    },
+    Writers {
+        module: "tenancy",
+        table: "profiles",
+        if_it_had: None,
+        functions: &[
+            "accept_invitation",
+            "close_organization",
+            "create_organization",
+            "hand_over_organization",
+            "remove_member",
+            "set_member_role",
+            "switch_organization",
+        ],
+        were_granted: false,
+    },
 ];
 
 #[derive(Clone, Copy)]
@@ -51,6 +109,8 @@ pub struct TableUsage<'a> {
     pub schema: &'a str,
     pub table: &'a str,
     pub definition: &'a Description,
+    /// The schema's adopted tables, as they were before the adoption.
+    pub before: &'a Description,
 }
 
 impl<'a> TableUsage<'a> {
@@ -61,8 +121,32 @@ impl<'a> TableUsage<'a> {
             .collect()
     }
 
-    /// Returns the policies and grants through which app roles reach all columns, those of the application included.
+    /// Returns the policies and grants that app roles get only while the table is open.
     pub fn openings(self) -> Vec<&'a FactKey> {
+        self.openings_with(self.writers())
+    }
+
+    /// Returns the openings without the functions that releases before 0.9.0 always granted, such
+    /// as `join_space`. Those change a membership or a goal, and expose no column.
+    pub fn basic_openings(self) -> Vec<&'a FactKey> {
+        self.openings_with(self.writers().filter(|writers| !writers.were_granted))
+    }
+
+    fn writers(self) -> Option<&'static Writers> {
+        let had_column = |name| {
+            let column = FactKey::of(ObjectKind::Column, self.table, name);
+            self.before.get(&column).is_some()
+        };
+        WRITING.iter().find(|writers| {
+            writers.table == self.table
+                && self.is_of_module(writers.module)
+                && writers.if_it_had.is_none_or(had_column)
+        })
+    }
+
+    /// Returns the grants of `writers`, and the policies and grants through which app roles reach
+    /// all columns, including the application's.
+    fn openings_with(self, writers: Option<&Writers>) -> Vec<&'a FactKey> {
         let logs = self.logs();
         let functions = self
             .definition
@@ -72,7 +156,7 @@ impl<'a> TableUsage<'a> {
                 let used = (key.bare_name(), self.table);
                 head.is_definer && head.returns(self.table)
                     || READING.contains(&used)
-                    || WRITING.contains(&used) && self.is_of_tenancy()
+                    || writers.is_some_and(|writers| writers.functions.contains(&key.bare_name()))
             });
         let functions: Vec<_> = functions.map(|(key, _)| &key.name).collect();
         let is_for_app_role = |key: &FactKey| Grant::decode(&key.name).is_for_app_role();
@@ -94,9 +178,10 @@ impl<'a> TableUsage<'a> {
         openings.map(|(key, _)| key).collect()
     }
 
-    pub fn is_of_tenancy(self) -> bool {
-        let members = FactKey::of(ObjectKind::Table, "organization_members", "");
-        self.definition.get(&members).is_some()
+    pub fn is_of_module(self, module: &str) -> bool {
+        let landmark = definition::find(module).landmark;
+        let mut functions = self.definition.of_kind(ObjectKind::Function);
+        functions.any(|(key, _)| key.bare_name() == landmark)
     }
 
     /// Returns the logs that get copies of all columns.

@@ -2,7 +2,16 @@
 SELECT found.schema, 'warn', count(*)::numeric,
        'these get around the module''s rules: ' || left(string_agg(found.what || ' TO ' || found.role, ', ' ORDER BY found.what, found.role), 1000),
        min(format('REVOKE %s FROM %s', found.what, found.role)) AS repair,
-       'to revoke the first of them' AS purpose
+       'to revoke the first of them' AS purpose,
+       -- The registry's row on a closed table lists the grants that opening the table would make.
+       (SELECT array_agg(choice.part ORDER BY o.relation, choice.place)
+        FROM community_state.module_object o, format('%I.%I', o.schema, o.relation) AS closed (name),
+             unnest(ARRAY[format('if app roles may use all columns and functions of the closed table %s', closed.name),
+                          format('SELECT community_core.set_option(%L, ''module_access'', ''on'')', closed.name)])
+                 WITH ORDINALITY AS choice (part, place)
+        WHERE (o.schema, o.origin, o.kind) = (found.schema, 'before', 'access') AND o.name IN ('withheld', 'off')
+          AND EXISTS (SELECT FROM unnest(array_agg(found.fact)) AS reported (fact)
+                      WHERE strpos(o.definition, 'function grant ' || reported.fact) > 0)) AS choices
 FROM (
     WITH place AS (
         SELECT m.schema, n.oid, n.nspname, n.nspowner, n.nspacl
@@ -26,7 +35,7 @@ FROM (
              format('%s(%s)', f.proname, replace(pg_get_function_identity_arguments(f.oid), quote_ident(p.schema) || '.', '')) AS s (signature),
              aclexplode(f.proacl) g JOIN app_role a ON a.oid = g.grantee
     )
-    SELECT g.schema, g.what, g.role
+    SELECT g.schema, g.what, g.role, added.object || ' ' || added.name AS fact
     FROM (SELECT schema, object, privilege || ' to ' || role AS name FROM granted
           EXCEPT
           SELECT schema, relation, name FROM community_state.module_object WHERE origin = 'module' AND kind IN ('grant', 'function grant')) AS added
@@ -34,11 +43,11 @@ FROM (
     WHERE (added.schema, added.object) IN (
               SELECT schema, relation || name FROM community_state.module_object WHERE origin = 'module' AND kind IN ('table', 'view', 'function'))
     UNION ALL
-    SELECT p.schema, format('%s ON SCHEMA %I', g.privilege_type, p.nspname), a.role
+    SELECT p.schema, format('%s ON SCHEMA %I', g.privilege_type, p.nspname), a.role, NULL
     FROM place p, aclexplode(p.nspacl) g JOIN app_role a ON a.oid = g.grantee WHERE p.nspname <> p.schema
     UNION ALL
     -- These roles reach every view and private schema.
-    SELECT p.schema, m.roleid::regrole::text, a.role
+    SELECT p.schema, m.roleid::regrole::text, a.role, NULL
     FROM place p, pg_auth_members m JOIN app_role a ON a.oid = m.member
     WHERE p.nspname = p.schema AND m.roleid IN (p.nspowner, 'pg_read_all_data'::regrole, 'pg_write_all_data'::regrole)
 ) AS found

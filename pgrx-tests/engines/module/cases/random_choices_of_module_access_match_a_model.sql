@@ -7,7 +7,8 @@ SELECT format('CALL test.disown(''forum'', %L)', array_agg(name)) FROM test.mode
 CREATE TABLE test.of_application AS SELECT * FROM test.access('forum');
 SELECT community_core.install_module('forum');
 CREATE VIEW test.wanted AS
-TABLE test.of_application UNION SELECT a.* FROM test.of_module a JOIN test.model m ON m.name = 'forum.' || a.relation AND m.is_on;
+TABLE test.of_application UNION SELECT a.* FROM test.of_module a JOIN test.model m ON m.name = 'forum.' || a.relation AND m.is_on
+WHERE a.way !~ 'function (start|pause|resume|complete)_goal' OR (SELECT is_on FROM test.model WHERE name = 'forum.profiles');
 
 SELECT setseed(0.71);
 DO $$
@@ -22,7 +23,7 @@ BEGIN
             UPDATE community_state.module SET fingerprint = NULL;
             PERFORM test.equal(max(error), NULL) FROM community_core.migrate_modules();
         ELSE
-            chosen := 'forum.' || ('{community_posts,user_goal_history,reports}'::text[])[1 + floor(3 * random())];
+            chosen := 'forum.' || ('{community_posts,user_goal_history,profiles,reports}'::text[])[1 + floor(4 * random())];
             UPDATE test.model SET is_on = NOT is_on WHERE name = chosen
             RETURNING CASE WHEN is_on THEN 'on' WHEN random() < 0.6 THEN 'off' END INTO STRICT value;
             PERFORM community_core.set_option(chosen::regclass, 'module_access', value);
