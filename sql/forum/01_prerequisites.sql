@@ -13,7 +13,8 @@ CREATE TABLE courses (
     id uuid NOT NULL DEFAULT gen_random_uuid(),
     CONSTRAINT courses_pkey PRIMARY KEY (id)
 );
-COMMENT ON TABLE courses IS 'The application''s courses, which an action can be a lesson of.';
+COMMENT ON TABLE courses IS
+    'The application''s courses. A row of user_actions that refers to a course counts as a lesson.';
 
 CREATE TABLE profiles (
     id               uuid NOT NULL,
@@ -28,7 +29,8 @@ COMMENT ON TABLE profiles IS 'The application''s people, one row per user.';
 COMMENT ON COLUMN profiles.id IS 'The user, as in auth.users.';
 COMMENT ON COLUMN profiles.current_goal_id IS
     'The active goal that the person started or resumed last; maintained by triggers on user_goal_history.';
-COMMENT ON COLUMN profiles.current_track_id IS 'The application''s; nothing here reads or writes it.';
+COMMENT ON COLUMN profiles.current_track_id IS
+    'A column for the application. The module neither reads nor writes it.';
 CREATE INDEX profiles_current_goal_id_idx ON profiles (current_goal_id);
 
 ALTER TABLE profiles ADD COLUMN display_name @type_of:profiles.display_name:text@;
@@ -61,7 +63,8 @@ ALTER TABLE user_actions ADD COLUMN title text;
 ALTER TABLE user_actions ADD COLUMN details text;
 ALTER TABLE user_actions ADD COLUMN course_id uuid
     CONSTRAINT user_actions_course_id_fkey REFERENCES courses (id) ON DELETE SET NULL;
-COMMENT ON COLUMN user_actions.course_id IS 'The course this action was a lesson of; NULL where it was none.';
+COMMENT ON COLUMN user_actions.course_id IS
+    'The course, if the action was a lesson; otherwise NULL.';
 CREATE INDEX user_actions_user_id_goal_id_action_date_idx ON user_actions (user_id, goal_id, action_date);
 CREATE INDEX user_actions_goal_id_idx ON user_actions (goal_id);
 CREATE INDEX user_actions_course_id_idx ON user_actions (course_id);

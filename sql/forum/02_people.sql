@@ -90,7 +90,8 @@ SELECT u.id AS user_id, coalesce(p.display_name::text, community_core.signup_nam
        coalesce(p.avatar_url::text, community_core.signup_picture(signup.metadata)) AS avatar_url
 FROM auth.users u LEFT JOIN profiles p ON p.id = u.id
 CROSS JOIN LATERAL @private@.signup_metadata(u.*) AS signup (metadata);
-COMMENT ON VIEW @private@.account_names IS 'The rows of member_names, with less work for each. For authors.';
+COMMENT ON VIEW @private@.account_names IS
+    'A faster equivalent of member_names, which the view authors reads.';
 
 -- App roles cannot name this view, so they cannot list it. with_name can, because its body is parsed when it is created.
 CREATE OR REPLACE VIEW @private@.authors AS

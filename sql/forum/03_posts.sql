@@ -24,10 +24,11 @@ CREATE TABLE community_posts (
 );
 COMMENT ON TABLE community_posts IS 'Posts of the forum. Read by members.';
 COMMENT ON COLUMN community_posts.content IS 'Not blank, at most 100,000 characters.';
-COMMENT ON COLUMN community_posts.is_pinned IS 'On top of the feed; set by pin_post.';
+COMMENT ON COLUMN community_posts.is_pinned IS
+    'True if the post is shown at the top of the feed. Set by pin_post.';
 COMMENT ON COLUMN community_posts.title IS 'May be missing; at most 300 characters.';
 COMMENT ON COLUMN community_posts.category IS 'The category by which the application groups posts; may be NULL. At most 100 characters.';
-COMMENT ON COLUMN community_posts.likes_count IS 'Maintained by the counter engine.';
+COMMENT ON COLUMN community_posts.likes_count IS 'The number of likes, maintained by a counter.';
 COMMENT ON COLUMN community_posts.replies_count IS 'Replies that are not deleted. Maintained by the counter engine.';
 COMMENT ON COLUMN community_posts.deleted_at IS
     'Set by delete_post, cleared by restore_content. Meanwhile only the author, staff and service_role see the post.';

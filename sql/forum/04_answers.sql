@@ -54,7 +54,8 @@ COMMENT ON TABLE community_post_replies IS 'Replies to posts. Seen by those who 
 COMMENT ON COLUMN community_post_replies.content IS 'Not blank, at most 10,000 characters.';
 COMMENT ON COLUMN community_post_replies.deleted_at IS
     'Set by delete_reply, cleared by restore_content. Meanwhile only the author, staff and service_role see the reply.';
-COMMENT ON COLUMN community_post_replies.deleted_by_author IS 'As in community_posts.';
+COMMENT ON COLUMN community_post_replies.deleted_by_author IS
+    'True if the author deleted the reply. Authors can undo only their own deletion, for a day.';
 SELECT community_core.create_value_rules('community_post_replies', '{"content": "text 10000"}', quota => 'replies');
 ALTER TABLE community_post_replies REPLICA IDENTITY FULL;
 CREATE INDEX idx_post_replies_post ON community_post_replies (post_id);

@@ -25,8 +25,9 @@ CREATE TABLE user_goal_history (
         CHECK (isfinite(started_at) AND completed_at >= started_at AND completed_at < 'infinity')
 );
 COMMENT ON TABLE user_goal_history IS
-    'Each time a person set out for a goal, and how it went. Seen by the person. At most one entry per person and goal is active.';
-COMMENT ON COLUMN user_goal_history.progress IS 'Per cent, as the person sees it; 100 once completed.';
+    'Attempts at goals, with their status and progress. People read their own. A person has at most one active attempt at each goal.';
+COMMENT ON COLUMN user_goal_history.progress IS
+    'The progress in percent, as reported by the person. It is 100 once the goal is completed.';
 SELECT community_core.create_value_rules('user_goal_history',
     checks => '{"user_goal_history_dates_check": "completed_at must be finite, and not before a finite started_at"}');
 CREATE UNIQUE INDEX user_goal_history_user_id_goal_id_active_key

@@ -21,17 +21,17 @@ CREATE TABLE goal_metrics (
     CONSTRAINT goal_metrics_days_to_complete_check CHECK (days_to_complete >= 0)
 );
 COMMENT ON TABLE goal_metrics IS
-    'The figures of a completed goal, written by the database alone. Seen by the person whose goal it is.';
+    'Statistics on each completed attempt at a goal. Only the database writes them, and people read their own.';
 COMMENT ON COLUMN goal_metrics.learn_rate IS
     'Minutes of learning in an hour of activity: 60 × lessons / actions, rounded. NULL without actions.';
 COMMENT ON COLUMN goal_metrics.execution_rate IS
     'Per cent of the actions that are not lessons, rounded. NULL without actions.';
 COMMENT ON COLUMN goal_metrics.execution_pace IS
-    'days_to_complete against the median of all who completed the goal: fast up to 0.75 of it, slow from 1.25 on, else steady. Kept right when another completes.';
+    'Compares days_to_complete with the median of everybody who completed the goal: fast at up to 0.75 times the median, slow at 1.25 times or more, and otherwise steady. Updated when another person completes the goal.';
 COMMENT ON COLUMN goal_metrics.ranking IS
-    '1 for the fewest days_to_complete among all who completed the goal; equal days share a rank and the next ones are skipped. Kept right when another completes.';
+    'The rank by days_to_complete among everybody who completed the goal, where 1 is the fastest. Ties share a rank, as in 1, 1, 3. Updated when another person completes the goal.';
 COMMENT ON COLUMN goal_metrics.days_to_complete IS
-    'Periods of 24 hours begun from started_at to completed_at, pauses included; at least 1.';
+    'The days from started_at to completed_at, including pauses, rounded up. It is at least 1.';
 CREATE INDEX idx_goal_metrics_ranking ON goal_metrics (ranking);
 
 CREATE POLICY goal_metrics_select_own ON goal_metrics

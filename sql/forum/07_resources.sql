@@ -38,13 +38,17 @@ COMMENT ON TABLE community_resources IS
 COMMENT ON COLUMN community_resources.access IS
     'free: a guest may download it for an email address; member-only: members alone.';
 COMMENT ON COLUMN community_resources.file_url IS
-    'Written here, kept in resource_files: a trigger moves it. Always NULL afterwards.';
-COMMENT ON COLUMN community_resources.download_count IS 'Maintained by the counter engine.';
+    'The URL of the file. A trigger moves the value to resource_files, and then sets this column to NULL.';
+COMMENT ON COLUMN community_resources.download_count IS
+    'The number of recorded downloads, maintained by a counter.';
 COMMENT ON COLUMN community_resources.rating IS
     'Average of the ratings, to two decimals; 0 without any. Maintained by the counter engine.';
-COMMENT ON COLUMN community_resources.is_popular IS 'As of the last refresh_resource_flags().';
-COMMENT ON COLUMN community_resources.is_new IS 'As of the last refresh_resource_flags().';
-COMMENT ON COLUMN community_resources.published_at IS 'From when on it is listed; NULL: it is not.';
+COMMENT ON COLUMN community_resources.is_popular IS
+    'True if many people have downloaded the resource. Set by refresh_resource_flags().';
+COMMENT ON COLUMN community_resources.is_new IS
+    'True if the resource was published recently. Set by refresh_resource_flags().';
+COMMENT ON COLUMN community_resources.published_at IS
+    'The time from which the resource is listed. NULL means that it is not listed.';
 COMMENT ON COLUMN community_resources.deleted_at IS
     'Set by delete_resource, cleared by restore_content. Meanwhile only staff and service_role see the resource.';
 SELECT community_core.create_value_rules('community_resources',

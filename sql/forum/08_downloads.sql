@@ -21,7 +21,8 @@ COMMENT ON TABLE resource_downloads IS
     'Every download: by a member, or by a guest who left an email address. Members see their own.';
 COMMENT ON COLUMN resource_downloads.user_id IS 'The member; NULL for a guest, and once the member is deleted.';
 COMMENT ON COLUMN resource_downloads.email IS 'The address that the person left. download_resource stores a guest''s in lower case, and none for a member.';
-COMMENT ON COLUMN resource_downloads.ip_address IS 'The result of request_address(); erased with the member.';
+COMMENT ON COLUMN resource_downloads.ip_address IS
+    'The IP address of the request, from request_address(). It is erased when the member''s account is deleted.';
 COMMENT ON COLUMN resource_downloads.user_agent IS 'The request''s header user-agent; erased with the member.';
 SELECT community_core.create_value_rules('resource_downloads', '{"email": "email"}');
 CREATE INDEX idx_resource_downloads_resource ON resource_downloads (resource_id);

@@ -25,10 +25,12 @@ CREATE TABLE reports (
 );
 COMMENT ON TABLE reports IS
     'Reports of content to staff. The reporter and staff read them, except staff who are reported themselves.';
-COMMENT ON COLUMN reports.target_type IS 'post, reply or review, which is a row of resource_ratings.';
+COMMENT ON COLUMN reports.target_type IS
+    'The kind of content: post, reply or review. A review is a row of resource_ratings.';
 COMMENT ON COLUMN reports.reported_id IS 'The author, set by the database.';
 COMMENT ON COLUMN reports.reporter_id IS 'NULL after the account is deleted.';
-COMMENT ON COLUMN reports.status IS 'claimed: staff looks at it; upheld: the reporter was right; dismissed: not.';
+COMMENT ON COLUMN reports.status IS
+    'One of: open; claimed, while staff review the report; upheld, if it was justified; dismissed, if it was not.';
 SELECT community_core.create_value_rules('reports', '{"reason": "text 10000", "resolution_notes": "text 10000"}',
     quota => 'reports');
 CREATE INDEX reports_queue_idx ON reports (created_at) WHERE status IN ('open', 'claimed');
@@ -48,7 +50,7 @@ CREATE TABLE report_evidence (
     CONSTRAINT report_evidence_report_id_fkey FOREIGN KEY (report_id) REFERENCES reports (id) ON DELETE CASCADE
 );
 COMMENT ON TABLE report_evidence IS
-    'The reported text as it was then, for 12 months, also once its author has changed it or left. For staff and the service.';
+    'The reported text as it was at the time of the report. It is kept for 12 months, even if its author edits it or deletes their account. Staff and the service read it.';
 COMMENT ON COLUMN report_evidence.author IS 'A pseudonym, the same for all evidence against one person.';
 CREATE INDEX report_evidence_created_at_idx ON report_evidence (created_at);
 CREATE POLICY report_evidence_select_staff ON report_evidence
@@ -135,7 +137,7 @@ FROM reports r
 WHERE r.status IN ('open', 'claimed')
 GROUP BY r.target_type, r.target_id, r.reported_id;
 COMMENT ON VIEW report_cases IS
-    'The open cases: one row for each thing that is reported, with its reports that the caller may read. report_id: one of them, for claim_report and resolve_report.';
+    'One row for each reported item with unresolved reports, which summarizes those that the caller may read. Pass its report_id to claim_report or resolve_report.';
 GRANT SELECT ON report_cases TO authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION set_case_status(report_id uuid, status text, notes text) RETURNS reports

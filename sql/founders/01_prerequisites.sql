@@ -39,4 +39,5 @@ CREATE TABLE communities (
     id uuid NOT NULL DEFAULT gen_random_uuid(),
     CONSTRAINT communities_pkey PRIMARY KEY (id)
 );
-COMMENT ON TABLE communities IS 'The application''s communities. One below another is a subcommunity.';
+COMMENT ON TABLE communities IS
+    'The application''s communities. A community with a parent_community_id is a subcommunity.';

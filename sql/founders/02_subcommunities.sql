@@ -7,7 +7,7 @@ ALTER TABLE communities ADD COLUMN tier_required integer NOT NULL DEFAULT 0;
 ALTER TABLE communities ADD CONSTRAINT communities_parent_is_another_check
     CHECK (parent_community_id <> id);
 COMMENT ON COLUMN communities.parent_community_id IS
-    'The community this one is part of; NULL at the top. Never itself nor one below it.';
+    'The parent community, or NULL for a top-level one. A community cannot be its own ancestor.';
 COMMENT ON COLUMN communities.tier_required IS 'The tier a member needs: 0 Free, 1 Pro, 2 Studio.';
 CREATE INDEX idx_communities_parent ON communities (parent_community_id)
     WHERE parent_community_id IS NOT NULL;
@@ -69,7 +69,7 @@ CREATE TABLE subcommunity_sponsors (
 COMMENT ON TABLE subcommunity_sponsors IS
     'Sponsors of subcommunities, with the period of each. Managed by the service role.';
 COMMENT ON COLUMN subcommunity_sponsors.sponsor_user_id IS
-    'The sponsor''s user, if there is one; a sponsorship outlives it.';
+    'The sponsor''s account, if there is one. The sponsorship is retained when the account is deleted.';
 SELECT community_core.create_value_rules('subcommunity_sponsors',
     '{"sponsor_name": "name 200", "sponsor_logo_url": "link", "sponsor_url": "link"}');
 CREATE INDEX subcommunity_sponsors_sponsor_user_id_idx ON subcommunity_sponsors (sponsor_user_id);

@@ -19,7 +19,7 @@ CREATE TABLE consent_preferences (
 COMMENT ON TABLE consent_preferences IS
     'Consents of each person. Without a row there is no consent. Only the person sees them.';
 COMMENT ON COLUMN consent_preferences.text_version IS
-    'The version of the text that the person agreed to, such as a date or a hash. The log seals it, so it must not name the person.';
+    'The version of the text that the person agreed to, such as a date or a hash. It cannot be erased from consent_audit_log, so it must not identify the person.';
 SELECT community_core.create_value_rules('consent_preferences', '{"text_version": "text 200"}');
 CREATE INDEX consent_preferences_category_idx ON consent_preferences (category) WHERE enabled;
 
@@ -47,11 +47,11 @@ CREATE TABLE consent_audit_log (
     CONSTRAINT consent_audit_log_pkey PRIMARY KEY (id)
 );
 COMMENT ON TABLE consent_audit_log IS
-    'Every change of consent, with the old and the new value. Append-only for everybody; chained, so that community_core.verify_audit names a row that was changed all the same.';
+    'Every change of consent, with the old and the new value. No role can change or delete an entry. The entries form a hash chain, so community_core.verify_audit detects tampering.';
 COMMENT ON COLUMN consent_audit_log.user_id IS
     'The person who gave or withdrew the consent; NULL after the user is deleted. No foreign key, so that the entry stays.';
 COMMENT ON COLUMN consent_audit_log.ip_address IS
-    'The entry of x-forwarded-for, or else x-real-ip, that the outermost of community_core.trusted_proxies wrote; NULL without one.';
+    'The client''s IP address, from the header X-Forwarded-For or else X-Real-IP; NULL if there is none. The setting community_core.trusted_proxies determines which entry of the header is used.';
 COMMENT ON COLUMN consent_audit_log.text_version IS 'The version of the text that was agreed to or withdrawn; NULL if the consent had none.';
 CREATE INDEX consent_audit_log_user_id_changed_at_idx
     ON consent_audit_log (user_id, changed_at DESC);

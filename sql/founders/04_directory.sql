@@ -24,7 +24,7 @@ CREATE TABLE community_profiles (
         CHECK (jsonb_typeof(visibility_settings) = 'object')
 );
 COMMENT ON TABLE community_profiles IS
-    'Profiles of founders. Others read a whole profile only if the person is in the directory and hides nothing. community_directory shows what the others allow.';
+    'Profiles of founders. Other members read a whole profile only if its owner is in the directory and hides nothing. Otherwise they read the visible columns in community_directory.';
 COMMENT ON COLUMN community_profiles.display_name IS
     'At most 100 characters, not only invisible ones. A new profile without a name takes the one given at sign-up.';
 COMMENT ON COLUMN community_profiles.bio IS 'At most 5,000 characters.';
@@ -53,9 +53,11 @@ CREATE TABLE directory_entries (
 );
 COMMENT ON TABLE directory_entries IS
     'The part of each member''s profile that visibility_settings allows; hidden values are NULL. Written by triggers, read through community_directory.';
-COMMENT ON COLUMN directory_entries.avatar_url IS 'Shown with the name.';
+COMMENT ON COLUMN directory_entries.avatar_url IS
+    'The member''s picture, which is hidden if the name is hidden.';
 COMMENT ON COLUMN directory_entries.is_listed IS 'The person consents to category directory.';
-COMMENT ON COLUMN directory_entries.hides_nothing IS 'The whole profile may be read.';
+COMMENT ON COLUMN directory_entries.hides_nothing IS
+    'True if visibility_settings hides no column, so that other members may read the whole profile of a listed member.';
 COMMENT ON COLUMN directory_entries.is_automatic IS 'The database created the profile, and no client has changed it.';
 CREATE INDEX directory_entries_stage_industry_idx ON directory_entries (stage, industry, display_name);
 CREATE INDEX directory_entries_industry_idx ON directory_entries (industry, display_name);

@@ -17,9 +17,11 @@ CREATE TABLE cohorts (
     CONSTRAINT cohorts_status_check CHECK (status IN ('forming', 'active', 'archived'))
 );
 COMMENT ON TABLE cohorts IS
-    'Groups of founders matched by stage, industry or hand. Managed by the service role.';
-COMMENT ON COLUMN cohorts.max_members IS 'The most active members; kept under concurrent joins.';
-COMMENT ON COLUMN cohorts.status IS 'forming and active take members, archived takes nobody.';
+    'Groups of founders, formed by stage, by industry or manually. Managed by the service role.';
+COMMENT ON COLUMN cohorts.max_members IS
+    'The maximum number of active members. It is enforced even when people join concurrently.';
+COMMENT ON COLUMN cohorts.status IS
+    'A forming or active cohort accepts new members, and an archived one does not.';
 COMMENT ON COLUMN cohorts.updated_at IS 'The last change of the cohort or of its members.';
 SELECT community_core.create_value_rules('cohorts', '{"name": "name 200", "match_criteria": "json"}');
 

@@ -27,11 +27,13 @@ CREATE TABLE social_feed_posts (
     CONSTRAINT social_feed_posts_view_count_check CHECK (view_count >= 0)
 );
 COMMENT ON TABLE social_feed_posts IS
-    'Posts of the feed. One that is not public is its author''s alone.';
+    'Posts of the feed. If is_public is false, other members cannot read the post.';
 COMMENT ON COLUMN social_feed_posts.title IS 'At most 300 characters; may be empty.';
 COMMENT ON COLUMN social_feed_posts.content IS 'Not blank, at most 100,000 characters.';
-COMMENT ON COLUMN social_feed_posts.reaction_count IS 'Maintained by the counter engine.';
-COMMENT ON COLUMN social_feed_posts.comment_count IS 'Maintained by the counter engine.';
+COMMENT ON COLUMN social_feed_posts.reaction_count IS
+    'The number of reactions, maintained by a counter.';
+COMMENT ON COLUMN social_feed_posts.comment_count IS
+    'The number of comments, maintained by a counter.';
 COMMENT ON COLUMN social_feed_posts.view_count IS 'Written by the service role.';
 SELECT community_core.create_value_rules('social_feed_posts',
     '{"title": "text 300", "content": "text 100000", "metadata": "json"}', quota => 'posts');
@@ -160,7 +162,8 @@ CREATE TABLE social_feed_comments (
 COMMENT ON TABLE social_feed_comments IS
     'Comments on posts and answers to comments. Seen by those who see the post.';
 COMMENT ON COLUMN social_feed_comments.content IS 'Not blank, at most 10,000 characters.';
-COMMENT ON COLUMN social_feed_comments.parent_comment_id IS 'The comment this one answers; NULL on the post itself.';
+COMMENT ON COLUMN social_feed_comments.parent_comment_id IS
+    'The comment to which this one replies; NULL for a top-level comment.';
 SELECT community_core.create_value_rules('social_feed_comments', '{"content": "text 10000"}', quota => 'replies');
 ALTER TABLE social_feed_comments REPLICA IDENTITY FULL;
 CREATE INDEX social_feed_comments_post_id_created_at_idx ON social_feed_comments (post_id, created_at DESC);
@@ -230,7 +233,7 @@ CREATE TABLE removed_content (
     CONSTRAINT removed_content_target_type_check CHECK (target_type = 'post')
 );
 COMMENT ON TABLE removed_content IS
-    'Posts that became private within a day, for open screens to remove them. Read by members, written by a trigger.';
+    'Posts that became private within the last day, so that clients can remove them from open pages. Read by members, written by a trigger.';
 CREATE INDEX removed_content_removed_at_idx ON removed_content (removed_at);
 CREATE POLICY removed_content_select_authenticated ON removed_content
     FOR SELECT TO authenticated USING ((SELECT auth.uid()) IS NOT NULL);

@@ -28,14 +28,14 @@ CREATE TABLE founder_connections (
         CHECK (declined_at IS NULL OR status IN ('declined', 'blocked'))
 );
 COMMENT ON TABLE founder_connections IS
-    'One row for two founders: asked for, accepted, declined or blocked. Cancelling is deleting.';
+    'Connections and blocks between founders, with one row for each pair. To cancel a request or a connection, delete its row.';
 COMMENT ON COLUMN founder_connections.requester_id IS 'The person who asked, or who blocked first.';
 COMMENT ON COLUMN founder_connections.status IS
     'pending, then accepted or declined by the recipient; blocked by either, at any time.';
 COMMENT ON COLUMN founder_connections.blocked_by IS
     'The people of the pair who block the other: none, one or both. Only they can remove their block.';
 COMMENT ON COLUMN founder_connections.declined_at IS
-    'The time at which the recipient declined. A block keeps it.';
+    'The time at which the recipient declined. It is retained if one of the two then blocks the other.';
 SELECT community_core.create_value_rules('founder_connections', quota => 'invitations',
     checks => '{"founder_connections_pair_check": "recipient_id must be another person than the requester"}');
 CREATE INDEX founder_connections_recipient_id_idx ON founder_connections (recipient_id);

@@ -19,10 +19,11 @@ CREATE TABLE founder_messages (
         CHECK (@private@.is_visible_text(content, 10000))
 );
 COMMENT ON TABLE founder_messages IS
-    'Direct messages. Immutable but for is_read; read by the two people they are between.';
+    'Direct messages, which the sender and the recipient can read. Only is_read can be changed.';
 COMMENT ON COLUMN founder_messages.content IS 'Not blank, at most 10,000 characters.';
 COMMENT ON COLUMN founder_messages.is_read IS 'Only the recipient sets it.';
-COMMENT ON COLUMN founder_messages.is_fred_facilitated IS 'Set by the service role when it sends.';
+COMMENT ON COLUMN founder_messages.is_fred_facilitated IS
+    'A flag for the application, which only the service role can set, when it inserts the message.';
 SELECT community_core.create_value_rules('founder_messages', '{"content": "text 10000", "metadata": "json"}',
     quota => 'messages',
     checks => '{"founder_messages_another_check": "recipient_id must be another person than the sender"}');

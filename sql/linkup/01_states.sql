@@ -8,13 +8,17 @@ CREATE TYPE invite_state AS ENUM ('pending', 'accepted', 'declined', 'expired', 
 CREATE TYPE subscription_state AS ENUM ('none', 'trialing', 'active', 'past_due', 'canceled', 'unpaid');
 CREATE TYPE safety_hold_state AS ENUM ('none', 'soft_hold', 'hard_hold');
 CREATE TYPE region_state AS ENUM ('open', 'waitlisted', 'closed');
-COMMENT ON TYPE user_state IS 'From registration to deletion; see state_transitions().';
+COMMENT ON TYPE user_state IS
+    'The states of a user, from registration to deletion. state_transitions() lists the allowed changes.';
 COMMENT ON TYPE profile_state IS 'The progress of the interview; see state_transitions().';
 COMMENT ON TYPE conversation_mode IS 'The question that the next inbound message answers.';
-COMMENT ON TYPE linkup_state IS 'The life of a LinkUp; see state_transitions().';
-COMMENT ON TYPE invite_state IS 'The life of an invite; see state_transitions().';
-COMMENT ON TYPE subscription_state IS 'As Stripe has it.';
-COMMENT ON TYPE safety_hold_state IS 'A held user is neither invited nor may initiate.';
+COMMENT ON TYPE linkup_state IS
+    'The states of a LinkUp. state_transitions() lists the allowed changes.';
+COMMENT ON TYPE invite_state IS
+    'The states of an invite. state_transitions() lists the allowed changes.';
+COMMENT ON TYPE subscription_state IS 'The status of a subscription at Stripe, or none.';
+COMMENT ON TYPE safety_hold_state IS
+    'The level of a safety hold. A user on hold is not invited and cannot initiate a LinkUp.';
 COMMENT ON TYPE region_state IS 'open: people can join; otherwise they can only be waitlisted.';
 
 CREATE OR REPLACE FUNCTION state_transitions()
@@ -111,8 +115,9 @@ CREATE TABLE domain_events (
     CONSTRAINT domain_events_idem_uniq UNIQUE (idempotency_key)
 );
 COMMENT ON TABLE domain_events IS
-    'One row per move of a user, a profile, a LinkUp, an invite or a subscription, written by the database.';
-COMMENT ON COLUMN domain_events.idempotency_key IS 'entity:id:transaction:number; an event of an application''s own brings its own key.';
+    'One row for each change of state of a user, a profile, a LinkUp, an invite or a subscription. Written by the database.';
+COMMENT ON COLUMN domain_events.idempotency_key IS
+    'A unique key. The database uses the form entity:id:transaction:number. An application that inserts its own events chooses their keys.';
 CREATE INDEX domain_events_entity_idx ON domain_events (entity_type, entity_id);
 CREATE INDEX domain_events_created_idx ON domain_events (created_at);
 SELECT community_core.protect_columns('domain_events', maintained => '{created_at}');

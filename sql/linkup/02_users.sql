@@ -32,9 +32,10 @@ CREATE TABLE users (
     CONSTRAINT users_deleted_at_check CHECK ((state = 'deleted') <= (deleted_at IS NOT NULL))
 );
 COMMENT ON TABLE users IS 'The core record of a person, keyed by phone. Soft-deleted by delete_user(id).';
-COMMENT ON COLUMN users.phone_hash IS 'phone_hash(e164, pepper): a stable key for logs and safety work. The pepper is in no table.';
+COMMENT ON COLUMN users.phone_hash IS
+    'The result of phone_hash(e164, pepper), which identifies the number in logs and safety records. The pepper is the application''s secret, and is not stored in the database.';
 COMMENT ON COLUMN users.deleted_at IS
-    'While it is set, the user reads nothing and gets no invites or messages. It erases nothing; delete_user and the state deleted do.';
+    'The time of a soft deletion. Setting it removes the user from upcoming LinkUps. While it is set, the user reads nothing and gets no invites or messages. To erase the user''s data, call delete_user.';
 COMMENT ON COLUMN users.email IS 'Stored in lower case.';
 SELECT community_core.create_value_rules('users',
     '{"phone_e164": "phone", "first_name": "name", "last_name": "name", "email": "email", "birthday": "finite"}',

@@ -14,7 +14,8 @@ CREATE TABLE otp_sessions (
     CONSTRAINT otp_sessions_otp_hash_check CHECK (char_length(otp_hash) BETWEEN 20 AND 500),
     CONSTRAINT otp_sessions_attempts_check CHECK (attempts >= 0)
 );
-COMMENT ON TABLE otp_sessions IS 'One-time codes sent to a phone, as hashes: at most one per user is open.';
+COMMENT ON TABLE otp_sessions IS
+    'One-time codes sent by SMS. Only a hash of each code is stored, and a value under 20 characters is rejected as unhashed. A user has at most one open code.';
 -- An adopted table's constraint of this name allows several open codes.
 ALTER TABLE otp_sessions DROP CONSTRAINT IF EXISTS otp_one_active_per_user;
 CREATE UNIQUE INDEX otp_one_active_per_user ON otp_sessions (user_id) WHERE verified_at IS NULL;

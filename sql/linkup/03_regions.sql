@@ -13,8 +13,10 @@ CREATE TABLE regions (
     CONSTRAINT regions_slug_key UNIQUE (slug)
 );
 COMMENT ON TABLE regions IS 'Regions in which LinkUps take place.';
-COMMENT ON COLUMN regions.geometry IS 'Polygon or zip code definitions.';
-COMMENT ON COLUMN regions.rules IS 'Border rules, minimum density thresholds.';
+COMMENT ON COLUMN regions.geometry IS
+    'The region''s area as JSON, such as a polygon or a list of zip codes. The module does not interpret it.';
+COMMENT ON COLUMN regions.rules IS
+    'The application''s rules for the region as JSON, such as a minimum density of members. The module does not interpret them.';
 SELECT community_core.create_value_rules('regions', '{"slug": "slug", "display_name": "name"}');
 CREATE INDEX regions_state_idx ON regions (state);
 CREATE POLICY regions_select_all_anon ON regions FOR SELECT TO anon USING (true);
@@ -38,7 +40,8 @@ CREATE TABLE region_memberships (
     CONSTRAINT region_memberships_status_check CHECK (status IN ('active', 'waitlisted')),
     CONSTRAINT region_memberships_released_at_check CHECK (released_at >= joined_at)
 );
-COMMENT ON TABLE region_memberships IS 'A user''s primary region, the ones waited for, and those of the past (released_at).';
+COMMENT ON TABLE region_memberships IS
+    'Memberships of users in regions, either active or waitlisted. A user has at most one current active membership. Past memberships have a released_at.';
 -- Past memberships do not count, so that a user can come back. An adopted table's constraint of this name counts them.
 ALTER TABLE region_memberships DROP CONSTRAINT IF EXISTS region_membership_one_active;
 CREATE UNIQUE INDEX region_membership_one_active ON region_memberships (user_id)

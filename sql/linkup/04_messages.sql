@@ -45,7 +45,7 @@ CREATE TABLE sms_messages (
 ALTER TABLE sms_messages ADD CONSTRAINT sms_messages_body_check
     CHECK (body_ciphertext IS NOT NULL OR num_nonnulls(body_iv, body_tag) = 0) NOT VALID;
 COMMENT ON TABLE sms_messages IS
-    'Every text message, once per MessageSid. Bodies are ciphertext under key_version and leave after the retention window; the rest stays.';
+    'Inbound and outbound text messages, with one row for each Twilio MessageSid. The application encrypts the body with the key in key_version. A retention policy removes the body and keeps the row.';
 SELECT community_core.create_value_rules('sms_messages', '{"from_e164": "phone", "to_e164": "phone"}');
 CREATE INDEX sms_messages_user_idx ON sms_messages (user_id);
 CREATE INDEX sms_messages_created_idx ON sms_messages (created_at);
@@ -83,11 +83,12 @@ CREATE TABLE sms_outbound_jobs (
 );
 ALTER TABLE sms_outbound_jobs ADD CONSTRAINT sms_outbound_jobs_body_check
     CHECK (body_ciphertext IS NOT NULL OR num_nonnulls(body_iv, body_tag) = 0) NOT VALID;
-COMMENT ON TABLE sms_outbound_jobs IS 'Messages to be sent: once per idempotency key, by enqueue_sms, claim_sms_jobs, finish_sms_job.';
+COMMENT ON TABLE sms_outbound_jobs IS
+    'The queue of text messages to send, with one row for each idempotency key. enqueue_sms adds a job, and workers call claim_sms_jobs and finish_sms_job.';
 COMMENT ON COLUMN sms_outbound_jobs.available_at IS
     'The time from which a worker may claim the job: after the back-off, or after the lease of a worker that has not answered.';
 COMMENT ON COLUMN sms_outbound_jobs.expires_at IS
-    'The time from which the message is not sent. NULL: the database judges sign-in codes, invitations and reminders by their purpose.';
+    'The time after which the message is no longer sent. If it is NULL, the column purpose determines when a sign-in code, an invitation or a reminder is outdated.';
 SELECT community_core.create_value_rules('sms_outbound_jobs', '{"to_e164": "phone"}');
 CREATE INDEX sms_outbound_jobs_status_idx ON sms_outbound_jobs (status);
 CREATE INDEX sms_outbound_jobs_user_idx ON sms_outbound_jobs (user_id);

@@ -18,7 +18,8 @@ CREATE TABLE profiles (
     CONSTRAINT profiles_user_uniq UNIQUE (user_id),
     CONSTRAINT profiles_user_id_fkey FOREIGN KEY (user_id) REFERENCES users (id) ON DELETE CASCADE
 );
-COMMENT ON TABLE profiles IS 'The Friend Fingerprint, activity patterns and boundaries of one user.';
+COMMENT ON TABLE profiles IS
+    'The results of a user''s interview: personality factors (the fingerprint), activity patterns and boundaries.';
 COMMENT ON COLUMN profiles.fingerprint IS 'Factors of any name, whose range_value and confidence are from 0 to 1; see valid_fingerprint.';
 COMMENT ON COLUMN profiles.activity_patterns IS 'Activities that the person likes, with times and motives; see valid_activity_patterns.';
 COMMENT ON COLUMN profiles.boundaries IS 'Activities and conditions that the person refuses; see valid_boundaries.';
@@ -179,7 +180,8 @@ CREATE TABLE profile_events (
     CONSTRAINT profile_events_idem_uniq UNIQUE (idempotency_key),
     CONSTRAINT profile_events_user_id_fkey FOREIGN KEY (user_id) REFERENCES users (id) ON DELETE CASCADE
 );
-COMMENT ON TABLE profile_events IS 'Every change of a profile, for audit and learning; written by the database, and by interviews with keys of their own.';
+COMMENT ON TABLE profile_events IS
+    'The history of each profile. The database records every change, and the application can add its own events, such as the steps of an interview.';
 COMMENT ON COLUMN profile_events.payload IS 'Each changed column with its old and new value.';
 CREATE INDEX profile_events_user_idx ON profile_events (user_id);
 CREATE INDEX profile_events_type_idx ON profile_events (event_type);

@@ -16,9 +16,11 @@ CREATE TABLE subscriptions (
     CONSTRAINT subscriptions_user_uniq UNIQUE (user_id),
     CONSTRAINT subscriptions_user_id_fkey FOREIGN KEY (user_id) REFERENCES users (id) ON DELETE CASCADE
 );
-COMMENT ON TABLE subscriptions IS 'The subscription that counts for each user, after Stripe''s last word on each subscription of the user''s customers.';
+COMMENT ON TABLE subscriptions IS
+    'The subscription that determines each user''s entitlement. It is chosen from the latest states that Stripe has reported for all of the user''s subscriptions.';
 COMMENT ON COLUMN subscriptions.cancel_at IS 'The time at which Stripe will cancel the subscription, in this period or a later one.';
-COMMENT ON COLUMN subscriptions.cancel_at_period_end IS 'The subscription does not renew: Stripe says so, or cancel_at lies in this period.';
+COMMENT ON COLUMN subscriptions.cancel_at_period_end IS
+    'True if the subscription will not renew, because Stripe has set this flag or because cancel_at is within the current period.';
 CREATE INDEX subscriptions_state_idx ON subscriptions (state);
 CREATE POLICY subscriptions_select_own ON subscriptions
     FOR SELECT TO authenticated USING (user_id = (SELECT @schema@.current_user_id()));
@@ -42,7 +44,8 @@ CREATE TABLE entitlements (
     CONSTRAINT entitlements_user_id_fkey FOREIGN KEY (user_id) REFERENCES users (id) ON DELETE CASCADE
 );
 COMMENT ON TABLE entitlements IS 'Rights of users to take part in LinkUps and to initiate them, with their end.';
-COMMENT ON COLUMN entitlements.source IS 'stripe: follows the subscription. Anything else was given by an admin, and no subscription changes it.';
+COMMENT ON COLUMN entitlements.source IS
+    'If the value is stripe, the entitlement is updated with the subscription. Subscriptions do not change an entitlement with another value, such as gift.';
 CREATE INDEX entitlements_participate_idx ON entitlements (eligible_to_participate);
 CREATE POLICY entitlements_select_own ON entitlements
     FOR SELECT TO authenticated USING (user_id = (SELECT @schema@.current_user_id()));
@@ -85,7 +88,8 @@ CREATE TABLE stripe_events (
     CONSTRAINT stripe_events_pkey PRIMARY KEY (id),
     CONSTRAINT stripe_events_event_uniq UNIQUE (stripe_event_id)
 );
-COMMENT ON TABLE stripe_events IS 'Every webhook event of Stripe, once, and what became of it.';
+COMMENT ON TABLE stripe_events IS
+    'Stripe''s webhook events, each stored once, with the result of processing it.';
 CREATE INDEX stripe_events_type_idx ON stripe_events (event_type);
 CREATE INDEX stripe_events_customer_idx ON stripe_events ((payload #>> '{data,object,customer}'));
 CREATE INDEX stripe_events_unprocessed_idx ON stripe_events (received_at) WHERE processed_at IS NULL;

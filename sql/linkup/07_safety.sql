@@ -16,7 +16,8 @@ CREATE TABLE safety_holds (
     CONSTRAINT safety_holds_user_id_fkey FOREIGN KEY (user_id) REFERENCES users (id) ON DELETE CASCADE,
     CONSTRAINT safety_holds_expires_at_check CHECK (expires_at > applied_at)
 );
-COMMENT ON TABLE safety_holds IS 'A held user is neither invited nor may initiate, until the hold expires or is cleared.';
+COMMENT ON TABLE safety_holds IS
+    'Safety restrictions on users. A user on hold is not invited and cannot initiate a LinkUp, until the hold expires or is cleared.';
 CREATE INDEX safety_holds_state_idx ON safety_holds (state);
 CREATE INDEX safety_holds_applied_by_admin_idx ON safety_holds (applied_by_admin);
 
@@ -173,7 +174,8 @@ CREATE TABLE user_strikes (
     CONSTRAINT user_strikes_points_check CHECK (points >= 0),
     CONSTRAINT user_strikes_window_check CHECK (window_end > window_start)
 );
-COMMENT ON TABLE user_strikes IS 'Points against a user that count within their window; enough of them put a hold.';
+COMMENT ON TABLE user_strikes IS
+    'Penalty points against users, which count from window_start to window_end. A user whose points reach a threshold is put on hold.';
 CREATE INDEX user_strikes_user_idx ON user_strikes (user_id);
 
 CREATE OR REPLACE FUNCTION hold_by_strikes() RETURNS trigger

@@ -26,7 +26,8 @@ CREATE TABLE linkups (
     CONSTRAINT linkups_locked_at_check CHECK ((state IN ('locked', 'completed')) <= (locked_at IS NOT NULL)),
     CONSTRAINT linkups_window_check CHECK ((state = 'broadcasting') <= (acceptance_window_ends_at IS NOT NULL))
 );
-COMMENT ON TABLE linkups IS 'A meeting of a small group, from the draft to its end; moved by functions alone.';
+COMMENT ON TABLE linkups IS
+    'Meetings of small groups. Their state is changed only by functions, such as broadcast, lock_linkup and cancel.';
 COMMENT ON COLUMN linkups.lock_version IS
     'A version for optimistic locking, which never falls. lock_linkup raises it, and the service may. Callers pass the value that they have read to lock_linkup.';
 COMMENT ON COLUMN linkups.brief IS 'The plan of the LinkUp; see valid_brief.';
@@ -139,7 +140,8 @@ CREATE TABLE linkup_participants (
     CONSTRAINT linkup_participants_role_check CHECK (role IN ('initiator', 'participant')),
     CONSTRAINT linkup_participants_status_check CHECK (status IN ('confirmed', 'canceled', 'no_show', 'attended'))
 );
-COMMENT ON TABLE linkup_participants IS 'Participants of a LinkUp, from the lock on.';
+COMMENT ON TABLE linkup_participants IS
+    'The participants of each LinkUp. The first rows are created when lock_linkup confirms the group.';
 CREATE INDEX linkup_participants_linkup_idx ON linkup_participants (linkup_id);
 CREATE INDEX linkup_participants_user_idx ON linkup_participants (user_id);
 CREATE INDEX participants_linkup_status_idx ON linkup_participants (linkup_id, status);
@@ -163,7 +165,7 @@ CREATE TABLE linkup_reminders (
     CONSTRAINT linkup_reminders_status_check CHECK (status IN ('pending', 'sent', 'failed'))
 );
 COMMENT ON TABLE linkup_reminders IS
-    'Messages that the service sends, each once. The database adds those of the types in notice_types(). Pending ones of other types move with event_time.';
+    'Reminders and notices for the service to send. The database adds those whose type is in notice_types(). Pending reminders of other types are rescheduled when the LinkUp''s event_time changes.';
 COMMENT ON COLUMN linkup_reminders.user_id IS 'Recipient; NULL for the whole group.';
 CREATE INDEX linkup_reminders_sched_idx ON linkup_reminders (scheduled_for);
 CREATE INDEX linkup_reminders_linkup_id_idx ON linkup_reminders (linkup_id);

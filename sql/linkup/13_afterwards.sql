@@ -267,7 +267,7 @@ SELECT p.linkup_id, p.user_id, f.first_name, p.role, p.status
 FROM linkup_participants p JOIN my_fellows() f ON f.user_id = p.user_id
 WHERE p.user_id <> (SELECT current_user_id());
 COMMENT ON VIEW my_group IS
-    'The other participants of the signed-in user''s LinkUps, by first name, from the lock on.';
+    'The first names of the other participants in the signed-in user''s LinkUps, once these are locked.';
 CREATE OR REPLACE VIEW met_people WITH (security_invoker = true) AS
 SELECT g.linkup_id, g.user_id, g.first_name
 FROM my_group g JOIN linkup_participants me ON me.linkup_id = g.linkup_id AND me.user_id = (SELECT current_user_id())

@@ -30,7 +30,7 @@ CREATE TABLE admin_audit_log (
     CONSTRAINT admin_audit_log_pkey PRIMARY KEY (id)
 );
 COMMENT ON TABLE admin_audit_log IS
-    'Every admin action, append-only and chained: community_core.verify_audit names a row that was changed all the same.';
+    'The append-only log of administrators'' actions. The entries form a hash chain, so community_core.verify_audit detects tampering.';
 COMMENT ON COLUMN admin_audit_log.admin_user_id IS 'The administrator; NULL for the system. No foreign key, so that the entry outlives the admin''s account.';
 COMMENT ON COLUMN admin_audit_log.payload IS 'The change. NULL after the person whom it concerns is erased, like target_id and reason.';
 CREATE INDEX admin_audit_action_idx ON admin_audit_log (action);

@@ -15,7 +15,7 @@ CREATE TABLE magic_links (
     CONSTRAINT magic_links_linkup_id_fkey FOREIGN KEY (linkup_id) REFERENCES linkups (id) ON DELETE CASCADE,
     CONSTRAINT magic_links_token_hash_check CHECK (char_length(token_hash) BETWEEN 20 AND 500)
 );
-COMMENT ON TABLE magic_links IS 'Links that sign in once. Only the hash of the token is kept.';
+COMMENT ON TABLE magic_links IS 'Single-use sign-in links. Only the hash of the token is stored.';
 CREATE INDEX magic_links_user_idx ON magic_links (user_id);
 CREATE INDEX magic_links_expires_idx ON magic_links (expires_at);
 CREATE INDEX magic_links_linkup_id_idx ON magic_links (linkup_id);

@@ -15,7 +15,7 @@ CREATE TABLE organizations (
     CONSTRAINT organizations_ai_monthly_budget_usd_check CHECK (ai_monthly_budget_usd >= 0)
 );
 COMMENT ON TABLE organizations IS
-    'The tenants. Seen by their own people; founded by create_organization, closed by close_organization.';
+    'The tenants. Members read their own organizations. create_organization creates one, and close_organization deletes it.';
 COMMENT ON COLUMN organizations.slug IS
     'Names the organization in a URL: lower-case letters, digits and - _ . ~, with no dot at its start. Unique among all, so a taken one is refused.';
 COMMENT ON COLUMN organizations.admin_count IS
@@ -47,8 +47,9 @@ COMMENT ON TABLE profiles IS
 COMMENT ON COLUMN profiles.id IS 'The user, as in auth.users.';
 COMMENT ON COLUMN profiles.email IS 'The address of the account; follows auth.users.';
 COMMENT ON COLUMN profiles.organization_id IS
-    'The current organization; switch_organization changes it. Set by the server, it makes the person a member.';
-COMMENT ON COLUMN profiles.role IS 'admin or member of the current organization; means nothing while that is NULL.';
+    'The person''s current organization, which switch_organization changes. If the server sets it directly, the person becomes a member of that organization.';
+COMMENT ON COLUMN profiles.role IS
+    'The person''s role in the current organization, such as admin or member. The module ignores it while organization_id is NULL.';
 SELECT community_core.create_value_rules('profiles', '{"full_name": "name", "avatar_url": "link"}');
 -- A table that was there before may lack the addresses.
 UPDATE profiles AS p SET email = u.email FROM auth.users AS u WHERE u.id = p.id AND p.email IS NULL;

@@ -24,9 +24,9 @@ COMMENT ON TABLE customers IS
 COMMENT ON COLUMN customers.total_revenue IS
     'The sum of its revenue. Maintained by the counter engine.';
 COMMENT ON COLUMN customers.last_purchase_date IS
-    'Midnight (UTC) of the newest date on which it brought a revenue above zero. Maintained by a trigger of revenue.';
+    'The date of the customer''s latest revenue with a positive amount, at midnight UTC. Maintained by a trigger on revenue.';
 COMMENT ON COLUMN customers.deleted_at IS
-    'From when on only admins see it; NULL for not deleted. Written by admins, or by delete_customer and restore_customer.';
+    'The time of the soft deletion, or NULL. Only admins see a deleted customer. Written by admins, or by delete_customer and restore_customer.';
 SELECT community_core.create_value_rules('customers',
     '{"name": "name", "email": "email", "company": "name", "industry": "name", "deleted_at": "finite"}');
 CREATE INDEX idx_customers_org_id ON customers (organization_id, created_at DESC);

@@ -17,7 +17,7 @@ CREATE TABLE revenue (
         ON DELETE SET NULL (customer_id)
 );
 COMMENT ON TABLE revenue IS
-    'Revenue of an organization, by one of its own customers or by none. Its people read it; its admins write it.';
+    'Revenue of an organization, optionally linked to one of its customers. Members read it, and admins write it.';
 COMMENT ON COLUMN revenue.amount IS 'In the organization''s own currency; below zero for a refund.';
 SELECT community_core.create_value_rules('revenue',
     '{"amount": "finite", "date": "finite", "category": "name", "description": "text 100000"}');

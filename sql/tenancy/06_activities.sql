@@ -17,7 +17,7 @@ CREATE TABLE activities (
         CHECK (type IN ('signup', 'purchase', 'churn', 'login', 'export'))
 );
 COMMENT ON TABLE activities IS
-    'Events of an organization, about one of its own customers or none. Its people read them; its admins write them.';
+    'Activities of an organization, optionally linked to one of its customers. Members read them, and admins write them.';
 SELECT community_core.create_value_rules('activities', '{"metadata": "json 1000000"}');
 CREATE INDEX idx_activities_org_id ON activities (organization_id, created_at DESC);
 CREATE INDEX idx_activities_type ON activities (organization_id, type, created_at DESC);

@@ -43,10 +43,11 @@ COMMENT ON TABLE ai_usage_log IS
     'One row per AI query of an organization. Written by the service role, best through record_ai_usage; read by the organization''s people.';
 COMMENT ON COLUMN ai_usage_log.user_id IS
     'The person who sent the query. No foreign key, so that the cost stays when the person leaves.';
-COMMENT ON COLUMN ai_usage_log.query_id IS 'The application''s name for the query; recorded once in an organization.';
+COMMENT ON COLUMN ai_usage_log.query_id IS
+    'The application''s id of the query, which is unique within an organization.';
 COMMENT ON COLUMN ai_usage_log.date IS 'The day of the query in UTC.';
 COMMENT ON COLUMN ai_usage_log.month_id IS
-    'The month whose budget it is counted against. Set by a trigger, whatever is given.';
+    'The month against whose budget the query counts. A trigger sets it, and ignores a supplied value.';
 SELECT community_core.create_value_rules('ai_usage_log', '{"cost_usd": "finite", "date": "finite", "model": "text 500"}');
 CREATE INDEX idx_ai_usage_org_id ON ai_usage_log (organization_id, created_at DESC);
 CREATE INDEX idx_ai_usage_date ON ai_usage_log (organization_id, date DESC);

@@ -42,9 +42,12 @@ COMMENT ON TABLE bounties IS
 COMMENT ON COLUMN bounties.space_id IS 'The target''s space, set by a trigger; no foreign key, so that it outlives the space.';
 COMMENT ON COLUMN bounties.sponsor_id IS 'The person who offers the bounty; NULL after the account is deleted.';
 COMMENT ON COLUMN bounties.recipient_id IS 'The person who received it; NULL after the account is deleted.';
-COMMENT ON COLUMN bounties.status IS 'The type of the last transaction; pending before the first, cancelled where there will be none. Follows the ledger.';
-COMMENT ON COLUMN bounties.escrow_balance IS 'The balance of the ledger''s account escrow. Follows the ledger.';
-COMMENT ON COLUMN bounties.dispute_balance IS 'The balance of the ledger''s account dispute. Follows the ledger.';
+COMMENT ON COLUMN bounties.status IS
+    'The type of the bounty''s latest row in bounty_transactions. It is pending before the first transaction, and cancelled if the bounty was withdrawn before it was funded.';
+COMMENT ON COLUMN bounties.escrow_balance IS
+    'The amount in escrow, maintained from bounty_transactions.';
+COMMENT ON COLUMN bounties.dispute_balance IS
+    'The amount that is held during a dispute, maintained from bounty_transactions.';
 SELECT community_core.create_value_rules('bounties', '{"amount": "finite", "currency": "currency", "expires_at": "finite"}', quota => 'payments',
     checks => '{"bounties_currency_check": "currency must be a currency code of ISO 4217, such as EUR",
                 "bounties_amount_check": "amount must be more than 0, with no more decimals than its currency has",
@@ -112,7 +115,8 @@ COMMENT ON TABLE bounty_transactions IS
     'The ledger of the bounties'' escrow, double-entry: each row takes amount from one account of its bounty and gives it to another. Append-only; rows are deleted with their bounty, seven years after it was closed.';
 COMMENT ON COLUMN bounty_transactions.number IS 'The number of the transaction within its bounty, from 1, without gaps; set by a trigger.';
 COMMENT ON COLUMN bounty_transactions.recipient_id IS 'The recipient. No foreign key, so that the record outlives the account.';
-COMMENT ON COLUMN bounty_transactions.reference IS 'The unique cause of the transaction: the payment that funded the bounty, or the step of the bounty.';
+COMMENT ON COLUMN bounty_transactions.reference IS
+    'A unique key that prevents duplicate transactions. For funding, it is the provider''s id of the payment. The module''s functions generate it for later transactions.';
 SELECT community_core.create_value_rules('bounty_transactions', '{"reason": "text 10000"}',
     checks => '{"bounty_transactions_reason_check": "reason must have a visible character in a dispute, and be NULL otherwise"}');
 

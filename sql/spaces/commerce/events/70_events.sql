@@ -33,12 +33,14 @@ CREATE TABLE events (
 COMMENT ON TABLE events IS
     'Events of a space, on site or online. Only moderators see drafts. Everybody who reads the space sees the others.';
 COMMENT ON COLUMN events.timezone IS 'The zone that its times are shown in, by its IANA name: Europe/Berlin, UTC.';
-COMMENT ON COLUMN events.capacity IS 'The number of places; NULL: no limit. A lower one takes back the newest offers of the waitlist. It cannot fall below the other places taken.';
+COMMENT ON COLUMN events.capacity IS
+    'The number of places; NULL means no limit. Lowering it revokes the newest offers to people on the waitlist. It cannot be lower than the number of booked and unpaid tickets.';
 COMMENT ON COLUMN events.places_taken IS
     'The number of tickets that are booked or reserved, maintained by the counter engine. The trigger events_keep_capacity prevents overbooking.';
 COMMENT ON COLUMN events.meeting_link IS
-    'Write it here; a trigger moves it to event_access, for holders of a paid ticket and the moderators. NULL keeps it.';
-COMMENT ON COLUMN events.recording_url IS 'As meeting_link.';
+    'The link to the online meeting. A trigger moves the value to event_access, which moderators and holders of a booked ticket read. Writing NULL keeps the stored link.';
+COMMENT ON COLUMN events.recording_url IS
+    'The link to the recording. Like meeting_link, it is moved to event_access.';
 SELECT community_core.create_value_rules('events',
     '{"title": "text 200", "description": "text 100000", "start_at": "finite", "end_at": "finite", "timezone": "zone",
       "price": "finite", "currency": "currency", "venue": "text 2000", "location": "text 2000",

@@ -24,7 +24,8 @@ COMMENT ON TABLE event_ticket_types IS
     'Kinds of tickets of an event, each with its price and number. An event without any has one price. Read by the readers of the event, written by moderators.';
 COMMENT ON COLUMN event_ticket_types.price IS 'In the currency of the event.';
 COMMENT ON COLUMN event_ticket_types.capacity IS 'The number of tickets of this type; NULL: limited by the event''s capacity only.';
-COMMENT ON COLUMN event_ticket_types.places_taken IS 'Tickets that are held or booked, by the counter engine. The CHECK keeps them to capacity.';
+COMMENT ON COLUMN event_ticket_types.places_taken IS
+    'The number of tickets of this type that are held or booked, maintained by a counter. It cannot exceed capacity.';
 SELECT community_core.create_value_rules('event_ticket_types',
     '{"name": "name 50", "description": "text 1000", "price": "finite"}',
     checks => '{"event_ticket_types_places_taken_check": "capacity must cover the places that are taken"}');
@@ -80,10 +81,10 @@ CREATE TABLE event_coupons (
     CONSTRAINT event_coupons_redemptions_check CHECK (redemptions <= max_redemptions)
 );
 COMMENT ON TABLE event_coupons IS 'Discounts by code, seen by the moderators of the space alone.';
-COMMENT ON COLUMN event_coupons.code IS 'In any case of letters: SUMMER is summer.';
+COMMENT ON COLUMN event_coupons.code IS 'The code that a buyer enters. It is case-insensitive.';
 COMMENT ON COLUMN event_coupons.discount_value IS 'Percent of the price, or an amount in the currency of the event.';
 COMMENT ON COLUMN event_coupons.redemptions IS
-    'The booked tickets it was used for, by the counter engine: with its CHECK the reason why max_redemptions is never exceeded. A cancelled ticket gives its use back.';
+    'The number of unpaid and booked tickets that use the coupon, maintained by a counter. It cannot exceed max_redemptions. Cancelled tickets do not count.';
 SELECT community_core.create_value_rules('event_coupons', '{"code": "code 40", "discount_value": "finite", "expires_at": "finite"}',
     checks => '{"event_coupons_code_check": "code must have 1 to 40 characters",
                 "event_coupons_discount_value_check": "discount_value must be more than 0, and at most 100 for a percentage",

@@ -45,7 +45,8 @@ COMMENT ON COLUMN event_tickets.status IS
 COMMENT ON COLUMN event_tickets.ticket_type IS 'The name of the booked ticket type, or a text of the moderators.';
 COMMENT ON COLUMN event_tickets.price IS 'The price after the coupon. The application charges it and calls pay_ticket.';
 COMMENT ON COLUMN event_tickets.payment_id IS 'The payment provider''s id of the payment.';
-COMMENT ON COLUMN event_tickets.qr_code IS '244 random bits, which open the door once; see check_in.';
+COMMENT ON COLUMN event_tickets.qr_code IS
+    'The ticket''s secret code, with 244 random bits. check_in admits its holder once.';
 COMMENT ON COLUMN event_tickets.attended IS 'Set by check_in, or by a moderator for people who did not check in.';
 COMMENT ON COLUMN event_tickets.reminded_at IS 'The time at which its holder was reminded of the event.';
 COMMENT ON COLUMN event_tickets.event_end_at IS 'The end of the event, set by the database. Attendance is kept for 24 months from then.';

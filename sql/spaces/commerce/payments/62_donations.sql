@@ -69,7 +69,8 @@ COMMENT ON COLUMN donations.settled_at IS 'The time at which it was completed or
 COMMENT ON COLUMN donations.provider_key IS
     'The idempotency key to send to the provider. It changes only after a failure that is reported as definite.';
 COMMENT ON COLUMN donations.first_sent_at IS 'The time at which a worker first got provider_key, or submitted the payment.';
-COMMENT ON COLUMN donations.revision IS 'The number of times that the provider has changed a settled result.';
+COMMENT ON COLUMN donations.revision IS
+    'The number of times that the provider has changed a result after it was recorded, such as from failed to successful.';
 SELECT community_core.create_value_rules('donations',
     '{"amount": "finite", "currency": "currency", "fee_amount": "finite", "receipt_url": "link 2000",
       "idempotency_key": "text 1000"}', quota => 'payments',

@@ -22,8 +22,10 @@ COMMENT ON TABLE reported_payments IS
     'Payments that report_ticket_payment, report_bounty_payment and report_refund have recorded. It has no foreign keys, so that a refund outlives its ticket and event. For the service.';
 COMMENT ON COLUMN reported_payments.payment_id IS 'The payment provider''s id of the payment.';
 COMMENT ON COLUMN reported_payments.amount IS 'The price of the ticket or the amount of the bounty; NULL if the target was not there.';
-COMMENT ON COLUMN reported_payments.status IS 'booked: it paid for its target; refund_due: it must go back; refunded: report_refund was called.';
-COMMENT ON COLUMN reported_payments.reason IS 'The reason for which the payment must go back or went back, in words. Setting it ends the warning payment_gone.';
+COMMENT ON COLUMN reported_payments.status IS
+    'One of: booked, if the payment paid for its ticket or bounty; refund_due, if your server must refund it; refunded, after report_refund.';
+COMMENT ON COLUMN reported_payments.reason IS
+    'The reason why the payment must be or was refunded. Setting it clears the warning payment_gone of status().';
 COMMENT ON COLUMN reported_payments.refund_fee IS 'The provider''s fee for the refund or the chargeback.';
 SELECT community_core.create_value_rules('reported_payments', '{"amount": "finite", "refund_fee": "finite"}',
     checks => '{"reported_payments_payment_id_check": "payment_id must have 1 to 255 characters",

@@ -103,16 +103,19 @@ CREATE TABLE payout_jobs (
 COMMENT ON TABLE payout_jobs IS
     'The queue of payouts, one row per idempotency key; see enqueue_payout, claim_payout_jobs and finish_payout_job. The jobs of an account are paid one after the other, the oldest first. Kept for seven years.';
 COMMENT ON COLUMN payout_jobs.status IS
-    'queued; processing: a worker or the provider has it; paid; dead: it failed too often or came back, until retry_payout_job.';
-COMMENT ON COLUMN payout_jobs.attempts IS 'Claims so far; the number of a claim is never given again.';
-COMMENT ON COLUMN payout_jobs.earlier_attempts IS 'Those before it was last queued again by retry_payout_job.';
+    'One of: queued; processing, while a worker or the provider handles the job; paid; dead, if it failed too often or the money was returned. retry_payout_job queues a dead job again.';
+COMMENT ON COLUMN payout_jobs.attempts IS
+    'The number of times that the job has been claimed. It is never reset, so it identifies the latest claim.';
+COMMENT ON COLUMN payout_jobs.earlier_attempts IS
+    'The value of attempts at the last call of retry_payout_job. Only later attempts count towards the limit.';
 COMMENT ON COLUMN payout_jobs.external_id IS 'The payment provider''s id of the payment. After a failure it stays until the next claim.';
 COMMENT ON COLUMN payout_jobs.available_at IS
     'The time from which a worker may claim the job again: after the back-off, or after the lease of a worker that has not answered.';
 COMMENT ON COLUMN payout_jobs.provider_key IS
     'The idempotency key to send to the provider. It changes only after a failure that is reported as definite.';
 COMMENT ON COLUMN payout_jobs.first_sent_at IS 'The time at which a worker first got provider_key, or submitted the payment.';
-COMMENT ON COLUMN payout_jobs.revision IS 'The number of times that the provider has changed a settled result.';
+COMMENT ON COLUMN payout_jobs.revision IS
+    'The number of times that the provider has changed a result after it was recorded, such as from failed to successful.';
 SELECT community_core.create_value_rules('payout_jobs', '{"amount": "finite", "currency": "currency"}',
     checks => '{"payout_jobs_currency_check": "currency must be a currency code of ISO 4217, such as EUR",
                 "payout_jobs_amount_check": "amount must be more than 0, with no more decimals than its currency has"}');

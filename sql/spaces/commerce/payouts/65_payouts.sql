@@ -66,7 +66,7 @@ CREATE OR REPLACE VIEW @private@.waiting_payout_jobs WITH (security_invoker) AS
       AND NOT @private@.is_barred(a.profile_id, NULL)
       AND (j.status = 'processing' OR NOT @private@.is_unfunded_payout(j.idempotency_key));
 COMMENT ON VIEW @private@.waiting_payout_jobs IS
-    'Open payouts, claimed one of each account at a time. due_at is ready_at, or NULL while the account waits for the provider''s result.';
+    'Open payouts, of which workers claim one per account at a time. A job can be claimed from due_at, which is NULL while its account waits for a result from the provider.';
 
 CREATE OR REPLACE FUNCTION claim_payout_jobs(how_many int, at timestamptz DEFAULT now())
 RETURNS SETOF payout_jobs

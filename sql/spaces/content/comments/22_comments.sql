@@ -82,19 +82,22 @@ CREATE TABLE comments (
     CONSTRAINT comments_state_check CHECK (state IN ('published', 'held', 'quarantined', 'removed', 'deleted')),
     CONSTRAINT comments_path_check CHECK (@private@.is_comment_path(path, thread_root_id, parent_id, id))
 );
-COMMENT ON TABLE comments IS 'Comments on a post or on an answer, and answers to comments. Read by those who read the space.';
-COMMENT ON COLUMN comments.answer_id IS 'The answer commented on; NULL: the post itself. As its parent''s.';
-COMMENT ON COLUMN comments.parent_id IS 'The comment this one answers; NULL: it begins a thread.';
+COMMENT ON TABLE comments IS
+    'Comments on posts and answers, and replies to comments. People who can read the space read them.';
+COMMENT ON COLUMN comments.answer_id IS
+    'The answer that is commented on; NULL for a comment on the post itself. A reply inherits the value from its parent.';
+COMMENT ON COLUMN comments.parent_id IS
+    'The comment to which this one replies; NULL for a top-level comment.';
 COMMENT ON COLUMN comments.thread_root_id IS 'The comment that began the thread; set by the database.';
 COMMENT ON COLUMN comments.path IS
-    'The ids from the root to the comment. Sorting by it lists threads one after the other, with each answer below its comment, by id. comment_thread orders by time. Set by the database.';
+    'The ids of the comment''s ancestors, followed by its own. Sorting by it puts each reply below its parent, and siblings in the order of their ids. Use comment_thread to order them by time. Set by the database.';
 COMMENT ON COLUMN comments.author_id IS 'The author; NULL after the account is deleted.';
 COMMENT ON COLUMN comments.body IS 'Not blank, at most 10,000 characters; <@id> mentions a person.';
 COMMENT ON COLUMN comments.mentions IS 'The people that body mentions and that may read the space, at most 50; set by the database.';
 COMMENT ON COLUMN comments.state IS
-    'published; held, quarantined or removed by moderation: for the author and moderators; deleted by its author: for moderators. comment_thread shows a tombstone above its answers. Written by functions.';
+    'One of published, held, quarantined, removed and deleted. Only the author and moderators see a held, quarantined or removed comment, and only moderators see a deleted one. comment_thread shows a placeholder for a hidden comment with visible replies. Changed by functions.';
 COMMENT ON COLUMN comments.hidden_until IS
-    'The time at which a quarantine or removal ends; NULL: no end. Follows the sanctions.';
+    'The time at which a quarantine or removal ends; NULL if it has no end. Maintained from the table sanctions.';
 COMMENT ON COLUMN comments.deleted_at IS 'The time at which the author deleted it. restore_content can undo that for a day.';
 SELECT community_core.create_value_rules('comments', '{"body": "text 10000", "mentions": "list 1000"}',
     quota => 'replies',

@@ -14,7 +14,7 @@ CREATE TABLE direct_messages (
     CONSTRAINT direct_messages_status_check CHECK (status IN ('open', 'blocked'))
 );
 COMMENT ON TABLE direct_messages IS
-    'Threads of direct messages, one per pair of people. The two people see it; functions write it. A person who leaves becomes NULL, and the other keeps their own messages.';
+    'Threads of direct messages, one for each pair of people. Both people read the thread, and functions write it. When an account is deleted, its id becomes NULL, and the other person''s messages are retained.';
 SELECT community_core.create_value_rules('direct_messages', quota => 'invitations');
 -- An existing table may require both people.
 ALTER TABLE direct_messages ALTER initiator_id DROP NOT NULL, ALTER recipient_id DROP NOT NULL;

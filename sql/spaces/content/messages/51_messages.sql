@@ -22,16 +22,18 @@ CREATE TABLE direct_message_messages (
     CONSTRAINT direct_message_messages_something_check CHECK (@private@.is_visible_text(body) OR attachments <> '[]')
 );
 COMMENT ON TABLE direct_message_messages IS
-    'Direct messages. Read by the two of the thread, until the sender deletes one: then by service_role alone, for 12 months.';
+    'Direct messages, which both people of the thread can read. A message that its sender has deleted is retained for 12 months, and only service_role can read it.';
 SELECT community_core.create_value_rules('direct_message_messages', '{"body": "text 10000", "attachments": "json"}',
     quota => 'messages',
     checks => '{"direct_message_messages_attachments_check": "attachments must be a JSON array of at most 20 entries",
                 "direct_message_messages_something_check": "body must have a visible character, unless the message has attachments"}');
 -- An existing table may require the sender.
 ALTER TABLE direct_message_messages ALTER sender_id DROP NOT NULL;
-COMMENT ON COLUMN direct_message_messages.sender_id IS 'NULL in a tombstone whose sender has left.';
+COMMENT ON COLUMN direct_message_messages.sender_id IS
+    'The sender. It is NULL in a deleted message whose sender''s account has also been deleted.';
 COMMENT ON COLUMN direct_message_messages.body IS 'At most 10,000 characters; blank only with an attachment.';
-COMMENT ON COLUMN direct_message_messages.status IS 'sent, or deleted: a tombstone, which leaves 12 months after deleted_at.';
+COMMENT ON COLUMN direct_message_messages.status IS
+    'Either sent or deleted. A deleted message is removed permanently 12 months after deleted_at.';
 COMMENT ON COLUMN direct_message_messages.read_at IS 'The time at which the recipient read it.';
 CREATE INDEX direct_message_messages_thread_id_idx ON direct_message_messages (thread_id, id);
 CREATE INDEX direct_message_messages_sender_id_idx ON direct_message_messages (sender_id);

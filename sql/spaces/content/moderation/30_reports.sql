@@ -29,11 +29,12 @@ COMMENT ON TABLE reports IS
     'Reports to the moderators, by people or by automod. All reports of one thing form one case and are resolved together. The reporter and the moderators read them, except moderators who are reported themselves.';
 COMMENT ON COLUMN reports.target_type IS 'post, answer, comment, message, profile, event or space.';
 COMMENT ON COLUMN reports.space_id IS
-    'The space whose moderators decide, set by the database; NULL: staff of the site, for messages and spaces. The reporter of a profile may name a space that the person belongs to.';
+    'The space whose moderators handle the report, set by the database. NULL means that the site''s staff handle it, as for messages and spaces. The reporter of a profile may specify a space that the reported person belongs to.';
 COMMENT ON COLUMN reports.reported_id IS 'The author of the reported content, or the reported person; set by the database.';
 COMMENT ON COLUMN reports.reporter_id IS 'NULL after the account is deleted, and where automod reports.';
 COMMENT ON COLUMN reports.automatic IS 'True for a report by automod, which holds the text until the report is resolved.';
-COMMENT ON COLUMN reports.status IS 'claimed: a moderator looks at it; upheld: there was something in it; dismissed: there was not.';
+COMMENT ON COLUMN reports.status IS
+    'One of: open; claimed, while a moderator reviews the report; upheld, if it was justified; dismissed, if it was not.';
 SELECT community_core.create_value_rules('reports', '{"reason": "text 10000", "resolution_notes": "text 10000"}',
     quota => 'reports');
 CREATE INDEX reports_queue_idx ON reports (space_id, id) WHERE status IN ('open', 'claimed');

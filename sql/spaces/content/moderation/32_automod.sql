@@ -17,9 +17,9 @@ CREATE TABLE automod_rules (
 COMMENT ON TABLE automod_rules IS
     'Automatic rules of a space. They refuse texts of ordinary members, or hold them for the moderators. Moderators read and write the rules; only enabled ones take effect.';
 COMMENT ON COLUMN automod_rules.rule_type IS
-    'rate_limit: more than count within seconds; first_post: before count are published; banned_domain: a link to one of domains; trust_score: reputation below minimum.';
+    'The kind of rule, whose parameters are in config. rate_limit applies to an author who has already written "count" texts within "seconds", first_post to one with fewer than "count" published texts, and trust_score to one whose reputation is below "minimum". banned_domain applies to a text that mentions one of "domains".';
 COMMENT ON COLUMN automod_rules.config IS
-    'The fields of the type, and for each action (refuse or hold), message (what the author reads) and content (a list of post, answer, comment). Further keys are stored and ignored.';
+    'The parameters of the rule_type, as a JSON object. Every type also accepts "action" (refuse or hold), "message" (the explanation) and "content" (a list of post, answer and comment). Other keys are stored and ignored.';
 SELECT community_core.create_value_rules('automod_rules', '{"config": "json 1000000"}');
 CREATE INDEX automod_rules_space_id_idx ON automod_rules (space_id);
 CREATE INDEX automod_rules_config_idx ON automod_rules USING gin (config);

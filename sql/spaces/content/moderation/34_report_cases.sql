@@ -8,7 +8,7 @@ FROM reports r
 WHERE r.status IN ('open', 'claimed')
 GROUP BY r.target_type, r.target_id, r.space_id, r.reported_id;
 COMMENT ON VIEW report_cases IS
-    'The open cases: one row for each thing that is reported, with its reports that the caller may read. report_id: one of them, for claim_report and resolve_report.';
+    'One row for each reported item with unresolved reports, which summarizes those that the caller may read. Pass its report_id to claim_report or resolve_report.';
 GRANT SELECT ON report_cases TO authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION lock_case(report_id uuid) RETURNS reports

@@ -21,7 +21,8 @@ CREATE TABLE notification_preferences (
 );
 COMMENT ON TABLE notification_preferences IS
     'Preferences of each person per type of notification and channel. Without a row, notifications are on. A row for a space overrides the row for all spaces.';
-COMMENT ON COLUMN notification_preferences.space_id IS 'NULL: everywhere.';
+COMMENT ON COLUMN notification_preferences.space_id IS
+    'The space to which the preference applies; NULL means all spaces.';
 COMMENT ON COLUMN notification_preferences.content_type IS 'The type of the notifications, such as comment.reply.';
 SELECT community_core.create_value_rules('notification_preferences', '{"content_type": "text 200", "channel": "name 60"}');
 CREATE INDEX notification_preferences_space_id_idx ON notification_preferences (space_id);
@@ -65,10 +66,10 @@ COMMENT ON TABLE notifications IS
     'Notifications: one row for each channel that the person has not switched off. The person reads them and writes read_at. notify creates them.';
 SELECT community_core.create_value_rules('notifications', '{"read_at": "finite"}');
 COMMENT ON COLUMN notifications.payload IS
-    'The ids of the rows that it concerns. Their content is not copied, so only people who may still read them can.';
+    'The ids of the rows that the notification is about. Their content is not copied, so a person who loses access cannot read it here.';
 COMMENT ON COLUMN notifications.channel IS 'in_app, email or push. The server inserts and sends the rows of any other channel itself.';
 COMMENT ON COLUMN notifications.delivery_status IS
-    'Of email and push: pending until a worker of the service has sent it. The application shows in_app whatever it says.';
+    'One of pending, delivered and failed. Your worker sets it for email and push. It has no meaning for the channel in_app.';
 
 CREATE OR REPLACE FUNCTION @private@.provide_recipient() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$

@@ -21,8 +21,10 @@ CREATE TABLE follows (
 COMMENT ON TABLE follows IS
     'Spaces, tags and posts that people follow. Notifications of new content obey the preferences. Read and written by the person.';
 SELECT community_core.create_value_rules('follows', '{"seen_at": "finite"}');
-COMMENT ON COLUMN follows.space_id IS 'The space of the tag or the post, which may be left out then.';
-COMMENT ON COLUMN follows.post_id IS 'A question, whose answers and comments are followed, or another post.';
+COMMENT ON COLUMN follows.space_id IS
+    'The followed space, or the space of the followed tag or post. For a tag or a post, the database sets it.';
+COMMENT ON COLUMN follows.post_id IS
+    'The followed post, whose new answers and comments are then reported; NULL if a space or a tag is followed.';
 COMMENT ON COLUMN follows.seen_at IS 'The last visit. Newer texts are unread. See mark_seen.';
 CREATE INDEX follows_space_id_idx ON follows (space_id);
 -- The followers of one post, tag or space, in the order in which batches take them.

@@ -19,8 +19,10 @@ CREATE TABLE @private@.announcements (
     CONSTRAINT announcements_payload_check CHECK (jsonb_typeof(payload) = 'object')
 );
 COMMENT ON TABLE @private@.announcements IS 'Notifications that send_announcements has yet to write. A row is deleted with its last batch.';
-COMMENT ON COLUMN @private@.announcements.recipient_ids IS 'One batch of recipients; NULL: the followers of what the payload names.';
-COMMENT ON COLUMN @private@.announcements.excluded_ids IS 'Followers whom the author''s transaction has told.';
+COMMENT ON COLUMN @private@.announcements.recipient_ids IS
+    'The recipients of one batch. NULL means the followers of the post, tag or space that the announcement is about.';
+COMMENT ON COLUMN @private@.announcements.excluded_ids IS
+    'Followers to skip, because the author''s transaction has already notified them.';
 COMMENT ON COLUMN @private@.announcements.resume_after IS 'The last follower of the previous batch.';
 CREATE INDEX announcements_space_id_idx ON @private@.announcements (space_id);
 CREATE INDEX announcements_author_id_idx ON @private@.announcements (author_id);
@@ -34,7 +36,7 @@ CREATE TABLE @private@.unmaintained (
     CONSTRAINT unmaintained_pkey PRIMARY KEY (since)
 );
 COMMENT ON TABLE @private@.unmaintained IS
-    'Has a row from the upgrade of a database in which maintain() never ran, until it runs. Nothing is queued meanwhile.';
+    'Has one row if the database was upgraded without ever having run maintain(). Until maintain() runs and deletes the row, notifications are written immediately instead of being queued.';
 
 CREATE OR REPLACE FUNCTION @private@.is_large_audience(people integer) RETURNS boolean
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$

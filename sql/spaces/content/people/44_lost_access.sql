@@ -8,7 +8,7 @@ CREATE TABLE @private@.space_guests (
     CONSTRAINT space_guests_profile_id_fkey FOREIGN KEY (profile_id) REFERENCES @schema@.profiles (id) ON DELETE CASCADE
 );
 COMMENT ON TABLE @private@.space_guests IS
-    'People without a membership to whom staff of the site gave a place in a space that is not public. A row grants no reading.';
+    'Non-members to whom the site''s staff gave a ticket or an enrolment in a space that is not public. A row does not let the person read the space.';
 CREATE INDEX space_guests_profile_id_idx ON @private@.space_guests (profile_id);
 
 CREATE OR REPLACE FUNCTION @private@.is_reader(person_id uuid, space_id uuid) RETURNS boolean

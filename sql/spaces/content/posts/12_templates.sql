@@ -24,7 +24,7 @@ CREATE TABLE post_templates (
 COMMENT ON TABLE post_templates IS 'Templates of posts, with the sections that a post must have.';
 COMMENT ON COLUMN post_templates.content_type IS 'The post_type of the posts that it is for.';
 COMMENT ON COLUMN post_templates.config IS
-    'The form''s fields, and required: the keys of the sections that a post''s content must fill in, {"required": ["steps"]}.';
+    'The form''s fields, as JSON. The key "required" lists the sections that a post''s content must have, as in {"required": ["steps"]}.';
 SELECT community_core.create_value_rules('post_templates',
     '{"content_type": "name 60", "title": "text 300", "body": "text 100000", "config": "json"}',
     checks => '{"post_templates_config_check": "config must be a JSON object whose key required, if any, lists section names"}');

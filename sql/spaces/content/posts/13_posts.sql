@@ -35,18 +35,21 @@ CREATE TABLE posts (
 COMMENT ON TABLE posts IS 'Posts of a space, questions included. People who read the space read them.';
 COMMENT ON COLUMN posts.author_id IS 'The author; NULL after the account is deleted.';
 COMMENT ON COLUMN posts.post_type IS 'post, question, or a word of the application''s, such as article. Only a question takes answers.';
-COMMENT ON COLUMN posts.template_id IS 'The template it was written by, whose required sections content has; NULL: none.';
+COMMENT ON COLUMN posts.template_id IS
+    'The template that the post uses, or NULL. The column content must have the template''s required sections.';
 COMMENT ON COLUMN posts.body IS 'The text, at most 100,000 characters.';
-COMMENT ON COLUMN posts.content IS 'The editor''s structure, as any JSON. The sections of a template are its keys.';
+COMMENT ON COLUMN posts.content IS
+    'Structured content for your editor, as any JSON. If the post uses a template, each section is a key.';
 COMMENT ON COLUMN posts.state IS
-    'published; held, quarantined or removed by moderation: for the author and moderators; deleted by its author: for moderators. Written by functions.';
+    'One of published, held, quarantined, removed and deleted. Only the author and moderators see a held, quarantined or removed post, and only moderators see a deleted one. Changed by functions.';
 COMMENT ON COLUMN posts.hidden_until IS
-    'The time at which a quarantine or removal ends; NULL: no end. Follows the sanctions.';
+    'The time at which a quarantine or removal ends; NULL if it has no end. Maintained from the table sanctions.';
 COMMENT ON COLUMN posts.deleted_at IS 'The time at which the author deleted it. restore_content can undo that for a day.';
 COMMENT ON COLUMN posts.pinned_at IS 'The time at which it was pinned above the other posts of its space; see pin_post.';
 COMMENT ON COLUMN posts.locked_at IS 'The time from which only moderators can answer and comment; see lock_thread.';
-COMMENT ON COLUMN posts.score IS 'Up-votes minus down-votes, by the counter engine.';
-COMMENT ON COLUMN posts.comment_count IS 'Published comments on the post itself, by the counter engine.';
+COMMENT ON COLUMN posts.score IS 'Up-votes minus down-votes, maintained by a counter.';
+COMMENT ON COLUMN posts.comment_count IS
+    'Published comments on the post itself, maintained by a counter.';
 SELECT community_core.create_value_rules('posts',
     '{"post_type": "name 60", "title": "text 300", "body": "text 100000", "content": "json 2000000"}', quota => 'posts',
     checks => '{"posts_post_type_check": "post_type must have a visible character",

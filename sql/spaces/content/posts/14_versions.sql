@@ -17,7 +17,7 @@ CREATE TABLE post_versions (
 );
 COMMENT ON TABLE post_versions IS 'Every version of every post, including the present one. People who see the post read them; a trigger writes them.';
 COMMENT ON COLUMN post_versions.version_number IS 'From 1, without gaps.';
-COMMENT ON COLUMN post_versions.content IS 'The post''s content then.';
+COMMENT ON COLUMN post_versions.content IS 'The value of posts.content in this version.';
 COMMENT ON COLUMN post_versions.metadata IS 'The other columns: {"title": …, "body": …, "template_id": …}.';
 COMMENT ON COLUMN post_versions.created_by IS 'The author of this version; NULL after the account is deleted, or if nobody was signed in.';
 CREATE INDEX post_versions_created_by_idx ON post_versions (created_by);

@@ -29,9 +29,10 @@ CREATE TABLE questions (
 COMMENT ON TABLE questions IS 'Further data of posts that are questions: the accepted answer, the bounty, and the time of closing.';
 COMMENT ON COLUMN questions.post_type IS 'Always question; with post_id it refers to a post of that type.';
 COMMENT ON COLUMN questions.accepted_answer_id IS 'One of its own answers; written by accept_answer and unaccept_answer.';
-COMMENT ON COLUMN questions.answer_count IS 'Published answers, by the counter engine.';
+COMMENT ON COLUMN questions.answer_count IS 'Published answers, maintained by a counter.';
 COMMENT ON COLUMN questions.bounty_amount IS 'The amount in escrow for a good answer, in bounty_currency; written by the functions of bounties.';
-COMMENT ON COLUMN questions.closed_at IS 'The time from which it takes no answers; NULL: it takes answers. Written by close_question and reopen_question.';
+COMMENT ON COLUMN questions.closed_at IS
+    'The time at which the question was closed to new answers; NULL while it is open. Written by close_question and reopen_question.';
 SELECT community_core.create_value_rules('questions',
     '{"bounty_amount": "finite", "bounty_currency": "currency", "close_reason": "text 1000"}');
 SELECT community_core.protect_columns('questions', maintained => '{answer_count}');
@@ -70,14 +71,15 @@ COMMENT ON COLUMN answers.author_id IS 'The author; NULL after the account is de
 COMMENT ON COLUMN answers.body IS 'Not blank, at most 100,000 characters.';
 COMMENT ON COLUMN answers.is_accepted IS 'True if it is its question''s accepted_answer_id; maintained by a trigger.';
 COMMENT ON COLUMN answers.accepted_points IS
-    'The reputation that its acceptance gave, and that taking the acceptance back takes; NULL: none was given yet.';
+    'The reputation points that the author received when the answer was accepted, stored so that the award can be reversed. NULL if none have been awarded yet.';
 COMMENT ON COLUMN answers.state IS
-    'published; held, quarantined or removed by moderation: for the author and moderators; deleted by its author: for moderators. Written by functions.';
+    'One of published, held, quarantined, removed and deleted. Only the author and moderators see a held, quarantined or removed answer, and only moderators see a deleted one. Changed by functions.';
 COMMENT ON COLUMN answers.hidden_until IS
-    'The time at which a quarantine or removal ends; NULL: no end. Follows the sanctions.';
+    'The time at which a quarantine or removal ends; NULL if it has no end. Maintained from the table sanctions.';
 COMMENT ON COLUMN answers.deleted_at IS 'The time at which the author deleted it. restore_content can undo that for a day.';
-COMMENT ON COLUMN answers.score IS 'Up-votes minus down-votes, by the counter engine.';
-COMMENT ON COLUMN answers.comment_count IS 'Published comments on the answer, by the counter engine.';
+COMMENT ON COLUMN answers.score IS 'Up-votes minus down-votes, maintained by a counter.';
+COMMENT ON COLUMN answers.comment_count IS
+    'Published comments on the answer, maintained by a counter.';
 SELECT community_core.create_value_rules('answers', '{"body": "text 100000"}', quota => 'replies');
 CREATE INDEX answers_question_id_is_accepted_idx ON answers (question_id, is_accepted);
 CREATE UNIQUE INDEX answers_accepted_idx ON answers (question_id) WHERE is_accepted;

@@ -17,7 +17,7 @@ COMMENT ON COLUMN reputation_aggregates.event_points IS 'The sum of the person''
 COMMENT ON COLUMN reputation_aggregates.month_points IS 'The sum of the person''s reputation_months; maintained by the counter engine.';
 COMMENT ON COLUMN reputation_aggregates.total_points IS 'The sum of all points, without decay.';
 COMMENT ON COLUMN reputation_aggregates.decayed_points IS
-    'The reputation as of last_decay_at, each event halved for every half-life since. As of now: reputation().';
+    'The reputation at last_decay_at, where each event''s points are halved for every half-life that has passed. reputation() returns the current value.';
 CREATE OR REPLACE TRIGGER _provide_profile
     BEFORE INSERT ON reputation_aggregates FOR EACH ROW EXECUTE FUNCTION provide_profile_of_row('profile_id');
 SELECT community_core.protect_columns('reputation_aggregates', maintained => '{event_points,month_points,total_points}');
@@ -78,7 +78,7 @@ CREATE TABLE reputation_months (
 );
 COMMENT ON TABLE reputation_months IS
     'Events older than 24 months, per person, space, month and kind: their number and their sum. Written by the retention engine.';
-COMMENT ON COLUMN reputation_months.month IS 'Its first day, in UTC.';
+COMMENT ON COLUMN reputation_months.month IS 'The first day of the month, in UTC.';
 CREATE INDEX reputation_months_space_id_idx ON reputation_months (space_id);
 CREATE POLICY reputation_months_select_own_or_moderator ON reputation_months
     FOR SELECT TO authenticated

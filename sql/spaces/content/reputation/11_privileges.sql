@@ -13,9 +13,9 @@ CREATE TABLE privilege_thresholds (
     CONSTRAINT privilege_thresholds_required_points_check CHECK (required_points >= 0)
 );
 COMMENT ON TABLE privilege_thresholds IS
-    'The reputation from which a member may do something in a space; what has no row here only owners and moderators may.';
+    'The reputation that a member needs for each action in a space. An action without a row is reserved for owners and moderators.';
 COMMENT ON COLUMN privilege_thresholds.action IS
-    'vote_down; create_tag; edit: others'' posts; suggest_synonym: of a tag; close: and reopen questions.';
+    'One of vote_down, create_tag, edit (other people''s posts), suggest_synonym (for a tag) and close (which includes reopening a question).';
 COMMENT ON COLUMN privilege_thresholds.required_points IS 'The reputation after decay that the action requires, in whole points.';
 SELECT community_core.create_value_rules('privilege_thresholds');
 

@@ -22,10 +22,11 @@ CREATE TABLE votes (
 );
 COMMENT ON TABLE votes IS
     'Up-votes and down-votes of posts and answers, one per person; read and changed by the voter.';
-COMMENT ON COLUMN votes.space_id IS 'The target''s; left out, set by the database.';
+COMMENT ON COLUMN votes.space_id IS
+    'The space of the post or answer. The database sets it if it is omitted.';
 COMMENT ON COLUMN votes.profile_id IS 'The voter; NULL for votes that were imported without their voters, and after the account is deleted.';
 COMMENT ON COLUMN votes.points IS
-    'The reputation that it gave the author, and that taking it back takes; NULL: none was given yet.';
+    'The reputation points that the vote gave the author, stored so that they can be reversed if it is withdrawn. NULL if none have been awarded yet.';
 SELECT community_core.create_value_rules('votes',
     checks => '{"votes_value_check": "value must be 1 or -1"}');
 CREATE INDEX votes_post_id_space_id_idx ON votes (post_id, space_id) WHERE post_id IS NOT NULL;

@@ -59,7 +59,8 @@ CREATE TABLE post_tags (
 );
 COMMENT ON TABLE post_tags IS 'Tags of posts. Both belong to one space. People who see the post read them.';
 COMMENT ON COLUMN post_tags.tag_id IS 'The tag, never a synonym: a trigger replaces a synonym by its tag.';
-COMMENT ON COLUMN post_tags.space_id IS 'The space of both; left out, the post''s.';
+COMMENT ON COLUMN post_tags.space_id IS
+    'The space of the post and the tag. It defaults to the post''s space.';
 COMMENT ON COLUMN post_tags.is_published IS 'True while the post is published; maintained by triggers, for tags.post_count.';
 CREATE INDEX post_tags_tag_id_space_id_idx ON post_tags (tag_id, space_id);
 

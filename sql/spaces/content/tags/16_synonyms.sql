@@ -21,8 +21,8 @@ CREATE TABLE tag_synonyms (
 );
 COMMENT ON TABLE tag_synonyms IS
     'Synonyms of tags. Members with the privilege suggest_synonym propose them. They take effect when a moderator approves them.';
-COMMENT ON COLUMN tag_synonyms.tag_id IS 'The tag that is meant.';
-COMMENT ON COLUMN tag_synonyms.synonym_tag_id IS 'The tag that is read as tag_id.';
+COMMENT ON COLUMN tag_synonyms.tag_id IS 'The main tag, which posts get instead of the synonym.';
+COMMENT ON COLUMN tag_synonyms.synonym_tag_id IS 'The tag that is a synonym of tag_id.';
 SELECT community_core.create_value_rules('tag_synonyms',
     checks => '{"tag_synonyms_self_check": "synonym_tag_id must be another tag than tag_id"}');
 CREATE UNIQUE INDEX tag_synonyms_approved_idx ON tag_synonyms (synonym_tag_id) WHERE status = 'approved';

@@ -64,7 +64,7 @@ COMMENT ON TABLE webhooks IS
 COMMENT ON COLUMN webhooks.space_id IS 'The space whose events it receives; NULL: the events of all spaces.';
 COMMENT ON COLUMN webhooks.event_types IS 'The types of events that it receives, such as post.created; * means all.';
 COMMENT ON COLUMN webhooks.secret IS
-    'The key of the signatures, 32 to 256 bytes. Write it here; a trigger moves it where only the database reads it, and NULL keeps it.';
+    'The signing key, of 32 to 256 bytes. A trigger moves the value to a private table, and then sets this column to NULL. Writing NULL keeps the stored key.';
 COMMENT ON COLUMN webhooks.status IS 'A paused webhook receives nothing; its deliveries are sent when it is active again.';
 SELECT community_core.create_value_rules('webhooks',
     '{"target_url": "link 2000", "event_types": "list", "secret": "text 256"}', quota => 'listings',

@@ -18,7 +18,7 @@ CREATE TABLE workshops (
     CONSTRAINT workshops_status_check CHECK (status IN ('draft', 'published', 'completed', 'cancelled'))
 );
 COMMENT ON TABLE workshops IS
-    'Courses of a space, planned by its moderators. A draft is seen by them alone; from then on who reads the space reads it.';
+    'Courses in a space, which its moderators plan. Only moderators see a draft. Everybody who reads the space sees the others.';
 COMMENT ON COLUMN workshops.curriculum IS 'The topics, as any JSON.';
 COMMENT ON COLUMN workshops.status IS 'draft, published, then completed or cancelled; see keep_lifecycle.';
 SELECT community_core.create_value_rules('workshops',
@@ -68,7 +68,7 @@ CREATE TABLE workshop_sessions (
 COMMENT ON TABLE workshop_sessions IS 'Sessions of workshops, numbered from 1 without gaps in the order of planning.';
 COMMENT ON COLUMN workshop_sessions.session_number IS 'Given by the database, whatever a client sends; when a session is deleted, the later ones move up.';
 COMMENT ON COLUMN workshop_sessions.meeting_link IS
-    'Write it here; a trigger moves it to workshop_session_links, for the enrolled and the moderators. NULL keeps it.';
+    'The link to the online session. A trigger moves the value to workshop_session_links, which moderators and enrolled people read. Writing NULL keeps the stored link.';
 SELECT community_core.create_value_rules('workshop_sessions',
     '{"location": "text 2000", "meeting_link": "link", "start_at": "finite", "end_at": "finite"}', quota => 'listings',
     checks => '{"workshop_sessions_end_at_check": "end_at must be after start_at"}');

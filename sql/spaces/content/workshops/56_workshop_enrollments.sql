@@ -23,8 +23,10 @@ CREATE TABLE workshop_enrollments (
 COMMENT ON TABLE workshop_enrollments IS
     'Enrolments in workshops, one per person. The status completed, a progress of 100 and completed_at always come together.';
 COMMENT ON COLUMN workshop_enrollments.profile_id IS 'NULL once the person is deleted, or 24 months after the row last changed.';
-COMMENT ON COLUMN workshop_enrollments.progress IS 'Percent. 100 completes, less takes the completion back.';
-COMMENT ON COLUMN workshop_enrollments.feedback_score IS '1 to 5, from the person alone, once the workshop has begun.';
+COMMENT ON COLUMN workshop_enrollments.progress IS
+    'The progress in percent. Setting it to 100 completes the enrolment, and lowering it again undoes that.';
+COMMENT ON COLUMN workshop_enrollments.feedback_score IS
+    'The participant''s rating, from 1 to 5. Only the participant can set it, once the workshop has begun.';
 SELECT community_core.create_value_rules('workshop_enrollments');
 CREATE INDEX workshop_enrollments_profile_id_idx ON workshop_enrollments (profile_id, status);
 CREATE INDEX workshop_enrollments_updated_at_idx ON workshop_enrollments (updated_at) WHERE profile_id IS NOT NULL;

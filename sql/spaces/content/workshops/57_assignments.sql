@@ -45,7 +45,8 @@ CREATE TABLE assignment_submissions (
 );
 COMMENT ON TABLE assignment_submissions IS
     'Submissions, one per person and assignment; seen by that person and the moderators. It can be replaced until it is graded.';
-COMMENT ON COLUMN assignment_submissions.profile_id IS 'NULL 24 months after it was handed in; then link and feedback are gone, too.';
+COMMENT ON COLUMN assignment_submissions.profile_id IS
+    'The participant. It is set to NULL 24 months after the submission, together with the link and the feedback.';
 COMMENT ON COLUMN assignment_submissions.is_late IS 'True if it came after due_at; set by the database.';
 COMMENT ON COLUMN assignment_submissions.grade IS 'Percent; given by grade_submission.';
 SELECT community_core.create_value_rules('assignment_submissions',

@@ -28,7 +28,8 @@ CREATE TABLE spaces (
 );
 COMMENT ON TABLE spaces IS
     'Spaces: communities with a name, rules and flags. public: everybody reads it, including guests; restricted: everybody finds it, members read its content; private: only members see it.';
-COMMENT ON COLUMN spaces.slug IS 'Its name in an address: at most 60 characters, without spaces, slashes, ?, # or %. Stored in lower case.';
+COMMENT ON COLUMN spaces.slug IS
+    'The space''s name in URLs: at most 60 characters, without spaces, slashes, ?, # or %. Stored in lower case.';
 SELECT community_core.create_value_rules('spaces',
     '{"slug": "slug 60", "name": "name 100", "description": "text 10000", "rules": "text 100000", "language": "slug",
       "feature_flags": "json"}', quota => 'groups',
@@ -38,7 +39,8 @@ SELECT community_core.create_value_rules('spaces',
 CREATE OR REPLACE TRIGGER _provide_profile
     BEFORE INSERT ON spaces FOR EACH ROW EXECUTE FUNCTION provide_profile_of_row('created_by');
 SELECT community_core.protect_columns('spaces', maintained => '{updated_at}', server => '{created_by,created_at}');
-COMMENT ON COLUMN spaces.language IS 'The language that search reads the words of the space in: english, german, simple for none, …';
+COMMENT ON COLUMN spaces.language IS
+    'The text search language of the space, such as english or german. The value simple disables language-specific processing.';
 COMMENT ON COLUMN spaces.created_by IS 'The founder, who became its first owner; NULL after the account is deleted.';
 COMMENT ON COLUMN spaces.feature_flags IS 'An object from the names of flags to any values; each change is in feature_flag_audit.';
 CREATE INDEX spaces_name_idx ON spaces (name);
@@ -113,7 +115,7 @@ CREATE OR REPLACE TRIGGER _provide_profile
     BEFORE INSERT ON space_members FOR EACH ROW EXECUTE FUNCTION provide_profile_of_row('profile_id');
 COMMENT ON COLUMN space_members.invited_at IS 'The time of invite_member. An invitation by the server has no invited_by.';
 COMMENT ON COLUMN space_members.banned_until IS
-    'The end of a ban, after which the person is an active member again; NULL: no end. Follows the sanctions.';
+    'The end of a ban, after which the person is an active member again; NULL if it has no end. Maintained from the table sanctions.';
 COMMENT ON COLUMN space_members.suspended_role IS
     'The role, owner or moderator, that a banned member gets back when the ban ends. set_member_role changes it.';
 -- Whatever a person reads is preceded by a look at where the person belongs: the index answers it alone.

@@ -56,7 +56,8 @@ CREATE OR REPLACE VIEW own_memberships WITH (security_barrier = true) AS
 SELECT m.space_id, m.role
 FROM space_members m
 WHERE m.profile_id = auth.uid() AND (m.status = 'active' OR m.banned_until <= now());
-COMMENT ON VIEW own_memberships IS 'The spaces of which the caller is an active member, and as what.';
+COMMENT ON VIEW own_memberships IS
+    'The spaces in which the caller is an active member, with the caller''s role in each.';
 GRANT SELECT ON own_memberships TO service_role;
 
 CREATE OR REPLACE FUNCTION readable_space_ids() RETURNS SETOF uuid

@@ -16,7 +16,8 @@ CREATE TABLE space_rules (
 COMMENT ON TABLE space_rules IS
     'The rules, flairs and templates of a space in their order, read by everybody who sees the space; automod entries are for moderators.';
 COMMENT ON COLUMN space_rules.value IS 'The content, as the application shows it.';
-COMMENT ON COLUMN space_rules.position IS 'Its place among those of its type, from 0 or 1.';
+COMMENT ON COLUMN space_rules.position IS
+    'The sort order among the space''s entries of the same type. It must be unique among them, and not negative.';
 SELECT community_core.create_value_rules('space_rules', '{"value": "json"}');
 
 CREATE POLICY space_rules_select_anon ON space_rules

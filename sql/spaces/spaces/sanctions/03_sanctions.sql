@@ -38,7 +38,7 @@ CREATE TABLE sanctions (
         (status IN ('reversed', 'expired')) = (ended_at IS NOT NULL) AND (ended_by IS NULL OR status = 'reversed'))
 );
 COMMENT ON TABLE sanctions IS
-    'Removal and quarantine concern one post, answer or comment; shadow_ban, space_ban and site_ban a person. One that has expired has no effect, without anybody ending it.';
+    'Sanctions by moderators and staff. A removal or quarantine applies to one post, answer or comment, and a shadow_ban, space_ban or site_ban to a person. A sanction stops applying at expires_at, even before its status is updated.';
 SELECT community_core.create_value_rules('sanctions', '{"reason": "text 10000", "appeal": "text 10000"}',
     checks => '{"sanctions_expires_at_check": "expires_at must be after created_at",
                 "sanctions_appeal_check": "appeal must have a visible character, and come with appealed_at"}');
@@ -47,7 +47,7 @@ CREATE OR REPLACE TRIGGER _provide_profile
 COMMENT ON COLUMN sanctions.space_id IS 'The space of the sanction; NULL: the whole site.';
 COMMENT ON COLUMN sanctions.profile_id IS 'The sanctioned person; NULL after the account is deleted.';
 COMMENT ON COLUMN sanctions.status IS
-    'An appealed sanction holds until it is reversed; an appeal that is turned down leaves it active. expired follows expires_at when expire_sanctions runs.';
+    'One of active, appealed, reversed and expired. An appealed sanction still applies, and becomes active again if the appeal is rejected. expire_sanctions sets expired after expires_at.';
 COMMENT ON COLUMN sanctions.appeal IS 'The person''s appeal. Each sanction can be appealed once.';
 COMMENT ON COLUMN sanctions.expires_at IS 'The time at which it ends by itself; NULL: never.';
 CREATE INDEX sanctions_profile_id_idx ON sanctions (profile_id, type);

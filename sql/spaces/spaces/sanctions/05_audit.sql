@@ -18,12 +18,12 @@ COMMENT ON TABLE audit_logs IS
 COMMENT ON COLUMN audit_logs.space_id IS 'The space that it concerns, also once it is deleted; NULL: the whole site.';
 COMMENT ON COLUMN audit_logs.actor_id IS 'The person who acted; NULL if nobody was signed in, and after the person is erased.';
 COMMENT ON COLUMN audit_logs.actor_role IS
-    'staff, owner, moderator or member; another signed-in person is authenticated. Without a signed-in person: the database role.';
+    'The actor''s role: staff, owner, moderator or member, or authenticated for any other signed-in person. If nobody was signed in, it is the database role.';
 COMMENT ON COLUMN audit_logs.action IS
     'insert, update, delete or truncate, by triggers; another word, such as read or export, by log_staff_action.';
 COMMENT ON COLUMN audit_logs.entity_id IS 'The id of the changed row, or of the person, post or tag that it belongs to; NULL after that person is erased.';
 COMMENT ON COLUMN audit_logs.metadata IS
-    '{"old": …, "new": …}: the columns that changed; of a row that came or went all of them. Times are in UTC. NULL once a person in it is erased.';
+    'The change, as {"old": …, "new": …}. An update has the changed columns, and an insert or delete has the whole row. Times are in UTC. NULL once a person in it is erased.';
 CREATE INDEX audit_logs_space_id_idx ON audit_logs (space_id, created_at);
 CREATE INDEX audit_logs_actor_id_idx ON audit_logs (actor_id, created_at);
 CREATE INDEX audit_logs_entity_id_idx ON audit_logs (entity_id, created_at);
