@@ -1,6 +1,7 @@
 -- Functions for CHECK constraints, and for the errors of constraints.
 
--- PostgreSQL parses a table's constraints for each statement that writes it, and a function once for each session.
+-- The test is in a function for speed. PostgreSQL parses a table's CHECK expressions again for each
+-- statement that writes the table, but a PL/pgSQL function only once in a session.
 CREATE OR REPLACE FUNCTION @private@.is_visible_text(value text, most integer DEFAULT 2147483647) RETURNS boolean
 LANGUAGE plpgsql IMMUTABLE STRICT PARALLEL SAFE SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
@@ -17,8 +18,10 @@ COMMENT ON FUNCTION @private@.is_visible_text(text, integer) IS
 -- A constraint calls it as the role that writes the row.
 GRANT EXECUTE ON FUNCTION @private@.is_visible_text(text, integer) TO PUBLIC;
 
--- PostgreSQL prints the failing row by the rights of the current role, which is the owner in a SECURITY DEFINER function.
--- client_min_messages is pinned because a client can ask for the messages of level LOG.
+-- A constraint's error shows the failing row if the current role may read it. In a SECURITY DEFINER
+-- function that role is the owner, so the error could reveal another person's row to the caller.
+-- client_min_messages is set because a client could otherwise request the LOG message with that
+-- row.
 CREATE OR REPLACE FUNCTION @private@.withhold_row(
     state text, message text, detail text, hint text, schema_name text, table_name text, column_name text, constraint_name text)
 RETURNS void

@@ -1,5 +1,6 @@
--- The names, addresses and numbers by which a person is or was known. An erasure looks for all of them. Supabase's soft
--- deletion overwrites them in the account, so it is one more change that is remembered here.
+-- The current and former names, e-mail addresses and phone numbers of a person, which an erasure
+-- searches for. Supabase's soft deletion overwrites them in auth.users, so the overwritten values
+-- are stored here like those of any other change.
 
 CREATE TABLE @private@.former_identifiers (
     person_id uuid        NOT NULL,
@@ -12,7 +13,8 @@ CREATE TABLE @private@.former_identifiers (
 COMMENT ON TABLE @private@.former_identifiers IS 'Former names, addresses and numbers of accounts. They are deleted with the account.';
 SELECT community_core.declare_personal_data('former_identifiers', 'person_id', covers => '{value}');
 
--- The limit keeps a member who renames without end from making the erasure slow.
+-- Only 100 values of each kind are kept, so that a member cannot slow down the erasure by changing
+-- their name thousands of times.
 CREATE OR REPLACE FUNCTION remember_identifier(store text, person uuid, kind text, value text) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
@@ -39,7 +41,8 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION remember_account() IS 'Trigger on auth.users: remembers the identifiers that an account loses.';
--- The condition names no column, because not every auth.users has all three.
+-- The condition reads the row as JSON, because an application's auth.users may lack the columns
+-- email, phone or raw_user_meta_data.
 CREATE OR REPLACE TRIGGER "@schema:raw@_remember_account"
     AFTER UPDATE ON auth.users FOR EACH ROW
     WHEN (jsonb_path_query_array(to_jsonb(OLD), '$.keyvalue() ? (@.key like_regex "^(email|phone|raw_user_meta_data)$").value')

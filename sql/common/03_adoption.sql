@@ -1,7 +1,8 @@
 -- Support for deriving a module's rows from those that an adopted table had before.
 
--- A derived value is no event for the application, whose triggers would set updated_at, log or notify. The triggers of the
--- engines and of constraints go on. The table stays locked until the commit, so no other session misses a trigger.
+-- A backfill must not fire the application's triggers, which would set updated_at, write logs or
+-- send notifications. The triggers of the extension and of constraints stay enabled. ALTER TABLE
+-- locks the table until the commit, so no other session writes it while the triggers are disabled.
 CREATE OR REPLACE FUNCTION @private@.pause_triggers(relation regclass, kept name[]) RETURNS text
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE

@@ -1,4 +1,5 @@
--- The comments of the functions that work from a checkpoint on, and of the note that explains a failing one.
+-- The comments of the functions that verify or export a log from a checkpoint onwards, and of
+-- seal_audit_note.
 
 COMMENT ON FUNCTION verify_audit_since(text) IS
 $$Verifies the entries added since a checkpoint (an externally stored digest), and that the hash chains extend it.

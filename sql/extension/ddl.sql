@@ -1,5 +1,6 @@
--- The event triggers by which engines follow migrations. Tools set session_replication_role to skip foreign keys, so
--- they fire under it, too.
+-- The event triggers that adapt counters, audit logs and other features to schema changes. They
+-- also fire under session_replication_role = replica, which migration tools set to skip foreign
+-- keys.
 
 CREATE EVENT TRIGGER community_core_before_ddl ON ddl_command_start
     WHEN TAG IN ('CREATE TABLE', 'CREATE TABLE AS', 'SELECT INTO', 'ALTER TABLE', 'DROP TABLE', 'DROP INDEX',

@@ -1,4 +1,4 @@
--- The comment of the function that lets a policy judge many rows by a parent that they share.
+-- The comment of memoized, with which a policy checks a parent once for all rows that share it.
 
 COMMENT ON FUNCTION memoized(regprocedure, uuid) IS
 $$Returns `condition(key)`, and calls the condition once for each distinct key in a query.

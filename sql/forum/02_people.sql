@@ -62,8 +62,9 @@ $$;
 COMMENT ON FUNCTION require_user() IS
     'Returns the caller''s id, or raises 42501 if nobody is signed in. For other functions.';
 
--- The body is text and has no settings, so each request plans it in place, and no view depends on the column. If the
--- account lacks the column, its name means the NULL of the outer query.
+-- The body is a string, so that no view depends on the column raw_user_meta_data. The function has
+-- no SET clause, so that the planner can inline it. If auth.users lacks the column, its name
+-- resolves to the NULL column of the subquery "absent".
 CREATE OR REPLACE FUNCTION @private@.signup_metadata(anyelement) RETURNS SETOF jsonb
 LANGUAGE sql STABLE ROWS 1 AS $$
     SELECT found.metadata FROM (SELECT NULL::pg_catalog.jsonb) AS absent (raw_user_meta_data),
@@ -73,13 +74,14 @@ COMMENT ON FUNCTION @private@.signup_metadata(anyelement) IS
     'Internal. Returns raw_user_meta_data of a row of auth.users, or NULL if the table lacks that column. Stable. For account_names.';
 GRANT EXECUTE ON FUNCTION @private@.signup_metadata(anyelement) TO authenticated, service_role;
 
--- The names behind ids. A caller has an id from a row that the caller may read, such as a post. The functions named
--- author return them, so that a request embeds them: community_posts?select=*,author(*).
+-- Maps user ids to names. A client gets an id from a row that it may read, such as a post. The
+-- functions named author return rows of this view, so that a PostgREST request can embed them:
+-- community_posts?select=*,author(*).
 CREATE OR REPLACE VIEW member_names WITH (security_barrier) AS
 SELECT u.id AS user_id, coalesce(p.display_name::text, community_core.signup_name(signup.metadata)) AS display_name,
        coalesce(p.avatar_url::text, community_core.signup_picture(signup.metadata)) AS avatar_url
 FROM auth.users u LEFT JOIN profiles p ON p.id = u.id
--- OFFSET makes the row a document once, not once for each key.
+-- OFFSET 0 makes to_jsonb(u) run once for each row, instead of once for each use of metadata.
 CROSS JOIN LATERAL (SELECT to_jsonb(u) -> 'raw_user_meta_data' OFFSET 0) AS signup (metadata);
 COMMENT ON VIEW member_names IS
     'Name and picture of each user: those chosen for this community, or else those of the sign-up. For the functions that embed a person.';
@@ -99,8 +101,9 @@ SELECT n.user_id, n.display_name, n.avatar_url FROM @private@.account_names n WH
 COMMENT ON VIEW @private@.authors IS 'The rows of member_names, if the caller is a member. For with_name.';
 GRANT SELECT ON @private@.authors TO authenticated, service_role;
 
--- The functions named author call this one. With parsed bodies of their own, PostgreSQL would refuse a new column with a
--- default in their tables. None has settings, so they are planned as part of the request. LIMIT keeps each a lookup by key.
+-- The functions named author call this one to read the private view. If they had BEGIN ATOMIC
+-- bodies themselves, PostgreSQL would refuse to add a column with a default to their tables. None
+-- has a SET clause, so that the planner can inline them. LIMIT keeps each call a lookup by key.
 CREATE OR REPLACE FUNCTION with_name(member_names) RETURNS SETOF member_names
 LANGUAGE sql STABLE ROWS 1
 BEGIN ATOMIC

@@ -38,7 +38,7 @@ SELECT community_core.create_value_rules('community_posts',
 ALTER TABLE community_posts REPLICA IDENTITY FULL;
 CREATE INDEX idx_community_posts_author ON community_posts (author_id);
 CREATE INDEX idx_community_posts_created ON community_posts (created_at DESC);
--- The order of the feed, read backwards; id makes it total.
+-- The feed scans this index backwards. The id orders posts that have the same time.
 CREATE INDEX idx_community_posts_pinned ON community_posts (is_pinned, created_at, id)
     WHERE deleted_at IS NULL;
 CREATE INDEX community_posts_category_idx ON community_posts (category, created_at DESC) WHERE category IS NOT NULL;
@@ -106,7 +106,8 @@ Example:
 SELECT pin_post(:'post');$$;
 GRANT EXECUTE ON FUNCTION pin_post(uuid, boolean) TO authenticated, service_role;
 
--- Runs as the owner, so that a page goes on from a post that has been deleted since.
+-- SECURITY DEFINER lets a reader fetch the next page even if the last post of the previous page has
+-- since been deleted, and is hidden by the policies.
 CREATE OR REPLACE FUNCTION @private@.feed_position(post_id uuid, OUT is_pinned boolean, OUT created_at timestamptz)
 LANGUAGE plpgsql STABLE STRICT SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN

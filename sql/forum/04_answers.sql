@@ -27,7 +27,8 @@ CREATE POLICY community_post_likes_insert_own ON community_post_likes
                      OR community_core.refuse(tableoid, format('there is no post %s that you can read', post_id), 'It may have been deleted.')));
 CREATE POLICY community_post_likes_delete_own ON community_post_likes
     FOR DELETE TO authenticated USING (user_id = (SELECT auth.uid()));
--- Nothing of a like changes, but an upsert of the same one works.
+-- No column of a like can change. This policy exists so that an upsert of an existing like
+-- succeeds.
 CREATE POLICY community_post_likes_update_own ON community_post_likes
     FOR UPDATE TO authenticated
     USING (user_id = (SELECT auth.uid())) WITH CHECK (user_id = (SELECT auth.uid()));
@@ -103,7 +104,8 @@ SELECT community_core.create_counter('community_post_replies', 'post_id',
                                      'community_posts', 'replies_count',
                                      filter => 'deleted_at IS NULL');
 
--- One error for what does not exist and for what belongs to another: it tells nothing of deleted content.
+-- A missing post and another person's post raise the same error, so that the error does not reveal
+-- whether a deleted post exists.
 CREATE OR REPLACE FUNCTION delete_post(post_id uuid) RETURNS boolean
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
@@ -216,12 +218,13 @@ SELECT delete_post(:'post');
 SELECT restore_content('post', :'post');$$;
 GRANT EXECUTE ON FUNCTION delete_post(uuid), delete_reply(uuid), restore_content(text, uuid) TO authenticated, service_role;
 
--- A subscriber hears of a change only if the subscriber may read the changed row. So what is deleted is announced here.
+-- Supabase Realtime sends a change only to subscribers who may read the changed row, which excludes
+-- a soft-deleted post. So clients learn of deletions from this table.
 CREATE TABLE removed_content (
     target_id   uuid        NOT NULL,
     target_type text        NOT NULL,
     removed_at  timestamptz NOT NULL DEFAULT now(),
-    -- Clients choose ids: a reply can have that of a post.
+    -- The key includes the type, because a client can give a reply the same id as a post.
     CONSTRAINT removed_content_pkey PRIMARY KEY (target_id, target_type),
     CONSTRAINT removed_content_target_type_check CHECK (target_type IN ('post', 'reply'))
 );

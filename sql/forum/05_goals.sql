@@ -125,7 +125,8 @@ Example:
 -- As Ada:
 SELECT status FROM pause_goal(:'goal');$$;
 
--- The newest, because an application may have left several paused.
+-- An application may have stored several paused attempts at one goal. This resumes the one that was
+-- paused last.
 CREATE OR REPLACE FUNCTION resume_goal(goal_id uuid) RETURNS user_goal_history
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE

@@ -38,7 +38,8 @@ CREATE POLICY goal_metrics_select_own ON goal_metrics
     FOR SELECT TO authenticated
     USING (user_goal_history_id = ANY (ARRAY(SELECT h.id FROM user_goal_history h)));
 
--- A day may be all that the application records of an action: then the bounds are days as well.
+-- In an adopted table, action_date may have the type date. The bounds get the same type, so that an
+-- action on the day on which the goal was started is counted.
 CREATE OR REPLACE FUNCTION measure_goal(entry user_goal_history) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
@@ -83,7 +84,8 @@ $$;
 COMMENT ON FUNCTION lock_goals(uuid[]) IS
     'Lets transactions that change the metrics of a goal happen one after the other. For triggers.';
 
--- Rank and pace depend on the days alone, so they are made per number of days, of which there are few.
+-- Rank and pace depend only on days_to_complete, so they are computed once for each distinct number
+-- of days instead of once for each person.
 CREATE OR REPLACE FUNCTION rank_goal(goal_id uuid) RETURNS void
 LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
     WITH completed AS MATERIALIZED (
@@ -109,8 +111,9 @@ $$;
 COMMENT ON FUNCTION rank_goal(uuid) IS
     'Makes ranking and execution_pace right for all who completed the goal. For triggers, which have locked it.';
 
--- Measured row by row, ranked once per statement: a thousand entries in one INSERT are one ranking. The
--- goals to rank wait in a setting of the transaction, which is empty again when the statement ends.
+-- As a row trigger, this computes the metrics of one attempt, and adds its goal to a list in a
+-- transaction-local setting. As a statement trigger, it ranks the listed goals and clears the list.
+-- So an INSERT of a thousand attempts ranks each goal only once.
 CREATE OR REPLACE FUNCTION keep_goal_metrics() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE

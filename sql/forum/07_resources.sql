@@ -97,7 +97,8 @@ COMMENT ON FUNCTION move_file_url() IS 'Trigger: moves community_resources.file_
 CREATE OR REPLACE TRIGGER community_resources_move_file_url
     AFTER INSERT OR UPDATE OF file_url ON community_resources
     FOR EACH ROW WHEN (NEW.file_url IS NOT NULL) EXECUTE FUNCTION move_file_url();
--- Moves the values of an adopted table.
+-- Fires the trigger for the existing rows of an adopted table, which moves their URLs to
+-- resource_files.
 UPDATE community_resources SET file_url = file_url WHERE file_url IS NOT NULL;
 
 CREATE OR REPLACE VIEW resource_catalog WITH (security_invoker) AS

@@ -38,7 +38,8 @@ CREATE POLICY resource_downloads_select_own ON resource_downloads
 SELECT community_core.create_counter('resource_downloads', 'resource_id',
                                      'community_resources', 'download_count');
 
--- The foreign key only forgets the user.
+-- When an account is deleted, the foreign key only sets user_id to NULL. This erases the other
+-- columns that identify the person.
 CREATE OR REPLACE FUNCTION forget_downloader() RETURNS trigger
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
@@ -79,8 +80,9 @@ $$;
 COMMENT ON FUNCTION request_address() IS
     'Returns the network address of the request: the entry in x-forwarded-for that the outermost of community_core.trusted_proxies wrote, else the address of the connection; NULL over a local socket. Stable.';
 
--- The locks make guests with the same email or address count one after the other. Odd ones are the
--- emails' and are taken first, even ones the addresses': so no two guests wait for each other.
+-- Advisory locks serialize the downloads of guests with the same e-mail or IP address, so that each
+-- counts the earlier ones. The keys for e-mail addresses are odd and are locked first, and those
+-- for IP addresses are even. So two guests cannot deadlock.
 CREATE OR REPLACE FUNCTION limit_guest(email text, address inet) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
@@ -176,7 +178,9 @@ COMMENT ON FUNCTION @private@.record_download(uuid, text, boolean, boolean) IS
     'Internal. Does the work of download_resource, which tells it whether the policies show the resource and its file. Volatile.';
 GRANT EXECUTE ON FUNCTION @private@.record_download(uuid, text, boolean, boolean) TO anon, authenticated, service_role;
 
--- Asks the policies as the caller. The body is parsed when the function is created, because callers cannot name record_download.
+-- The two EXISTS subqueries run as the caller, so row-level security decides what the caller may
+-- download. BEGIN ATOMIC resolves record_download when the function is created, because callers
+-- have no USAGE on the private schema.
 CREATE OR REPLACE FUNCTION download_resource(resource_id uuid, email text DEFAULT NULL) RETURNS text
 LANGUAGE sql SET search_path = pg_catalog, pg_temp
 BEGIN ATOMIC

@@ -17,7 +17,8 @@ CREATE POLICY last_visits_update_own ON last_visits
     USING (user_id = (SELECT auth.uid())) WITH CHECK (user_id = (SELECT auth.uid()));
 SELECT community_core.protect_columns('last_visits');
 
--- The newest thousand of each are enough: a page has at most a hundred posts.
+-- Reads only the newest 1,000 posts and the newest 1,000 replies, since a page has at most 100
+-- posts.
 CREATE OR REPLACE FUNCTION unread_posts(page_size integer DEFAULT 50) RETURNS SETOF community_posts
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan SET jit = off AS $$
 BEGIN

@@ -42,8 +42,9 @@ $$;
 COMMENT ON FUNCTION @private@.note_words() IS 'Internal. Trigger: keeps the words of a row for search. Argument: post or resource.';
 CREATE OR REPLACE TRIGGER community_posts_note_words AFTER INSERT OR DELETE ON community_posts
     FOR EACH ROW EXECUTE FUNCTION @private@.note_words('post');
--- A trigger of the application can change a text that the UPDATE does not name. But comparing long texts would slow each
--- counter down, so an UPDATE from within a trigger has to name them.
+-- An application's BEFORE trigger can change a text that is not in the UPDATE's SET list, so this
+-- trigger has no column list. It skips UPDATEs made by triggers, because comparing long texts would
+-- slow down every change of a counter. Those refresh the words only if they set a text column.
 CREATE OR REPLACE TRIGGER community_posts_note_edit AFTER UPDATE ON community_posts
     FOR EACH ROW WHEN (pg_trigger_depth() = 0) EXECUTE FUNCTION @private@.note_words('post');
 CREATE OR REPLACE TRIGGER community_posts_note_nested_edit AFTER UPDATE OF id, title, content ON community_posts
@@ -86,7 +87,8 @@ $$;
 COMMENT ON FUNCTION @private@.fill_words(text, uuid, integer) IS
     'Internal. Writes the words of so many posts or resources, from an id on. Returns the last id, or NULL if there were fewer. Volatile.';
 
--- The upgrade of a large table gives its index this name, and catch_up() drops it after the last words are written.
+-- The upgrade to 0.6.0 renames the search index of a large table to former_<kind>_words_idx.
+-- catch_up() drops that index once it has filled search_words.
 CREATE OR REPLACE FUNCTION @private@.has_former_index(kind text) RETURNS boolean
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
@@ -117,6 +119,7 @@ END;
 $$;
 COMMENT ON FUNCTION @private@.repair_words(text) IS
     'Internal. Corrects the words of the posts or resources that were written without the triggers. Volatile.';
--- An upgrade runs this call only if it creates a table that the call names.
+-- The alias search_words matters: an upgrade runs this statement only if it mentions a table that
+-- the upgrade creates.
 SELECT @private@.repair_words(search_words.kind) FROM (VALUES ('post'), ('resource')) AS search_words (kind)
 WHERE NOT @private@.has_former_index(search_words.kind);

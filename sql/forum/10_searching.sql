@@ -1,6 +1,7 @@
--- Search in posts, replies and resources. A policy forbids an index to operators that are not leakproof. So each search
--- finds ids as the owner, and then reads their rows as the caller, under all policies. The public functions have parsed
--- bodies, because callers cannot name a private function.
+-- Search in posts, replies and resources. Under row-level security, PostgreSQL uses no index for an
+-- operator that is not leakproof, such as @@. So each search finds ids as the owner, and then reads
+-- their rows as the caller, under all policies. The public functions have BEGIN ATOMIC bodies,
+-- because callers cannot name a private function.
 
 -- A word that is everywhere matches most posts. Ranking all of them would take seconds, hence the newest alone. The plan
 -- depends on how frequent the words are, so it is made for each query.
@@ -116,7 +117,8 @@ Example:
 SELECT title, file_url FROM search_resources('email template');$$;
 GRANT EXECUTE ON FUNCTION search_resources(text, integer) TO anon, authenticated, service_role;
 
--- The words of replies are not stored, so each further match has a cost. One page is enough unless a policy can hide some.
+-- The search words of replies are not stored, so each additional match is expensive. This fetches
+-- only one page of ids, unless a restrictive policy of the application could hide some of them.
 CREATE OR REPLACE FUNCTION @private@.matching_replies(query text, page_size integer) RETURNS uuid[]
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_custom_plan AS $$
 DECLARE

@@ -58,7 +58,8 @@ CREATE POLICY report_evidence_select_staff ON report_evidence
     USING ((SELECT is_staff())
            AND (SELECT r.reported_id IS DISTINCT FROM (SELECT auth.uid()) FROM reports r WHERE r.id = report_id));
 
--- With the caller's rights: only what the caller can read can be reported, and the answer is the same for what does not exist.
+-- Runs with the caller's privileges, so that people can report only what they can read. Hidden and
+-- missing content raise the same error.
 CREATE OR REPLACE FUNCTION complete_report() RETURNS trigger
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
@@ -104,7 +105,8 @@ CREATE OR REPLACE TRIGGER reports_keep_evidence
 SELECT community_core.create_retention_policy('report_evidence', 'created_at', '12 months', 'delete')
 WHERE NOT community_core.has_retention_policy('report_evidence', 'delete_created_at');
 
--- The foreign key only forgets the reporter.
+-- When an account is deleted, the foreign key only sets reporter_id to NULL. This also erases the
+-- reason that the person wrote.
 CREATE OR REPLACE FUNCTION forget_reporter() RETURNS trigger
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN

@@ -62,7 +62,7 @@ CREATE POLICY consent_audit_log_select_own ON consent_audit_log
 -- An adopted table's foreign key would delete entries, and NOT NULL would stop an erasure.
 ALTER TABLE consent_audit_log DROP CONSTRAINT IF EXISTS consent_audit_log_user_id_fkey,
     ALTER user_id DROP NOT NULL, ALTER ip_address DROP NOT NULL, ALTER user_agent DROP NOT NULL;
--- Also the service does not date an entry back.
+-- The database sets changed_at, so that not even service_role can backdate an entry.
 SELECT community_core.protect_columns('consent_audit_log', maintained => '{changed_at}');
 SELECT community_core.create_audit_log(
     'consent_audit_log', erasable => '{user_id,ip_address,user_agent}');

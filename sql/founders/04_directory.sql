@@ -69,7 +69,8 @@ CREATE POLICY directory_entries_select_listed ON directory_entries
     FOR SELECT TO authenticated
     USING ((SELECT auth.uid()) IS NOT NULL AND NOT (SELECT community_core.is_anonymous_guest())
            AND (is_listed OR NOT (SELECT community_core.consent_gated('directory'))));
--- Says it again, so that also a server that reads everything shows only those who agreed.
+-- The WHERE clause repeats the policy of directory_entries, so that service_role, which may read
+-- all rows, also gets only the members who consented.
 CREATE OR REPLACE VIEW community_directory WITH (security_invoker = true) AS
 SELECT user_id, display_name, avatar_url, stage, industry, bio, achievements, hides_nothing
 FROM directory_entries
@@ -106,8 +107,9 @@ $$;
 COMMENT ON FUNCTION create_profile() IS
     'Trigger: creates the profile of the person in the column TG_ARGV[0] at the first use of the module.';
 
--- The application inserts profiles of its own, at sign-up or later. That INSERT replaces a profile that create_profile
--- made, as long as no client has changed it: another INSERT must not show what the person hides.
+-- An application may insert a profile after create_profile has already made one. The INSERT then
+-- replaces that profile, unless a client has changed it. Replacing a changed profile could reveal
+-- what the person has chosen to hide.
 CREATE OR REPLACE FUNCTION complete_profile() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET standard_conforming_strings = on AS $$
 DECLARE
@@ -207,12 +209,14 @@ CREATE OR REPLACE TRIGGER consent_preferences_keep_directory_truncate
     AFTER TRUNCATE ON consent_preferences
     FOR EACH STATEMENT EXECUTE FUNCTION keep_directory_consent();
 
--- The names behind ids. A caller has an id from a row that the caller may read, such as a post. Functions named after
--- the columns, author and others, return them, so that a request embeds them: social_feed_posts?select=*,author(*).
+-- Maps user ids to names. A client gets an id from a row that it may read, such as a post.
+-- Functions such as author return rows of this view, so that a PostgREST request can embed them:
+-- social_feed_posts?select=*,author(*).
 CREATE OR REPLACE VIEW member_names WITH (security_barrier) AS
 SELECT user_id, display_name, avatar_url FROM directory_entries WHERE (SELECT may_act_as())
 UNION ALL
--- A person whose first row is being written has no profile yet.
+-- Falls back to the sign-up data, because the statement that inserts a person's first post does not
+-- see a profile yet.
 SELECT u.id, community_core.signup_name(to_jsonb(u) -> 'raw_user_meta_data'),
        community_core.signup_picture(to_jsonb(u) -> 'raw_user_meta_data')
 FROM auth.users u

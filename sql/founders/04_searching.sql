@@ -1,6 +1,7 @@
 -- Search in the directory.
 
--- Immutable as a whole, unlike the cast of an array to text that it contains; an index needs that.
+-- An index needs an immutable expression, and the cast of an array to text is not marked as one. So
+-- this function wraps the cast and is declared IMMUTABLE.
 CREATE OR REPLACE FUNCTION member_words(display_name text, bio text, achievements text[]) RETURNS tsvector
 LANGUAGE plpgsql IMMUTABLE PARALLEL SAFE SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
@@ -19,7 +20,8 @@ SELECT member_words('Ada', 'Clinics without queues', '{}');$$;
 GRANT EXECUTE ON FUNCTION member_words(text, text, text[]) TO service_role;
 CREATE INDEX directory_entries_search_idx ON directory_entries USING gin (member_words(display_name, bio, achievements));
 
--- Runs as the owner, because a policy forbids the index to operators that are not leakproof.
+-- Runs as the owner. Under row-level security, PostgreSQL would not use the index, because the
+-- operator @@ is not leakproof.
 CREATE OR REPLACE FUNCTION @private@.matching_members(query text) RETURNS uuid[]
 LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
     SELECT ARRAY(

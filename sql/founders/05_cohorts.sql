@@ -90,8 +90,9 @@ Example:
 SELECT m.role, n.display_name FROM cohort_members m, member(m) n;$$;
 GRANT EXECUTE ON FUNCTION member(cohort_members) TO authenticated, service_role;
 
--- The UPDATE is the lock: the second of two joins waits for it, counts again and is refused. Under
--- REPEATABLE READ, where counting again would count the past, it fails with 40001 instead.
+-- The UPDATE locks the cohort's row. If two people take the last place concurrently, the second
+-- waits, counts the members again, and is rejected. Under REPEATABLE READ its count would miss the
+-- first, so the UPDATE fails with 40001 instead.
 CREATE OR REPLACE FUNCTION keep_cohort_capacity() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE

@@ -1,6 +1,7 @@
 -- Checks for the policies and triggers of the feed: consent, blocks, and the post of a comment or reaction.
 
--- Asked for the posts of a page, and only where consent of category social_feed is enforced.
+-- The policy of social_feed_posts calls this only if community_core.consent_gates includes
+-- social_feed.
 CREATE OR REPLACE FUNCTION shows_posts(author_id uuid) RETURNS boolean
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_column

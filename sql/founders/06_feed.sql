@@ -112,7 +112,8 @@ CREATE POLICY social_feed_reactions_insert_own ON social_feed_reactions
     WITH CHECK ((user_id = (SELECT auth.uid()) OR community_core.refuse_other_person(tableoid, 'user_id'))
                 AND (may_read_post(post_id)
                      OR community_core.refuse(tableoid, format('there is no post %s that you can read', post_id), 'It may have been deleted.')));
--- Nothing of a reaction changes, but an upsert of the same one works.
+-- No column of a reaction can change. This policy exists so that an upsert of an existing reaction
+-- succeeds.
 CREATE POLICY social_feed_reactions_update_own ON social_feed_reactions
     FOR UPDATE TO authenticated
     USING (user_id = (SELECT auth.uid())) WITH CHECK (user_id = (SELECT auth.uid()));
@@ -152,7 +153,7 @@ CREATE TABLE social_feed_comments (
     CONSTRAINT social_feed_comments_author_id_fkey
         FOREIGN KEY (author_id) REFERENCES auth.users (id) ON DELETE CASCADE,
     CONSTRAINT social_feed_comments_id_post_id_key UNIQUE (id, post_id),
-    -- Both columns: an answer stands under the same post as what it answers.
+    -- The key includes post_id, so that a reply belongs to the same post as its parent comment.
     CONSTRAINT social_feed_comments_parent_comment_id_fkey
         FOREIGN KEY (parent_comment_id, post_id) REFERENCES social_feed_comments (id, post_id)
         ON DELETE CASCADE,
@@ -184,7 +185,7 @@ CREATE POLICY social_feed_comments_insert_own ON social_feed_comments
 CREATE POLICY social_feed_comments_update_own ON social_feed_comments
     FOR UPDATE TO authenticated
     USING (author_id = (SELECT auth.uid())) WITH CHECK (author_id = (SELECT auth.uid()));
--- Also what others wrote under one's own post.
+-- Members can delete their own comments, and other people's comments on their own posts.
 CREATE POLICY social_feed_comments_delete_own ON social_feed_comments
     FOR DELETE TO authenticated
     USING (author_id = (SELECT auth.uid())
@@ -224,7 +225,8 @@ SELECT community_core.create_counter('social_feed_reactions', 'post_id',
 SELECT community_core.create_counter('social_feed_comments', 'post_id',
                                      'social_feed_posts', 'comment_count');
 
--- Subscribers hear of deleted rows, but not of a row that they may no longer read.
+-- Supabase Realtime reports deleted rows, but not a row that the subscriber may no longer read. So
+-- clients learn from this table that a post has become private.
 CREATE TABLE removed_content (
     target_id   uuid        NOT NULL,
     target_type text        NOT NULL DEFAULT 'post',

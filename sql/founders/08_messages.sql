@@ -38,7 +38,8 @@ CREATE POLICY founder_messages_select_party ON founder_messages
     USING (sender_id = (SELECT auth.uid()) OR recipient_id = (SELECT auth.uid()));
 CREATE POLICY founder_messages_insert_sender ON founder_messages
     FOR INSERT TO authenticated WITH CHECK (sender_id = (SELECT auth.uid()) OR community_core.refuse_other_person(tableoid, 'sender_id'));
--- Also the sender, so that an upsert of the same message works. Of a message only is_read changes, by the recipient.
+-- The policy includes the sender, so that an upsert of an existing message succeeds. Triggers
+-- ensure that only is_read changes, and that only the recipient changes it.
 CREATE POLICY founder_messages_update_party ON founder_messages
     FOR UPDATE TO authenticated
     USING (sender_id = (SELECT auth.uid()) OR recipient_id = (SELECT auth.uid()))
@@ -120,7 +121,8 @@ $$;
 COMMENT ON FUNCTION lock_pair(uuid, uuid, boolean) IS
     'Lets messages between two people and a block of one by the other happen one after the other. For triggers.';
 
--- After the row is written, so that an upsert and an UPDATE both lock the row before the pair.
+-- This runs as an AFTER trigger, so that an upsert and an UPDATE both lock the row before they call
+-- lock_pair. With different orders they could deadlock.
 CREATE OR REPLACE FUNCTION await_messages() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN

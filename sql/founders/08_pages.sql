@@ -1,4 +1,5 @@
--- Pages of messages. A query on the table sorts all that the caller ever sent or received, because two indexes find them.
+-- Pagination of messages. A plain query on founder_messages would sort all of the caller's
+-- messages, because sent and received ones are found through different indexes.
 
 CREATE OR REPLACE FUNCTION inbox(member_id uuid DEFAULT NULL, before_id uuid DEFAULT NULL, page_size integer DEFAULT 50)
 RETURNS SETOF founder_messages

@@ -46,7 +46,8 @@ SELECT refresh_benchmark_aggregates();
 SELECT stage FROM benchmark_stage_aggregates;$$;
 GRANT EXECUTE ON FUNCTION refresh_benchmark_aggregates() TO service_role;
 
--- Clients reach this schema, not that of the extension.
+-- A wrapper for PostgREST clients, which can call functions in this schema but not in
+-- community_core.
 CREATE OR REPLACE FUNCTION benchmark_position() RETURNS TABLE (stage text, industry text, "position" text)
 LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
     SELECT own.dimensions ->> 'stage', own.dimensions ->> 'industry', own.position

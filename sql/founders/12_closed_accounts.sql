@@ -32,7 +32,8 @@ COMMENT ON FUNCTION withdraw_consents() IS 'Trigger on auth.users: withdraws the
 CREATE OR REPLACE TRIGGER "@schema:raw@_withdraw_consents" AFTER UPDATE ON auth.users
     FOR EACH ROW WHEN (to_jsonb(NEW) ->> 'deleted_at' IS NOT NULL) EXECUTE FUNCTION withdraw_consents();
 
--- A token outlives its account. This raises no error, so that an import with closed accounts goes on.
+-- A person's token can still be valid after the account is soft-deleted. The consent is then
+-- disabled instead of rejected, so that an import that includes such accounts does not fail.
 CREATE OR REPLACE FUNCTION @private@.withhold_consent() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
@@ -51,5 +52,5 @@ $$;
 COMMENT ON FUNCTION @private@.withhold_consent() IS 'Internal. Trigger: stores the consent of a soft-deleted account as not enabled.';
 CREATE OR REPLACE TRIGGER consent_preferences_withhold BEFORE INSERT OR UPDATE ON consent_preferences
     FOR EACH ROW WHEN (NEW.enabled) EXECUTE FUNCTION @private@.withhold_consent();
--- An adopted table can have such consents.
+-- An adopted table can have enabled consents of soft-deleted accounts.
 UPDATE consent_preferences c SET enabled = false WHERE c.enabled AND @private@.is_closed(c.user_id);

@@ -1,5 +1,6 @@
--- The map of personal data: founders.
--- A foreign key to a person needs no entry if its rows are exported whole and the key alone does the erasure.
+-- The map of personal data: founders. A column with a foreign key to a person needs no declaration
+-- if all columns of its rows are exported, and the key's ON DELETE action is all that an erasure
+-- needs.
 
 SELECT community_core.declare_personal_data('consent_audit_log', 'user_id', covers => '{ip_address,user_agent}',
     erasure => 'The entry stays without these values, and its seal still verifies.');

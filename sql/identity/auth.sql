@@ -14,10 +14,10 @@ CREATE TABLE users (
 COMMENT ON TABLE users IS 'One row per person who can sign in. Deleting it deletes the person''s data everywhere.';
 CREATE UNIQUE INDEX users_email_key ON users (lower(email));
 
--- The bodies are text, so that DROP EXTENSION CASCADE leaves these functions, and the policies that
--- call them, in place: without the extension they refuse, with it back they work.
--- SQL without settings of its own, as Supabase's are, which Postgres puts in place of the call: every policy asks, and
--- a call would cost more than the answer. Each name says its schema, so that no search_path matters.
+-- The bodies are strings, so that DROP EXTENSION CASCADE drops neither these functions nor the
+-- policies that call them. They then fail until the extension is created again. Like Supabase's,
+-- they are SQL functions without a SET clause, so that the planner can inline them into policies.
+-- All names are schema-qualified, so the caller's search_path does not matter.
 CREATE OR REPLACE FUNCTION jwt() RETURNS jsonb
     LANGUAGE sql STABLE PARALLEL SAFE
     AS $$ SELECT community_core.request_claims() $$;

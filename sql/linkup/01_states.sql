@@ -168,7 +168,8 @@ $$;
 COMMENT ON FUNCTION keep_state() IS
     'Trigger: a state moves only as state_transitions() says (23514). The initial state is checked AFTER INSERT, which an upsert of an existing row does not fire.';
 
--- Functions of this schema run as the table's owner.
+-- Lets a trigger distinguish the module's SECURITY DEFINER functions, which run as the table's
+-- owner, from a client's direct write.
 CREATE OR REPLACE FUNCTION acts_as_owner(relation oid) RETURNS boolean
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_column
@@ -216,7 +217,6 @@ $$;
 COMMENT ON FUNCTION record_move() IS
     'Trigger: writes each move of a state, the first one too, to domain_events.';
 
--- The claim to act for a user: the service, the schema's owner, or the user's own session.
 CREATE OR REPLACE FUNCTION is_service() RETURNS boolean
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 BEGIN

@@ -25,7 +25,8 @@ CREATE TABLE users (
         phone_e164 ~ '^\+[1-9][0-9]{6,14}$' OR (deleted_at IS NOT NULL AND phone_e164 = 'deleted:' || id)),
     CONSTRAINT users_phone_hash_check CHECK (char_length(phone_hash) BETWEEN 20 AND 500),
     CONSTRAINT users_names_check CHECK (btrim(first_name) <> '' AND btrim(last_name) <> ''),
-    -- Users must consent before they are verified. They can withdraw sms_consent in every state, so a trigger checks it.
+    -- Users must consent before they are verified. sms_consent is checked by a trigger instead,
+    -- because a verified user can withdraw it.
     CONSTRAINT users_verified_check CHECK (
         state <> 'verified' OR (age_consent AND terms_consent AND privacy_consent)),
     CONSTRAINT users_suspended_at_check CHECK ((state = 'suspended') <= (suspended_at IS NOT NULL)),
@@ -127,7 +128,8 @@ $$;
 COMMENT ON FUNCTION admit_user() IS 'Trigger: only adults who consent are verified, or imported in a later state (23514).';
 CREATE OR REPLACE TRIGGER users_admit BEFORE UPDATE OF state ON users
     FOR EACH ROW WHEN (NEW.state = 'verified' AND OLD.state <> 'verified') EXECUTE FUNCTION admit_user();
--- An upsert of an existing user does not fire AFTER INSERT.
+-- This is an AFTER trigger, because a BEFORE INSERT trigger would also fire for an upsert of an
+-- existing user.
 CREATE OR REPLACE TRIGGER users_admit_import AFTER INSERT ON users
     FOR EACH ROW WHEN (NEW.state NOT IN ('unverified', 'deleted')) EXECUTE FUNCTION admit_user();
 CREATE OR REPLACE TRIGGER users_keep_initial_state AFTER INSERT ON users
@@ -214,7 +216,8 @@ CREATE POLICY users_select_own ON users
 CREATE POLICY users_update_own ON users
     FOR UPDATE TO authenticated
     USING (id = (SELECT @schema@.current_user_id())) WITH CHECK (id = (SELECT @schema@.current_user_id()));
--- Verification rests on the phone, the birthday and the consents.
+-- Users cannot change their phone number, birthday or consents, because their verification depends
+-- on these values.
 SELECT community_core.protect_columns('users', maintained => '{updated_at}',
     server => '{phone_hash, region_id, suspended_at, deleted_at, created_at}',
     functions => '{"state": "delete_user to leave; the service makes all other moves",

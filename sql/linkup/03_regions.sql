@@ -42,7 +42,8 @@ CREATE TABLE region_memberships (
 );
 COMMENT ON TABLE region_memberships IS
     'Memberships of users in regions, either active or waitlisted. A user has at most one current active membership. Past memberships have a released_at.';
--- Past memberships do not count, so that a user can come back. An adopted table's constraint of this name counts them.
+-- The unique index below ignores past memberships, so that a user can return to a region. An
+-- adopted table's constraint of the same name would prevent that.
 ALTER TABLE region_memberships DROP CONSTRAINT IF EXISTS region_membership_one_active;
 CREATE UNIQUE INDEX region_membership_one_active ON region_memberships (user_id)
     WHERE status = 'active' AND released_at IS NULL;

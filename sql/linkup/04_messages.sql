@@ -41,7 +41,9 @@ CREATE TABLE sms_messages (
     CONSTRAINT sms_messages_direction_check CHECK (direction IN ('in', 'out')),
     CONSTRAINT sms_messages_media_count_check CHECK (media_count >= 0)
 );
--- A ciphertext can contain its vector and tag. NOT VALID spares an upgrade the scan: the rule of earlier releases was stricter.
+-- body_iv and body_tag are optional, because a ciphertext can contain them. They require a
+-- ciphertext, because the retention policy removes all three together. NOT VALID spares an upgrade
+-- the table scan: the constraint of earlier releases was stricter.
 ALTER TABLE sms_messages ADD CONSTRAINT sms_messages_body_check
     CHECK (body_ciphertext IS NOT NULL OR num_nonnulls(body_iv, body_tag) = 0) NOT VALID;
 COMMENT ON TABLE sms_messages IS

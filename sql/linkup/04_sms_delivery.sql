@@ -27,7 +27,8 @@ $$;
 COMMENT ON FUNCTION @private@.address_obstacle(sms_outbound_jobs) IS
     'Internal. Returns why a message must not go to its address, as last_error says it, or NULL. Stable.';
 
--- A user's state raises no error, so that one recipient does not stop the messages of a whole group.
+-- If the recipient has opted out or was deleted, the job is stored as failed. An error would also
+-- roll back the messages to the rest of the group.
 CREATE OR REPLACE FUNCTION require_sms_consent() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
@@ -79,7 +80,9 @@ COMMENT ON FUNCTION @private@.leave_former_number() IS
 CREATE OR REPLACE TRIGGER users_leave_former_number AFTER UPDATE OF phone_e164 ON users
     FOR EACH ROW WHEN (OLD.phone_e164 <> NEW.phone_e164 AND NEW.state <> 'deleted') EXECUTE FUNCTION @private@.leave_former_number();
 
--- The job does not know its sender, and keeps the body. The provider's callback can be faster than the worker.
+-- The new row has the sender "unknown" and no body, because a job has no sender and retains the
+-- body itself. The INSERT is an upsert, because the provider's callback may already have added the
+-- message.
 CREATE OR REPLACE FUNCTION @private@.record_sent_message() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE

@@ -93,7 +93,8 @@ SELECT valid_brief('{"activity_key": "coffee", "time_window": "SAT_MORNING"}');$
 GRANT EXECUTE ON FUNCTION valid_fingerprint(jsonb), valid_activity_patterns(jsonb), valid_boundaries(jsonb),
     valid_brief(jsonb) TO anon, authenticated, service_role;
 
--- A CHECK that calls the extension would be dropped with it.
+-- Documents are validated by a trigger, because DROP EXTENSION CASCADE would drop a CHECK
+-- constraint that calls the extension.
 CREATE OR REPLACE FUNCTION check_document() RETURNS trigger
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE

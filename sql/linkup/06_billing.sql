@@ -105,9 +105,10 @@ $$;
 COMMENT ON FUNCTION subscription_terms(jsonb) IS
     'Returns the fields of Stripe''s subscription object that this module reads. Stable. For subscription_history.';
 
--- Stripe dates events in whole seconds. Within a second, each event leads from the terms in previous_attributes to
--- those in its object. The final terms were reached more often than left. If the changes cancel out, the terms of an
--- earlier second hold. The order of arrival never decides.
+-- Stripe's timestamps have whole seconds, and events arrive in any order. Each event is a change
+-- from the terms in previous_attributes to those in its object. Among the events of one second, the
+-- final terms are those that occur more often as a result than as a starting point. If the changes
+-- cancel out, the terms of an earlier second apply.
 CREATE OR REPLACE FUNCTION subscription_history(customer text, event_id uuid)
 RETURNS TABLE (subscription text, stripe_event_id text, state subscription_state, told_at timestamptz,
                ends_at timestamptz, cancels boolean, cancel_at timestamptz, age bigint)

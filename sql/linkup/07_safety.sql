@@ -116,7 +116,7 @@ CREATE POLICY user_blocks_insert_own ON user_blocks
     FOR INSERT TO authenticated WITH CHECK (blocker_user_id = (SELECT @schema@.current_user_id()));
 CREATE POLICY user_blocks_delete_own ON user_blocks
     FOR DELETE TO authenticated USING (blocker_user_id = (SELECT @schema@.current_user_id()));
--- An upsert needs it; no column of the row can change.
+-- No column can be changed. This policy exists so that an upsert of an existing row succeeds.
 CREATE POLICY user_blocks_update_own ON user_blocks
     FOR UPDATE TO authenticated
     USING (blocker_user_id = (SELECT @schema@.current_user_id()))

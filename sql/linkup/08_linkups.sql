@@ -120,7 +120,8 @@ COMMENT ON FUNCTION move_explainability() IS
     'Trigger: moves the column explainability to linkup_invite_explanations, key by key. An empty object changes nothing.';
 CREATE OR REPLACE TRIGGER linkup_invites_move_explainability AFTER INSERT OR UPDATE OF explainability ON linkup_invites
     FOR EACH ROW WHEN (NEW.explainability <> '{}') EXECUTE FUNCTION move_explainability();
--- Moves the values of an adopted table.
+-- Fires the trigger for the existing rows of an adopted table, which moves their values to
+-- linkup_invite_explanations.
 UPDATE linkup_invites SET explainability = explainability WHERE explainability <> '{}';
 
 CREATE TABLE linkup_participants (

@@ -208,7 +208,8 @@ SELECT community_core.create_mutual_choice(
     choices => 'contact_exchange_choices', scope => '{linkup_id}', chooser => 'chooser_user_id',
     target => 'target_user_id', choice => 'choice', matches => 'contact_exchanges');
 
--- PostgREST embeds these in place of the foreign keys, which would show people only themselves.
+-- Supports the functions named users, which PostgREST embeds instead of following the foreign keys.
+-- Through a foreign key, the policy of users would show people only their own row.
 CREATE OR REPLACE FUNCTION shown_user(user_id uuid, columns text[]) RETURNS SETOF users
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp ROWS 1 AS $$
 DECLARE

@@ -42,7 +42,8 @@ CREATE UNIQUE INDEX admin_audit_log_backfill_key ON admin_audit_log
 -- With an adopted table's constraints, deleting an admin would change entries, and payloads could not be erased.
 ALTER TABLE admin_audit_log DROP CONSTRAINT IF EXISTS admin_audit_log_admin_user_id_fkey, ALTER COLUMN payload DROP NOT NULL,
     ALTER reason DROP NOT NULL, ALTER target_id DROP NOT NULL;
--- Reason and payload belong to the user whose row was changed, or who is the target.
+-- reason and payload are listed twice, so that they are erased both with the user in
+-- payload.user_id and with the user in target_id.
 SELECT community_core.create_audit_log('admin_audit_log',
     erasable => '{payload.user_id,reason,payload,target_id,reason,payload}');
 SELECT community_core.protect_columns('admin_audit_log', maintained => '{created_at}');

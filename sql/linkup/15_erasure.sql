@@ -57,7 +57,8 @@ WHERE NOT community_core.has_retention_policy('otp_sessions', 'delete_expires_at
 SELECT community_core.create_retention_policy('magic_links', 'expires_at', '30 days', 'delete')
 WHERE NOT community_core.has_retention_policy('magic_links', 'delete_expires_at');
 
--- Evidence about an erased user leaves after 12 months. deleted_at alone erases nothing.
+-- Incidents, reports and strikes against an erased user are deleted when they are 12 months old.
+-- The conditions check the state, because a user who only has deleted_at is not erased.
 CREATE INDEX users_deleted_idx ON users (id) WHERE deleted_at IS NOT NULL;
 CREATE INDEX safety_incidents_created_at_idx ON safety_incidents (created_at);
 SELECT community_core.create_retention_policy('safety_incidents', 'created_at', '12 months', 'delete',
@@ -72,7 +73,8 @@ SELECT community_core.create_retention_policy('user_strikes', 'created_at', '12 
     condition => 'user_id IN (SELECT u.id FROM @schema@.users u WHERE u.deleted_at IS NOT NULL AND u.state::text = ''deleted'')')
 WHERE NOT community_core.has_retention_policy('user_strikes', 'delete_created_at');
 
--- The phone hash that erase_user keeps for safety leaves 12 months after its user.
+-- erase_user retains the phone hash of a user with a safety record. This policy removes it 12
+-- months after the deletion.
 CREATE INDEX users_deleted_at_idx ON users (deleted_at)
     WHERE deleted_at IS NOT NULL AND phone_hash <> encode(sha256(('deleted:' || id::text)::bytea), 'hex');
 SELECT community_core.create_retention_policy('users', 'deleted_at', '12 months', 'anonymize',

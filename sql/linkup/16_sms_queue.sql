@@ -1,7 +1,8 @@
 -- Functions for workers that send text messages. A job whose worker dies goes to another worker.
 
--- A job names neither its code nor its invite. So it stands while the recipient has any of that kind that is open.
--- These three functions return NULL if the recipient had none when the job was queued.
+-- A job does not refer to a specific code, invite or LinkUp, so it is sent as long as its recipient
+-- has any open one. These three functions return NULL if the recipient had none when the job was
+-- queued.
 CREATE OR REPLACE FUNCTION @private@.has_open_code(person uuid, since timestamptz, at timestamptz) RETURNS boolean
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_variable

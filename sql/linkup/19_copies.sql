@@ -26,7 +26,8 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION remember_user() IS 'Trigger: remembers the identifiers that a user loses, but for those that the erasure removes.';
--- Its name sorts before users_follow_soft_deletion.
+-- Triggers fire in the order of their names. This one must store the former values before
+-- users_follow_soft_deletion erases the user.
 CREATE OR REPLACE TRIGGER users_collect_identifiers AFTER UPDATE OF first_name, last_name, phone_e164, email ON users
     FOR EACH ROW WHEN (NEW.phone_e164 NOT LIKE 'deleted:%') EXECUTE FUNCTION remember_user();
 
@@ -37,7 +38,8 @@ $$;
 COMMENT ON FUNCTION redacted(jsonb, text[], text[]) IS
     'Replaces names, and the numbers, addresses and ids in phones, by [deleted]. Immutable. For people who leave.';
 
--- The search for a substring is fast. The redactor then tells cus_1 from cus_12.
+-- A fast substring search excludes most documents. The slower redaction then checks for a whole
+-- word, so that the key cus_1 does not match cus_12.
 CREATE OR REPLACE FUNCTION has_any(document jsonb, keys text[]) RETURNS boolean
 LANGUAGE plpgsql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
@@ -118,7 +120,8 @@ $$;
 COMMENT ON FUNCTION erase_from_messages(users, text[]) IS
     'Removes the bodies and numbers from a user''s messages on every channel. Volatile. For erase_copies.';
 
--- A trigger's updates pass the limits on values, which a redacted document can exceed.
+-- This is a trigger, because updates made by triggers are exempt from the size limits of
+-- create_value_rules. Redaction can make a document longer than its limit.
 CREATE OR REPLACE FUNCTION erase_copies() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE

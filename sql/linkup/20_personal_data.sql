@@ -1,5 +1,6 @@
--- The map of personal data: LinkUp. An erased user stays as an anonymous row, so no key to users cascades.
--- A foreign key to a person needs no entry if its rows are exported whole and the key alone does the erasure.
+-- The map of personal data: LinkUp. An erased user stays as an anonymous row, so no key to users
+-- cascades. A column with a foreign key to a person needs no declaration if all columns of its rows
+-- are exported, and the key's ON DELETE action is all that an erasure needs.
 
 SELECT community_core.declare_personal_data('users', 'id', exclude => '{phone_hash}',
     covers => '{first_name,last_name,phone_e164,email,birthday}',

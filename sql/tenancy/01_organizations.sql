@@ -53,7 +53,8 @@ COMMENT ON COLUMN profiles.role IS
 SELECT community_core.create_value_rules('profiles', '{"full_name": "name", "avatar_url": "link"}');
 -- A table that was there before may lack the addresses.
 UPDATE profiles AS p SET email = u.email FROM auth.users AS u WHERE u.id = p.id AND p.email IS NULL;
--- It may also have other roles. The first installation adds them to the list, unless the table has a CHECK in this one's place.
+-- An adopted profiles may have other roles. The first installation then creates profiles_role_check
+-- with those roles too, unless the table already has such a constraint.
 DO $$
 DECLARE
     others text;
@@ -79,7 +80,8 @@ CREATE TABLE organization_members (
     user_id         uuid        NOT NULL,
     role            text        NOT NULL DEFAULT 'member',
     joined_at       timestamptz NOT NULL DEFAULT now(),
-    -- Not the two columns: PostgREST would take the table for a second way from a profile to its organization.
+    -- With the primary key (organization_id, user_id), PostgREST would see a second, many-to-many
+    -- relationship between profiles and organizations, and embedding would be ambiguous.
     CONSTRAINT organization_members_pkey PRIMARY KEY (id),
     CONSTRAINT organization_members_organization_id_user_id_key UNIQUE (organization_id, user_id),
     CONSTRAINT organization_members_organization_id_fkey
@@ -128,7 +130,7 @@ GRANT EXECUTE ON FUNCTION current_organization_id(), administered_organization_i
 CREATE POLICY organization_members_select_people ON organization_members
     FOR SELECT TO authenticated
     USING (user_id = (SELECT auth.uid()) OR organization_id = (SELECT current_organization_id()));
--- The current one, and the others to which the person can switch.
+-- People read their current organization, and the others to which they can switch.
 CREATE POLICY organizations_select_people ON organizations
     FOR SELECT TO authenticated
     USING (id = (SELECT current_organization_id())

@@ -1,7 +1,8 @@
 -- Triggers that update profiles after accounts and memberships change, and functions to create, switch and close
 -- organizations.
 
--- A request learns only about its own account.
+-- For a signed-in caller, this reads only the caller's own account. Otherwise inserting a profile
+-- with another id could reveal that person's address.
 CREATE OR REPLACE FUNCTION complete_profile() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
@@ -71,7 +72,8 @@ CREATE OR REPLACE TRIGGER profiles_choose_role
     FOR EACH ROW WHEN (NEW.organization_id IS DISTINCT FROM OLD.organization_id AND NEW.role = OLD.role)
     EXECUTE FUNCTION choose_role();
 
--- By statement, so that two people can swap their roles in one.
+-- This is a statement trigger, so that one UPDATE can swap the roles of the only admin and a
+-- member.
 CREATE OR REPLACE FUNCTION follow_profile() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN

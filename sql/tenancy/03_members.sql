@@ -41,7 +41,8 @@ CREATE POLICY organization_invitations_delete_admins ON organization_invitations
     FOR DELETE TO authenticated
     USING (organization_id = (SELECT administered_organization_id()) AND accepted_at IS NULL);
 
--- Otherwise a former admin could come back through an invitation to a second address.
+-- Withdraws the invitations of an admin who is removed or demoted. Otherwise that person could
+-- regain the role through an invitation to a second address.
 CREATE OR REPLACE FUNCTION withdraw_invitations() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN

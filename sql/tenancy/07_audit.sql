@@ -53,7 +53,8 @@ SELECT community_core.audit_changes('@schema@.customers', '@schema@.audit_logs',
 SELECT community_core.audit_changes('@schema@.revenue', '@schema@.audit_logs');
 SELECT community_core.audit_changes('@schema@.activities', '@schema@.audit_logs');
 
--- A TRUNCATE does not tell whose rows went, so no chain could record it.
+-- Each organization has its own chain in the log. A TRUNCATE trigger cannot see which organizations
+-- lost rows, so it could not record the change.
 CREATE OR REPLACE FUNCTION refuse_truncate() RETURNS trigger
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN

@@ -98,7 +98,8 @@ SELECT @private@.derive_usage_months();
 SELECT community_core.create_sum('@schema@.ai_usage_log', 'month_id', 'cost_usd',
                                  '@schema@.ai_usage_months', 'cost_usd');
 
--- The month's row is locked while its sum changes, so the last of a budget is spent once.
+-- The month's row is locked while its sum changes, so concurrent queries cannot exceed the budget
+-- together.
 CREATE OR REPLACE FUNCTION keep_ai_budget() RETURNS trigger
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE

@@ -1,5 +1,6 @@
--- The map of personal data: organizations.
--- A foreign key to a person needs no entry if its rows are exported whole and the key alone does the erasure.
+-- The map of personal data: organizations. A column with a foreign key to a person needs no
+-- declaration if all columns of its rows are exported, and the key's ON DELETE action is all that
+-- an erasure needs.
 
 SELECT community_core.declare_personal_data('organization_invitations', 'email', holds => 'address', dated_by => 'created_at',
     condition => 'accepted_by IS NULL',

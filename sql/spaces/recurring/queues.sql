@@ -1,7 +1,8 @@
--- The queues that status() watches: the table, the view of waiting rows, and the condition of rows that were given up.
--- The fourth value is true if the application's worker drains the queue, and false if maintain() does.
--- Workers read the same view. A row is due from its due_at on.
--- If the view holds rows back, the condition of all open rows and their column of time follow. An index must have both.
+-- The queues that status() monitors. Each row has the table, the view of waiting rows, the
+-- condition for abandoned rows, and whether the application's worker (true) or maintain() (false)
+-- processes the queue. Workers read the same view, in which a row is due from its due_at. If the
+-- view omits some open rows, two more values give the condition for all open rows and their
+-- timestamp column. One index must cover both.
 VALUES
     ('payout_jobs', 'waiting_payout_jobs', $$status = 'dead'$$, true, $$status IN ('queued', 'processing')$$, 'scheduled_for'),
     ('webhook_deliveries', 'waiting_deliveries', $$status = 'dead'$$, true, $$status IN ('pending', 'sending')$$, 'available_at'),

@@ -25,7 +25,8 @@ CREATE TABLE bounties (
     CONSTRAINT bounties_amount_check CHECK (amount > 0 AND fits_currency(amount, currency)),
     CONSTRAINT bounties_status_check CHECK (
         status IN ('pending', 'cancelled', 'funded', 'disputed', 'released', 'refunded')),
-    -- The whole amount is in one place: nothing before it was funded, nothing once it is closed, never less.
+    -- The whole amount is in escrow while the bounty is funded, and in the dispute account while it
+    -- is disputed. In every other status, both balances are 0.
     CONSTRAINT bounties_balance_check CHECK (
         escrow_balance = CASE status WHEN 'funded' THEN amount ELSE 0 END
         AND dispute_balance = CASE status WHEN 'disputed' THEN amount ELSE 0 END),
@@ -58,7 +59,7 @@ CREATE INDEX bounties_sponsor_id_idx ON bounties (sponsor_id);
 CREATE INDEX bounties_recipient_id_idx ON bounties (recipient_id);
 CREATE INDEX bounties_expires_at_idx ON bounties (expires_at) WHERE status = 'funded';
 CREATE INDEX bounties_closed_at_idx ON bounties (closed_at);
--- A question says what is in escrow for it: one amount.
+-- A target has at most one open bounty, because questions.bounty_amount shows a single amount.
 CREATE UNIQUE INDEX bounties_open_key ON bounties (target_type, target_id) WHERE status IN ('funded', 'disputed');
 
 CREATE POLICY bounties_select_guests ON bounties
@@ -99,7 +100,7 @@ CREATE TABLE bounty_transactions (
     CONSTRAINT bounty_transactions_amount_check CHECK (amount > 0 AND fits_currency(amount, currency)),
     CONSTRAINT bounty_transactions_currency_check CHECK (currency_decimals(currency) IS NOT NULL),
     CONSTRAINT bounty_transactions_number_check CHECK ((number = 1) = (transaction_type = 'funded')),
-    -- Both sides of an entry are in one row, so that none is without the other.
+    -- One row has both the debited and the credited account, so the ledger always balances.
     CONSTRAINT bounty_transactions_accounts_check CHECK (CASE transaction_type
         WHEN 'funded'   THEN from_account = 'sponsor' AND to_account = 'escrow'
         WHEN 'disputed' THEN from_account = 'escrow' AND to_account = 'dispute'

@@ -131,7 +131,8 @@ CREATE OR REPLACE TRIGGER bounty_transactions_follow
     AFTER INSERT ON bounty_transactions FOR EACH ROW EXECUTE FUNCTION follow_ledger();
 CREATE OR REPLACE TRIGGER bounties_check_target
     BEFORE INSERT ON bounties FOR EACH ROW EXECUTE FUNCTION check_money_target();
--- After check_target, which finds the space.
+-- Triggers fire in the order of their names. This one needs the space_id that bounties_check_target
+-- sets.
 CREATE OR REPLACE TRIGGER bounties_check_writer
     BEFORE INSERT ON bounties FOR EACH ROW EXECUTE FUNCTION require_writer_of_row('sponsor_id');
 CREATE OR REPLACE TRIGGER bounties_check_standing

@@ -1,6 +1,6 @@
 -- Functions that fund, release, dispute, resolve and expire bounties.
 
--- The one status that is written by hand is cancelled, of one that is not funded.
+-- Lets a sponsor cancel a bounty that is not yet funded. Every other status comes from the ledger.
 CREATE POLICY bounties_update_own ON bounties
     FOR UPDATE TO authenticated USING (sponsor_id = (SELECT auth.uid())) WITH CHECK (sponsor_id = (SELECT auth.uid()));
 

@@ -52,8 +52,10 @@ CREATE INDEX events_space_id_idx ON events (space_id, start_at);
 CREATE INDEX events_start_at_idx ON events (start_at);
 CREATE INDEX events_published_idx ON events (start_at) WHERE status = 'published';
 
--- PostgreSQL also takes an abbreviation (CET) and a POSIX rule (CET-1CEST), which do not say when summer time begins.
--- A conversion looks a zone up in the session's cache; pg_timezone_names reads a thousand files for each call.
+-- Accepts only UTC and names such as Europe/Berlin. PostgreSQL also accepts abbreviations (CET) and
+-- POSIX rules (CET-1CEST), which do not identify a place and its daylight saving rules. The
+-- function tries a conversion, which uses the session's cache, because pg_timezone_names reads
+-- about a thousand files for each query.
 CREATE OR REPLACE FUNCTION is_time_zone(name text) RETURNS boolean
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 BEGIN

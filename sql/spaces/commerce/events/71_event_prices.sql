@@ -10,7 +10,7 @@ CREATE TABLE event_ticket_types (
     places_taken int            NOT NULL DEFAULT 0,
     created_at   timestamptz    NOT NULL DEFAULT now(),
     CONSTRAINT event_ticket_types_pkey PRIMARY KEY (id),
-    -- For tickets, so that a type is of their own event.
+    -- The target of a foreign key that ensures that a ticket's type belongs to the ticket's event.
     CONSTRAINT event_ticket_types_event_id_id_key UNIQUE (event_id, id),
     CONSTRAINT event_ticket_types_event_id_name_key UNIQUE (event_id, name),
     CONSTRAINT event_ticket_types_event_id_fkey FOREIGN KEY (event_id) REFERENCES events (id) ON DELETE CASCADE,
@@ -55,7 +55,8 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION check_type_price() IS 'Trigger: the price of a ticket type fits the currency of its event (23514).';
--- After the policies: the error tells the currency of the event.
+-- This is an AFTER trigger, so that row-level security rejects an outsider first. Its error would
+-- reveal the event's currency.
 CREATE OR REPLACE TRIGGER event_ticket_types_check_price
     AFTER INSERT OR UPDATE OF price ON event_ticket_types FOR EACH ROW EXECUTE FUNCTION check_type_price();
 
@@ -70,7 +71,8 @@ CREATE TABLE event_coupons (
     expires_at      timestamptz,
     created_at      timestamptz    NOT NULL DEFAULT now(),
     CONSTRAINT event_coupons_pkey PRIMARY KEY (id),
-    -- For tickets, so that a coupon is good for its own event alone.
+    -- The target of a foreign key that ensures that a ticket's coupon belongs to the ticket's
+    -- event.
     CONSTRAINT event_coupons_event_id_id_key UNIQUE (event_id, id),
     CONSTRAINT event_coupons_event_id_fkey FOREIGN KEY (event_id) REFERENCES events (id) ON DELETE CASCADE,
     CONSTRAINT event_coupons_code_check CHECK (char_length(code) BETWEEN 1 AND 40),

@@ -78,8 +78,9 @@ $$;
 COMMENT ON FUNCTION offer_free_places(uuid) IS
     'Reserves the free places of an event for the first people on its waitlist who have access. The caller has locked the event. Volatile. For other functions.';
 
--- Fired by the counter's own update of the event, it sees every way in which a place gets free: a
--- ticket is cancelled or deleted, a reservation lapses, a person leaves, the capacity grows.
+-- The trigger is on events, where the counter updates places_taken. So it covers every way in which
+-- a place becomes free: a cancelled or deleted ticket, an expired reservation, a deleted account,
+-- or a higher capacity.
 CREATE OR REPLACE FUNCTION offer_places() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
@@ -123,7 +124,8 @@ CREATE OR REPLACE TRIGGER event_tickets_settle_offer
 CREATE OR REPLACE TRIGGER event_tickets_settle_offer_on_delete
     AFTER DELETE ON event_tickets FOR EACH ROW WHEN (OLD.status = 'reserved') EXECUTE FUNCTION settle_offer();
 
--- The events first, in order, as everywhere.
+-- Locks the events in the order of their ids before it changes tickets. The other functions use the
+-- same order, which prevents deadlocks.
 CREATE OR REPLACE FUNCTION give_places_back() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN

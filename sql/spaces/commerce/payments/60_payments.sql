@@ -1,6 +1,7 @@
 -- Rules that all tables of money share: what a payment can be for, and the refusal of card numbers.
 
--- With the caller's rights: in a trigger, what the client cannot read is not there.
+-- Runs with the caller's privileges, so that a target that the client cannot read is treated as
+-- missing.
 CREATE OR REPLACE FUNCTION money_target_space(target_type text, target_id uuid, OUT is_there boolean, OUT space_id uuid)
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 BEGIN

@@ -1,4 +1,5 @@
--- The one test of whether money may move: its payer, its target and its payment still stand. New rows and the queues all ask it.
+-- Checks whether a payment may be made, which depends on the state of its payer and its target, and
+-- on refunds. The triggers for new rows and the workers' queues share these checks.
 
 CREATE OR REPLACE FUNCTION @private@.money_obstacle(payer_id uuid, kind text, target uuid) RETURNS text
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$

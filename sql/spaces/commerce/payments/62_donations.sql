@@ -206,7 +206,8 @@ CREATE OR REPLACE TRIGGER donations_check_refund
     BEFORE INSERT ON donations FOR EACH ROW WHEN (NEW.refund_of IS NOT NULL) EXECUTE FUNCTION check_refund();
 CREATE OR REPLACE TRIGGER donations_check_target
     BEFORE INSERT ON donations FOR EACH ROW WHEN (NEW.refund_of IS NULL) EXECUTE FUNCTION check_money_target();
--- A settled donation is an import, and the claim has judged that of a pledge.
+-- Skips a donation that is inserted as settled, because that is an import. Also skips the donations
+-- of pledges, which claim_due_pledges has already checked.
 CREATE OR REPLACE TRIGGER donations_check_standing
     AFTER INSERT ON donations FOR EACH ROW WHEN (NEW.status = 'pending' AND NEW.refund_of IS NULL AND NEW.pledge_id IS NULL)
     EXECUTE FUNCTION @private@.check_standing('profile_id');

@@ -1,4 +1,5 @@
--- The queue of pledges. A claim charges the present period of each pledge that still stands.
+-- The queue of pledges. claim_due_pledges creates a donation for the current period of each due
+-- pledge that can still be charged.
 
 CREATE OR REPLACE FUNCTION @private@.pledge_obstacle(pledge pledges, at timestamptz) RETURNS text
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$

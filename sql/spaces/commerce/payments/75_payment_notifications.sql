@@ -125,7 +125,8 @@ CREATE OR REPLACE TRIGGER payout_jobs_tell
     WHEN (OLD.status <> NEW.status AND (OLD.status IN ('processing', 'paid') OR NEW.status = 'paid'))
     EXECUTE FUNCTION tell_of_payout();
 
--- While people wait, the event was sold out before. A place that passes to the next person causes no new event.
+-- If people are on the waitlist, event.sold_out was already sent. It is not sent again when a freed
+-- place passes to the next person.
 CREATE OR REPLACE FUNCTION tell_of_sold_out() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN

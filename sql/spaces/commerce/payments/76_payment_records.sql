@@ -138,7 +138,8 @@ SELECT table_name, key_version, rows, due FROM key_versions();$$;
 GRANT EXECUTE ON FUNCTION rotate_keys(text, int, int), key_versions(timestamptz),
     store_rotated(text, int, uuid[], bytea[], bytea[], bytea[], bytea[]) TO service_role;
 
--- Record actions of staff on money, without personal data and without ids that open an account.
+-- Logs the actions of staff on payment tables, without personal data and without the provider's
+-- account ids.
 CREATE OR REPLACE TRIGGER payout_accounts_record_staff_action
     AFTER INSERT OR UPDATE OR DELETE ON payout_accounts FOR EACH ROW EXECUTE FUNCTION record_staff_action(
         'payout_account', 'external_account_id', 'kyc_metadata', 'pii_ciphertext', 'pii_iv', 'pii_tag', 'key_version', 'encrypted_at');

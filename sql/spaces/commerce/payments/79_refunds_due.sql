@@ -1,4 +1,5 @@
--- Payments for tickets and bounties that the server has reported, and the list of those that must go back.
+-- Payments for tickets and bounties that the server has reported, and the list of those that must
+-- be refunded.
 
 CREATE TABLE reported_payments (
     payment_id    text          NOT NULL,

@@ -1,4 +1,5 @@
--- Reports of payments that the provider has taken. The money has moved, so a report books it or lists it as due to go back.
+-- Functions with which the server reports a collected payment. The payer has already been charged,
+-- so a payment that cannot be applied is listed in refunds_due() instead of being rejected.
 
 CREATE OR REPLACE FUNCTION @private@.seat_payer(ticket event_tickets, event events, payment text) RETURNS text
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$

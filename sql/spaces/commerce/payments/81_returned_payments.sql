@@ -1,6 +1,8 @@
--- The check of status() for payments that went back although their ticket or payout stands.
+-- The check of status() for payments that were refunded or charged back, although their ticket is
+-- still booked or their payout was sent.
 
--- A payment that the module has listed as due has a reason. So these are the refunds and chargebacks that came from outside.
+-- Finds the refunds and chargebacks that the module did not request. Those that it lists in
+-- refunds_due() always have a reason.
 CREATE INDEX reported_payments_unexplained_idx ON reported_payments (updated_at) WHERE status = 'refunded' AND reason IS NULL;
 
 CREATE OR REPLACE FUNCTION check_returned_payments()

@@ -162,7 +162,8 @@ END;
 $$;
 COMMENT ON FUNCTION close_payout_account() IS
     'Trigger: closes the payout account of a deleted person, and erases its personal data.';
--- Before note_encryption, which follows pii_ciphertext.
+-- Triggers fire in the order of their names. This one must clear pii_ciphertext before
+-- note_encryption updates encrypted_at.
 CREATE OR REPLACE TRIGGER payout_accounts_close
     BEFORE UPDATE OF profile_id ON payout_accounts FOR EACH ROW
     WHEN (NEW.profile_id IS NULL) EXECUTE FUNCTION close_payout_account();

@@ -50,7 +50,8 @@ $$;
 COMMENT ON FUNCTION may_send_payout(timestamptz, text, timestamptz) IS
     'Checks whether a payout''s provider_key is unused, or still protects a request that the provider has not confirmed. Stable. For the queue of payouts.';
 
--- A job whose bounty has lost its payment is never ready. If it is under way, it holds its account until its result is known.
+-- A job is never ready if the payment of its bounty was refunded or charged back. If such a job is
+-- already processing, it blocks the account's other payouts until its result is known.
 CREATE OR REPLACE VIEW @private@.waiting_payout_jobs WITH (security_invoker) AS
     SELECT j.id, j.payout_account_id, j.status, j.scheduled_for,
            CASE WHEN NOT EXISTS (

@@ -1,5 +1,6 @@
--- The map of personal data: money and events.
--- A foreign key to a person needs no entry if its rows are exported whole and the key alone does the erasure.
+-- The map of personal data: money and events. A column with a foreign key to a person needs no
+-- declaration if all columns of its rows are exported, and the key's ON DELETE action is all that
+-- an erasure needs.
 
 SELECT community_core.declare_personal_data('payment_methods', 'profile_id',
     exclude => '{external_id,pii_ciphertext,pii_iv,pii_tag}');

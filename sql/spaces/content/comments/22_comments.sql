@@ -1,6 +1,7 @@
 -- Comments on posts and answers, in threads.
 
--- Existing comments in an adopted table lack the columns that hold their position. These columns are NOT NULL.
+-- The comments in an adopted table lack path and thread_root_id, which must be filled before they
+-- can be made NOT NULL.
 CREATE OR REPLACE FUNCTION backfill_comment_paths() RETURNS bigint
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
@@ -74,7 +75,7 @@ CREATE TABLE comments (
         REFERENCES posts (id, space_id) ON UPDATE CASCADE ON DELETE CASCADE,
     CONSTRAINT comments_answer_id_post_id_fkey FOREIGN KEY (answer_id, post_id)
         REFERENCES answers (id, question_id) ON DELETE CASCADE,
-    -- A comment stands under the same post as what it answers, and does not vanish from above its answers.
+    -- A reply belongs to the same post as its parent, and a comment with replies cannot be deleted.
     CONSTRAINT comments_parent_id_post_id_fkey FOREIGN KEY (parent_id, post_id) REFERENCES comments (id, post_id),
     CONSTRAINT comments_author_id_fkey FOREIGN KEY (author_id) REFERENCES profiles (id) ON DELETE SET NULL,
     CONSTRAINT comments_body_check CHECK (@private@.is_visible_text(body, 10000)),
@@ -134,7 +135,8 @@ CREATE POLICY comments_select_authenticated ON comments
             AND (author_id = ANY (ARRAY(SELECT b.author_id FROM @private@.shadow_bans b))
                  AND @private@.is_hidden(author_id, space_id)) IS NOT TRUE
             AND (author_id = ANY (ARRAY(SELECT b.blocked_id FROM blocks b))
-                 -- On a post of the caller's own, to be deleted there.
+                 -- A blocked person's comments on the caller's own post stay visible, so that the
+                 -- caller can delete them.
                  AND NOT @private@.is_own_post(post_id)) IS NOT TRUE
             AND CASE WHEN answer_id IS NULL THEN community_core.memoized('may_read_post(uuid)', post_id)
                      ELSE community_core.memoized('may_read_answer(uuid)', answer_id) END)
@@ -143,7 +145,8 @@ CREATE POLICY comments_select_authenticated ON comments
 CREATE POLICY comments_insert_own ON comments
     FOR INSERT TO authenticated
     WITH CHECK (author_id = (SELECT auth.uid()) AND @private@.may_respond(space_id, post_id, answer_id)
-                -- A reply inherits answer_id after admit_comment has run.
+                -- admit_comment cannot check the answer of a reply, which inherits answer_id only
+                -- after that trigger has run.
                 AND (parent_id IS NULL OR answer_id IS NULL OR may_read_answer(answer_id)));
 CREATE POLICY comments_update_own ON comments
     FOR UPDATE TO authenticated
@@ -239,7 +242,8 @@ Example:
 SELECT delete_comment(:'comment');$$;
 GRANT EXECUTE ON FUNCTION delete_comment(uuid) TO authenticated;
 
--- The order keeps each plan on the index of authors, also where few people wrote everything.
+-- ORDER BY makes each query use the index on author_id. If a few people wrote nearly everything,
+-- the planner would otherwise choose a sequential scan.
 CREATE OR REPLACE FUNCTION @private@.has_readable_text(person uuid) RETURNS boolean
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
 BEGIN

@@ -59,7 +59,8 @@ END;
 $$;
 COMMENT ON FUNCTION refuse_blocked_author() IS
     'Trigger: refuses (42501) an author who replies, edits or restores below the text of a person who has blocked that author.';
--- A reply inherits answer_id after admit_comment has run.
+-- Rejects a reply under an answer whose author has blocked the writer. admit_comment cannot check
+-- that, because a reply inherits answer_id only after that trigger has run.
 CREATE OR REPLACE TRIGGER comments_refuse_blocked_reply
     AFTER INSERT ON comments FOR EACH ROW WHEN (NEW.parent_id IS NOT NULL AND NEW.answer_id IS NOT NULL)
     EXECUTE FUNCTION refuse_blocked_author();
@@ -153,7 +154,8 @@ CREATE OR REPLACE TRIGGER comments_replace
     BEFORE UPDATE OF parent_id ON comments FOR EACH ROW
     WHEN (OLD.parent_id IS DISTINCT FROM NEW.parent_id) EXECUTE FUNCTION replace_comment();
 
--- No digit of a path is after f.
+-- Paths consist of hexadecimal digits, so all descendants sort between OLD.path and OLD.path ||
+-- 'g'.
 CREATE OR REPLACE FUNCTION take_answers_along() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN

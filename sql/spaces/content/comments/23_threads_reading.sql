@@ -1,6 +1,7 @@
 -- Reads the comments of a post in order.
 
--- Tells of comments that the caller does not see no more than the visible answers' paths do.
+-- Returns only the positions of hidden comments, which the paths of their visible replies already
+-- reveal.
 CREATE OR REPLACE FUNCTION answered_comments(post_id uuid)
 RETURNS TABLE (id uuid, parent_id uuid, thread_root_id uuid, path text, answer_id uuid)
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp ROWS 10 AS $$

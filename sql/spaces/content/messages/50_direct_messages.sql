@@ -16,7 +16,7 @@ CREATE TABLE direct_messages (
 COMMENT ON TABLE direct_messages IS
     'Threads of direct messages, one for each pair of people. Both people read the thread, and functions write it. When an account is deleted, its id becomes NULL, and the other person''s messages are retained.';
 SELECT community_core.create_value_rules('direct_messages', quota => 'invitations');
--- An existing table may require both people.
+-- In an adopted table these columns may be NOT NULL, but deleting an account sets them to NULL.
 ALTER TABLE direct_messages ALTER initiator_id DROP NOT NULL, ALTER recipient_id DROP NOT NULL;
 COMMENT ON COLUMN direct_messages.initiator_id IS 'The person who began the thread.';
 COMMENT ON COLUMN direct_messages.status IS 'blocked while either person has blocked the other; then neither can write. Set by a trigger.';
@@ -51,7 +51,8 @@ $$;
 COMMENT ON FUNCTION thread_with(uuid) IS
     'Locks the thread of the caller and another person until the end of the transaction, and returns it. Creates it if there is none. Volatile. Errors: 23503 no such person, 23514 with oneself, 42501 not signed in. For the functions of messages.';
 
--- A new thread and a block at the same moment do not see each other's rows.
+-- Serializes the creation of a thread with a block between the same two people. Otherwise neither
+-- transaction would see the other's row, and the thread would not be marked as blocked.
 CREATE OR REPLACE FUNCTION lock_pair(one uuid, other uuid) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN

@@ -27,7 +27,7 @@ SELECT community_core.create_value_rules('direct_message_messages', '{"body": "t
     quota => 'messages',
     checks => '{"direct_message_messages_attachments_check": "attachments must be a JSON array of at most 20 entries",
                 "direct_message_messages_something_check": "body must have a visible character, unless the message has attachments"}');
--- An existing table may require the sender.
+-- In an adopted table this column may be NOT NULL, but deleting an account sets it to NULL.
 ALTER TABLE direct_message_messages ALTER sender_id DROP NOT NULL;
 COMMENT ON COLUMN direct_message_messages.sender_id IS
     'The sender. It is NULL in a deleted message whose sender''s account has also been deleted.';
@@ -218,7 +218,8 @@ Example:
 SELECT mark_thread_read(:'thread');$$;
 GRANT EXECUTE ON FUNCTION mark_thread_read(uuid) TO authenticated;
 
--- A message is reported by whom it was sent to, also once its sender has deleted it.
+-- Runs as the owner, so that the recipient can report a message even after its sender has deleted
+-- it.
 CREATE OR REPLACE FUNCTION complete_report_of_message() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN

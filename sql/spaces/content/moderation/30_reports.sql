@@ -65,7 +65,8 @@ $$;
 COMMENT ON FUNCTION content_of(text, uuid) IS
     'Returns the space, the author and the state of a post, answer or comment; no row if there is none. Stable. For the functions of moderation.';
 
--- With the caller's rights: only what the caller can read can be reported, and the answer is the same for what is not there.
+-- Runs with the caller's privileges, so that people can report only what they can read. Hidden and
+-- missing content raise the same error.
 CREATE OR REPLACE FUNCTION complete_report() RETURNS trigger
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE

@@ -1,4 +1,6 @@
--- Automatic rules that check a text before it is stored. They refuse it, or hold it for moderators.
+-- Automatic moderation. Before a post, answer or comment is stored, screen_content() checks it
+-- against the rules of its space. A violated rule rejects it, or holds it for review by a
+-- moderator.
 
 CREATE TABLE automod_rules (
     id         uuid        NOT NULL DEFAULT gen_random_uuid(),
@@ -57,8 +59,8 @@ COMMENT ON FUNCTION check_automod_config() IS 'Trigger: refuses (23514) a config
 CREATE OR REPLACE TRIGGER automod_rules_check_config
     BEFORE INSERT OR UPDATE OF rule_type, config ON automod_rules FOR EACH ROW EXECUTE FUNCTION check_automod_config();
 
--- Returns the number that a rule compares. It runs for each enabled rule of the space, and stops counting at the
--- rule's limit.
+-- Measures an author for one rule. This runs on every insert, so it stops counting rows when it
+-- reaches the rule's threshold.
 CREATE OR REPLACE FUNCTION automod_fact(rule_type text, config jsonb, author_id uuid, space_id uuid, except_id uuid DEFAULT NULL)
 RETURNS float8
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -108,8 +110,9 @@ $$;
 COMMENT ON FUNCTION automod_fact(text, jsonb, uuid, uuid, uuid) IS
     'Returns the number that an automod rule compares: how much the author has written within the rule''s time, how much of it is published (both counted up to the rule''s number), or the author''s reputation in the space; NULL for a banned_domain. except_id: a held text that a rate limit leaves out. Stable. For automod.';
 
--- A rate limit is exact because each author's insert writes the author's membership first: another one
--- waits, and then counts this one, or under REPEATABLE READ is to be tried again (40001).
+-- Concurrent inserts cannot exceed a rate limit, because each one first updates the author's row in
+-- space_members. A second insert waits for that row lock, and its count then includes the first.
+-- Under REPEATABLE READ it fails with a serialization error (40001) instead.
 CREATE OR REPLACE FUNCTION screen_content() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
@@ -174,7 +177,8 @@ COMMENT ON FUNCTION screen_content() IS
     'Trigger: checks the texts of ordinary members against the enabled automod_rules of the space. A broken rule refuses the text with the rule''s message (23514), or holds it. As an AFTER trigger it reports the held text. Argument: post, answer or comment.';
 CREATE OR REPLACE TRIGGER posts_screen
     BEFORE INSERT ON posts FOR EACH ROW EXECUTE FUNCTION screen_content('post');
--- Edits by people, not by the trigger that erases a person.
+-- pg_trigger_depth() = 0 exempts UPDATEs made by triggers, so that a rule cannot block the
+-- redaction of a deleted account's posts.
 CREATE OR REPLACE TRIGGER posts_screen_again
     BEFORE UPDATE OF title, body, content ON posts FOR EACH ROW
     WHEN (pg_trigger_depth() = 0 AND (OLD.title, OLD.body, OLD.content) IS DISTINCT FROM (NEW.title, NEW.body, NEW.content))

@@ -233,7 +233,8 @@ Example:
 SELECT mark_all_read();$$;
 GRANT EXECUTE ON FUNCTION mark_all_read(uuid) TO authenticated;
 
--- Rows are marked, not times compared: what commits late is in the next digest, and nothing is in two.
+-- Marks rows with digested_at instead of comparing created_at with the time of the last digest. So
+-- a notification that commits late appears in the next digest, and none appears twice.
 CREATE OR REPLACE FUNCTION take_digest(profile_id uuid)
 RETURNS TABLE (space_id uuid, type text, unread bigint, first_at timestamptz, last_at timestamptz)
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$

@@ -23,7 +23,8 @@ $$;
 COMMENT ON FUNCTION tell(uuid[], text, jsonb, uuid, uuid) IS
     'Notifies people of what a person did in a space that they read, unless they blocked that person. Does nothing for a shadow-banned person. by: the person who acted. Volatile. For triggers.';
 
--- Policies refuse a new text on a hidden one, so only the triggers of updates ask.
+-- Only UPDATE triggers need this check, because the policies reject a new answer or comment under
+-- hidden content.
 CREATE OR REPLACE FUNCTION @private@.is_hidden_text(post_id uuid, answer_id uuid) RETURNS boolean
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 BEGIN

@@ -46,7 +46,8 @@ SELECT community_core.protect_columns('follows', immutable => '{profile_id,space
 CREATE OR REPLACE TRIGGER _provide_profile
     BEFORE INSERT ON follows FOR EACH ROW EXECUTE FUNCTION provide_profile_of_row('profile_id');
 
--- With the caller's rights: what the caller cannot read is not there.
+-- Runs with the caller's privileges, so that a tag or post that the caller cannot read is treated
+-- as missing.
 CREATE OR REPLACE FUNCTION complete_follow() RETURNS trigger
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN

@@ -14,7 +14,8 @@ CREATE TABLE @private@.announcements (
     CONSTRAINT announcements_pkey PRIMARY KEY (id),
     CONSTRAINT announcements_space_id_fkey FOREIGN KEY (space_id) REFERENCES @schema@.spaces (id) ON DELETE CASCADE,
     CONSTRAINT announcements_author_id_fkey FOREIGN KEY (author_id) REFERENCES @schema@.profiles (id) ON DELETE SET NULL,
-    -- As in notifications: a row that cannot be sent would block the queue.
+    -- These repeat the constraints of notifications. A row that violated them would block the
+    -- queue.
     CONSTRAINT announcements_type_check CHECK (type <> ''),
     CONSTRAINT announcements_payload_check CHECK (jsonb_typeof(payload) = 'object')
 );

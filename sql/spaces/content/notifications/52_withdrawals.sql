@@ -124,7 +124,8 @@ CREATE OR REPLACE TRIGGER direct_message_messages_withdraw_news
     AFTER UPDATE OF status, deleted_at OR DELETE ON direct_message_messages FOR EACH ROW
     WHEN (OLD.deleted_at IS NULL) EXECUTE FUNCTION @private@.follow_removed_content();
 
--- Either person can have many notifications, so each call chooses its index.
+-- The best index depends on whether the blocker has received or the blocked person has caused more
+-- notifications, so the queries are planned for each call.
 CREATE OR REPLACE FUNCTION @private@.withdraw_blocked_news() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_custom_plan AS $$
 DECLARE

@@ -1,4 +1,5 @@
--- The e-mails and pushes that are still worth sending. Time passes without a trigger, so a worker's query judges each row.
+-- The e-mail and push notifications that are still worth sending. No trigger fires when a
+-- notification becomes outdated with time, so the worker's query checks each row.
 
 CREATE OR REPLACE FUNCTION @private@.is_outdated(news notifications, at timestamptz) RETURNS boolean
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
@@ -65,7 +66,8 @@ Example:
 SELECT channel FROM due_notifications(100) WHERE type = 'message.received' ORDER BY 1;$$;
 GRANT EXECUTE ON FUNCTION due_notifications(int, timestamptz) TO service_role;
 
--- Reads only the head of each channel, because an application without a worker keeps all its rows pending.
+-- Reads only the oldest 1,000 rows of each channel, because in an application without a worker all
+-- notifications stay pending.
 CREATE OR REPLACE FUNCTION drop_outdated_notifications() RETURNS void
 LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
     DELETE FROM @schema@.notifications gone WHERE gone.id = ANY (ARRAY(

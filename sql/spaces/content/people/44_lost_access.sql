@@ -51,8 +51,9 @@ $$;
 COMMENT ON FUNCTION @private@.require_access(uuid, uuid, text) IS
     'Raises 23514 with the hint if the holder of a place fails has_access. NULL passes. Stable. For other functions.';
 
--- A ban or a removal ends only the places that it sees. With these locks it comes wholly before or after a new place.
--- Under a shared lock, two requests of one person would deadlock if each then saved the profile.
+-- A ban or a removal cannot cancel a ticket or enrolment that is not yet committed. These locks
+-- make one of the two transactions wait for the other. With a shared lock, two requests of one
+-- person would deadlock if each then updated the profile.
 CREATE OR REPLACE FUNCTION @private@.lock_access(person_id uuid, space uuid) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN

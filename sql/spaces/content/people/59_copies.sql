@@ -3,7 +3,8 @@
 -- For the retention policy of notifications.
 CREATE INDEX notifications_created_at_idx ON notifications (created_at);
 
--- The indexes on the payloads find a value at any depth, if the plan knows the value.
+-- The indexes on the payloads can find an id at any depth, but only if the jsonpath is a constant
+-- in the plan. That requires force_custom_plan.
 CREATE OR REPLACE FUNCTION erase_from_payloads(about uuid, names text[], contacts text[], space uuid DEFAULT NULL) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_custom_plan AS $$
 DECLARE
@@ -33,7 +34,8 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION forget_member() IS 'Trigger: removes the id from the event member.left that an erasure itself causes.';
--- Its name sorts behind space_members_emit_left.
+-- Triggers fire in the order of their names. This one must follow space_members_emit_left, whose
+-- webhook payload it redacts.
 CREATE OR REPLACE TRIGGER space_members_forget_member
     AFTER DELETE ON space_members FOR EACH ROW EXECUTE FUNCTION forget_member();
 

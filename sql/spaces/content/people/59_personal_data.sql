@@ -1,5 +1,6 @@
--- The map of personal data: texts, moderation, messages and workshops.
--- A foreign key to a person needs no entry if its rows are exported whole and the key alone does the erasure.
+-- The map of personal data: texts, moderation, messages and workshops. A column with a foreign key
+-- to a person needs no declaration if all columns of its rows are exported, and the key's ON DELETE
+-- action is all that an erasure needs.
 
 SELECT community_core.declare_personal_data('posts', 'author_id', covers => '{title,body,content}',
     erasure => 'The row stays without the id. Its texts are redacted.');

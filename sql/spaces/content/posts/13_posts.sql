@@ -28,7 +28,8 @@ CREATE TABLE posts (
         REFERENCES post_templates (id, space_id) ON UPDATE CASCADE ON DELETE SET NULL (template_id),
     CONSTRAINT posts_post_type_check CHECK (post_type <> ''),
     CONSTRAINT posts_title_check CHECK (@private@.is_visible_text(title, 300)),
-    -- The size in bytes is known without reading the text, which each vote would otherwise do.
+    -- Each vote updates the row and evaluates this check. octet_length comes first, because unlike
+    -- char_length it does not have to read a long text.
     CONSTRAINT posts_body_check CHECK (octet_length(body) <= 100000 OR char_length(body) <= 100000),
     CONSTRAINT posts_state_check CHECK (state IN ('published', 'held', 'quarantined', 'removed', 'deleted'))
 );
@@ -54,7 +55,7 @@ SELECT community_core.create_value_rules('posts',
     '{"post_type": "name 60", "title": "text 300", "body": "text 100000", "content": "json 2000000"}', quota => 'posts',
     checks => '{"posts_post_type_check": "post_type must have a visible character",
                 "posts_body_check": "body must have at most 100000 characters"}');
--- The feed of a space, read backwards; id makes the order total.
+-- The feed of a space scans this index backwards. The id orders posts that have the same time.
 CREATE INDEX posts_space_id_created_at_idx ON posts (space_id, created_at, id);
 CREATE INDEX posts_space_id_state_idx ON posts (space_id, state) WHERE state <> 'published';
 CREATE INDEX posts_author_id_idx ON posts (author_id, created_at);
@@ -84,7 +85,8 @@ CREATE POLICY posts_update_author_or_editor ON posts
             AND (state IN ('published', 'held') OR (state IN ('quarantined', 'removed') AND hidden_until <= now()))
             AND community_core.memoized('may_write_in(uuid)', space_id))
            OR (state = 'published' AND @private@.is_privileged(space_id, 'edit')))
-    -- An edit may be held for review by a trigger.
+    -- This does not repeat the conditions on state, because automod may change an edited post to
+    -- held.
     WITH CHECK (may_read_space(space_id));
 SELECT community_core.protect_columns('posts', maintained => '{score,comment_count,updated_at}',
     immutable => '{space_id,author_id,post_type}',
@@ -157,12 +159,13 @@ COMMENT ON FUNCTION check_required_sections() IS
 CREATE OR REPLACE TRIGGER posts_check_required_sections
     BEFORE INSERT ON posts FOR EACH ROW
     WHEN (NEW.template_id IS NOT NULL) EXECUTE FUNCTION check_required_sections();
--- Not for the trigger that erases a person.
+-- pg_trigger_depth() = 0 exempts the redaction of a deleted account's posts, which a trigger does.
 CREATE OR REPLACE TRIGGER posts_check_required_sections_again
     BEFORE UPDATE OF template_id, content ON posts FOR EACH ROW
     WHEN (NEW.template_id IS NOT NULL AND pg_trigger_depth() = 0) EXECUTE FUNCTION check_required_sections();
 
--- Every five minutes at most: who writes much does not write this row as often.
+-- Updates the membership at most every five minutes, so that a busy author does not rewrite it with
+-- every post.
 CREATE OR REPLACE FUNCTION record_activity() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN

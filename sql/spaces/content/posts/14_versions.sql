@@ -22,7 +22,7 @@ COMMENT ON COLUMN post_versions.metadata IS 'The other columns: {"title": …, "
 COMMENT ON COLUMN post_versions.created_by IS 'The author of this version; NULL after the account is deleted, or if nobody was signed in.';
 CREATE INDEX post_versions_created_by_idx ON post_versions (created_by);
 
--- The subquery obeys the policies of posts; as a scalar it is asked for the rows shown only.
+-- may_read_post applies the policies of posts, and memoized calls it once for each post.
 CREATE POLICY post_versions_select_reader ON post_versions
     FOR SELECT TO anon, authenticated USING (community_core.memoized('may_read_post(uuid)', post_id));
 
@@ -50,7 +50,7 @@ CREATE OR REPLACE TRIGGER posts_record_first_version
     AFTER INSERT ON posts FOR EACH ROW EXECUTE FUNCTION record_version();
 CREATE OR REPLACE TRIGGER posts_record_version
     AFTER UPDATE OF title, body, content ON posts FOR EACH ROW
-    -- Not for the trigger that erases a person.
+    -- The redaction of a deleted account's posts runs in a trigger, and must not create a version.
     WHEN (pg_trigger_depth() = 0
           AND (OLD.title, OLD.body, OLD.content) IS DISTINCT FROM (NEW.title, NEW.body, NEW.content))
     EXECUTE FUNCTION record_version();

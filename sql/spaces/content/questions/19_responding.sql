@@ -16,7 +16,8 @@ Example:
 SELECT may_read_answer(:'answer');$$;
 GRANT EXECUTE ON FUNCTION may_read_answer(uuid) TO anon, authenticated, service_role;
 
--- The triggers of a new row refuse a parent that the caller cannot read, so the policy reads it with the owner's rights.
+-- Reads the post and the answer with the owner's privileges. That is safe because the new row's
+-- triggers have already rejected a parent that the caller cannot read.
 CREATE OR REPLACE FUNCTION @private@.may_respond(space_id uuid, post_id uuid, answer_id uuid) RETURNS boolean
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN

@@ -14,7 +14,8 @@ CREATE TABLE questions (
     close_reason       text,
     CONSTRAINT questions_pkey PRIMARY KEY (post_id),
     CONSTRAINT questions_post_id_space_id_key UNIQUE (post_id, space_id),
-    -- A question is a post of that type. One foreign key, so that clients find one way to the post.
+    -- Ensures that the post has the type question and is in the same space. With several foreign
+    -- keys to posts, PostgREST would need a hint to embed the post.
     CONSTRAINT questions_post_id_fkey FOREIGN KEY (post_id, space_id, post_type)
         REFERENCES posts (id, space_id, post_type) ON UPDATE CASCADE ON DELETE CASCADE,
     CONSTRAINT questions_post_type_check CHECK (post_type = 'question'),
@@ -132,7 +133,8 @@ CREATE OR REPLACE TRIGGER _provide_profile
 SELECT community_core.create_counter('answers', 'question_id', 'questions', 'answer_count',
                                      filter => $$state = 'published'$$, parent_key => 'post_id');
 
--- Requests embed the one in the other. Two foreign keys lead from answers to questions and back; these functions say which.
+-- answers and questions each have a foreign key to the other, so embedding one in the other is
+-- ambiguous for PostgREST. These functions select the relationship through question_id.
 CREATE OR REPLACE FUNCTION answers(questions) RETURNS SETOF answers LANGUAGE sql STABLE AS $$
     SELECT a.* FROM @schema@.answers a WHERE a.question_id OPERATOR(pg_catalog.=) $1.post_id
 $$;
@@ -180,7 +182,8 @@ CREATE OR REPLACE TRIGGER posts_make_question
     AFTER INSERT ON posts FOR EACH ROW WHEN (NEW.post_type = 'question') EXECUTE FUNCTION make_question();
 SELECT @private@.finish_adopted_rows('{posts}');
 
--- A server may insert the post and then the question. The new row takes the place of the one that came with the post.
+-- A trigger creates the row in questions together with the post. If the server then inserts that
+-- row itself, the new row replaces the automatic one.
 CREATE OR REPLACE FUNCTION take_question() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
@@ -197,7 +200,8 @@ COMMENT ON FUNCTION take_question() IS
 CREATE OR REPLACE TRIGGER questions_take
     BEFORE INSERT ON questions FOR EACH ROW WHEN (pg_trigger_depth() = 0) EXECUTE FUNCTION take_question();
 
--- With the caller's rights: a question that the caller cannot read is not there.
+-- Runs with the caller's privileges, so that a question that the caller cannot read is treated as
+-- missing.
 CREATE OR REPLACE FUNCTION prepare_answer() RETURNS trigger
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE

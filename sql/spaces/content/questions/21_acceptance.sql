@@ -18,7 +18,8 @@ CREATE OR REPLACE TRIGGER answers_require_accepted_by_question
     BEFORE UPDATE OF is_accepted, question_id ON answers FOR EACH ROW
     WHEN ((OLD.is_accepted, OLD.question_id) IS DISTINCT FROM (NEW.is_accepted, NEW.question_id))
     EXECUTE FUNCTION require_accepted_by_question();
--- After the INSERT: an upsert of an accepted answer inserts nothing.
+-- This is an AFTER trigger, because a BEFORE INSERT trigger would also reject an upsert of an
+-- answer that is already accepted.
 CREATE OR REPLACE TRIGGER answers_start_unaccepted
     AFTER INSERT ON answers FOR EACH ROW WHEN (NEW.is_accepted) EXECUTE FUNCTION require_accepted_by_question();
 
@@ -89,8 +90,8 @@ $$;
 COMMENT ON FUNCTION require_asker(uuid, text) IS
     'Raises 42501 unless the caller asked the question or moderates its space; for other functions. deed: the refused action, for the message. Stable. Errors: 42501. Example: SELECT require_asker(''0199a7c2-0000-7000-8000-000000000001'', ''accept an answer'')';
 
--- The answers are locked before their question, as where an answer is deleted. The advisory lock keeps another session
--- from accepting a third answer in between.
+-- Locks the answers before their question, in the same order as the deletion of an answer, to avoid
+-- a deadlock. The advisory lock keeps another session from accepting a third answer in between.
 CREATE OR REPLACE FUNCTION @private@.lock_acceptance(question uuid, answer uuid) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN

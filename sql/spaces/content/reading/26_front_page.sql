@@ -47,10 +47,11 @@ Example:
 SELECT cardinality(few_readable_spaces());$$;
 GRANT EXECUTE ON FUNCTION few_readable_spaces() TO anon, authenticated, service_role;
 
--- With the caller's rights, so the policies of posts decide. A reader of many spaces walks the index of the whole site. For a
--- reader of few, that index may hold mostly hidden posts: the query finds the spaces with the best post, and reads those
--- alone. Planned once for a session, because planning takes longer than reading. Such a plan expects a space of average
--- size, and would sort all posts of a large one unless told not to.
+-- Runs with the caller's privileges, so the policies of posts apply. For a reader of many spaces,
+-- it scans the site-wide index. For a reader of few, most posts in that index may be hidden, so it
+-- finds the spaces with the best posts and reads only those. The plan is cached, because planning
+-- takes longer than execution. A generic plan assumes a space of average size, and without the
+-- planner settings below it would sort all posts of a large space.
 CREATE OR REPLACE FUNCTION front_page(
     sort text DEFAULT 'hot', space_id uuid DEFAULT NULL, page_size integer DEFAULT 20, after_id uuid DEFAULT NULL)
 RETURNS SETOF posts

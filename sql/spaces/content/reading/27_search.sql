@@ -1,13 +1,14 @@
 -- Full-text search in posts, answers and comments, in the language of each space.
 
--- One table for all three, so that one index answers. Policies of the content decide what is shown.
+-- Posts, answers and comments share this table, so that a search needs only one index. The policies
+-- of their own tables decide which matches are shown.
 CREATE TABLE @private@.search_words (
     id         uuid        NOT NULL,
     kind       text        NOT NULL,
     space_id   uuid        NOT NULL,
     created_at timestamptz NOT NULL,
     words      tsvector    NOT NULL,
-    -- Clients choose ids: a comment can have that of a post.
+    -- The key includes the kind, because a client can give a comment the same id as a post.
     CONSTRAINT search_words_pkey PRIMARY KEY (id, kind)
 );
 COMMENT ON TABLE @private@.search_words IS 'The words of each post, answer and comment, written by triggers.';
@@ -111,9 +112,10 @@ COMMENT ON FUNCTION follow_language() IS 'Trigger: reads the words of a space an
 CREATE OR REPLACE TRIGGER spaces_follow_language
     AFTER UPDATE OF language ON spaces FOR EACH ROW WHEN (OLD.language <> NEW.language) EXECUTE FUNCTION follow_language();
 
--- A word that 1 text of 100 has is found among the newest texts: then nothing else is read. The index of words finds rarer
--- ones. Left to the planner, a word that only old texts have would make it read all newer ones. So the search reads no more of
--- the newest texts than the index would return, as a sample estimates it.
+-- A frequent word is found fastest by scanning the newest texts, and a rare one through the
+-- full-text index. The planner could choose the scan for a word that only old texts have, and would
+-- then read all newer ones. So the function estimates the number of matches from a sample, limits
+-- the scan accordingly, and uses the index if the scan finds too few.
 CREATE OR REPLACE FUNCTION @private@.search_matches(query text, space_id uuid)
 RETURNS TABLE (kind text, id uuid, rank real)
 LANGUAGE plpgsql STABLE SECURITY DEFINER ROWS 300

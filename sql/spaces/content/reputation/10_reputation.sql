@@ -22,7 +22,8 @@ CREATE OR REPLACE TRIGGER _provide_profile
     BEFORE INSERT ON reputation_aggregates FOR EACH ROW EXECUTE FUNCTION provide_profile_of_row('profile_id');
 SELECT community_core.protect_columns('reputation_aggregates', maintained => '{event_points,month_points,total_points}');
 
--- Maintained instead of generated: a client can send the whole row back.
+-- total_points is not a generated column, because PostgreSQL would then reject a client that saves
+-- the whole row.
 CREATE OR REPLACE FUNCTION sum_reputation() RETURNS trigger
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
@@ -113,7 +114,8 @@ Example:
 SELECT decay_factor('365 days');$$;
 GRANT EXECUTE ON FUNCTION decay_factor(interval) TO authenticated, service_role;
 
--- Not the definer's: who deletes by way of a parent, or as the retention engine, is the owner.
+-- This must not be SECURITY DEFINER, because it checks current_user. Cascading deletes and
+-- retention policies run as the table's owner, and a client's DELETE does not.
 CREATE OR REPLACE FUNCTION refuse_change_of_event() RETURNS trigger
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
@@ -153,7 +155,8 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION add_to_decayed() IS 'Trigger: applies the decay up to now, then adds the points of the event. Creates a missing aggregate.';
--- The capital sorts it before RI_…, the trigger of the foreign key that needs the aggregate.
+-- Triggers fire in the order of their names. The capital A puts this one before the foreign key's
+-- trigger RI_…, which needs the row that it creates in reputation_aggregates.
 CREATE OR REPLACE TRIGGER "Add_to_decayed"
     AFTER INSERT ON reputation_events FOR EACH ROW EXECUTE FUNCTION add_to_decayed();
 

@@ -66,7 +66,8 @@ $$;
 COMMENT ON FUNCTION voted_author(uuid, uuid) IS
     'Whom a vote on this post or answer is for; for other functions. Stable. Example: SELECT voted_author(''0199a7c2-0000-7000-8000-000000000001'', NULL)';
 
--- With the caller's rights: what the caller cannot read is not there.
+-- Runs with the caller's privileges, so that a post or answer that the caller cannot read is
+-- treated as missing.
 CREATE OR REPLACE FUNCTION prepare_vote() RETURNS trigger
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN

@@ -34,7 +34,8 @@ CREATE OR REPLACE TRIGGER _require_privilege
     BEFORE INSERT ON tags FOR EACH ROW EXECUTE FUNCTION require_privilege_for_row('create_tag');
 SELECT community_core.protect_columns('tags', maintained => '{post_count}', immutable => '{space_id}', server => '{created_at}');
 
--- With the caller's rights: what the caller cannot read is not there.
+-- Runs with the caller's privileges, so that a row that the caller cannot read is treated as
+-- missing.
 CREATE OR REPLACE FUNCTION provide_space_of_tag() RETURNS trigger
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
@@ -49,7 +50,8 @@ CREATE TABLE post_tags (
     tag_id       uuid    NOT NULL,
     space_id     uuid    NOT NULL,
     is_published boolean NOT NULL DEFAULT true,
-    -- With the space, the key holds all columns of both foreign keys: so clients find tags of posts through it.
+    -- PostgREST recognizes a many-to-many relationship only if the primary key has all columns of
+    -- both foreign keys, so it includes space_id.
     CONSTRAINT post_tags_pkey PRIMARY KEY (post_id, space_id, tag_id),
     CONSTRAINT post_tags_post_id_tag_id_key UNIQUE (post_id, tag_id),
     CONSTRAINT post_tags_post_id_space_id_fkey FOREIGN KEY (post_id, space_id)
@@ -90,7 +92,7 @@ SELECT editable_post(:'question');$$;
 GRANT EXECUTE ON FUNCTION editable_post(uuid) TO authenticated, service_role;
 CREATE POLICY post_tags_insert_editor ON post_tags
     FOR INSERT TO authenticated WITH CHECK (editable_post(post_id));
--- An upsert needs it; the columns do not change.
+-- No column can be changed. This policy exists so that an upsert of an existing row succeeds.
 CREATE POLICY post_tags_update_editor ON post_tags
     FOR UPDATE TO authenticated USING (editable_post(post_id)) WITH CHECK (editable_post(post_id));
 CREATE POLICY post_tags_delete_editor ON post_tags

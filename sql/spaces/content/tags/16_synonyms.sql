@@ -70,8 +70,8 @@ SELECT merge_tags(:'bugs', :'pests');
 SELECT name FROM tags WHERE id = resolve_tag(:'bugs');$$;
 GRANT EXECUTE ON FUNCTION resolve_tag(uuid) TO anon, authenticated, service_role;
 
--- Both tags are locked in the order of their ids, against each other and against posts being tagged:
--- of two approvals that would make a chain or a circle, the second sees the first.
+-- Locks both tags in the order of their ids, which also waits for posts that are being tagged. If
+-- two concurrent approvals would form a chain or a cycle of synonyms, the second sees the first.
 CREATE OR REPLACE FUNCTION keep_synonyms_flat() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN

@@ -25,7 +25,8 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION @private@.follow_post_state() IS 'Internal. Trigger: the tags of a post count it while it is published.';
--- Names no column, because an automatic rule can hold a post whose UPDATE does not set the state.
+-- The trigger is not limited to UPDATE OF state, because automod can hold a post during an UPDATE
+-- that does not set that column.
 CREATE OR REPLACE TRIGGER posts_follow_state
     AFTER UPDATE ON posts FOR EACH ROW WHEN (OLD.state <> NEW.state)
     EXECUTE FUNCTION @private@.follow_post_state();

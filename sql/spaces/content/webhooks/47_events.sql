@@ -68,7 +68,7 @@ CREATE OR REPLACE TRIGGER space_members_emit_let_in
 CREATE OR REPLACE TRIGGER space_members_emit_left
     AFTER DELETE ON space_members FOR EACH ROW WHEN (OLD.status = 'active')
     EXECUTE FUNCTION emit_row_event('member.left', 'profile_id', 'role');
--- Not who reported it.
+-- The payload deliberately omits reporter_id.
 CREATE OR REPLACE TRIGGER reports_emit_created
     AFTER INSERT ON reports FOR EACH ROW
     EXECUTE FUNCTION emit_row_event('report.created', 'id', 'target_type', 'target_id', 'automatic');

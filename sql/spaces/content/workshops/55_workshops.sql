@@ -59,7 +59,7 @@ CREATE TABLE workshop_sessions (
     created_at     timestamptz NOT NULL DEFAULT now(),
     updated_at     timestamptz NOT NULL DEFAULT now(),
     CONSTRAINT workshop_sessions_pkey PRIMARY KEY (id),
-    -- Checked at the end of a statement, so that one statement can number anew.
+    -- Deferrable, so that one statement can renumber the sessions.
     CONSTRAINT workshop_sessions_workshop_id_session_number_key UNIQUE (workshop_id, session_number) DEFERRABLE,
     CONSTRAINT workshop_sessions_workshop_id_fkey FOREIGN KEY (workshop_id) REFERENCES workshops (id) ON DELETE CASCADE,
     CONSTRAINT workshop_sessions_session_number_check CHECK (session_number > 0),

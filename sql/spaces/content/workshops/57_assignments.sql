@@ -80,7 +80,7 @@ COMMENT ON FUNCTION receive_submission() IS
     'Trigger: sets submitted_at and is_late, and refuses to replace a graded submission (23514).';
 CREATE OR REPLACE TRIGGER assignment_submissions_receive
     BEFORE INSERT ON assignment_submissions FOR EACH ROW EXECUTE FUNCTION receive_submission();
--- Without a link it is anonymized, not handed in.
+-- An UPDATE that clears submission_url anonymizes the row, and is not a new submission.
 CREATE OR REPLACE TRIGGER assignment_submissions_receive_again
     BEFORE UPDATE OF submission_url, submitted_at, is_late ON assignment_submissions FOR EACH ROW
     WHEN (NEW.submission_url IS NOT NULL AND pg_trigger_depth() = 0

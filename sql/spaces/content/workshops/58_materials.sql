@@ -91,8 +91,8 @@ CREATE OR REPLACE TRIGGER workshop_sessions_delete_materials
 CREATE OR REPLACE TRIGGER assignments_delete_materials
     AFTER DELETE ON assignments FOR EACH ROW EXECUTE FUNCTION delete_materials('assignment');
 
--- The materials of assignments are for those who may read the assignment, whatever their visibility
--- says beyond that.
+-- The material of an assignment also requires access to the assignment, so guests cannot read it
+-- even if its visibility is public.
 CREATE POLICY materials_select_guest ON materials
     FOR SELECT TO anon
     USING (visibility = 'public' AND owner_type IN ('space', 'workshop', 'session')

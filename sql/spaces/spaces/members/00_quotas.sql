@@ -1,4 +1,4 @@
--- The counts behind the daily quotas that create_value_rules gives the tables.
+-- Counts the rows that each member adds, to enforce the daily quotas set by create_value_rules.
 
 CREATE TABLE quota_usage (
     user_id   uuid        NOT NULL,

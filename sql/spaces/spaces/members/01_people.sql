@@ -43,7 +43,8 @@ Example:
 SELECT is_staff();$$;
 GRANT EXECUTE ON FUNCTION is_staff() TO anon, authenticated, service_role;
 
--- The text of a function does not tie the column that it fills to the extension.
+-- Column defaults call this wrapper. PostgreSQL records no dependencies for its body, so DROP
+-- EXTENSION CASCADE does not drop the defaults.
 CREATE OR REPLACE FUNCTION uuid_v7() RETURNS uuid
 LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
 BEGIN

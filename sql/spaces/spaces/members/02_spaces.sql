@@ -118,7 +118,8 @@ COMMENT ON COLUMN space_members.banned_until IS
     'The end of a ban, after which the person is an active member again; NULL if it has no end. Maintained from the table sanctions.';
 COMMENT ON COLUMN space_members.suspended_role IS
     'The role, owner or moderator, that a banned member gets back when the ban ends. set_member_role changes it.';
--- Whatever a person reads is preceded by a look at where the person belongs: the index answers it alone.
+-- Policies look up the caller's memberships for most queries. The included columns allow an
+-- index-only scan.
 CREATE INDEX space_members_profile_id_idx ON space_members (profile_id) INCLUDE (space_id, role, status, banned_until);
 CREATE INDEX space_members_invited_by_idx ON space_members (invited_by);
 CREATE INDEX space_members_staff_idx ON space_members (space_id) WHERE role IN ('owner', 'moderator');

@@ -1,7 +1,8 @@
 -- Lists of the spaces that the caller may read, write, moderate or own, and the sanctions that restrict them. A policy uses
 -- a list only to find the caller's own rows by an index. To judge one space, it calls a function of 04_checks.sql.
 
--- A view, because it is planned with the query that asks: it looks up a person's sanctions, not all.
+-- This is a view instead of a function, so that the planner can apply the outer query's conditions
+-- and read only one person's sanctions.
 CREATE OR REPLACE VIEW active_sanctions WITH (security_invoker = true) AS
 SELECT s.id, s.space_id, s.profile_id, s.type, s.target_type, s.target_id, s.expires_at
 FROM sanctions s
@@ -51,7 +52,8 @@ Example:
 SELECT name FROM spaces WHERE id IN (SELECT visible_space_ids());$$;
 GRANT EXECUTE ON FUNCTION visible_space_ids() TO anon, authenticated, service_role;
 
--- With the owner's rights: what it shows of space_members is the caller's own.
+-- The view reads space_members with its owner's privileges. That is safe because it shows only the
+-- caller's rows.
 CREATE OR REPLACE VIEW own_memberships WITH (security_barrier = true) AS
 SELECT m.space_id, m.role
 FROM space_members m
@@ -147,7 +149,8 @@ COMMENT ON VIEW @private@.shadow_bans IS
     'Shadow bans that hold now, with their space (NULL: everywhere), except the caller''s own. For policies.';
 GRANT SELECT ON @private@.shadow_bans TO anon, authenticated, service_role;
 
--- Moderators, too, do not read of their own shadow ban, nor of reports about them.
+-- The policy of audit_logs uses this to hide from moderators their own shadow bans and the reports
+-- about them.
 CREATE OR REPLACE FUNCTION @private@.cases_against_caller() RETURNS SETOF uuid
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
@@ -162,7 +165,8 @@ COMMENT ON FUNCTION @private@.cases_against_caller() IS
     'Returns the ids of the shadow bans of the caller, past ones included, and of reports about the caller. For the policy of the log. Stable.';
 GRANT EXECUTE ON FUNCTION @private@.cases_against_caller() TO authenticated;
 
--- Policies on what people write ask first, once per query, whether the author is shadow-banned anywhere, and only then:
+-- To avoid a call for each row, policies first read the shadow-banned authors once per query, and
+-- call this function only for rows by those authors.
 CREATE OR REPLACE FUNCTION @private@.is_hidden(author_id uuid, space_id uuid) RETURNS boolean
 LANGUAGE plpgsql STABLE COST 10 SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN

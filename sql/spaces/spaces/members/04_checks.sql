@@ -68,7 +68,8 @@ CREATE OR REPLACE VIEW @private@.writable_spaces WITH (security_invoker = true) 
 SELECT m.space_id AS id, m.profile_id
 FROM space_members m
 WHERE (m.status = 'active' OR m.banned_until <= now())
-  -- Each write starts this query, and few people ever had a sanction. OFFSET keeps the subquery from hashing all sanctions.
+  -- Every write runs this query, and few people have ever had a sanction, so NOT EXISTS usually
+  -- avoids the call. OFFSET 0 keeps the planner from hashing the whole table.
   AND (NOT EXISTS (SELECT FROM sanctions s WHERE s.profile_id = m.profile_id OFFSET 0)
        OR NOT @private@.is_banned(m.profile_id, m.space_id));
 COMMENT ON VIEW @private@.writable_spaces IS 'The spaces in which each person is an active member without a ban. For functions.';

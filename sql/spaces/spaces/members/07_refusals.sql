@@ -74,7 +74,8 @@ COMMENT ON FUNCTION require_writer(uuid, uuid) IS
     'Refuses a caller who may not write in a space, and says why: a ban, no membership, or a name other than the caller''s own. writer_id: as whom. Stable. For triggers of the module. Errors: 42501. Example: SELECT require_writer(''0199a7c2-0000-7000-8000-000000000001'', auth.uid())';
 GRANT EXECUTE ON FUNCTION require_writer(uuid, uuid) TO authenticated, service_role;
 
--- For policies, as community_core.refuse: the same answer whether the space is there or not.
+-- Policies call this to raise a descriptive error. The error is the same for a missing space, so it
+-- does not reveal whether a private space exists.
 CREATE OR REPLACE FUNCTION refuse_outsider(table_id oid, thing text, id uuid) RETURNS boolean
 LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
     SELECT community_core.refuse(table_id, format('you do not run %s %s', thing, coalesce(id::text, 'NULL')),
@@ -125,7 +126,7 @@ CREATE POLICY blocks_select_own ON blocks
     FOR SELECT TO authenticated USING (blocker_id = (SELECT auth.uid()));
 CREATE POLICY blocks_insert_own ON blocks
     FOR INSERT TO authenticated WITH CHECK (blocker_id = (SELECT auth.uid()) OR community_core.refuse_other_person(tableoid, 'blocker_id'));
--- An upsert needs it; the columns do not change.
+-- No column can be changed. This policy exists so that an upsert of an existing row succeeds.
 CREATE POLICY blocks_update_own ON blocks
     FOR UPDATE TO authenticated USING (blocker_id = (SELECT auth.uid())) WITH CHECK (blocker_id = (SELECT auth.uid()));
 CREATE POLICY blocks_delete_own ON blocks

@@ -2,7 +2,8 @@
 
 CREATE POLICY spaces_select_visible ON spaces
     FOR SELECT TO anon, authenticated
-    -- An INSERT returns its row before the founder is a member.
+    -- The last condition lets INSERT ... RETURNING read a new private space, before the trigger has
+    -- made its creator a member.
     USING (visibility <> 'private' OR id = ANY (ARRAY(TABLE @private@.known_spaces)) OR (SELECT is_staff())
            OR (created_by = (SELECT auth.uid()) AND created_at = now()));
 CREATE POLICY spaces_insert_founder ON spaces
@@ -22,7 +23,8 @@ CREATE POLICY space_members_select_authenticated ON space_members
            OR (status = 'active' AND community_core.memoized('may_read_space(uuid)', space_id)
                AND (SELECT auth.uid()) IS NOT NULL));
 
--- Another foreign key leads to the person who invited.
+-- space_members has two foreign keys to profiles, profile_id and invited_by. This function makes
+-- PostgREST embed the member.
 CREATE OR REPLACE FUNCTION profiles(space_members) RETURNS SETOF profiles ROWS 1 LANGUAGE sql STABLE AS $$
     SELECT p.* FROM @schema@.profiles p WHERE p.id OPERATOR(pg_catalog.=) $1.profile_id
 $$;

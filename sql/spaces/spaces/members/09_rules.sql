@@ -8,7 +8,7 @@ CREATE TABLE space_rules (
     position integer NOT NULL,
     CONSTRAINT space_rules_pkey PRIMARY KEY (id),
     CONSTRAINT space_rules_space_id_fkey FOREIGN KEY (space_id) REFERENCES spaces (id) ON DELETE CASCADE,
-    -- Deferred, so that one statement can exchange two.
+    -- Deferrable, so that one statement can swap the positions of two rows.
     CONSTRAINT space_rules_space_id_type_position_key UNIQUE (space_id, type, position) DEFERRABLE,
     CONSTRAINT space_rules_type_check CHECK (type IN ('rule', 'flair', 'template', 'automod')),
     CONSTRAINT space_rules_position_check CHECK (position >= 0)

@@ -1,7 +1,8 @@
 -- Finishes the rows that an adopted table had before the module, as the triggers finish a new row.
 
--- A step belongs to a trigger of the source table, and waits until its part has created that trigger. The condition finds the
--- unfinished rows r of the source. The statement writes the target, and gets the condition as its WHERE clause.
+-- Each step does for existing rows what one trigger of the source table does for a new row. It is
+-- skipped until the module's part with that trigger is installed. Its condition selects the
+-- unfinished rows, with the alias r, and is appended to its statement as the WHERE clause.
 CREATE OR REPLACE FUNCTION @private@.adoption_steps()
 RETURNS TABLE (source text, trigger_name text, target text, fault text, condition text, statement text)
 LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$

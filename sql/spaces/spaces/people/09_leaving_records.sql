@@ -64,7 +64,8 @@ COMMENT ON FUNCTION erase_identity() IS 'Trigger: erases a person from their tex
 CREATE OR REPLACE TRIGGER profiles_erase_identity
     BEFORE DELETE ON profiles FOR EACH ROW EXECUTE FUNCTION erase_identity();
 
--- A trigger on auth.users needs a function of its own: a role that does not own the table drops it with that function.
+-- This trigger on auth.users must not share its function. A role that does not own that table can
+-- drop the trigger only by dropping the function with CASCADE.
 CREATE OR REPLACE FUNCTION erase_account_identity() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN

@@ -1,5 +1,6 @@
--- The map of personal data: spaces, members and sanctions.
--- A foreign key to a person needs no entry if its rows are exported whole and the key alone does the erasure.
+-- The map of personal data: spaces, members and sanctions. A column with a foreign key to a person
+-- needs no declaration if all columns of its rows are exported, and the key's ON DELETE action is
+-- all that an erasure needs.
 
 SELECT community_core.declare_personal_data('spaces', 'created_by', exclude => '{feature_flags}',
     covers => '{name,description,rules}',
@@ -20,7 +21,8 @@ SELECT community_core.declare_personal_data('sanctions', 'reason', holds => 'cop
     erasure => 'The moderator''s words stay, because they justify the decision.');
 SELECT community_core.declare_personal_data('feature_flag_audit', 'actor_id', covers => '{payload}',
     erasure => 'The row stays without the id.');
--- These entries hold the texts that the person wrote into tables without an author. The others are about other people.
+-- Exports only the entries with texts that the person wrote into tables without an author column.
+-- The person's other entries are about other people.
 SELECT community_core.declare_personal_data('audit_logs', 'actor_id',
     condition => $$entity_type IN ('space', 'space_rule', 'automod_rule', 'post_template', 'topic_page', 'workshop', 'event')$$,
     erasure => 'The entry stays without the id, and its seal still verifies.');

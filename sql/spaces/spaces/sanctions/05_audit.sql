@@ -32,7 +32,8 @@ CREATE POLICY audit_logs_select_moderators ON audit_logs
     FOR SELECT TO authenticated
     USING ((space_id = ANY (ARRAY(SELECT moderated_space_ids())) OR (SELECT is_staff()))
            AND (entity_id = ANY (ARRAY(SELECT @private@.cases_against_caller()))) IS NOT TRUE
-           -- Of a case that was deleted, the log alone is left.
+           -- cases_against_caller cannot find a deleted report or shadow ban, so the entry's own
+           -- values are checked too.
            AND (metadata @> ANY (ARRAY(
                    SELECT jsonb_build_object(side, about)
                    FROM unnest('{old,new}'::text[]) AS side,

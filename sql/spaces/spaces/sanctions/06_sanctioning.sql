@@ -2,7 +2,7 @@
 
 CREATE POLICY sanctions_select_moderators ON sanctions
     FOR SELECT TO authenticated
-    -- Moderators, too, do not read of their own shadow ban.
+    -- People cannot see their own shadow ban, even if they are moderators.
     USING (CASE WHEN profile_id = (SELECT auth.uid()) THEN type <> 'shadow_ban'
                 ELSE space_id = ANY (ARRAY(SELECT moderated_space_ids())) OR (SELECT is_staff()) END);
 
@@ -71,7 +71,8 @@ Example:
 SELECT type, status FROM sanction(:'ben', 'space_ban', 'Spam', :'space', now() + interval '7 days');$$;
 GRANT EXECUTE ON FUNCTION sanction(uuid, text, text, uuid, timestamptz) TO authenticated, service_role;
 
--- A ban shows in the membership, with its end, which the policies then need not look up.
+-- The end of a ban is copied to space_members.banned_until, so that policies do not have to read
+-- sanctions.
 CREATE OR REPLACE FUNCTION space_ban_until(space_id uuid, profile_id uuid) RETURNS timestamptz
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
