@@ -1,7 +1,8 @@
 -- The network address of a request's client.
 
--- Each proxy appends the address that called it, so the client can invent all entries before those of the trusted proxies.
--- Any client of SQL can set request.headers to anything. A write must not fail for that, hence OTHERS.
+-- Each proxy appends the address that called it, so the client can invent all entries before those
+-- of the trusted proxies. Any client of SQL can set request.headers to anything. A write must not
+-- fail for that, hence OTHERS.
 CREATE OR REPLACE FUNCTION @private@.forwarded_address(header text) RETURNS text
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 DECLARE

@@ -1,5 +1,5 @@
--- Overloads of the counter functions for keys of one column. They call the functions with arrays: string_to_array makes
--- an array of one element, or NULL of NULL.
+-- Overloads of the counter functions for keys of one column. They call the functions with arrays:
+-- string_to_array makes an array of one element, or NULL of NULL.
 
 CREATE FUNCTION create_counter(
     child regclass, child_key text, parent regclass, counter text, filter text DEFAULT NULL, parent_key text DEFAULT 'id')

@@ -1,6 +1,7 @@
--- The constraint trigger from which engines work at the commit. An event on a table of the application would forbid
--- ALTER TABLE and TRUNCATE for the rest of the transaction, so the trigger has a table of its own.
--- The table's index locks the keys of missing parents: a transaction inserts a key and deletes it at once.
+-- The constraint trigger from which engines work at the commit. An event on a table of the
+-- application would forbid ALTER TABLE and TRUNCATE for the rest of the transaction, so the trigger
+-- has a table of its own. The table's index locks the keys of missing parents: a transaction
+-- inserts a key and deletes it at once.
 
 CREATE UNLOGGED TABLE IF NOT EXISTS @extschema@.deferred_work (relation oid, key bigint, PRIMARY KEY (relation, key));
 DO $$

@@ -1,7 +1,7 @@
 -- The last step of CREATE EXTENSION: grants EXECUTE, then installs the modules.
 
--- By default, no role may call the functions. The database's owner may call all of them, app roles only those named
--- here.
+-- By default, no role may call the functions. The database's owner may call all of them, app roles
+-- only those named here.
 DO $$
 DECLARE
     routine regprocedure;
@@ -95,8 +95,9 @@ BEGIN
 END
 $$;
 
--- Takes back the grant of benchmark_position to PUBLIC that release 0.4.0 made. Any role can set the claim sub.
--- REVOKE in this script would copy the application's own grants to pg_init_privs, and dumps would then leave them out.
+-- Takes back the grant of benchmark_position to PUBLIC that release 0.4.0 made. Any role can set
+-- the claim sub. REVOKE in this script would copy the application's own grants to pg_init_privs,
+-- and dumps would then leave them out.
 DO $$
 DECLARE
     routine CONSTANT regprocedure := '@extschema@.benchmark_position(text)';

@@ -1,4 +1,5 @@
--- The export of a person's data, the redactor for documents, and the deletion of soft-deleted accounts.
+-- The export of a person's data, the redactor for documents, and the deletion of soft-deleted
+-- accounts.
 
 CREATE FUNCTION export_person(person uuid DEFAULT NULL) RETURNS TABLE (table_name text, data jsonb)
 LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp SET timezone = 'UTC' SET jit = off AS $$

@@ -1,5 +1,6 @@
--- The first statements of CREATE EXTENSION and of an update. A superuser runs them, so names resolve in pg_catalog
--- alone until the schema is checked. Otherwise another role's function or operator could replace PostgreSQL's own.
+-- The first statements of CREATE EXTENSION and of an update. A superuser runs them, so names
+-- resolve in pg_catalog alone until the schema is checked. Otherwise another role's function or
+-- operator could replace PostgreSQL's own.
 
 SELECT pg_catalog.set_config('search_path', 'pg_catalog, pg_temp', true);
 DO $$

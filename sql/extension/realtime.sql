@@ -1,5 +1,5 @@
--- Adds tables to the publication supabase_realtime, from which Supabase sends changes to subscribers. Databases without
--- that publication are left alone.
+-- Adds tables to the publication supabase_realtime, from which Supabase sends changes to
+-- subscribers. Databases without that publication are left alone.
 
 CREATE FUNCTION publish_realtime(VARIADIC tables regclass[]) RETURNS bigint
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$

@@ -1,5 +1,6 @@
--- Policies for INSERT end with these functions, so that the error names the rule. PostgreSQL would say only that the
--- row violates a policy. They run after the rest of the policy has failed, so an accepted row costs nothing more.
+-- Policies for INSERT end with these functions, so that the error names the rule. PostgreSQL would
+-- say only that the row violates a policy. They run after the rest of the policy has failed, so an
+-- accepted row costs nothing more.
 
 CREATE FUNCTION refuse(table_id oid, rule text, hint text) RETURNS boolean
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$

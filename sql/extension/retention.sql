@@ -1,4 +1,5 @@
--- Applies retention policies. It is a procedure, because only a procedure can commit between batches.
+-- Applies retention policies. It is a procedure, because only a procedure can commit between
+-- batches.
 
 CREATE PROCEDURE apply_retention(
     batch int DEFAULT 10000, now timestamptz DEFAULT now(), INOUT counts jsonb DEFAULT NULL)

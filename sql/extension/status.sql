@@ -34,7 +34,8 @@ Example:
 SELECT line FROM string_to_table(community_core.metrics(), E'\n') AS line WHERE line LIKE '# % community_core_level %';
 $$;
 
--- A procedure, because only a procedure can commit between tasks. It names no operator, so the caller's search path is harmless.
+-- A procedure, because only a procedure can commit between tasks. It names no operator, so the
+-- caller's search path is harmless.
 CREATE PROCEDURE @extschema@.maintain(time_limit interval DEFAULT '10 minutes')
 LANGUAGE plpgsql AS $$
 BEGIN

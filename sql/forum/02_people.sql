@@ -1,4 +1,5 @@
--- Checks who the caller is: a guest, a member or staff. All rules that depend on it call these functions.
+-- Checks who the caller is: a guest, a member or staff. All rules that depend on it call these
+-- functions.
 
 CREATE OR REPLACE FUNCTION is_staff() RETURNS boolean
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -86,7 +87,8 @@ CROSS JOIN LATERAL (SELECT to_jsonb(u) -> 'raw_user_meta_data' OFFSET 0) AS sign
 COMMENT ON VIEW member_names IS
     'Name and picture of each user: those chosen for this community, or else those of the sign-up. For the functions that embed a person.';
 
--- member_names cannot use the faster signup_metadata: a role of the application that reads that view lacks EXECUTE on it.
+-- member_names cannot use the faster signup_metadata: a role of the application that reads that
+-- view lacks EXECUTE on it.
 CREATE OR REPLACE VIEW @private@.account_names WITH (security_barrier) AS
 SELECT u.id AS user_id, coalesce(p.display_name::text, community_core.signup_name(signup.metadata)) AS display_name,
        coalesce(p.avatar_url::text, community_core.signup_picture(signup.metadata)) AS avatar_url
@@ -95,7 +97,8 @@ CROSS JOIN LATERAL @private@.signup_metadata(u.*) AS signup (metadata);
 COMMENT ON VIEW @private@.account_names IS
     'A faster equivalent of member_names, which the view authors reads.';
 
--- App roles cannot name this view, so they cannot list it. with_name can, because its body is parsed when it is created.
+-- App roles cannot name this view, so they cannot list it. with_name can, because its body is
+-- parsed when it is created.
 CREATE OR REPLACE VIEW @private@.authors AS
 SELECT n.user_id, n.display_name, n.avatar_url FROM @private@.account_names n WHERE (SELECT is_member());
 COMMENT ON VIEW @private@.authors IS 'The rows of member_names, if the caller is a member. For with_name.';

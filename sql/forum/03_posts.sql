@@ -1,5 +1,5 @@
--- Posts and the feed. Functions delete, restore and pin posts. A deleted post stays visible to its author,
--- staff and the service.
+-- Posts and the feed. Functions delete, restore and pin posts. A deleted post stays visible to its
+-- author, staff and the service.
 
 CREATE TABLE community_posts (
     id            uuid        NOT NULL DEFAULT gen_random_uuid(),
@@ -143,8 +143,8 @@ COMMENT ON FUNCTION @private@.visible_feed(boolean, timestamptz, uuid, integer) 
 GRANT EXECUTE ON FUNCTION @private@.feed_position(uuid), @private@.visible_feed(boolean, timestamptz, uuid, integer)
     TO authenticated, service_role;
 
--- The body is parsed when the function is created, because callers cannot name a private function. It returns each row as
--- one value, so that it survives an added column.
+-- The body is parsed when the function is created, because callers cannot name a private function.
+-- It returns each row as one value, so that it survives an added column.
 CREATE OR REPLACE FUNCTION feed(before_id uuid DEFAULT NULL, page_size integer DEFAULT 50)
 RETURNS SETOF community_posts
 LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp

@@ -1,5 +1,5 @@
--- Likes and replies of posts, and their counters. People who cannot see a post can neither see nor write its likes and
--- replies, because may_read_post and the subqueries obey the policies of posts.
+-- Likes and replies of posts, and their counters. People who cannot see a post can neither see nor
+-- write its likes and replies, because may_read_post and the subqueries obey the policies of posts.
 
 CREATE TABLE community_post_likes (
     id         uuid        NOT NULL DEFAULT gen_random_uuid(),

@@ -1,5 +1,5 @@
--- Goals of people and their progress. Functions start, pause, resume and complete a goal; a person writes only the
--- progress.
+-- Goals of people and their progress. Functions start, pause, resume and complete a goal; a person
+-- writes only the progress.
 
 CREATE TABLE user_goal_history (
     id           uuid        NOT NULL DEFAULT gen_random_uuid(),

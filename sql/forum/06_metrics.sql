@@ -67,9 +67,10 @@ $$;
 COMMENT ON FUNCTION measure_goal(user_goal_history) IS
     'Writes the figures of a completed entry that depend on nobody else: learn_rate, execution_rate, days_to_complete. For triggers.';
 
--- Transactions that write metrics of a goal call this first. If two people complete a goal at the same time, the second
--- transaction waits and then ranks both. The UPDATE changes nothing, but makes a waiting REPEATABLE READ transaction
--- fail with 40001. With a row lock alone, it would rank the people of its old snapshot.
+-- Transactions that write metrics of a goal call this first. If two people complete a goal at the
+-- same time, the second transaction waits and then ranks both. The UPDATE changes nothing, but
+-- makes a waiting REPEATABLE READ transaction fail with 40001. With a row lock alone, it would rank
+-- the people of its old snapshot.
 CREATE OR REPLACE FUNCTION lock_goals(goals uuid[]) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
@@ -165,8 +166,8 @@ CREATE OR REPLACE TRIGGER user_goal_history_keep_ranking
     AFTER INSERT OR UPDATE OR DELETE ON user_goal_history
     FOR EACH STATEMENT EXECUTE FUNCTION keep_goal_metrics();
 
--- Deleting a user cascades to all goals of the person. This trigger locks these goals first, all together and in order,
--- so that two such deletions do not deadlock.
+-- Deleting a user cascades to all goals of the person. This trigger locks these goals first, all
+-- together and in order, so that two such deletions do not deadlock.
 CREATE OR REPLACE FUNCTION lock_goals_before_delete() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN

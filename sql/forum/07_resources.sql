@@ -1,5 +1,5 @@
--- Resources to download. Everybody sees the list. Only members read the address of a file, so it is in a separate
--- table.
+-- Resources to download. Everybody sees the list. Only members read the address of a file, so it is
+-- in a separate table.
 
 CREATE TABLE community_resources (
     id             uuid         NOT NULL DEFAULT gen_random_uuid(),

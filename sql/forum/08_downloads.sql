@@ -1,5 +1,5 @@
--- Downloads of resources. One function records a download and returns the file's address, so guests get no address
--- without a record.
+-- Downloads of resources. One function records a download and returns the file's address, so guests
+-- get no address without a record.
 
 CREATE TABLE resource_downloads (
     id            uuid        NOT NULL DEFAULT gen_random_uuid(),

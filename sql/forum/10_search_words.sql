@@ -1,5 +1,6 @@
--- The words by which search finds posts and resources. An index on their own tables would compute the words again after
--- each like and download. Replies have no counters, so they have such an index.
+-- The words by which search finds posts and resources. An index on their own tables would compute
+-- the words again after each like and download. Replies have no counters, so they have such an
+-- index.
 
 CREATE TABLE @private@.search_words (
     kind  text     NOT NULL,

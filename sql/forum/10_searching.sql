@@ -3,8 +3,8 @@
 -- their rows as the caller, under all policies. The public functions have BEGIN ATOMIC bodies,
 -- because callers cannot name a private function.
 
--- A word that is everywhere matches most posts. Ranking all of them would take seconds, hence the newest alone. The plan
--- depends on how frequent the words are, so it is made for each query.
+-- A word that is everywhere matches most posts. Ranking all of them would take seconds, hence the
+-- newest alone. The plan depends on how frequent the words are, so it is made for each query.
 CREATE OR REPLACE FUNCTION @private@.matching_posts(query text) RETURNS uuid[]
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_custom_plan AS $$
 DECLARE

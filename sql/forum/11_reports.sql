@@ -1,5 +1,5 @@
--- Reports of content, for staff to handle. All reports of one post, reply or review form one case. Names and rules are
--- the same as in module spaces.
+-- Reports of content, for staff to handle. All reports of one post, reply or review form one case.
+-- Names and rules are the same as in module spaces.
 
 CREATE TABLE reports (
     id               uuid        NOT NULL DEFAULT gen_random_uuid(),

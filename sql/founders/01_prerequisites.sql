@@ -1,6 +1,7 @@
--- Tables that an application usually has already: profiles, milestones, readiness scores and communities. An
--- existing table of that name is adopted with its rows and columns. The module adds no policy for app roles to these
--- tables. In a new database only service_role reads and writes them, until the application adds policies.
+-- Tables that an application usually has already: profiles, milestones, readiness scores and
+-- communities. An existing table of that name is adopted with its rows and columns. The module adds
+-- no policy for app roles to these tables. In a new database only service_role reads and writes
+-- them, until the application adds policies.
 
 CREATE TABLE profiles (
     id       uuid NOT NULL,

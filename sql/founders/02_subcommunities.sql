@@ -12,8 +12,8 @@ COMMENT ON COLUMN communities.tier_required IS 'The tier a member needs: 0 Free,
 CREATE INDEX idx_communities_parent ON communities (parent_community_id)
     WHERE parent_community_id IS NOT NULL;
 
--- FOR SHARE locks every ancestor until this move commits. If two concurrent moves would together close a circle, the
--- second waits and then sees the first, or fails with 40001.
+-- FOR SHARE locks every ancestor until this move commits. If two concurrent moves would together
+-- close a circle, the second waits and then sees the first, or fails with 40001.
 CREATE OR REPLACE FUNCTION refuse_community_circle() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE

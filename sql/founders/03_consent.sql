@@ -1,5 +1,5 @@
--- Consents, and the log of every change. The log has no foreign key to the user: deleting a user erases the person from
--- the log and keeps the entries.
+-- Consents, and the log of every change. The log has no foreign key to the user: deleting a user
+-- erases the person from the log and keeps the entries.
 
 CREATE TABLE consent_preferences (
     id         uuid        NOT NULL DEFAULT gen_random_uuid(),
@@ -67,8 +67,8 @@ SELECT community_core.protect_columns('consent_audit_log', maintained => '{chang
 SELECT community_core.create_audit_log(
     'consent_audit_log', erasable => '{user_id,ip_address,user_agent}');
 
--- A category that the setting community_core.consent_gates does not name needs no consent. App roles cannot call this
--- function, because it reveals other people's consent.
+-- A category that the setting community_core.consent_gates does not name needs no consent. App
+-- roles cannot call this function, because it reveals other people's consent.
 CREATE OR REPLACE FUNCTION has_consent(member_id uuid, category text) RETURNS boolean
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN

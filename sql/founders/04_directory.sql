@@ -1,5 +1,5 @@
--- Profiles, and the directory of members who consented. A profile holds what the person wrote. The directory holds what
--- the person shows, so that indexes can filter and sort it.
+-- Profiles, and the directory of members who consented. A profile holds what the person wrote. The
+-- directory holds what the person shows, so that indexes can filter and sort it.
 
 CREATE TABLE community_profiles (
     id                  uuid        NOT NULL DEFAULT gen_random_uuid(),

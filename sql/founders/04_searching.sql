@@ -36,7 +36,8 @@ COMMENT ON FUNCTION @private@.matching_members(text) IS
     'Internal. Returns the ids of the first 5,000 listed members with the words, ordered by name. Stable.';
 GRANT EXECUTE ON FUNCTION @private@.matching_members(text) TO authenticated, service_role;
 
--- Reads the rows as the caller. The body is parsed when the function is created, because callers cannot name matching_members.
+-- Reads the rows as the caller. The body is parsed when the function is created, because callers
+-- cannot name matching_members.
 CREATE OR REPLACE FUNCTION search_members(query text, page_size integer DEFAULT 20) RETURNS SETOF community_directory
 LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp
 BEGIN ATOMIC

@@ -1,5 +1,5 @@
--- Cohorts: small groups of founders that the service puts together. Members see their cohort and its other members, and
--- may leave.
+-- Cohorts: small groups of founders that the service puts together. Members see their cohort and
+-- its other members, and may leave.
 
 CREATE TABLE cohorts (
     id             uuid        NOT NULL DEFAULT gen_random_uuid(),

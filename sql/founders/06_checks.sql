@@ -1,4 +1,5 @@
--- Checks for the policies and triggers of the feed: consent, blocks, and the post of a comment or reaction.
+-- Checks for the policies and triggers of the feed: consent, blocks, and the post of a comment or
+-- reaction.
 
 -- The policy of social_feed_posts calls this only if community_core.consent_gates includes
 -- social_feed.

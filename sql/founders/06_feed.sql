@@ -100,8 +100,8 @@ SELECT community_core.create_value_rules('social_feed_reactions');
 ALTER TABLE social_feed_reactions REPLICA IDENTITY FULL;
 CREATE INDEX social_feed_reactions_user_id_idx ON social_feed_reactions (user_id);
 
--- may_read_post obeys the policies of social_feed_posts. People who cannot see a post neither see nor add reactions and
--- comments, but can always remove their own.
+-- may_read_post obeys the policies of social_feed_posts. People who cannot see a post neither see
+-- nor add reactions and comments, but can always remove their own.
 CREATE POLICY social_feed_reactions_select_authenticated ON social_feed_reactions
     FOR SELECT TO authenticated
     USING (user_id = (SELECT auth.uid())

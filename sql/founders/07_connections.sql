@@ -54,8 +54,8 @@ CREATE POLICY founder_connections_update_party ON founder_connections
     FOR UPDATE TO authenticated
     USING (requester_id = (SELECT auth.uid()) OR recipient_id = (SELECT auth.uid()))
     WITH CHECK (requester_id = (SELECT auth.uid()) OR recipient_id = (SELECT auth.uid()));
--- Only the person who blocked can remove the block. A person whose request was declined cannot delete the row and ask
--- again.
+-- Only the person who blocked can remove the block. A person whose request was declined cannot
+-- delete the row and ask again.
 CREATE POLICY founder_connections_delete_party ON founder_connections
     FOR DELETE TO authenticated
     USING ((requester_id = (SELECT auth.uid()) OR recipient_id = (SELECT auth.uid()))

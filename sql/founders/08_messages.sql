@@ -103,8 +103,9 @@ CREATE OR REPLACE TRIGGER founder_messages_refuse_reading_for_another
     BEFORE UPDATE ON founder_messages FOR EACH ROW WHEN (OLD.is_read <> NEW.is_read)
     EXECUTE FUNCTION refuse_reading_for_another();
 
--- A message takes this lock in shared mode, a block in exclusive mode. So no message is sent while a block is being made.
--- All pairs share 1,024 locks, because a bulk load of messages must not fill the lock table.
+-- A message takes this lock in shared mode, a block in exclusive mode. So no message is sent while
+-- a block is being made. All pairs share 1,024 locks, because a bulk load of messages must not fill
+-- the lock table.
 CREATE OR REPLACE FUNCTION lock_pair(one uuid, other uuid, exclusively boolean) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE

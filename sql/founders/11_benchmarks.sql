@@ -1,6 +1,6 @@
--- Benchmarks of investor readiness by stage and by industry. The benchmark engine keeps the figures, because a
--- materialized view would include withdrawn people until its next refresh. Two views take the place of an adopted
--- database's materialized views.
+-- Benchmarks of investor readiness by stage and by industry. The benchmark engine keeps the
+-- figures, because a materialized view would include withdrawn people until its next refresh. Two
+-- views take the place of an adopted database's materialized views.
 
 SELECT community_core.create_benchmark(
     'irs_by_group',

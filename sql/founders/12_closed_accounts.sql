@@ -1,5 +1,6 @@
--- A soft-deleted account consents to nothing. So it leaves the benchmarks, the directory and the leaderboard at once.
--- Accounts are read as documents, because not every auth.users has the column deleted_at.
+-- A soft-deleted account consents to nothing. So it leaves the benchmarks, the directory and the
+-- leaderboard at once. Accounts are read as documents, because not every auth.users has the column
+-- deleted_at.
 
 CREATE OR REPLACE FUNCTION @private@.is_closed(account_id uuid) RETURNS boolean
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
@@ -9,8 +10,8 @@ END;
 $$;
 COMMENT ON FUNCTION @private@.is_closed(uuid) IS 'Internal. Checks whether an account is soft-deleted. Stable.';
 
--- A row lock on auth.users would require the UPDATE privilege, which the module's owner may lack. All accounts share
--- 256 keys, so that a bulk load cannot fill PostgreSQL's lock table.
+-- A row lock on auth.users would require the UPDATE privilege, which the module's owner may lack.
+-- All accounts share 256 keys, so that a bulk load cannot fill PostgreSQL's lock table.
 CREATE OR REPLACE FUNCTION @private@.consent_lock_key(account_id uuid) RETURNS bigint
 LANGUAGE plpgsql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
 BEGIN

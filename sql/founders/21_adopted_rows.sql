@@ -40,7 +40,8 @@ $$;
 COMMENT ON FUNCTION @private@.create_listed_profiles() IS
     'Internal. Creates the missing profiles of the people who consent to the directory, as a new consent does. Volatile.';
 
--- A member may delete the profile and keep the consent. So profiles are created only while the directory has never had a row.
+-- A member may delete the profile and keep the consent. So profiles are created only while the
+-- directory has never had a row.
 SELECT @private@.create_listed_profiles() WHERE pg_relation_size('directory_entries') = 0;
 SELECT @private@.derive_directory(ARRAY(SELECT user_id FROM community_profiles EXCEPT SELECT user_id FROM directory_entries));
 

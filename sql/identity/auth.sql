@@ -1,4 +1,5 @@
--- The parts of Supabase's schema auth that the modules use: the users, and functions that return the caller.
+-- The parts of Supabase's schema auth that the modules use: the users, and functions that return
+-- the caller.
 
 COMMENT ON SCHEMA @schema@ IS 'Users, and functions that return the caller, by the conventions of Supabase and PostgREST.';
 

@@ -1,4 +1,5 @@
--- States of users, profiles, LinkUps and others, their allowed transitions, and the log of every transition.
+-- States of users, profiles, LinkUps and others, their allowed transitions, and the log of every
+-- transition.
 
 CREATE TYPE user_state AS ENUM ('unverified', 'verified', 'interviewing', 'active', 'suspended', 'deleted');
 CREATE TYPE profile_state AS ENUM ('empty', 'partial', 'complete_mvp', 'complete_full', 'stale');

@@ -155,7 +155,8 @@ COMMENT ON TABLE auth_user_map IS 'The user that belongs to each account in auth
 CREATE POLICY auth_user_map_select_own ON auth_user_map
     FOR SELECT TO authenticated USING (auth_user_id = (SELECT auth.uid()));
 
--- PL/pgSQL plans its queries once a session. A function in SQL would plan them for every query that calls it.
+-- PL/pgSQL plans its queries once a session. A function in SQL would plan them for every query that
+-- calls it.
 CREATE OR REPLACE FUNCTION current_user_id() RETURNS uuid
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN

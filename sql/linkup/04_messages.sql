@@ -129,7 +129,8 @@ Example:
 SELECT phone_of('whatsapp:+14155550100');$$;
 GRANT EXECUTE ON FUNCTION phone_of(text) TO service_role;
 
--- WhatsApp sends Mexico's mobile numbers with a 1 after the country code, and text messages come without it.
+-- WhatsApp sends Mexico's mobile numbers with a 1 after the country code, and text messages come
+-- without it.
 CREATE OR REPLACE FUNCTION @private@.phone_spellings(phone text) RETURNS text[]
 LANGUAGE plpgsql IMMUTABLE PARALLEL SAFE STRICT SET search_path = pg_catalog, pg_temp AS $$
 BEGIN

@@ -1,4 +1,5 @@
--- Rules of delivery: a message goes only to the present number of a user who consents, and its status only moves forward.
+-- Rules of delivery: a message goes only to the present number of a user who consents, and its
+-- status only moves forward.
 
 CREATE OR REPLACE FUNCTION @private@.is_sms_address(address text) RETURNS boolean
 LANGUAGE sql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$

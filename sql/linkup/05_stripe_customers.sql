@@ -1,4 +1,5 @@
--- The Stripe customers of each user. A checkout that names no customer creates another one for the same person.
+-- The Stripe customers of each user. A checkout that names no customer creates another one for the
+-- same person.
 
 CREATE TABLE stripe_customers (
     id                 uuid        NOT NULL DEFAULT gen_random_uuid(),

@@ -1,5 +1,6 @@
--- The check of status() for Stripe's chargebacks and refunds. Stripe leaves the subscription active after both, and their
--- events name no subscription. So the entitlement ends when the application cancels the subscription at Stripe.
+-- The check of status() for Stripe's chargebacks and refunds. Stripe leaves the subscription active
+-- after both, and their events name no subscription. So the entitlement ends when the application
+-- cancels the subscription at Stripe.
 
 CREATE INDEX stripe_events_payment_idx ON stripe_events
     USING hash (coalesce(payload #>> '{data,object,charge}', payload #>> '{data,object,id}'));

@@ -276,7 +276,8 @@ JOIN linkups l ON l.id = g.linkup_id
 WHERE g.status = 'attended' AND me.status = 'attended' AND l.event_time <= now();
 COMMENT ON VIEW met_people IS
     'The people whom the signed-in user met: both attended, so each can offer a contact exchange to the other.';
--- With users(e) in FROM, the view's definition would list the application's columns too, and differ from the module's.
+-- With users(e) in FROM, the view's definition would list the application's columns too, and differ
+-- from the module's.
 CREATE OR REPLACE VIEW my_contacts WITH (security_invoker = true) AS
 SELECT (u.person).id AS user_id, (u.person).first_name, (u.person).last_name, (u.person).phone_e164, min(e.revealed_at) AS revealed_at
 FROM contact_exchanges e, LATERAL (SELECT users(e) AS person) u

@@ -39,7 +39,8 @@ CREATE INDEX admin_audit_log_admin_user_id_idx ON admin_audit_log (admin_user_id
 -- A chunk of a backfill is recorded once.
 CREATE UNIQUE INDEX admin_audit_log_backfill_key ON admin_audit_log
     ((payload ->> 'name'), (payload ->> 'chunk')) WHERE action = 'backfill';
--- With an adopted table's constraints, deleting an admin would change entries, and payloads could not be erased.
+-- With an adopted table's constraints, deleting an admin would change entries, and payloads could
+-- not be erased.
 ALTER TABLE admin_audit_log DROP CONSTRAINT IF EXISTS admin_audit_log_admin_user_id_fkey, ALTER COLUMN payload DROP NOT NULL,
     ALTER reason DROP NOT NULL, ALTER target_id DROP NOT NULL;
 -- reason and payload are listed twice, so that they are erased both with the user in

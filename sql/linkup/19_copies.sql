@@ -1,4 +1,5 @@
--- Remembers a user's former names and numbers, and removes a user who leaves from reports, events and messages.
+-- Remembers a user's former names and numbers, and removes a user who leaves from reports, events
+-- and messages.
 
 CREATE TABLE @private@.former_user_identifiers (
     person_id uuid        NOT NULL,

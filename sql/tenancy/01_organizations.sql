@@ -1,5 +1,6 @@
--- Organizations, profiles and memberships. A person can belong to several organizations and works in one of them, the
--- current one. Every other row of the module belongs to one organization, and only that organization's people see it.
+-- Organizations, profiles and memberships. A person can belong to several organizations and works
+-- in one of them, the current one. Every other row of the module belongs to one organization, and
+-- only that organization's people see it.
 
 CREATE TABLE organizations (
     id                    uuid        NOT NULL DEFAULT gen_random_uuid(),
@@ -95,9 +96,9 @@ COMMENT ON TABLE organization_members IS
 SELECT community_core.create_value_rules('organization_members');
 CREATE INDEX organization_members_user_id_idx ON organization_members (user_id, joined_at);
 
--- Policies call these two functions instead of reading profiles. A policy of profiles that reads profiles recurses
--- endlessly (42P17). They return one value, not a set, so that an index on (organization_id, created_at) also gives the
--- order. They are in PL/pgSQL, which caches plans.
+-- Policies call these two functions instead of reading profiles. A policy of profiles that reads
+-- profiles recurses endlessly (42P17). They return one value, not a set, so that an index on
+-- (organization_id, created_at) also gives the order. They are in PL/pgSQL, which caches plans.
 CREATE OR REPLACE FUNCTION current_organization_id() RETURNS uuid
 LANGUAGE plpgsql STABLE PARALLEL SAFE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
@@ -155,8 +156,9 @@ CREATE POLICY profiles_update_own_and_admins ON profiles
 SELECT community_core.protect_columns('profiles', maintained => '{updated_at}', server => '{email, created_at}',
     functions => '{"organization_id": "switch_organization(organization_id)", "role": "set_member_role(member_id, role)"}');
 
--- The last admin stays, unless everybody leaves. The count is exact under any concurrency, because the counter engine
--- locks the organization before it changes it. So the rule is kept where the count changes.
+-- The last admin stays, unless everybody leaves. The count is exact under any concurrency, because
+-- the counter engine locks the organization before it changes it. So the rule is kept where the
+-- count changes.
 CREATE OR REPLACE FUNCTION keep_an_admin() RETURNS trigger
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN

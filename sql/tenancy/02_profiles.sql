@@ -1,5 +1,5 @@
--- Triggers that update profiles after accounts and memberships change, and functions to create, switch and close
--- organizations.
+-- Triggers that update profiles after accounts and memberships change, and functions to create,
+-- switch and close organizations.
 
 -- For a signed-in caller, this reads only the caller's own account. Otherwise inserting a profile
 -- with another id could reveal that person's address.
@@ -31,7 +31,8 @@ END;
 $$;
 COMMENT ON FUNCTION ensure_profile(uuid) IS 'Creates the profile of a person who has none. Volatile. For other functions.';
 
--- Neither the trigger nor a cached plan may depend on the column email, so that its type can change.
+-- Neither the trigger nor a cached plan may depend on the column email, so that its type can
+-- change.
 CREATE OR REPLACE FUNCTION follow_email() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET standard_conforming_strings = on AS $$
 DECLARE
@@ -54,8 +55,9 @@ COMMENT ON FUNCTION follow_email() IS 'Trigger function of auth.users: profiles 
 CREATE OR REPLACE TRIGGER "@schema:raw@_follow_email"
     AFTER UPDATE ON auth.users FOR EACH ROW EXECUTE FUNCTION follow_email();
 
--- The server writes organization_id and role of a profile, as in a schema where a person has one organization. A new
--- organization replaces the old one, unless the person belongs to both: that is a switch.
+-- The server writes organization_id and role of a profile, as in a schema where a person has one
+-- organization. A new organization replaces the old one, unless the person belongs to both: that is
+-- a switch.
 CREATE OR REPLACE FUNCTION choose_role() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
@@ -131,8 +133,8 @@ CREATE OR REPLACE TRIGGER organization_members_follow_membership
     AFTER INSERT OR UPDATE OR DELETE ON organization_members
     FOR EACH ROW EXECUTE FUNCTION follow_membership();
 
--- After a deletion, follow_membership locks the person's next membership. Without a common order, two transactions that
--- delete different memberships of one person would each wait for the other's.
+-- After a deletion, follow_membership locks the person's next membership. Without a common order,
+-- two transactions that delete different memberships of one person would each wait for the other's.
 CREATE OR REPLACE FUNCTION @private@.lock_memberships(user_ids uuid[]) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
 BEGIN

@@ -29,7 +29,8 @@ END
 $$;
 COMMENT ON FUNCTION @private@.oldest_active_member(uuid) IS 'Internal. Returns the active member who joined first, or NULL. Other roles, such as viewer, come last. Stable.';
 
--- The trigger organizations_keep_an_admin applies to every caller, but admin_count includes soft-deleted admins.
+-- The trigger organizations_keep_an_admin applies to every caller, but admin_count includes
+-- soft-deleted admins.
 CREATE OR REPLACE FUNCTION @private@.require_active_admin(organization_id uuid) RETURNS void
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 BEGIN

@@ -68,9 +68,9 @@ COMMENT ON FUNCTION withdraw_invitations() IS
 CREATE OR REPLACE TRIGGER organization_members_withdraw_invitations
     AFTER UPDATE OF role OR DELETE ON organization_members FOR EACH ROW EXECUTE FUNCTION withdraw_invitations();
 
--- Two admins who demote each other at the same time must not both succeed. So each action of an admin locks the
--- organization's row first, and then checks again that the caller is an admin. Under REPEATABLE READ it fails with
--- 40001 if the admins have changed.
+-- Two admins who demote each other at the same time must not both succeed. So each action of an
+-- admin locks the organization's row first, and then checks again that the caller is an admin.
+-- Under REPEATABLE READ it fails with 40001 if the admins have changed.
 CREATE OR REPLACE FUNCTION lock_administered_organization(organization_id uuid DEFAULT NULL, member_id uuid DEFAULT NULL)
 RETURNS uuid
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$

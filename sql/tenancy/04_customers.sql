@@ -1,4 +1,5 @@
--- Customers of an organization. Deleted customers stay, with their revenue and activities, and admins can restore them.
+-- Customers of an organization. Deleted customers stay, with their revenue and activities, and
+-- admins can restore them.
 
 CREATE TABLE customers (
     id                 uuid          NOT NULL DEFAULT gen_random_uuid(),

@@ -43,7 +43,8 @@ SELECT community_core.protect_columns('revenue', immutable => '{organization_id}
 SELECT community_core.create_sum('@schema@.revenue', 'customer_id', 'amount',
                                  '@schema@.customers', 'total_revenue');
 
--- The counter engine locks the customers first, in the order of their keys, because its triggers sort before this one.
+-- The counter engine locks the customers first, in the order of their keys, because its triggers
+-- sort before this one.
 CREATE OR REPLACE FUNCTION keep_last_purchase_date() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
 DECLARE

@@ -1,4 +1,5 @@
--- The audit log: every change of customers, revenue and activities, with one chain per organization.
+-- The audit log: every change of customers, revenue and activities, with one chain per
+-- organization.
 
 CREATE TABLE audit_logs (
     id              uuid        NOT NULL DEFAULT gen_random_uuid(),
@@ -19,7 +20,8 @@ COMMENT ON COLUMN audit_logs.user_id IS 'The person who made the change; NULL if
 COMMENT ON COLUMN audit_logs.role IS 'The database role that did it: authenticated, service_role, …; empty in entries from before an adoption.';
 COMMENT ON COLUMN audit_logs.action IS 'INSERT, UPDATE or DELETE.';
 COMMENT ON COLUMN audit_logs.record_id IS 'The id of the row that was changed.';
--- An adopted table's constraints would delete entries with their organization, and prevent an erasure.
+-- An adopted table's constraints would delete entries with their organization, and prevent an
+-- erasure.
 ALTER TABLE audit_logs DROP CONSTRAINT IF EXISTS audit_logs_organization_id_fkey, DROP CONSTRAINT IF EXISTS audit_logs_user_id_fkey,
     ALTER COLUMN user_id DROP NOT NULL, ALTER old_data DROP NOT NULL, ALTER new_data DROP NOT NULL;
 CREATE INDEX idx_audit_logs_org_id ON audit_logs (organization_id, created_at DESC);
@@ -28,8 +30,9 @@ CREATE INDEX audit_logs_record_id_idx ON audit_logs (record_id, created_at);
 CREATE POLICY audit_logs_select_admins ON audit_logs
     FOR SELECT TO authenticated USING (organization_id = (SELECT administered_organization_id()));
 
--- service_role may insert into every other table of a module. Only triggers insert into this one, with the owner's rights. A
--- trigger that a client attaches to its own temporary table has the client's.
+-- service_role may insert into every other table of a module. Only triggers insert into this one,
+-- with the owner's rights. A trigger that a client attaches to its own temporary table has the
+-- client's.
 CREATE OR REPLACE FUNCTION refuse_direct_entry() RETURNS trigger
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN

@@ -58,7 +58,8 @@ $$;
 COMMENT ON FUNCTION @private@.derive_memberships(uuid[]) IS
     'Internal. Makes these people members of the organization in their profile, with the profile''s role. Volatile.';
 
--- The installer adds a missing CHECK only after the last topic file, when allow_roles can no longer extend it.
+-- The installer adds a missing CHECK only after the last topic file, when allow_roles can no longer
+-- extend it.
 DO $$
 BEGIN
     IF NOT EXISTS (SELECT FROM @private@.role_checks('organization_members')) THEN

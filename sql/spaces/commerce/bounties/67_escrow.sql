@@ -139,7 +139,8 @@ CREATE OR REPLACE TRIGGER bounties_check_standing
     AFTER INSERT ON bounties FOR EACH ROW WHEN (NEW.status = 'pending') EXECUTE FUNCTION @private@.check_standing('sponsor_id');
 CREATE OR REPLACE TRIGGER bounties_keep
     BEFORE INSERT OR UPDATE OR DELETE ON bounties FOR EACH ROW EXECUTE FUNCTION keep_bounty();
--- Checks a new row after the INSERT, because a BEFORE trigger also fires for an upsert of an existing row.
+-- Checks a new row after the INSERT, because a BEFORE trigger also fires for an upsert of an
+-- existing row.
 CREATE OR REPLACE TRIGGER bounties_check_new
     AFTER INSERT ON bounties FOR EACH ROW EXECUTE FUNCTION keep_bounty();
 CREATE OR REPLACE TRIGGER bounties_bar_card_numbers

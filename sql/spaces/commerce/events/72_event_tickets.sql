@@ -1,4 +1,5 @@
--- Tickets of events. A ticket is booked, held until it is paid, or reserved for the next person on the waitlist.
+-- Tickets of events. A ticket is booked, held until it is paid, or reserved for the next person on
+-- the waitlist.
 
 CREATE TABLE event_tickets (
     id             uuid           NOT NULL DEFAULT gen_random_uuid(),

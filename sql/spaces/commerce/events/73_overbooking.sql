@@ -1,4 +1,5 @@
--- Keeps the places of an event within its capacity. A lower capacity takes back offers of the waitlist.
+-- Keeps the places of an event within its capacity. A lower capacity takes back offers of the
+-- waitlist.
 
 CREATE OR REPLACE FUNCTION @private@.excess_places(event uuid) RETURNS bigint
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$

@@ -1,4 +1,5 @@
--- Notifies the people of an event when it changes, when it begins soon, and when they lose their ticket.
+-- Notifies the people of an event when it changes, when it begins soon, and when they lose their
+-- ticket.
 
 CREATE OR REPLACE VIEW @private@.event_people WITH (security_invoker) AS
     SELECT t.event_id, t.profile_id FROM event_tickets t WHERE t.status <> 'cancelled'

@@ -1,5 +1,5 @@
--- Idempotency keys for the payment provider, shared by donations and payouts. A repeated request is safe only while
--- the provider remembers its key.
+-- Idempotency keys for the payment provider, shared by donations and payouts. A repeated request is
+-- safe only while the provider remembers its key.
 
 CREATE OR REPLACE FUNCTION provider_key_expiry(first_sent_at timestamptz) RETURNS timestamptz
 LANGUAGE sql STABLE PARALLEL SAFE SET search_path = pg_catalog, pg_temp AS $$

@@ -49,7 +49,8 @@ END;
 $$;
 COMMENT ON FUNCTION @private@.require_standing(uuid, text, uuid, text) IS 'Internal. Raises 23514 with a hint if money_obstacle finds one. Stable.';
 
--- Fires after the INSERT, so that row security answers first and an upsert of an existing row passes.
+-- Fires after the INSERT, so that row security answers first and an upsert of an existing row
+-- passes.
 CREATE OR REPLACE FUNCTION @private@.check_standing() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN

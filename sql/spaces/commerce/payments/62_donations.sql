@@ -50,7 +50,8 @@ CREATE TABLE donations (
     CONSTRAINT donations_failure_check CHECK (failure IS NULL OR status = 'failed'),
     CONSTRAINT donations_receipt_url_check CHECK (receipt_url IS NULL OR (status = 'completed' AND char_length(receipt_url) <= 2000))
 );
--- NOT VALID spares an upgrade the scan: the rules of earlier releases were stricter. A chargeback's fee can exceed its amount.
+-- NOT VALID spares an upgrade the scan: the rules of earlier releases were stricter. A chargeback's
+-- fee can exceed its amount.
 ALTER TABLE donations ADD CONSTRAINT donations_fee_amount_check CHECK (
     fee_amount >= 0 AND fits_currency(fee_amount, currency) AND (donor_covers_fees OR refund_of IS NOT NULL OR fee_amount <= amount)) NOT VALID;
 ALTER TABLE donations ADD CONSTRAINT donations_refund_of_check CHECK (

@@ -1,5 +1,5 @@
--- Notifications and webhooks about payments and tickets. They never contain the donor, the provider's ids or the reason
--- of a refusal.
+-- Notifications and webhooks about payments and tickets. They never contain the donor, the
+-- provider's ids or the reason of a refusal.
 
 CREATE OR REPLACE FUNCTION tell_of_money() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$

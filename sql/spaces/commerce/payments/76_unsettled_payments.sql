@@ -1,4 +1,5 @@
--- Payments without a result after 24 hours. Workers no longer get them, so an operator asks the provider.
+-- Payments without a result after 24 hours. Workers no longer get them, so an operator asks the
+-- provider.
 
 -- Leaves out one-time donations that were never submitted: most are abandoned checkouts.
 CREATE INDEX donations_unsettled_idx ON donations (created_at)

@@ -213,7 +213,8 @@ COMMENT ON FUNCTION keep_payout_job() IS
     'Trigger: refuses changes of the amount and the account, direct changes of a paid job, payments to an account that is not verified and active, and deletion within seven years (23514).';
 CREATE OR REPLACE TRIGGER payout_jobs_keep
     BEFORE UPDATE OR DELETE ON payout_jobs FOR EACH ROW EXECUTE FUNCTION keep_payout_job();
--- Checks a new row after the INSERT, because a BEFORE trigger also fires for an upsert of an existing row.
+-- Checks a new row after the INSERT, because a BEFORE trigger also fires for an upsert of an
+-- existing row.
 CREATE OR REPLACE TRIGGER payout_jobs_check_new
     AFTER INSERT ON payout_jobs FOR EACH ROW EXECUTE FUNCTION keep_payout_job();
 CREATE OR REPLACE TRIGGER payout_jobs_bar_card_numbers

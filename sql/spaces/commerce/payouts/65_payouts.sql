@@ -1,4 +1,5 @@
--- Functions for workers that pay people. Each payout happens once, in the order of its account, even if a worker dies.
+-- Functions for workers that pay people. Each payout happens once, in the order of its account,
+-- even if a worker dies.
 
 CREATE OR REPLACE FUNCTION enqueue_payout(
     idempotency_key text, payout_account_id uuid, amount numeric, currency text, scheduled_for timestamptz DEFAULT NULL)

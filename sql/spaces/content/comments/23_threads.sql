@@ -1,7 +1,8 @@
 -- Threads of comments: the path of each comment, and moving a comment with its replies.
 
--- Inserting a comment locks the post's key, moving one locks the post. So no answer is added below a comment that is
--- being moved. The function runs with the caller's rights, so comments that the caller cannot read count as missing.
+-- Inserting a comment locks the post's key, moving one locks the post. So no answer is added below
+-- a comment that is being moved. The function runs with the caller's rights, so comments that the
+-- caller cannot read count as missing.
 CREATE OR REPLACE FUNCTION admit_comment() RETURNS trigger
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE

@@ -22,7 +22,8 @@ COMMENT ON COLUMN direct_messages.initiator_id IS 'The person who began the thre
 COMMENT ON COLUMN direct_messages.status IS 'blocked while either person has blocked the other; then neither can write. Set by a trigger.';
 CREATE INDEX direct_messages_initiator_id_idx ON direct_messages (initiator_id, last_message_at);
 CREATE INDEX direct_messages_recipient_id_idx ON direct_messages (recipient_id, last_message_at);
--- One thread per pair, in either direction. The condition leaves out a thread from which a person has left.
+-- One thread per pair, in either direction. The condition leaves out a thread from which a person
+-- has left.
 CREATE UNIQUE INDEX direct_messages_pair_key
     ON direct_messages (LEAST(initiator_id, recipient_id), GREATEST(initiator_id, recipient_id)) WHERE initiator_id <> recipient_id;
 

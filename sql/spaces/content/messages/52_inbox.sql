@@ -1,5 +1,5 @@
--- Pages of threads and messages, read in the order of an index. Under the policies, a query on the tables sorts the whole
--- history instead.
+-- Pages of threads and messages, read in the order of an index. Under the policies, a query on the
+-- tables sorts the whole history instead.
 
 CREATE OR REPLACE FUNCTION inbox(before_at timestamptz DEFAULT NULL, before_id uuid DEFAULT NULL, page_size integer DEFAULT 20)
 RETURNS SETOF direct_messages

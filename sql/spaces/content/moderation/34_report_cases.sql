@@ -1,4 +1,5 @@
--- Report cases. All reports of one thing form one case, which moderators claim and resolve together.
+-- Report cases. All reports of one thing form one case, which moderators claim and resolve
+-- together.
 
 CREATE OR REPLACE VIEW report_cases WITH (security_invoker = true) AS
 SELECT r.target_type, r.target_id, r.space_id, r.reported_id, count(*) AS reports, min(r.created_at) AS first_reported_at,

@@ -1,5 +1,6 @@
--- Announcements: notifications for an audience that is too large for the author's transaction. A job writes them in
--- batches. A batch and its progress commit together, so each person is told once, also if the job is killed.
+-- Announcements: notifications for an audience that is too large for the author's transaction. A
+-- job writes them in batches. A batch and its progress commit together, so each person is told
+-- once, also if the job is killed.
 
 CREATE TABLE @private@.announcements (
     id            uuid        NOT NULL DEFAULT uuid_v7(),
@@ -115,7 +116,8 @@ $$;
 COMMENT ON FUNCTION @private@.tell_followers(text, jsonb, uuid, uuid[]) IS
     'Notifies the followers of a space (space.post), a tag (tag.post) or a post (other types), or queues an announcement. payload: has post_id and author_id. Volatile. For triggers.';
 
--- Concurrent calls take turns at the oldest announcement: two announcements of one post can have the same recipients.
+-- Concurrent calls take turns at the oldest announcement: two announcements of one post can have
+-- the same recipients.
 CREATE OR REPLACE FUNCTION send_announcements() RETURNS boolean
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE

@@ -1,4 +1,5 @@
--- Withdraws the notifications, queued announcements and webhook deliveries of content that is gone, and outdated news.
+-- Withdraws the notifications, queued announcements and webhook deliveries of content that is gone,
+-- and outdated news.
 
 CREATE OR REPLACE VIEW @private@.open_notifications WITH (security_invoker) AS
     SELECT n.id, n.profile_id, n.space_id, n.type, n.payload, n.channel FROM notifications n

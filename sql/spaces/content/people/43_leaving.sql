@@ -1,5 +1,6 @@
 -- Removes the names, addresses and numbers of authors who leave from their texts. The texts stay.
--- Members choose their names, so each statement touches only rows that are tied to the person by id.
+-- Members choose their names, so each statement touches only rows that are tied to the person by
+-- id.
 
 -- These tables have no author column. The audit log shows which texts the person wrote.
 CREATE OR REPLACE FUNCTION erase_from_descriptions(person uuid, names text[], contacts text[]) RETURNS void

@@ -1,4 +1,5 @@
--- A person who loses access to a space loses the places, notifications, invitations and webhooks that came with it.
+-- A person who loses access to a space loses the places, notifications, invitations and webhooks
+-- that came with it.
 
 CREATE TABLE @private@.space_guests (
     space_id   uuid NOT NULL,

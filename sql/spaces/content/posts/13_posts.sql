@@ -19,7 +19,8 @@ CREATE TABLE posts (
     created_at    timestamptz NOT NULL DEFAULT now(),
     updated_at    timestamptz NOT NULL DEFAULT now(),
     CONSTRAINT posts_pkey PRIMARY KEY (id),
-    -- For foreign keys: rows of a post are in the post's space, and the post of a question has the type question.
+    -- For foreign keys: rows of a post are in the post's space, and the post of a question has the
+    -- type question.
     CONSTRAINT posts_id_space_id_key UNIQUE (id, space_id),
     CONSTRAINT posts_id_space_id_post_type_key UNIQUE (id, space_id, post_type),
     CONSTRAINT posts_space_id_fkey FOREIGN KEY (space_id) REFERENCES spaces (id) ON DELETE CASCADE,

@@ -1,5 +1,5 @@
--- Versions of posts. Each change of the content adds a version, numbered without gaps. A version is deleted only with
--- its post.
+-- Versions of posts. Each change of the content adds a version, numbered without gaps. A version is
+-- deleted only with its post.
 
 CREATE TABLE post_versions (
     id             uuid        NOT NULL DEFAULT uuid_v7(),
@@ -26,7 +26,8 @@ CREATE INDEX post_versions_created_by_idx ON post_versions (created_by);
 CREATE POLICY post_versions_select_reader ON post_versions
     FOR SELECT TO anon, authenticated USING (community_core.memoized('may_read_post(uuid)', post_id));
 
--- The UPDATE of the post locks its row until the commit, so concurrent changes cannot take the same number.
+-- The UPDATE of the post locks its row until the commit, so concurrent changes cannot take the same
+-- number.
 CREATE OR REPLACE FUNCTION record_version() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
@@ -55,8 +56,9 @@ CREATE OR REPLACE TRIGGER posts_record_version
           AND (OLD.title, OLD.body, OLD.content) IS DISTINCT FROM (NEW.title, NEW.body, NEW.content))
     EXECUTE FUNCTION record_version();
 
--- A version is deleted with its post. If its author's account is deleted, the version loses the author and the author's
--- personal data. Nothing else changes it. Both are done by triggers with the owner's rights, which a client's triggers lack.
+-- A version is deleted with its post. If its author's account is deleted, the version loses the
+-- author and the author's personal data. Nothing else changes it. Both are done by triggers with
+-- the owner's rights, which a client's triggers lack.
 CREATE OR REPLACE FUNCTION refuse_change_of_version() RETURNS trigger
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN

@@ -1,5 +1,5 @@
--- Accepting an answer. questions.accepted_answer_id holds it. Triggers derive answers.is_accepted and the author's
--- reputation from it.
+-- Accepting an answer. questions.accepted_answer_id holds it. Triggers derive answers.is_accepted
+-- and the author's reputation from it.
 
 CREATE OR REPLACE FUNCTION require_accepted_by_question() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$

@@ -1,7 +1,8 @@
--- The front page: the newest, top or hot posts of one space, or of all spaces that the caller reads.
+-- The front page: the newest, top or hot posts of one space, or of all spaces that the caller
+-- reads.
 
--- Ten times the votes outweigh 12.5 hours of age. An expression index stores the rank, so no column has to be
--- maintained.
+-- Ten times the votes outweigh 12.5 hours of age. An expression index stores the rank, so no column
+-- has to be maintained.
 CREATE OR REPLACE FUNCTION hot_rank(score integer, created_at timestamptz) RETURNS double precision
 LANGUAGE sql IMMUTABLE PARALLEL SAFE
 RETURN sign(score::float8) * log(greatest(abs(score), 1)::float8)

@@ -1,5 +1,5 @@
--- Synonyms of tags. A synonym refers directly to its tag, never to another synonym. A tag that becomes a synonym passes
--- its posts on.
+-- Synonyms of tags. A synonym refers directly to its tag, never to another synonym. A tag that
+-- becomes a synonym passes its posts on.
 
 CREATE TABLE tag_synonyms (
     id             uuid        NOT NULL DEFAULT gen_random_uuid(),

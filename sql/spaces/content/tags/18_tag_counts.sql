@@ -1,4 +1,5 @@
--- The number of published posts of each tag. A counter reads only its child, so post_tags repeats the state of the post.
+-- The number of published posts of each tag. A counter reads only its child, so post_tags repeats
+-- the state of the post.
 
 SELECT community_core.create_counter('post_tags', 'tag_id', 'tags', 'post_count', filter => 'is_published');
 

@@ -1,7 +1,7 @@
 -- Webhooks and their outbox. The transaction that causes an event also writes its deliveries.
 
--- A host name can still resolve to an internal address, now or later. So the worker that sends must check the address,
--- too.
+-- A host name can still resolve to an internal address, now or later. So the worker that sends must
+-- check the address, too.
 CREATE OR REPLACE FUNCTION is_public_https(url text) RETURNS boolean
 LANGUAGE plpgsql IMMUTABLE SET search_path = pg_catalog, pg_temp SET standard_conforming_strings = on AS $$
 DECLARE

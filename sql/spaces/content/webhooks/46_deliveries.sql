@@ -1,4 +1,5 @@
--- Functions for workers that send webhooks: claim a delivery, finish it, retry it later, and replay a dead one.
+-- Functions for workers that send webhooks: claim a delivery, finish it, retry it later, and replay
+-- a dead one.
 
 CREATE OR REPLACE VIEW @private@.waiting_deliveries WITH (security_invoker) AS
     SELECT d.id, d.attempts, d.available_at AS due_at FROM webhook_deliveries d

@@ -1,4 +1,5 @@
--- Triggers that send events to webhooks. Content that only its author and moderators see causes none.
+-- Triggers that send events to webhooks. Content that only its author and moderators see causes
+-- none.
 
 CREATE OR REPLACE FUNCTION emit_content_event() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$

@@ -193,7 +193,8 @@ Example:
 SELECT * FROM workshop_links(:'workshop');$$;
 GRANT EXECUTE ON FUNCTION workshop_links(uuid) TO authenticated, service_role;
 
--- Attendance is anonymized after 24 months. An existing policy keeps the values that the owner gave it.
+-- Attendance is anonymized after 24 months. An existing policy keeps the values that the owner gave
+-- it.
 SELECT community_core.create_retention_policy('workshop_enrollments', 'updated_at', '24 months', 'anonymize',
     '{"profile_id": "NULL::uuid"}', condition => 'profile_id IS NOT NULL')
 WHERE NOT community_core.has_retention_policy('workshop_enrollments', 'anonymize_updated_at');

@@ -36,8 +36,8 @@ CREATE INDEX materials_owner_id_idx ON materials (owner_id, owner_type);
 CREATE INDEX materials_space_id_idx ON materials (space_id);
 CREATE INDEX materials_workshop_id_idx ON materials (workshop_id);
 
--- Locks the object that the material belongs to. Otherwise a concurrent DELETE of that object could leave the material
--- behind.
+-- Locks the object that the material belongs to. Otherwise a concurrent DELETE of that object could
+-- leave the material behind.
 CREATE OR REPLACE FUNCTION settle_material() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN

@@ -1,7 +1,7 @@
--- Currencies, their number of decimals, and rounding. Amounts are numeric(20,4), because no currency of ISO 4217 has
--- more than four decimals. Withdrawn currencies stay in the list, because old rows use them. Constraints on tables of
--- money name both fits_currency and currency_decimals. So both functions stay if the module is removed without its
--- tables.
+-- Currencies, their number of decimals, and rounding. Amounts are numeric(20,4), because no
+-- currency of ISO 4217 has more than four decimals. Withdrawn currencies stay in the list, because
+-- old rows use them. Constraints on tables of money name both fits_currency and currency_decimals.
+-- So both functions stay if the module is removed without its tables.
 
 CREATE OR REPLACE FUNCTION currency_decimals(currency text) RETURNS int
 LANGUAGE plpgsql IMMUTABLE PARALLEL SAFE SET search_path = pg_catalog, pg_temp AS $$

@@ -1,5 +1,5 @@
--- Profiles, and the check for staff of the whole site. An existing table "profiles" is adopted with its rows and
--- columns.
+-- Profiles, and the check for staff of the whole site. An existing table "profiles" is adopted with
+-- its rows and columns.
 
 CREATE TABLE profiles (
     id           uuid        NOT NULL,

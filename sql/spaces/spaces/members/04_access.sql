@@ -1,5 +1,6 @@
--- Lists of the spaces that the caller may read, write, moderate or own, and the sanctions that restrict them. A policy uses
--- a list only to find the caller's own rows by an index. To judge one space, it calls a function of 04_checks.sql.
+-- Lists of the spaces that the caller may read, write, moderate or own, and the sanctions that
+-- restrict them. A policy uses a list only to find the caller's own rows by an index. To judge one
+-- space, it calls a function of 04_checks.sql.
 
 -- This is a view instead of a function, so that the planner can apply the outer query's conditions
 -- and read only one person's sanctions.
@@ -139,7 +140,8 @@ Example:
 SELECT name FROM spaces WHERE id IN (SELECT owned_space_ids());$$;
 GRANT EXECUTE ON FUNCTION owned_space_ids() TO authenticated, service_role;
 
--- Policies read this view with the owner's rights. App roles cannot name it, since they have no USAGE on its schema.
+-- Policies read this view with the owner's rights. App roles cannot name it, since they have no
+-- USAGE on its schema.
 CREATE OR REPLACE VIEW @private@.shadow_bans WITH (security_barrier = true) AS
 SELECT s.profile_id AS author_id, s.space_id
 FROM sanctions s

@@ -1,6 +1,7 @@
--- Checks of the caller's rights in one space. Each reads a few rows by key, whatever the size of the site. A policy that
--- judges many rows calls them through community_core.memoized. They are in PL/pgSQL, which keeps plans: an SQL function
--- with SET or SECURITY DEFINER is planned again in each query.
+-- Checks of the caller's rights in one space. Each reads a few rows by key, whatever the size of
+-- the site. A policy that judges many rows calls them through community_core.memoized. They are in
+-- PL/pgSQL, which keeps plans: an SQL function with SET or SECURITY DEFINER is planned again in
+-- each query.
 
 CREATE OR REPLACE FUNCTION may_see_space(space_id uuid) RETURNS boolean
 LANGUAGE plpgsql STABLE STRICT SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$

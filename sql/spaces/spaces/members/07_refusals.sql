@@ -1,5 +1,5 @@
--- Checks that raise an error with the rule's name, before a policy refuses without a reason. An object that the caller
--- cannot see is reported as missing.
+-- Checks that raise an error with the rule's name, before a policy refuses without a reason. An
+-- object that the caller cannot see is reported as missing.
 
 CREATE OR REPLACE FUNCTION require_signed_in() RETURNS uuid
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$

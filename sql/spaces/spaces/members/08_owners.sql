@@ -1,4 +1,5 @@
--- Defines who is an active member, keeps an active owner in each space, and reports the spaces that have none.
+-- Defines who is an active member, keeps an active owner in each space, and reports the spaces that
+-- have none.
 
 CREATE OR REPLACE FUNCTION @private@.is_active(member space_members) RETURNS boolean
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
@@ -39,8 +40,8 @@ $$;
 COMMENT ON FUNCTION @private@.next_owner(uuid) IS
     'Internal. Returns the active moderator who joined first, or else the active member who did, or NULL. Stable.';
 
--- Updates the space's row instead of only locking it. So if two owners leave at the same time, the second waits or
--- fails, at every isolation level.
+-- Updates the space's row instead of only locking it. So if two owners leave at the same time, the
+-- second waits or fails, at every isolation level.
 CREATE OR REPLACE FUNCTION keep_an_owner() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE

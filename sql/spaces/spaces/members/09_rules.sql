@@ -1,4 +1,5 @@
--- Ordered lists that moderators write for a space: rules, flairs, templates and notes on automation.
+-- Ordered lists that moderators write for a space: rules, flairs, templates and notes on
+-- automation.
 
 CREATE TABLE space_rules (
     id       uuid    NOT NULL DEFAULT gen_random_uuid(),

@@ -40,7 +40,8 @@ CREATE POLICY audit_logs_select_moderators ON audit_logs
                         (VALUES (jsonb_build_object('type', 'shadow_ban', 'profile_id', (SELECT auth.uid()))),
                                 (jsonb_build_object('reported_id', (SELECT auth.uid())))) AS hidden (about)))) IS NOT TRUE);
 
--- The service role may insert into any table of a module. Entries here come from triggers and log_staff_action alone.
+-- The service role may insert into any table of a module. Entries here come from triggers and
+-- log_staff_action alone.
 CREATE OR REPLACE FUNCTION refuse_direct_entry() RETURNS trigger
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
@@ -193,7 +194,8 @@ CREATE OR REPLACE TRIGGER sanctions_record_staff_action
 CREATE OR REPLACE TRIGGER sanctions_record_truncate
     AFTER TRUNCATE ON sanctions FOR EACH STATEMENT EXECUTE FUNCTION record_staff_action('sanction');
 
--- The erasure also covers entries that the transaction writes later. A deferred trigger would block ALTER TABLE.
+-- The erasure also covers entries that the transaction writes later. A deferred trigger would block
+-- ALTER TABLE.
 CREATE OR REPLACE FUNCTION record_erasure() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
