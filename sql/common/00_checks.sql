@@ -2,7 +2,8 @@
 
 -- The test is in a function for speed. PostgreSQL parses a table's CHECK expressions again for each
 -- statement that writes the table, but a PL/pgSQL function only once in a session.
-CREATE OR REPLACE FUNCTION @private@.is_visible_text(value text, most integer DEFAULT 2147483647) RETURNS boolean
+CREATE OR REPLACE FUNCTION @private@.is_visible_text(value text, most integer DEFAULT 2147483647)
+RETURNS boolean
 LANGUAGE plpgsql IMMUTABLE STRICT PARALLEL SAFE SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     -- Most texts pass by their size and their first character, so that a like does not read a long post.
@@ -23,7 +24,8 @@ GRANT EXECUTE ON FUNCTION @private@.is_visible_text(text, integer) TO PUBLIC;
 -- client_min_messages is set because a client could otherwise request the LOG message with that
 -- row.
 CREATE OR REPLACE FUNCTION @private@.withhold_row(
-    state text, message text, detail text, hint text, schema_name text, table_name text, column_name text, constraint_name text)
+    state text, message text, detail text, hint text, schema_name text, table_name text,
+    column_name text, constraint_name text)
 RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET client_min_messages = error AS $$
 BEGIN

@@ -7,4 +7,5 @@ CREATE OR REPLACE FUNCTION @private@.sql_comment(content text) RETURNS text
 LANGUAGE sql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
     SELECT chr(10) || '/* ' || replace(replace(content, '*/', '* /'), '/*', '/ *') || ' */';
 $$;
-COMMENT ON FUNCTION @private@.sql_comment(text) IS 'Internal. Returns a string as one SQL comment on a new line. Immutable.';
+COMMENT ON FUNCTION @private@.sql_comment(text) IS
+    'Internal. Returns a string as one SQL comment on a new line. Immutable.';

@@ -8,7 +8,8 @@ CREATE TABLE track_goals (
     track_id @type_of:track_goals.track_id:uuid@,
     CONSTRAINT track_goals_pkey PRIMARY KEY (id)
 );
-COMMENT ON TABLE track_goals IS 'The goals a person can work towards, each on a track of the application.';
+COMMENT ON TABLE track_goals IS
+    'The goals a person can work towards, each on a track of the application.';
 
 CREATE TABLE courses (
     id uuid NOT NULL DEFAULT gen_random_uuid(),
@@ -37,8 +38,10 @@ CREATE INDEX profiles_current_goal_id_idx ON profiles (current_goal_id);
 ALTER TABLE profiles ADD COLUMN display_name @type_of:profiles.display_name:text@;
 ALTER TABLE profiles ADD COLUMN avatar_url @type_of:profiles.avatar_url:text@;
 COMMENT ON COLUMN profiles.display_name IS 'The name beside posts; NULL: the one given at sign-up.';
-COMMENT ON COLUMN profiles.avatar_url IS 'The address of the picture beside posts; NULL: the one given at sign-up.';
-SELECT community_core.create_value_rules('profiles', '{"display_name": "name", "avatar_url": "link"}');
+COMMENT ON COLUMN profiles.avatar_url IS
+    'The address of the picture beside posts; NULL: the one given at sign-up.';
+SELECT community_core.create_value_rules('profiles',
+    '{"display_name": "name", "avatar_url": "link"}');
 
 CREATE TABLE user_actions (
     id             uuid        NOT NULL DEFAULT gen_random_uuid(),
@@ -58,7 +61,8 @@ CREATE TABLE user_actions (
 );
 COMMENT ON TABLE user_actions IS
     'Actions of people towards their goals. The metrics of a completed goal are computed from them.';
-COMMENT ON COLUMN user_actions.action_date IS 'The time or day of the action; NULL: the time at which it was recorded.';
+COMMENT ON COLUMN user_actions.action_date IS
+    'The time or day of the action; NULL: the time at which it was recorded.';
 
 ALTER TABLE user_actions ADD COLUMN title text;
 ALTER TABLE user_actions ADD COLUMN details text;
@@ -66,6 +70,7 @@ ALTER TABLE user_actions ADD COLUMN course_id uuid
     CONSTRAINT user_actions_course_id_fkey REFERENCES courses (id) ON DELETE SET NULL;
 COMMENT ON COLUMN user_actions.course_id IS
     'The course, if the action was a lesson; otherwise NULL.';
-CREATE INDEX user_actions_user_id_goal_id_action_date_idx ON user_actions (user_id, goal_id, action_date);
+CREATE INDEX user_actions_user_id_goal_id_action_date_idx
+    ON user_actions (user_id, goal_id, action_date);
 CREATE INDEX user_actions_goal_id_idx ON user_actions (goal_id);
 CREATE INDEX user_actions_course_id_idx ON user_actions (course_id);

@@ -79,7 +79,8 @@ GRANT EXECUTE ON FUNCTION @private@.signup_metadata(anyelement) TO authenticated
 -- functions named author return rows of this view, so that a PostgREST request can embed them:
 -- community_posts?select=*,author(*).
 CREATE OR REPLACE VIEW member_names WITH (security_barrier) AS
-SELECT u.id AS user_id, coalesce(p.display_name::text, community_core.signup_name(signup.metadata)) AS display_name,
+SELECT u.id AS user_id,
+       coalesce(p.display_name::text, community_core.signup_name(signup.metadata)) AS display_name,
        coalesce(p.avatar_url::text, community_core.signup_picture(signup.metadata)) AS avatar_url
 FROM auth.users u LEFT JOIN profiles p ON p.id = u.id
 -- OFFSET 0 makes to_jsonb(u) run once for each row, instead of once for each use of metadata.
@@ -90,7 +91,8 @@ COMMENT ON VIEW member_names IS
 -- member_names cannot use the faster signup_metadata: a role of the application that reads that
 -- view lacks EXECUTE on it.
 CREATE OR REPLACE VIEW @private@.account_names WITH (security_barrier) AS
-SELECT u.id AS user_id, coalesce(p.display_name::text, community_core.signup_name(signup.metadata)) AS display_name,
+SELECT u.id AS user_id,
+       coalesce(p.display_name::text, community_core.signup_name(signup.metadata)) AS display_name,
        coalesce(p.avatar_url::text, community_core.signup_picture(signup.metadata)) AS avatar_url
 FROM auth.users u LEFT JOIN profiles p ON p.id = u.id
 CROSS JOIN LATERAL @private@.signup_metadata(u.*) AS signup (metadata);
@@ -100,8 +102,10 @@ COMMENT ON VIEW @private@.account_names IS
 -- App roles cannot name this view, so they cannot list it. with_name can, because its body is
 -- parsed when it is created.
 CREATE OR REPLACE VIEW @private@.authors AS
-SELECT n.user_id, n.display_name, n.avatar_url FROM @private@.account_names n WHERE (SELECT is_member());
-COMMENT ON VIEW @private@.authors IS 'The rows of member_names, if the caller is a member. For with_name.';
+SELECT n.user_id, n.display_name, n.avatar_url FROM @private@.account_names n
+WHERE (SELECT is_member());
+COMMENT ON VIEW @private@.authors IS
+    'The rows of member_names, if the caller is a member. For with_name.';
 GRANT SELECT ON @private@.authors TO authenticated, service_role;
 
 -- The functions named author call this one to read the private view. If they had BEGIN ATOMIC
@@ -116,7 +120,8 @@ COMMENT ON FUNCTION with_name(member_names) IS
     'Returns name and picture for the row''s user_id, if the caller is a member. Stable. For other functions.';
 GRANT EXECUTE ON FUNCTION with_name(member_names) TO authenticated, service_role;
 
-CREATE OR REPLACE FUNCTION change_name(display_name text, avatar_url text DEFAULT NULL) RETURNS SETOF member_names
+CREATE OR REPLACE FUNCTION change_name(display_name text, avatar_url text DEFAULT NULL)
+RETURNS SETOF member_names
 LANGUAGE plpgsql ROWS 1 SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_column
 DECLARE

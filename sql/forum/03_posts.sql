@@ -27,12 +27,15 @@ COMMENT ON COLUMN community_posts.content IS 'Not blank, at most 100,000 charact
 COMMENT ON COLUMN community_posts.is_pinned IS
     'True if the post is shown at the top of the feed. Set by pin_post.';
 COMMENT ON COLUMN community_posts.title IS 'May be missing; at most 300 characters.';
-COMMENT ON COLUMN community_posts.category IS 'The category by which the application groups posts; may be NULL. At most 100 characters.';
+COMMENT ON COLUMN community_posts.category IS
+    'The category by which the application groups posts; may be NULL. At most 100 characters.';
 COMMENT ON COLUMN community_posts.likes_count IS 'The number of likes, maintained by a counter.';
-COMMENT ON COLUMN community_posts.replies_count IS 'Replies that are not deleted. Maintained by the counter engine.';
+COMMENT ON COLUMN community_posts.replies_count IS
+    'Replies that are not deleted. Maintained by the counter engine.';
 COMMENT ON COLUMN community_posts.deleted_at IS
     'Set by delete_post, cleared by restore_content. Meanwhile only the author, staff and service_role see the post.';
-COMMENT ON COLUMN community_posts.deleted_by_author IS 'True if the author deleted it. Authors can undo only their own deletion, for a day.';
+COMMENT ON COLUMN community_posts.deleted_by_author IS
+    'True if the author deleted it. Authors can undo only their own deletion, for a day.';
 SELECT community_core.create_value_rules('community_posts',
     '{"title": "text 300", "category": "name 100", "content": "text 100000"}', quota => 'posts');
 ALTER TABLE community_posts REPLICA IDENTITY FULL;
@@ -41,18 +44,23 @@ CREATE INDEX idx_community_posts_created ON community_posts (created_at DESC);
 -- The feed scans this index backwards. The id orders posts that have the same time.
 CREATE INDEX idx_community_posts_pinned ON community_posts (is_pinned, created_at, id)
     WHERE deleted_at IS NULL;
-CREATE INDEX community_posts_category_idx ON community_posts (category, created_at DESC) WHERE category IS NOT NULL;
+CREATE INDEX community_posts_category_idx ON community_posts (category, created_at DESC)
+    WHERE category IS NOT NULL;
 
 CREATE POLICY community_posts_select_member ON community_posts
     FOR SELECT TO authenticated
-    USING ((deleted_at IS NULL AND (SELECT auth.uid()) IS NOT NULL) OR author_id = (SELECT auth.uid()) OR (SELECT is_staff()));
+    USING ((deleted_at IS NULL AND (SELECT auth.uid()) IS NOT NULL)
+           OR author_id = (SELECT auth.uid()) OR (SELECT is_staff()));
 CREATE POLICY community_posts_insert_own ON community_posts
-    FOR INSERT TO authenticated WITH CHECK (author_id = (SELECT auth.uid()) OR community_core.refuse_other_person(tableoid, 'author_id'));
+    FOR INSERT TO authenticated
+    WITH CHECK (author_id = (SELECT auth.uid())
+                OR community_core.refuse_other_person(tableoid, 'author_id'));
 CREATE POLICY community_posts_update_own ON community_posts
     FOR UPDATE TO authenticated
     USING (author_id = (SELECT auth.uid()) AND deleted_at IS NULL)
     WITH CHECK (author_id = (SELECT auth.uid()));
-SELECT community_core.protect_columns('community_posts', maintained => '{likes_count, replies_count, updated_at}',
+SELECT community_core.protect_columns('community_posts',
+    maintained => '{likes_count, replies_count, updated_at}',
     immutable => '{author_id}', server => '{created_at, deleted_by_author}',
     functions => '{"is_pinned": "pin_post(post_id)", "deleted_at": "delete_post(post_id)"}');
 CREATE OR REPLACE FUNCTION author(community_posts) RETURNS SETOF member_names
@@ -108,17 +116,21 @@ GRANT EXECUTE ON FUNCTION pin_post(uuid, boolean) TO authenticated, service_role
 
 -- SECURITY DEFINER lets a reader fetch the next page even if the last post of the previous page has
 -- since been deleted, and is hidden by the policies.
-CREATE OR REPLACE FUNCTION @private@.feed_position(post_id uuid, OUT is_pinned boolean, OUT created_at timestamptz)
+CREATE OR REPLACE FUNCTION @private@.feed_position(post_id uuid, OUT is_pinned boolean,
+                                                   OUT created_at timestamptz)
 LANGUAGE plpgsql STABLE STRICT SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     SELECT p.is_pinned, p.created_at INTO is_pinned, created_at FROM @schema@.community_posts p WHERE p.id = post_id;
 END;
 $$;
-COMMENT ON FUNCTION @private@.feed_position(uuid) IS 'Internal. Returns the sort keys of a post, or NULLs. Stable. For feed.';
+COMMENT ON FUNCTION @private@.feed_position(uuid) IS
+    'Internal. Returns the sort keys of a post, or NULLs. Stable. For feed.';
 
-CREATE OR REPLACE FUNCTION @private@.visible_feed(before_pinned boolean, before_time timestamptz, before_id uuid, page_size integer)
+CREATE OR REPLACE FUNCTION @private@.visible_feed(before_pinned boolean, before_time timestamptz,
+                                                  before_id uuid, page_size integer)
 RETURNS SETOF community_posts
-LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan SET jit = off AS $$
+LANGUAGE plpgsql STABLE
+SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan SET jit = off AS $$
 BEGIN
     IF NOT @schema@.is_member() THEN
         RETURN;
@@ -140,7 +152,9 @@ END;
 $$;
 COMMENT ON FUNCTION @private@.visible_feed(boolean, timestamptz, uuid, integer) IS
     'Internal. Reads the page after a position, with the caller''s rights. Stable. For feed.';
-GRANT EXECUTE ON FUNCTION @private@.feed_position(uuid), @private@.visible_feed(boolean, timestamptz, uuid, integer)
+GRANT EXECUTE
+    ON FUNCTION @private@.feed_position(uuid),
+    @private@.visible_feed(boolean, timestamptz, uuid, integer)
     TO authenticated, service_role;
 
 -- The body is parsed when the function is created, because callers cannot name a private function.

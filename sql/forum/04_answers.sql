@@ -13,18 +13,24 @@ CREATE TABLE community_post_likes (
     CONSTRAINT community_post_likes_user_id_fkey
         FOREIGN KEY (user_id) REFERENCES auth.users (id) ON DELETE CASCADE
 );
-COMMENT ON TABLE community_post_likes IS 'Likes of posts, one per person and post. People who see the post see them.';
+COMMENT ON TABLE community_post_likes IS
+    'Likes of posts, one per person and post. People who see the post see them.';
 ALTER TABLE community_post_likes REPLICA IDENTITY FULL;
 CREATE INDEX idx_post_likes_user ON community_post_likes (user_id);
 
 CREATE POLICY community_post_likes_select_member ON community_post_likes
     FOR SELECT TO authenticated
-    USING (user_id = (SELECT auth.uid()) OR community_core.memoized('may_read_post(uuid)', post_id));
+    USING (user_id = (SELECT auth.uid())
+           OR community_core.memoized('may_read_post(uuid)', post_id));
 CREATE POLICY community_post_likes_insert_own ON community_post_likes
     FOR INSERT TO authenticated
-    WITH CHECK ((user_id = (SELECT auth.uid()) OR community_core.refuse_other_person(tableoid, 'user_id'))
-                AND (EXISTS (SELECT FROM community_posts p WHERE p.id = post_id AND p.deleted_at IS NULL)
-                     OR community_core.refuse(tableoid, format('there is no post %s that you can read', post_id), 'It may have been deleted.')));
+    WITH CHECK ((user_id = (SELECT auth.uid())
+                 OR community_core.refuse_other_person(tableoid, 'user_id'))
+                AND (EXISTS (SELECT FROM community_posts p
+                             WHERE p.id = post_id AND p.deleted_at IS NULL)
+                     OR community_core.refuse(tableoid,
+                         format('there is no post %s that you can read', post_id),
+                         'It may have been deleted.')));
 CREATE POLICY community_post_likes_delete_own ON community_post_likes
     FOR DELETE TO authenticated USING (user_id = (SELECT auth.uid()));
 -- No column of a like can change. This policy exists so that an upsert of an existing like
@@ -32,7 +38,8 @@ CREATE POLICY community_post_likes_delete_own ON community_post_likes
 CREATE POLICY community_post_likes_update_own ON community_post_likes
     FOR UPDATE TO authenticated
     USING (user_id = (SELECT auth.uid())) WITH CHECK (user_id = (SELECT auth.uid()));
-SELECT community_core.protect_columns('community_post_likes', immutable => '{post_id, user_id}', server => '{created_at}');
+SELECT community_core.protect_columns('community_post_likes', immutable => '{post_id, user_id}',
+    server => '{created_at}');
 
 CREATE TABLE community_post_replies (
     id         uuid        NOT NULL DEFAULT gen_random_uuid(),
@@ -57,7 +64,8 @@ COMMENT ON COLUMN community_post_replies.deleted_at IS
     'Set by delete_reply, cleared by restore_content. Meanwhile only the author, staff and service_role see the reply.';
 COMMENT ON COLUMN community_post_replies.deleted_by_author IS
     'True if the author deleted the reply. Authors can undo only their own deletion, for a day.';
-SELECT community_core.create_value_rules('community_post_replies', '{"content": "text 10000"}', quota => 'replies');
+SELECT community_core.create_value_rules('community_post_replies', '{"content": "text 10000"}',
+    quota => 'replies');
 ALTER TABLE community_post_replies REPLICA IDENTITY FULL;
 CREATE INDEX idx_post_replies_post ON community_post_replies (post_id);
 CREATE INDEX community_post_replies_thread_idx ON community_post_replies (post_id, created_at);
@@ -71,9 +79,13 @@ CREATE POLICY community_post_replies_select_member ON community_post_replies
            OR (SELECT is_staff()));
 CREATE POLICY community_post_replies_insert_own ON community_post_replies
     FOR INSERT TO authenticated
-    WITH CHECK ((author_id = (SELECT auth.uid()) OR community_core.refuse_other_person(tableoid, 'author_id'))
-                AND (EXISTS (SELECT FROM community_posts p WHERE p.id = post_id AND p.deleted_at IS NULL)
-                     OR community_core.refuse(tableoid, format('there is no post %s that you can read', post_id), 'It may have been deleted.')));
+    WITH CHECK ((author_id = (SELECT auth.uid())
+                 OR community_core.refuse_other_person(tableoid, 'author_id'))
+                AND (EXISTS (SELECT FROM community_posts p
+                             WHERE p.id = post_id AND p.deleted_at IS NULL)
+                     OR community_core.refuse(tableoid,
+                         format('there is no post %s that you can read', post_id),
+                         'It may have been deleted.')));
 CREATE POLICY community_post_replies_update_own ON community_post_replies
     FOR UPDATE TO authenticated
     USING (author_id = (SELECT auth.uid()) AND deleted_at IS NULL)
@@ -216,7 +228,8 @@ Example:
 -- As Ada:
 SELECT delete_post(:'post');
 SELECT restore_content('post', :'post');$$;
-GRANT EXECUTE ON FUNCTION delete_post(uuid), delete_reply(uuid), restore_content(text, uuid) TO authenticated, service_role;
+GRANT EXECUTE ON FUNCTION delete_post(uuid), delete_reply(uuid), restore_content(text, uuid)
+    TO authenticated, service_role;
 
 -- Supabase Realtime sends a change only to subscribers who may read the changed row, which excludes
 -- a soft-deleted post. So clients learn of deletions from this table.
@@ -250,11 +263,15 @@ BEGIN
     RETURN NULL;
 END;
 $$;
-COMMENT ON FUNCTION announce_removal() IS 'Trigger: adds deleted content to removed_content, and removes restored content.';
+COMMENT ON FUNCTION announce_removal() IS
+    'Trigger: adds deleted content to removed_content, and removes restored content.';
 CREATE OR REPLACE TRIGGER community_posts_announce_removal
     AFTER UPDATE OF deleted_at ON community_posts
-    FOR EACH ROW WHEN (OLD.deleted_at IS DISTINCT FROM NEW.deleted_at) EXECUTE FUNCTION announce_removal('post');
+    FOR EACH ROW WHEN (OLD.deleted_at IS DISTINCT FROM NEW.deleted_at)
+    EXECUTE FUNCTION announce_removal('post');
 CREATE OR REPLACE TRIGGER community_post_replies_announce_removal
     AFTER UPDATE OF deleted_at ON community_post_replies
-    FOR EACH ROW WHEN (OLD.deleted_at IS DISTINCT FROM NEW.deleted_at) EXECUTE FUNCTION announce_removal('reply');
-SELECT community_core.publish_realtime('community_posts', 'community_post_likes', 'community_post_replies', 'removed_content');
+    FOR EACH ROW WHEN (OLD.deleted_at IS DISTINCT FROM NEW.deleted_at)
+    EXECUTE FUNCTION announce_removal('reply');
+SELECT community_core.publish_realtime('community_posts', 'community_post_likes',
+    'community_post_replies', 'removed_content');

@@ -19,7 +19,8 @@ CREATE TABLE user_goal_history (
         FOREIGN KEY (goal_id) REFERENCES track_goals (id) ON DELETE CASCADE,
     CONSTRAINT user_goal_history_status_check CHECK (status IN ('active', 'completed', 'paused')),
     CONSTRAINT user_goal_history_progress_check CHECK (progress BETWEEN 0 AND 100),
-    CONSTRAINT user_goal_history_completed_check CHECK ((status = 'completed') = (completed_at IS NOT NULL)),
+    CONSTRAINT user_goal_history_completed_check
+        CHECK ((status = 'completed') = (completed_at IS NOT NULL)),
     CONSTRAINT user_goal_history_paused_check CHECK ((status = 'paused') = (paused_at IS NOT NULL)),
     CONSTRAINT user_goal_history_dates_check
         CHECK (isfinite(started_at) AND completed_at >= started_at AND completed_at < 'infinity')
@@ -57,7 +58,8 @@ $$;
 COMMENT ON FUNCTION keep_goal_times() IS
     'Trigger: completed_at and paused_at follow the status, also where only the status is sent.';
 CREATE OR REPLACE TRIGGER user_goal_history_keep_times
-    BEFORE INSERT OR UPDATE OF status ON user_goal_history FOR EACH ROW EXECUTE FUNCTION keep_goal_times();
+    BEFORE INSERT OR UPDATE OF status ON user_goal_history FOR EACH ROW
+    EXECUTE FUNCTION keep_goal_times();
 
 CREATE OR REPLACE FUNCTION start_goal(goal_id uuid) RETURNS user_goal_history
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$

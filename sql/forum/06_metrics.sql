@@ -16,7 +16,8 @@ CREATE TABLE goal_metrics (
         FOREIGN KEY (user_goal_history_id) REFERENCES user_goal_history (id) ON DELETE CASCADE,
     CONSTRAINT goal_metrics_learn_rate_check CHECK (learn_rate BETWEEN 0 AND 60),
     CONSTRAINT goal_metrics_execution_rate_check CHECK (execution_rate BETWEEN 0 AND 100),
-    CONSTRAINT goal_metrics_execution_pace_check CHECK (execution_pace IN ('fast', 'steady', 'slow')),
+    CONSTRAINT goal_metrics_execution_pace_check
+        CHECK (execution_pace IN ('fast', 'steady', 'slow')),
     CONSTRAINT goal_metrics_ranking_check CHECK (ranking > 0),
     CONSTRAINT goal_metrics_days_to_complete_check CHECK (days_to_complete >= 0)
 );
@@ -157,7 +158,8 @@ CREATE OR REPLACE TRIGGER user_goal_history_keep_metrics_on_update
     AFTER UPDATE ON user_goal_history
     FOR EACH ROW WHEN ((OLD.status = 'completed' OR NEW.status = 'completed')
         AND (OLD.user_id, OLD.goal_id, OLD.status, OLD.started_at, OLD.completed_at)
-            IS DISTINCT FROM (NEW.user_id, NEW.goal_id, NEW.status, NEW.started_at, NEW.completed_at))
+            IS DISTINCT FROM (NEW.user_id, NEW.goal_id, NEW.status, NEW.started_at,
+                              NEW.completed_at))
     EXECUTE FUNCTION keep_goal_metrics();
 CREATE OR REPLACE TRIGGER user_goal_history_keep_metrics_on_delete
     AFTER DELETE ON user_goal_history

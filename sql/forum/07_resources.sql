@@ -28,7 +28,8 @@ CREATE TABLE community_resources (
     CONSTRAINT community_resources_type_check
         CHECK (type IN ('template', 'guide', 'checklist', 'video', 'course', 'tool')),
     CONSTRAINT community_resources_category_check
-        CHECK (category IN ('client-acquisition', 'development', 'business', 'templates', 'marketing')),
+        CHECK (category IN ('client-acquisition', 'development', 'business', 'templates',
+                            'marketing')),
     CONSTRAINT community_resources_access_check CHECK (access IN ('free', 'member-only')),
     CONSTRAINT community_resources_difficulty_check
         CHECK (difficulty IN ('beginner', 'intermediate', 'advanced'))
@@ -62,7 +63,8 @@ CREATE INDEX community_resources_published_at_idx ON community_resources (publis
 CREATE INDEX idx_resources_new ON community_resources (is_new);
 CREATE INDEX idx_resources_rating ON community_resources (rating DESC);
 CREATE INDEX idx_resources_downloads ON community_resources (download_count DESC);
-SELECT community_core.protect_columns('community_resources', maintained => '{download_count, rating, updated_at}');
+SELECT community_core.protect_columns('community_resources',
+    maintained => '{download_count, rating, updated_at}');
 
 CREATE POLICY community_resources_select_anybody ON community_resources
     FOR SELECT TO anon, authenticated
@@ -93,7 +95,8 @@ BEGIN
     RETURN NULL;
 END;
 $$;
-COMMENT ON FUNCTION move_file_url() IS 'Trigger: moves community_resources.file_url to resource_files.';
+COMMENT ON FUNCTION move_file_url() IS
+    'Trigger: moves community_resources.file_url to resource_files.';
 CREATE OR REPLACE TRIGGER community_resources_move_file_url
     AFTER INSERT OR UPDATE OF file_url ON community_resources
     FOR EACH ROW WHEN (NEW.file_url IS NOT NULL) EXECUTE FUNCTION move_file_url();

@@ -19,11 +19,14 @@ CREATE TABLE resource_downloads (
 );
 COMMENT ON TABLE resource_downloads IS
     'Every download: by a member, or by a guest who left an email address. Members see their own.';
-COMMENT ON COLUMN resource_downloads.user_id IS 'The member; NULL for a guest, and once the member is deleted.';
-COMMENT ON COLUMN resource_downloads.email IS 'The address that the person left. download_resource stores a guest''s in lower case, and none for a member.';
+COMMENT ON COLUMN resource_downloads.user_id IS
+    'The member; NULL for a guest, and once the member is deleted.';
+COMMENT ON COLUMN resource_downloads.email IS
+    'The address that the person left. download_resource stores a guest''s in lower case, and none for a member.';
 COMMENT ON COLUMN resource_downloads.ip_address IS
     'The IP address of the request, from request_address(). It is erased when the member''s account is deleted.';
-COMMENT ON COLUMN resource_downloads.user_agent IS 'The request''s header user-agent; erased with the member.';
+COMMENT ON COLUMN resource_downloads.user_agent IS
+    'The request''s header user-agent; erased with the member.';
 SELECT community_core.create_value_rules('resource_downloads', '{"email": "email"}');
 CREATE INDEX idx_resource_downloads_resource ON resource_downloads (resource_id);
 CREATE INDEX idx_resource_downloads_user ON resource_downloads (user_id);
@@ -118,7 +121,8 @@ $$;
 COMMENT ON FUNCTION limit_guest(text, inet) IS
     'Raises P0001 when this email, or this address (an IPv6 /64 counts as one), has had its downloads of the last 24 hours: community_core.downloads_per_email and community_core.downloads_per_address. For download_resource.';
 
-CREATE OR REPLACE FUNCTION @private@.record_download(resource_id uuid, email text, reads_resource boolean, reads_file boolean) RETURNS text
+CREATE OR REPLACE FUNCTION @private@.record_download(resource_id uuid, email text,
+    reads_resource boolean, reads_file boolean) RETURNS text
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     member   CONSTANT uuid := auth.uid();
@@ -176,7 +180,8 @@ END;
 $$;
 COMMENT ON FUNCTION @private@.record_download(uuid, text, boolean, boolean) IS
     'Internal. Does the work of download_resource, which tells it whether the policies show the resource and its file. Volatile.';
-GRANT EXECUTE ON FUNCTION @private@.record_download(uuid, text, boolean, boolean) TO anon, authenticated, service_role;
+GRANT EXECUTE ON FUNCTION @private@.record_download(uuid, text, boolean, boolean)
+    TO anon, authenticated, service_role;
 
 -- The two EXISTS subqueries run as the caller, so row-level security decides what the caller may
 -- download. BEGIN ATOMIC resolves record_download when the function is created, because callers

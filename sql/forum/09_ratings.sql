@@ -31,9 +31,12 @@ CREATE POLICY resource_ratings_select_member ON resource_ratings
                AND (SELECT true FROM community_resources r WHERE r.id = resource_id)));
 CREATE POLICY resource_ratings_insert_own ON resource_ratings
     FOR INSERT TO authenticated
-    WITH CHECK ((user_id = (SELECT auth.uid()) OR community_core.refuse_other_person(tableoid, 'user_id'))
+    WITH CHECK ((user_id = (SELECT auth.uid())
+                 OR community_core.refuse_other_person(tableoid, 'user_id'))
                 AND (EXISTS (SELECT FROM community_resources r WHERE r.id = resource_id)
-                     OR community_core.refuse(tableoid, format('there is no resource %s that you can read', resource_id), 'Choose one of resource_catalog.')));
+                     OR community_core.refuse(tableoid,
+                         format('there is no resource %s that you can read', resource_id),
+                         'Choose one of resource_catalog.')));
 CREATE POLICY resource_ratings_update_own ON resource_ratings
     FOR UPDATE TO authenticated
     USING (user_id = (SELECT auth.uid()))

@@ -4,14 +4,18 @@ CREATE TABLE last_visits (
     user_id    uuid        NOT NULL DEFAULT auth.uid(),
     visited_at timestamptz NOT NULL DEFAULT now(),
     CONSTRAINT last_visits_pkey PRIMARY KEY (user_id),
-    CONSTRAINT last_visits_user_id_fkey FOREIGN KEY (user_id) REFERENCES auth.users (id) ON DELETE CASCADE
+    CONSTRAINT last_visits_user_id_fkey
+        FOREIGN KEY (user_id) REFERENCES auth.users (id) ON DELETE CASCADE
 );
-COMMENT ON TABLE last_visits IS 'The last visit of each member to the forum. Only the member reads and writes it.';
+COMMENT ON TABLE last_visits IS
+    'The last visit of each member to the forum. Only the member reads and writes it.';
 SELECT community_core.create_value_rules('last_visits', '{"visited_at": "finite"}');
 CREATE POLICY last_visits_select_own ON last_visits
     FOR SELECT TO authenticated USING (user_id = (SELECT auth.uid()));
 CREATE POLICY last_visits_insert_own ON last_visits
-    FOR INSERT TO authenticated WITH CHECK (user_id = (SELECT auth.uid()) OR community_core.refuse_other_person(tableoid, 'user_id'));
+    FOR INSERT TO authenticated
+    WITH CHECK (user_id = (SELECT auth.uid())
+                OR community_core.refuse_other_person(tableoid, 'user_id'));
 CREATE POLICY last_visits_update_own ON last_visits
     FOR UPDATE TO authenticated
     USING (user_id = (SELECT auth.uid())) WITH CHECK (user_id = (SELECT auth.uid()));
@@ -20,7 +24,8 @@ SELECT community_core.protect_columns('last_visits');
 -- Reads only the newest 1,000 posts and the newest 1,000 replies, since a page has at most 100
 -- posts.
 CREATE OR REPLACE FUNCTION unread_posts(page_size integer DEFAULT 50) RETURNS SETOF community_posts
-LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan SET jit = off AS $$
+LANGUAGE plpgsql STABLE
+SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan SET jit = off AS $$
 BEGIN
     RETURN QUERY
     WITH visit AS (

@@ -8,7 +8,8 @@ CREATE TABLE @private@.search_words (
     words tsvector NOT NULL,
     CONSTRAINT search_words_pkey PRIMARY KEY (kind, id)
 );
-COMMENT ON TABLE @private@.search_words IS 'The words of each post and resource, written by triggers.';
+COMMENT ON TABLE @private@.search_words IS
+    'The words of each post and resource, written by triggers.';
 CREATE INDEX search_words_words_idx ON @private@.search_words USING gin (words);
 
 CREATE OR REPLACE FUNCTION @private@.note_words() RETURNS trigger
@@ -40,7 +41,8 @@ BEGIN
     RETURN NULL;
 END;
 $$;
-COMMENT ON FUNCTION @private@.note_words() IS 'Internal. Trigger: keeps the words of a row for search. Argument: post or resource.';
+COMMENT ON FUNCTION @private@.note_words() IS
+    'Internal. Trigger: keeps the words of a row for search. Argument: post or resource.';
 CREATE OR REPLACE TRIGGER community_posts_note_words AFTER INSERT OR DELETE ON community_posts
     FOR EACH ROW EXECUTE FUNCTION @private@.note_words('post');
 -- An application's BEFORE trigger can change a text that is not in the UPDATE's SET list, so this
@@ -48,15 +50,18 @@ CREATE OR REPLACE TRIGGER community_posts_note_words AFTER INSERT OR DELETE ON c
 -- slow down every change of a counter. Those refresh the words only if they set a text column.
 CREATE OR REPLACE TRIGGER community_posts_note_edit AFTER UPDATE ON community_posts
     FOR EACH ROW WHEN (pg_trigger_depth() = 0) EXECUTE FUNCTION @private@.note_words('post');
-CREATE OR REPLACE TRIGGER community_posts_note_nested_edit AFTER UPDATE OF id, title, content ON community_posts
+CREATE OR REPLACE TRIGGER community_posts_note_nested_edit
+    AFTER UPDATE OF id, title, content ON community_posts
     FOR EACH ROW WHEN (pg_trigger_depth() > 0) EXECUTE FUNCTION @private@.note_words('post');
 CREATE OR REPLACE TRIGGER community_posts_truncate_words AFTER TRUNCATE ON community_posts
     FOR EACH STATEMENT EXECUTE FUNCTION @private@.note_words('post');
-CREATE OR REPLACE TRIGGER community_resources_note_words AFTER INSERT OR DELETE ON community_resources
+CREATE OR REPLACE TRIGGER community_resources_note_words
+    AFTER INSERT OR DELETE ON community_resources
     FOR EACH ROW EXECUTE FUNCTION @private@.note_words('resource');
 CREATE OR REPLACE TRIGGER community_resources_note_edit AFTER UPDATE ON community_resources
     FOR EACH ROW WHEN (pg_trigger_depth() = 0) EXECUTE FUNCTION @private@.note_words('resource');
-CREATE OR REPLACE TRIGGER community_resources_note_nested_edit AFTER UPDATE OF id, title, description ON community_resources
+CREATE OR REPLACE TRIGGER community_resources_note_nested_edit
+    AFTER UPDATE OF id, title, description ON community_resources
     FOR EACH ROW WHEN (pg_trigger_depth() > 0) EXECUTE FUNCTION @private@.note_words('resource');
 CREATE OR REPLACE TRIGGER community_resources_truncate_words AFTER TRUNCATE ON community_resources
     FOR EACH STATEMENT EXECUTE FUNCTION @private@.note_words('resource');
@@ -122,5 +127,6 @@ COMMENT ON FUNCTION @private@.repair_words(text) IS
     'Internal. Corrects the words of the posts or resources that were written without the triggers. Volatile.';
 -- The alias search_words matters: an upgrade runs this statement only if it mentions a table that
 -- the upgrade creates.
-SELECT @private@.repair_words(search_words.kind) FROM (VALUES ('post'), ('resource')) AS search_words (kind)
+SELECT @private@.repair_words(search_words.kind)
+FROM (VALUES ('post'), ('resource')) AS search_words (kind)
 WHERE NOT @private@.has_former_index(search_words.kind);

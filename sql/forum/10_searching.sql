@@ -6,7 +6,8 @@
 -- A word that is everywhere matches most posts. Ranking all of them would take seconds, hence the
 -- newest alone. The plan depends on how frequent the words are, so it is made for each query.
 CREATE OR REPLACE FUNCTION @private@.matching_posts(query text) RETURNS uuid[]
-LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_custom_plan AS $$
+LANGUAGE plpgsql STABLE SECURITY DEFINER
+SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_custom_plan AS $$
 DECLARE
     wanted    CONSTANT tsquery := community_core.search_query('english', query);
     is_former CONSTANT boolean := @private@.has_former_index('post');
@@ -30,8 +31,10 @@ COMMENT ON FUNCTION @private@.matching_posts(text) IS
     'Internal. Returns the ids of the newest 500 posts with the words, best first, or NULL for a guest. Stable.';
 
 -- LIMIT 1 keeps each read a lookup by key, so the reads end when the page is full.
-CREATE OR REPLACE FUNCTION @private@.visible_posts(ids uuid[], page_size integer) RETURNS SETOF community_posts
-LANGUAGE plpgsql STABLE ROWS 20 SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
+CREATE OR REPLACE FUNCTION @private@.visible_posts(ids uuid[], page_size integer)
+RETURNS SETOF community_posts
+LANGUAGE plpgsql STABLE ROWS 20
+SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
 BEGIN
     IF ids IS NOT NULL THEN
         RETURN QUERY
@@ -43,7 +46,8 @@ END;
 $$;
 COMMENT ON FUNCTION @private@.visible_posts(uuid[], integer) IS
     'Internal. Returns the first of these posts that the caller can read. Stable.';
-GRANT EXECUTE ON FUNCTION @private@.matching_posts(text), @private@.visible_posts(uuid[], integer) TO anon, authenticated, service_role;
+GRANT EXECUTE ON FUNCTION @private@.matching_posts(text), @private@.visible_posts(uuid[], integer)
+    TO anon, authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION search_posts(query text, page_size integer DEFAULT 20)
 RETURNS SETOF community_posts
@@ -66,7 +70,8 @@ SELECT title FROM search_posts('cold email -newsletter');$$;
 GRANT EXECUTE ON FUNCTION search_posts(text, integer) TO authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION @private@.matching_resources(query text) RETURNS uuid[]
-LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_custom_plan AS $$
+LANGUAGE plpgsql STABLE SECURITY DEFINER
+SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_custom_plan AS $$
 DECLARE
     wanted    CONSTANT tsquery := community_core.search_query('english', query);
     is_former CONSTANT boolean := @private@.has_former_index('resource');
@@ -84,8 +89,10 @@ $$;
 COMMENT ON FUNCTION @private@.matching_resources(text) IS
     'Internal. Returns the ids of the published resources with the words, best first. Stable.';
 
-CREATE OR REPLACE FUNCTION @private@.visible_resources(ids uuid[], page_size integer) RETURNS SETOF resource_catalog
-LANGUAGE plpgsql STABLE ROWS 20 SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
+CREATE OR REPLACE FUNCTION @private@.visible_resources(ids uuid[], page_size integer)
+RETURNS SETOF resource_catalog
+LANGUAGE plpgsql STABLE ROWS 20
+SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
 BEGIN
     RETURN QUERY
     SELECT r.* FROM unnest(ids) WITH ORDINALITY AS m (id, rank),
@@ -95,7 +102,9 @@ END;
 $$;
 COMMENT ON FUNCTION @private@.visible_resources(uuid[], integer) IS
     'Internal. Returns the first of these resources that the caller can read. Stable.';
-GRANT EXECUTE ON FUNCTION @private@.matching_resources(text), @private@.visible_resources(uuid[], integer) TO anon, authenticated, service_role;
+GRANT EXECUTE
+    ON FUNCTION @private@.matching_resources(text), @private@.visible_resources(uuid[], integer)
+    TO anon, authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION search_resources(query text, page_size integer DEFAULT 20)
 RETURNS SETOF resource_catalog
@@ -120,7 +129,8 @@ GRANT EXECUTE ON FUNCTION search_resources(text, integer) TO anon, authenticated
 -- The search words of replies are not stored, so each additional match is expensive. This fetches
 -- only one page of ids, unless a restrictive policy of the application could hide some of them.
 CREATE OR REPLACE FUNCTION @private@.matching_replies(query text, page_size integer) RETURNS uuid[]
-LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_custom_plan AS $$
+LANGUAGE plpgsql STABLE SECURITY DEFINER
+SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_custom_plan AS $$
 DECLARE
     wanted        CONSTANT tsquery := community_core.search_query('english', query);
     is_restricted CONSTANT boolean := EXISTS (
@@ -139,9 +149,12 @@ $$;
 COMMENT ON FUNCTION @private@.matching_replies(text, integer) IS
     'Internal. Returns the ids of the newest replies with the words, or NULL for a guest. Stable.';
 
-CREATE OR REPLACE FUNCTION @private@.visible_texts(post_ids uuid[], reply_ids uuid[], resource_ids uuid[], page_size integer)
-RETURNS TABLE (target_type text, target_id uuid, post_id uuid, title text, content text, created_at timestamptz)
-LANGUAGE plpgsql STABLE ROWS 60 SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
+CREATE OR REPLACE FUNCTION @private@.visible_texts(post_ids uuid[], reply_ids uuid[],
+                                                   resource_ids uuid[], page_size integer)
+RETURNS TABLE (target_type text, target_id uuid, post_id uuid, title text, content text,
+               created_at timestamptz)
+LANGUAGE plpgsql STABLE ROWS 60
+SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
 BEGIN
     -- A guest has no right on posts and replies.
     IF post_ids <> '{}' THEN
@@ -165,11 +178,14 @@ END;
 $$;
 COMMENT ON FUNCTION @private@.visible_texts(uuid[], uuid[], uuid[], integer) IS
     'Internal. Returns a page each of these posts, replies and resources, as far as the caller can read them. Stable.';
-GRANT EXECUTE ON FUNCTION @private@.matching_replies(text, integer), @private@.visible_texts(uuid[], uuid[], uuid[], integer)
+GRANT EXECUTE
+    ON FUNCTION @private@.matching_replies(text, integer),
+    @private@.visible_texts(uuid[], uuid[], uuid[], integer)
     TO anon, authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION search_forum(query text, page_size integer DEFAULT 20)
-RETURNS TABLE (target_type text, target_id uuid, post_id uuid, title text, excerpt text, created_at timestamptz)
+RETURNS TABLE (target_type text, target_id uuid, post_id uuid, title text, excerpt text,
+               created_at timestamptz)
 LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp
 BEGIN ATOMIC
     SELECT f.target_type, f.target_id, f.post_id, f.title,

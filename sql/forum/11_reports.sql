@@ -14,9 +14,12 @@ CREATE TABLE reports (
     resolution_notes text,
     created_at       timestamptz NOT NULL DEFAULT now(),
     CONSTRAINT reports_pkey PRIMARY KEY (id),
-    CONSTRAINT reports_reported_id_fkey FOREIGN KEY (reported_id) REFERENCES auth.users (id) ON DELETE SET NULL,
-    CONSTRAINT reports_reporter_id_fkey FOREIGN KEY (reporter_id) REFERENCES auth.users (id) ON DELETE SET NULL,
-    CONSTRAINT reports_handled_by_fkey FOREIGN KEY (handled_by) REFERENCES auth.users (id) ON DELETE SET NULL,
+    CONSTRAINT reports_reported_id_fkey
+        FOREIGN KEY (reported_id) REFERENCES auth.users (id) ON DELETE SET NULL,
+    CONSTRAINT reports_reporter_id_fkey
+        FOREIGN KEY (reporter_id) REFERENCES auth.users (id) ON DELETE SET NULL,
+    CONSTRAINT reports_handled_by_fkey
+        FOREIGN KEY (handled_by) REFERENCES auth.users (id) ON DELETE SET NULL,
     CONSTRAINT reports_target_type_check CHECK (target_type IN ('post', 'reply', 'review')),
     CONSTRAINT reports_reason_check CHECK (@private@.is_visible_text(reason, 10000)),
     CONSTRAINT reports_status_check CHECK (status IN ('open', 'claimed', 'upheld', 'dismissed')),
@@ -31,8 +34,8 @@ COMMENT ON COLUMN reports.reported_id IS 'The author, set by the database.';
 COMMENT ON COLUMN reports.reporter_id IS 'NULL after the account is deleted.';
 COMMENT ON COLUMN reports.status IS
     'One of: open; claimed, while staff review the report; upheld, if it was justified; dismissed, if it was not.';
-SELECT community_core.create_value_rules('reports', '{"reason": "text 10000", "resolution_notes": "text 10000"}',
-    quota => 'reports');
+SELECT community_core.create_value_rules('reports',
+    '{"reason": "text 10000", "resolution_notes": "text 10000"}', quota => 'reports');
 CREATE INDEX reports_queue_idx ON reports (created_at) WHERE status IN ('open', 'claimed');
 CREATE INDEX reports_target_id_idx ON reports (target_id, target_type);
 CREATE INDEX reports_reporter_id_idx ON reports (reporter_id, created_at);
@@ -47,16 +50,19 @@ CREATE TABLE report_evidence (
     content    jsonb       NOT NULL,
     created_at timestamptz NOT NULL DEFAULT now(),
     CONSTRAINT report_evidence_pkey PRIMARY KEY (report_id),
-    CONSTRAINT report_evidence_report_id_fkey FOREIGN KEY (report_id) REFERENCES reports (id) ON DELETE CASCADE
+    CONSTRAINT report_evidence_report_id_fkey
+        FOREIGN KEY (report_id) REFERENCES reports (id) ON DELETE CASCADE
 );
 COMMENT ON TABLE report_evidence IS
     'The reported text as it was at the time of the report. It is kept for 12 months, even if its author edits it or deletes their account. Staff and the service read it.';
-COMMENT ON COLUMN report_evidence.author IS 'A pseudonym, the same for all evidence against one person.';
+COMMENT ON COLUMN report_evidence.author IS
+    'A pseudonym, the same for all evidence against one person.';
 CREATE INDEX report_evidence_created_at_idx ON report_evidence (created_at);
 CREATE POLICY report_evidence_select_staff ON report_evidence
     FOR SELECT TO authenticated
     USING ((SELECT is_staff())
-           AND (SELECT r.reported_id IS DISTINCT FROM (SELECT auth.uid()) FROM reports r WHERE r.id = report_id));
+           AND (SELECT r.reported_id IS DISTINCT FROM (SELECT auth.uid()) FROM reports r
+                WHERE r.id = report_id));
 
 -- Runs with the caller's privileges, so that people can report only what they can read. Hidden and
 -- missing content raise the same error.
@@ -99,10 +105,12 @@ BEGIN
     RETURN NULL;
 END;
 $$;
-COMMENT ON FUNCTION keep_evidence() IS 'Trigger: copies the reported text to report_evidence, under a pseudonym.';
+COMMENT ON FUNCTION keep_evidence() IS
+    'Trigger: copies the reported text to report_evidence, under a pseudonym.';
 CREATE OR REPLACE TRIGGER reports_keep_evidence
     AFTER INSERT ON reports FOR EACH ROW EXECUTE FUNCTION keep_evidence();
-SELECT community_core.create_retention_policy('report_evidence', 'created_at', '12 months', 'delete')
+SELECT community_core.create_retention_policy('report_evidence', 'created_at', '12 months',
+    'delete')
 WHERE NOT community_core.has_retention_policy('report_evidence', 'delete_created_at');
 
 -- When an account is deleted, the foreign key only sets reporter_id to NULL. This also erases the
@@ -118,7 +126,8 @@ COMMENT ON FUNCTION forget_reporter() IS
     'Trigger: erases the person''s own texts from reports when the account is deleted. Reports and evidence stay.';
 CREATE OR REPLACE TRIGGER reports_forget_reporter
     BEFORE UPDATE OF reporter_id ON reports
-    FOR EACH ROW WHEN (OLD.reporter_id IS NOT NULL AND NEW.reporter_id IS NULL) EXECUTE FUNCTION forget_reporter();
+    FOR EACH ROW WHEN (OLD.reporter_id IS NOT NULL AND NEW.reporter_id IS NULL)
+    EXECUTE FUNCTION forget_reporter();
 
 CREATE POLICY reports_select_reporter_and_staff ON reports
     FOR SELECT TO authenticated
@@ -126,13 +135,16 @@ CREATE POLICY reports_select_reporter_and_staff ON reports
            OR (reported_id IS DISTINCT FROM (SELECT auth.uid()) AND (SELECT is_staff())));
 CREATE POLICY reports_insert_own ON reports
     FOR INSERT TO authenticated
-    WITH CHECK (reporter_id = (SELECT auth.uid()) OR community_core.refuse_other_person(tableoid, 'reporter_id'));
-SELECT community_core.protect_columns('reports', immutable => '{target_type, target_id, reporter_id, reason}',
+    WITH CHECK (reporter_id = (SELECT auth.uid())
+                OR community_core.refuse_other_person(tableoid, 'reporter_id'));
+SELECT community_core.protect_columns('reports',
+    immutable => '{target_type, target_id, reporter_id, reason}',
     server => '{reported_id, handled_by, handled_at, resolution_notes, created_at}',
     functions => '{"status": "resolve_report(report_id, resolution)"}');
 
 CREATE OR REPLACE VIEW report_cases WITH (security_invoker = true) AS
-SELECT r.target_type, r.target_id, r.reported_id, count(*) AS reports, min(r.created_at) AS first_reported_at,
+SELECT r.target_type, r.target_id, r.reported_id, count(*) AS reports,
+       min(r.created_at) AS first_reported_at,
        array_agg(DISTINCT r.reason) AS reasons, max(r.handled_by::text)::uuid AS claimed_by,
        (array_agg(r.id ORDER BY r.id))[1] AS report_id
 FROM reports r
@@ -188,7 +200,8 @@ Example:
 -- As the service:
 SELECT status FROM claim_report(:'report');$$;
 
-CREATE OR REPLACE FUNCTION resolve_report(report_id uuid, resolution text, notes text DEFAULT NULL) RETURNS reports
+CREATE OR REPLACE FUNCTION resolve_report(report_id uuid, resolution text, notes text DEFAULT NULL)
+RETURNS reports
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     IF resolution NOT IN ('upheld', 'dismissed') OR resolution IS NULL THEN
@@ -213,4 +226,5 @@ Errors:
 Example:
 -- As the service:
 SELECT status, resolution_notes FROM resolve_report(:'report', 'dismissed', 'It is a question');$$;
-GRANT EXECUTE ON FUNCTION claim_report(uuid), resolve_report(uuid, text, text) TO authenticated, service_role;
+GRANT EXECUTE ON FUNCTION claim_report(uuid), resolve_report(uuid, text, text)
+    TO authenticated, service_role;

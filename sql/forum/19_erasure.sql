@@ -4,7 +4,8 @@ CREATE OR REPLACE TRIGGER profiles_remember_name
     AFTER UPDATE OR DELETE ON profiles FOR EACH ROW EXECUTE FUNCTION remember_display_name('id');
 
 -- For the retention policy of guests' addresses.
-CREATE INDEX resource_downloads_guests_idx ON resource_downloads (downloaded_at) WHERE email IS NOT NULL;
+CREATE INDEX resource_downloads_guests_idx ON resource_downloads (downloaded_at)
+    WHERE email IS NOT NULL;
 
 CREATE OR REPLACE FUNCTION erase_account() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$

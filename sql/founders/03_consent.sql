@@ -26,7 +26,9 @@ CREATE INDEX consent_preferences_category_idx ON consent_preferences (category) 
 CREATE POLICY consent_preferences_select_own ON consent_preferences
     FOR SELECT TO authenticated USING (user_id = (SELECT auth.uid()));
 CREATE POLICY consent_preferences_insert_own ON consent_preferences
-    FOR INSERT TO authenticated WITH CHECK (user_id = (SELECT auth.uid()) OR community_core.refuse_other_person(tableoid, 'user_id'));
+    FOR INSERT TO authenticated
+    WITH CHECK (user_id = (SELECT auth.uid())
+                OR community_core.refuse_other_person(tableoid, 'user_id'));
 CREATE POLICY consent_preferences_update_own ON consent_preferences
     FOR UPDATE TO authenticated
     USING (user_id = (SELECT auth.uid())) WITH CHECK (user_id = (SELECT auth.uid()));
@@ -52,7 +54,8 @@ COMMENT ON COLUMN consent_audit_log.user_id IS
     'The person who gave or withdrew the consent; NULL after the user is deleted. No foreign key, so that the entry stays.';
 COMMENT ON COLUMN consent_audit_log.ip_address IS
     'The client''s IP address, from the header X-Forwarded-For or else X-Real-IP; NULL if there is none. The setting community_core.trusted_proxies determines which entry of the header is used.';
-COMMENT ON COLUMN consent_audit_log.text_version IS 'The version of the text that was agreed to or withdrawn; NULL if the consent had none.';
+COMMENT ON COLUMN consent_audit_log.text_version IS
+    'The version of the text that was agreed to or withdrawn; NULL if the consent had none.';
 CREATE INDEX consent_audit_log_user_id_changed_at_idx
     ON consent_audit_log (user_id, changed_at DESC);
 

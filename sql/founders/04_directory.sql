@@ -10,7 +10,8 @@ CREATE TABLE community_profiles (
     stage               text,
     industry            text,
     achievements        text[]      NOT NULL DEFAULT '{}',
-    visibility_settings jsonb       NOT NULL DEFAULT '{"show_name":true,"show_stage":true,"show_industry":true,"show_bio":true,"show_achievements":true}',
+    visibility_settings jsonb       NOT NULL
+        DEFAULT '{"show_name":true,"show_stage":true,"show_industry":true,"show_bio":true,"show_achievements":true}',
     created_at          timestamptz NOT NULL DEFAULT now(),
     updated_at          timestamptz NOT NULL DEFAULT now(),
     CONSTRAINT community_profiles_pkey PRIMARY KEY (id),
@@ -34,7 +35,8 @@ SELECT community_core.create_value_rules('community_profiles',
     '{"display_name": "name 100", "bio": "text 5000", "avatar_url": "link", "stage": "name", "industry": "name",
       "achievements": "list", "visibility_settings": "json 10000"}',
     checks => '{"community_profiles_display_name_check": "display_name must be empty or have a visible character"}');
-SELECT community_core.protect_columns('community_profiles', maintained => '{updated_at}', server => '{created_at}');
+SELECT community_core.protect_columns('community_profiles', maintained => '{updated_at}',
+    server => '{created_at}');
 
 CREATE TABLE directory_entries (
     user_id       uuid    NOT NULL,
@@ -58,8 +60,10 @@ COMMENT ON COLUMN directory_entries.avatar_url IS
 COMMENT ON COLUMN directory_entries.is_listed IS 'The person consents to category directory.';
 COMMENT ON COLUMN directory_entries.hides_nothing IS
     'True if visibility_settings hides no column, so that other members may read the whole profile of a listed member.';
-COMMENT ON COLUMN directory_entries.is_automatic IS 'The database created the profile, and no client has changed it.';
-CREATE INDEX directory_entries_stage_industry_idx ON directory_entries (stage, industry, display_name);
+COMMENT ON COLUMN directory_entries.is_automatic IS
+    'The database created the profile, and no client has changed it.';
+CREATE INDEX directory_entries_stage_industry_idx
+    ON directory_entries (stage, industry, display_name);
 CREATE INDEX directory_entries_industry_idx ON directory_entries (industry, display_name);
 CREATE INDEX directory_entries_display_name_idx ON directory_entries (display_name);
 SELECT community_core.protect_columns('directory_entries', maintained =>
@@ -85,7 +89,9 @@ CREATE POLICY community_profiles_select_shown ON community_profiles
            OR (SELECT d.hides_nothing OR NOT (SELECT community_core.consent_gated('directory'))
                FROM directory_entries d WHERE d.user_id = community_profiles.user_id));
 CREATE POLICY community_profiles_insert_own ON community_profiles
-    FOR INSERT TO authenticated WITH CHECK (user_id = (SELECT auth.uid()) OR community_core.refuse_other_person(tableoid, 'user_id'));
+    FOR INSERT TO authenticated
+    WITH CHECK (user_id = (SELECT auth.uid())
+                OR community_core.refuse_other_person(tableoid, 'user_id'));
 CREATE POLICY community_profiles_update_own ON community_profiles
     FOR UPDATE TO authenticated
     USING (user_id = (SELECT auth.uid())) WITH CHECK (user_id = (SELECT auth.uid()));
@@ -111,7 +117,8 @@ COMMENT ON FUNCTION create_profile() IS
 -- replaces that profile, unless a client has changed it. Replacing a changed profile could reveal
 -- what the person has chosen to hide.
 CREATE OR REPLACE FUNCTION complete_profile() RETURNS trigger
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET standard_conforming_strings = on AS $$
+LANGUAGE plpgsql SECURITY DEFINER
+SET search_path = pg_catalog, pg_temp SET standard_conforming_strings = on AS $$
 DECLARE
     metadata jsonb;
 BEGIN
@@ -177,10 +184,12 @@ $$;
 COMMENT ON FUNCTION keep_directory_entry() IS
     'Trigger: directory_entries holds of each profile what its person shows.';
 CREATE OR REPLACE TRIGGER community_profiles_keep_directory_entry
-    AFTER INSERT OR UPDATE ON community_profiles FOR EACH ROW EXECUTE FUNCTION keep_directory_entry();
+    AFTER INSERT OR UPDATE ON community_profiles FOR EACH ROW
+    EXECUTE FUNCTION keep_directory_entry();
 
 CREATE OR REPLACE FUNCTION keep_directory_consent() RETURNS trigger
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
+LANGUAGE plpgsql SECURITY DEFINER
+SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
 BEGIN
     IF TG_LEVEL = 'STATEMENT' THEN
         UPDATE @schema@.directory_entries d SET is_listed = false WHERE d.is_listed;
@@ -201,7 +210,8 @@ COMMENT ON FUNCTION keep_directory_consent() IS
     'Trigger: the directory lists those who consent to category directory.';
 CREATE OR REPLACE TRIGGER consent_preferences_create_profile
     AFTER INSERT OR UPDATE ON consent_preferences
-    FOR EACH ROW WHEN (NEW.enabled AND NEW.category = 'directory') EXECUTE FUNCTION create_profile('user_id');
+    FOR EACH ROW WHEN (NEW.enabled AND NEW.category = 'directory')
+    EXECUTE FUNCTION create_profile('user_id');
 CREATE OR REPLACE TRIGGER consent_preferences_keep_directory
     AFTER INSERT OR UPDATE OR DELETE ON consent_preferences
     FOR EACH ROW EXECUTE FUNCTION keep_directory_consent();

@@ -2,7 +2,8 @@
 
 -- An index needs an immutable expression, and the cast of an array to text is not marked as one. So
 -- this function wraps the cast and is declared IMMUTABLE.
-CREATE OR REPLACE FUNCTION member_words(display_name text, bio text, achievements text[]) RETURNS tsvector
+CREATE OR REPLACE FUNCTION member_words(display_name text, bio text, achievements text[])
+RETURNS tsvector
 LANGUAGE plpgsql IMMUTABLE PARALLEL SAFE SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     RETURN community_core.search_vector('simple', display_name,
@@ -18,7 +19,8 @@ Example:
 -- As the service:
 SELECT member_words('Ada', 'Clinics without queues', '{}');$$;
 GRANT EXECUTE ON FUNCTION member_words(text, text, text[]) TO service_role;
-CREATE INDEX directory_entries_search_idx ON directory_entries USING gin (member_words(display_name, bio, achievements));
+CREATE INDEX directory_entries_search_idx
+    ON directory_entries USING gin (member_words(display_name, bio, achievements));
 
 -- Runs as the owner. Under row-level security, PostgreSQL would not use the index, because the
 -- operator @@ is not leakproof.
@@ -38,7 +40,8 @@ GRANT EXECUTE ON FUNCTION @private@.matching_members(text) TO authenticated, ser
 
 -- Reads the rows as the caller. The body is parsed when the function is created, because callers
 -- cannot name matching_members.
-CREATE OR REPLACE FUNCTION search_members(query text, page_size integer DEFAULT 20) RETURNS SETOF community_directory
+CREATE OR REPLACE FUNCTION search_members(query text, page_size integer DEFAULT 20)
+RETURNS SETOF community_directory
 LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp
 BEGIN ATOMIC
     SELECT found.entry FROM unnest((SELECT @private@.matching_members(search_members.query))) WITH ORDINALITY AS m (id, rank),

@@ -23,7 +23,8 @@ COMMENT ON COLUMN cohorts.max_members IS
 COMMENT ON COLUMN cohorts.status IS
     'A forming or active cohort accepts new members, and an archived one does not.';
 COMMENT ON COLUMN cohorts.updated_at IS 'The last change of the cohort or of its members.';
-SELECT community_core.create_value_rules('cohorts', '{"name": "name 200", "match_criteria": "json"}');
+SELECT community_core.create_value_rules('cohorts',
+    '{"name": "name 200", "match_criteria": "json"}');
 
 CREATE TABLE cohort_members (
     id        uuid        NOT NULL DEFAULT gen_random_uuid(),
@@ -44,7 +45,8 @@ CREATE TABLE cohort_members (
 COMMENT ON TABLE cohort_members IS
     'Present and past members of cohorts. Facilitators count towards max_members.';
 COMMENT ON COLUMN cohort_members.is_active IS 'True while the member is in the cohort.';
-CREATE INDEX cohort_members_user_id_cohort_id_idx ON cohort_members (user_id, cohort_id) WHERE is_active;
+CREATE INDEX cohort_members_user_id_cohort_id_idx ON cohort_members (user_id, cohort_id)
+    WHERE is_active;
 CREATE INDEX cohort_members_user_id_idx ON cohort_members (user_id);
 
 -- A policy on cohort_members that reads cohort_members would recurse endlessly (42P17).

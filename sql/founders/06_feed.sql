@@ -38,7 +38,8 @@ COMMENT ON COLUMN social_feed_posts.view_count IS 'Written by the service role.'
 SELECT community_core.create_value_rules('social_feed_posts',
     '{"title": "text 300", "content": "text 100000", "metadata": "json"}', quota => 'posts');
 ALTER TABLE social_feed_posts REPLICA IDENTITY FULL;
-CREATE INDEX social_feed_posts_author_id_created_at_idx ON social_feed_posts (author_id, created_at DESC);
+CREATE INDEX social_feed_posts_author_id_created_at_idx
+    ON social_feed_posts (author_id, created_at DESC);
 CREATE INDEX social_feed_posts_created_at_idx ON social_feed_posts (created_at DESC);
 CREATE INDEX social_feed_posts_milestone_id_idx ON social_feed_posts (milestone_id);
 
@@ -47,15 +48,19 @@ CREATE POLICY social_feed_posts_select_authenticated ON social_feed_posts
     USING (author_id = (SELECT auth.uid())
            OR (is_public AND (SELECT auth.uid()) IS NOT NULL
                AND author_id <> ALL (ARRAY(SELECT blocked_members()))
-               AND (NOT (SELECT community_core.consent_gated('social_feed')) OR community_core.memoized('shows_posts(uuid)', author_id))));
+               AND (NOT (SELECT community_core.consent_gated('social_feed'))
+                    OR community_core.memoized('shows_posts(uuid)', author_id))));
 CREATE POLICY social_feed_posts_insert_own ON social_feed_posts
-    FOR INSERT TO authenticated WITH CHECK (author_id = (SELECT auth.uid()) OR community_core.refuse_other_person(tableoid, 'author_id'));
+    FOR INSERT TO authenticated
+    WITH CHECK (author_id = (SELECT auth.uid())
+                OR community_core.refuse_other_person(tableoid, 'author_id'));
 CREATE POLICY social_feed_posts_update_own ON social_feed_posts
     FOR UPDATE TO authenticated
     USING (author_id = (SELECT auth.uid())) WITH CHECK (author_id = (SELECT auth.uid()));
 CREATE POLICY social_feed_posts_delete_own ON social_feed_posts
     FOR DELETE TO authenticated USING (author_id = (SELECT auth.uid()));
-SELECT community_core.protect_columns('social_feed_posts', maintained => '{reaction_count, comment_count, updated_at}',
+SELECT community_core.protect_columns('social_feed_posts',
+    maintained => '{reaction_count, comment_count, updated_at}',
     immutable => '{author_id}', server => '{view_count, created_at}');
 CREATE OR REPLACE TRIGGER social_feed_posts_create_profile
     AFTER INSERT ON social_feed_posts FOR EACH ROW EXECUTE FUNCTION create_profile('author_id');
@@ -109,9 +114,12 @@ CREATE POLICY social_feed_reactions_select_authenticated ON social_feed_reaction
                AND community_core.memoized('may_read_post(uuid)', post_id)));
 CREATE POLICY social_feed_reactions_insert_own ON social_feed_reactions
     FOR INSERT TO authenticated
-    WITH CHECK ((user_id = (SELECT auth.uid()) OR community_core.refuse_other_person(tableoid, 'user_id'))
+    WITH CHECK ((user_id = (SELECT auth.uid())
+                 OR community_core.refuse_other_person(tableoid, 'user_id'))
                 AND (may_read_post(post_id)
-                     OR community_core.refuse(tableoid, format('there is no post %s that you can read', post_id), 'It may have been deleted.')));
+                     OR community_core.refuse(tableoid,
+                         format('there is no post %s that you can read', post_id),
+                         'It may have been deleted.')));
 -- No column of a reaction can change. This policy exists so that an upsert of an existing reaction
 -- succeeds.
 CREATE POLICY social_feed_reactions_update_own ON social_feed_reactions
@@ -119,8 +127,8 @@ CREATE POLICY social_feed_reactions_update_own ON social_feed_reactions
     USING (user_id = (SELECT auth.uid())) WITH CHECK (user_id = (SELECT auth.uid()));
 CREATE POLICY social_feed_reactions_delete_own ON social_feed_reactions
     FOR DELETE TO authenticated USING (user_id = (SELECT auth.uid()));
-SELECT community_core.protect_columns('social_feed_reactions', immutable => '{post_id, user_id, reaction_type}',
-    server => '{created_at}');
+SELECT community_core.protect_columns('social_feed_reactions',
+    immutable => '{post_id, user_id, reaction_type}', server => '{created_at}');
 CREATE OR REPLACE FUNCTION member(social_feed_reactions) RETURNS SETOF member_names
 LANGUAGE plpgsql STABLE ROWS 1 SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_column
@@ -165,9 +173,11 @@ COMMENT ON TABLE social_feed_comments IS
 COMMENT ON COLUMN social_feed_comments.content IS 'Not blank, at most 10,000 characters.';
 COMMENT ON COLUMN social_feed_comments.parent_comment_id IS
     'The comment to which this one replies; NULL for a top-level comment.';
-SELECT community_core.create_value_rules('social_feed_comments', '{"content": "text 10000"}', quota => 'replies');
+SELECT community_core.create_value_rules('social_feed_comments', '{"content": "text 10000"}',
+    quota => 'replies');
 ALTER TABLE social_feed_comments REPLICA IDENTITY FULL;
-CREATE INDEX social_feed_comments_post_id_created_at_idx ON social_feed_comments (post_id, created_at DESC);
+CREATE INDEX social_feed_comments_post_id_created_at_idx
+    ON social_feed_comments (post_id, created_at DESC);
 CREATE INDEX social_feed_comments_author_id_idx ON social_feed_comments (author_id);
 CREATE INDEX social_feed_comments_parent_comment_id_idx
     ON social_feed_comments (parent_comment_id, post_id);
@@ -175,13 +185,17 @@ CREATE INDEX social_feed_comments_parent_comment_id_idx
 CREATE POLICY social_feed_comments_select_authenticated ON social_feed_comments
     FOR SELECT TO authenticated
     USING (author_id = (SELECT auth.uid())
-           OR CASE WHEN author_id <> ALL (ARRAY(SELECT blocked_members())) THEN community_core.memoized('may_read_post(uuid)', post_id)
+           OR CASE WHEN author_id <> ALL (ARRAY(SELECT blocked_members()))
+                   THEN community_core.memoized('may_read_post(uuid)', post_id)
                    ELSE community_core.memoized('is_own_post(uuid)', post_id) END);
 CREATE POLICY social_feed_comments_insert_own ON social_feed_comments
     FOR INSERT TO authenticated
-    WITH CHECK ((author_id = (SELECT auth.uid()) OR community_core.refuse_other_person(tableoid, 'author_id'))
+    WITH CHECK ((author_id = (SELECT auth.uid())
+                 OR community_core.refuse_other_person(tableoid, 'author_id'))
                 AND (may_read_post(post_id)
-                     OR community_core.refuse(tableoid, format('there is no post %s that you can read', post_id), 'It may have been deleted.')));
+                     OR community_core.refuse(tableoid,
+                         format('there is no post %s that you can read', post_id),
+                         'It may have been deleted.')));
 CREATE POLICY social_feed_comments_update_own ON social_feed_comments
     FOR UPDATE TO authenticated
     USING (author_id = (SELECT auth.uid())) WITH CHECK (author_id = (SELECT auth.uid()));
@@ -189,7 +203,8 @@ CREATE POLICY social_feed_comments_update_own ON social_feed_comments
 CREATE POLICY social_feed_comments_delete_own ON social_feed_comments
     FOR DELETE TO authenticated
     USING (author_id = (SELECT auth.uid())
-           OR (SELECT p.author_id FROM social_feed_posts p WHERE p.id = post_id) = (SELECT auth.uid()));
+           OR (SELECT p.author_id FROM social_feed_posts p
+               WHERE p.id = post_id) = (SELECT auth.uid()));
 SELECT community_core.protect_columns('social_feed_comments', maintained => '{updated_at}',
     immutable => '{post_id, author_id, parent_comment_id}', server => '{created_at}');
 CREATE OR REPLACE TRIGGER social_feed_comments_create_profile
@@ -213,12 +228,14 @@ SELECT c.content, n.display_name FROM social_feed_comments c, author(c) n;$$;
 GRANT EXECUTE ON FUNCTION author(social_feed_comments) TO authenticated, service_role;
 
 CREATE OR REPLACE TRIGGER social_feed_comments_refuse_blocked
-    BEFORE INSERT ON social_feed_comments FOR EACH ROW WHEN (auth.uid() IS NOT NULL) EXECUTE FUNCTION refuse_blocked_answer();
+    BEFORE INSERT ON social_feed_comments FOR EACH ROW WHEN (auth.uid() IS NOT NULL)
+    EXECUTE FUNCTION refuse_blocked_answer();
 CREATE OR REPLACE TRIGGER social_feed_comments_refuse_blocked_edit
     BEFORE UPDATE ON social_feed_comments
     FOR EACH ROW WHEN (NEW.content <> OLD.content) EXECUTE FUNCTION refuse_blocked_answer();
 CREATE OR REPLACE TRIGGER social_feed_reactions_refuse_blocked
-    BEFORE INSERT ON social_feed_reactions FOR EACH ROW WHEN (auth.uid() IS NOT NULL) EXECUTE FUNCTION refuse_blocked_answer();
+    BEFORE INSERT ON social_feed_reactions FOR EACH ROW WHEN (auth.uid() IS NOT NULL)
+    EXECUTE FUNCTION refuse_blocked_answer();
 
 SELECT community_core.create_counter('social_feed_reactions', 'post_id',
                                      'social_feed_posts', 'reaction_count');
@@ -256,8 +273,10 @@ BEGIN
     RETURN NULL;
 END;
 $$;
-COMMENT ON FUNCTION announce_removal() IS 'Trigger: removed_content names the posts that became private.';
+COMMENT ON FUNCTION announce_removal() IS
+    'Trigger: removed_content names the posts that became private.';
 CREATE OR REPLACE TRIGGER social_feed_posts_announce_removal
     AFTER UPDATE OF is_public ON social_feed_posts
     FOR EACH ROW WHEN (OLD.is_public <> NEW.is_public) EXECUTE FUNCTION announce_removal();
-SELECT community_core.publish_realtime('social_feed_posts', 'social_feed_reactions', 'social_feed_comments', 'removed_content');
+SELECT community_core.publish_realtime('social_feed_posts', 'social_feed_reactions',
+    'social_feed_comments', 'removed_content');

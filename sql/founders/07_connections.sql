@@ -11,7 +11,8 @@ CREATE TABLE founder_connections (
     created_at   timestamptz NOT NULL DEFAULT now(),
     updated_at   timestamptz NOT NULL DEFAULT now(),
     CONSTRAINT founder_connections_pkey PRIMARY KEY (id),
-    CONSTRAINT founder_connections_requester_id_recipient_id_key UNIQUE (requester_id, recipient_id),
+    CONSTRAINT founder_connections_requester_id_recipient_id_key
+        UNIQUE (requester_id, recipient_id),
     CONSTRAINT founder_connections_requester_id_fkey
         FOREIGN KEY (requester_id) REFERENCES auth.users (id) ON DELETE CASCADE,
     CONSTRAINT founder_connections_recipient_id_fkey
@@ -39,17 +40,22 @@ COMMENT ON COLUMN founder_connections.declined_at IS
 SELECT community_core.create_value_rules('founder_connections', quota => 'invitations',
     checks => '{"founder_connections_pair_check": "recipient_id must be another person than the requester"}');
 CREATE INDEX founder_connections_recipient_id_idx ON founder_connections (recipient_id);
-CREATE INDEX founder_connections_blocked_requester_idx ON founder_connections (requester_id) WHERE status = 'blocked';
-CREATE INDEX founder_connections_blocked_recipient_idx ON founder_connections (recipient_id) WHERE status = 'blocked';
+CREATE INDEX founder_connections_blocked_requester_idx ON founder_connections (requester_id)
+    WHERE status = 'blocked';
+CREATE INDEX founder_connections_blocked_recipient_idx ON founder_connections (recipient_id)
+    WHERE status = 'blocked';
 -- One row per pair, in either direction.
 CREATE UNIQUE INDEX founder_connections_pair_key
-    ON founder_connections (LEAST(requester_id, recipient_id), GREATEST(requester_id, recipient_id));
+    ON founder_connections (LEAST(requester_id, recipient_id),
+                            GREATEST(requester_id, recipient_id));
 
 CREATE POLICY founder_connections_select_party ON founder_connections
     FOR SELECT TO authenticated
     USING (requester_id = (SELECT auth.uid()) OR recipient_id = (SELECT auth.uid()));
 CREATE POLICY founder_connections_insert_requester ON founder_connections
-    FOR INSERT TO authenticated WITH CHECK (requester_id = (SELECT auth.uid()) OR community_core.refuse_other_person(tableoid, 'requester_id'));
+    FOR INSERT TO authenticated
+    WITH CHECK (requester_id = (SELECT auth.uid())
+                OR community_core.refuse_other_person(tableoid, 'requester_id'));
 CREATE POLICY founder_connections_update_party ON founder_connections
     FOR UPDATE TO authenticated
     USING (requester_id = (SELECT auth.uid()) OR recipient_id = (SELECT auth.uid()))
@@ -60,12 +66,14 @@ CREATE POLICY founder_connections_delete_party ON founder_connections
     FOR DELETE TO authenticated
     USING ((requester_id = (SELECT auth.uid()) OR recipient_id = (SELECT auth.uid()))
            AND blocked_by <@ ARRAY[(SELECT auth.uid())]
-           AND ((status <> 'declined' AND declined_at IS NULL) OR recipient_id = (SELECT auth.uid())));
+           AND ((status <> 'declined' AND declined_at IS NULL)
+                OR recipient_id = (SELECT auth.uid())));
 SELECT community_core.protect_columns('founder_connections', maintained => '{updated_at}',
-    immutable => '{requester_id, recipient_id, source}', server => '{blocked_by, declined_at, created_at}',
-    initial => '{status}');
+    immutable => '{requester_id, recipient_id, source}',
+    server => '{blocked_by, declined_at, created_at}', initial => '{status}');
 CREATE OR REPLACE TRIGGER founder_connections_create_profile
-    AFTER INSERT ON founder_connections FOR EACH ROW EXECUTE FUNCTION create_profile('requester_id');
+    AFTER INSERT ON founder_connections FOR EACH ROW
+    EXECUTE FUNCTION create_profile('requester_id');
 CREATE OR REPLACE FUNCTION requester(founder_connections) RETURNS SETOF member_names
 LANGUAGE plpgsql STABLE ROWS 1 SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_column

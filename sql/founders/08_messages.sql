@@ -24,27 +24,34 @@ COMMENT ON COLUMN founder_messages.content IS 'Not blank, at most 10,000 charact
 COMMENT ON COLUMN founder_messages.is_read IS 'Only the recipient sets it.';
 COMMENT ON COLUMN founder_messages.is_fred_facilitated IS
     'A flag for the application, which only the service role can set, when it inserts the message.';
-SELECT community_core.create_value_rules('founder_messages', '{"content": "text 10000", "metadata": "json"}',
-    quota => 'messages',
+SELECT community_core.create_value_rules('founder_messages',
+    '{"content": "text 10000", "metadata": "json"}', quota => 'messages',
     checks => '{"founder_messages_another_check": "recipient_id must be another person than the sender"}');
 ALTER TABLE founder_messages REPLICA IDENTITY FULL;
-CREATE INDEX founder_messages_sender_id_created_at_idx ON founder_messages (sender_id, created_at DESC);
-CREATE INDEX founder_messages_recipient_id_created_at_idx ON founder_messages (recipient_id, created_at DESC);
-CREATE INDEX founder_messages_conversation_idx ON founder_messages (sender_id, recipient_id, created_at DESC);
-CREATE INDEX founder_messages_recipient_id_sender_id_idx ON founder_messages (recipient_id, sender_id) WHERE NOT is_read;
+CREATE INDEX founder_messages_sender_id_created_at_idx
+    ON founder_messages (sender_id, created_at DESC);
+CREATE INDEX founder_messages_recipient_id_created_at_idx
+    ON founder_messages (recipient_id, created_at DESC);
+CREATE INDEX founder_messages_conversation_idx
+    ON founder_messages (sender_id, recipient_id, created_at DESC);
+CREATE INDEX founder_messages_recipient_id_sender_id_idx
+    ON founder_messages (recipient_id, sender_id) WHERE NOT is_read;
 
 CREATE POLICY founder_messages_select_party ON founder_messages
     FOR SELECT TO authenticated
     USING (sender_id = (SELECT auth.uid()) OR recipient_id = (SELECT auth.uid()));
 CREATE POLICY founder_messages_insert_sender ON founder_messages
-    FOR INSERT TO authenticated WITH CHECK (sender_id = (SELECT auth.uid()) OR community_core.refuse_other_person(tableoid, 'sender_id'));
+    FOR INSERT TO authenticated
+    WITH CHECK (sender_id = (SELECT auth.uid())
+                OR community_core.refuse_other_person(tableoid, 'sender_id'));
 -- The policy includes the sender, so that an upsert of an existing message succeeds. Triggers
 -- ensure that only is_read changes, and that only the recipient changes it.
 CREATE POLICY founder_messages_update_party ON founder_messages
     FOR UPDATE TO authenticated
     USING (sender_id = (SELECT auth.uid()) OR recipient_id = (SELECT auth.uid()))
     WITH CHECK (sender_id = (SELECT auth.uid()) OR recipient_id = (SELECT auth.uid()));
-SELECT community_core.protect_columns('founder_messages', immutable => '{sender_id, recipient_id, content, metadata}',
+SELECT community_core.protect_columns('founder_messages',
+    immutable => '{sender_id, recipient_id, content, metadata}',
     server => '{is_fred_facilitated, created_at}', initial => '{is_read}');
 CREATE OR REPLACE TRIGGER founder_messages_create_profile
     AFTER INSERT ON founder_messages FOR EACH ROW EXECUTE FUNCTION create_profile('sender_id');
@@ -98,7 +105,8 @@ BEGIN
     RETURN NEW;
 END;
 $$;
-COMMENT ON FUNCTION refuse_reading_for_another() IS 'Trigger: only the recipient sets is_read (42501).';
+COMMENT ON FUNCTION refuse_reading_for_another() IS
+    'Trigger: only the recipient sets is_read (42501).';
 CREATE OR REPLACE TRIGGER founder_messages_refuse_reading_for_another
     BEFORE UPDATE ON founder_messages FOR EACH ROW WHEN (OLD.is_read <> NEW.is_read)
     EXECUTE FUNCTION refuse_reading_for_another();
@@ -134,7 +142,8 @@ $$;
 COMMENT ON FUNCTION await_messages() IS
     'Trigger: a block waits for the messages of the pair that are being sent.';
 CREATE OR REPLACE TRIGGER founder_connections_await_messages
-    AFTER INSERT OR UPDATE ON founder_connections FOR EACH ROW WHEN (NEW.status = 'blocked') EXECUTE FUNCTION await_messages();
+    AFTER INSERT OR UPDATE ON founder_connections FOR EACH ROW WHEN (NEW.status = 'blocked')
+    EXECUTE FUNCTION await_messages();
 
 CREATE OR REPLACE FUNCTION refuse_unwanted_message() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$

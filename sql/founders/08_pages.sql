@@ -1,9 +1,11 @@
 -- Pagination of messages. A plain query on founder_messages would sort all of the caller's
 -- messages, because sent and received ones are found through different indexes.
 
-CREATE OR REPLACE FUNCTION inbox(member_id uuid DEFAULT NULL, before_id uuid DEFAULT NULL, page_size integer DEFAULT 50)
+CREATE OR REPLACE FUNCTION inbox(member_id uuid DEFAULT NULL, before_id uuid DEFAULT NULL,
+                                 page_size integer DEFAULT 50)
 RETURNS SETOF founder_messages
-LANGUAGE plpgsql STABLE ROWS 50 SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan
+LANGUAGE plpgsql STABLE ROWS 50
+SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan
 SET enable_sort = off SET jit = off AS $$
 DECLARE
     before_at timestamptz := 'infinity';

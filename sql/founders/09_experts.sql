@@ -18,11 +18,12 @@ CREATE TABLE expert_listings (
     CONSTRAINT expert_listings_description_check
         CHECK (@private@.is_visible_text(description, 10000))
 );
-COMMENT ON TABLE expert_listings IS 'Expertise that founders offer. Any signed-in user can read it.';
+COMMENT ON TABLE expert_listings IS
+    'Expertise that founders offer. Any signed-in user can read it.';
 COMMENT ON COLUMN expert_listings.title IS 'Not blank, at most 200 characters.';
 COMMENT ON COLUMN expert_listings.description IS 'Not blank, at most 10,000 characters.';
-SELECT community_core.create_value_rules('expert_listings', '{"title": "text 200", "description": "text 10000"}',
-    quota => 'listings');
+SELECT community_core.create_value_rules('expert_listings',
+    '{"title": "text 200", "description": "text 10000"}', quota => 'listings');
 CREATE INDEX expert_listings_user_id_idx ON expert_listings (user_id);
 CREATE INDEX expert_listings_expertise_type_created_at_idx
     ON expert_listings (expertise_type, created_at DESC) WHERE is_active;
@@ -30,14 +31,16 @@ CREATE INDEX expert_listings_expertise_type_created_at_idx
 CREATE POLICY expert_listings_select_authenticated ON expert_listings
     FOR SELECT TO authenticated USING ((SELECT auth.uid()) IS NOT NULL);
 CREATE POLICY expert_listings_insert_own ON expert_listings
-    FOR INSERT TO authenticated WITH CHECK (user_id = (SELECT auth.uid()) OR community_core.refuse_other_person(tableoid, 'user_id'));
+    FOR INSERT TO authenticated
+    WITH CHECK (user_id = (SELECT auth.uid())
+                OR community_core.refuse_other_person(tableoid, 'user_id'));
 CREATE POLICY expert_listings_update_own ON expert_listings
     FOR UPDATE TO authenticated
     USING (user_id = (SELECT auth.uid())) WITH CHECK (user_id = (SELECT auth.uid()));
 CREATE POLICY expert_listings_delete_own ON expert_listings
     FOR DELETE TO authenticated USING (user_id = (SELECT auth.uid()));
-SELECT community_core.protect_columns('expert_listings', maintained => '{updated_at}', immutable => '{user_id}',
-    server => '{created_at}');
+SELECT community_core.protect_columns('expert_listings', maintained => '{updated_at}',
+    immutable => '{user_id}', server => '{created_at}');
 CREATE OR REPLACE TRIGGER expert_listings_create_profile
     AFTER INSERT ON expert_listings FOR EACH ROW EXECUTE FUNCTION create_profile('user_id');
 CREATE OR REPLACE FUNCTION member(expert_listings) RETURNS SETOF member_names

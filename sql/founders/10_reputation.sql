@@ -13,11 +13,13 @@ CREATE TABLE reputation_events (
     CONSTRAINT reputation_events_user_id_fkey
         FOREIGN KEY (user_id) REFERENCES auth.users (id) ON DELETE CASCADE,
     CONSTRAINT reputation_events_event_type_check CHECK (event_type IN
-        ('intro_made', 'roundtable_participation', 'help_given', 'expertise_shared', 'mentor_session'))
+        ('intro_made', 'roundtable_participation', 'help_given', 'expertise_shared',
+         'mentor_session'))
 );
 COMMENT ON TABLE reputation_events IS
     'Events for which people earned points. Written by the service role, read by the person.';
-CREATE INDEX reputation_events_user_id_created_at_idx ON reputation_events (user_id, created_at DESC);
+CREATE INDEX reputation_events_user_id_created_at_idx
+    ON reputation_events (user_id, created_at DESC);
 
 CREATE POLICY reputation_events_select_own ON reputation_events
     FOR SELECT TO authenticated USING (user_id = (SELECT auth.uid()));

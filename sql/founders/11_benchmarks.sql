@@ -48,7 +48,8 @@ GRANT EXECUTE ON FUNCTION refresh_benchmark_aggregates() TO service_role;
 
 -- A wrapper for PostgREST clients, which can call functions in this schema but not in
 -- community_core.
-CREATE OR REPLACE FUNCTION benchmark_position() RETURNS TABLE (stage text, industry text, "position" text)
+CREATE OR REPLACE FUNCTION benchmark_position()
+RETURNS TABLE (stage text, industry text, "position" text)
 LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
     SELECT own.dimensions ->> 'stage', own.dimensions ->> 'industry', own.position
     FROM community_core.benchmark_position($name$@schema@.irs_by_group$name$) AS own;
@@ -64,7 +65,8 @@ Example:
 SELECT stage, position FROM benchmark_position() WHERE stage IS NOT NULL AND industry IS NULL;$$;
 GRANT EXECUTE ON FUNCTION benchmark_position() TO authenticated, service_role;
 
-CREATE OR REPLACE FUNCTION benchmark_coverage() RETURNS TABLE (stage text, industry text, reason text, back_on date)
+CREATE OR REPLACE FUNCTION benchmark_coverage()
+RETURNS TABLE (stage text, industry text, reason text, back_on date)
 LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
     SELECT known.dimensions ->> 'stage', known.dimensions ->> 'industry', known.reason, known.back_on
     FROM community_core.benchmark_coverage($name$@schema@.irs_by_group$name$) AS known;

@@ -8,7 +8,8 @@ BEGIN
     RETURN EXISTS (SELECT FROM auth.users u WHERE u.id = account_id AND to_jsonb(u.*) ->> 'deleted_at' IS NOT NULL);
 END;
 $$;
-COMMENT ON FUNCTION @private@.is_closed(uuid) IS 'Internal. Checks whether an account is soft-deleted. Stable.';
+COMMENT ON FUNCTION @private@.is_closed(uuid) IS
+    'Internal. Checks whether an account is soft-deleted. Stable.';
 
 -- A row lock on auth.users would require the UPDATE privilege, which the module's owner may lack.
 -- All accounts share 256 keys, so that a bulk load cannot fill PostgreSQL's lock table.
@@ -29,9 +30,11 @@ BEGIN
     RETURN NULL;
 END;
 $$;
-COMMENT ON FUNCTION withdraw_consents() IS 'Trigger on auth.users: withdraws the consents of a soft-deleted account.';
+COMMENT ON FUNCTION withdraw_consents() IS
+    'Trigger on auth.users: withdraws the consents of a soft-deleted account.';
 CREATE OR REPLACE TRIGGER "@schema:raw@_withdraw_consents" AFTER UPDATE ON auth.users
-    FOR EACH ROW WHEN (to_jsonb(NEW) ->> 'deleted_at' IS NOT NULL) EXECUTE FUNCTION withdraw_consents();
+    FOR EACH ROW WHEN (to_jsonb(NEW) ->> 'deleted_at' IS NOT NULL)
+    EXECUTE FUNCTION withdraw_consents();
 
 -- A person's token can still be valid after the account is soft-deleted. The consent is then
 -- disabled instead of rejected, so that an import that includes such accounts does not fail.
@@ -50,8 +53,10 @@ BEGIN
     RETURN NEW;
 END;
 $$;
-COMMENT ON FUNCTION @private@.withhold_consent() IS 'Internal. Trigger: stores the consent of a soft-deleted account as not enabled.';
-CREATE OR REPLACE TRIGGER consent_preferences_withhold BEFORE INSERT OR UPDATE ON consent_preferences
+COMMENT ON FUNCTION @private@.withhold_consent() IS
+    'Internal. Trigger: stores the consent of a soft-deleted account as not enabled.';
+CREATE OR REPLACE TRIGGER consent_preferences_withhold
+    BEFORE INSERT OR UPDATE ON consent_preferences
     FOR EACH ROW WHEN (NEW.enabled) EXECUTE FUNCTION @private@.withhold_consent();
 -- An adopted table can have enabled consents of soft-deleted accounts.
 UPDATE consent_preferences c SET enabled = false WHERE c.enabled AND @private@.is_closed(c.user_id);

@@ -1,7 +1,8 @@
 -- Removes a person who leaves from the rows that no foreign key deletes.
 
 CREATE OR REPLACE TRIGGER community_profiles_remember_name
-    AFTER UPDATE OR DELETE ON community_profiles FOR EACH ROW EXECUTE FUNCTION remember_display_name('user_id');
+    AFTER UPDATE OR DELETE ON community_profiles FOR EACH ROW
+    EXECUTE FUNCTION remember_display_name('user_id');
 
 CREATE OR REPLACE FUNCTION forget_sponsor() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$

@@ -15,7 +15,8 @@ BEGIN
     END LOOP;
 END;
 $$;
-COMMENT ON FUNCTION @private@.derive_directory(uuid[]) IS 'Internal. Writes the missing directory entries of these people. Volatile.';
+COMMENT ON FUNCTION @private@.derive_directory(uuid[]) IS
+    'Internal. Writes the missing directory entries of these people. Volatile.';
 
 CREATE OR REPLACE FUNCTION @private@.create_listed_profiles() RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
@@ -43,7 +44,8 @@ COMMENT ON FUNCTION @private@.create_listed_profiles() IS
 -- A member may delete the profile and keep the consent. So profiles are created only while the
 -- directory has never had a row.
 SELECT @private@.create_listed_profiles() WHERE pg_relation_size('directory_entries') = 0;
-SELECT @private@.derive_directory(ARRAY(SELECT user_id FROM community_profiles EXCEPT SELECT user_id FROM directory_entries));
+SELECT @private@.derive_directory(ARRAY(SELECT user_id FROM community_profiles EXCEPT SELECT user_id
+                                        FROM directory_entries));
 
 CREATE OR REPLACE FUNCTION check_adopted_rows(adopted text[])
 RETURNS TABLE (object text, level text, value numeric, unit text, detail text, hint text)

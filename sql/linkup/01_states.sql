@@ -1,12 +1,16 @@
 -- States of users, profiles, LinkUps and others, their allowed transitions, and the log of every
 -- transition.
 
-CREATE TYPE user_state AS ENUM ('unverified', 'verified', 'interviewing', 'active', 'suspended', 'deleted');
+CREATE TYPE user_state AS ENUM ('unverified', 'verified', 'interviewing', 'active', 'suspended',
+                                'deleted');
 CREATE TYPE profile_state AS ENUM ('empty', 'partial', 'complete_mvp', 'complete_full', 'stale');
-CREATE TYPE conversation_mode AS ENUM ('idle', 'interviewing', 'linkup_forming', 'awaiting_invite_reply', 'safety_hold');
-CREATE TYPE linkup_state AS ENUM ('draft', 'broadcasting', 'locked', 'completed', 'expired', 'canceled');
+CREATE TYPE conversation_mode AS ENUM ('idle', 'interviewing', 'linkup_forming',
+                                       'awaiting_invite_reply', 'safety_hold');
+CREATE TYPE linkup_state AS ENUM ('draft', 'broadcasting', 'locked', 'completed', 'expired',
+                                  'canceled');
 CREATE TYPE invite_state AS ENUM ('pending', 'accepted', 'declined', 'expired', 'closed');
-CREATE TYPE subscription_state AS ENUM ('none', 'trialing', 'active', 'past_due', 'canceled', 'unpaid');
+CREATE TYPE subscription_state AS ENUM ('none', 'trialing', 'active', 'past_due', 'canceled',
+                                        'unpaid');
 CREATE TYPE safety_hold_state AS ENUM ('none', 'soft_hold', 'hard_hold');
 CREATE TYPE region_state AS ENUM ('open', 'waitlisted', 'closed');
 COMMENT ON TYPE user_state IS

@@ -22,7 +22,8 @@ CREATE TABLE users (
     CONSTRAINT users_phone_hash_uniq UNIQUE (phone_hash),
     CONSTRAINT users_phone_e164_uniq UNIQUE (phone_e164),
     CONSTRAINT users_phone_e164_check CHECK (
-        phone_e164 ~ '^\+[1-9][0-9]{6,14}$' OR (deleted_at IS NOT NULL AND phone_e164 = 'deleted:' || id)),
+        phone_e164 ~ '^\+[1-9][0-9]{6,14}$'
+        OR (deleted_at IS NOT NULL AND phone_e164 = 'deleted:' || id)),
     CONSTRAINT users_phone_hash_check CHECK (char_length(phone_hash) BETWEEN 20 AND 500),
     CONSTRAINT users_names_check CHECK (btrim(first_name) <> '' AND btrim(last_name) <> ''),
     -- Users must consent before they are verified. sms_consent is checked by a trigger instead,
@@ -32,7 +33,8 @@ CREATE TABLE users (
     CONSTRAINT users_suspended_at_check CHECK ((state = 'suspended') <= (suspended_at IS NOT NULL)),
     CONSTRAINT users_deleted_at_check CHECK ((state = 'deleted') <= (deleted_at IS NOT NULL))
 );
-COMMENT ON TABLE users IS 'The core record of a person, keyed by phone. Soft-deleted by delete_user(id).';
+COMMENT ON TABLE users IS
+    'The core record of a person, keyed by phone. Soft-deleted by delete_user(id).';
 COMMENT ON COLUMN users.phone_hash IS
     'The result of phone_hash(e164, pepper), which identifies the number in logs and safety records. The pepper is the application''s secret, and is not stored in the database.';
 COMMENT ON COLUMN users.deleted_at IS
@@ -46,7 +48,8 @@ CREATE INDEX users_region_idx ON users (region_id);
 CREATE INDEX users_state_idx ON users (state);
 
 CREATE OR REPLACE FUNCTION phone_hash(e164 text, pepper text) RETURNS text
-LANGUAGE plpgsql IMMUTABLE PARALLEL SAFE SET search_path = pg_catalog, pg_temp SET standard_conforming_strings = on AS $$
+LANGUAGE plpgsql IMMUTABLE PARALLEL SAFE
+SET search_path = pg_catalog, pg_temp SET standard_conforming_strings = on AS $$
 BEGIN
     e164 := coalesce(community_core.clean_value('phone', e164), e164);
     IF e164 !~ '^\+[1-9][0-9]{6,14}$' THEN
@@ -125,9 +128,11 @@ BEGIN
     RETURN NEW;
 END;
 $$;
-COMMENT ON FUNCTION admit_user() IS 'Trigger: only adults who consent are verified, or imported in a later state (23514).';
+COMMENT ON FUNCTION admit_user() IS
+    'Trigger: only adults who consent are verified, or imported in a later state (23514).';
 CREATE OR REPLACE TRIGGER users_admit BEFORE UPDATE OF state ON users
-    FOR EACH ROW WHEN (NEW.state = 'verified' AND OLD.state <> 'verified') EXECUTE FUNCTION admit_user();
+    FOR EACH ROW WHEN (NEW.state = 'verified' AND OLD.state <> 'verified')
+    EXECUTE FUNCTION admit_user();
 -- This is an AFTER trigger, because a BEFORE INSERT trigger would also fire for an upsert of an
 -- existing user.
 CREATE OR REPLACE TRIGGER users_admit_import AFTER INSERT ON users
@@ -149,9 +154,11 @@ CREATE TABLE auth_user_map (
     CONSTRAINT auth_user_map_user_id_key UNIQUE (user_id),
     CONSTRAINT auth_user_map_auth_user_id_fkey
         FOREIGN KEY (auth_user_id) REFERENCES auth.users (id) ON DELETE CASCADE,
-    CONSTRAINT auth_user_map_user_id_fkey FOREIGN KEY (user_id) REFERENCES users (id) ON DELETE CASCADE
+    CONSTRAINT auth_user_map_user_id_fkey
+        FOREIGN KEY (user_id) REFERENCES users (id) ON DELETE CASCADE
 );
-COMMENT ON TABLE auth_user_map IS 'The user that belongs to each account in auth.users. Only the service writes it.';
+COMMENT ON TABLE auth_user_map IS
+    'The user that belongs to each account in auth.users. Only the service writes it.';
 CREATE POLICY auth_user_map_select_own ON auth_user_map
     FOR SELECT TO authenticated USING (auth_user_id = (SELECT auth.uid()));
 
@@ -216,7 +223,8 @@ CREATE POLICY users_select_own ON users
     FOR SELECT TO authenticated USING (id = (SELECT @schema@.current_user_id()));
 CREATE POLICY users_update_own ON users
     FOR UPDATE TO authenticated
-    USING (id = (SELECT @schema@.current_user_id())) WITH CHECK (id = (SELECT @schema@.current_user_id()));
+    USING (id = (SELECT @schema@.current_user_id()))
+    WITH CHECK (id = (SELECT @schema@.current_user_id()));
 -- Users cannot change their phone number, birthday or consents, because their verification depends
 -- on these values.
 SELECT community_core.protect_columns('users', maintained => '{updated_at}',

@@ -10,7 +10,8 @@ CREATE TABLE otp_sessions (
     created_at  timestamptz NOT NULL DEFAULT now(),
     updated_at  timestamptz NOT NULL DEFAULT now(),
     CONSTRAINT otp_sessions_pkey PRIMARY KEY (id),
-    CONSTRAINT otp_sessions_user_id_fkey FOREIGN KEY (user_id) REFERENCES users (id) ON DELETE CASCADE,
+    CONSTRAINT otp_sessions_user_id_fkey
+        FOREIGN KEY (user_id) REFERENCES users (id) ON DELETE CASCADE,
     CONSTRAINT otp_sessions_otp_hash_check CHECK (char_length(otp_hash) BETWEEN 20 AND 500),
     CONSTRAINT otp_sessions_attempts_check CHECK (attempts >= 0)
 );
@@ -22,7 +23,8 @@ CREATE UNIQUE INDEX otp_one_active_per_user ON otp_sessions (user_id) WHERE veri
 CREATE INDEX otp_sessions_user_idx ON otp_sessions (user_id);
 CREATE INDEX otp_sessions_expires_idx ON otp_sessions (expires_at);
 
-CREATE OR REPLACE FUNCTION start_otp(user_id uuid, otp_hash text, expires_at timestamptz) RETURNS uuid
+CREATE OR REPLACE FUNCTION start_otp(user_id uuid, otp_hash text, expires_at timestamptz)
+RETURNS uuid
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_column
 DECLARE

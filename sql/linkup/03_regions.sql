@@ -35,8 +35,10 @@ CREATE TABLE region_memberships (
     created_at  timestamptz NOT NULL DEFAULT now(),
     updated_at  timestamptz NOT NULL DEFAULT now(),
     CONSTRAINT region_memberships_pkey PRIMARY KEY (id),
-    CONSTRAINT region_memberships_user_id_fkey FOREIGN KEY (user_id) REFERENCES users (id) ON DELETE CASCADE,
-    CONSTRAINT region_memberships_region_id_fkey FOREIGN KEY (region_id) REFERENCES regions (id) ON DELETE RESTRICT,
+    CONSTRAINT region_memberships_user_id_fkey
+        FOREIGN KEY (user_id) REFERENCES users (id) ON DELETE CASCADE,
+    CONSTRAINT region_memberships_region_id_fkey
+        FOREIGN KEY (region_id) REFERENCES regions (id) ON DELETE RESTRICT,
     CONSTRAINT region_memberships_status_check CHECK (status IN ('active', 'waitlisted')),
     CONSTRAINT region_memberships_released_at_check CHECK (released_at >= joined_at)
 );
@@ -87,7 +89,8 @@ END;
 $$;
 COMMENT ON FUNCTION follow_region_membership() IS
     'Trigger: users.region_id is the region of the active membership, and NULL after its end. A waitlist leaves it as the service set it.';
-CREATE OR REPLACE TRIGGER region_memberships_follow AFTER INSERT OR UPDATE OR DELETE ON region_memberships
+CREATE OR REPLACE TRIGGER region_memberships_follow
+    AFTER INSERT OR UPDATE OR DELETE ON region_memberships
     FOR EACH ROW EXECUTE FUNCTION follow_region_membership();
 
 CREATE TABLE activity_catalogue (
@@ -98,8 +101,10 @@ CREATE TABLE activity_catalogue (
     CONSTRAINT activity_catalogue_pkey PRIMARY KEY (activity_key),
     CONSTRAINT activity_catalogue_activity_key_check CHECK (btrim(activity_key) <> '')
 );
-COMMENT ON TABLE activity_catalogue IS 'Activities that clients can suggest. Briefs and profiles may name others.';
-CREATE POLICY activity_catalogue_select_all_anon ON activity_catalogue FOR SELECT TO anon USING (true);
+COMMENT ON TABLE activity_catalogue IS
+    'Activities that clients can suggest. Briefs and profiles may name others.';
+CREATE POLICY activity_catalogue_select_all_anon ON activity_catalogue FOR SELECT TO anon
+    USING (true);
 CREATE POLICY activity_catalogue_select_all_authenticated ON activity_catalogue
     FOR SELECT TO authenticated USING (true);
 

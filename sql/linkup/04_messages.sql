@@ -11,9 +11,11 @@ CREATE TABLE conversation_sessions (
     updated_at               timestamptz       NOT NULL DEFAULT now(),
     CONSTRAINT conversation_sessions_pkey PRIMARY KEY (id),
     CONSTRAINT conversation_one_per_user UNIQUE (user_id),
-    CONSTRAINT conversation_sessions_user_id_fkey FOREIGN KEY (user_id) REFERENCES users (id) ON DELETE CASCADE
+    CONSTRAINT conversation_sessions_user_id_fkey
+        FOREIGN KEY (user_id) REFERENCES users (id) ON DELETE CASCADE
 );
-COMMENT ON TABLE conversation_sessions IS 'The state of each user''s conversation: the question that the next inbound message answers.';
+COMMENT ON TABLE conversation_sessions IS
+    'The state of each user''s conversation: the question that the next inbound message answers.';
 CREATE INDEX conversation_sessions_mode_idx ON conversation_sessions (mode);
 CREATE POLICY conversation_sessions_select_own ON conversation_sessions
     FOR SELECT TO authenticated USING (user_id = (SELECT @schema@.current_user_id()));
@@ -37,7 +39,8 @@ CREATE TABLE sms_messages (
     updated_at         timestamptz NOT NULL DEFAULT now(),
     CONSTRAINT sms_messages_pkey PRIMARY KEY (id),
     CONSTRAINT sms_messages_twilio_sid_uniq UNIQUE (twilio_message_sid),
-    CONSTRAINT sms_messages_user_id_fkey FOREIGN KEY (user_id) REFERENCES users (id) ON DELETE SET NULL,
+    CONSTRAINT sms_messages_user_id_fkey
+        FOREIGN KEY (user_id) REFERENCES users (id) ON DELETE SET NULL,
     CONSTRAINT sms_messages_direction_check CHECK (direction IN ('in', 'out')),
     CONSTRAINT sms_messages_media_count_check CHECK (media_count >= 0)
 );
@@ -48,7 +51,8 @@ ALTER TABLE sms_messages ADD CONSTRAINT sms_messages_body_check
     CHECK (body_ciphertext IS NOT NULL OR num_nonnulls(body_iv, body_tag) = 0) NOT VALID;
 COMMENT ON TABLE sms_messages IS
     'Inbound and outbound text messages, with one row for each Twilio MessageSid. The application encrypts the body with the key in key_version. A retention policy removes the body and keeps the row.';
-SELECT community_core.create_value_rules('sms_messages', '{"from_e164": "phone", "to_e164": "phone"}');
+SELECT community_core.create_value_rules('sms_messages',
+    '{"from_e164": "phone", "to_e164": "phone"}');
 CREATE INDEX sms_messages_user_idx ON sms_messages (user_id);
 CREATE INDEX sms_messages_created_idx ON sms_messages (created_at);
 -- Retention and status() skip the messages whose text is gone already.
@@ -79,7 +83,8 @@ CREATE TABLE sms_outbound_jobs (
     expires_at         timestamptz,
     CONSTRAINT sms_outbound_jobs_pkey PRIMARY KEY (id),
     CONSTRAINT sms_outbound_idem_uniq UNIQUE (idempotency_key),
-    CONSTRAINT sms_outbound_jobs_user_id_fkey FOREIGN KEY (user_id) REFERENCES users (id) ON DELETE SET NULL,
+    CONSTRAINT sms_outbound_jobs_user_id_fkey
+        FOREIGN KEY (user_id) REFERENCES users (id) ON DELETE SET NULL,
     CONSTRAINT sms_outbound_jobs_status_check CHECK (status IN ('pending', 'sent', 'failed')),
     CONSTRAINT sms_outbound_jobs_attempts_check CHECK (attempts >= 0)
 );
@@ -94,7 +99,8 @@ COMMENT ON COLUMN sms_outbound_jobs.expires_at IS
 SELECT community_core.create_value_rules('sms_outbound_jobs', '{"to_e164": "phone"}');
 CREATE INDEX sms_outbound_jobs_status_idx ON sms_outbound_jobs (status);
 CREATE INDEX sms_outbound_jobs_user_idx ON sms_outbound_jobs (user_id);
-CREATE INDEX sms_outbound_jobs_available_idx ON sms_outbound_jobs (available_at) WHERE status = 'pending';
+CREATE INDEX sms_outbound_jobs_available_idx ON sms_outbound_jobs (available_at)
+    WHERE status = 'pending';
 CREATE INDEX sms_outbound_jobs_given_up_idx ON sms_outbound_jobs (created_at)
     WHERE status = 'failed' AND coalesce(last_error, '') !~ '^(no sms_consent|withheld: )';
 CREATE INDEX sms_outbound_jobs_created_idx ON sms_outbound_jobs (created_at)
@@ -109,7 +115,8 @@ CREATE TABLE message_events (
     created_at     timestamptz NOT NULL DEFAULT now(),
     CONSTRAINT message_events_pkey PRIMARY KEY (id)
 );
-COMMENT ON TABLE message_events IS 'Normalized events of messaging, for debugging. No foreign key: an event outlives its user.';
+COMMENT ON TABLE message_events IS
+    'Normalized events of messaging, for debugging. No foreign key: an event outlives its user.';
 CREATE INDEX message_events_user_idx ON message_events (user_id);
 CREATE INDEX message_events_type_idx ON message_events (event_type);
 CREATE INDEX message_events_created_idx ON message_events (created_at);
@@ -137,7 +144,8 @@ BEGIN
     RETURN CASE WHEN phone ~ '^[+]521?[0-9]{10}$' THEN ARRAY['+52' || right(phone, 10), '+521' || right(phone, 10)] ELSE ARRAY[phone] END;
 END;
 $$;
-COMMENT ON FUNCTION @private@.phone_spellings(text) IS 'Internal. Returns the stored forms that reach the same phone as a clean number. Immutable.';
+COMMENT ON FUNCTION @private@.phone_spellings(text) IS
+    'Internal. Returns the stored forms that reach the same phone as a clean number. Immutable.';
 
 CREATE OR REPLACE FUNCTION @private@.user_of_phone(phone text) RETURNS uuid
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
@@ -147,7 +155,8 @@ BEGIN
     RETURN (SELECT u.id FROM @schema@.users u WHERE u.phone_e164 IN (spellings[1], spellings[2]) ORDER BY u.phone_e164 <> phone LIMIT 1);
 END;
 $$;
-COMMENT ON FUNCTION @private@.user_of_phone(text) IS 'Internal. Returns the user of a clean number, or NULL. It prefers the exact spelling. Stable.';
+COMMENT ON FUNCTION @private@.user_of_phone(text) IS
+    'Internal. Returns the user of a clean number, or NULL. It prefers the exact spelling. Stable.';
 
 CREATE OR REPLACE FUNCTION ingest_sms(
     message_sid text, from_e164 text, to_e164 text,
@@ -203,7 +212,8 @@ Errors:
 Example:
 -- As the service:
 SELECT direction, user_id = :'ada' AS is_from_ada FROM ingest_sms('SM1', '+4740000001', '+4740009999', '\x01', '\x02', '\x03');$$;
-GRANT EXECUTE ON FUNCTION ingest_sms(text, text, text, bytea, bytea, bytea, int, int, uuid) TO service_role;
+GRANT EXECUTE ON FUNCTION ingest_sms(text, text, text, bytea, bytea, bytea, int, int, uuid)
+    TO service_role;
 
 CREATE OR REPLACE FUNCTION enqueue_sms(
     idempotency_key text, user_id uuid, to_e164 text, purpose text,
@@ -255,4 +265,5 @@ Errors:
 Example:
 -- As the service:
 SELECT status FROM enqueue_sms('welcome:ben', :'ben', '+4740000002', 'welcome', '\x01', '\x02', '\x03');$$;
-GRANT EXECUTE ON FUNCTION enqueue_sms(text, uuid, text, text, bytea, bytea, bytea, int, uuid) TO service_role;
+GRANT EXECUTE ON FUNCTION enqueue_sms(text, uuid, text, text, bytea, bytea, bytea, int, uuid)
+    TO service_role;

@@ -60,7 +60,8 @@ BEGIN
     RETURN NULL;
 END;
 $$;
-COMMENT ON FUNCTION stop_sms_jobs() IS 'Trigger: ends the waiting jobs of a user who withdraws sms_consent.';
+COMMENT ON FUNCTION stop_sms_jobs() IS
+    'Trigger: ends the waiting jobs of a user who withdraws sms_consent.';
 CREATE OR REPLACE TRIGGER users_stop_sms_jobs AFTER UPDATE OF sms_consent ON users
     FOR EACH ROW WHEN (OLD.sms_consent AND NOT NEW.sms_consent) EXECUTE FUNCTION stop_sms_jobs();
 
@@ -79,7 +80,8 @@ $$;
 COMMENT ON FUNCTION @private@.leave_former_number() IS
     'Internal. Trigger: ends the waiting jobs to a user''s former number, and the open one-time code.';
 CREATE OR REPLACE TRIGGER users_leave_former_number AFTER UPDATE OF phone_e164 ON users
-    FOR EACH ROW WHEN (OLD.phone_e164 <> NEW.phone_e164 AND NEW.state <> 'deleted') EXECUTE FUNCTION @private@.leave_former_number();
+    FOR EACH ROW WHEN (OLD.phone_e164 <> NEW.phone_e164 AND NEW.state <> 'deleted')
+    EXECUTE FUNCTION @private@.leave_former_number();
 
 -- The new row has the sender "unknown" and no body, because a job has no sender and retains the
 -- body itself. The INSERT is an upsert, because the provider's callback may already have added the
@@ -102,8 +104,10 @@ END;
 $$;
 COMMENT ON FUNCTION @private@.record_sent_message() IS
     'Internal. Trigger: adds the message that a job has sent to sms_messages, where status callbacks find it.';
-CREATE OR REPLACE TRIGGER sms_outbound_jobs_record_message AFTER UPDATE OF status ON sms_outbound_jobs
-    FOR EACH ROW WHEN (OLD.status <> 'sent' AND NEW.status = 'sent' AND NEW.twilio_message_sid IS NOT NULL)
+CREATE OR REPLACE TRIGGER sms_outbound_jobs_record_message
+    AFTER UPDATE OF status ON sms_outbound_jobs
+    FOR EACH ROW
+    WHEN (OLD.status <> 'sent' AND NEW.status = 'sent' AND NEW.twilio_message_sid IS NOT NULL)
     EXECUTE FUNCTION @private@.record_sent_message();
 
 CREATE OR REPLACE FUNCTION @private@.replace_sent_message() RETURNS trigger
@@ -129,14 +133,16 @@ $$;
 COMMENT ON FUNCTION @private@.replace_sent_message() IS
     'Internal. Trigger: the application''s own row of a sent message takes the place of the one that its job added.';
 CREATE OR REPLACE TRIGGER sms_messages_replace_sent BEFORE INSERT ON sms_messages
-    FOR EACH ROW WHEN (NEW.direction = 'out' AND NEW.from_e164 <> 'unknown') EXECUTE FUNCTION @private@.replace_sent_message();
+    FOR EACH ROW WHEN (NEW.direction = 'out' AND NEW.from_e164 <> 'unknown')
+    EXECUTE FUNCTION @private@.replace_sent_message();
 
 CREATE OR REPLACE FUNCTION @private@.sms_stage(status text) RETURNS jsonb
 LANGUAGE sql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
     SELECT '{"accepted": 1, "scheduled": 2, "queued": 3, "sending": 4, "receiving": 4, "sent": 5, "partially_delivered": 6,
              "delivered": 7, "undelivered": 7, "failed": 7, "canceled": 7, "received": 7, "read": 8}'::jsonb -> status;
 $$;
-COMMENT ON FUNCTION @private@.sms_stage(text) IS 'Internal. Returns the place of a status of Twilio in a message''s life, or NULL. Immutable.';
+COMMENT ON FUNCTION @private@.sms_stage(text) IS
+    'Internal. Returns the place of a status of Twilio in a message''s life, or NULL. Immutable.';
 
 -- Twilio's status callbacks can arrive in any order.
 CREATE OR REPLACE FUNCTION keep_latest_sms_status() RETURNS trigger
@@ -165,6 +171,8 @@ BEGIN
     RETURN NULL;
 END;
 $$;
-COMMENT ON FUNCTION @private@.refuse_second_spelling() IS 'Internal. Trigger: refuses (23505) the other spelling of a stored Mexican number.';
+COMMENT ON FUNCTION @private@.refuse_second_spelling() IS
+    'Internal. Trigger: refuses (23505) the other spelling of a stored Mexican number.';
 CREATE OR REPLACE TRIGGER users_refuse_second_spelling AFTER INSERT OR UPDATE OF phone_e164 ON users
-    FOR EACH ROW WHEN (NEW.phone_e164 LIKE '+52%') EXECUTE FUNCTION @private@.refuse_second_spelling();
+    FOR EACH ROW WHEN (NEW.phone_e164 LIKE '+52%')
+    EXECUTE FUNCTION @private@.refuse_second_spelling();

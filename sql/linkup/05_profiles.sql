@@ -20,9 +20,12 @@ CREATE TABLE profiles (
 );
 COMMENT ON TABLE profiles IS
     'The results of a user''s interview: personality factors (the fingerprint), activity patterns and boundaries.';
-COMMENT ON COLUMN profiles.fingerprint IS 'Factors of any name, whose range_value and confidence are from 0 to 1; see valid_fingerprint.';
-COMMENT ON COLUMN profiles.activity_patterns IS 'Activities that the person likes, with times and motives; see valid_activity_patterns.';
-COMMENT ON COLUMN profiles.boundaries IS 'Activities and conditions that the person refuses; see valid_boundaries.';
+COMMENT ON COLUMN profiles.fingerprint IS
+    'Factors of any name, whose range_value and confidence are from 0 to 1; see valid_fingerprint.';
+COMMENT ON COLUMN profiles.activity_patterns IS
+    'Activities that the person likes, with times and motives; see valid_activity_patterns.';
+COMMENT ON COLUMN profiles.boundaries IS
+    'Activities and conditions that the person refuses; see valid_boundaries.';
 SELECT community_core.create_value_rules('profiles',
     '{"fingerprint": "json", "activity_patterns": "json", "boundaries": "json", "preferences": "json",
       "active_intent": "json", "last_interview_step": "text 500"}');
@@ -38,8 +41,8 @@ CREATE POLICY profiles_update_self ON profiles
     USING (user_id = (SELECT @schema@.current_user_id()))
     WITH CHECK (user_id = (SELECT @schema@.current_user_id()));
 -- The fingerprint and the state come from the interview.
-SELECT community_core.protect_columns('profiles', maintained => '{updated_at}', immutable => '{user_id}',
-    server => '{last_interview_step, completed_at, stale_at, created_at}',
+SELECT community_core.protect_columns('profiles', maintained => '{updated_at}',
+    immutable => '{user_id}', server => '{last_interview_step, completed_at, stale_at, created_at}',
     functions => '{"state": "the service: the interview moves it", "fingerprint": "the service: the interview writes it"}');
 CREATE OR REPLACE TRIGGER profiles_own BEFORE INSERT ON profiles
     FOR EACH ROW EXECUTE FUNCTION require_own_row('user_id');
@@ -90,7 +93,8 @@ Errors: None.
 Example:
 -- As Ada:
 SELECT valid_brief('{"activity_key": "coffee", "time_window": "SAT_MORNING"}');$$;
-GRANT EXECUTE ON FUNCTION valid_fingerprint(jsonb), valid_activity_patterns(jsonb), valid_boundaries(jsonb),
+GRANT EXECUTE
+    ON FUNCTION valid_fingerprint(jsonb), valid_activity_patterns(jsonb), valid_boundaries(jsonb),
     valid_brief(jsonb) TO anon, authenticated, service_role;
 
 -- Documents are validated by a trigger, because DROP EXTENSION CASCADE would drop a CHECK
@@ -179,7 +183,8 @@ CREATE TABLE profile_events (
     created_at      timestamptz NOT NULL DEFAULT now(),
     CONSTRAINT profile_events_pkey PRIMARY KEY (id),
     CONSTRAINT profile_events_idem_uniq UNIQUE (idempotency_key),
-    CONSTRAINT profile_events_user_id_fkey FOREIGN KEY (user_id) REFERENCES users (id) ON DELETE CASCADE
+    CONSTRAINT profile_events_user_id_fkey
+        FOREIGN KEY (user_id) REFERENCES users (id) ON DELETE CASCADE
 );
 COMMENT ON TABLE profile_events IS
     'The history of each profile. The database records every change, and the application can add its own events, such as the steps of an interview.';

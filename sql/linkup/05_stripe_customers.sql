@@ -10,7 +10,8 @@ CREATE TABLE stripe_customers (
     CONSTRAINT stripe_customers_pkey PRIMARY KEY (id),
     CONSTRAINT stripe_customers_user_uniq UNIQUE (user_id),
     CONSTRAINT stripe_customers_cust_uniq UNIQUE (stripe_customer_id),
-    CONSTRAINT stripe_customers_user_id_fkey FOREIGN KEY (user_id) REFERENCES users (id) ON DELETE CASCADE
+    CONSTRAINT stripe_customers_user_id_fkey
+        FOREIGN KEY (user_id) REFERENCES users (id) ON DELETE CASCADE
 );
 COMMENT ON TABLE stripe_customers IS 'The first Stripe customer of each user.';
 
@@ -21,9 +22,11 @@ CREATE TABLE additional_stripe_customers (
     created_at         timestamptz NOT NULL DEFAULT now(),
     CONSTRAINT additional_stripe_customers_pkey PRIMARY KEY (id),
     CONSTRAINT additional_stripe_customers_stripe_customer_id_key UNIQUE (stripe_customer_id),
-    CONSTRAINT additional_stripe_customers_user_id_fkey FOREIGN KEY (user_id) REFERENCES users (id) ON DELETE CASCADE
+    CONSTRAINT additional_stripe_customers_user_id_fkey
+        FOREIGN KEY (user_id) REFERENCES users (id) ON DELETE CASCADE
 );
-COMMENT ON TABLE additional_stripe_customers IS 'Further Stripe customers of users, whose subscriptions count too; see link_stripe_customer.';
+COMMENT ON TABLE additional_stripe_customers IS
+    'Further Stripe customers of users, whose subscriptions count too; see link_stripe_customer.';
 CREATE INDEX additional_stripe_customers_user_id_idx ON additional_stripe_customers (user_id);
 
 CREATE OR REPLACE VIEW @private@.all_stripe_customers WITH (security_invoker) AS
@@ -48,10 +51,13 @@ BEGIN
     RETURN NULL;
 END;
 $$;
-COMMENT ON FUNCTION @private@.keep_customer_unique() IS 'Internal. Trigger: refuses (23505) a customer that the other table gives to another user.';
-CREATE OR REPLACE TRIGGER additional_stripe_customers_keep_unique AFTER INSERT OR UPDATE OF user_id, stripe_customer_id ON additional_stripe_customers
+COMMENT ON FUNCTION @private@.keep_customer_unique() IS
+    'Internal. Trigger: refuses (23505) a customer that the other table gives to another user.';
+CREATE OR REPLACE TRIGGER additional_stripe_customers_keep_unique
+    AFTER INSERT OR UPDATE OF user_id, stripe_customer_id ON additional_stripe_customers
     FOR EACH ROW EXECUTE FUNCTION @private@.keep_customer_unique();
-CREATE OR REPLACE TRIGGER stripe_customers_keep_unique AFTER INSERT OR UPDATE OF stripe_customer_id ON stripe_customers
+CREATE OR REPLACE TRIGGER stripe_customers_keep_unique
+    AFTER INSERT OR UPDATE OF stripe_customer_id ON stripe_customers
     FOR EACH ROW EXECUTE FUNCTION @private@.keep_customer_unique();
 
 CREATE OR REPLACE FUNCTION link_stripe_customer(user_id uuid, stripe_customer_id text) RETURNS void

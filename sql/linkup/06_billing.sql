@@ -14,11 +14,13 @@ CREATE TABLE subscriptions (
     cancel_at              timestamptz,
     CONSTRAINT subscriptions_pkey PRIMARY KEY (id),
     CONSTRAINT subscriptions_user_uniq UNIQUE (user_id),
-    CONSTRAINT subscriptions_user_id_fkey FOREIGN KEY (user_id) REFERENCES users (id) ON DELETE CASCADE
+    CONSTRAINT subscriptions_user_id_fkey
+        FOREIGN KEY (user_id) REFERENCES users (id) ON DELETE CASCADE
 );
 COMMENT ON TABLE subscriptions IS
     'The subscription that determines each user''s entitlement. It is chosen from the latest states that Stripe has reported for all of the user''s subscriptions.';
-COMMENT ON COLUMN subscriptions.cancel_at IS 'The time at which Stripe will cancel the subscription, in this period or a later one.';
+COMMENT ON COLUMN subscriptions.cancel_at IS
+    'The time at which Stripe will cancel the subscription, in this period or a later one.';
 COMMENT ON COLUMN subscriptions.cancel_at_period_end IS
     'True if the subscription will not renew, because Stripe has set this flag or because cancel_at is within the current period.';
 CREATE INDEX subscriptions_state_idx ON subscriptions (state);
@@ -41,9 +43,11 @@ CREATE TABLE entitlements (
     updated_at              timestamptz NOT NULL DEFAULT now(),
     CONSTRAINT entitlements_pkey PRIMARY KEY (id),
     CONSTRAINT entitlements_user_uniq UNIQUE (user_id),
-    CONSTRAINT entitlements_user_id_fkey FOREIGN KEY (user_id) REFERENCES users (id) ON DELETE CASCADE
+    CONSTRAINT entitlements_user_id_fkey
+        FOREIGN KEY (user_id) REFERENCES users (id) ON DELETE CASCADE
 );
-COMMENT ON TABLE entitlements IS 'Rights of users to take part in LinkUps and to initiate them, with their end.';
+COMMENT ON TABLE entitlements IS
+    'Rights of users to take part in LinkUps and to initiate them, with their end.';
 COMMENT ON COLUMN entitlements.source IS
     'If the value is stripe, the entitlement is updated with the subscription. Subscriptions do not change an entitlement with another value, such as gift.';
 CREATE INDEX entitlements_participate_idx ON entitlements (eligible_to_participate);
@@ -92,8 +96,10 @@ COMMENT ON TABLE stripe_events IS
     'Stripe''s webhook events, each stored once, with the result of processing it.';
 CREATE INDEX stripe_events_type_idx ON stripe_events (event_type);
 CREATE INDEX stripe_events_customer_idx ON stripe_events ((payload #>> '{data,object,customer}'));
-CREATE INDEX stripe_events_unprocessed_idx ON stripe_events (received_at) WHERE processed_at IS NULL;
-CREATE INDEX stripe_events_failed_idx ON stripe_events (received_at) WHERE processing_error IS NOT NULL;
+CREATE INDEX stripe_events_unprocessed_idx ON stripe_events (received_at)
+    WHERE processed_at IS NULL;
+CREATE INDEX stripe_events_failed_idx ON stripe_events (received_at)
+    WHERE processing_error IS NOT NULL;
 
 CREATE OR REPLACE FUNCTION subscription_terms(object jsonb) RETURNS jsonb
 LANGUAGE sql STABLE STRICT SET search_path = pg_catalog, pg_temp AS $$
@@ -110,7 +116,8 @@ COMMENT ON FUNCTION subscription_terms(jsonb) IS
 -- final terms are those that occur more often as a result than as a starting point. If the changes
 -- cancel out, the terms of an earlier second apply.
 CREATE OR REPLACE FUNCTION subscription_history(customer text, event_id uuid)
-RETURNS TABLE (subscription text, stripe_event_id text, state subscription_state, told_at timestamptz,
+RETURNS TABLE (subscription text, stripe_event_id text, state subscription_state,
+               told_at timestamptz,
                ends_at timestamptz, cancels boolean, cancel_at timestamptz, age bigint)
 LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
     WITH event AS MATERIALIZED (
@@ -251,7 +258,8 @@ SELECT processing_error FROM ingest_stripe_event('evt_1', 'customer.subscription
 GRANT EXECUTE ON FUNCTION ingest_stripe_event(text, text, jsonb) TO service_role;
 
 CREATE OR REPLACE VIEW waiting_stripe_events WITH (security_invoker) AS
-    SELECT e.id, e.stripe_event_id, e.event_type, e.payload, e.received_at AS due_at FROM stripe_events e WHERE e.processed_at IS NULL;
+    SELECT e.id, e.stripe_event_id, e.event_type, e.payload, e.received_at AS due_at
+    FROM stripe_events e WHERE e.processed_at IS NULL;
 COMMENT ON VIEW waiting_stripe_events IS 'Events of Stripe that are not applied yet.';
 
 CREATE OR REPLACE FUNCTION retry_stripe_events() RETURNS bigint

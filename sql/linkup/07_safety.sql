@@ -13,7 +13,8 @@ CREATE TABLE safety_holds (
     updated_at       timestamptz       NOT NULL DEFAULT now(),
     CONSTRAINT safety_holds_pkey PRIMARY KEY (id),
     CONSTRAINT safety_holds_user_uniq UNIQUE (user_id),
-    CONSTRAINT safety_holds_user_id_fkey FOREIGN KEY (user_id) REFERENCES users (id) ON DELETE CASCADE,
+    CONSTRAINT safety_holds_user_id_fkey
+        FOREIGN KEY (user_id) REFERENCES users (id) ON DELETE CASCADE,
     CONSTRAINT safety_holds_expires_at_check CHECK (expires_at > applied_at)
 );
 COMMENT ON TABLE safety_holds IS
@@ -53,12 +54,14 @@ CREATE TABLE safety_incidents (
     created_at          timestamptz NOT NULL DEFAULT now(),
     updated_at          timestamptz NOT NULL DEFAULT now(),
     CONSTRAINT safety_incidents_pkey PRIMARY KEY (id),
-    CONSTRAINT safety_incidents_user_id_fkey FOREIGN KEY (user_id) REFERENCES users (id) ON DELETE SET NULL,
+    CONSTRAINT safety_incidents_user_id_fkey
+        FOREIGN KEY (user_id) REFERENCES users (id) ON DELETE SET NULL,
     CONSTRAINT safety_incidents_reporter_user_id_fkey
         FOREIGN KEY (reporter_user_id) REFERENCES users (id) ON DELETE SET NULL,
     CONSTRAINT safety_incidents_status_check CHECK (status IN ('open', 'reviewing', 'resolved'))
 );
-COMMENT ON TABLE safety_incidents IS 'Incidents that the safety team handles. The application chooses the scale of severity.';
+COMMENT ON TABLE safety_incidents IS
+    'Incidents that the safety team handles. The application chooses the scale of severity.';
 CREATE INDEX safety_incidents_status_idx ON safety_incidents (status);
 CREATE INDEX safety_incidents_user_idx ON safety_incidents (user_id);
 CREATE INDEX safety_incidents_reporter_user_id_idx ON safety_incidents (reporter_user_id);
@@ -81,9 +84,10 @@ CREATE TABLE safety_reports (
     CONSTRAINT safety_reports_self_check CHECK (reporter_user_id <> reported_user_id),
     CONSTRAINT safety_reports_status_check CHECK (status IN ('open', 'reviewing', 'resolved'))
 );
-COMMENT ON TABLE safety_reports IS 'Reports of users about one another. The reporter sees a report, the reported user never.';
-SELECT community_core.create_value_rules('safety_reports', '{"report_type": "text 500", "details": "json"}',
-    quota => 'reports',
+COMMENT ON TABLE safety_reports IS
+    'Reports of users about one another. The reporter sees a report, the reported user never.';
+SELECT community_core.create_value_rules('safety_reports',
+    '{"report_type": "text 500", "details": "json"}', quota => 'reports',
     checks => '{"safety_reports_self_check": "reported_user_id must be another person than the reporter"}');
 CREATE INDEX safety_reports_status_idx ON safety_reports (status);
 CREATE INDEX safety_reports_reporter_user_id_idx ON safety_reports (reporter_user_id);
@@ -93,7 +97,8 @@ CREATE POLICY safety_reports_select_own ON safety_reports
 CREATE POLICY safety_reports_insert_own ON safety_reports
     FOR INSERT TO authenticated WITH CHECK (reporter_user_id = (SELECT @schema@.current_user_id()));
 SELECT community_core.protect_columns('safety_reports', maintained => '{updated_at}',
-    immutable => '{reporter_user_id, reported_user_id, report_type, details}', server => '{reporter_phone_hash, status, created_at}');
+    immutable => '{reporter_user_id, reported_user_id, report_type, details}',
+    server => '{reporter_phone_hash, status, created_at}');
 CREATE OR REPLACE TRIGGER safety_reports_own BEFORE INSERT ON safety_reports
     FOR EACH ROW EXECUTE FUNCTION require_own_row('reporter_user_id');
 
@@ -104,11 +109,14 @@ CREATE TABLE user_blocks (
     created_at      timestamptz NOT NULL DEFAULT now(),
     CONSTRAINT user_blocks_pkey PRIMARY KEY (id),
     CONSTRAINT user_blocks_once UNIQUE (blocker_user_id, blocked_user_id),
-    CONSTRAINT user_blocks_blocker_user_id_fkey FOREIGN KEY (blocker_user_id) REFERENCES users (id) ON DELETE CASCADE,
-    CONSTRAINT user_blocks_blocked_user_id_fkey FOREIGN KEY (blocked_user_id) REFERENCES users (id) ON DELETE CASCADE,
+    CONSTRAINT user_blocks_blocker_user_id_fkey
+        FOREIGN KEY (blocker_user_id) REFERENCES users (id) ON DELETE CASCADE,
+    CONSTRAINT user_blocks_blocked_user_id_fkey
+        FOREIGN KEY (blocked_user_id) REFERENCES users (id) ON DELETE CASCADE,
     CONSTRAINT user_blocks_self_check CHECK (blocker_user_id <> blocked_user_id)
 );
-COMMENT ON TABLE user_blocks IS 'Blocks between users. The blocker sees a block, the blocked user never.';
+COMMENT ON TABLE user_blocks IS
+    'Blocks between users. The blocker sees a block, the blocked user never.';
 CREATE INDEX user_blocks_blocked_user_id_idx ON user_blocks (blocked_user_id);
 CREATE POLICY user_blocks_select_own ON user_blocks
     FOR SELECT TO authenticated USING (blocker_user_id = (SELECT @schema@.current_user_id()));
@@ -121,7 +129,8 @@ CREATE POLICY user_blocks_update_own ON user_blocks
     FOR UPDATE TO authenticated
     USING (blocker_user_id = (SELECT @schema@.current_user_id()))
     WITH CHECK (blocker_user_id = (SELECT @schema@.current_user_id()));
-SELECT community_core.protect_columns('user_blocks', immutable => '{blocker_user_id, blocked_user_id}', server => '{created_at}');
+SELECT community_core.protect_columns('user_blocks',
+    immutable => '{blocker_user_id, blocked_user_id}', server => '{created_at}');
 CREATE OR REPLACE TRIGGER user_blocks_own BEFORE INSERT ON user_blocks
     FOR EACH ROW EXECUTE FUNCTION require_own_row('blocker_user_id');
 
@@ -170,7 +179,8 @@ CREATE TABLE user_strikes (
     window_end   timestamptz NOT NULL,
     created_at   timestamptz NOT NULL DEFAULT now(),
     CONSTRAINT user_strikes_pkey PRIMARY KEY (id),
-    CONSTRAINT user_strikes_user_id_fkey FOREIGN KEY (user_id) REFERENCES users (id) ON DELETE CASCADE,
+    CONSTRAINT user_strikes_user_id_fkey
+        FOREIGN KEY (user_id) REFERENCES users (id) ON DELETE CASCADE,
     CONSTRAINT user_strikes_points_check CHECK (points >= 0),
     CONSTRAINT user_strikes_window_check CHECK (window_end > window_start)
 );

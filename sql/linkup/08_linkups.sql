@@ -20,11 +20,15 @@ CREATE TABLE linkups (
     updated_at                timestamptz  NOT NULL DEFAULT now(),
     CONSTRAINT linkups_pkey PRIMARY KEY (id),
     CONSTRAINT linkups_create_key_uniq UNIQUE (linkup_create_key),
-    CONSTRAINT linkups_initiator_user_id_fkey FOREIGN KEY (initiator_user_id) REFERENCES users (id) ON DELETE RESTRICT,
-    CONSTRAINT linkups_region_id_fkey FOREIGN KEY (region_id) REFERENCES regions (id) ON DELETE RESTRICT,
+    CONSTRAINT linkups_initiator_user_id_fkey
+        FOREIGN KEY (initiator_user_id) REFERENCES users (id) ON DELETE RESTRICT,
+    CONSTRAINT linkups_region_id_fkey
+        FOREIGN KEY (region_id) REFERENCES regions (id) ON DELETE RESTRICT,
     CONSTRAINT linkups_size_check CHECK (2 <= min_size AND min_size <= max_size),
-    CONSTRAINT linkups_locked_at_check CHECK ((state IN ('locked', 'completed')) <= (locked_at IS NOT NULL)),
-    CONSTRAINT linkups_window_check CHECK ((state = 'broadcasting') <= (acceptance_window_ends_at IS NOT NULL))
+    CONSTRAINT linkups_locked_at_check
+        CHECK ((state IN ('locked', 'completed')) <= (locked_at IS NOT NULL)),
+    CONSTRAINT linkups_window_check
+        CHECK ((state = 'broadcasting') <= (acceptance_window_ends_at IS NOT NULL))
 );
 COMMENT ON TABLE linkups IS
     'Meetings of small groups. Their state is changed only by functions, such as broadcast, lock_linkup and cancel.';
@@ -51,7 +55,8 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION keep_lock_version() IS 'Trigger: lock_version may rise, and never falls.';
-CREATE OR REPLACE TRIGGER linkups_keep_lock_version BEFORE INSERT OR UPDATE OF lock_version ON linkups
+CREATE OR REPLACE TRIGGER linkups_keep_lock_version
+    BEFORE INSERT OR UPDATE OF lock_version ON linkups
     FOR EACH ROW EXECUTE FUNCTION keep_lock_version();
 
 CREATE TABLE linkup_invites (
@@ -75,26 +80,32 @@ CREATE TABLE linkup_invites (
     CONSTRAINT linkup_invites_pkey PRIMARY KEY (id),
     CONSTRAINT linkup_invites_once UNIQUE (linkup_id, invited_user_id),
     CONSTRAINT linkup_invites_idem_uniq UNIQUE (idempotency_key),
-    CONSTRAINT linkup_invites_linkup_id_fkey FOREIGN KEY (linkup_id) REFERENCES linkups (id) ON DELETE CASCADE,
-    CONSTRAINT linkup_invites_invited_user_id_fkey FOREIGN KEY (invited_user_id) REFERENCES users (id) ON DELETE CASCADE,
+    CONSTRAINT linkup_invites_linkup_id_fkey
+        FOREIGN KEY (linkup_id) REFERENCES linkups (id) ON DELETE CASCADE,
+    CONSTRAINT linkup_invites_invited_user_id_fkey
+        FOREIGN KEY (invited_user_id) REFERENCES users (id) ON DELETE CASCADE,
     CONSTRAINT linkup_invites_explainability_check CHECK (jsonb_typeof(explainability) = 'object')
 );
 COMMENT ON TABLE linkup_invites IS 'Invites, once per person and LinkUp, and the answers.';
 COMMENT ON COLUMN linkup_invites.waitlisted_at IS
     'The time at which a person accepted a full LinkUp. The invite stays pending until a place becomes free.';
-COMMENT ON COLUMN linkup_invites.offered_at IS 'The time at which a person on the waitlist was offered a place that became free after the lock.';
+COMMENT ON COLUMN linkup_invites.offered_at IS
+    'The time at which a person on the waitlist was offered a place that became free after the lock.';
 COMMENT ON COLUMN linkup_invites.explainability IS
     'Write it here; a trigger moves it to linkup_invite_explanations, since the invited person reads this row.';
 SELECT community_core.create_value_rules('linkup_invites',
     '{"offered_options": "json", "selected_option": "text 1000", "response_message_sid": "text 1000",
-      "idempotency_key": "text 1000", "explainability": "json", "expires_at": "finite"}', quota => 'invitations');
+      "idempotency_key": "text 1000", "explainability": "json", "expires_at": "finite"}',
+      quota => 'invitations');
 CREATE INDEX linkup_invites_user_state_idx ON linkup_invites (invited_user_id, state);
 CREATE INDEX linkup_invites_linkup_idx ON linkup_invites (linkup_id);
 CREATE INDEX invites_linkup_state_idx ON linkup_invites (linkup_id, state);
-CREATE INDEX linkup_invites_pending_expires_idx ON linkup_invites (expires_at) WHERE state = 'pending';
+CREATE INDEX linkup_invites_pending_expires_idx ON linkup_invites (expires_at)
+    WHERE state = 'pending';
 CREATE INDEX linkup_invites_waitlist_idx ON linkup_invites (linkup_id, waitlisted_at)
     WHERE state = 'pending' AND waitlisted_at IS NOT NULL AND offered_at IS NULL;
-SELECT community_core.protect_columns('linkup_invites', maintained => '{updated_at}', immutable => '{linkup_id, invited_user_id}');
+SELECT community_core.protect_columns('linkup_invites', maintained => '{updated_at}',
+    immutable => '{linkup_id, invited_user_id}');
 
 CREATE TABLE linkup_invite_explanations (
     invite_id      uuid  NOT NULL,
@@ -118,7 +129,8 @@ END;
 $$;
 COMMENT ON FUNCTION move_explainability() IS
     'Trigger: moves the column explainability to linkup_invite_explanations, key by key. An empty object changes nothing.';
-CREATE OR REPLACE TRIGGER linkup_invites_move_explainability AFTER INSERT OR UPDATE OF explainability ON linkup_invites
+CREATE OR REPLACE TRIGGER linkup_invites_move_explainability
+    AFTER INSERT OR UPDATE OF explainability ON linkup_invites
     FOR EACH ROW WHEN (NEW.explainability <> '{}') EXECUTE FUNCTION move_explainability();
 -- Fires the trigger for the existing rows of an adopted table, which moves their values to
 -- linkup_invite_explanations.
@@ -136,17 +148,21 @@ CREATE TABLE linkup_participants (
     updated_at timestamptz NOT NULL DEFAULT now(),
     CONSTRAINT linkup_participants_pkey PRIMARY KEY (id),
     CONSTRAINT linkup_participants_once UNIQUE (linkup_id, user_id),
-    CONSTRAINT linkup_participants_linkup_id_fkey FOREIGN KEY (linkup_id) REFERENCES linkups (id) ON DELETE CASCADE,
-    CONSTRAINT linkup_participants_user_id_fkey FOREIGN KEY (user_id) REFERENCES users (id) ON DELETE CASCADE,
+    CONSTRAINT linkup_participants_linkup_id_fkey
+        FOREIGN KEY (linkup_id) REFERENCES linkups (id) ON DELETE CASCADE,
+    CONSTRAINT linkup_participants_user_id_fkey
+        FOREIGN KEY (user_id) REFERENCES users (id) ON DELETE CASCADE,
     CONSTRAINT linkup_participants_role_check CHECK (role IN ('initiator', 'participant')),
-    CONSTRAINT linkup_participants_status_check CHECK (status IN ('confirmed', 'canceled', 'no_show', 'attended'))
+    CONSTRAINT linkup_participants_status_check
+        CHECK (status IN ('confirmed', 'canceled', 'no_show', 'attended'))
 );
 COMMENT ON TABLE linkup_participants IS
     'The participants of each LinkUp. The first rows are created when lock_linkup confirms the group.';
 CREATE INDEX linkup_participants_linkup_idx ON linkup_participants (linkup_id);
 CREATE INDEX linkup_participants_user_idx ON linkup_participants (user_id);
 CREATE INDEX participants_linkup_status_idx ON linkup_participants (linkup_id, status);
-SELECT community_core.protect_columns('linkup_participants', maintained => '{updated_at}', immutable => '{linkup_id, user_id, role}');
+SELECT community_core.protect_columns('linkup_participants', maintained => '{updated_at}',
+    immutable => '{linkup_id, user_id, role}');
 
 CREATE TABLE linkup_reminders (
     id              uuid        NOT NULL DEFAULT gen_random_uuid(),
@@ -161,8 +177,10 @@ CREATE TABLE linkup_reminders (
     updated_at      timestamptz NOT NULL DEFAULT now(),
     CONSTRAINT linkup_reminders_pkey PRIMARY KEY (id),
     CONSTRAINT linkup_reminders_idem_uniq UNIQUE (idempotency_key),
-    CONSTRAINT linkup_reminders_linkup_id_fkey FOREIGN KEY (linkup_id) REFERENCES linkups (id) ON DELETE CASCADE,
-    CONSTRAINT linkup_reminders_user_id_fkey FOREIGN KEY (user_id) REFERENCES users (id) ON DELETE CASCADE,
+    CONSTRAINT linkup_reminders_linkup_id_fkey
+        FOREIGN KEY (linkup_id) REFERENCES linkups (id) ON DELETE CASCADE,
+    CONSTRAINT linkup_reminders_user_id_fkey
+        FOREIGN KEY (user_id) REFERENCES users (id) ON DELETE CASCADE,
     CONSTRAINT linkup_reminders_status_check CHECK (status IN ('pending', 'sent', 'failed'))
 );
 COMMENT ON TABLE linkup_reminders IS
@@ -211,7 +229,8 @@ END;
 $$;
 COMMENT ON FUNCTION my_fellows() IS
     'Returns the participants of the signed-in user''s LinkUps, the user included and deleted users left out. Stable. For policies and my_group.';
-GRANT EXECUTE ON FUNCTION my_linkup_ids(), my_shared_linkup_ids(), my_fellows() TO authenticated, service_role;
+GRANT EXECUTE ON FUNCTION my_linkup_ids(), my_shared_linkup_ids(), my_fellows()
+    TO authenticated, service_role;
 
 CREATE POLICY linkups_select_member ON linkups
     FOR SELECT TO authenticated USING (id = ANY (ARRAY(SELECT @schema@.my_linkup_ids())));
@@ -228,7 +247,8 @@ CREATE OR REPLACE TRIGGER linkups_check_brief BEFORE INSERT OR UPDATE OF brief O
     FOR EACH ROW EXECUTE FUNCTION check_document('brief');
 CREATE OR REPLACE TRIGGER linkups_by_function BEFORE UPDATE OF state ON linkups
     FOR EACH ROW WHEN (OLD.state <> NEW.state)
-    EXECUTE FUNCTION keep_to_functions('the state', 'broadcast, lock_linkup, cancel, complete or expire_due');
+    EXECUTE FUNCTION keep_to_functions('the state',
+                                       'broadcast, lock_linkup, cancel, complete or expire_due');
 CREATE OR REPLACE TRIGGER linkups_keep_initial_state AFTER INSERT ON linkups
     FOR EACH ROW EXECUTE FUNCTION keep_state();
 CREATE OR REPLACE TRIGGER linkups_keep_state BEFORE UPDATE OF state ON linkups

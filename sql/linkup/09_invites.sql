@@ -1,7 +1,9 @@
 -- Inviting people: the filters that a person must pass, and the checks of who may invite.
 
-CREATE OR REPLACE FUNCTION invite_filters(user_id uuid, region_id uuid, present_ids uuid[]) RETURNS jsonb
-LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
+CREATE OR REPLACE FUNCTION invite_filters(user_id uuid, region_id uuid, present_ids uuid[])
+RETURNS jsonb
+LANGUAGE plpgsql STABLE SECURITY DEFINER
+SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
 BEGIN
     RETURN (
         SELECT pg_catalog.jsonb_build_object(
@@ -107,11 +109,13 @@ BEGIN
     RETURN NEW;
 END;
 $$;
-COMMENT ON FUNCTION admit_linkup() IS 'Trigger: refuses a new LinkUp of a user who may not initiate one (42501).';
+COMMENT ON FUNCTION admit_linkup() IS
+    'Trigger: refuses a new LinkUp of a user who may not initiate one (42501).';
 CREATE OR REPLACE TRIGGER linkups_admit BEFORE INSERT ON linkups
     FOR EACH ROW EXECUTE FUNCTION admit_linkup();
 
-CREATE OR REPLACE FUNCTION admitted_invite(linkup linkups, invite linkup_invites) RETURNS linkup_invites
+CREATE OR REPLACE FUNCTION admitted_invite(linkup linkups, invite linkup_invites)
+RETURNS linkup_invites
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     filters jsonb;
@@ -174,12 +178,14 @@ BEGIN
     RETURN @schema@.admitted_invite(linkup, NEW);
 END;
 $$;
-COMMENT ON FUNCTION admit_invite() IS 'Trigger: passes a new invite through admitted_invite (23514).';
+COMMENT ON FUNCTION admit_invite() IS
+    'Trigger: passes a new invite through admitted_invite (23514).';
 CREATE OR REPLACE TRIGGER linkup_invites_admit BEFORE INSERT ON linkup_invites
     FOR EACH ROW EXECUTE FUNCTION admit_invite();
 
 CREATE OR REPLACE FUNCTION renew_invite(
-    linkup_id uuid, user_id uuid, idempotency_key text, offered_options jsonb, explainability jsonb, expires_at timestamptz)
+    linkup_id uuid, user_id uuid, idempotency_key text, offered_options jsonb, explainability jsonb,
+    expires_at timestamptz)
 RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
@@ -217,7 +223,8 @@ COMMENT ON FUNCTION renew_invite(uuid, uuid, text, jsonb, jsonb, timestamptz) IS
 
 CREATE OR REPLACE FUNCTION invite_user(
     linkup_id uuid, user_id uuid, idempotency_key text,
-    offered_options jsonb DEFAULT NULL, explainability jsonb DEFAULT '{}', expires_at timestamptz DEFAULT NULL)
+    offered_options jsonb DEFAULT NULL, explainability jsonb DEFAULT '{}',
+    expires_at timestamptz DEFAULT NULL)
 RETURNS linkup_invites
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_column
@@ -289,4 +296,5 @@ Errors:
 Example:
 -- As Ada:
 SELECT state FROM invite_user(:'dinner', :'cleo', 'dinner:cleo');$$;
-GRANT EXECUTE ON FUNCTION invite_user(uuid, uuid, text, jsonb, jsonb, timestamptz) TO authenticated, service_role;
+GRANT EXECUTE ON FUNCTION invite_user(uuid, uuid, text, jsonb, jsonb, timestamptz)
+    TO authenticated, service_role;

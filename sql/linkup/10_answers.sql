@@ -103,7 +103,8 @@ SELECT accept_invite(:'invite');$$;
 
 CREATE OR REPLACE FUNCTION decline_invite(invite_id uuid, response_message_sid text DEFAULT NULL)
 RETURNS invite_state
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
+LANGUAGE plpgsql SECURITY DEFINER
+SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
 DECLARE
     invite @schema@.linkup_invites := @schema@.invite_for_answer(invite_id);
 BEGIN

@@ -29,7 +29,8 @@ BEGIN
     RETURN invite.state = 'pending' AND invite.waitlisted_at IS NOT NULL AND invite.offered_at IS NULL;
 END;
 $$;
-COMMENT ON FUNCTION is_waiting(linkup_invites) IS 'Returns whether the invited person is on the waitlist. Immutable.';
+COMMENT ON FUNCTION is_waiting(linkup_invites) IS
+    'Returns whether the invited person is on the waitlist. Immutable.';
 
 CREATE OR REPLACE FUNCTION offer_ends_at(linkup linkups) RETURNS timestamptz
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
@@ -119,8 +120,10 @@ END;
 $$;
 COMMENT ON FUNCTION follow_departure() IS
     'Trigger: when a participant of a locked LinkUp is canceled, tells the initiator and a participant who did not ask for it, without a reason, and offers the place to the waitlist.';
-CREATE OR REPLACE TRIGGER linkup_participants_follow_departure AFTER UPDATE OF status ON linkup_participants
-    FOR EACH ROW WHEN (OLD.status = 'confirmed' AND NEW.status = 'canceled') EXECUTE FUNCTION follow_departure();
+CREATE OR REPLACE TRIGGER linkup_participants_follow_departure
+    AFTER UPDATE OF status ON linkup_participants
+    FOR EACH ROW WHEN (OLD.status = 'confirmed' AND NEW.status = 'canceled')
+    EXECUTE FUNCTION follow_departure();
 
 CREATE OR REPLACE FUNCTION follow_size() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -204,7 +207,8 @@ COMMENT ON FUNCTION admit_participant() IS
 CREATE OR REPLACE TRIGGER linkup_participants_admit BEFORE INSERT ON linkup_participants
     FOR EACH ROW EXECUTE FUNCTION admit_participant();
 CREATE OR REPLACE TRIGGER linkup_participants_readmit BEFORE UPDATE OF status ON linkup_participants
-    FOR EACH ROW WHEN (OLD.status = 'canceled' AND NEW.status = 'confirmed') EXECUTE FUNCTION admit_participant();
+    FOR EACH ROW WHEN (OLD.status = 'canceled' AND NEW.status = 'confirmed')
+    EXECUTE FUNCTION admit_participant();
 
 CREATE OR REPLACE FUNCTION is_removed(user_id uuid) RETURNS boolean
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -273,6 +277,7 @@ $$;
 COMMENT ON FUNCTION follow_safety() IS
     'Trigger: a suspension and a hard hold take the user out of the LinkUps that have not taken place.';
 CREATE OR REPLACE TRIGGER users_follow_safety AFTER UPDATE OF state ON users
-    FOR EACH ROW WHEN (NEW.state = 'suspended' AND OLD.state <> 'suspended') EXECUTE FUNCTION follow_safety();
+    FOR EACH ROW WHEN (NEW.state = 'suspended' AND OLD.state <> 'suspended')
+    EXECUTE FUNCTION follow_safety();
 CREATE OR REPLACE TRIGGER safety_holds_follow_safety AFTER INSERT OR UPDATE ON safety_holds
     FOR EACH ROW WHEN (NEW.state = 'hard_hold') EXECUTE FUNCTION follow_safety();

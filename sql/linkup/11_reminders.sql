@@ -9,7 +9,8 @@ $$;
 COMMENT ON FUNCTION notice_types() IS
     'Returns the types of the reminders that the database adds, which are due at once. Immutable. For triggers.';
 
-CREATE OR REPLACE FUNCTION remind(linkup_id uuid, user_id uuid, reminder_type text, about uuid) RETURNS void
+CREATE OR REPLACE FUNCTION remind(linkup_id uuid, user_id uuid, reminder_type text, about uuid)
+RETURNS void
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     INSERT INTO @schema@.linkup_reminders AS r (linkup_id, user_id, reminder_type, scheduled_for, idempotency_key)
@@ -44,9 +45,11 @@ BEGIN
     RETURN NULL;
 END;
 $$;
-COMMENT ON FUNCTION follow_ended_invite() IS 'Trigger: ends the pending reminders of a person whose invite has ended.';
+COMMENT ON FUNCTION follow_ended_invite() IS
+    'Trigger: ends the pending reminders of a person whose invite has ended.';
 CREATE OR REPLACE TRIGGER linkup_invites_follow_end AFTER UPDATE OF state ON linkup_invites
-    FOR EACH ROW WHEN (OLD.state IN ('pending', 'accepted') AND NEW.state NOT IN ('pending', 'accepted'))
+    FOR EACH ROW
+    WHEN (OLD.state IN ('pending', 'accepted') AND NEW.state NOT IN ('pending', 'accepted'))
     EXECUTE FUNCTION follow_ended_invite();
 
 CREATE OR REPLACE FUNCTION follow_move() RETURNS trigger
@@ -82,8 +85,10 @@ CREATE OR REPLACE TRIGGER linkups_follow_move AFTER UPDATE OF event_time, venue 
                        AND (OLD.event_time, OLD.venue) IS DISTINCT FROM (NEW.event_time, NEW.venue))
     EXECUTE FUNCTION follow_move();
 
-CREATE OR REPLACE FUNCTION @private@.is_outdated(reminder linkup_reminders, at timestamptz) RETURNS boolean
-LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
+CREATE OR REPLACE FUNCTION @private@.is_outdated(reminder linkup_reminders, at timestamptz)
+RETURNS boolean
+LANGUAGE plpgsql STABLE
+SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
 #variable_conflict use_variable
 BEGIN
     -- News that a place is lost stays true. A reminder that is scheduled after the meeting, as for feedback, stays too.
@@ -100,7 +105,8 @@ $$;
 COMMENT ON FUNCTION @private@.is_outdated(linkup_reminders, timestamptz) IS
     'Internal. Checks whether an unsent reminder has lost its point: its meeting has begun, its offer has lapsed, or its recipient is removed. Stable.';
 
-CREATE OR REPLACE FUNCTION due_reminders(how_many int, at timestamptz DEFAULT now()) RETURNS SETOF linkup_reminders
+CREATE OR REPLACE FUNCTION due_reminders(how_many int, at timestamptz DEFAULT now())
+RETURNS SETOF linkup_reminders
 LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
     SELECT r.* FROM @schema@.linkup_reminders r
     WHERE r.status = 'pending' AND r.scheduled_for <= due_reminders.at AND NOT @private@.is_outdated(r.*, due_reminders.at)
@@ -123,8 +129,10 @@ SELECT DISTINCT reminder_type FROM due_reminders(100);$$;
 GRANT EXECUTE ON FUNCTION due_reminders(int, timestamptz) TO service_role;
 
 -- Reads the locked LinkUps by their index, because the completed ones grow without end.
-CREATE OR REPLACE FUNCTION @private@.drop_outdated_reminders(completed_id uuid, at timestamptz) RETURNS void
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET plan_cache_mode = force_generic_plan AS $$
+CREATE OR REPLACE FUNCTION @private@.drop_outdated_reminders(completed_id uuid, at timestamptz)
+RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off
+SET plan_cache_mode = force_generic_plan AS $$
 #variable_conflict use_variable
 DECLARE
     linkup_ids CONSTANT uuid[] := CASE WHEN completed_id IS NOT NULL THEN ARRAY[completed_id]

@@ -77,7 +77,8 @@ $$;
 COMMENT ON FUNCTION linkup_for_move(uuid) IS
     'Locks a LinkUp for its initiator or the service and returns it. Errors: 42501, 23503. For the functions that move it.';
 
-CREATE OR REPLACE FUNCTION broadcast(linkup_id uuid, acceptance_window_ends_at timestamptz DEFAULT NULL)
+CREATE OR REPLACE FUNCTION broadcast(linkup_id uuid,
+                                     acceptance_window_ends_at timestamptz DEFAULT NULL)
 RETURNS bigint
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
@@ -282,5 +283,7 @@ $$;
 COMMENT ON FUNCTION cancel_without_initiator(uuid) IS
     'Cancels a LinkUp whose initiator left or was removed, and tells the group. Volatile. For erase_user and safety.';
 
-GRANT EXECUTE ON FUNCTION create_linkup(uuid, uuid, jsonb, text, timestamptz, timestamptz, jsonb, uuid),
-    broadcast(uuid, timestamptz), lock_linkup(uuid, int), cancel(uuid, text) TO authenticated, service_role;
+GRANT EXECUTE
+    ON FUNCTION create_linkup(uuid, uuid, jsonb, text, timestamptz, timestamptz, jsonb, uuid),
+    broadcast(uuid, timestamptz), lock_linkup(uuid, int), cancel(uuid, text)
+    TO authenticated, service_role;

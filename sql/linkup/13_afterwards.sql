@@ -11,12 +11,15 @@ CREATE TABLE linkup_outcomes (
     updated_at          timestamptz NOT NULL DEFAULT now(),
     CONSTRAINT linkup_outcomes_pkey PRIMARY KEY (id),
     CONSTRAINT linkup_outcomes_once UNIQUE (linkup_id, user_id),
-    CONSTRAINT linkup_outcomes_linkup_id_fkey FOREIGN KEY (linkup_id) REFERENCES linkups (id) ON DELETE CASCADE,
-    CONSTRAINT linkup_outcomes_user_id_fkey FOREIGN KEY (user_id) REFERENCES users (id) ON DELETE CASCADE,
+    CONSTRAINT linkup_outcomes_linkup_id_fkey
+        FOREIGN KEY (linkup_id) REFERENCES linkups (id) ON DELETE CASCADE,
+    CONSTRAINT linkup_outcomes_user_id_fkey
+        FOREIGN KEY (user_id) REFERENCES users (id) ON DELETE CASCADE,
     CONSTRAINT linkup_outcomes_attendance_response_check
         CHECK (attendance_response IN ('attended', 'no_show', 'unsure'))
 );
-COMMENT ON TABLE linkup_outcomes IS 'Feedback of each participant after the meeting. Nobody else of the group sees it.';
+COMMENT ON TABLE linkup_outcomes IS
+    'Feedback of each participant after the meeting. Nobody else of the group sees it.';
 SELECT community_core.create_value_rules('linkup_outcomes', '{"feedback": "text 10000"}');
 CREATE INDEX linkup_outcomes_linkup_idx ON linkup_outcomes (linkup_id);
 CREATE INDEX linkup_outcomes_user_id_idx ON linkup_outcomes (user_id);
@@ -66,9 +69,12 @@ BEGIN
 EXCEPTION WHEN integrity_constraint_violation THEN @raise_without_row@;
 END;
 $$;
-COMMENT ON FUNCTION mark_attendance() IS 'Trigger: a participant''s own answer sets attended or no_show; unsure leaves it open.';
-CREATE OR REPLACE TRIGGER linkup_outcomes_mark_attendance AFTER INSERT OR UPDATE OF attendance_response ON linkup_outcomes
-    FOR EACH ROW WHEN (NEW.attendance_response IN ('attended', 'no_show')) EXECUTE FUNCTION mark_attendance();
+COMMENT ON FUNCTION mark_attendance() IS
+    'Trigger: a participant''s own answer sets attended or no_show; unsure leaves it open.';
+CREATE OR REPLACE TRIGGER linkup_outcomes_mark_attendance
+    AFTER INSERT OR UPDATE OF attendance_response ON linkup_outcomes
+    FOR EACH ROW WHEN (NEW.attendance_response IN ('attended', 'no_show'))
+    EXECUTE FUNCTION mark_attendance();
 
 CREATE TABLE contact_exchange_choices (
     id              uuid        NOT NULL DEFAULT gen_random_uuid(),
@@ -91,7 +97,8 @@ CREATE TABLE contact_exchange_choices (
 COMMENT ON TABLE contact_exchange_choices IS
     'Choices of attendees to exchange contacts with one another. Only the chooser sees a choice.';
 CREATE INDEX contact_choices_chooser_idx ON contact_exchange_choices (chooser_user_id);
-CREATE INDEX contact_exchange_choices_target_user_id_idx ON contact_exchange_choices (target_user_id);
+CREATE INDEX contact_exchange_choices_target_user_id_idx
+    ON contact_exchange_choices (target_user_id);
 CREATE POLICY contact_exchange_choices_select_own ON contact_exchange_choices
     FOR SELECT TO authenticated USING (chooser_user_id = (SELECT @schema@.current_user_id()));
 CREATE POLICY contact_exchange_choices_insert_own ON contact_exchange_choices
@@ -132,7 +139,8 @@ END;
 $$;
 COMMENT ON FUNCTION admit_contact_choice() IS
     'Trigger: choices are made among attendees, about one another (23514), and a yes can always be taken back.';
-CREATE OR REPLACE TRIGGER contact_exchange_choices_admit BEFORE INSERT OR UPDATE ON contact_exchange_choices
+CREATE OR REPLACE TRIGGER contact_exchange_choices_admit
+    BEFORE INSERT OR UPDATE ON contact_exchange_choices
     FOR EACH ROW EXECUTE FUNCTION admit_contact_choice();
 
 CREATE TABLE contact_exchanges (
@@ -145,15 +153,19 @@ CREATE TABLE contact_exchanges (
     updated_at  timestamptz NOT NULL DEFAULT now(),
     CONSTRAINT contact_exchanges_pkey PRIMARY KEY (id),
     CONSTRAINT contact_exchange_pair_once UNIQUE (linkup_id, user_a_id, user_b_id),
-    CONSTRAINT contact_exchanges_linkup_id_fkey FOREIGN KEY (linkup_id) REFERENCES linkups (id) ON DELETE CASCADE,
-    CONSTRAINT contact_exchanges_user_a_id_fkey FOREIGN KEY (user_a_id) REFERENCES users (id) ON DELETE CASCADE,
-    CONSTRAINT contact_exchanges_user_b_id_fkey FOREIGN KEY (user_b_id) REFERENCES users (id) ON DELETE CASCADE
+    CONSTRAINT contact_exchanges_linkup_id_fkey
+        FOREIGN KEY (linkup_id) REFERENCES linkups (id) ON DELETE CASCADE,
+    CONSTRAINT contact_exchanges_user_a_id_fkey
+        FOREIGN KEY (user_a_id) REFERENCES users (id) ON DELETE CASCADE,
+    CONSTRAINT contact_exchanges_user_b_id_fkey
+        FOREIGN KEY (user_b_id) REFERENCES users (id) ON DELETE CASCADE
 );
-COMMENT ON TABLE contact_exchanges IS 'Exchanged contacts: one row per pair, in canonical order, as soon as both said yes.';
+COMMENT ON TABLE contact_exchanges IS
+    'Exchanged contacts: one row per pair, in canonical order, as soon as both said yes.';
 CREATE INDEX contact_exchanges_user_a_id_idx ON contact_exchanges (user_a_id);
 CREATE INDEX contact_exchanges_user_b_id_idx ON contact_exchanges (user_b_id);
-SELECT community_core.protect_columns('contact_exchanges', maintained => '{revealed_at, updated_at}',
-    immutable => '{linkup_id, user_a_id, user_b_id}');
+SELECT community_core.protect_columns('contact_exchanges',
+    maintained => '{revealed_at, updated_at}', immutable => '{linkup_id, user_a_id, user_b_id}');
 
 CREATE OR REPLACE FUNCTION my_exchange_ids() RETURNS SETOF uuid
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -183,7 +195,8 @@ BEGIN
     RETURN NEW;
 END;
 $$;
-COMMENT ON FUNCTION require_two_yeses() IS 'Trigger: a contact exchange needs a yes from both (23514).';
+COMMENT ON FUNCTION require_two_yeses() IS
+    'Trigger: a contact exchange needs a yes from both (23514).';
 CREATE OR REPLACE TRIGGER contact_exchanges_require_two_yeses AFTER INSERT ON contact_exchanges
     FOR EACH ROW EXECUTE FUNCTION require_two_yeses();
 
@@ -261,7 +274,8 @@ Errors: None.
 Example:
 -- As Ada:
 SELECT u.first_name, u.phone_e164 FROM contact_exchanges e, users(e) u;$$;
-GRANT EXECUTE ON FUNCTION users(linkup_participants), users(contact_exchanges) TO authenticated, service_role;
+GRANT EXECUTE ON FUNCTION users(linkup_participants), users(contact_exchanges)
+    TO authenticated, service_role;
 
 CREATE OR REPLACE VIEW my_group WITH (security_invoker = true) AS
 SELECT p.linkup_id, p.user_id, f.first_name, p.role, p.status
@@ -271,7 +285,8 @@ COMMENT ON VIEW my_group IS
     'The first names of the other participants in the signed-in user''s LinkUps, once these are locked.';
 CREATE OR REPLACE VIEW met_people WITH (security_invoker = true) AS
 SELECT g.linkup_id, g.user_id, g.first_name
-FROM my_group g JOIN linkup_participants me ON me.linkup_id = g.linkup_id AND me.user_id = (SELECT current_user_id())
+FROM my_group g JOIN linkup_participants me ON me.linkup_id = g.linkup_id
+    AND me.user_id = (SELECT current_user_id())
 JOIN linkups l ON l.id = g.linkup_id
 WHERE g.status = 'attended' AND me.status = 'attended' AND l.event_time <= now();
 COMMENT ON VIEW met_people IS
@@ -279,7 +294,8 @@ COMMENT ON VIEW met_people IS
 -- With users(e) in FROM, the view's definition would list the application's columns too, and differ
 -- from the module's.
 CREATE OR REPLACE VIEW my_contacts WITH (security_invoker = true) AS
-SELECT (u.person).id AS user_id, (u.person).first_name, (u.person).last_name, (u.person).phone_e164, min(e.revealed_at) AS revealed_at
+SELECT (u.person).id AS user_id, (u.person).first_name, (u.person).last_name, (u.person).phone_e164,
+       min(e.revealed_at) AS revealed_at
 FROM contact_exchanges e, LATERAL (SELECT users(e) AS person) u
 WHERE (SELECT current_user_id()) IN (e.user_a_id, e.user_b_id)
 GROUP BY 1, 2, 3, 4;

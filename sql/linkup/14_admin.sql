@@ -31,8 +31,10 @@ CREATE TABLE admin_audit_log (
 );
 COMMENT ON TABLE admin_audit_log IS
     'The append-only log of administrators'' actions. The entries form a hash chain, so community_core.verify_audit detects tampering.';
-COMMENT ON COLUMN admin_audit_log.admin_user_id IS 'The administrator; NULL for the system. No foreign key, so that the entry outlives the admin''s account.';
-COMMENT ON COLUMN admin_audit_log.payload IS 'The change. NULL after the person whom it concerns is erased, like target_id and reason.';
+COMMENT ON COLUMN admin_audit_log.admin_user_id IS
+    'The administrator; NULL for the system. No foreign key, so that the entry outlives the admin''s account.';
+COMMENT ON COLUMN admin_audit_log.payload IS
+    'The change. NULL after the person whom it concerns is erased, like target_id and reason.';
 CREATE INDEX admin_audit_action_idx ON admin_audit_log (action);
 CREATE INDEX admin_audit_target_idx ON admin_audit_log (target_type, target_id);
 CREATE INDEX admin_audit_log_admin_user_id_idx ON admin_audit_log (admin_user_id);
@@ -41,8 +43,8 @@ CREATE UNIQUE INDEX admin_audit_log_backfill_key ON admin_audit_log
     ((payload ->> 'name'), (payload ->> 'chunk')) WHERE action = 'backfill';
 -- With an adopted table's constraints, deleting an admin would change entries, and payloads could
 -- not be erased.
-ALTER TABLE admin_audit_log DROP CONSTRAINT IF EXISTS admin_audit_log_admin_user_id_fkey, ALTER COLUMN payload DROP NOT NULL,
-    ALTER reason DROP NOT NULL, ALTER target_id DROP NOT NULL;
+ALTER TABLE admin_audit_log DROP CONSTRAINT IF EXISTS admin_audit_log_admin_user_id_fkey,
+    ALTER COLUMN payload DROP NOT NULL, ALTER reason DROP NOT NULL, ALTER target_id DROP NOT NULL;
 -- reason and payload are listed twice, so that they are erased both with the user in
 -- payload.user_id and with the user in target_id.
 SELECT community_core.create_audit_log('admin_audit_log',
@@ -71,7 +73,8 @@ SELECT email FROM admin_users WHERE id = current_admin_id();$$;
 GRANT EXECUTE ON FUNCTION current_admin_id() TO service_role;
 
 CREATE OR REPLACE FUNCTION log_admin_action(
-    action text, target_type text, target_id uuid DEFAULT NULL, reason text DEFAULT NULL, payload jsonb DEFAULT '{}')
+    action text, target_type text, target_id uuid DEFAULT NULL, reason text DEFAULT NULL,
+    payload jsonb DEFAULT '{}')
 RETURNS uuid
 LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
     INSERT INTO @schema@.admin_audit_log (admin_user_id, action, target_type, target_id, reason, payload)
@@ -121,15 +124,19 @@ END;
 $$;
 COMMENT ON FUNCTION log_admin_change() IS
     'Trigger with argument always or by_admin: writes what changed, with old and new values, to admin_audit_log; of reporter_phone_hash and the details of a report nothing.';
-CREATE OR REPLACE TRIGGER admin_users_log_admin_change AFTER INSERT OR UPDATE OR DELETE ON admin_users
+CREATE OR REPLACE TRIGGER admin_users_log_admin_change
+    AFTER INSERT OR UPDATE OR DELETE ON admin_users
     FOR EACH ROW EXECUTE FUNCTION log_admin_change('always');
 CREATE OR REPLACE TRIGGER regions_log_admin_change AFTER INSERT OR UPDATE OR DELETE ON regions
     FOR EACH ROW EXECUTE FUNCTION log_admin_change('always');
-CREATE OR REPLACE TRIGGER safety_holds_log_admin_change AFTER INSERT OR UPDATE OR DELETE ON safety_holds
+CREATE OR REPLACE TRIGGER safety_holds_log_admin_change
+    AFTER INSERT OR UPDATE OR DELETE ON safety_holds
     FOR EACH ROW EXECUTE FUNCTION log_admin_change('always');
-CREATE OR REPLACE TRIGGER safety_incidents_log_admin_change AFTER INSERT OR UPDATE OR DELETE ON safety_incidents
+CREATE OR REPLACE TRIGGER safety_incidents_log_admin_change
+    AFTER INSERT OR UPDATE OR DELETE ON safety_incidents
     FOR EACH ROW EXECUTE FUNCTION log_admin_change('always');
-CREATE OR REPLACE TRIGGER user_strikes_log_admin_change AFTER INSERT OR UPDATE OR DELETE ON user_strikes
+CREATE OR REPLACE TRIGGER user_strikes_log_admin_change
+    AFTER INSERT OR UPDATE OR DELETE ON user_strikes
     FOR EACH ROW EXECUTE FUNCTION log_admin_change('always');
 CREATE OR REPLACE TRIGGER safety_reports_log_admin_change AFTER UPDATE OR DELETE ON safety_reports
     FOR EACH ROW EXECUTE FUNCTION log_admin_change('always');
@@ -137,23 +144,31 @@ CREATE OR REPLACE TRIGGER users_log_admin_change AFTER INSERT OR UPDATE OR DELET
     FOR EACH ROW EXECUTE FUNCTION log_admin_change('by_admin');
 CREATE OR REPLACE TRIGGER profiles_log_admin_change AFTER INSERT OR UPDATE OR DELETE ON profiles
     FOR EACH ROW EXECUTE FUNCTION log_admin_change('by_admin');
-CREATE OR REPLACE TRIGGER region_memberships_log_admin_change AFTER INSERT OR UPDATE OR DELETE ON region_memberships
+CREATE OR REPLACE TRIGGER region_memberships_log_admin_change
+    AFTER INSERT OR UPDATE OR DELETE ON region_memberships
     FOR EACH ROW EXECUTE FUNCTION log_admin_change('by_admin');
 CREATE OR REPLACE TRIGGER linkups_log_admin_change AFTER INSERT OR UPDATE OR DELETE ON linkups
     FOR EACH ROW EXECUTE FUNCTION log_admin_change('by_admin');
-CREATE OR REPLACE TRIGGER auth_user_map_log_admin_change AFTER INSERT OR UPDATE OR DELETE ON auth_user_map
+CREATE OR REPLACE TRIGGER auth_user_map_log_admin_change
+    AFTER INSERT OR UPDATE OR DELETE ON auth_user_map
     FOR EACH ROW EXECUTE FUNCTION log_admin_change('by_admin');
-CREATE OR REPLACE TRIGGER user_blocks_log_admin_change AFTER INSERT OR UPDATE OR DELETE ON user_blocks
+CREATE OR REPLACE TRIGGER user_blocks_log_admin_change
+    AFTER INSERT OR UPDATE OR DELETE ON user_blocks
     FOR EACH ROW EXECUTE FUNCTION log_admin_change('by_admin');
-CREATE OR REPLACE TRIGGER stripe_customers_log_admin_change AFTER INSERT OR UPDATE OR DELETE ON stripe_customers
+CREATE OR REPLACE TRIGGER stripe_customers_log_admin_change
+    AFTER INSERT OR UPDATE OR DELETE ON stripe_customers
     FOR EACH ROW EXECUTE FUNCTION log_admin_change('by_admin');
-CREATE OR REPLACE TRIGGER additional_stripe_customers_log_admin_change AFTER INSERT OR UPDATE OR DELETE ON additional_stripe_customers
+CREATE OR REPLACE TRIGGER additional_stripe_customers_log_admin_change
+    AFTER INSERT OR UPDATE OR DELETE ON additional_stripe_customers
     FOR EACH ROW EXECUTE FUNCTION log_admin_change('by_admin');
-CREATE OR REPLACE TRIGGER linkup_participants_log_admin_change AFTER INSERT OR UPDATE OR DELETE ON linkup_participants
+CREATE OR REPLACE TRIGGER linkup_participants_log_admin_change
+    AFTER INSERT OR UPDATE OR DELETE ON linkup_participants
     FOR EACH ROW EXECUTE FUNCTION log_admin_change('by_admin');
-CREATE OR REPLACE TRIGGER subscriptions_log_admin_change AFTER INSERT OR UPDATE OR DELETE ON subscriptions
+CREATE OR REPLACE TRIGGER subscriptions_log_admin_change
+    AFTER INSERT OR UPDATE OR DELETE ON subscriptions
     FOR EACH ROW EXECUTE FUNCTION log_admin_change('by_admin');
-CREATE OR REPLACE TRIGGER entitlements_log_admin_change AFTER INSERT OR UPDATE OR DELETE ON entitlements
+CREATE OR REPLACE TRIGGER entitlements_log_admin_change
+    AFTER INSERT OR UPDATE OR DELETE ON entitlements
     FOR EACH ROW EXECUTE FUNCTION log_admin_change('by_admin');
 
 CREATE OR REPLACE FUNCTION record_backfill(
@@ -189,7 +204,8 @@ Example:
 -- As the service:
 SELECT record_backfill('normalize_phones', 1, '0199a7c2', 5000);$$;
 CREATE OR REPLACE FUNCTION backfill_progress(name text)
-RETURNS TABLE (chunks bigint, rows bigint, resume_token text, finished boolean, recorded_at timestamptz)
+RETURNS TABLE (chunks bigint, rows bigint, resume_token text, finished boolean,
+               recorded_at timestamptz)
 LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
     SELECT pg_catalog.count(*), pg_catalog.sum((l.payload ->> 'rows')::bigint)::bigint,
            (pg_catalog.array_agg(l.payload ->> 'resume_token' ORDER BY (l.payload ->> 'chunk')::int DESC))[1],
@@ -207,4 +223,5 @@ Example:
 -- As the service:
 SELECT record_backfill('normalize_phones', 1, '0199a7c2', 5000);
 SELECT chunks, rows, resume_token, finished FROM backfill_progress('normalize_phones');$$;
-GRANT EXECUTE ON FUNCTION record_backfill(text, int, text, bigint, boolean), backfill_progress(text) TO service_role;
+GRANT EXECUTE ON FUNCTION record_backfill(text, int, text, bigint, boolean), backfill_progress(text)
+    TO service_role;

@@ -11,8 +11,10 @@ CREATE TABLE magic_links (
     created_at  timestamptz NOT NULL DEFAULT now(),
     CONSTRAINT magic_links_pkey PRIMARY KEY (id),
     CONSTRAINT magic_links_token_uniq UNIQUE (token_hash),
-    CONSTRAINT magic_links_user_id_fkey FOREIGN KEY (user_id) REFERENCES users (id) ON DELETE CASCADE,
-    CONSTRAINT magic_links_linkup_id_fkey FOREIGN KEY (linkup_id) REFERENCES linkups (id) ON DELETE CASCADE,
+    CONSTRAINT magic_links_user_id_fkey
+        FOREIGN KEY (user_id) REFERENCES users (id) ON DELETE CASCADE,
+    CONSTRAINT magic_links_linkup_id_fkey
+        FOREIGN KEY (linkup_id) REFERENCES linkups (id) ON DELETE CASCADE,
     CONSTRAINT magic_links_token_hash_check CHECK (char_length(token_hash) BETWEEN 20 AND 500)
 );
 COMMENT ON TABLE magic_links IS 'Single-use sign-in links. Only the hash of the token is stored.';
@@ -61,7 +63,8 @@ WHERE NOT community_core.has_retention_policy('magic_links', 'delete_expires_at'
 -- The conditions check the state, because a user who only has deleted_at is not erased.
 CREATE INDEX users_deleted_idx ON users (id) WHERE deleted_at IS NOT NULL;
 CREATE INDEX safety_incidents_created_at_idx ON safety_incidents (created_at);
-SELECT community_core.create_retention_policy('safety_incidents', 'created_at', '12 months', 'delete',
+SELECT community_core.create_retention_policy('safety_incidents', 'created_at', '12 months',
+    'delete',
     condition => 'user_id IN (SELECT u.id FROM @schema@.users u WHERE u.deleted_at IS NOT NULL AND u.state::text = ''deleted'')')
 WHERE NOT community_core.has_retention_policy('safety_incidents', 'delete_created_at');
 CREATE INDEX safety_reports_created_at_idx ON safety_reports (created_at);
@@ -76,7 +79,8 @@ WHERE NOT community_core.has_retention_policy('user_strikes', 'delete_created_at
 -- erase_user retains the phone hash of a user with a safety record. This policy removes it 12
 -- months after the deletion.
 CREATE INDEX users_deleted_at_idx ON users (deleted_at)
-    WHERE deleted_at IS NOT NULL AND phone_hash <> encode(sha256(('deleted:' || id::text)::bytea), 'hex');
+    WHERE deleted_at IS NOT NULL
+      AND phone_hash <> encode(sha256(('deleted:' || id::text)::bytea), 'hex');
 SELECT community_core.create_retention_policy('users', 'deleted_at', '12 months', 'anonymize',
     '{"phone_hash": "encode(sha256((''deleted:'' || id::text)::bytea), ''hex'')"}',
     condition => $$phone_hash <> encode(sha256(('deleted:' || id::text)::bytea), 'hex') AND state::text = 'deleted'$$)
@@ -92,9 +96,11 @@ BEGIN
     RETURN NULL;
 END;
 $$;
-COMMENT ON FUNCTION forget_phone_hash() IS 'Trigger: removes a deleted user''s phone hash from reports and incidents when it leaves users.';
+COMMENT ON FUNCTION forget_phone_hash() IS
+    'Trigger: removes a deleted user''s phone hash from reports and incidents when it leaves users.';
 CREATE OR REPLACE TRIGGER users_forget_phone_hash AFTER UPDATE OF phone_hash ON users
-    FOR EACH ROW WHEN (NEW.state = 'deleted' AND NEW.phone_hash <> OLD.phone_hash) EXECUTE FUNCTION forget_phone_hash();
+    FOR EACH ROW WHEN (NEW.state = 'deleted' AND NEW.phone_hash <> OLD.phone_hash)
+    EXECUTE FUNCTION forget_phone_hash();
 
 CREATE OR REPLACE FUNCTION without_person(payload jsonb) RETURNS jsonb
 LANGUAGE sql IMMUTABLE PARALLEL SAFE SET search_path = pg_catalog, pg_temp AS $$
@@ -122,7 +128,8 @@ BEGIN
     RETURN NEW;
 END;
 $$;
-COMMENT ON FUNCTION forget_customer() IS 'Trigger: stores an event of a deleted user without the person.';
+COMMENT ON FUNCTION forget_customer() IS
+    'Trigger: stores an event of a deleted user without the person.';
 CREATE OR REPLACE TRIGGER stripe_events_forget_customer BEFORE INSERT ON stripe_events
     FOR EACH ROW EXECUTE FUNCTION forget_customer();
 
@@ -260,7 +267,8 @@ $$;
 COMMENT ON FUNCTION follow_soft_deletion() IS
     'Trigger: a user whom the service marks as deleted is erased in the same transaction, as by delete_user.';
 CREATE OR REPLACE TRIGGER users_follow_soft_deletion AFTER UPDATE OF state ON users
-    FOR EACH ROW WHEN (NEW.state = 'deleted' AND NEW.phone_e164 <> 'deleted:' || NEW.id) EXECUTE FUNCTION follow_soft_deletion();
+    FOR EACH ROW WHEN (NEW.state = 'deleted' AND NEW.phone_e164 <> 'deleted:' || NEW.id)
+    EXECUTE FUNCTION follow_soft_deletion();
 
 CREATE OR REPLACE FUNCTION @private@.follow_deleted_at() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -273,7 +281,8 @@ $$;
 COMMENT ON FUNCTION @private@.follow_deleted_at() IS
     'Trigger: removes a soft-deleted user from upcoming LinkUps. After a bulk load without triggers, expire_due does that.';
 CREATE OR REPLACE TRIGGER users_follow_deleted_at AFTER UPDATE OF deleted_at ON users
-    FOR EACH ROW WHEN (OLD.deleted_at IS NULL AND NEW.deleted_at IS NOT NULL AND NEW.state <> 'deleted')
+    FOR EACH ROW
+    WHEN (OLD.deleted_at IS NULL AND NEW.deleted_at IS NOT NULL AND NEW.state <> 'deleted')
     EXECUTE FUNCTION @private@.follow_deleted_at();
 
 CREATE OR REPLACE FUNCTION delete_user_of_account() RETURNS trigger
@@ -283,7 +292,8 @@ BEGIN
     RETURN OLD;
 END;
 $$;
-COMMENT ON FUNCTION delete_user_of_account() IS 'Trigger on auth.users: with an account goes the user it signs in.';
+COMMENT ON FUNCTION delete_user_of_account() IS
+    'Trigger on auth.users: with an account goes the user it signs in.';
 CREATE OR REPLACE TRIGGER "@schema:raw@_delete_user_of_account"
     BEFORE DELETE ON auth.users
     FOR EACH ROW EXECUTE FUNCTION delete_user_of_account();
@@ -307,4 +317,5 @@ $$;
 COMMENT ON FUNCTION follow_closed_account() IS
     'Trigger on auth.users: the user''s deleted_at follows that of the account, unless the service has set another. A soft-deleted user is removed from upcoming LinkUps.';
 CREATE OR REPLACE TRIGGER "@schema:raw@_follow_closed_account" AFTER UPDATE ON auth.users
-    FOR EACH ROW WHEN (to_jsonb(OLD) -> 'deleted_at' <> to_jsonb(NEW) -> 'deleted_at') EXECUTE FUNCTION follow_closed_account();
+    FOR EACH ROW WHEN (to_jsonb(OLD) -> 'deleted_at' <> to_jsonb(NEW) -> 'deleted_at')
+    EXECUTE FUNCTION follow_closed_account();

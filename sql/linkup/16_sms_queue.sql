@@ -3,7 +3,8 @@
 -- A job does not refer to a specific code, invite or LinkUp, so it is sent as long as its recipient
 -- has any open one. These three functions return NULL if the recipient had none when the job was
 -- queued.
-CREATE OR REPLACE FUNCTION @private@.has_open_code(person uuid, since timestamptz, at timestamptz) RETURNS boolean
+CREATE OR REPLACE FUNCTION @private@.has_open_code(person uuid, since timestamptz, at timestamptz)
+RETURNS boolean
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_variable
 BEGIN
@@ -14,7 +15,8 @@ $$;
 COMMENT ON FUNCTION @private@.has_open_code(uuid, timestamptz, timestamptz) IS
     'Internal. Checks whether a user can still use a one-time code. Stable.';
 
-CREATE OR REPLACE FUNCTION @private@.has_open_invite(person uuid, since timestamptz, at timestamptz) RETURNS boolean
+CREATE OR REPLACE FUNCTION @private@.has_open_invite(person uuid, since timestamptz, at timestamptz)
+RETURNS boolean
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_variable
 BEGIN
@@ -26,7 +28,8 @@ $$;
 COMMENT ON FUNCTION @private@.has_open_invite(uuid, timestamptz, timestamptz) IS
     'Internal. Checks whether a user can still answer an invite. Stable.';
 
-CREATE OR REPLACE FUNCTION @private@.has_coming_linkup(person uuid, since timestamptz, at timestamptz) RETURNS boolean
+CREATE OR REPLACE FUNCTION @private@.has_coming_linkup(person uuid, since timestamptz,
+                                                       at timestamptz) RETURNS boolean
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_variable
 BEGIN
@@ -46,7 +49,8 @@ $$;
 COMMENT ON FUNCTION @private@.has_coming_linkup(uuid, timestamptz, timestamptz) IS
     'Internal. Checks whether a user has a place in a LinkUp that is still to come. Stable.';
 
-CREATE OR REPLACE FUNCTION @private@.purpose_obstacle(job sms_outbound_jobs, at timestamptz) RETURNS text
+CREATE OR REPLACE FUNCTION @private@.purpose_obstacle(job sms_outbound_jobs, at timestamptz)
+RETURNS text
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_variable
 DECLARE
@@ -81,8 +85,10 @@ COMMENT ON FUNCTION @private@.purpose_obstacle(sms_outbound_jobs, timestamptz) I
     'Internal. Returns why a message has lost its point at a time, as last_error says it, or NULL. Stable.';
 
 CREATE OR REPLACE VIEW waiting_sms_jobs WITH (security_invoker) AS
-    SELECT j.id, j.attempts, j.available_at AS due_at FROM sms_outbound_jobs j WHERE j.status = 'pending';
-COMMENT ON VIEW waiting_sms_jobs IS 'Messages that a worker can claim from due_at on, those with an expired lease included.';
+    SELECT j.id, j.attempts, j.available_at AS due_at FROM sms_outbound_jobs j
+    WHERE j.status = 'pending';
+COMMENT ON VIEW waiting_sms_jobs IS
+    'Messages that a worker can claim from due_at on, those with an expired lease included.';
 
 CREATE OR REPLACE FUNCTION claim_sms_jobs(how_many int, at timestamptz DEFAULT now())
 RETURNS SETOF sms_outbound_jobs
@@ -186,4 +192,5 @@ Errors:
 Example:
 -- As the service:
 SELECT finish_sms_job(id, attempts, message_sid => 'SM2') FROM claim_sms_jobs(1);$$;
-GRANT EXECUTE ON FUNCTION finish_sms_job(uuid, int, text, text, timestamptz, boolean) TO service_role;
+GRANT EXECUTE ON FUNCTION finish_sms_job(uuid, int, text, text, timestamptz, boolean)
+    TO service_role;

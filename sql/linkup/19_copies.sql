@@ -7,16 +7,19 @@ CREATE TABLE @private@.former_user_identifiers (
     value     text        NOT NULL,
     until     timestamptz NOT NULL DEFAULT now(),
     CONSTRAINT former_user_identifiers_pkey PRIMARY KEY (person_id, kind, value),
-    CONSTRAINT former_user_identifiers_person_id_fkey FOREIGN KEY (person_id) REFERENCES @schema@.users (id) ON DELETE CASCADE
+    CONSTRAINT former_user_identifiers_person_id_fkey
+        FOREIGN KEY (person_id) REFERENCES @schema@.users (id) ON DELETE CASCADE
 );
-COMMENT ON TABLE @private@.former_user_identifiers IS 'Former names, addresses and numbers of users. They are deleted when the user is erased.';
+COMMENT ON TABLE @private@.former_user_identifiers IS
+    'Former names, addresses and numbers of users. They are deleted when the user is erased.';
 
 CREATE OR REPLACE FUNCTION user_identifiers(person users) RETURNS TABLE (kind text, value text)
 LANGUAGE sql IMMUTABLE ROWS 4 SET search_path = pg_catalog, pg_temp AS $$
     VALUES ('name', person.first_name::text), ('name', person.last_name), ('number', person.phone_e164)
     UNION ALL SELECT 'unconfirmed address', person.email::text WHERE person.email::text LIKE '%_@_%'
 $$;
-COMMENT ON FUNCTION user_identifiers(users) IS 'Returns the names, the number and the address in a row of users. Immutable. For other functions.';
+COMMENT ON FUNCTION user_identifiers(users) IS
+    'Returns the names, the number and the address in a row of users. Immutable. For other functions.';
 
 CREATE OR REPLACE FUNCTION remember_user() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -26,10 +29,12 @@ BEGIN
     RETURN NULL;
 END;
 $$;
-COMMENT ON FUNCTION remember_user() IS 'Trigger: remembers the identifiers that a user loses, but for those that the erasure removes.';
+COMMENT ON FUNCTION remember_user() IS
+    'Trigger: remembers the identifiers that a user loses, but for those that the erasure removes.';
 -- Triggers fire in the order of their names. This one must store the former values before
 -- users_follow_soft_deletion erases the user.
-CREATE OR REPLACE TRIGGER users_collect_identifiers AFTER UPDATE OF first_name, last_name, phone_e164, email ON users
+CREATE OR REPLACE TRIGGER users_collect_identifiers
+    AFTER UPDATE OF first_name, last_name, phone_e164, email ON users
     FOR EACH ROW WHEN (NEW.phone_e164 NOT LIKE 'deleted:%') EXECUTE FUNCTION remember_user();
 
 CREATE OR REPLACE FUNCTION redacted(document jsonb, names text[], phones text[]) RETURNS jsonb
@@ -57,9 +62,11 @@ BEGIN
     RETURN false;
 END;
 $$;
-COMMENT ON FUNCTION has_any(jsonb, text[]) IS 'Checks whether a document has one of these numbers, addresses or ids. Immutable. For people who leave.';
+COMMENT ON FUNCTION has_any(jsonb, text[]) IS
+    'Checks whether a document has one of these numbers, addresses or ids. Immutable. For people who leave.';
 
-CREATE OR REPLACE FUNCTION erase_from_events(person uuid, names text[], keys text[], unconfirmed text[]) RETURNS void
+CREATE OR REPLACE FUNCTION erase_from_events(person uuid, names text[], keys text[],
+                                             unconfirmed text[]) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     contacts CONSTANT text[] := keys || unconfirmed;
@@ -171,4 +178,5 @@ $$;
 COMMENT ON FUNCTION erase_copies() IS
     'Trigger: removes a user''s names, addresses and numbers, former ones too, from reports, events and messages.';
 CREATE OR REPLACE TRIGGER users_erase_copies BEFORE UPDATE OF phone_e164 ON users
-    FOR EACH ROW WHEN (NEW.phone_e164 = 'deleted:' || NEW.id AND OLD.phone_e164 <> NEW.phone_e164) EXECUTE FUNCTION erase_copies();
+    FOR EACH ROW WHEN (NEW.phone_e164 = 'deleted:' || NEW.id AND OLD.phone_e164 <> NEW.phone_e164)
+    EXECUTE FUNCTION erase_copies();

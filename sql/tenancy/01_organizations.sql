@@ -135,7 +135,8 @@ CREATE POLICY organization_members_select_people ON organization_members
 CREATE POLICY organizations_select_people ON organizations
     FOR SELECT TO authenticated
     USING (id = (SELECT current_organization_id())
-           OR id = ANY (ARRAY(SELECT m.organization_id FROM organization_members m WHERE m.user_id = (SELECT auth.uid()))));
+           OR id = ANY (ARRAY(SELECT m.organization_id FROM organization_members m
+                              WHERE m.user_id = (SELECT auth.uid()))));
 CREATE POLICY organizations_update_admins ON organizations
     FOR UPDATE TO authenticated
     USING (id = (SELECT administered_organization_id()))
@@ -152,8 +153,10 @@ CREATE POLICY profiles_insert_own ON profiles
 CREATE POLICY profiles_update_own_and_admins ON profiles
     FOR UPDATE TO authenticated
     USING (organization_id = (SELECT administered_organization_id()) OR id = (SELECT auth.uid()))
-    WITH CHECK (organization_id = (SELECT administered_organization_id()) OR id = (SELECT auth.uid()));
-SELECT community_core.protect_columns('profiles', maintained => '{updated_at}', server => '{email, created_at}',
+    WITH CHECK (organization_id = (SELECT administered_organization_id())
+                OR id = (SELECT auth.uid()));
+SELECT community_core.protect_columns('profiles', maintained => '{updated_at}',
+    server => '{email, created_at}',
     functions => '{"organization_id": "switch_organization(organization_id)", "role": "set_member_role(member_id, role)"}');
 
 -- The last admin stays, unless everybody leaves. The count is exact under any concurrency, because

@@ -29,12 +29,14 @@ EXCEPTION WHEN integrity_constraint_violation THEN
     @raise_without_row@;
 END;
 $$;
-COMMENT ON FUNCTION ensure_profile(uuid) IS 'Creates the profile of a person who has none. Volatile. For other functions.';
+COMMENT ON FUNCTION ensure_profile(uuid) IS
+    'Creates the profile of a person who has none. Volatile. For other functions.';
 
 -- Neither the trigger nor a cached plan may depend on the column email, so that its type can
 -- change.
 CREATE OR REPLACE FUNCTION follow_email() RETURNS trigger
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET standard_conforming_strings = on AS $$
+LANGUAGE plpgsql SECURITY DEFINER
+SET search_path = pg_catalog, pg_temp SET standard_conforming_strings = on AS $$
 DECLARE
     address CONSTANT text := to_jsonb(NEW) ->> 'email';
 BEGIN
@@ -51,7 +53,8 @@ BEGIN
 EXCEPTION WHEN integrity_constraint_violation THEN @raise_without_row@;
 END
 $$;
-COMMENT ON FUNCTION follow_email() IS 'Trigger function of auth.users: profiles and accepted invitations have the address of the account, but not in a former organization.';
+COMMENT ON FUNCTION follow_email() IS
+    'Trigger function of auth.users: profiles and accepted invitations have the address of the account, but not in a former organization.';
 CREATE OR REPLACE TRIGGER "@schema:raw@_follow_email"
     AFTER UPDATE ON auth.users FOR EACH ROW EXECUTE FUNCTION follow_email();
 
@@ -71,7 +74,8 @@ COMMENT ON FUNCTION choose_role() IS
     'Trigger function of profiles: a person who switches the organization has the role from there.';
 CREATE OR REPLACE TRIGGER profiles_choose_role
     BEFORE UPDATE OF organization_id ON profiles
-    FOR EACH ROW WHEN (NEW.organization_id IS DISTINCT FROM OLD.organization_id AND NEW.role = OLD.role)
+    FOR EACH ROW
+    WHEN (NEW.organization_id IS DISTINCT FROM OLD.organization_id AND NEW.role = OLD.role)
     EXECUTE FUNCTION choose_role();
 
 -- This is a statement trigger, so that one UPDATE can swap the roles of the only admin and a
@@ -136,7 +140,8 @@ CREATE OR REPLACE TRIGGER organization_members_follow_membership
 -- After a deletion, follow_membership locks the person's next membership. Without a common order,
 -- two transactions that delete different memberships of one person would each wait for the other's.
 CREATE OR REPLACE FUNCTION @private@.lock_memberships(user_ids uuid[]) RETURNS void
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
+LANGUAGE plpgsql
+SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
 BEGIN
     PERFORM FROM @schema@.organization_members m WHERE m.user_id = ANY (user_ids)
     ORDER BY m.user_id, m.organization_id FOR NO KEY UPDATE;
@@ -248,7 +253,8 @@ Example:
 -- As Ada:
 SELECT close_organization('acme');
 SELECT name FROM organizations;$$;
-GRANT EXECUTE ON FUNCTION switch_organization(uuid), create_organization(text, text), close_organization(text) TO authenticated;
+GRANT EXECUTE ON FUNCTION switch_organization(uuid), create_organization(text, text),
+    close_organization(text) TO authenticated;
 GRANT EXECUTE ON FUNCTION close_organization(text) TO service_role;
 
 CREATE OR REPLACE FUNCTION colleagues(organization_id uuid DEFAULT NULL)

@@ -8,7 +8,8 @@ BEGIN
     RETURN NOT FOUND;
 END
 $$;
-COMMENT ON FUNCTION @private@.is_active(uuid) IS 'Internal. Checks that an account is not soft-deleted. Stable.';
+COMMENT ON FUNCTION @private@.is_active(uuid) IS
+    'Internal. Checks that an account is not soft-deleted. Stable.';
 
 CREATE OR REPLACE FUNCTION @private@.has_active_admin(organization_id uuid) RETURNS boolean
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
@@ -17,7 +18,8 @@ BEGIN
                    WHERE m.organization_id = has_active_admin.organization_id AND m.role = 'admin' AND @private@.is_active(m.user_id));
 END
 $$;
-COMMENT ON FUNCTION @private@.has_active_admin(uuid) IS 'Internal. Checks whether an organization has an active admin. Stable.';
+COMMENT ON FUNCTION @private@.has_active_admin(uuid) IS
+    'Internal. Checks whether an organization has an active admin. Stable.';
 
 CREATE OR REPLACE FUNCTION @private@.oldest_active_member(organization_id uuid) RETURNS uuid
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
@@ -27,7 +29,8 @@ BEGIN
             ORDER BY m.role <> 'member', m.joined_at, m.user_id LIMIT 1);
 END
 $$;
-COMMENT ON FUNCTION @private@.oldest_active_member(uuid) IS 'Internal. Returns the active member who joined first, or NULL. Other roles, such as viewer, come last. Stable.';
+COMMENT ON FUNCTION @private@.oldest_active_member(uuid) IS
+    'Internal. Returns the active member who joined first, or NULL. Other roles, such as viewer, come last. Stable.';
 
 -- The trigger organizations_keep_an_admin applies to every caller, but admin_count includes
 -- soft-deleted admins.

@@ -24,8 +24,10 @@ CREATE TABLE organization_invitations (
 );
 COMMENT ON TABLE organization_invitations IS
     'Invitations to organizations, by e-mail address. invite_member creates them. Admins of the organization see them, and delete a row to withdraw it.';
-COMMENT ON COLUMN organization_invitations.expires_at IS 'Seven days after the last time the person was invited.';
-SELECT community_core.create_value_rules('organization_invitations', '{"email": "email"}', quota => 'invitations',
+COMMENT ON COLUMN organization_invitations.expires_at IS
+    'Seven days after the last time the person was invited.';
+SELECT community_core.create_value_rules('organization_invitations', '{"email": "email"}',
+    quota => 'invitations',
     checks => '{"organization_invitations_email_check": "email must be one e-mail address, such as ada@example.org"}');
 CREATE UNIQUE INDEX organization_invitations_open_key
     ON organization_invitations (organization_id, lower(email)) WHERE accepted_at IS NULL;
@@ -66,12 +68,14 @@ $$;
 COMMENT ON FUNCTION withdraw_invitations() IS
     'Trigger function of organization_members: deletes the open invitations that give more rights than their sender still has, and those to any address of a removed member.';
 CREATE OR REPLACE TRIGGER organization_members_withdraw_invitations
-    AFTER UPDATE OF role OR DELETE ON organization_members FOR EACH ROW EXECUTE FUNCTION withdraw_invitations();
+    AFTER UPDATE OF role OR DELETE ON organization_members FOR EACH ROW
+    EXECUTE FUNCTION withdraw_invitations();
 
 -- Two admins who demote each other at the same time must not both succeed. So each action of an
 -- admin locks the organization's row first, and then checks again that the caller is an admin.
 -- Under REPEATABLE READ it fails with 40001 if the admins have changed.
-CREATE OR REPLACE FUNCTION lock_administered_organization(organization_id uuid DEFAULT NULL, member_id uuid DEFAULT NULL)
+CREATE OR REPLACE FUNCTION lock_administered_organization(organization_id uuid DEFAULT NULL,
+                                                          member_id uuid DEFAULT NULL)
 RETURNS uuid
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
@@ -122,7 +126,8 @@ $$;
 COMMENT ON FUNCTION @private@.require_assignable_role(text) IS
     'Internal. Raises 23514 if a person assigns a role other than admin, member or viewer. Stable.';
 
-CREATE OR REPLACE FUNCTION set_member_role(member_id uuid, role text, organization_id uuid DEFAULT NULL) RETURNS void
+CREATE OR REPLACE FUNCTION set_member_role(member_id uuid, role text,
+                                           organization_id uuid DEFAULT NULL) RETURNS void
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     administered uuid := @schema@.lock_administered_organization(organization_id, member_id);
@@ -157,7 +162,8 @@ Example:
 SELECT set_member_role(:'ben', 'admin');
 SELECT full_name, role FROM colleagues();$$;
 
-CREATE OR REPLACE FUNCTION remove_member(member_id uuid, organization_id uuid DEFAULT NULL) RETURNS void
+CREATE OR REPLACE FUNCTION remove_member(member_id uuid, organization_id uuid DEFAULT NULL)
+RETURNS void
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     organization uuid;
@@ -196,7 +202,8 @@ Example:
 SELECT remove_member(:'ben');
 SELECT full_name FROM colleagues();$$;
 
-CREATE OR REPLACE FUNCTION invite_member(email text, role text DEFAULT 'member', organization_id uuid DEFAULT NULL) RETURNS uuid
+CREATE OR REPLACE FUNCTION invite_member(email text, role text DEFAULT 'member',
+                                         organization_id uuid DEFAULT NULL) RETURNS uuid
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_column
 <<own>>
@@ -237,7 +244,8 @@ Example:
 -- As Ada:
 SELECT invite_member('dana@example.org') IS NOT NULL AS invited;$$;
 
-CREATE OR REPLACE FUNCTION hand_over_organization(member_id uuid, organization_id uuid DEFAULT NULL) RETURNS void
+CREATE OR REPLACE FUNCTION hand_over_organization(member_id uuid, organization_id uuid DEFAULT NULL)
+RETURNS void
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     administered CONSTANT uuid := @schema@.lock_administered_organization(organization_id, member_id);
@@ -272,4 +280,5 @@ SELECT hand_over_organization(:'ben');
 SELECT full_name, role FROM colleagues();$$;
 
 GRANT EXECUTE ON FUNCTION set_member_role(uuid, text, uuid), remove_member(uuid, uuid),
-    invite_member(text, text, uuid), hand_over_organization(uuid, uuid) TO authenticated, service_role;
+    invite_member(text, text, uuid), hand_over_organization(uuid, uuid)
+    TO authenticated, service_role;

@@ -59,7 +59,8 @@ Example:
 SELECT accept_invitation(:'invitation') = :'acme' AS joined_acme;$$;
 
 CREATE OR REPLACE FUNCTION my_invitations()
-RETURNS TABLE (invitation_id uuid, organization_name text, role text, invited_by text, expires_at timestamptz)
+RETURNS TABLE (invitation_id uuid, organization_name text, role text, invited_by text,
+               expires_at timestamptz)
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_column
 BEGIN

@@ -41,7 +41,10 @@ CREATE POLICY customers_select_people ON customers
 CREATE POLICY customers_insert_admins ON customers
     FOR INSERT TO authenticated
     WITH CHECK (organization_id = (SELECT administered_organization_id())
-                OR community_core.refuse(tableoid, 'you are not working as an admin of ' || coalesce('organization ' || organization_id, 'an organization'),
+                OR community_core.refuse(tableoid,
+                                         'you are not working as an admin of '
+                                             || coalesce('organization ' || organization_id,
+                                                         'an organization'),
                                          'Switch to the organization, or ask one of its admins.'));
 CREATE POLICY customers_update_admins ON customers
     FOR UPDATE TO authenticated
@@ -49,7 +52,8 @@ CREATE POLICY customers_update_admins ON customers
     WITH CHECK (organization_id = (SELECT administered_organization_id()));
 CREATE POLICY customers_delete_admins ON customers
     FOR DELETE TO authenticated USING (organization_id = (SELECT administered_organization_id()));
-SELECT community_core.protect_columns('customers', maintained => '{total_revenue, last_purchase_date, updated_at}',
+SELECT community_core.protect_columns('customers',
+    maintained => '{total_revenue, last_purchase_date, updated_at}',
     immutable => '{organization_id}', server => '{created_at}');
 
 CREATE OR REPLACE FUNCTION delete_customer(customer_id uuid) RETURNS void
@@ -97,4 +101,5 @@ Example:
 SELECT delete_customer(:'customer');
 SELECT restore_customer(:'customer');
 SELECT name, deleted_at FROM customers;$$;
-GRANT EXECUTE ON FUNCTION delete_customer(uuid), restore_customer(uuid) TO authenticated, service_role;
+GRANT EXECUTE ON FUNCTION delete_customer(uuid), restore_customer(uuid)
+    TO authenticated, service_role;

@@ -30,7 +30,10 @@ CREATE POLICY revenue_select_people ON revenue
 CREATE POLICY revenue_insert_admins ON revenue
     FOR INSERT TO authenticated
     WITH CHECK (organization_id = (SELECT administered_organization_id())
-                OR community_core.refuse(tableoid, 'you are not working as an admin of ' || coalesce('organization ' || organization_id, 'an organization'),
+                OR community_core.refuse(tableoid,
+                                         'you are not working as an admin of '
+                                             || coalesce('organization ' || organization_id,
+                                                         'an organization'),
                                          'Switch to the organization, or ask one of its admins.'));
 CREATE POLICY revenue_update_admins ON revenue
     FOR UPDATE TO authenticated
@@ -38,7 +41,8 @@ CREATE POLICY revenue_update_admins ON revenue
     WITH CHECK (organization_id = (SELECT administered_organization_id()));
 CREATE POLICY revenue_delete_admins ON revenue
     FOR DELETE TO authenticated USING (organization_id = (SELECT administered_organization_id()));
-SELECT community_core.protect_columns('revenue', immutable => '{organization_id}', server => '{created_at}');
+SELECT community_core.protect_columns('revenue', immutable => '{organization_id}',
+    server => '{created_at}');
 
 SELECT community_core.create_sum('@schema@.revenue', 'customer_id', 'amount',
                                  '@schema@.customers', 'total_revenue');
@@ -46,7 +50,8 @@ SELECT community_core.create_sum('@schema@.revenue', 'customer_id', 'amount',
 -- The counter engine locks the customers first, in the order of their keys, because its triggers
 -- sort before this one.
 CREATE OR REPLACE FUNCTION keep_last_purchase_date() RETURNS trigger
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
+LANGUAGE plpgsql SECURITY DEFINER
+SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
 DECLARE
     touched uuid[];
 BEGIN

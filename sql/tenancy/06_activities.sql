@@ -29,7 +29,10 @@ CREATE POLICY activities_select_people ON activities
 CREATE POLICY activities_insert_admins ON activities
     FOR INSERT TO authenticated
     WITH CHECK (organization_id = (SELECT administered_organization_id())
-                OR community_core.refuse(tableoid, 'you are not working as an admin of ' || coalesce('organization ' || organization_id, 'an organization'),
+                OR community_core.refuse(tableoid,
+                                         'you are not working as an admin of '
+                                             || coalesce('organization ' || organization_id,
+                                                         'an organization'),
                                          'Switch to the organization, or ask one of its admins.'));
 CREATE POLICY activities_update_admins ON activities
     FOR UPDATE TO authenticated
@@ -37,4 +40,5 @@ CREATE POLICY activities_update_admins ON activities
     WITH CHECK (organization_id = (SELECT administered_organization_id()));
 CREATE POLICY activities_delete_admins ON activities
     FOR DELETE TO authenticated USING (organization_id = (SELECT administered_organization_id()));
-SELECT community_core.protect_columns('activities', immutable => '{organization_id}', server => '{created_at}');
+SELECT community_core.protect_columns('activities', immutable => '{organization_id}',
+    server => '{created_at}');

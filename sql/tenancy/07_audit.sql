@@ -16,13 +16,16 @@ CREATE TABLE audit_logs (
 );
 COMMENT ON TABLE audit_logs IS
     'Every insert, update and delete of customers, revenue and activities, written by the database alone and chained per organization. Read by the organization''s admins. It has no foreign keys, so that entries outlive the rows that they describe.';
-COMMENT ON COLUMN audit_logs.user_id IS 'The person who made the change; NULL if no user was signed in, as with the service role.';
-COMMENT ON COLUMN audit_logs.role IS 'The database role that did it: authenticated, service_role, …; empty in entries from before an adoption.';
+COMMENT ON COLUMN audit_logs.user_id IS
+    'The person who made the change; NULL if no user was signed in, as with the service role.';
+COMMENT ON COLUMN audit_logs.role IS
+    'The database role that did it: authenticated, service_role, …; empty in entries from before an adoption.';
 COMMENT ON COLUMN audit_logs.action IS 'INSERT, UPDATE or DELETE.';
 COMMENT ON COLUMN audit_logs.record_id IS 'The id of the row that was changed.';
 -- An adopted table's constraints would delete entries with their organization, and prevent an
 -- erasure.
-ALTER TABLE audit_logs DROP CONSTRAINT IF EXISTS audit_logs_organization_id_fkey, DROP CONSTRAINT IF EXISTS audit_logs_user_id_fkey,
+ALTER TABLE audit_logs DROP CONSTRAINT IF EXISTS audit_logs_organization_id_fkey,
+    DROP CONSTRAINT IF EXISTS audit_logs_user_id_fkey,
     ALTER COLUMN user_id DROP NOT NULL, ALTER old_data DROP NOT NULL, ALTER new_data DROP NOT NULL;
 CREATE INDEX idx_audit_logs_org_id ON audit_logs (organization_id, created_at DESC);
 CREATE INDEX audit_logs_record_id_idx ON audit_logs (record_id, created_at);

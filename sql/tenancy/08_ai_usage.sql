@@ -48,7 +48,8 @@ COMMENT ON COLUMN ai_usage_log.query_id IS
 COMMENT ON COLUMN ai_usage_log.date IS 'The day of the query in UTC.';
 COMMENT ON COLUMN ai_usage_log.month_id IS
     'The month against whose budget the query counts. A trigger sets it, and ignores a supplied value.';
-SELECT community_core.create_value_rules('ai_usage_log', '{"cost_usd": "finite", "date": "finite", "model": "text 500"}');
+SELECT community_core.create_value_rules('ai_usage_log',
+    '{"cost_usd": "finite", "date": "finite", "model": "text 500"}');
 CREATE INDEX idx_ai_usage_org_id ON ai_usage_log (organization_id, created_at DESC);
 CREATE INDEX idx_ai_usage_date ON ai_usage_log (organization_id, date DESC);
 CREATE INDEX ai_usage_log_month_id_idx ON ai_usage_log (month_id);
@@ -91,7 +92,8 @@ BEGIN
     EXECUTE resume;
 END
 $$;
-COMMENT ON FUNCTION @private@.derive_usage_months() IS 'Internal. Gives the rows of an adopted ai_usage_log their months. Volatile.';
+COMMENT ON FUNCTION @private@.derive_usage_months() IS
+    'Internal. Gives the rows of an adopted ai_usage_log their months. Volatile.';
 -- Runs before the budget's trigger exists, because past months may have cost more.
 SELECT @private@.derive_usage_months();
 

@@ -10,13 +10,16 @@ CREATE TABLE user_preferences (
     CONSTRAINT user_preferences_theme_preference_check
         CHECK (theme_preference IN ('light', 'dark', 'system'))
 );
-COMMENT ON TABLE user_preferences IS 'Settings of one person, seen and written by that person alone.';
+COMMENT ON TABLE user_preferences IS
+    'Settings of one person, seen and written by that person alone.';
 SELECT community_core.create_value_rules('user_preferences');
 
 CREATE POLICY user_preferences_select_own ON user_preferences
     FOR SELECT TO authenticated USING (user_id = (SELECT auth.uid()));
 CREATE POLICY user_preferences_insert_own ON user_preferences
-    FOR INSERT TO authenticated WITH CHECK (user_id = (SELECT auth.uid()) OR community_core.refuse_other_person(tableoid, 'user_id'));
+    FOR INSERT TO authenticated
+    WITH CHECK (user_id = (SELECT auth.uid())
+                OR community_core.refuse_other_person(tableoid, 'user_id'));
 CREATE POLICY user_preferences_update_own ON user_preferences
     FOR UPDATE TO authenticated
     USING (user_id = (SELECT auth.uid())) WITH CHECK (user_id = (SELECT auth.uid()));

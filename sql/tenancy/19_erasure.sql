@@ -19,5 +19,6 @@ CREATE INDEX organization_invitations_expires_at_idx ON organization_invitations
 -- Creates retention_log by adding a policy and dropping it again, which leaves the log in place.
 -- The module always has that table, although the policy that expires invitations is optional.
 SELECT community_core.drop_retention_policy('organization_invitations',
-    community_core.create_retention_policy('organization_invitations', 'created_at', '100 years', 'delete', log => 'retention_log'))
+    community_core.create_retention_policy('organization_invitations', 'created_at', '100 years',
+                                           'delete', log => 'retention_log'))
 WHERE NOT community_core.has_retention_policy('organization_invitations', 'delete_created_at');

@@ -1,7 +1,9 @@
 -- Derives the memberships from the profiles that were there before the module.
 
-CREATE OR REPLACE FUNCTION @private@.role_checks(table_name text) RETURNS TABLE (constraint_name name, roles text[])
-LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp SET standard_conforming_strings = on SET quote_all_identifiers = off AS $$
+CREATE OR REPLACE FUNCTION @private@.role_checks(table_name text)
+RETURNS TABLE (constraint_name name, roles text[])
+LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp SET standard_conforming_strings = on
+SET quote_all_identifiers = off AS $$
     SELECT c.conname, ARRAY(SELECT replace(literal[1], $q$''$q$, $q$'$q$)
                             FROM regexp_matches(pg_get_constraintdef(c.oid), $q$'((?:[^']|'')*)'$q$, 'g') AS literal)
     FROM pg_constraint c
@@ -67,7 +69,8 @@ BEGIN
     END IF;
 END
 $$;
-SELECT @private@.derive_memberships(ARRAY(SELECT id FROM profiles WHERE organization_id IS NOT NULL));
+SELECT @private@.derive_memberships(ARRAY(SELECT id FROM profiles
+                                          WHERE organization_id IS NOT NULL));
 
 CREATE OR REPLACE FUNCTION check_adopted_rows(adopted text[])
 RETURNS TABLE (object text, level text, value numeric, unit text, detail text, hint text)

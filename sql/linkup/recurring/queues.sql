@@ -4,5 +4,7 @@
 -- view omits some open rows, two more values give the condition for all open rows and their
 -- timestamp column. One index must cover both.
 VALUES
-    ('sms_outbound_jobs', 'waiting_sms_jobs', $$status = 'failed' AND coalesce(last_error, '') !~ '^(no sms_consent|withheld: )'$$, true, NULL, NULL),
+    ('sms_outbound_jobs', 'waiting_sms_jobs',
+     $$status = 'failed' AND coalesce(last_error, '') !~ '^(no sms_consent|withheld: )'$$, true,
+     NULL, NULL),
     ('stripe_events', 'waiting_stripe_events', $$processing_error IS NOT NULL$$, false, NULL, NULL)

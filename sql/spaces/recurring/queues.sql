@@ -4,8 +4,10 @@
 -- view omits some open rows, two more values give the condition for all open rows and their
 -- timestamp column. One index must cover both.
 VALUES
-    ('payout_jobs', 'waiting_payout_jobs', $$status = 'dead'$$, true, $$status IN ('queued', 'processing')$$, 'scheduled_for'),
-    ('webhook_deliveries', 'waiting_deliveries', $$status = 'dead'$$, true, $$status IN ('pending', 'sending')$$, 'available_at'),
+    ('payout_jobs', 'waiting_payout_jobs', $$status = 'dead'$$, true,
+     $$status IN ('queued', 'processing')$$, 'scheduled_for'),
+    ('webhook_deliveries', 'waiting_deliveries', $$status = 'dead'$$, true,
+     $$status IN ('pending', 'sending')$$, 'available_at'),
     ('notifications', 'waiting_notifications', $$delivery_status = 'failed'$$, true, NULL, NULL),
     ('announcements', 'waiting_announcements', $$false$$, false, NULL, NULL),
     ('pledges', 'waiting_pledges', $$false$$, true, $$status = 'active'$$, 'next_charge_at')

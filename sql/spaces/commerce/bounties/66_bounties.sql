@@ -18,9 +18,12 @@ CREATE TABLE bounties (
     created_at      timestamptz   NOT NULL DEFAULT now(),
     updated_at      timestamptz   NOT NULL DEFAULT now(),
     CONSTRAINT bounties_pkey PRIMARY KEY (id),
-    CONSTRAINT bounties_sponsor_id_fkey FOREIGN KEY (sponsor_id) REFERENCES profiles (id) ON DELETE SET NULL,
-    CONSTRAINT bounties_recipient_id_fkey FOREIGN KEY (recipient_id) REFERENCES profiles (id) ON DELETE SET NULL,
-    CONSTRAINT bounties_target_type_check CHECK (target_type IN ('question', 'post', 'event', 'workshop')),
+    CONSTRAINT bounties_sponsor_id_fkey
+        FOREIGN KEY (sponsor_id) REFERENCES profiles (id) ON DELETE SET NULL,
+    CONSTRAINT bounties_recipient_id_fkey
+        FOREIGN KEY (recipient_id) REFERENCES profiles (id) ON DELETE SET NULL,
+    CONSTRAINT bounties_target_type_check
+        CHECK (target_type IN ('question', 'post', 'event', 'workshop')),
     CONSTRAINT bounties_currency_check CHECK (currency_decimals(currency) IS NOT NULL),
     CONSTRAINT bounties_amount_check CHECK (amount > 0 AND fits_currency(amount, currency)),
     CONSTRAINT bounties_status_check CHECK (
@@ -31,7 +34,8 @@ CREATE TABLE bounties (
         escrow_balance = CASE status WHEN 'funded' THEN amount ELSE 0 END
         AND dispute_balance = CASE status WHEN 'disputed' THEN amount ELSE 0 END),
     CONSTRAINT bounties_dispute_status_check CHECK (
-        dispute_status IN ('none', 'open', 'resolved') AND (dispute_status = 'open') = (status = 'disputed')),
+        dispute_status IN ('none', 'open', 'resolved')
+        AND (dispute_status = 'open') = (status = 'disputed')),
     CONSTRAINT bounties_recipient_id_check CHECK (
         recipient_id IS NULL OR (status = 'released' AND recipient_id IS DISTINCT FROM sponsor_id)),
     CONSTRAINT bounties_expires_at_check CHECK (expires_at > created_at),
@@ -40,16 +44,20 @@ CREATE TABLE bounties (
 );
 COMMENT ON TABLE bounties IS
     'Rewards for a good answer or another task. funded: the amount is in escrow; disputed: it is held until staff decides; released: the recipient got it; refunded: the sponsor got it back. Kept for seven years.';
-COMMENT ON COLUMN bounties.space_id IS 'The target''s space, set by a trigger; no foreign key, so that it outlives the space.';
-COMMENT ON COLUMN bounties.sponsor_id IS 'The person who offers the bounty; NULL after the account is deleted.';
-COMMENT ON COLUMN bounties.recipient_id IS 'The person who received it; NULL after the account is deleted.';
+COMMENT ON COLUMN bounties.space_id IS
+    'The target''s space, set by a trigger; no foreign key, so that it outlives the space.';
+COMMENT ON COLUMN bounties.sponsor_id IS
+    'The person who offers the bounty; NULL after the account is deleted.';
+COMMENT ON COLUMN bounties.recipient_id IS
+    'The person who received it; NULL after the account is deleted.';
 COMMENT ON COLUMN bounties.status IS
     'The type of the bounty''s latest row in bounty_transactions. It is pending before the first transaction, and cancelled if the bounty was withdrawn before it was funded.';
 COMMENT ON COLUMN bounties.escrow_balance IS
     'The amount in escrow, maintained from bounty_transactions.';
 COMMENT ON COLUMN bounties.dispute_balance IS
     'The amount that is held during a dispute, maintained from bounty_transactions.';
-SELECT community_core.create_value_rules('bounties', '{"amount": "finite", "currency": "currency", "expires_at": "finite"}', quota => 'payments',
+SELECT community_core.create_value_rules('bounties',
+    '{"amount": "finite", "currency": "currency", "expires_at": "finite"}', quota => 'payments',
     checks => '{"bounties_currency_check": "currency must be a currency code of ISO 4217, such as EUR",
                 "bounties_amount_check": "amount must be more than 0, with no more decimals than its currency has",
                 "bounties_expires_at_check": "expires_at must be after created_at"}');
@@ -60,15 +68,18 @@ CREATE INDEX bounties_recipient_id_idx ON bounties (recipient_id);
 CREATE INDEX bounties_expires_at_idx ON bounties (expires_at) WHERE status = 'funded';
 CREATE INDEX bounties_closed_at_idx ON bounties (closed_at);
 -- A target has at most one open bounty, because questions.bounty_amount shows a single amount.
-CREATE UNIQUE INDEX bounties_open_key ON bounties (target_type, target_id) WHERE status IN ('funded', 'disputed');
+CREATE UNIQUE INDEX bounties_open_key ON bounties (target_type, target_id)
+    WHERE status IN ('funded', 'disputed');
 
 CREATE POLICY bounties_select_guests ON bounties
     FOR SELECT TO anon
-    USING (status NOT IN ('pending', 'cancelled') AND community_core.memoized('may_read_space(uuid)', space_id));
+    USING (status NOT IN ('pending', 'cancelled')
+           AND community_core.memoized('may_read_space(uuid)', space_id));
 CREATE POLICY bounties_select_readers ON bounties
     FOR SELECT TO authenticated
     USING (sponsor_id = (SELECT auth.uid()) OR recipient_id = (SELECT auth.uid())
-           OR (status NOT IN ('pending', 'cancelled') AND community_core.memoized('may_read_space(uuid)', space_id)));
+           OR (status NOT IN ('pending', 'cancelled')
+               AND community_core.memoized('may_read_space(uuid)', space_id)));
 CREATE POLICY bounties_insert_own ON bounties
     FOR INSERT TO authenticated
     WITH CHECK (sponsor_id = (SELECT auth.uid()) AND may_write_in(space_id));
@@ -96,10 +107,13 @@ CREATE TABLE bounty_transactions (
     CONSTRAINT bounty_transactions_bounty_id_number_key UNIQUE (bounty_id, number),
     -- A payment funds one bounty, and a bounty is released once.
     CONSTRAINT bounty_transactions_reference_key UNIQUE (reference),
-    CONSTRAINT bounty_transactions_bounty_id_fkey FOREIGN KEY (bounty_id) REFERENCES bounties (id) ON DELETE CASCADE,
-    CONSTRAINT bounty_transactions_amount_check CHECK (amount > 0 AND fits_currency(amount, currency)),
+    CONSTRAINT bounty_transactions_bounty_id_fkey
+        FOREIGN KEY (bounty_id) REFERENCES bounties (id) ON DELETE CASCADE,
+    CONSTRAINT bounty_transactions_amount_check
+        CHECK (amount > 0 AND fits_currency(amount, currency)),
     CONSTRAINT bounty_transactions_currency_check CHECK (currency_decimals(currency) IS NOT NULL),
-    CONSTRAINT bounty_transactions_number_check CHECK ((number = 1) = (transaction_type = 'funded')),
+    CONSTRAINT bounty_transactions_number_check
+        CHECK ((number = 1) = (transaction_type = 'funded')),
     -- One row has both the debited and the credited account, so the ledger always balances.
     CONSTRAINT bounty_transactions_accounts_check CHECK (CASE transaction_type
         WHEN 'funded'   THEN from_account = 'sponsor' AND to_account = 'escrow'
@@ -107,15 +121,19 @@ CREATE TABLE bounty_transactions (
         WHEN 'released' THEN from_account IN ('escrow', 'dispute') AND to_account = 'recipient'
         WHEN 'refunded' THEN from_account IN ('escrow', 'dispute') AND to_account = 'sponsor'
         ELSE false END),
-    CONSTRAINT bounty_transactions_recipient_id_check CHECK ((recipient_id IS NOT NULL) = (to_account = 'recipient')),
+    CONSTRAINT bounty_transactions_recipient_id_check
+        CHECK ((recipient_id IS NOT NULL) = (to_account = 'recipient')),
     CONSTRAINT bounty_transactions_reason_check CHECK (
-        (reason IS NOT NULL) = (transaction_type = 'disputed') AND @private@.is_visible_text(reason, 10000)),
+        (reason IS NOT NULL) = (transaction_type = 'disputed')
+        AND @private@.is_visible_text(reason, 10000)),
     CONSTRAINT bounty_transactions_reference_check CHECK (char_length(reference) BETWEEN 1 AND 255)
 );
 COMMENT ON TABLE bounty_transactions IS
     'The ledger of the bounties'' escrow, double-entry: each row takes amount from one account of its bounty and gives it to another. Append-only; rows are deleted with their bounty, seven years after it was closed.';
-COMMENT ON COLUMN bounty_transactions.number IS 'The number of the transaction within its bounty, from 1, without gaps; set by a trigger.';
-COMMENT ON COLUMN bounty_transactions.recipient_id IS 'The recipient. No foreign key, so that the record outlives the account.';
+COMMENT ON COLUMN bounty_transactions.number IS
+    'The number of the transaction within its bounty, from 1, without gaps; set by a trigger.';
+COMMENT ON COLUMN bounty_transactions.recipient_id IS
+    'The recipient. No foreign key, so that the record outlives the account.';
 COMMENT ON COLUMN bounty_transactions.reference IS
     'A unique key that prevents duplicate transactions. For funding, it is the provider''s id of the payment. The module''s functions generate it for later transactions.';
 SELECT community_core.create_value_rules('bounty_transactions', '{"reason": "text 10000"}',
@@ -138,7 +156,8 @@ GRANT EXECUTE ON FUNCTION own_bounty_ids() TO authenticated, service_role;
 CREATE POLICY bounty_transactions_select_party ON bounty_transactions
     FOR SELECT TO authenticated USING (bounty_id = ANY (ARRAY(SELECT own_bounty_ids())));
 
-CREATE OR REPLACE FUNCTION bounty_balances(bounty_id uuid) RETURNS TABLE (account text, balance numeric)
+CREATE OR REPLACE FUNCTION bounty_balances(bounty_id uuid)
+RETURNS TABLE (account text, balance numeric)
 LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
     SELECT e.account, pg_catalog.sum(e.amount)
     FROM @schema@.bounty_transactions t

@@ -46,7 +46,8 @@ BEGIN
     RETURN NULL;
 END;
 $$;
-COMMENT ON FUNCTION follow_ledger() IS 'Trigger: a bounty follows its ledger in the same transaction.';
+COMMENT ON FUNCTION follow_ledger() IS
+    'Trigger: a bounty follows its ledger in the same transaction.';
 
 CREATE OR REPLACE FUNCTION keep_bounty_transaction() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -58,7 +59,8 @@ BEGIN
         USING ERRCODE = 'check_violation', HINT = 'Enter another transaction.';
 END;
 $$;
-COMMENT ON FUNCTION keep_bounty_transaction() IS 'Trigger: keeps the ledger append-only (23514). A transaction is deleted only with its bounty.';
+COMMENT ON FUNCTION keep_bounty_transaction() IS
+    'Trigger: keeps the ledger append-only (23514). A transaction is deleted only with its bounty.';
 
 CREATE OR REPLACE FUNCTION keep_bounty() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -119,12 +121,14 @@ BEGIN
     RETURN NULL;
 END;
 $$;
-COMMENT ON FUNCTION show_bounty() IS 'Trigger: keeps a question''s bounty_amount equal to the amount in escrow.';
+COMMENT ON FUNCTION show_bounty() IS
+    'Trigger: keeps a question''s bounty_amount equal to the amount in escrow.';
 
 CREATE OR REPLACE TRIGGER bounty_transactions_enter
     BEFORE INSERT ON bounty_transactions FOR EACH ROW EXECUTE FUNCTION enter_bounty_transaction();
 CREATE OR REPLACE TRIGGER bounty_transactions_keep
-    BEFORE UPDATE OR DELETE ON bounty_transactions FOR EACH ROW EXECUTE FUNCTION keep_bounty_transaction();
+    BEFORE UPDATE OR DELETE ON bounty_transactions FOR EACH ROW
+    EXECUTE FUNCTION keep_bounty_transaction();
 CREATE OR REPLACE TRIGGER bounty_transactions_bar_card_numbers
     BEFORE INSERT ON bounty_transactions FOR EACH ROW EXECUTE FUNCTION refuse_card_numbers();
 CREATE OR REPLACE TRIGGER bounty_transactions_follow
@@ -136,7 +140,8 @@ CREATE OR REPLACE TRIGGER bounties_check_target
 CREATE OR REPLACE TRIGGER bounties_check_writer
     BEFORE INSERT ON bounties FOR EACH ROW EXECUTE FUNCTION require_writer_of_row('sponsor_id');
 CREATE OR REPLACE TRIGGER bounties_check_standing
-    AFTER INSERT ON bounties FOR EACH ROW WHEN (NEW.status = 'pending') EXECUTE FUNCTION @private@.check_standing('sponsor_id');
+    AFTER INSERT ON bounties FOR EACH ROW WHEN (NEW.status = 'pending')
+    EXECUTE FUNCTION @private@.check_standing('sponsor_id');
 CREATE OR REPLACE TRIGGER bounties_keep
     BEFORE INSERT OR UPDATE OR DELETE ON bounties FOR EACH ROW EXECUTE FUNCTION keep_bounty();
 -- Checks a new row after the INSERT, because a BEFORE trigger also fires for an upsert of an

@@ -2,7 +2,8 @@
 
 -- Lets a sponsor cancel a bounty that is not yet funded. Every other status comes from the ledger.
 CREATE POLICY bounties_update_own ON bounties
-    FOR UPDATE TO authenticated USING (sponsor_id = (SELECT auth.uid())) WITH CHECK (sponsor_id = (SELECT auth.uid()));
+    FOR UPDATE TO authenticated USING (sponsor_id = (SELECT auth.uid()))
+    WITH CHECK (sponsor_id = (SELECT auth.uid()));
 
 CREATE OR REPLACE FUNCTION lock_bounty(bounty_id uuid) RETURNS bounties
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -92,7 +93,8 @@ $$;
 COMMENT ON FUNCTION accepted_author(uuid) IS
     'Returns the author of a question''s accepted answer; NULL if there is none. Stable. For the functions of bounties.';
 
-CREATE OR REPLACE FUNCTION release_bounty(bounty_id uuid, recipient_id uuid DEFAULT NULL) RETURNS bounties
+CREATE OR REPLACE FUNCTION release_bounty(bounty_id uuid, recipient_id uuid DEFAULT NULL)
+RETURNS bounties
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     bounty CONSTANT @schema@.bounties := @schema@.lock_bounty(bounty_id);
@@ -158,7 +160,8 @@ SELECT status FROM fund_bounty(:'bounty', 'pi_1');
 -- As Ben:
 SELECT status FROM dispute_bounty(:'bounty', 'My answer solved it.');$$;
 
-CREATE OR REPLACE FUNCTION resolve_dispute(bounty_id uuid, recipient_id uuid DEFAULT NULL) RETURNS bounties
+CREATE OR REPLACE FUNCTION resolve_dispute(bounty_id uuid, recipient_id uuid DEFAULT NULL)
+RETURNS bounties
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     bounty @schema@.bounties;
@@ -194,7 +197,8 @@ SELECT status FROM fund_bounty(:'bounty', 'pi_1');
 SELECT status FROM dispute_bounty(:'bounty', 'The answer was copied.');
 SELECT status FROM resolve_dispute(:'bounty');$$;
 
-CREATE OR REPLACE FUNCTION expire_bounties(how_many int, at timestamptz DEFAULT now()) RETURNS SETOF bounties
+CREATE OR REPLACE FUNCTION expire_bounties(how_many int, at timestamptz DEFAULT now())
+RETURNS SETOF bounties
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     due    uuid;
@@ -225,8 +229,10 @@ Example:
 -- As the service:
 SELECT status FROM fund_bounty(:'bounty', 'pi_1');
 SELECT amount, status FROM expire_bounties(100, now() + interval '8 days');$$;
-GRANT EXECUTE ON FUNCTION fund_bounty(uuid, text), expire_bounties(int, timestamptz) TO service_role;
-GRANT EXECUTE ON FUNCTION release_bounty(uuid, uuid), dispute_bounty(uuid, text), resolve_dispute(uuid, uuid)
+GRANT EXECUTE ON FUNCTION fund_bounty(uuid, text), expire_bounties(int, timestamptz)
+    TO service_role;
+GRANT EXECUTE
+    ON FUNCTION release_bounty(uuid, uuid), dispute_bounty(uuid, text), resolve_dispute(uuid, uuid)
     TO authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION release_on_acceptance() RETURNS trigger
@@ -248,5 +254,6 @@ COMMENT ON FUNCTION release_on_acceptance() IS
     'Trigger: releases the bounty to the answer''s author when the sponsor accepts the answer. If a moderator accepts it, the sponsor still has to release the bounty.';
 CREATE OR REPLACE TRIGGER questions_release_bounty
     AFTER UPDATE OF accepted_answer_id ON questions FOR EACH ROW
-    WHEN (NEW.accepted_answer_id IS NOT NULL AND NEW.accepted_answer_id IS DISTINCT FROM OLD.accepted_answer_id)
+    WHEN (NEW.accepted_answer_id IS NOT NULL
+          AND NEW.accepted_answer_id IS DISTINCT FROM OLD.accepted_answer_id)
     EXECUTE FUNCTION release_on_acceptance();

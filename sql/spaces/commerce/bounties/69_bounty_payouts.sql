@@ -53,7 +53,8 @@ COMMENT ON FUNCTION pay_bounty_out() IS
     'Trigger: queues the payout of a released bounty, and the earlier payouts of a person whose account is verified. Argument: the column with the person.';
 CREATE OR REPLACE TRIGGER bounties_pay_out
     AFTER UPDATE OF status ON bounties FOR EACH ROW
-    WHEN (NEW.status = 'released' AND OLD.status <> 'released') EXECUTE FUNCTION pay_bounty_out('recipient_id');
+    WHEN (NEW.status = 'released' AND OLD.status <> 'released')
+    EXECUTE FUNCTION pay_bounty_out('recipient_id');
 CREATE OR REPLACE TRIGGER payout_accounts_pay_bounties_out
     AFTER INSERT OR UPDATE OF kyc_status, status ON payout_accounts FOR EACH ROW
     WHEN (NEW.kyc_status = 'verified' AND NEW.status = 'active' AND NEW.profile_id IS NOT NULL)

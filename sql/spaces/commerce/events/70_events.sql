@@ -28,11 +28,13 @@ CREATE TABLE events (
     CONSTRAINT events_capacity_check CHECK (capacity > 0),
     CONSTRAINT events_price_check CHECK (price >= 0 AND (price = 0 OR currency IS NOT NULL)),
     CONSTRAINT events_currency_check CHECK (fits_currency(price, currency)),
-    CONSTRAINT events_status_check CHECK (status IN ('draft', 'published', 'completed', 'cancelled'))
+    CONSTRAINT events_status_check
+        CHECK (status IN ('draft', 'published', 'completed', 'cancelled'))
 );
 COMMENT ON TABLE events IS
     'Events of a space, on site or online. Only moderators see drafts. Everybody who reads the space sees the others.';
-COMMENT ON COLUMN events.timezone IS 'The zone that its times are shown in, by its IANA name: Europe/Berlin, UTC.';
+COMMENT ON COLUMN events.timezone IS
+    'The zone that its times are shown in, by its IANA name: Europe/Berlin, UTC.';
 COMMENT ON COLUMN events.capacity IS
     'The number of places; NULL means no limit. Lowering it revokes the newest offers to people on the waitlist. It cannot be lower than the number of booked and unpaid tickets.';
 COMMENT ON COLUMN events.places_taken IS
@@ -44,7 +46,8 @@ COMMENT ON COLUMN events.recording_url IS
 SELECT community_core.create_value_rules('events',
     '{"title": "text 200", "description": "text 100000", "start_at": "finite", "end_at": "finite", "timezone": "zone",
       "price": "finite", "currency": "currency", "venue": "text 2000", "location": "text 2000",
-      "accessibility_notes": "text 10000", "meeting_link": "link", "recording_url": "link"}', quota => 'listings',
+      "accessibility_notes": "text 10000", "meeting_link": "link", "recording_url": "link"}',
+      quota => 'listings',
     checks => '{"events_end_at_check": "end_at must be after start_at",
                 "events_price_check": "price must be 0, or more than 0 with a currency",
                 "events_currency_check": "currency must be a code of ISO 4217, such as EUR, that allows the decimals of price"}');
@@ -99,8 +102,10 @@ CREATE OR REPLACE TRIGGER events_keep_lifecycle
     BEFORE UPDATE OF status ON events FOR EACH ROW EXECUTE FUNCTION keep_lifecycle();
 -- Every column except places_taken, because booking a ticket is no action of staff.
 CREATE OR REPLACE TRIGGER events_record_staff_action
-    AFTER INSERT OR DELETE OR UPDATE OF space_id, title, description, start_at, end_at, timezone, capacity, price, currency,
-        venue, location, accessibility_notes, meeting_link, recording_url, status ON events FOR EACH ROW
+    AFTER INSERT OR DELETE OR UPDATE OF space_id, title, description, start_at, end_at, timezone,
+    capacity, price, currency,
+        venue, location, accessibility_notes, meeting_link, recording_url, status ON events
+    FOR EACH ROW
     EXECUTE FUNCTION record_staff_action('event', 'meeting_link', 'recording_url');
 CREATE OR REPLACE TRIGGER events_record_truncate
     AFTER TRUNCATE ON events FOR EACH STATEMENT EXECUTE FUNCTION record_staff_action('event');
@@ -146,7 +151,8 @@ SELECT may_read_event(:'event');$$;
 GRANT EXECUTE ON FUNCTION may_read_event(uuid) TO anon, authenticated, service_role;
 
 CREATE POLICY events_select_guest ON events
-    FOR SELECT TO anon USING (status <> 'draft' AND community_core.memoized('may_read_space(uuid)', space_id));
+    FOR SELECT TO anon
+    USING (status <> 'draft' AND community_core.memoized('may_read_space(uuid)', space_id));
 CREATE POLICY events_select_reader ON events
     FOR SELECT TO authenticated
     USING ((status <> 'draft' AND community_core.memoized('may_read_space(uuid)', space_id))
@@ -157,9 +163,10 @@ CREATE POLICY events_insert_moderator ON events
 CREATE POLICY events_update_moderator ON events
     FOR UPDATE TO authenticated USING (space_id = ANY (ARRAY(SELECT moderated_space_ids())));
 CREATE POLICY events_delete_moderator ON events
-    FOR DELETE TO authenticated USING (status = 'draft' AND space_id = ANY (ARRAY(SELECT moderated_space_ids())));
-SELECT community_core.protect_columns('events', maintained => '{places_taken,updated_at}', immutable => '{space_id}',
-    server => '{created_at}',
+    FOR DELETE TO authenticated
+    USING (status = 'draft' AND space_id = ANY (ARRAY(SELECT moderated_space_ids())));
+SELECT community_core.protect_columns('events', maintained => '{places_taken,updated_at}',
+    immutable => '{space_id}', server => '{created_at}',
     functions => '{"status": "publish_event(event_id), complete_event(event_id) or cancel_event(event_id)"}');
 
 CREATE OR REPLACE FUNCTION move_event(event_id uuid, status text) RETURNS void
@@ -182,7 +189,8 @@ BEGIN
     UPDATE @schema@.events e SET status = move_event.status WHERE e.id = event.id;
 END;
 $$;
-COMMENT ON FUNCTION move_event(uuid, text) IS 'Gives an event a status, as a moderator of its space. For publish_event, complete_event, cancel_event.';
+COMMENT ON FUNCTION move_event(uuid, text) IS
+    'Gives an event a status, as a moderator of its space. For publish_event, complete_event, cancel_event.';
 
 CREATE OR REPLACE FUNCTION publish_event(event_id uuid) RETURNS void
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -238,4 +246,5 @@ Example:
 -- As Ada:
 SELECT cancel_event(:'event');
 SELECT title, status FROM events;$$;
-GRANT EXECUTE ON FUNCTION publish_event(uuid), complete_event(uuid), cancel_event(uuid) TO authenticated, service_role;
+GRANT EXECUTE ON FUNCTION publish_event(uuid), complete_event(uuid), cancel_event(uuid)
+    TO authenticated, service_role;

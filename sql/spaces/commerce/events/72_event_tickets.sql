@@ -13,7 +13,8 @@ CREATE TABLE event_tickets (
     status         text           NOT NULL DEFAULT 'booked',
     reserved_until timestamptz,
     payment_id     text,
-    qr_code        text                    DEFAULT replace(gen_random_uuid()::text || gen_random_uuid()::text, '-', ''),
+    qr_code        text
+        DEFAULT replace(gen_random_uuid()::text || gen_random_uuid()::text, '-', ''),
     checked_in_at  timestamptz,
     attended       boolean        NOT NULL DEFAULT false,
     event_end_at   timestamptz    NOT NULL,
@@ -22,8 +23,10 @@ CREATE TABLE event_tickets (
     updated_at     timestamptz    NOT NULL DEFAULT now(),
     CONSTRAINT event_tickets_pkey PRIMARY KEY (id),
     CONSTRAINT event_tickets_qr_code_key UNIQUE (qr_code),
-    CONSTRAINT event_tickets_event_id_fkey FOREIGN KEY (event_id) REFERENCES events (id) ON DELETE CASCADE,
-    CONSTRAINT event_tickets_profile_id_fkey FOREIGN KEY (profile_id) REFERENCES profiles (id) ON DELETE SET NULL,
+    CONSTRAINT event_tickets_event_id_fkey
+        FOREIGN KEY (event_id) REFERENCES events (id) ON DELETE CASCADE,
+    CONSTRAINT event_tickets_profile_id_fkey
+        FOREIGN KEY (profile_id) REFERENCES profiles (id) ON DELETE SET NULL,
     CONSTRAINT event_tickets_ticket_type_id_fkey FOREIGN KEY (event_id, ticket_type_id)
         REFERENCES event_ticket_types (event_id, id) ON DELETE SET NULL (ticket_type_id),
     -- A payment pays one ticket.
@@ -32,43 +35,57 @@ CREATE TABLE event_tickets (
         REFERENCES event_coupons (event_id, id) ON DELETE SET NULL (coupon_id),
     CONSTRAINT event_tickets_ticket_type_check CHECK (@private@.is_visible_text(ticket_type, 50)),
     CONSTRAINT event_tickets_price_check CHECK (price >= 0 AND (price = 0 OR currency IS NOT NULL)),
-    CONSTRAINT event_tickets_status_check CHECK (status IN ('reserved', 'unpaid', 'booked', 'cancelled')),
-    CONSTRAINT event_tickets_reserved_until_check CHECK ((status IN ('reserved', 'unpaid')) = (reserved_until IS NOT NULL)),
+    CONSTRAINT event_tickets_status_check
+        CHECK (status IN ('reserved', 'unpaid', 'booked', 'cancelled')),
+    CONSTRAINT event_tickets_reserved_until_check
+        CHECK ((status IN ('reserved', 'unpaid')) = (reserved_until IS NOT NULL)),
     CONSTRAINT event_tickets_qr_code_check CHECK (qr_code IS NOT NULL OR profile_id IS NULL),
     CONSTRAINT event_tickets_attended_check CHECK (
         (NOT attended OR status = 'booked') AND (checked_in_at IS NULL OR attended))
 );
 COMMENT ON TABLE event_tickets IS
     'Places at events, seen by the holder and the moderators, made and cancelled by functions alone.';
-COMMENT ON COLUMN event_tickets.profile_id IS 'NULL once the person is deleted, or 24 months after the event.';
+COMMENT ON COLUMN event_tickets.profile_id IS
+    'NULL once the person is deleted, or 24 months after the event.';
 COMMENT ON COLUMN event_tickets.status IS
     'unpaid: held for its holder until reserved_until; booked: free or paid; reserved: kept for the next of the waitlist until reserved_until; cancelled.';
-COMMENT ON COLUMN event_tickets.ticket_type IS 'The name of the booked ticket type, or a text of the moderators.';
-COMMENT ON COLUMN event_tickets.price IS 'The price after the coupon. The application charges it and calls pay_ticket.';
+COMMENT ON COLUMN event_tickets.ticket_type IS
+    'The name of the booked ticket type, or a text of the moderators.';
+COMMENT ON COLUMN event_tickets.price IS
+    'The price after the coupon. The application charges it and calls pay_ticket.';
 COMMENT ON COLUMN event_tickets.payment_id IS 'The payment provider''s id of the payment.';
 COMMENT ON COLUMN event_tickets.qr_code IS
     'The ticket''s secret code, with 244 random bits. check_in admits its holder once.';
-COMMENT ON COLUMN event_tickets.attended IS 'Set by check_in, or by a moderator for people who did not check in.';
-COMMENT ON COLUMN event_tickets.reminded_at IS 'The time at which its holder was reminded of the event.';
-COMMENT ON COLUMN event_tickets.event_end_at IS 'The end of the event, set by the database. Attendance is kept for 24 months from then.';
-SELECT community_core.create_value_rules('event_tickets', '{"ticket_type": "name 50", "price": "finite"}',
+COMMENT ON COLUMN event_tickets.attended IS
+    'Set by check_in, or by a moderator for people who did not check in.';
+COMMENT ON COLUMN event_tickets.reminded_at IS
+    'The time at which its holder was reminded of the event.';
+COMMENT ON COLUMN event_tickets.event_end_at IS
+    'The end of the event, set by the database. Attendance is kept for 24 months from then.';
+SELECT community_core.create_value_rules('event_tickets',
+    '{"ticket_type": "name 50", "price": "finite"}',
     checks => '{"event_tickets_price_check": "price must be 0, or more than 0 with a currency"}');
-CREATE INDEX event_tickets_taken_idx ON event_tickets (event_id, status) WHERE status <> 'cancelled';
-CREATE UNIQUE INDEX event_tickets_live_key ON event_tickets (event_id, profile_id) WHERE status <> 'cancelled';
+CREATE INDEX event_tickets_taken_idx ON event_tickets (event_id, status)
+    WHERE status <> 'cancelled';
+CREATE UNIQUE INDEX event_tickets_live_key ON event_tickets (event_id, profile_id)
+    WHERE status <> 'cancelled';
 CREATE INDEX event_tickets_event_id_idx ON event_tickets (event_id);
 CREATE INDEX event_tickets_profile_id_idx ON event_tickets (profile_id, status);
 CREATE INDEX event_tickets_coupon_id_idx ON event_tickets (coupon_id);
 CREATE INDEX event_tickets_ticket_type_id_idx ON event_tickets (ticket_type_id, event_id);
-CREATE INDEX event_tickets_held_idx ON event_tickets (event_id, reserved_until) WHERE reserved_until IS NOT NULL;
-CREATE INDEX event_tickets_reserved_until_idx ON event_tickets (reserved_until) WHERE reserved_until IS NOT NULL;
-CREATE INDEX event_tickets_event_end_at_idx ON event_tickets (event_end_at) WHERE qr_code IS NOT NULL;
+CREATE INDEX event_tickets_held_idx ON event_tickets (event_id, reserved_until)
+    WHERE reserved_until IS NOT NULL;
+CREATE INDEX event_tickets_reserved_until_idx ON event_tickets (reserved_until)
+    WHERE reserved_until IS NOT NULL;
+CREATE INDEX event_tickets_event_end_at_idx ON event_tickets (event_end_at)
+    WHERE qr_code IS NOT NULL;
 
 SELECT community_core.create_counter('event_tickets', 'event_id', 'events', 'places_taken',
                                      filter => 'status <> ''cancelled''');
 SELECT community_core.create_counter('event_tickets', 'coupon_id', 'event_coupons', 'redemptions',
                                      filter => 'status IN (''unpaid'', ''booked'')');
-SELECT community_core.create_counter('event_tickets', 'ticket_type_id', 'event_ticket_types', 'places_taken',
-                                     filter => 'status <> ''cancelled''');
+SELECT community_core.create_counter('event_tickets', 'ticket_type_id', 'event_ticket_types',
+                                     'places_taken', filter => 'status <> ''cancelled''');
 
 CREATE OR REPLACE FUNCTION settle_ticket() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -77,9 +94,11 @@ BEGIN
     RETURN NEW;
 END;
 $$;
-COMMENT ON FUNCTION settle_ticket() IS 'Trigger: a new ticket has the currency and the end of its event.';
+COMMENT ON FUNCTION settle_ticket() IS
+    'Trigger: a new ticket has the currency and the end of its event.';
 CREATE OR REPLACE TRIGGER event_tickets_settle
-    BEFORE INSERT OR UPDATE OF event_id ON event_tickets FOR EACH ROW EXECUTE FUNCTION settle_ticket();
+    BEFORE INSERT OR UPDATE OF event_id ON event_tickets FOR EACH ROW
+    EXECUTE FUNCTION settle_ticket();
 
 CREATE OR REPLACE FUNCTION follow_event_end() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -90,18 +109,21 @@ END;
 $$;
 COMMENT ON FUNCTION follow_event_end() IS 'Trigger: when an event is moved, its tickets know.';
 CREATE OR REPLACE TRIGGER events_follow_end
-    AFTER UPDATE OF end_at ON events FOR EACH ROW WHEN (OLD.end_at <> NEW.end_at) EXECUTE FUNCTION follow_event_end();
+    AFTER UPDATE OF end_at ON events FOR EACH ROW WHEN (OLD.end_at <> NEW.end_at)
+    EXECUTE FUNCTION follow_event_end();
 
 CREATE POLICY event_tickets_select_party ON event_tickets
     FOR SELECT TO authenticated
-    USING (profile_id = (SELECT auth.uid()) OR event_id = ANY (ARRAY(SELECT moderated_event_ids())));
+    USING (profile_id = (SELECT auth.uid())
+           OR event_id = ANY (ARRAY(SELECT moderated_event_ids())));
 CREATE POLICY event_tickets_update_moderator ON event_tickets
     FOR UPDATE TO authenticated USING (event_id = ANY (ARRAY(SELECT moderated_event_ids())));
 SELECT community_core.protect_columns('event_tickets', maintained => '{updated_at}',
     server => '{event_id,profile_id,price,currency,ticket_type_id,coupon_id,reserved_until,payment_id,qr_code,checked_in_at,event_end_at,reminded_at,created_at}',
     functions => '{"status": "book_ticket(event_id) or cancel_ticket(ticket_id)"}');
 CREATE OR REPLACE TRIGGER _provide_profile
-    BEFORE INSERT ON event_tickets FOR EACH ROW EXECUTE FUNCTION provide_profile_of_row('profile_id');
+    BEFORE INSERT ON event_tickets FOR EACH ROW
+    EXECUTE FUNCTION provide_profile_of_row('profile_id');
 
 CREATE OR REPLACE FUNCTION release_reservations(event_id uuid) RETURNS int
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -128,7 +150,8 @@ COMMENT ON FUNCTION release_reservations(uuid) IS
     'Releases the places of an event that were not paid or taken in time; the caller has locked the event. Returns how many. Volatile. For other functions.';
 
 CREATE OR REPLACE FUNCTION has_free_place(event_id uuid) RETURNS boolean
-LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
+LANGUAGE plpgsql STABLE SECURITY DEFINER
+SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
 DECLARE
     places bigint;
 BEGIN
@@ -175,7 +198,8 @@ $$;
 COMMENT ON FUNCTION open_event(uuid) IS
     'Locks an event that the caller may take part in, gives up lapsed reservations, and returns it. Volatile. Errors: 42501, 23514. For other functions.';
 
-CREATE OR REPLACE FUNCTION book_ticket(event_id uuid, coupon text DEFAULT NULL, ticket_type text DEFAULT NULL)
+CREATE OR REPLACE FUNCTION book_ticket(event_id uuid, coupon text DEFAULT NULL,
+                                       ticket_type text DEFAULT NULL)
 RETURNS event_tickets
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE

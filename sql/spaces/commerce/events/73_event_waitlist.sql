@@ -8,26 +8,33 @@ CREATE TABLE event_waitlist (
     notified_at timestamptz,
     created_at  timestamptz NOT NULL DEFAULT now(),
     CONSTRAINT event_waitlist_pkey PRIMARY KEY (id),
-    CONSTRAINT event_waitlist_event_id_fkey FOREIGN KEY (event_id) REFERENCES events (id) ON DELETE CASCADE,
-    CONSTRAINT event_waitlist_profile_id_fkey FOREIGN KEY (profile_id) REFERENCES profiles (id) ON DELETE CASCADE,
+    CONSTRAINT event_waitlist_event_id_fkey
+        FOREIGN KEY (event_id) REFERENCES events (id) ON DELETE CASCADE,
+    CONSTRAINT event_waitlist_profile_id_fkey
+        FOREIGN KEY (profile_id) REFERENCES profiles (id) ON DELETE CASCADE,
     CONSTRAINT event_waitlist_status_check CHECK (
         status IN ('waiting', 'offered', 'accepted', 'expired', 'left', 'closed')),
-    CONSTRAINT event_waitlist_notified_at_check CHECK (status NOT IN ('offered', 'accepted', 'expired') OR notified_at IS NOT NULL)
+    CONSTRAINT event_waitlist_notified_at_check
+        CHECK (status NOT IN ('offered', 'accepted', 'expired') OR notified_at IS NOT NULL)
 );
 COMMENT ON TABLE event_waitlist IS
     'People who wait for a place, in the order of the ids. offered: a ticket is reserved for the person, who books it or lets it expire. People see their own entry, moderators see all.';
 COMMENT ON COLUMN event_waitlist.notified_at IS 'The time at which the person was offered a place.';
 CREATE INDEX event_waitlist_event_id_idx ON event_waitlist (event_id, id) WHERE status = 'waiting';
-CREATE UNIQUE INDEX event_waitlist_live_key ON event_waitlist (event_id, profile_id) WHERE status IN ('waiting', 'offered');
+CREATE UNIQUE INDEX event_waitlist_live_key ON event_waitlist (event_id, profile_id)
+    WHERE status IN ('waiting', 'offered');
 CREATE INDEX event_waitlist_all_idx ON event_waitlist (event_id);
 CREATE INDEX event_waitlist_profile_id_idx ON event_waitlist (profile_id);
-CREATE INDEX event_waitlist_created_at_idx ON event_waitlist (created_at) WHERE status NOT IN ('waiting', 'offered');
+CREATE INDEX event_waitlist_created_at_idx ON event_waitlist (created_at)
+    WHERE status NOT IN ('waiting', 'offered');
 
 CREATE OR REPLACE TRIGGER _provide_profile
-    BEFORE INSERT ON event_waitlist FOR EACH ROW EXECUTE FUNCTION provide_profile_of_row('profile_id');
+    BEFORE INSERT ON event_waitlist FOR EACH ROW
+    EXECUTE FUNCTION provide_profile_of_row('profile_id');
 CREATE POLICY event_waitlist_select_party ON event_waitlist
     FOR SELECT TO authenticated
-    USING (profile_id = (SELECT auth.uid()) OR event_id = ANY (ARRAY(SELECT moderated_event_ids())));
+    USING (profile_id = (SELECT auth.uid())
+           OR event_id = ANY (ARRAY(SELECT moderated_event_ids())));
 
 CREATE OR REPLACE FUNCTION @private@.offer_ends_at(event events) RETURNS timestamptz
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
@@ -102,11 +109,13 @@ COMMENT ON FUNCTION offer_places() IS
 CREATE OR REPLACE TRIGGER events_offer_places
     AFTER UPDATE OF places_taken, capacity ON events FOR EACH ROW
     WHEN (NEW.status = 'published' AND NEW.end_at > now()
-          AND ((NEW.capacity IS NULL AND OLD.capacity IS NOT NULL) OR NEW.places_taken < OLD.places_taken
+          AND ((NEW.capacity IS NULL AND OLD.capacity IS NOT NULL)
+               OR NEW.places_taken < OLD.places_taken
                OR NEW.capacity - NEW.places_taken > OLD.capacity - OLD.places_taken))
     EXECUTE FUNCTION offer_places();
 CREATE OR REPLACE TRIGGER event_ticket_types_offer_places
-    AFTER INSERT OR UPDATE OF capacity OR DELETE ON event_ticket_types FOR EACH ROW EXECUTE FUNCTION offer_places();
+    AFTER INSERT OR UPDATE OF capacity OR DELETE ON event_ticket_types FOR EACH ROW
+    EXECUTE FUNCTION offer_places();
 
 CREATE OR REPLACE FUNCTION settle_offer() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -117,12 +126,15 @@ BEGIN
     RETURN NULL;
 END;
 $$;
-COMMENT ON FUNCTION settle_offer() IS 'Trigger: with a reserved ticket its entry of the waitlist is accepted, expired or left.';
+COMMENT ON FUNCTION settle_offer() IS
+    'Trigger: with a reserved ticket its entry of the waitlist is accepted, expired or left.';
 CREATE OR REPLACE TRIGGER event_tickets_settle_offer
-    AFTER UPDATE OF status ON event_tickets FOR EACH ROW WHEN (OLD.status = 'reserved' AND NEW.status <> 'reserved')
+    AFTER UPDATE OF status ON event_tickets FOR EACH ROW
+    WHEN (OLD.status = 'reserved' AND NEW.status <> 'reserved')
     EXECUTE FUNCTION settle_offer();
 CREATE OR REPLACE TRIGGER event_tickets_settle_offer_on_delete
-    AFTER DELETE ON event_tickets FOR EACH ROW WHEN (OLD.status = 'reserved') EXECUTE FUNCTION settle_offer();
+    AFTER DELETE ON event_tickets FOR EACH ROW WHEN (OLD.status = 'reserved')
+    EXECUTE FUNCTION settle_offer();
 
 -- Locks the events in the order of their ids before it changes tickets. The other functions use the
 -- same order, which prevents deadlocks.
@@ -138,7 +150,8 @@ BEGIN
     RETURN OLD;
 END;
 $$;
-COMMENT ON FUNCTION give_places_back() IS 'Trigger: cancels the places of a deleted person at coming events.';
+COMMENT ON FUNCTION give_places_back() IS
+    'Trigger: cancels the places of a deleted person at coming events.';
 CREATE OR REPLACE TRIGGER profiles_give_places_back
     BEFORE DELETE ON profiles FOR EACH ROW EXECUTE FUNCTION give_places_back();
 

@@ -58,5 +58,6 @@ COMMENT ON FUNCTION @private@.keep_capacity() IS
 CREATE OR REPLACE TRIGGER events_keep_capacity
     AFTER UPDATE ON events FOR EACH ROW
     WHEN (NEW.places_taken > NEW.capacity
-          AND (NEW.places_taken > OLD.places_taken OR OLD.capacity IS NULL OR NEW.capacity < OLD.capacity))
+          AND (NEW.places_taken > OLD.places_taken OR OLD.capacity IS NULL
+               OR NEW.capacity < OLD.capacity))
     EXECUTE FUNCTION @private@.keep_capacity();

@@ -78,14 +78,17 @@ CREATE TABLE event_access (
     meeting_link  text,
     recording_url text,
     CONSTRAINT event_access_pkey PRIMARY KEY (event_id),
-    CONSTRAINT event_access_event_id_fkey FOREIGN KEY (event_id) REFERENCES events (id) ON DELETE CASCADE
+    CONSTRAINT event_access_event_id_fkey
+        FOREIGN KEY (event_id) REFERENCES events (id) ON DELETE CASCADE
 );
 COMMENT ON TABLE event_access IS
     'The links to an event''s meeting and recording, for holders of a booked ticket and the moderators. Written through the columns of events.';
-SELECT community_core.create_value_rules('event_access', '{"meeting_link": "link", "recording_url": "link"}');
+SELECT community_core.create_value_rules('event_access',
+    '{"meeting_link": "link", "recording_url": "link"}');
 CREATE POLICY event_access_select_party ON event_access
     FOR SELECT TO authenticated
-    USING (event_id = ANY (ARRAY(SELECT my_event_ids())) OR event_id = ANY (ARRAY(SELECT moderated_event_ids())));
+    USING (event_id = ANY (ARRAY(SELECT my_event_ids()))
+           OR event_id = ANY (ARRAY(SELECT moderated_event_ids())));
 CREATE POLICY event_access_update_moderator ON event_access
     FOR UPDATE TO authenticated USING (event_id = ANY (ARRAY(SELECT moderated_event_ids())));
 SELECT community_core.protect_columns('event_access', immutable => '{event_id}');
@@ -101,13 +104,16 @@ BEGIN
     RETURN NULL;
 END;
 $$;
-COMMENT ON FUNCTION move_event_links() IS 'Trigger: moves meeting_link and recording_url of an event to event_access.';
+COMMENT ON FUNCTION move_event_links() IS
+    'Trigger: moves meeting_link and recording_url of an event to event_access.';
 CREATE OR REPLACE TRIGGER events_move_links
     AFTER INSERT OR UPDATE OF meeting_link, recording_url ON events FOR EACH ROW
-    WHEN (NEW.meeting_link IS NOT NULL OR NEW.recording_url IS NOT NULL) EXECUTE FUNCTION move_event_links();
+    WHEN (NEW.meeting_link IS NOT NULL OR NEW.recording_url IS NOT NULL)
+    EXECUTE FUNCTION move_event_links();
 SELECT @private@.finish_adopted_rows('{events}');
 
-CREATE OR REPLACE FUNCTION event_links(event_id uuid) RETURNS TABLE (meeting_link text, recording_url text)
+CREATE OR REPLACE FUNCTION event_links(event_id uuid)
+RETURNS TABLE (meeting_link text, recording_url text)
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_column
 BEGIN
@@ -136,9 +142,11 @@ CREATE POLICY materials_select_event_reader ON materials
     FOR SELECT TO authenticated
     USING (owner_type = 'event' AND @private@.is_listed_event(owner_id)
            AND (visibility = 'public' OR owner_id = ANY (ARRAY(SELECT my_event_ids()))
-                OR (visibility = 'members' AND community_core.memoized('may_write_in(uuid)', space_id))));
+                OR (visibility = 'members'
+                    AND community_core.memoized('may_write_in(uuid)', space_id))));
 
 -- Attendance is anonymized after 24 months, and the codes of tickets are removed.
-SELECT community_core.create_retention_policy('event_tickets', 'event_end_at', '24 months', 'anonymize',
+SELECT community_core.create_retention_policy('event_tickets', 'event_end_at', '24 months',
+    'anonymize',
     '{"profile_id": "NULL::uuid", "qr_code": "NULL::text"}', condition => 'qr_code IS NOT NULL')
 WHERE NOT community_core.has_retention_policy('event_tickets', 'anonymize_event_end_at');

@@ -7,7 +7,8 @@ CREATE OR REPLACE VIEW @private@.event_people WITH (security_invoker) AS
     SELECT w.event_id, w.profile_id FROM event_waitlist w WHERE w.status = 'waiting';
 COMMENT ON VIEW @private@.event_people IS 'People who hold a place at an event or wait for one.';
 
-CREATE OR REPLACE FUNCTION @private@.tell_event_people(event events, type text, details jsonb DEFAULT '{}') RETURNS void
+CREATE OR REPLACE FUNCTION @private@.tell_event_people(event events, type text,
+                                                       details jsonb DEFAULT '{}') RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     PERFORM @private@.withdraw_news(ARRAY[type], jsonb_build_object('event_id', event.id), event.space_id, '{email, push}');
@@ -38,8 +39,10 @@ COMMENT ON FUNCTION tell_of_move() IS
 CREATE OR REPLACE TRIGGER events_tell_moved
     AFTER UPDATE OF start_at, end_at, venue, location ON events FOR EACH ROW
     -- Redacting a deleted person's name in the venue must not announce that the event has moved.
-    WHEN (NEW.status = 'published' AND (pg_trigger_depth() = 0 OR concat(NEW.venue, NEW.location) NOT LIKE '%…%')
-          AND (OLD.start_at, OLD.end_at, OLD.venue, OLD.location) IS DISTINCT FROM (NEW.start_at, NEW.end_at, NEW.venue, NEW.location))
+    WHEN (NEW.status = 'published'
+          AND (pg_trigger_depth() = 0 OR concat(NEW.venue, NEW.location) NOT LIKE '%…%')
+          AND (OLD.start_at, OLD.end_at, OLD.venue, OLD.location)
+              IS DISTINCT FROM (NEW.start_at, NEW.end_at, NEW.venue, NEW.location))
     EXECUTE FUNCTION tell_of_move();
 
 CREATE OR REPLACE FUNCTION @private@.tell_of_event_link() RETURNS trigger
@@ -53,7 +56,8 @@ $$;
 COMMENT ON FUNCTION @private@.tell_of_event_link() IS
     'Trigger: notifies the people of an event of another meeting link (event.link_changed). The payload has no link.';
 CREATE OR REPLACE TRIGGER event_access_tell
-    AFTER INSERT OR UPDATE OF meeting_link ON event_access FOR EACH ROW EXECUTE FUNCTION @private@.tell_of_event_link();
+    AFTER INSERT OR UPDATE OF meeting_link ON event_access FOR EACH ROW
+    EXECUTE FUNCTION @private@.tell_of_event_link();
 
 CREATE OR REPLACE FUNCTION @private@.emit_event_status() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -65,7 +69,8 @@ $$;
 COMMENT ON FUNCTION @private@.emit_event_status() IS
     'Trigger: tells the webhooks of the new status of an event (event.published, event.completed, event.cancelled).';
 CREATE OR REPLACE TRIGGER events_announce_status
-    AFTER UPDATE OF status ON events FOR EACH ROW WHEN (OLD.status <> NEW.status) EXECUTE FUNCTION @private@.emit_event_status();
+    AFTER UPDATE OF status ON events FOR EACH ROW WHEN (OLD.status <> NEW.status)
+    EXECUTE FUNCTION @private@.emit_event_status();
 
 CREATE OR REPLACE FUNCTION tell_of_release() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -97,10 +102,12 @@ $$;
 COMMENT ON FUNCTION tell_of_release() IS
     'Trigger: notifies the holder that a place was not paid or taken in time (ticket.released) or was taken away (ticket.cancelled). Tells the webhooks of a single cancellation, but of no lapse.';
 CREATE OR REPLACE TRIGGER event_tickets_tell_released
-    AFTER UPDATE OF status ON event_tickets FOR EACH ROW WHEN (OLD.status <> 'cancelled' AND NEW.status = 'cancelled')
+    AFTER UPDATE OF status ON event_tickets FOR EACH ROW
+    WHEN (OLD.status <> 'cancelled' AND NEW.status = 'cancelled')
     EXECUTE FUNCTION tell_of_release();
 CREATE OR REPLACE TRIGGER event_tickets_tell_deleted
-    AFTER DELETE ON event_tickets FOR EACH ROW WHEN (OLD.status <> 'cancelled' AND NOT OLD.attended AND OLD.event_end_at > now())
+    AFTER DELETE ON event_tickets FOR EACH ROW
+    WHEN (OLD.status <> 'cancelled' AND NOT OLD.attended AND OLD.event_end_at > now())
     EXECUTE FUNCTION tell_of_release();
 
 CREATE OR REPLACE FUNCTION remind_ticket_holders() RETURNS bigint

@@ -72,7 +72,9 @@ $$;
 COMMENT ON FUNCTION call_event_off() IS
     'Trigger: a completed or cancelled event closes its waitlist and releases offered and unpaid places. A cancelled one cancels all tickets and tells its people. Deleting a coming event tells them too.';
 CREATE OR REPLACE TRIGGER events_call_off
-    AFTER UPDATE OF status ON events FOR EACH ROW WHEN (OLD.status <> NEW.status AND NEW.status IN ('completed', 'cancelled'))
+    AFTER UPDATE OF status ON events FOR EACH ROW
+    WHEN (OLD.status <> NEW.status AND NEW.status IN ('completed', 'cancelled'))
     EXECUTE FUNCTION call_event_off();
 CREATE OR REPLACE TRIGGER events_call_off_on_delete
-    BEFORE DELETE ON events FOR EACH ROW WHEN (OLD.status = 'published' AND OLD.end_at > now()) EXECUTE FUNCTION call_event_off();
+    BEFORE DELETE ON events FOR EACH ROW WHEN (OLD.status = 'published' AND OLD.end_at > now())
+    EXECUTE FUNCTION call_event_off();

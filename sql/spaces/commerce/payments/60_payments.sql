@@ -2,7 +2,8 @@
 
 -- Runs with the caller's privileges, so that a target that the client cannot read is treated as
 -- missing.
-CREATE OR REPLACE FUNCTION money_target_space(target_type text, target_id uuid, OUT is_there boolean, OUT space_id uuid)
+CREATE OR REPLACE FUNCTION money_target_space(target_type text, target_id uuid,
+                                              OUT is_there boolean, OUT space_id uuid)
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     CASE target_type
@@ -90,30 +91,37 @@ CREATE TABLE payment_methods (
     -- A pledge is paid with a method of the same person.
     CONSTRAINT payment_methods_id_profile_id_key UNIQUE (id, profile_id),
     CONSTRAINT payment_methods_provider_external_id_key UNIQUE (provider, external_id),
-    CONSTRAINT payment_methods_profile_id_fkey FOREIGN KEY (profile_id) REFERENCES profiles (id) ON DELETE CASCADE,
+    CONSTRAINT payment_methods_profile_id_fkey
+        FOREIGN KEY (profile_id) REFERENCES profiles (id) ON DELETE CASCADE,
     CONSTRAINT payment_methods_provider_check CHECK (@private@.is_visible_text(provider, 63)),
     CONSTRAINT payment_methods_external_id_check CHECK (char_length(external_id) BETWEEN 1 AND 255),
     CONSTRAINT payment_methods_status_check CHECK (status IN ('active', 'expired', 'removed')),
-    CONSTRAINT payment_methods_pii_check CHECK (num_nulls(pii_ciphertext, pii_iv, pii_tag, encrypted_at) IN (0, 4)),
+    CONSTRAINT payment_methods_pii_check
+        CHECK (num_nulls(pii_ciphertext, pii_iv, pii_tag, encrypted_at) IN (0, 4)),
     CONSTRAINT payment_methods_key_version_check CHECK (key_version > 0)
 );
 -- NOT VALID spares an upgrade the scan: the rule of earlier releases was stricter.
-ALTER TABLE payment_methods ADD CONSTRAINT payment_methods_last4_check CHECK (last4 ~ '^[0-9A-Z]{4}$') NOT VALID;
+ALTER TABLE payment_methods ADD CONSTRAINT payment_methods_last4_check
+    CHECK (last4 ~ '^[0-9A-Z]{4}$') NOT VALID;
 COMMENT ON TABLE payment_methods IS
     'Payment methods of people: the payment provider''s token, and what the person recognizes it by. Holder and address are in pii_ciphertext; the keys are never in the database. Written by the server.';
 COMMENT ON COLUMN payment_methods.external_id IS 'The provider''s token.';
-COMMENT ON COLUMN payment_methods.last4 IS 'The last four digits of a card, or the last four digits and capital letters of an IBAN.';
+COMMENT ON COLUMN payment_methods.last4 IS
+    'The last four digits of a card, or the last four digits and capital letters of an IBAN.';
 COMMENT ON COLUMN payment_methods.pii_ciphertext IS
     'Personal data, encrypted by the application under key_version, with pii_iv and pii_tag.';
-COMMENT ON COLUMN payment_methods.encrypted_at IS 'The time at which pii_ciphertext was written; maintained by a trigger.';
+COMMENT ON COLUMN payment_methods.encrypted_at IS
+    'The time at which pii_ciphertext was written; maintained by a trigger.';
 CREATE INDEX payment_methods_profile_id_idx ON payment_methods (profile_id);
-CREATE INDEX payment_methods_key_version_idx ON payment_methods (key_version, id) WHERE pii_ciphertext IS NOT NULL;
+CREATE INDEX payment_methods_key_version_idx ON payment_methods (key_version, id)
+    WHERE pii_ciphertext IS NOT NULL;
 CREATE POLICY payment_methods_select_own ON payment_methods
     FOR SELECT TO authenticated USING (profile_id = (SELECT auth.uid()));
 CREATE POLICY payment_methods_delete_own ON payment_methods
     FOR DELETE TO authenticated USING (profile_id = (SELECT auth.uid()));
 CREATE OR REPLACE TRIGGER _provide_profile
-    BEFORE INSERT ON payment_methods FOR EACH ROW EXECUTE FUNCTION provide_profile_of_row('profile_id');
+    BEFORE INSERT ON payment_methods FOR EACH ROW
+    EXECUTE FUNCTION provide_profile_of_row('profile_id');
 
 CREATE OR REPLACE FUNCTION note_encryption() RETURNS trigger
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
@@ -128,7 +136,8 @@ BEGIN
     RETURN NEW;
 END;
 $$;
-COMMENT ON FUNCTION note_encryption() IS 'Trigger: keeps encrypted_at, the time at which pii_ciphertext was written.';
+COMMENT ON FUNCTION note_encryption() IS
+    'Trigger: keeps encrypted_at, the time at which pii_ciphertext was written.';
 CREATE OR REPLACE TRIGGER payment_methods_note_encryption
     BEFORE INSERT OR UPDATE ON payment_methods FOR EACH ROW EXECUTE FUNCTION note_encryption();
 CREATE OR REPLACE TRIGGER payment_methods_bar_card_numbers

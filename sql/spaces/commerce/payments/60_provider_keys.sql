@@ -15,4 +15,5 @@ BEGIN
     RETURN NEW;
 END;
 $$;
-COMMENT ON FUNCTION start_provider_key() IS 'Trigger: provider_key starts as idempotency_key, or as the id of a row without one.';
+COMMENT ON FUNCTION start_provider_key() IS
+    'Trigger: provider_key starts as idempotency_key, or as the id of a row without one.';

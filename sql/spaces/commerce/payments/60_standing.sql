@@ -1,7 +1,8 @@
 -- Checks whether a payment may be made, which depends on the state of its payer and its target, and
 -- on refunds. The triggers for new rows and the workers' queues share these checks.
 
-CREATE OR REPLACE FUNCTION @private@.money_obstacle(payer_id uuid, kind text, target uuid) RETURNS text
+CREATE OR REPLACE FUNCTION @private@.money_obstacle(payer_id uuid, kind text, target uuid)
+RETURNS text
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_variable
 DECLARE
@@ -33,7 +34,8 @@ $$;
 COMMENT ON FUNCTION @private@.money_obstacle(uuid, text, uuid) IS
     'Internal. Returns why a person cannot pay for a target, or NULL. target_gone is final; target and payer can pass. Stable.';
 
-CREATE OR REPLACE FUNCTION @private@.require_standing(payer_id uuid, kind text, target uuid, advice text) RETURNS void
+CREATE OR REPLACE FUNCTION @private@.require_standing(payer_id uuid, kind text, target uuid,
+                                                      advice text) RETURNS void
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     obstacle CONSTANT text := @private@.money_obstacle(payer_id, kind, target);
@@ -47,7 +49,8 @@ BEGIN
     END IF;
 END;
 $$;
-COMMENT ON FUNCTION @private@.require_standing(uuid, text, uuid, text) IS 'Internal. Raises 23514 with a hint if money_obstacle finds one. Stable.';
+COMMENT ON FUNCTION @private@.require_standing(uuid, text, uuid, text) IS
+    'Internal. Raises 23514 with a hint if money_obstacle finds one. Stable.';
 
 -- Fires after the INSERT, so that row security answers first and an upsert of an existing row
 -- passes.
@@ -67,7 +70,8 @@ BEGIN
     RETURN EXISTS (SELECT FROM @schema@.reported_payments r WHERE r.payment_id = payment AND r.status = 'refunded');
 END;
 $$;
-COMMENT ON FUNCTION @private@.has_gone_back(text) IS 'Internal. Checks whether report_refund has recorded a refund or chargeback of a payment. Stable.';
+COMMENT ON FUNCTION @private@.has_gone_back(text) IS
+    'Internal. Checks whether report_refund has recorded a refund or chargeback of a payment. Stable.';
 
 CREATE OR REPLACE FUNCTION @private@.has_lost_funding(bounty uuid) RETURNS boolean
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
@@ -75,7 +79,8 @@ BEGIN
     RETURN @private@.has_gone_back((SELECT t.reference FROM @schema@.bounty_transactions t WHERE t.bounty_id = bounty AND t.number = 1));
 END;
 $$;
-COMMENT ON FUNCTION @private@.has_lost_funding(uuid) IS 'Internal. Checks whether the payment that funded a bounty has gone back. Stable.';
+COMMENT ON FUNCTION @private@.has_lost_funding(uuid) IS
+    'Internal. Checks whether the payment that funded a bounty has gone back. Stable.';
 
 CREATE OR REPLACE FUNCTION @private@.is_unfunded_payout(job_key text) RETURNS boolean
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$

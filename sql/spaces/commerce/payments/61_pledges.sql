@@ -1,6 +1,7 @@
 -- Pledges: recurring donations. Each period becomes one donation, in 63_pledge_charges.sql.
 
-CREATE OR REPLACE FUNCTION period_start(anchor timestamptz, "interval" text, number int) RETURNS timestamptz
+CREATE OR REPLACE FUNCTION period_start(anchor timestamptz, "interval" text, number int)
+RETURNS timestamptz
 LANGUAGE plpgsql IMMUTABLE PARALLEL SAFE STRICT SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     result timestamptz;
@@ -47,32 +48,41 @@ CREATE TABLE pledges (
     updated_at        timestamptz   NOT NULL DEFAULT now(),
     obstacle          text,
     CONSTRAINT pledges_pkey PRIMARY KEY (id),
-    CONSTRAINT pledges_profile_id_fkey FOREIGN KEY (profile_id) REFERENCES profiles (id) ON DELETE SET NULL,
+    CONSTRAINT pledges_profile_id_fkey
+        FOREIGN KEY (profile_id) REFERENCES profiles (id) ON DELETE SET NULL,
     CONSTRAINT pledges_payment_method_id_fkey FOREIGN KEY (payment_method_id, profile_id)
         REFERENCES payment_methods (id, profile_id) ON DELETE SET NULL (payment_method_id),
-    CONSTRAINT pledges_target_type_check CHECK (target_type IN ('space', 'profile', 'post', 'event', 'workshop')),
+    CONSTRAINT pledges_target_type_check
+        CHECK (target_type IN ('space', 'profile', 'post', 'event', 'workshop')),
     CONSTRAINT pledges_interval_check CHECK (interval IN ('week', 'month', 'quarter', 'year')),
     CONSTRAINT pledges_amount_check CHECK (amount > 0 AND fits_currency(amount, currency)),
     CONSTRAINT pledges_currency_check CHECK (currency_decimals(currency) IS NOT NULL),
     CONSTRAINT pledges_status_check CHECK (status IN ('active', 'paused', 'cancelled')),
     CONSTRAINT pledges_starts_at_check CHECK (starts_at >= created_at),
     CONSTRAINT pledges_period_check CHECK (period >= 0),
-    CONSTRAINT pledges_next_charge_at_check CHECK ((next_charge_at IS NOT NULL) = (status = 'active')),
-    CONSTRAINT pledges_cancelled_at_check CHECK ((cancelled_at IS NOT NULL) = (status = 'cancelled')),
+    CONSTRAINT pledges_next_charge_at_check
+        CHECK ((next_charge_at IS NOT NULL) = (status = 'active')),
+    CONSTRAINT pledges_cancelled_at_check
+        CHECK ((cancelled_at IS NOT NULL) = (status = 'cancelled')),
     -- Without a person there is nobody to charge, so the pledge must be cancelled.
     CONSTRAINT pledges_profile_id_check CHECK (
         profile_id IS NOT NULL OR (status = 'cancelled' AND payment_method_id IS NULL))
 );
 COMMENT ON TABLE pledges IS
     'Pledges: donations that a person repeats in each period until they are cancelled. The person sees, pauses, resumes and cancels them; amount, period and target never change.';
-COMMENT ON COLUMN pledges.profile_id IS 'The person who pledged; NULL after the account is deleted, which also cancels the pledge.';
-COMMENT ON COLUMN pledges.space_id IS 'The target''s space, set by a trigger; no foreign key, so that it outlives the space.';
-COMMENT ON COLUMN pledges.starts_at IS 'The beginning of period 0. Later periods begin on the same day of the month.';
+COMMENT ON COLUMN pledges.profile_id IS
+    'The person who pledged; NULL after the account is deleted, which also cancels the pledge.';
+COMMENT ON COLUMN pledges.space_id IS
+    'The target''s space, set by a trigger; no foreign key, so that it outlives the space.';
+COMMENT ON COLUMN pledges.starts_at IS
+    'The beginning of period 0. Later periods begin on the same day of the month.';
 COMMENT ON COLUMN pledges.period IS 'The number of the next period to be charged.';
-COMMENT ON COLUMN pledges.next_charge_at IS 'The beginning of that period, set by a trigger; NULL if nothing will be charged.';
+COMMENT ON COLUMN pledges.next_charge_at IS
+    'The beginning of that period, set by a trigger; NULL if nothing will be charged.';
 COMMENT ON COLUMN pledges.obstacle IS
     'The reason for which the last claim did not charge the pledge: payment_method, payer, target, or target_gone, which cancels it. NULL after a charge.';
-SELECT community_core.create_value_rules('pledges', '{"amount": "finite", "currency": "currency", "starts_at": "finite"}', quota => 'payments',
+SELECT community_core.create_value_rules('pledges',
+    '{"amount": "finite", "currency": "currency", "starts_at": "finite"}', quota => 'payments',
     checks => '{"pledges_currency_check": "currency must be a currency code of ISO 4217, such as EUR",
                 "pledges_amount_check": "amount must be more than 0, with no more decimals than its currency has",
                 "pledges_starts_at_check": "starts_at must not be in the past"}');
@@ -84,10 +94,13 @@ CREATE INDEX pledges_next_charge_at_idx ON pledges (next_charge_at) WHERE status
 CREATE POLICY pledges_select_own ON pledges
     FOR SELECT TO authenticated USING (profile_id = (SELECT auth.uid()));
 CREATE POLICY pledges_insert_own ON pledges
-    FOR INSERT TO authenticated WITH CHECK ((profile_id = (SELECT auth.uid()) OR community_core.refuse_other_person(tableoid, 'profile_id'))
+    FOR INSERT TO authenticated
+    WITH CHECK ((profile_id = (SELECT auth.uid())
+                 OR community_core.refuse_other_person(tableoid, 'profile_id'))
                 AND (NOT (SELECT is_site_banned()) OR refuse_banned(tableoid)));
 CREATE POLICY pledges_update_own ON pledges
-    FOR UPDATE TO authenticated USING (profile_id = (SELECT auth.uid())) WITH CHECK (profile_id = (SELECT auth.uid()));
+    FOR UPDATE TO authenticated USING (profile_id = (SELECT auth.uid()))
+    WITH CHECK (profile_id = (SELECT auth.uid()));
 SELECT community_core.protect_columns('pledges', maintained => '{obstacle,updated_at}',
     immutable => '{profile_id,target_type,target_id,interval,amount,currency,donor_covers_fees,starts_at}',
     server => '{space_id,period,next_charge_at,cancelled_at,created_at}', initial => '{status}');
@@ -145,7 +158,8 @@ COMMENT ON FUNCTION keep_pledge() IS
 CREATE OR REPLACE TRIGGER pledges_check_target
     BEFORE INSERT ON pledges FOR EACH ROW EXECUTE FUNCTION check_money_target();
 CREATE OR REPLACE TRIGGER pledges_check_standing
-    AFTER INSERT ON pledges FOR EACH ROW WHEN (NEW.status <> 'cancelled') EXECUTE FUNCTION @private@.check_standing('profile_id');
+    AFTER INSERT ON pledges FOR EACH ROW WHEN (NEW.status <> 'cancelled')
+    EXECUTE FUNCTION @private@.check_standing('profile_id');
 CREATE OR REPLACE TRIGGER pledges_keep
     BEFORE INSERT OR UPDATE ON pledges FOR EACH ROW EXECUTE FUNCTION keep_pledge();
 CREATE OR REPLACE TRIGGER pledges_bar_card_numbers

@@ -34,42 +34,57 @@ CREATE TABLE donations (
     CONSTRAINT donations_pledge_id_period_start_key UNIQUE (pledge_id, period_start),
     CONSTRAINT donations_external_id_key UNIQUE (external_id),
     CONSTRAINT donations_idempotency_key_key UNIQUE (idempotency_key),
-    CONSTRAINT donations_profile_id_fkey FOREIGN KEY (profile_id) REFERENCES profiles (id) ON DELETE SET NULL,
+    CONSTRAINT donations_profile_id_fkey
+        FOREIGN KEY (profile_id) REFERENCES profiles (id) ON DELETE SET NULL,
     CONSTRAINT donations_pledge_id_fkey FOREIGN KEY (pledge_id) REFERENCES pledges (id),
     CONSTRAINT donations_refund_of_fkey FOREIGN KEY (refund_of) REFERENCES donations (id),
-    CONSTRAINT donations_target_type_check CHECK (target_type IN ('space', 'profile', 'post', 'event', 'workshop')),
+    CONSTRAINT donations_target_type_check
+        CHECK (target_type IN ('space', 'profile', 'post', 'event', 'workshop')),
     CONSTRAINT donations_currency_check CHECK (currency_decimals(currency) IS NOT NULL),
     CONSTRAINT donations_amount_check CHECK (amount > 0 AND fits_currency(amount, currency)),
     -- Concurrent refunds can never exceed the amount that was paid.
     CONSTRAINT donations_refunded_amount_check CHECK (
         refunded_amount >= 0 AND refunded_amount <= greatest(amount, charged_amount)),
     CONSTRAINT donations_received_amount_check CHECK (received_amount >= 0),
-    CONSTRAINT donations_pledge_check CHECK (num_nulls(pledge_id, period_start) IN (0, 2) AND (is_recurring OR pledge_id IS NULL)),
+    CONSTRAINT donations_pledge_check
+        CHECK (num_nulls(pledge_id, period_start) IN (0, 2)
+               AND (is_recurring OR pledge_id IS NULL)),
     CONSTRAINT donations_status_check CHECK (status IN ('pending', 'completed', 'failed')),
     CONSTRAINT donations_settled_at_check CHECK ((settled_at IS NULL) = (status = 'pending')),
     CONSTRAINT donations_failure_check CHECK (failure IS NULL OR status = 'failed'),
-    CONSTRAINT donations_receipt_url_check CHECK (receipt_url IS NULL OR (status = 'completed' AND char_length(receipt_url) <= 2000))
+    CONSTRAINT donations_receipt_url_check
+        CHECK (receipt_url IS NULL OR (status = 'completed' AND char_length(receipt_url) <= 2000))
 );
 -- NOT VALID spares an upgrade the scan: the rules of earlier releases were stricter. A chargeback's
 -- fee can exceed its amount.
 ALTER TABLE donations ADD CONSTRAINT donations_fee_amount_check CHECK (
-    fee_amount >= 0 AND fits_currency(fee_amount, currency) AND (donor_covers_fees OR refund_of IS NOT NULL OR fee_amount <= amount)) NOT VALID;
+    fee_amount >= 0 AND fits_currency(fee_amount, currency)
+    AND (donor_covers_fees OR refund_of IS NOT NULL OR fee_amount <= amount)) NOT VALID;
 ALTER TABLE donations ADD CONSTRAINT donations_refund_of_check CHECK (
     refund_of IS NULL OR (refund_of <> id AND refunded_amount = 0 AND pledge_id IS NULL)) NOT VALID;
 COMMENT ON TABLE donations IS
     'Donations. pending: the payment provider has not answered yet. Completed and failed rows change only by complete_donation and fail_donation, and are kept for seven years. A refund is a row of its own, with refund_of.';
 COMMENT ON COLUMN donations.profile_id IS 'The donor; NULL after the account is deleted.';
-COMMENT ON COLUMN donations.space_id IS 'The target''s space, set by a trigger; no foreign key, so that it outlives the space.';
-COMMENT ON COLUMN donations.fee_amount IS 'The fee of the payment provider; see donation_fee. In a refund: the fee for the refund or the chargeback.';
-COMMENT ON COLUMN donations.charged_amount IS 'The amount that the donor pays, with the fee if donor_covers_fees. In a refund: the amount that the donor gets back.';
-COMMENT ON COLUMN donations.received_amount IS 'The amount that the target gets: charged_amount without the fee. In a refund: the amount that the target gives back, with the fee.';
-COMMENT ON COLUMN donations.refunded_amount IS 'The part of charged_amount that pending and completed refunds give back; maintained by a trigger.';
-COMMENT ON COLUMN donations.external_id IS 'The payment provider''s id of the charge or the refund.';
-COMMENT ON COLUMN donations.available_at IS 'The time from which another worker may claim the donation of a pledge, if the first has not answered.';
-COMMENT ON COLUMN donations.settled_at IS 'The time at which it was completed or failed; set by a trigger.';
+COMMENT ON COLUMN donations.space_id IS
+    'The target''s space, set by a trigger; no foreign key, so that it outlives the space.';
+COMMENT ON COLUMN donations.fee_amount IS
+    'The fee of the payment provider; see donation_fee. In a refund: the fee for the refund or the chargeback.';
+COMMENT ON COLUMN donations.charged_amount IS
+    'The amount that the donor pays, with the fee if donor_covers_fees. In a refund: the amount that the donor gets back.';
+COMMENT ON COLUMN donations.received_amount IS
+    'The amount that the target gets: charged_amount without the fee. In a refund: the amount that the target gives back, with the fee.';
+COMMENT ON COLUMN donations.refunded_amount IS
+    'The part of charged_amount that pending and completed refunds give back; maintained by a trigger.';
+COMMENT ON COLUMN donations.external_id IS
+    'The payment provider''s id of the charge or the refund.';
+COMMENT ON COLUMN donations.available_at IS
+    'The time from which another worker may claim the donation of a pledge, if the first has not answered.';
+COMMENT ON COLUMN donations.settled_at IS
+    'The time at which it was completed or failed; set by a trigger.';
 COMMENT ON COLUMN donations.provider_key IS
     'The idempotency key to send to the provider. It changes only after a failure that is reported as definite.';
-COMMENT ON COLUMN donations.first_sent_at IS 'The time at which a worker first got provider_key, or submitted the payment.';
+COMMENT ON COLUMN donations.first_sent_at IS
+    'The time at which a worker first got provider_key, or submitted the payment.';
 COMMENT ON COLUMN donations.revision IS
     'The number of times that the provider has changed a result after it was recorded, such as from failed to successful.';
 SELECT community_core.create_value_rules('donations',
@@ -81,12 +96,15 @@ CREATE INDEX donations_profile_id_idx ON donations (profile_id, created_at);
 CREATE INDEX donations_target_id_idx ON donations (target_type, target_id);
 CREATE INDEX donations_refund_of_idx ON donations (refund_of) WHERE refund_of IS NOT NULL;
 CREATE INDEX donations_settled_at_idx ON donations (settled_at);
-CREATE INDEX donations_available_at_idx ON donations (available_at) WHERE status = 'pending' AND pledge_id IS NOT NULL;
+CREATE INDEX donations_available_at_idx ON donations (available_at)
+    WHERE status = 'pending' AND pledge_id IS NOT NULL;
 
 CREATE POLICY donations_select_own ON donations
     FOR SELECT TO authenticated USING (profile_id = (SELECT auth.uid()));
 CREATE POLICY donations_insert_own ON donations
-    FOR INSERT TO authenticated WITH CHECK ((profile_id = (SELECT auth.uid()) OR community_core.refuse_other_person(tableoid, 'profile_id'))
+    FOR INSERT TO authenticated
+    WITH CHECK ((profile_id = (SELECT auth.uid())
+                 OR community_core.refuse_other_person(tableoid, 'profile_id'))
                 AND (NOT (SELECT is_site_banned()) OR refuse_banned(tableoid)));
 SELECT community_core.protect_columns('donations',
     maintained => '{charged_amount,received_amount,refunded_amount,provider_key,first_sent_at,revision,updated_at}',
@@ -201,27 +219,34 @@ BEGIN
     RETURN NULL;
 END;
 $$;
-COMMENT ON FUNCTION count_refund() IS 'Trigger: keeps refunded_amount of the donation that is given back.';
+COMMENT ON FUNCTION count_refund() IS
+    'Trigger: keeps refunded_amount of the donation that is given back.';
 
 CREATE OR REPLACE TRIGGER donations_check_refund
-    BEFORE INSERT ON donations FOR EACH ROW WHEN (NEW.refund_of IS NOT NULL) EXECUTE FUNCTION check_refund();
+    BEFORE INSERT ON donations FOR EACH ROW WHEN (NEW.refund_of IS NOT NULL)
+    EXECUTE FUNCTION check_refund();
 CREATE OR REPLACE TRIGGER donations_check_target
-    BEFORE INSERT ON donations FOR EACH ROW WHEN (NEW.refund_of IS NULL) EXECUTE FUNCTION check_money_target();
+    BEFORE INSERT ON donations FOR EACH ROW WHEN (NEW.refund_of IS NULL)
+    EXECUTE FUNCTION check_money_target();
 -- Skips a donation that is inserted as settled, because that is an import. Also skips the donations
 -- of pledges, which claim_due_pledges has already checked.
 CREATE OR REPLACE TRIGGER donations_check_standing
-    AFTER INSERT ON donations FOR EACH ROW WHEN (NEW.status = 'pending' AND NEW.refund_of IS NULL AND NEW.pledge_id IS NULL)
+    AFTER INSERT ON donations FOR EACH ROW
+    WHEN (NEW.status = 'pending' AND NEW.refund_of IS NULL AND NEW.pledge_id IS NULL)
     EXECUTE FUNCTION @private@.check_standing('profile_id');
 CREATE OR REPLACE TRIGGER donations_keep
     BEFORE INSERT OR UPDATE OR DELETE ON donations FOR EACH ROW EXECUTE FUNCTION keep_donation();
 CREATE OR REPLACE TRIGGER donations_start_provider_key
-    BEFORE INSERT OR UPDATE OF first_sent_at ON donations FOR EACH ROW EXECUTE FUNCTION start_provider_key();
+    BEFORE INSERT OR UPDATE OF first_sent_at ON donations FOR EACH ROW
+    EXECUTE FUNCTION start_provider_key();
 CREATE OR REPLACE TRIGGER donations_bar_card_numbers
     BEFORE INSERT OR UPDATE ON donations FOR EACH ROW EXECUTE FUNCTION refuse_card_numbers();
 CREATE OR REPLACE TRIGGER donations_count_new_refund
-    AFTER INSERT ON donations FOR EACH ROW WHEN (NEW.refund_of IS NOT NULL) EXECUTE FUNCTION count_refund();
+    AFTER INSERT ON donations FOR EACH ROW WHEN (NEW.refund_of IS NOT NULL)
+    EXECUTE FUNCTION count_refund();
 CREATE OR REPLACE TRIGGER donations_count_refund
-    AFTER UPDATE OF status OR DELETE ON donations FOR EACH ROW WHEN (OLD.refund_of IS NOT NULL) EXECUTE FUNCTION count_refund();
+    AFTER UPDATE OF status OR DELETE ON donations FOR EACH ROW WHEN (OLD.refund_of IS NOT NULL)
+    EXECUTE FUNCTION count_refund();
 CREATE OR REPLACE TRIGGER donations_exact_times
     BEFORE UPDATE OF period_start, available_at, settled_at, created_at ON donations FOR EACH ROW
     EXECUTE FUNCTION keep_exact_times('period_start', 'available_at', 'settled_at', 'created_at');

@@ -31,7 +31,8 @@ Errors:
 Example:
 -- As a guest:
 SELECT donation_fee(100, 'USD', 0.029, 0.30, donor_covers_fees => true);$$;
-GRANT EXECUTE ON FUNCTION donation_fee(numeric, text, numeric, numeric, boolean) TO anon, authenticated, service_role;
+GRANT EXECUTE ON FUNCTION donation_fee(numeric, text, numeric, numeric, boolean)
+    TO anon, authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION lock_donation(donation_id uuid) RETURNS donations
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
@@ -46,7 +47,8 @@ BEGIN
     RETURN donation;
 END;
 $$;
-COMMENT ON FUNCTION lock_donation(uuid) IS 'Locks and returns a donation, or raises 23514. For the functions that record a result.';
+COMMENT ON FUNCTION lock_donation(uuid) IS
+    'Locks and returns a donation, or raises 23514. For the functions that record a result.';
 
 CREATE OR REPLACE FUNCTION submit_donation(donation_id uuid, external_id text) RETURNS donations
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -84,7 +86,8 @@ Example:
 SELECT status, external_id FROM submit_donation(:'donation', 'pi_1');$$;
 
 CREATE OR REPLACE FUNCTION complete_donation(
-    donation_id uuid, external_id text, fee_amount numeric DEFAULT NULL, receipt_url text DEFAULT NULL)
+    donation_id uuid, external_id text, fee_amount numeric DEFAULT NULL,
+    receipt_url text DEFAULT NULL)
 RETURNS donations
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
@@ -127,7 +130,8 @@ Example:
 -- As the service:
 SELECT status, received_amount FROM complete_donation(:'donation', 'ch_1', 0.80);$$;
 
-CREATE OR REPLACE FUNCTION fail_donation(donation_id uuid, failure text, definite boolean DEFAULT false) RETURNS donations
+CREATE OR REPLACE FUNCTION fail_donation(donation_id uuid, failure text,
+                                         definite boolean DEFAULT false) RETURNS donations
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     donation  @schema@.donations := @schema@.lock_donation(donation_id);
@@ -167,7 +171,8 @@ Example:
 -- As the service:
 SELECT status, failure FROM fail_donation(:'donation', 'card_declined');$$;
 
-CREATE OR REPLACE FUNCTION refund_donation(donation_id uuid, idempotency_key text, amount numeric DEFAULT NULL)
+CREATE OR REPLACE FUNCTION refund_donation(donation_id uuid, idempotency_key text,
+                                           amount numeric DEFAULT NULL)
 RETURNS donations
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
@@ -215,11 +220,13 @@ Example:
 -- As the service:
 SELECT status, amount FROM refund_donation(:'paid_donation', 'ticket-7', 10);$$;
 
-GRANT EXECUTE ON FUNCTION complete_donation(uuid, text, numeric, text), fail_donation(uuid, text, boolean), submit_donation(uuid, text),
-    refund_donation(uuid, text, numeric) TO service_role;
+GRANT EXECUTE
+    ON FUNCTION complete_donation(uuid, text, numeric, text), fail_donation(uuid, text, boolean),
+    submit_donation(uuid, text), refund_donation(uuid, text, numeric) TO service_role;
 
 CREATE OR REPLACE FUNCTION donation_totals(target_type text, target_id uuid)
-RETURNS TABLE (currency text, donations bigint, given numeric, fees numeric, refunded numeric, received numeric)
+RETURNS TABLE (currency text, donations bigint, given numeric, fees numeric, refunded numeric,
+               received numeric)
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_column
 BEGIN

@@ -16,10 +16,12 @@ COMMENT ON FUNCTION @private@.pledge_obstacle(pledges, timestamptz) IS
 
 CREATE OR REPLACE VIEW @private@.waiting_pledges WITH (security_invoker) AS
     SELECT p.id, p.next_charge_at AS due_at, p.payment_method_id FROM pledges p
-    WHERE p.status = 'active' AND @private@.pledge_obstacle(p.*, greatest(p.next_charge_at, now())) IS NULL;
+    WHERE p.status = 'active'
+      AND @private@.pledge_obstacle(p.*, greatest(p.next_charge_at, now())) IS NULL;
 COMMENT ON VIEW @private@.waiting_pledges IS 'Pledges that a worker can charge from due_at on.';
 
-CREATE OR REPLACE FUNCTION @private@.charge_pledge(pledge pledges, at timestamptz, lease timestamptz, fee numeric)
+CREATE OR REPLACE FUNCTION @private@.charge_pledge(pledge pledges, at timestamptz,
+                                                   lease timestamptz, fee numeric)
 RETURNS SETOF donations
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_variable
@@ -44,7 +46,8 @@ COMMENT ON FUNCTION @private@.charge_pledge(pledges, timestamptz, timestamptz, n
     'Internal. Skips the missed periods of a locked pledge, and returns the new donation of the present one. Volatile.';
 
 CREATE OR REPLACE FUNCTION claim_due_pledges(
-    how_many int, at timestamptz DEFAULT now(), fee_rate numeric DEFAULT 0, fixed_fees jsonb DEFAULT '{}')
+    how_many int, at timestamptz DEFAULT now(), fee_rate numeric DEFAULT 0,
+    fixed_fees jsonb DEFAULT '{}')
 RETURNS SETOF donations
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_variable

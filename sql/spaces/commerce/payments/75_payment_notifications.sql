@@ -20,27 +20,34 @@ COMMENT ON FUNCTION tell_of_money() IS
 -- The donations of a pledge emit events of the pledge, all others events of the donation.
 CREATE OR REPLACE TRIGGER donations_emit_completed
     AFTER UPDATE OF status ON donations FOR EACH ROW
-    WHEN (NEW.status = 'completed' AND OLD.status <> 'completed' AND NEW.refund_of IS NULL AND NEW.pledge_id IS NULL)
-    EXECUTE FUNCTION emit_row_event('donation.completed', 'id', 'target_type', 'target_id', 'amount', 'currency');
+    WHEN (NEW.status = 'completed' AND OLD.status <> 'completed' AND NEW.refund_of IS NULL
+          AND NEW.pledge_id IS NULL)
+    EXECUTE FUNCTION emit_row_event('donation.completed', 'id', 'target_type', 'target_id',
+                                    'amount', 'currency');
 CREATE OR REPLACE TRIGGER donations_emit_refunded
     AFTER UPDATE OF status ON donations FOR EACH ROW
     WHEN (NEW.status = 'completed' AND OLD.status <> 'completed' AND NEW.refund_of IS NOT NULL)
-    EXECUTE FUNCTION emit_row_event('donation.refunded', 'id', 'refund_of', 'target_type', 'target_id', 'amount', 'currency');
+    EXECUTE FUNCTION emit_row_event('donation.refunded', 'id', 'refund_of', 'target_type',
+                                    'target_id', 'amount', 'currency');
 CREATE OR REPLACE TRIGGER donations_emit_refund_failed
     AFTER UPDATE OF status ON donations FOR EACH ROW
     WHEN (NEW.status = 'failed' AND OLD.status = 'completed' AND NEW.refund_of IS NOT NULL)
-    EXECUTE FUNCTION emit_row_event('donation.refund_failed', 'id', 'refund_of', 'target_type', 'target_id', 'amount', 'currency');
+    EXECUTE FUNCTION emit_row_event('donation.refund_failed', 'id', 'refund_of', 'target_type',
+                                    'target_id', 'amount', 'currency');
 CREATE OR REPLACE TRIGGER donations_emit_charged
     AFTER UPDATE OF status ON donations FOR EACH ROW
     WHEN (NEW.status = 'completed' AND OLD.status <> 'completed' AND NEW.pledge_id IS NOT NULL)
-    EXECUTE FUNCTION emit_row_event('pledge.charged', 'id', 'pledge_id', 'period_start', 'target_type', 'target_id', 'amount', 'currency');
+    EXECUTE FUNCTION emit_row_event('pledge.charged', 'id', 'pledge_id', 'period_start',
+                                    'target_type', 'target_id', 'amount', 'currency');
 CREATE OR REPLACE TRIGGER donations_emit_not_charged
     AFTER UPDATE OF status ON donations FOR EACH ROW
     WHEN (NEW.status = 'failed' AND OLD.status = 'pending' AND NEW.pledge_id IS NOT NULL)
-    EXECUTE FUNCTION emit_row_event('pledge.failed', 'id', 'pledge_id', 'period_start', 'target_type', 'target_id', 'amount', 'currency');
+    EXECUTE FUNCTION emit_row_event('pledge.failed', 'id', 'pledge_id', 'period_start',
+                                    'target_type', 'target_id', 'amount', 'currency');
 CREATE OR REPLACE TRIGGER donations_tell_completed
     AFTER UPDATE OF status ON donations FOR EACH ROW
-    WHEN (NEW.status = 'completed' AND OLD.status <> 'completed' AND NEW.refund_of IS NULL AND NEW.pledge_id IS NULL)
+    WHEN (NEW.status = 'completed' AND OLD.status <> 'completed' AND NEW.refund_of IS NULL
+          AND NEW.pledge_id IS NULL)
     EXECUTE FUNCTION tell_of_money('donation.completed', 'donation_id', 'profile_id');
 CREATE OR REPLACE TRIGGER donations_tell_refunded
     AFTER UPDATE OF status ON donations FOR EACH ROW
@@ -73,32 +80,45 @@ $$;
 COMMENT ON FUNCTION @private@.tell_of_obstacle() IS
     'Internal. Trigger: tells the donor and the webhooks that a pledge cannot be charged (pledge.held) or has lost its target (pledge.cancelled).';
 CREATE OR REPLACE TRIGGER pledges_tell_obstacle
-    AFTER UPDATE OF obstacle ON pledges FOR EACH ROW WHEN (NEW.obstacle IS NOT NULL AND NEW.obstacle IS DISTINCT FROM OLD.obstacle)
+    AFTER UPDATE OF obstacle ON pledges FOR EACH ROW
+    WHEN (NEW.obstacle IS NOT NULL AND NEW.obstacle IS DISTINCT FROM OLD.obstacle)
     EXECUTE FUNCTION @private@.tell_of_obstacle();
 
 CREATE OR REPLACE TRIGGER bounties_emit_funded
-    AFTER UPDATE OF status ON bounties FOR EACH ROW WHEN (NEW.status = 'funded' AND OLD.status <> 'funded')
-    EXECUTE FUNCTION emit_row_event('bounty.funded', 'id', 'target_type', 'target_id', 'amount', 'currency', 'expires_at');
+    AFTER UPDATE OF status ON bounties FOR EACH ROW
+    WHEN (NEW.status = 'funded' AND OLD.status <> 'funded')
+    EXECUTE FUNCTION emit_row_event('bounty.funded', 'id', 'target_type', 'target_id', 'amount',
+                                    'currency', 'expires_at');
 CREATE OR REPLACE TRIGGER bounties_emit_released
-    AFTER UPDATE OF status ON bounties FOR EACH ROW WHEN (NEW.status = 'released' AND OLD.status <> 'released')
-    EXECUTE FUNCTION emit_row_event('bounty.released', 'id', 'target_type', 'target_id', 'amount', 'currency', 'recipient_id');
+    AFTER UPDATE OF status ON bounties FOR EACH ROW
+    WHEN (NEW.status = 'released' AND OLD.status <> 'released')
+    EXECUTE FUNCTION emit_row_event('bounty.released', 'id', 'target_type', 'target_id', 'amount',
+                                    'currency', 'recipient_id');
 CREATE OR REPLACE TRIGGER bounties_emit_refunded
-    AFTER UPDATE OF status ON bounties FOR EACH ROW WHEN (NEW.status = 'refunded' AND OLD.status <> 'refunded')
-    EXECUTE FUNCTION emit_row_event('bounty.refunded', 'id', 'target_type', 'target_id', 'amount', 'currency');
+    AFTER UPDATE OF status ON bounties FOR EACH ROW
+    WHEN (NEW.status = 'refunded' AND OLD.status <> 'refunded')
+    EXECUTE FUNCTION emit_row_event('bounty.refunded', 'id', 'target_type', 'target_id', 'amount',
+                                    'currency');
 CREATE OR REPLACE TRIGGER bounties_emit_disputed
-    AFTER UPDATE OF status ON bounties FOR EACH ROW WHEN (NEW.status = 'disputed' AND OLD.status <> 'disputed')
-    EXECUTE FUNCTION emit_row_event('bounty.disputed', 'id', 'target_type', 'target_id', 'amount', 'currency');
+    AFTER UPDATE OF status ON bounties FOR EACH ROW
+    WHEN (NEW.status = 'disputed' AND OLD.status <> 'disputed')
+    EXECUTE FUNCTION emit_row_event('bounty.disputed', 'id', 'target_type', 'target_id', 'amount',
+                                    'currency');
 CREATE OR REPLACE TRIGGER bounties_tell_funded
-    AFTER UPDATE OF status ON bounties FOR EACH ROW WHEN (NEW.status = 'funded' AND OLD.status <> 'funded')
+    AFTER UPDATE OF status ON bounties FOR EACH ROW
+    WHEN (NEW.status = 'funded' AND OLD.status <> 'funded')
     EXECUTE FUNCTION tell_of_money('bounty.funded', 'bounty_id', 'sponsor_id');
 CREATE OR REPLACE TRIGGER bounties_tell_released
-    AFTER UPDATE OF status ON bounties FOR EACH ROW WHEN (NEW.status = 'released' AND OLD.status <> 'released')
+    AFTER UPDATE OF status ON bounties FOR EACH ROW
+    WHEN (NEW.status = 'released' AND OLD.status <> 'released')
     EXECUTE FUNCTION tell_of_money('bounty.released', 'bounty_id', 'sponsor_id', 'recipient_id');
 CREATE OR REPLACE TRIGGER bounties_tell_refunded
-    AFTER UPDATE OF status ON bounties FOR EACH ROW WHEN (NEW.status = 'refunded' AND OLD.status <> 'refunded')
+    AFTER UPDATE OF status ON bounties FOR EACH ROW
+    WHEN (NEW.status = 'refunded' AND OLD.status <> 'refunded')
     EXECUTE FUNCTION tell_of_money('bounty.refunded', 'bounty_id', 'sponsor_id');
 CREATE OR REPLACE TRIGGER bounties_tell_disputed
-    AFTER UPDATE OF status ON bounties FOR EACH ROW WHEN (NEW.status = 'disputed' AND OLD.status <> 'disputed')
+    AFTER UPDATE OF status ON bounties FOR EACH ROW
+    WHEN (NEW.status = 'disputed' AND OLD.status <> 'disputed')
     EXECUTE FUNCTION tell_of_money('bounty.disputed', 'bounty_id', 'sponsor_id');
 
 -- A payout belongs to no space, so only webhooks of the whole site receive it.
@@ -122,7 +142,8 @@ COMMENT ON FUNCTION tell_of_payout() IS
     'Trigger: tells the webhooks of the site that a payout is paid, failed (and is tried again) or dead, and the person that it is paid or dead.';
 CREATE OR REPLACE TRIGGER payout_jobs_tell
     AFTER UPDATE OF status ON payout_jobs FOR EACH ROW
-    WHEN (OLD.status <> NEW.status AND (OLD.status IN ('processing', 'paid') OR NEW.status = 'paid'))
+    WHEN (OLD.status <> NEW.status
+          AND (OLD.status IN ('processing', 'paid') OR NEW.status = 'paid'))
     EXECUTE FUNCTION tell_of_payout();
 
 -- If people are on the waitlist, event.sold_out was already sent. It is not sent again when a freed
@@ -137,7 +158,8 @@ BEGIN
     RETURN NULL;
 END;
 $$;
-COMMENT ON FUNCTION tell_of_sold_out() IS 'Trigger: tells the webhooks that the last place of an event is taken.';
+COMMENT ON FUNCTION tell_of_sold_out() IS
+    'Trigger: tells the webhooks that the last place of an event is taken.';
 CREATE OR REPLACE TRIGGER events_tell_sold_out
     AFTER UPDATE OF places_taken, capacity ON events FOR EACH ROW
     WHEN (NEW.status = 'published' AND NEW.places_taken >= NEW.capacity
@@ -162,7 +184,9 @@ $$;
 COMMENT ON FUNCTION tell_of_ticket() IS
     'Trigger: tells the webhooks of a ticket that is booked (ticket.booked) or kept for the next of the waitlist (waitlist.promoted), and the holder of one that is booked.';
 CREATE OR REPLACE TRIGGER event_tickets_tell
-    AFTER INSERT ON event_tickets FOR EACH ROW WHEN (NEW.status IN ('reserved', 'booked')) EXECUTE FUNCTION tell_of_ticket();
+    AFTER INSERT ON event_tickets FOR EACH ROW WHEN (NEW.status IN ('reserved', 'booked'))
+    EXECUTE FUNCTION tell_of_ticket();
 CREATE OR REPLACE TRIGGER event_tickets_tell_booked
-    AFTER UPDATE OF status ON event_tickets FOR EACH ROW WHEN (OLD.status <> 'booked' AND NEW.status = 'booked')
+    AFTER UPDATE OF status ON event_tickets FOR EACH ROW
+    WHEN (OLD.status <> 'booked' AND NEW.status = 'booked')
     EXECUTE FUNCTION tell_of_ticket();

@@ -9,15 +9,18 @@ CREATE TABLE key_rotations (
     updated_at   timestamptz NOT NULL DEFAULT now(),
     finished_at  timestamptz,
     CONSTRAINT key_rotations_pkey PRIMARY KEY (table_name, key_version),
-    CONSTRAINT key_rotations_table_name_check CHECK (table_name IN ('payment_methods', 'payout_accounts')),
+    CONSTRAINT key_rotations_table_name_check
+        CHECK (table_name IN ('payment_methods', 'payout_accounts')),
     CONSTRAINT key_rotations_key_version_check CHECK (key_version > 1),
     CONSTRAINT key_rotations_rows_check CHECK (rows >= 0)
 );
 COMMENT ON TABLE key_rotations IS
     'The progress of encrypting a table under a new key, by rotate_keys and store_rotated. The keys are never in the database.';
-COMMENT ON COLUMN key_rotations.resume_token IS 'The id after which the next chunk begins; NULL: at the beginning.';
+COMMENT ON COLUMN key_rotations.resume_token IS
+    'The id after which the next chunk begins; NULL: at the beginning.';
 COMMENT ON COLUMN key_rotations.rows IS 'The number of rows that were encrypted again.';
-COMMENT ON COLUMN key_rotations.finished_at IS 'The time at which the last row under an older key was encrypted again.';
+COMMENT ON COLUMN key_rotations.finished_at IS
+    'The time at which the last row under an older key was encrypted again.';
 
 CREATE OR REPLACE FUNCTION rotate_keys(table_name text, new_version int, how_many int DEFAULT 500)
 RETURNS TABLE (id uuid, key_version int, pii_ciphertext bytea, pii_iv bytea, pii_tag bytea)
@@ -68,7 +71,8 @@ Example:
 SELECT key_version, pii_ciphertext, pii_iv, pii_tag FROM rotate_keys('payment_methods', 2);$$;
 
 CREATE OR REPLACE FUNCTION store_rotated(
-    table_name text, new_version int, ids uuid[], old_ivs bytea[], ciphertexts bytea[], ivs bytea[], tags bytea[])
+    table_name text, new_version int, ids uuid[], old_ivs bytea[], ciphertexts bytea[], ivs bytea[],
+    tags bytea[])
 RETURNS bigint
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
@@ -141,23 +145,30 @@ GRANT EXECUTE ON FUNCTION rotate_keys(text, int, int), key_versions(timestamptz)
 -- Logs the actions of staff on payment tables, without personal data and without the provider's
 -- account ids.
 CREATE OR REPLACE TRIGGER payout_accounts_record_staff_action
-    AFTER INSERT OR UPDATE OR DELETE ON payout_accounts FOR EACH ROW EXECUTE FUNCTION record_staff_action(
-        'payout_account', 'external_account_id', 'kyc_metadata', 'pii_ciphertext', 'pii_iv', 'pii_tag', 'key_version', 'encrypted_at');
+    AFTER INSERT OR UPDATE OR DELETE ON payout_accounts FOR EACH ROW
+    EXECUTE FUNCTION record_staff_action(
+        'payout_account', 'external_account_id', 'kyc_metadata', 'pii_ciphertext', 'pii_iv',
+        'pii_tag', 'key_version', 'encrypted_at');
 CREATE OR REPLACE TRIGGER payout_jobs_record_entry
-    AFTER INSERT OR DELETE ON payout_jobs FOR EACH ROW EXECUTE FUNCTION record_staff_action('payout');
+    AFTER INSERT OR DELETE ON payout_jobs FOR EACH ROW
+    EXECUTE FUNCTION record_staff_action('payout');
 -- A worker's claims are no staff actions.
 CREATE OR REPLACE TRIGGER payout_jobs_record_end
     AFTER UPDATE OF status ON payout_jobs FOR EACH ROW
     WHEN (OLD.status <> NEW.status AND (OLD.status = 'dead' OR NEW.status IN ('paid', 'dead')))
     EXECUTE FUNCTION record_staff_action('payout');
 CREATE OR REPLACE TRIGGER donations_record_refund
-    AFTER INSERT ON donations FOR EACH ROW WHEN (NEW.refund_of IS NOT NULL) EXECUTE FUNCTION record_staff_action(
+    AFTER INSERT ON donations FOR EACH ROW WHEN (NEW.refund_of IS NOT NULL)
+    EXECUTE FUNCTION record_staff_action(
         'refund', 'profile_id', 'external_id', 'receipt_url', 'idempotency_key', 'provider_key');
 CREATE OR REPLACE TRIGGER donations_record_revision
-    AFTER UPDATE OF status ON donations FOR EACH ROW WHEN (OLD.status NOT IN ('pending', NEW.status))
-    EXECUTE FUNCTION record_staff_action('donation', 'profile_id', 'external_id', 'receipt_url', 'failure', 'provider_key');
+    AFTER UPDATE OF status ON donations FOR EACH ROW
+    WHEN (OLD.status NOT IN ('pending', NEW.status))
+    EXECUTE FUNCTION record_staff_action('donation', 'profile_id', 'external_id', 'receipt_url',
+                                         'failure', 'provider_key');
 CREATE OR REPLACE TRIGGER bounties_record_dispute
-    AFTER UPDATE OF dispute_status ON bounties FOR EACH ROW WHEN (OLD.dispute_status <> NEW.dispute_status)
+    AFTER UPDATE OF dispute_status ON bounties FOR EACH ROW
+    WHEN (OLD.dispute_status <> NEW.dispute_status)
     EXECUTE FUNCTION record_staff_action('bounty');
 
 -- Payments are kept for seven years. A donation is kept as long as its refunds.

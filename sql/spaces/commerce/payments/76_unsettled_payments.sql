@@ -3,25 +3,35 @@
 
 -- Leaves out one-time donations that were never submitted: most are abandoned checkouts.
 CREATE INDEX donations_unsettled_idx ON donations (created_at)
-    WHERE status = 'pending' AND (pledge_id IS NOT NULL OR refund_of IS NOT NULL OR first_sent_at IS NOT NULL);
+    WHERE status = 'pending'
+      AND (pledge_id IS NOT NULL OR refund_of IS NOT NULL OR first_sent_at IS NOT NULL);
 
-CREATE OR REPLACE VIEW @private@.undecided_payments (table_name, id, provider_key, external_id, since, if_paid, if_failed)
+CREATE OR REPLACE VIEW @private@.undecided_payments (table_name, id, provider_key, external_id,
+                                                     since, if_paid, if_failed)
 WITH (security_invoker) AS
-    SELECT 'donations'::text, d.id, d.provider_key, d.external_id, coalesce(d.first_sent_at, d.created_at),
-           format('SELECT %s(%L, %L)', $name$@schema@.complete_donation$name$, d.id, coalesce(d.external_id, '<external_id>')),
-           format('SELECT %s(%L, ''not paid'', definite => true)', $name$@schema@.fail_donation$name$, d.id)
+    SELECT 'donations'::text, d.id, d.provider_key, d.external_id,
+           coalesce(d.first_sent_at, d.created_at),
+           format('SELECT %s(%L, %L)', $name$@schema@.complete_donation$name$, d.id,
+                  coalesce(d.external_id, '<external_id>')),
+           format('SELECT %s(%L, ''not paid'', definite => true)',
+                  $name$@schema@.fail_donation$name$, d.id)
     FROM @schema@.donations d
-    WHERE d.status = 'pending' AND (d.pledge_id IS NOT NULL OR d.refund_of IS NOT NULL OR d.first_sent_at IS NOT NULL)
+    WHERE d.status = 'pending'
+      AND (d.pledge_id IS NOT NULL OR d.refund_of IS NOT NULL OR d.first_sent_at IS NOT NULL)
     UNION ALL
     SELECT 'payout_jobs'::text, j.id, j.provider_key, j.external_id, j.first_sent_at,
-           format('SELECT %s(%L, %s, %L)', $name$@schema@.finish_payout_job$name$, j.id, j.attempts, coalesce(j.external_id, '<external_id>')),
-           format('SELECT %s(%L, %s, failure => ''not paid'', definite => true)', $name$@schema@.finish_payout_job$name$, j.id, j.attempts)
+           format('SELECT %s(%L, %s, %L)', $name$@schema@.finish_payout_job$name$, j.id, j.attempts,
+                  coalesce(j.external_id, '<external_id>')),
+           format('SELECT %s(%L, %s, failure => ''not paid'', definite => true)',
+                  $name$@schema@.finish_payout_job$name$, j.id, j.attempts)
     FROM @schema@.payout_jobs j
     WHERE j.status IN ('queued', 'processing', 'dead') AND j.first_sent_at IS NOT NULL;
-COMMENT ON VIEW @private@.undecided_payments IS 'Charges, refunds and payouts without a definite result, of any age. For unsettled_payments.';
+COMMENT ON VIEW @private@.undecided_payments IS
+    'Charges, refunds and payouts without a definite result, of any age. For unsettled_payments.';
 
 CREATE OR REPLACE FUNCTION unsettled_payments(at timestamptz DEFAULT now())
-RETURNS TABLE (table_name text, id uuid, provider_key text, external_id text, since timestamptz, if_paid text, if_failed text)
+RETURNS TABLE (table_name text, id uuid, provider_key text, external_id text, since timestamptz,
+               if_paid text, if_failed text)
 LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
     SELECT p.* FROM @private@.undecided_payments p
     WHERE @schema@.provider_key_expiry(p.since) <= at
@@ -62,4 +72,5 @@ LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
     ) AS overdue (hint) ON true
     WHERE counted.payments > 0 ORDER BY t.name;
 $$;
-COMMENT ON FUNCTION check_unsettled_payments() IS 'Summarizes unsettled_payments by table. Counting ends at 1,000. Stable. For community_core.status().';
+COMMENT ON FUNCTION check_unsettled_payments() IS
+    'Summarizes unsettled_payments by table. Counting ends at 1,000. Stable. For community_core.status().';

@@ -16,29 +16,38 @@ CREATE TABLE reported_payments (
     CONSTRAINT reported_payments_pkey PRIMARY KEY (payment_id),
     CONSTRAINT reported_payments_payment_id_check CHECK (char_length(payment_id) BETWEEN 1 AND 255),
     CONSTRAINT reported_payments_target_type_check CHECK (target_type IN ('ticket', 'bounty')),
-    CONSTRAINT reported_payments_status_check CHECK (status IN ('booked', 'refund_due', 'refunded')),
-    CONSTRAINT reported_payments_refund_fee_check CHECK (refund_fee >= 0 AND (currency IS NULL OR fits_currency(refund_fee, currency)))
+    CONSTRAINT reported_payments_status_check
+        CHECK (status IN ('booked', 'refund_due', 'refunded')),
+    CONSTRAINT reported_payments_refund_fee_check
+        CHECK (refund_fee >= 0 AND (currency IS NULL OR fits_currency(refund_fee, currency)))
 );
 COMMENT ON TABLE reported_payments IS
     'Payments that report_ticket_payment, report_bounty_payment and report_refund have recorded. It has no foreign keys, so that a refund outlives its ticket and event. For the service.';
 COMMENT ON COLUMN reported_payments.payment_id IS 'The payment provider''s id of the payment.';
-COMMENT ON COLUMN reported_payments.amount IS 'The price of the ticket or the amount of the bounty; NULL if the target was not there.';
+COMMENT ON COLUMN reported_payments.amount IS
+    'The price of the ticket or the amount of the bounty; NULL if the target was not there.';
 COMMENT ON COLUMN reported_payments.status IS
     'One of: booked, if the payment paid for its ticket or bounty; refund_due, if your server must refund it; refunded, after report_refund.';
 COMMENT ON COLUMN reported_payments.reason IS
     'The reason why the payment must be or was refunded. Setting it clears the warning payment_gone of status().';
-COMMENT ON COLUMN reported_payments.refund_fee IS 'The provider''s fee for the refund or the chargeback.';
-SELECT community_core.create_value_rules('reported_payments', '{"amount": "finite", "refund_fee": "finite"}',
+COMMENT ON COLUMN reported_payments.refund_fee IS
+    'The provider''s fee for the refund or the chargeback.';
+SELECT community_core.create_value_rules('reported_payments',
+    '{"amount": "finite", "refund_fee": "finite"}',
     checks => '{"reported_payments_payment_id_check": "payment_id must have 1 to 255 characters",
                 "reported_payments_refund_fee_check": "refund_fee must be 0 or more, with no more decimals than its currency has"}');
-CREATE INDEX reported_payments_due_idx ON reported_payments (updated_at) WHERE status = 'refund_due';
+CREATE INDEX reported_payments_due_idx ON reported_payments (updated_at)
+    WHERE status = 'refund_due';
 CREATE INDEX reported_payments_updated_at_idx ON reported_payments (updated_at);
 CREATE OR REPLACE TRIGGER reported_payments_bar_card_numbers
-    BEFORE INSERT OR UPDATE ON reported_payments FOR EACH ROW EXECUTE FUNCTION refuse_card_numbers();
-SELECT community_core.create_retention_policy('reported_payments', 'updated_at', '7 years', 'delete', condition => 'status <> ''refund_due''')
+    BEFORE INSERT OR UPDATE ON reported_payments FOR EACH ROW
+    EXECUTE FUNCTION refuse_card_numbers();
+SELECT community_core.create_retention_policy('reported_payments', 'updated_at', '7 years',
+    'delete', condition => 'status <> ''refund_due''')
 WHERE NOT community_core.has_retention_policy('reported_payments', 'delete_updated_at');
 
-CREATE OR REPLACE FUNCTION @private@.record_payment(payment text, kind text, target uuid, price numeric, unit text) RETURNS boolean
+CREATE OR REPLACE FUNCTION @private@.record_payment(payment text, kind text, target uuid,
+                                                    price numeric, unit text) RETURNS boolean
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_variable
 BEGIN
@@ -91,10 +100,12 @@ CREATE OR REPLACE TRIGGER event_tickets_list_refund
     WHEN (OLD.payment_id IS NOT NULL AND OLD.status <> 'cancelled' AND NEW.status = 'cancelled')
     EXECUTE FUNCTION @private@.follow_lost_purchase();
 CREATE OR REPLACE TRIGGER event_tickets_list_refund_on_delete
-    AFTER DELETE ON event_tickets FOR EACH ROW WHEN (OLD.payment_id IS NOT NULL AND NOT OLD.attended AND OLD.event_end_at > now())
+    AFTER DELETE ON event_tickets FOR EACH ROW
+    WHEN (OLD.payment_id IS NOT NULL AND NOT OLD.attended AND OLD.event_end_at > now())
     EXECUTE FUNCTION @private@.follow_lost_purchase();
 CREATE OR REPLACE TRIGGER bounties_list_refund
-    AFTER UPDATE OF status ON bounties FOR EACH ROW WHEN (OLD.status <> 'refunded' AND NEW.status = 'refunded')
+    AFTER UPDATE OF status ON bounties FOR EACH ROW
+    WHEN (OLD.status <> 'refunded' AND NEW.status = 'refunded')
     EXECUTE FUNCTION @private@.follow_lost_purchase();
 
 CREATE OR REPLACE FUNCTION refunds_due() RETURNS SETOF reported_payments
@@ -111,7 +122,8 @@ Example:
 SELECT cancel_event(:'event');
 SELECT payment_id, reason FROM refunds_due();$$;
 
-CREATE OR REPLACE FUNCTION report_refund(payment_id text, refund_id text, fee_amount numeric DEFAULT NULL) RETURNS reported_payments
+CREATE OR REPLACE FUNCTION report_refund(payment_id text, refund_id text,
+                                         fee_amount numeric DEFAULT NULL) RETURNS reported_payments
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_variable
 DECLARE
@@ -167,4 +179,5 @@ LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
     FROM (SELECT r.updated_at FROM @schema@.reported_payments r WHERE r.status = 'refund_due' ORDER BY r.updated_at LIMIT 1000) AS due
     HAVING count(*) > 0;
 $$;
-COMMENT ON FUNCTION check_refunds_due() IS 'Internal. Summarizes refunds_due. Counting ends at 1,000. Stable. For community_core.status().';
+COMMENT ON FUNCTION check_refunds_due() IS
+    'Internal. Summarizes refunds_due. Counting ends at 1,000. Stable. For community_core.status().';

@@ -1,7 +1,8 @@
 -- Functions with which the server reports a collected payment. The payer has already been charged,
 -- so a payment that cannot be applied is listed in refunds_due() instead of being rejected.
 
-CREATE OR REPLACE FUNCTION @private@.seat_payer(ticket event_tickets, event events, payment text) RETURNS text
+CREATE OR REPLACE FUNCTION @private@.seat_payer(ticket event_tickets, event events, payment text)
+RETURNS text
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_variable
 DECLARE
@@ -33,7 +34,8 @@ $$;
 COMMENT ON FUNCTION @private@.seat_payer(event_tickets, events, text) IS
     'Internal. Books a place for a paid ticket of a locked event. Returns why it could not, such as a full ticket type, or NULL. Volatile.';
 
-CREATE OR REPLACE FUNCTION report_ticket_payment(ticket_id uuid, payment_id text) RETURNS reported_payments
+CREATE OR REPLACE FUNCTION report_ticket_payment(ticket_id uuid, payment_id text)
+RETURNS reported_payments
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_variable
 DECLARE
@@ -77,7 +79,8 @@ Example:
 -- As the service:
 SELECT status, reason FROM report_ticket_payment(:'unpaid_ticket', 'pi_1');$$;
 
-CREATE OR REPLACE FUNCTION report_bounty_payment(bounty_id uuid, payment_id text) RETURNS reported_payments
+CREATE OR REPLACE FUNCTION report_bounty_payment(bounty_id uuid, payment_id text)
+RETURNS reported_payments
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_variable
 DECLARE
@@ -111,4 +114,5 @@ Errors:
 Example:
 -- As the service:
 SELECT status, reason FROM report_bounty_payment(:'bounty', 'pi_1');$$;
-GRANT EXECUTE ON FUNCTION report_ticket_payment(uuid, text), report_bounty_payment(uuid, text) TO service_role;
+GRANT EXECUTE ON FUNCTION report_ticket_payment(uuid, text), report_bounty_payment(uuid, text)
+    TO service_role;

@@ -3,7 +3,8 @@
 
 -- Finds the refunds and chargebacks that the module did not request. Those that it lists in
 -- refunds_due() always have a reason.
-CREATE INDEX reported_payments_unexplained_idx ON reported_payments (updated_at) WHERE status = 'refunded' AND reason IS NULL;
+CREATE INDEX reported_payments_unexplained_idx ON reported_payments (updated_at)
+    WHERE status = 'refunded' AND reason IS NULL;
 
 CREATE OR REPLACE FUNCTION check_returned_payments()
 RETURNS TABLE (object text, level text, value numeric, unit text, detail text, hint text)

@@ -1,7 +1,9 @@
 -- The check of status() for encryption keys that have been in use for more than a year.
 
-CREATE INDEX payment_methods_encrypted_at_idx ON payment_methods (encrypted_at) WHERE encrypted_at IS NOT NULL;
-CREATE INDEX payout_accounts_encrypted_at_idx ON payout_accounts (encrypted_at) WHERE encrypted_at IS NOT NULL;
+CREATE INDEX payment_methods_encrypted_at_idx ON payment_methods (encrypted_at)
+    WHERE encrypted_at IS NOT NULL;
+CREATE INDEX payout_accounts_encrypted_at_idx ON payout_accounts (encrypted_at)
+    WHERE encrypted_at IS NOT NULL;
 
 -- The database never sees a key. A key is at least as old as the oldest row under it.
 CREATE OR REPLACE FUNCTION check_old_keys()

@@ -16,13 +16,18 @@ CREATE TABLE payout_accounts (
     created_at          timestamptz NOT NULL DEFAULT now(),
     updated_at          timestamptz NOT NULL DEFAULT now(),
     CONSTRAINT payout_accounts_pkey PRIMARY KEY (id),
-    CONSTRAINT payout_accounts_provider_external_account_id_key UNIQUE (provider, external_account_id),
-    CONSTRAINT payout_accounts_profile_id_fkey FOREIGN KEY (profile_id) REFERENCES profiles (id) ON DELETE SET NULL,
+    CONSTRAINT payout_accounts_provider_external_account_id_key
+        UNIQUE (provider, external_account_id),
+    CONSTRAINT payout_accounts_profile_id_fkey
+        FOREIGN KEY (profile_id) REFERENCES profiles (id) ON DELETE SET NULL,
     CONSTRAINT payout_accounts_provider_check CHECK (@private@.is_visible_text(provider, 63)),
-    CONSTRAINT payout_accounts_external_account_id_check CHECK (char_length(external_account_id) BETWEEN 1 AND 255),
+    CONSTRAINT payout_accounts_external_account_id_check
+        CHECK (char_length(external_account_id) BETWEEN 1 AND 255),
     CONSTRAINT payout_accounts_status_check CHECK (status IN ('active', 'disabled', 'closed')),
-    CONSTRAINT payout_accounts_kyc_status_check CHECK (kyc_status IN ('pending', 'verified', 'rejected')),
-    CONSTRAINT payout_accounts_pii_check CHECK (num_nulls(pii_ciphertext, pii_iv, pii_tag, encrypted_at) IN (0, 4)),
+    CONSTRAINT payout_accounts_kyc_status_check
+        CHECK (kyc_status IN ('pending', 'verified', 'rejected')),
+    CONSTRAINT payout_accounts_pii_check
+        CHECK (num_nulls(pii_ciphertext, pii_iv, pii_tag, encrypted_at) IN (0, 4)),
     CONSTRAINT payout_accounts_key_version_check CHECK (key_version > 0),
     -- Without a person, the account must be closed and hold no personal data.
     CONSTRAINT payout_accounts_profile_id_check CHECK (
@@ -36,13 +41,16 @@ COMMENT ON COLUMN payout_accounts.kyc_metadata IS
     'The provider''s result of the identity check. Write it here; a trigger moves it to payout_account_checks, for the service. NULL keeps the old value.';
 COMMENT ON COLUMN payout_accounts.pii_ciphertext IS
     'Personal data, encrypted by the application under key_version, with pii_iv and pii_tag.';
-COMMENT ON COLUMN payout_accounts.encrypted_at IS 'The time at which pii_ciphertext was written; maintained by a trigger.';
+COMMENT ON COLUMN payout_accounts.encrypted_at IS
+    'The time at which pii_ciphertext was written; maintained by a trigger.';
 CREATE INDEX payout_accounts_profile_id_idx ON payout_accounts (profile_id);
-CREATE INDEX payout_accounts_key_version_idx ON payout_accounts (key_version, id) WHERE pii_ciphertext IS NOT NULL;
+CREATE INDEX payout_accounts_key_version_idx ON payout_accounts (key_version, id)
+    WHERE pii_ciphertext IS NOT NULL;
 CREATE POLICY payout_accounts_select_own ON payout_accounts
     FOR SELECT TO authenticated USING (profile_id = (SELECT auth.uid()));
 CREATE OR REPLACE TRIGGER _provide_profile
-    BEFORE INSERT ON payout_accounts FOR EACH ROW EXECUTE FUNCTION provide_profile_of_row('profile_id');
+    BEFORE INSERT ON payout_accounts FOR EACH ROW
+    EXECUTE FUNCTION provide_profile_of_row('profile_id');
 
 CREATE TABLE payout_account_checks (
     payout_account_id uuid  NOT NULL,
@@ -53,7 +61,8 @@ CREATE TABLE payout_account_checks (
 );
 COMMENT ON TABLE payout_account_checks IS
     'The provider''s results of identity checks: references and dates, nothing personal. For the service.';
-CREATE INDEX payout_account_checks_kyc_metadata_idx ON payout_account_checks USING gin (kyc_metadata);
+CREATE INDEX payout_account_checks_kyc_metadata_idx
+    ON payout_account_checks USING gin (kyc_metadata);
 
 CREATE OR REPLACE FUNCTION move_kyc_metadata() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -92,13 +101,16 @@ CREATE TABLE payout_jobs (
     CONSTRAINT payout_jobs_pkey PRIMARY KEY (id),
     CONSTRAINT payout_jobs_idempotency_key_key UNIQUE (idempotency_key),
     CONSTRAINT payout_jobs_external_id_key UNIQUE (external_id),
-    CONSTRAINT payout_jobs_payout_account_id_fkey FOREIGN KEY (payout_account_id) REFERENCES payout_accounts (id),
+    CONSTRAINT payout_jobs_payout_account_id_fkey
+        FOREIGN KEY (payout_account_id) REFERENCES payout_accounts (id),
     CONSTRAINT payout_jobs_currency_check CHECK (currency_decimals(currency) IS NOT NULL),
     CONSTRAINT payout_jobs_amount_check CHECK (amount > 0 AND fits_currency(amount, currency)),
     CONSTRAINT payout_jobs_status_check CHECK (status IN ('queued', 'processing', 'paid', 'dead')),
-    CONSTRAINT payout_jobs_attempts_check CHECK (earlier_attempts >= 0 AND attempts >= earlier_attempts),
+    CONSTRAINT payout_jobs_attempts_check
+        CHECK (earlier_attempts >= 0 AND attempts >= earlier_attempts),
     CONSTRAINT payout_jobs_external_id_check CHECK (external_id IS NOT NULL OR status <> 'paid'),
-    CONSTRAINT payout_jobs_processed_at_check CHECK ((processed_at IS NOT NULL) = (status IN ('paid', 'dead')))
+    CONSTRAINT payout_jobs_processed_at_check
+        CHECK ((processed_at IS NOT NULL) = (status IN ('paid', 'dead')))
 );
 COMMENT ON TABLE payout_jobs IS
     'The queue of payouts, one row per idempotency key; see enqueue_payout, claim_payout_jobs and finish_payout_job. The jobs of an account are paid one after the other, the oldest first. Kept for seven years.';
@@ -108,28 +120,33 @@ COMMENT ON COLUMN payout_jobs.attempts IS
     'The number of times that the job has been claimed. It is never reset, so it identifies the latest claim.';
 COMMENT ON COLUMN payout_jobs.earlier_attempts IS
     'The value of attempts at the last call of retry_payout_job. Only later attempts count towards the limit.';
-COMMENT ON COLUMN payout_jobs.external_id IS 'The payment provider''s id of the payment. After a failure it stays until the next claim.';
+COMMENT ON COLUMN payout_jobs.external_id IS
+    'The payment provider''s id of the payment. After a failure it stays until the next claim.';
 COMMENT ON COLUMN payout_jobs.available_at IS
     'The time from which a worker may claim the job again: after the back-off, or after the lease of a worker that has not answered.';
 COMMENT ON COLUMN payout_jobs.provider_key IS
     'The idempotency key to send to the provider. It changes only after a failure that is reported as definite.';
-COMMENT ON COLUMN payout_jobs.first_sent_at IS 'The time at which a worker first got provider_key, or submitted the payment.';
+COMMENT ON COLUMN payout_jobs.first_sent_at IS
+    'The time at which a worker first got provider_key, or submitted the payment.';
 COMMENT ON COLUMN payout_jobs.revision IS
     'The number of times that the provider has changed a result after it was recorded, such as from failed to successful.';
-SELECT community_core.create_value_rules('payout_jobs', '{"amount": "finite", "currency": "currency"}',
+SELECT community_core.create_value_rules('payout_jobs',
+    '{"amount": "finite", "currency": "currency"}',
     checks => '{"payout_jobs_currency_check": "currency must be a currency code of ISO 4217, such as EUR",
                 "payout_jobs_amount_check": "amount must be more than 0, with no more decimals than its currency has"}');
 CREATE INDEX payout_jobs_status_idx ON payout_jobs (status);
 CREATE INDEX payout_jobs_payout_account_id_idx ON payout_jobs (payout_account_id);
 CREATE INDEX payout_jobs_open_idx ON payout_jobs (payout_account_id, scheduled_for, id)
     WHERE status IN ('queued', 'processing');
-CREATE INDEX payout_jobs_scheduled_for_idx ON payout_jobs (scheduled_for) WHERE status IN ('queued', 'processing');
+CREATE INDEX payout_jobs_scheduled_for_idx ON payout_jobs (scheduled_for)
+    WHERE status IN ('queued', 'processing');
 CREATE INDEX payout_jobs_sent_idx ON payout_jobs (payout_account_id)
     WHERE status IN ('queued', 'processing', 'dead') AND first_sent_at IS NOT NULL;
 CREATE INDEX payout_jobs_dead_idx ON payout_jobs (processed_at) WHERE status = 'dead';
 CREATE INDEX payout_jobs_processed_at_idx ON payout_jobs (processed_at);
 -- One payment of an account is under way at a time.
-CREATE UNIQUE INDEX payout_jobs_processing_key ON payout_jobs (payout_account_id) WHERE status = 'processing';
+CREATE UNIQUE INDEX payout_jobs_processing_key ON payout_jobs (payout_account_id)
+    WHERE status = 'processing';
 
 CREATE OR REPLACE FUNCTION own_payout_account_ids() RETURNS SETOF uuid
 LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -143,10 +160,13 @@ Example:
 SELECT count(*) FROM own_payout_account_ids();$$;
 GRANT EXECUTE ON FUNCTION own_payout_account_ids() TO authenticated, service_role;
 CREATE POLICY payout_jobs_select_own ON payout_jobs
-    FOR SELECT TO authenticated USING (payout_account_id = ANY (ARRAY(SELECT own_payout_account_ids())));
-SELECT community_core.protect_columns('payout_jobs', maintained => '{provider_key,first_sent_at,revision}');
+    FOR SELECT TO authenticated
+    USING (payout_account_id = ANY (ARRAY(SELECT own_payout_account_ids())));
+SELECT community_core.protect_columns('payout_jobs',
+    maintained => '{provider_key,first_sent_at,revision}');
 CREATE OR REPLACE TRIGGER payout_jobs_start_provider_key
-    BEFORE INSERT OR UPDATE OF first_sent_at ON payout_jobs FOR EACH ROW EXECUTE FUNCTION start_provider_key();
+    BEFORE INSERT OR UPDATE OF first_sent_at ON payout_jobs FOR EACH ROW
+    EXECUTE FUNCTION start_provider_key();
 
 CREATE OR REPLACE FUNCTION close_payout_account() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -220,5 +240,7 @@ CREATE OR REPLACE TRIGGER payout_jobs_check_new
 CREATE OR REPLACE TRIGGER payout_jobs_bar_card_numbers
     BEFORE INSERT OR UPDATE ON payout_jobs FOR EACH ROW EXECUTE FUNCTION refuse_card_numbers();
 CREATE OR REPLACE TRIGGER payout_jobs_exact_times
-    BEFORE UPDATE OF scheduled_for, available_at, processed_at, created_at, updated_at ON payout_jobs FOR EACH ROW
-    EXECUTE FUNCTION keep_exact_times('scheduled_for', 'available_at', 'processed_at', 'created_at', 'updated_at');
+    BEFORE UPDATE OF scheduled_for, available_at, processed_at, created_at, updated_at
+    ON payout_jobs FOR EACH ROW
+    EXECUTE FUNCTION keep_exact_times('scheduled_for', 'available_at', 'processed_at', 'created_at',
+                                      'updated_at');

@@ -2,7 +2,8 @@
 -- even if a worker dies.
 
 CREATE OR REPLACE FUNCTION enqueue_payout(
-    idempotency_key text, payout_account_id uuid, amount numeric, currency text, scheduled_for timestamptz DEFAULT NULL)
+    idempotency_key text, payout_account_id uuid, amount numeric, currency text,
+    scheduled_for timestamptz DEFAULT NULL)
 RETURNS payout_jobs
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_column
@@ -42,7 +43,8 @@ Example:
 -- As the service:
 SELECT status, amount FROM enqueue_payout('fee:2', :'account', 50, 'EUR');$$;
 
-CREATE OR REPLACE FUNCTION may_send_payout(first_sent_at timestamptz, external_id text, at timestamptz) RETURNS boolean
+CREATE OR REPLACE FUNCTION may_send_payout(first_sent_at timestamptz, external_id text,
+                                           at timestamptz) RETURNS boolean
 LANGUAGE plpgsql STABLE PARALLEL SAFE SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     RETURN first_sent_at IS NULL OR (external_id IS NULL AND at < @schema@.provider_key_expiry(first_sent_at));
@@ -57,13 +59,17 @@ CREATE OR REPLACE VIEW @private@.waiting_payout_jobs WITH (security_invoker) AS
     SELECT j.id, j.payout_account_id, j.status, j.scheduled_for,
            CASE WHEN NOT EXISTS (
                     SELECT FROM payout_jobs o
-                    WHERE o.payout_account_id = j.payout_account_id AND o.status IN ('queued', 'processing') AND o.attempts > 0
-                      AND o.first_sent_at IS NOT NULL AND NOT may_send_payout(o.first_sent_at, o.external_id, now()))
+                    WHERE o.payout_account_id = j.payout_account_id
+                      AND o.status IN ('queued', 'processing') AND o.attempts > 0
+                      AND o.first_sent_at IS NOT NULL
+                      AND NOT may_send_payout(o.first_sent_at, o.external_id, now()))
                 THEN r.ready_at END AS due_at,
            r.ready_at, j.first_sent_at, j.external_id
     FROM payout_jobs j JOIN payout_accounts a ON a.id = j.payout_account_id
-    CROSS JOIN LATERAL (SELECT CASE WHEN j.status = 'queued' OR NOT @private@.is_unfunded_payout(j.idempotency_key)
-                                    THEN greatest(j.scheduled_for, j.available_at) END) AS r (ready_at)
+    CROSS JOIN LATERAL (SELECT CASE WHEN j.status = 'queued'
+                                    OR NOT @private@.is_unfunded_payout(j.idempotency_key)
+                                    THEN greatest(j.scheduled_for,
+                                                  j.available_at) END) AS r (ready_at)
     WHERE j.status IN ('queued', 'processing') AND a.kyc_status = 'verified' AND a.status = 'active'
       AND NOT @private@.is_barred(a.profile_id, NULL)
       AND (j.status = 'processing' OR NOT @private@.is_unfunded_payout(j.idempotency_key));
@@ -128,7 +134,8 @@ Example:
 -- As the service:
 SELECT amount, currency, attempts FROM claim_payout_jobs(10);$$;
 
-CREATE OR REPLACE FUNCTION submit_payout_job(job_id uuid, attempt int, external_id text) RETURNS boolean
+CREATE OR REPLACE FUNCTION submit_payout_job(job_id uuid, attempt int, external_id text)
+RETURNS boolean
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     IF external_id IS NULL THEN
@@ -158,8 +165,8 @@ Example:
 SELECT submit_payout_job(id, attempts, 'po_1') FROM claim_payout_jobs(1);$$;
 
 CREATE OR REPLACE FUNCTION finish_payout_job(
-    job_id uuid, attempt int, external_id text DEFAULT NULL, failure text DEFAULT NULL, at timestamptz DEFAULT now(),
-    definite boolean DEFAULT false)
+    job_id uuid, attempt int, external_id text DEFAULT NULL, failure text DEFAULT NULL,
+    at timestamptz DEFAULT now(), definite boolean DEFAULT false)
 RETURNS boolean
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
@@ -251,6 +258,8 @@ SELECT id AS job, attempts FROM claim_payout_jobs(1) \gset
 SELECT finish_payout_job(:'job', :attempts, external_id => 'po_1') AS paid;
 SELECT finish_payout_job(:'job', :attempts, failure => 'returned', definite => true) AS came_back;
 SELECT retry_payout_job(:'job');$$;
-GRANT EXECUTE ON FUNCTION enqueue_payout(text, uuid, numeric, text, timestamptz), claim_payout_jobs(int, timestamptz),
-    submit_payout_job(uuid, int, text), finish_payout_job(uuid, int, text, text, timestamptz, boolean), retry_payout_job(uuid)
+GRANT EXECUTE ON FUNCTION enqueue_payout(text, uuid, numeric, text, timestamptz),
+    claim_payout_jobs(int, timestamptz),
+    submit_payout_job(uuid, int, text),
+    finish_payout_job(uuid, int, text, text, timestamptz, boolean), retry_payout_job(uuid)
     TO service_role;

@@ -41,7 +41,8 @@ COMMENT ON FUNCTION backfill_comment_paths() IS
 SELECT backfill_comment_paths();
 
 -- A function, because PostgreSQL parses the text of a constraint for each statement.
-CREATE OR REPLACE FUNCTION @private@.is_comment_path(path text, root_id uuid, parent_id uuid, comment_id uuid) RETURNS boolean
+CREATE OR REPLACE FUNCTION @private@.is_comment_path(path text, root_id uuid, parent_id uuid,
+                                                     comment_id uuid) RETURNS boolean
 LANGUAGE plpgsql IMMUTABLE PARALLEL SAFE SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     RETURN length(path) % 32 = 0 AND right(path, 32) = replace(comment_id::text, '-', '')
@@ -76,12 +77,16 @@ CREATE TABLE comments (
     CONSTRAINT comments_answer_id_post_id_fkey FOREIGN KEY (answer_id, post_id)
         REFERENCES answers (id, question_id) ON DELETE CASCADE,
     -- A reply belongs to the same post as its parent, and a comment with replies cannot be deleted.
-    CONSTRAINT comments_parent_id_post_id_fkey FOREIGN KEY (parent_id, post_id) REFERENCES comments (id, post_id),
-    CONSTRAINT comments_author_id_fkey FOREIGN KEY (author_id) REFERENCES profiles (id) ON DELETE SET NULL,
+    CONSTRAINT comments_parent_id_post_id_fkey
+        FOREIGN KEY (parent_id, post_id) REFERENCES comments (id, post_id),
+    CONSTRAINT comments_author_id_fkey
+        FOREIGN KEY (author_id) REFERENCES profiles (id) ON DELETE SET NULL,
     CONSTRAINT comments_body_check CHECK (@private@.is_visible_text(body, 10000)),
     CONSTRAINT comments_mentions_check CHECK (cardinality(mentions) <= 50),
-    CONSTRAINT comments_state_check CHECK (state IN ('published', 'held', 'quarantined', 'removed', 'deleted')),
-    CONSTRAINT comments_path_check CHECK (@private@.is_comment_path(path, thread_root_id, parent_id, id))
+    CONSTRAINT comments_state_check
+        CHECK (state IN ('published', 'held', 'quarantined', 'removed', 'deleted')),
+    CONSTRAINT comments_path_check
+        CHECK (@private@.is_comment_path(path, thread_root_id, parent_id, id))
 );
 COMMENT ON TABLE comments IS
     'Comments on posts and answers, and replies to comments. People who can read the space read them.';
@@ -89,24 +94,29 @@ COMMENT ON COLUMN comments.answer_id IS
     'The answer that is commented on; NULL for a comment on the post itself. A reply inherits the value from its parent.';
 COMMENT ON COLUMN comments.parent_id IS
     'The comment to which this one replies; NULL for a top-level comment.';
-COMMENT ON COLUMN comments.thread_root_id IS 'The comment that began the thread; set by the database.';
+COMMENT ON COLUMN comments.thread_root_id IS
+    'The comment that began the thread; set by the database.';
 COMMENT ON COLUMN comments.path IS
     'The ids of the comment''s ancestors, followed by its own. Sorting by it puts each reply below its parent, and siblings in the order of their ids. Use comment_thread to order them by time. Set by the database.';
 COMMENT ON COLUMN comments.author_id IS 'The author; NULL after the account is deleted.';
 COMMENT ON COLUMN comments.body IS 'Not blank, at most 10,000 characters; <@id> mentions a person.';
-COMMENT ON COLUMN comments.mentions IS 'The people that body mentions and that may read the space, at most 50; set by the database.';
+COMMENT ON COLUMN comments.mentions IS
+    'The people that body mentions and that may read the space, at most 50; set by the database.';
 COMMENT ON COLUMN comments.state IS
     'One of published, held, quarantined, removed and deleted. Only the author and moderators see a held, quarantined or removed comment, and only moderators see a deleted one. comment_thread shows a placeholder for a hidden comment with visible replies. Changed by functions.';
 COMMENT ON COLUMN comments.hidden_until IS
     'The time at which a quarantine or removal ends; NULL if it has no end. Maintained from the table sanctions.';
-COMMENT ON COLUMN comments.deleted_at IS 'The time at which the author deleted it. restore_content can undo that for a day.';
-SELECT community_core.create_value_rules('comments', '{"body": "text 10000", "mentions": "list 1000"}',
-    quota => 'replies',
+COMMENT ON COLUMN comments.deleted_at IS
+    'The time at which the author deleted it. restore_content can undo that for a day.';
+SELECT community_core.create_value_rules('comments',
+    '{"body": "text 10000", "mentions": "list 1000"}', quota => 'replies',
     checks => '{"comments_mentions_check": "mentions must name at most 50 people"}');
 CREATE INDEX comments_post_id_path_idx ON comments (post_id, path);
 CREATE INDEX comments_post_id_space_id_idx ON comments (post_id, space_id);
-CREATE INDEX comments_answer_id_post_id_idx ON comments (answer_id, post_id) WHERE answer_id IS NOT NULL;
-CREATE INDEX comments_parent_id_post_id_idx ON comments (parent_id, post_id) WHERE parent_id IS NOT NULL;
+CREATE INDEX comments_answer_id_post_id_idx ON comments (answer_id, post_id)
+    WHERE answer_id IS NOT NULL;
+CREATE INDEX comments_parent_id_post_id_idx ON comments (parent_id, post_id)
+    WHERE parent_id IS NOT NULL;
 CREATE INDEX comments_space_id_idx ON comments (space_id, created_at);
 CREATE INDEX comments_author_id_idx ON comments (author_id, created_at);
 
@@ -126,7 +136,8 @@ CREATE POLICY comments_select_anon ON comments
            AND community_core.memoized('may_read_space(uuid)', space_id)
            AND (author_id = ANY (ARRAY(SELECT b.author_id FROM @private@.shadow_bans b))
                 AND @private@.is_hidden(author_id, space_id)) IS NOT TRUE
-           AND CASE WHEN answer_id IS NULL THEN community_core.memoized('may_read_post(uuid)', post_id)
+           AND CASE WHEN answer_id IS NULL
+                    THEN community_core.memoized('may_read_post(uuid)', post_id)
                     ELSE community_core.memoized('may_read_answer(uuid)', answer_id) END);
 CREATE POLICY comments_select_authenticated ON comments
     FOR SELECT TO authenticated
@@ -138,23 +149,27 @@ CREATE POLICY comments_select_authenticated ON comments
                  -- A blocked person's comments on the caller's own post stay visible, so that the
                  -- caller can delete them.
                  AND NOT @private@.is_own_post(post_id)) IS NOT TRUE
-            AND CASE WHEN answer_id IS NULL THEN community_core.memoized('may_read_post(uuid)', post_id)
+            AND CASE WHEN answer_id IS NULL
+                     THEN community_core.memoized('may_read_post(uuid)', post_id)
                      ELSE community_core.memoized('may_read_answer(uuid)', answer_id) END)
            OR (author_id = (SELECT auth.uid()) AND state <> 'deleted')
            OR community_core.memoized('may_moderate(uuid)', space_id));
 CREATE POLICY comments_insert_own ON comments
     FOR INSERT TO authenticated
-    WITH CHECK (author_id = (SELECT auth.uid()) AND @private@.may_respond(space_id, post_id, answer_id)
+    WITH CHECK (author_id = (SELECT auth.uid())
+                AND @private@.may_respond(space_id, post_id, answer_id)
                 -- admit_comment cannot check the answer of a reply, which inherits answer_id only
                 -- after that trigger has run.
                 AND (parent_id IS NULL OR answer_id IS NULL OR may_read_answer(answer_id)));
 CREATE POLICY comments_update_own ON comments
     FOR UPDATE TO authenticated
     USING (author_id = (SELECT auth.uid())
-           AND (state IN ('published', 'held') OR (state IN ('quarantined', 'removed') AND hidden_until <= now()))
+           AND (state IN ('published', 'held')
+                OR (state IN ('quarantined', 'removed') AND hidden_until <= now()))
            AND community_core.memoized('may_write_in(uuid)', space_id))
     WITH CHECK (author_id = (SELECT auth.uid()));
-SELECT community_core.protect_columns('comments', maintained => '{thread_root_id,path,mentions,updated_at}',
+SELECT community_core.protect_columns('comments',
+    maintained => '{thread_root_id,path,mentions,updated_at}',
     immutable => '{space_id,post_id,answer_id,parent_id,author_id}',
     server => '{state,hidden_until,deleted_at,created_at}',
     functions => '{"state": "delete_comment(comment_id), or sanction_content as a moderator"}');
@@ -206,7 +221,8 @@ $$;
 COMMENT ON FUNCTION note_mentions() IS
     'Trigger: mentions are the people that body mentions. Refuses (42501) a new mention of a person who has blocked the caller.';
 CREATE OR REPLACE TRIGGER comments_note_mentions
-    BEFORE INSERT OR UPDATE OF body, mentions ON comments FOR EACH ROW EXECUTE FUNCTION note_mentions();
+    BEFORE INSERT OR UPDATE OF body, mentions ON comments FOR EACH ROW
+    EXECUTE FUNCTION note_mentions();
 CREATE OR REPLACE TRIGGER comments_record_activity
     AFTER INSERT ON comments FOR EACH ROW EXECUTE FUNCTION record_activity();
 
@@ -245,7 +261,8 @@ GRANT EXECUTE ON FUNCTION delete_comment(uuid) TO authenticated;
 -- ORDER BY makes each query use the index on author_id. If a few people wrote nearly everything,
 -- the planner would otherwise choose a sequential scan.
 CREATE OR REPLACE FUNCTION @private@.has_readable_text(person uuid) RETURNS boolean
-LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
+LANGUAGE plpgsql STABLE
+SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
 BEGIN
     PERFORM FROM @schema@.posts p WHERE p.author_id = person ORDER BY p.created_at DESC LIMIT 1;
     IF NOT FOUND THEN
@@ -262,4 +279,5 @@ COMMENT ON FUNCTION @private@.has_readable_text(uuid) IS
 GRANT EXECUTE ON FUNCTION @private@.has_readable_text(uuid) TO anon;
 
 -- Guests see the profiles of authors whose texts they can read, and no others.
-CREATE POLICY profiles_select_guest ON profiles FOR SELECT TO anon USING (@private@.has_readable_text(id));
+CREATE POLICY profiles_select_guest ON profiles FOR SELECT TO anon
+    USING (@private@.has_readable_text(id));

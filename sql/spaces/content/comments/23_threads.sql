@@ -44,7 +44,8 @@ CREATE OR REPLACE TRIGGER comments_admit
     BEFORE INSERT ON comments FOR EACH ROW EXECUTE FUNCTION admit_comment();
 
 CREATE OR REPLACE FUNCTION refuse_blocked_author() RETURNS trigger
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
+LANGUAGE plpgsql SECURITY DEFINER
+SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
 BEGIN
     IF NEW.author_id IS DISTINCT FROM auth.uid() THEN
         RETURN NULL;
@@ -63,14 +64,17 @@ COMMENT ON FUNCTION refuse_blocked_author() IS
 -- Rejects a reply under an answer whose author has blocked the writer. admit_comment cannot check
 -- that, because a reply inherits answer_id only after that trigger has run.
 CREATE OR REPLACE TRIGGER comments_refuse_blocked_reply
-    AFTER INSERT ON comments FOR EACH ROW WHEN (NEW.parent_id IS NOT NULL AND NEW.answer_id IS NOT NULL)
+    AFTER INSERT ON comments FOR EACH ROW
+    WHEN (NEW.parent_id IS NOT NULL AND NEW.answer_id IS NOT NULL)
     EXECUTE FUNCTION refuse_blocked_author();
 CREATE OR REPLACE TRIGGER comments_refuse_blocked_change
     AFTER UPDATE OF body, state ON comments FOR EACH ROW
-    WHEN (OLD.body <> NEW.body OR (OLD.state = 'deleted' AND NEW.state <> 'deleted')) EXECUTE FUNCTION refuse_blocked_author();
+    WHEN (OLD.body <> NEW.body OR (OLD.state = 'deleted' AND NEW.state <> 'deleted'))
+    EXECUTE FUNCTION refuse_blocked_author();
 CREATE OR REPLACE TRIGGER answers_refuse_blocked_change
     AFTER UPDATE OF body, state ON answers FOR EACH ROW
-    WHEN (OLD.body <> NEW.body OR (OLD.state = 'deleted' AND NEW.state <> 'deleted')) EXECUTE FUNCTION refuse_blocked_author();
+    WHEN (OLD.body <> NEW.body OR (OLD.state = 'deleted' AND NEW.state <> 'deleted'))
+    EXECUTE FUNCTION refuse_blocked_author();
 
 CREATE OR REPLACE FUNCTION place_comment() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$

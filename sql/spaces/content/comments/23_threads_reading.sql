@@ -74,7 +74,8 @@ END;
 $$;
 COMMENT ON FUNCTION @private@.visible_thread(uuid, jsonb) IS
     'Internal. Reads the comments of a post with the caller''s rights, ordered by the ranks along each path. Stable.';
-GRANT EXECUTE ON FUNCTION @private@.comment_ranks(uuid), @private@.visible_thread(uuid, jsonb) TO anon, authenticated, service_role;
+GRANT EXECUTE ON FUNCTION @private@.comment_ranks(uuid), @private@.visible_thread(uuid, jsonb)
+    TO anon, authenticated, service_role;
 
 -- The body is parsed when the function is created, because callers cannot name a private function.
 CREATE OR REPLACE FUNCTION comment_thread(post_id uuid)

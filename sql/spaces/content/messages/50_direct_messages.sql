@@ -9,8 +9,10 @@ CREATE TABLE direct_messages (
     last_message_at timestamptz,
     CONSTRAINT direct_messages_pkey PRIMARY KEY (id),
     CONSTRAINT direct_messages_pair_check CHECK (initiator_id <> recipient_id),
-    CONSTRAINT direct_messages_initiator_id_fkey FOREIGN KEY (initiator_id) REFERENCES profiles (id) ON DELETE SET NULL,
-    CONSTRAINT direct_messages_recipient_id_fkey FOREIGN KEY (recipient_id) REFERENCES profiles (id) ON DELETE SET NULL,
+    CONSTRAINT direct_messages_initiator_id_fkey
+        FOREIGN KEY (initiator_id) REFERENCES profiles (id) ON DELETE SET NULL,
+    CONSTRAINT direct_messages_recipient_id_fkey
+        FOREIGN KEY (recipient_id) REFERENCES profiles (id) ON DELETE SET NULL,
     CONSTRAINT direct_messages_status_check CHECK (status IN ('open', 'blocked'))
 );
 COMMENT ON TABLE direct_messages IS
@@ -19,19 +21,22 @@ SELECT community_core.create_value_rules('direct_messages', quota => 'invitation
 -- In an adopted table these columns may be NOT NULL, but deleting an account sets them to NULL.
 ALTER TABLE direct_messages ALTER initiator_id DROP NOT NULL, ALTER recipient_id DROP NOT NULL;
 COMMENT ON COLUMN direct_messages.initiator_id IS 'The person who began the thread.';
-COMMENT ON COLUMN direct_messages.status IS 'blocked while either person has blocked the other; then neither can write. Set by a trigger.';
+COMMENT ON COLUMN direct_messages.status IS
+    'blocked while either person has blocked the other; then neither can write. Set by a trigger.';
 CREATE INDEX direct_messages_initiator_id_idx ON direct_messages (initiator_id, last_message_at);
 CREATE INDEX direct_messages_recipient_id_idx ON direct_messages (recipient_id, last_message_at);
 -- One thread per pair, in either direction. The condition leaves out a thread from which a person
 -- has left.
 CREATE UNIQUE INDEX direct_messages_pair_key
-    ON direct_messages (LEAST(initiator_id, recipient_id), GREATEST(initiator_id, recipient_id)) WHERE initiator_id <> recipient_id;
+    ON direct_messages (LEAST(initiator_id, recipient_id), GREATEST(initiator_id, recipient_id))
+    WHERE initiator_id <> recipient_id;
 
 CREATE POLICY direct_messages_select_party ON direct_messages
     FOR SELECT TO authenticated
     USING (initiator_id = (SELECT auth.uid()) OR recipient_id = (SELECT auth.uid()));
 CREATE OR REPLACE TRIGGER _provide_profile
-    BEFORE INSERT ON direct_messages FOR EACH ROW EXECUTE FUNCTION provide_profile_of_row('initiator_id');
+    BEFORE INSERT ON direct_messages FOR EACH ROW
+    EXECUTE FUNCTION provide_profile_of_row('initiator_id');
 
 CREATE OR REPLACE FUNCTION thread_with(other_id uuid) RETURNS direct_messages
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -79,7 +84,8 @@ BEGIN
     RETURN NULL;
 END;
 $$;
-COMMENT ON FUNCTION follow_block() IS 'Trigger: the thread of two people is blocked while either has blocked the other.';
+COMMENT ON FUNCTION follow_block() IS
+    'Trigger: the thread of two people is blocked while either has blocked the other.';
 CREATE OR REPLACE TRIGGER blocks_follow
     AFTER INSERT OR DELETE ON blocks FOR EACH ROW EXECUTE FUNCTION follow_block();
 
@@ -96,6 +102,7 @@ BEGIN
     RETURN NEW;
 END;
 $$;
-COMMENT ON FUNCTION start_thread() IS 'Trigger: a new thread is blocked where either has blocked the other before.';
+COMMENT ON FUNCTION start_thread() IS
+    'Trigger: a new thread is blocked where either has blocked the other before.';
 CREATE OR REPLACE TRIGGER direct_messages_start
     BEFORE INSERT ON direct_messages FOR EACH ROW EXECUTE FUNCTION start_thread();

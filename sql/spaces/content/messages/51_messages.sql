@@ -15,23 +15,26 @@ CREATE TABLE direct_message_messages (
         FOREIGN KEY (thread_id) REFERENCES direct_messages (id) ON DELETE CASCADE,
     CONSTRAINT direct_message_messages_sender_id_fkey
         FOREIGN KEY (sender_id) REFERENCES profiles (id) ON DELETE SET NULL,
-    CONSTRAINT direct_message_messages_status_check CHECK (status = CASE WHEN deleted_at IS NULL THEN 'sent' ELSE 'deleted' END),
+    CONSTRAINT direct_message_messages_status_check
+        CHECK (status = CASE WHEN deleted_at IS NULL THEN 'sent' ELSE 'deleted' END),
     CONSTRAINT direct_message_messages_body_check CHECK (char_length(body) <= 10000),
     CONSTRAINT direct_message_messages_attachments_check CHECK (
         jsonb_typeof(attachments) = 'array' AND jsonb_array_length(attachments) <= 20),
-    CONSTRAINT direct_message_messages_something_check CHECK (@private@.is_visible_text(body) OR attachments <> '[]')
+    CONSTRAINT direct_message_messages_something_check
+        CHECK (@private@.is_visible_text(body) OR attachments <> '[]')
 );
 COMMENT ON TABLE direct_message_messages IS
     'Direct messages, which both people of the thread can read. A message that its sender has deleted is retained for 12 months, and only service_role can read it.';
-SELECT community_core.create_value_rules('direct_message_messages', '{"body": "text 10000", "attachments": "json"}',
-    quota => 'messages',
+SELECT community_core.create_value_rules('direct_message_messages',
+    '{"body": "text 10000", "attachments": "json"}', quota => 'messages',
     checks => '{"direct_message_messages_attachments_check": "attachments must be a JSON array of at most 20 entries",
                 "direct_message_messages_something_check": "body must have a visible character, unless the message has attachments"}');
 -- In an adopted table this column may be NOT NULL, but deleting an account sets it to NULL.
 ALTER TABLE direct_message_messages ALTER sender_id DROP NOT NULL;
 COMMENT ON COLUMN direct_message_messages.sender_id IS
     'The sender. It is NULL in a deleted message whose sender''s account has also been deleted.';
-COMMENT ON COLUMN direct_message_messages.body IS 'At most 10,000 characters; blank only with an attachment.';
+COMMENT ON COLUMN direct_message_messages.body IS
+    'At most 10,000 characters; blank only with an attachment.';
 COMMENT ON COLUMN direct_message_messages.status IS
     'Either sent or deleted. A deleted message is removed permanently 12 months after deleted_at.';
 COMMENT ON COLUMN direct_message_messages.read_at IS 'The time at which the recipient read it.';
@@ -57,14 +60,16 @@ GRANT EXECUTE ON FUNCTION @private@.silenced_senders() TO authenticated;
 CREATE POLICY direct_message_messages_select_party ON direct_message_messages
     FOR SELECT TO authenticated
     USING (deleted_at IS NULL AND thread_id = ANY (ARRAY(SELECT d.id FROM direct_messages d))
-           AND (sender_id = (SELECT auth.uid()) OR sender_id <> ALL (ARRAY(SELECT @private@.silenced_senders()))));
+           AND (sender_id = (SELECT auth.uid())
+                OR sender_id <> ALL (ARRAY(SELECT @private@.silenced_senders()))));
 
 CREATE POLICY direct_message_messages_insert_party ON direct_message_messages
     FOR INSERT TO authenticated
-    WITH CHECK ((sender_id = (SELECT auth.uid()) OR community_core.refuse_other_person(tableoid, 'sender_id'))
+    WITH CHECK ((sender_id = (SELECT auth.uid())
+                 OR community_core.refuse_other_person(tableoid, 'sender_id'))
                 AND (SELECT true FROM direct_messages d WHERE d.id = thread_id));
-SELECT community_core.protect_columns('direct_message_messages', immutable => '{thread_id,sender_id}',
-    server => '{status,created_at,read_at,deleted_at}');
+SELECT community_core.protect_columns('direct_message_messages',
+    immutable => '{thread_id,sender_id}', server => '{status,created_at,read_at,deleted_at}');
 
 CREATE OR REPLACE FUNCTION place_message() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -126,11 +131,13 @@ BEGIN
     RETURN NULL;
 END;
 $$;
-COMMENT ON FUNCTION tell_of_message() IS 'Trigger: the other of the two is notified of a message (message.received).';
+COMMENT ON FUNCTION tell_of_message() IS
+    'Trigger: the other of the two is notified of a message (message.received).';
 CREATE OR REPLACE TRIGGER direct_message_messages_tell
     AFTER INSERT ON direct_message_messages FOR EACH ROW EXECUTE FUNCTION tell_of_message();
 
-CREATE OR REPLACE FUNCTION send_message(recipient_id uuid, body text, attachments jsonb DEFAULT '[]') RETURNS uuid
+CREATE OR REPLACE FUNCTION send_message(recipient_id uuid, body text,
+                                        attachments jsonb DEFAULT '[]') RETURNS uuid
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_column
 DECLARE
@@ -166,9 +173,11 @@ BEGIN
     RETURN NEW;
 END;
 $$;
-COMMENT ON FUNCTION @private@.date_tombstone() IS 'Trigger: sets deleted_at if the server deletes a message by its status alone.';
+COMMENT ON FUNCTION @private@.date_tombstone() IS
+    'Trigger: sets deleted_at if the server deletes a message by its status alone.';
 CREATE OR REPLACE TRIGGER direct_message_messages_date_tombstone
-    BEFORE UPDATE OF status ON direct_message_messages FOR EACH ROW WHEN (NEW.status = 'deleted' AND NEW.deleted_at IS NULL)
+    BEFORE UPDATE OF status ON direct_message_messages FOR EACH ROW
+    WHEN (NEW.status = 'deleted' AND NEW.deleted_at IS NULL)
     EXECUTE FUNCTION @private@.date_tombstone();
 
 CREATE OR REPLACE FUNCTION delete_message(message_id uuid) RETURNS boolean
@@ -243,5 +252,6 @@ CREATE OR REPLACE TRIGGER reports_complete_message
     BEFORE INSERT ON reports FOR EACH ROW WHEN (NEW.target_type = 'message')
     EXECUTE FUNCTION complete_report_of_message();
 
-SELECT community_core.create_retention_policy('direct_message_messages', 'deleted_at', '12 months', 'delete')
+SELECT community_core.create_retention_policy('direct_message_messages', 'deleted_at', '12 months',
+    'delete')
 WHERE NOT community_core.has_retention_policy('direct_message_messages', 'delete_deleted_at');

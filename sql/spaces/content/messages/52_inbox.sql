@@ -1,9 +1,11 @@
 -- Pages of threads and messages, read in the order of an index. Under the policies, a query on the
 -- tables sorts the whole history instead.
 
-CREATE OR REPLACE FUNCTION inbox(before_at timestamptz DEFAULT NULL, before_id uuid DEFAULT NULL, page_size integer DEFAULT 20)
+CREATE OR REPLACE FUNCTION inbox(before_at timestamptz DEFAULT NULL, before_id uuid DEFAULT NULL,
+                                 page_size integer DEFAULT 20)
 RETURNS SETOF direct_messages
-LANGUAGE plpgsql STABLE ROWS 20 SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan
+LANGUAGE plpgsql STABLE ROWS 20
+SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan
 SET enable_sort = off SET jit = off AS $$
 BEGIN
     before_at := coalesce(before_at, 'infinity');
@@ -30,9 +32,11 @@ Example:
 SELECT status FROM inbox();$$;
 GRANT EXECUTE ON FUNCTION inbox(timestamptz, uuid, integer) TO authenticated;
 
-CREATE OR REPLACE FUNCTION thread_messages(thread_id uuid, before_id uuid DEFAULT NULL, page_size integer DEFAULT 50)
+CREATE OR REPLACE FUNCTION thread_messages(thread_id uuid, before_id uuid DEFAULT NULL,
+                                           page_size integer DEFAULT 50)
 RETURNS SETOF direct_message_messages
-LANGUAGE plpgsql STABLE ROWS 50 SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan
+LANGUAGE plpgsql STABLE ROWS 50
+SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan
 SET enable_sort = off SET jit = off AS $$
 BEGIN
     RETURN QUERY SELECT m.* FROM @schema@.direct_message_messages m

@@ -15,11 +15,17 @@ CREATE TABLE reports (
     resolution_notes text,
     created_at       timestamptz NOT NULL DEFAULT now(),
     CONSTRAINT reports_pkey PRIMARY KEY (id),
-    CONSTRAINT reports_space_id_fkey FOREIGN KEY (space_id) REFERENCES spaces (id) ON DELETE CASCADE,
-    CONSTRAINT reports_reported_id_fkey FOREIGN KEY (reported_id) REFERENCES profiles (id) ON DELETE SET NULL,
-    CONSTRAINT reports_reporter_id_fkey FOREIGN KEY (reporter_id) REFERENCES profiles (id) ON DELETE SET NULL,
-    CONSTRAINT reports_handled_by_fkey FOREIGN KEY (handled_by) REFERENCES profiles (id) ON DELETE SET NULL,
-    CONSTRAINT reports_target_type_check CHECK (target_type IN ('post', 'answer', 'comment', 'message', 'profile', 'event', 'space')),
+    CONSTRAINT reports_space_id_fkey
+        FOREIGN KEY (space_id) REFERENCES spaces (id) ON DELETE CASCADE,
+    CONSTRAINT reports_reported_id_fkey
+        FOREIGN KEY (reported_id) REFERENCES profiles (id) ON DELETE SET NULL,
+    CONSTRAINT reports_reporter_id_fkey
+        FOREIGN KEY (reporter_id) REFERENCES profiles (id) ON DELETE SET NULL,
+    CONSTRAINT reports_handled_by_fkey
+        FOREIGN KEY (handled_by) REFERENCES profiles (id) ON DELETE SET NULL,
+    CONSTRAINT reports_target_type_check
+        CHECK (target_type IN ('post', 'answer', 'comment', 'message', 'profile', 'event',
+                               'space')),
     CONSTRAINT reports_reason_check CHECK (@private@.is_visible_text(reason, 10000)),
     CONSTRAINT reports_status_check CHECK (status IN ('open', 'claimed', 'upheld', 'dismissed')),
     CONSTRAINT reports_handled_check CHECK ((status = 'open') = (handled_at IS NULL)),
@@ -30,13 +36,16 @@ COMMENT ON TABLE reports IS
 COMMENT ON COLUMN reports.target_type IS 'post, answer, comment, message, profile, event or space.';
 COMMENT ON COLUMN reports.space_id IS
     'The space whose moderators handle the report, set by the database. NULL means that the site''s staff handle it, as for messages and spaces. The reporter of a profile may specify a space that the reported person belongs to.';
-COMMENT ON COLUMN reports.reported_id IS 'The author of the reported content, or the reported person; set by the database.';
-COMMENT ON COLUMN reports.reporter_id IS 'NULL after the account is deleted, and where automod reports.';
-COMMENT ON COLUMN reports.automatic IS 'True for a report by automod, which holds the text until the report is resolved.';
+COMMENT ON COLUMN reports.reported_id IS
+    'The author of the reported content, or the reported person; set by the database.';
+COMMENT ON COLUMN reports.reporter_id IS
+    'NULL after the account is deleted, and where automod reports.';
+COMMENT ON COLUMN reports.automatic IS
+    'True for a report by automod, which holds the text until the report is resolved.';
 COMMENT ON COLUMN reports.status IS
     'One of: open; claimed, while a moderator reviews the report; upheld, if it was justified; dismissed, if it was not.';
-SELECT community_core.create_value_rules('reports', '{"reason": "text 10000", "resolution_notes": "text 10000"}',
-    quota => 'reports');
+SELECT community_core.create_value_rules('reports',
+    '{"reason": "text 10000", "resolution_notes": "text 10000"}', quota => 'reports');
 CREATE INDEX reports_queue_idx ON reports (space_id, id) WHERE status IN ('open', 'claimed');
 CREATE INDEX reports_space_id_idx ON reports (space_id, created_at);
 CREATE INDEX reports_target_id_idx ON reports (target_id, target_type);
@@ -118,8 +127,10 @@ CREATE POLICY reports_select_reporter_and_moderators ON reports
                AND (space_id = ANY (ARRAY(SELECT moderated_space_ids())) OR (SELECT is_staff()))));
 CREATE POLICY reports_insert_own ON reports
     FOR INSERT TO authenticated
-    WITH CHECK (reporter_id = (SELECT auth.uid()) OR community_core.refuse_other_person(tableoid, 'reporter_id'));
-SELECT community_core.protect_columns('reports', immutable => '{space_id,target_type,target_id,reporter_id,reason}',
+    WITH CHECK (reporter_id = (SELECT auth.uid())
+                OR community_core.refuse_other_person(tableoid, 'reporter_id'));
+SELECT community_core.protect_columns('reports',
+    immutable => '{space_id,target_type,target_id,reporter_id,reason}',
     server => '{reported_id,automatic,handled_by,handled_at,resolution_notes,created_at}',
     functions => '{"status": "resolve_report(report_id, resolution)"}');
 
@@ -135,17 +146,20 @@ CREATE TABLE report_evidence (
     content    jsonb       NOT NULL,
     created_at timestamptz NOT NULL DEFAULT now(),
     CONSTRAINT report_evidence_pkey PRIMARY KEY (report_id),
-    CONSTRAINT report_evidence_report_id_fkey FOREIGN KEY (report_id) REFERENCES reports (id) ON DELETE CASCADE
+    CONSTRAINT report_evidence_report_id_fkey
+        FOREIGN KEY (report_id) REFERENCES reports (id) ON DELETE CASCADE
 );
 COMMENT ON TABLE report_evidence IS
     'The reported content as it was at the time of the report. It is kept for 12 months, even if its author changes it or leaves. For moderators and the service.';
-COMMENT ON COLUMN report_evidence.author IS 'A pseudonym, the same for all evidence against one person.';
+COMMENT ON COLUMN report_evidence.author IS
+    'A pseudonym, the same for all evidence against one person.';
 CREATE INDEX report_evidence_created_at_idx ON report_evidence (created_at);
 CREATE POLICY report_evidence_select_moderators ON report_evidence
     FOR SELECT TO authenticated
     USING (EXISTS (SELECT FROM reports r
                    WHERE r.id = report_id AND r.reported_id IS DISTINCT FROM (SELECT auth.uid())
-                     AND (r.space_id = ANY (ARRAY(SELECT moderated_space_ids())) OR (SELECT is_staff()))));
+                     AND (r.space_id = ANY (ARRAY(SELECT moderated_space_ids()))
+                          OR (SELECT is_staff()))));
 
 CREATE OR REPLACE FUNCTION keep_evidence() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -180,8 +194,10 @@ BEGIN
     RETURN NULL;
 END;
 $$;
-COMMENT ON FUNCTION keep_evidence() IS 'Trigger: copies the reported text to report_evidence, under a pseudonym and without its author''s name, e-mail address and phone number.';
+COMMENT ON FUNCTION keep_evidence() IS
+    'Trigger: copies the reported text to report_evidence, under a pseudonym and without its author''s name, e-mail address and phone number.';
 CREATE OR REPLACE TRIGGER reports_keep_evidence
     AFTER INSERT ON reports FOR EACH ROW EXECUTE FUNCTION keep_evidence();
-SELECT community_core.create_retention_policy('report_evidence', 'created_at', '12 months', 'delete')
+SELECT community_core.create_retention_policy('report_evidence', 'created_at', '12 months',
+    'delete')
 WHERE NOT community_core.has_retention_policy('report_evidence', 'delete_created_at');

@@ -41,7 +41,8 @@ $$;
 COMMENT ON FUNCTION set_content_state(text, uuid, text, timestamptz) IS
     'Gives content a state, unless its author deleted it. Volatile. For the functions of moderation, which have locked it.';
 
-CREATE OR REPLACE FUNCTION @private@.unsanctioned_state(content_type text, content_id uuid, place uuid) RETURNS text
+CREATE OR REPLACE FUNCTION @private@.unsanctioned_state(content_type text, content_id uuid,
+                                                        place uuid) RETURNS text
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_variable
 BEGIN
@@ -126,7 +127,8 @@ Errors:
 Example:
 -- As Ada:
 SELECT type, status FROM sanction_content('comment', :'comment', 'removal', 'Off topic');$$;
-GRANT EXECUTE ON FUNCTION sanction_content(text, uuid, text, text, timestamptz) TO authenticated, service_role;
+GRANT EXECUTE ON FUNCTION sanction_content(text, uuid, text, text, timestamptz)
+    TO authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION restore_content(target_type text, target_id uuid) RETURNS boolean
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -216,7 +218,8 @@ Errors:
 Example:
 -- As Ada:
 SELECT lock_thread(:'question');$$;
-GRANT EXECUTE ON FUNCTION pin_post(uuid, boolean), lock_thread(uuid, boolean) TO authenticated, service_role;
+GRANT EXECUTE ON FUNCTION pin_post(uuid, boolean), lock_thread(uuid, boolean)
+    TO authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION require_moderator_of_post(post_id uuid) RETURNS void
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$

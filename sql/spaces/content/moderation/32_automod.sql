@@ -11,7 +11,8 @@ CREATE TABLE automod_rules (
     created_at timestamptz NOT NULL DEFAULT now(),
     updated_at timestamptz NOT NULL DEFAULT now(),
     CONSTRAINT automod_rules_pkey PRIMARY KEY (id),
-    CONSTRAINT automod_rules_space_id_fkey FOREIGN KEY (space_id) REFERENCES spaces (id) ON DELETE CASCADE,
+    CONSTRAINT automod_rules_space_id_fkey
+        FOREIGN KEY (space_id) REFERENCES spaces (id) ON DELETE CASCADE,
     CONSTRAINT automod_rules_rule_type_check
         CHECK (rule_type IN ('rate_limit', 'first_post', 'banned_domain', 'trust_score')),
     CONSTRAINT automod_rules_config_check CHECK (jsonb_typeof(config) = 'object')
@@ -36,11 +37,14 @@ CREATE POLICY automod_rules_update_moderators ON automod_rules
     WITH CHECK (may_moderate(space_id));
 CREATE POLICY automod_rules_delete_moderators ON automod_rules
     FOR DELETE TO authenticated USING (space_id = ANY (ARRAY(SELECT moderated_space_ids())));
-SELECT community_core.protect_columns('automod_rules', maintained => '{updated_at}', immutable => '{space_id}', server => '{created_at}');
+SELECT community_core.protect_columns('automod_rules', maintained => '{updated_at}',
+    immutable => '{space_id}', server => '{created_at}');
 CREATE OR REPLACE TRIGGER automod_rules_record_staff_action
-    AFTER INSERT OR UPDATE OR DELETE ON automod_rules FOR EACH ROW EXECUTE FUNCTION record_staff_action('automod_rule');
+    AFTER INSERT OR UPDATE OR DELETE ON automod_rules FOR EACH ROW
+    EXECUTE FUNCTION record_staff_action('automod_rule');
 CREATE OR REPLACE TRIGGER automod_rules_record_truncate
-    AFTER TRUNCATE ON automod_rules FOR EACH STATEMENT EXECUTE FUNCTION record_staff_action('automod_rule');
+    AFTER TRUNCATE ON automod_rules FOR EACH STATEMENT
+    EXECUTE FUNCTION record_staff_action('automod_rule');
 
 CREATE OR REPLACE FUNCTION check_automod_config() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -55,13 +59,16 @@ BEGIN
     RETURN NEW;
 END;
 $$;
-COMMENT ON FUNCTION check_automod_config() IS 'Trigger: refuses (23514) a config that its rule type does not have, and says where it departs from it.';
+COMMENT ON FUNCTION check_automod_config() IS
+    'Trigger: refuses (23514) a config that its rule type does not have, and says where it departs from it.';
 CREATE OR REPLACE TRIGGER automod_rules_check_config
-    BEFORE INSERT OR UPDATE OF rule_type, config ON automod_rules FOR EACH ROW EXECUTE FUNCTION check_automod_config();
+    BEFORE INSERT OR UPDATE OF rule_type, config ON automod_rules FOR EACH ROW
+    EXECUTE FUNCTION check_automod_config();
 
 -- Measures an author for one rule. This runs on every insert, so it stops counting rows when it
 -- reaches the rule's threshold.
-CREATE OR REPLACE FUNCTION automod_fact(rule_type text, config jsonb, author_id uuid, space_id uuid, except_id uuid DEFAULT NULL)
+CREATE OR REPLACE FUNCTION automod_fact(rule_type text, config jsonb, author_id uuid, space_id uuid,
+                                        except_id uuid DEFAULT NULL)
 RETURNS float8
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
@@ -181,32 +188,41 @@ CREATE OR REPLACE TRIGGER posts_screen
 -- redaction of a deleted account's posts.
 CREATE OR REPLACE TRIGGER posts_screen_again
     BEFORE UPDATE OF title, body, content ON posts FOR EACH ROW
-    WHEN (pg_trigger_depth() = 0 AND (OLD.title, OLD.body, OLD.content) IS DISTINCT FROM (NEW.title, NEW.body, NEW.content))
+    WHEN (pg_trigger_depth() = 0 AND (OLD.title, OLD.body, OLD.content)
+          IS DISTINCT FROM (NEW.title, NEW.body, NEW.content))
     EXECUTE FUNCTION screen_content('post');
 CREATE OR REPLACE TRIGGER answers_screen
     BEFORE INSERT ON answers FOR EACH ROW EXECUTE FUNCTION screen_content('answer');
 CREATE OR REPLACE TRIGGER answers_screen_again
-    BEFORE UPDATE OF body ON answers FOR EACH ROW WHEN (pg_trigger_depth() = 0 AND OLD.body <> NEW.body)
+    BEFORE UPDATE OF body ON answers FOR EACH ROW
+    WHEN (pg_trigger_depth() = 0 AND OLD.body <> NEW.body)
     EXECUTE FUNCTION screen_content('answer');
 CREATE OR REPLACE TRIGGER comments_screen
     BEFORE INSERT ON comments FOR EACH ROW EXECUTE FUNCTION screen_content('comment');
 CREATE OR REPLACE TRIGGER comments_screen_again
-    BEFORE UPDATE OF body ON comments FOR EACH ROW WHEN (pg_trigger_depth() = 0 AND OLD.body <> NEW.body)
+    BEFORE UPDATE OF body ON comments FOR EACH ROW
+    WHEN (pg_trigger_depth() = 0 AND OLD.body <> NEW.body)
     EXECUTE FUNCTION screen_content('comment');
 
 -- AFTER triggers write the report: a BEFORE trigger also fires for a row that ON CONFLICT discards.
 CREATE OR REPLACE TRIGGER posts_report_held
-    AFTER INSERT ON posts FOR EACH ROW WHEN (NEW.state = 'held') EXECUTE FUNCTION screen_content('post');
+    AFTER INSERT ON posts FOR EACH ROW WHEN (NEW.state = 'held')
+    EXECUTE FUNCTION screen_content('post');
 CREATE OR REPLACE TRIGGER posts_report_held_again
     AFTER UPDATE OF title, body, content, state ON posts FOR EACH ROW
-    WHEN (NEW.state = 'held' AND OLD.state NOT IN ('held', 'deleted')) EXECUTE FUNCTION screen_content('post');
+    WHEN (NEW.state = 'held' AND OLD.state NOT IN ('held', 'deleted'))
+    EXECUTE FUNCTION screen_content('post');
 CREATE OR REPLACE TRIGGER answers_report_held
-    AFTER INSERT ON answers FOR EACH ROW WHEN (NEW.state = 'held') EXECUTE FUNCTION screen_content('answer');
+    AFTER INSERT ON answers FOR EACH ROW WHEN (NEW.state = 'held')
+    EXECUTE FUNCTION screen_content('answer');
 CREATE OR REPLACE TRIGGER answers_report_held_again
     AFTER UPDATE OF body, state ON answers FOR EACH ROW
-    WHEN (NEW.state = 'held' AND OLD.state NOT IN ('held', 'deleted')) EXECUTE FUNCTION screen_content('answer');
+    WHEN (NEW.state = 'held' AND OLD.state NOT IN ('held', 'deleted'))
+    EXECUTE FUNCTION screen_content('answer');
 CREATE OR REPLACE TRIGGER comments_report_held
-    AFTER INSERT ON comments FOR EACH ROW WHEN (NEW.state = 'held') EXECUTE FUNCTION screen_content('comment');
+    AFTER INSERT ON comments FOR EACH ROW WHEN (NEW.state = 'held')
+    EXECUTE FUNCTION screen_content('comment');
 CREATE OR REPLACE TRIGGER comments_report_held_again
     AFTER UPDATE OF body, state ON comments FOR EACH ROW
-    WHEN (NEW.state = 'held' AND OLD.state NOT IN ('held', 'deleted')) EXECUTE FUNCTION screen_content('comment');
+    WHEN (NEW.state = 'held' AND OLD.state NOT IN ('held', 'deleted'))
+    EXECUTE FUNCTION screen_content('comment');

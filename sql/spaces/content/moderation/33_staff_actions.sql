@@ -16,5 +16,6 @@ CREATE OR REPLACE TRIGGER topic_pages_record_staff_action
     AFTER INSERT OR UPDATE OR DELETE ON topic_pages FOR EACH ROW
     EXECUTE FUNCTION record_staff_action('topic_page');
 CREATE OR REPLACE TRIGGER questions_record_closing
-    AFTER UPDATE OF closed_at ON questions FOR EACH ROW WHEN (OLD.closed_at IS DISTINCT FROM NEW.closed_at)
+    AFTER UPDATE OF closed_at ON questions FOR EACH ROW
+    WHEN (OLD.closed_at IS DISTINCT FROM NEW.closed_at)
     EXECUTE FUNCTION record_staff_action('question');

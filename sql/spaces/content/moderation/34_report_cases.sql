@@ -2,7 +2,8 @@
 -- together.
 
 CREATE OR REPLACE VIEW report_cases WITH (security_invoker = true) AS
-SELECT r.target_type, r.target_id, r.space_id, r.reported_id, count(*) AS reports, min(r.created_at) AS first_reported_at,
+SELECT r.target_type, r.target_id, r.space_id, r.reported_id, count(*) AS reports,
+       min(r.created_at) AS first_reported_at,
        array_agg(DISTINCT r.reason) AS reasons, max(r.handled_by::text)::uuid AS claimed_by,
        (array_agg(r.id ORDER BY r.id))[1] AS report_id
 FROM reports r
@@ -67,7 +68,8 @@ Example:
 SELECT status FROM claim_report(:'report');$$;
 GRANT EXECUTE ON FUNCTION claim_report(uuid) TO authenticated, service_role;
 
-CREATE OR REPLACE FUNCTION resolve_report(report_id uuid, resolution text, notes text DEFAULT NULL) RETURNS reports
+CREATE OR REPLACE FUNCTION resolve_report(report_id uuid, resolution text, notes text DEFAULT NULL)
+RETURNS reports
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     resolved  @schema@.reports := @schema@.lock_case(resolve_report.report_id);

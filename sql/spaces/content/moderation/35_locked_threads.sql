@@ -27,14 +27,17 @@ COMMENT ON FUNCTION @private@.refuse_locked_change() IS
     'Trigger: refuses (42501) a member who edits or restores a text in a locked thread, and a former member who restores one.';
 CREATE OR REPLACE TRIGGER posts_refuse_locked_change
     AFTER UPDATE OF title, body, content, state ON posts FOR EACH ROW
-    WHEN (pg_trigger_depth() = 0 AND ((OLD.title, OLD.body, OLD.content) <> (NEW.title, NEW.body, NEW.content)
-                                      OR (OLD.state = 'deleted' AND NEW.state <> 'deleted')))
+    WHEN (pg_trigger_depth() = 0
+          AND ((OLD.title, OLD.body, OLD.content) <> (NEW.title, NEW.body, NEW.content)
+               OR (OLD.state = 'deleted' AND NEW.state <> 'deleted')))
     EXECUTE FUNCTION @private@.refuse_locked_change();
 CREATE OR REPLACE TRIGGER answers_refuse_locked_change
     AFTER UPDATE OF body, state ON answers FOR EACH ROW
-    WHEN (pg_trigger_depth() = 0 AND (OLD.body <> NEW.body OR (OLD.state = 'deleted' AND NEW.state <> 'deleted')))
+    WHEN (pg_trigger_depth() = 0
+          AND (OLD.body <> NEW.body OR (OLD.state = 'deleted' AND NEW.state <> 'deleted')))
     EXECUTE FUNCTION @private@.refuse_locked_change();
 CREATE OR REPLACE TRIGGER comments_refuse_locked_change
     AFTER UPDATE OF body, state ON comments FOR EACH ROW
-    WHEN (pg_trigger_depth() = 0 AND (OLD.body <> NEW.body OR (OLD.state = 'deleted' AND NEW.state <> 'deleted')))
+    WHEN (pg_trigger_depth() = 0
+          AND (OLD.body <> NEW.body OR (OLD.state = 'deleted' AND NEW.state <> 'deleted')))
     EXECUTE FUNCTION @private@.refuse_locked_change();

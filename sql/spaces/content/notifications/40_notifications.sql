@@ -15,23 +15,28 @@ CREATE TABLE notification_preferences (
         FOREIGN KEY (profile_id) REFERENCES profiles (id) ON DELETE CASCADE,
     CONSTRAINT notification_preferences_space_id_fkey
         FOREIGN KEY (space_id) REFERENCES spaces (id) ON DELETE CASCADE,
-    CONSTRAINT notification_preferences_content_type_check CHECK (@private@.is_visible_text(content_type)),
-    CONSTRAINT notification_preferences_channel_check CHECK (@private@.is_visible_text(channel, 60)),
+    CONSTRAINT notification_preferences_content_type_check
+        CHECK (@private@.is_visible_text(content_type)),
+    CONSTRAINT notification_preferences_channel_check
+        CHECK (@private@.is_visible_text(channel, 60)),
     CONSTRAINT notification_preferences_preference_check CHECK (preference IN ('on', 'off'))
 );
 COMMENT ON TABLE notification_preferences IS
     'Preferences of each person per type of notification and channel. Without a row, notifications are on. A row for a space overrides the row for all spaces.';
 COMMENT ON COLUMN notification_preferences.space_id IS
     'The space to which the preference applies; NULL means all spaces.';
-COMMENT ON COLUMN notification_preferences.content_type IS 'The type of the notifications, such as comment.reply.';
-SELECT community_core.create_value_rules('notification_preferences', '{"content_type": "text 200", "channel": "name 60"}');
+COMMENT ON COLUMN notification_preferences.content_type IS
+    'The type of the notifications, such as comment.reply.';
+SELECT community_core.create_value_rules('notification_preferences',
+    '{"content_type": "text 200", "channel": "name 60"}');
 CREATE INDEX notification_preferences_space_id_idx ON notification_preferences (space_id);
 
 CREATE POLICY notification_preferences_select_own ON notification_preferences
     FOR SELECT TO authenticated USING (profile_id = (SELECT auth.uid()));
 CREATE POLICY notification_preferences_insert_own ON notification_preferences
     FOR INSERT TO authenticated
-    WITH CHECK ((profile_id = (SELECT auth.uid()) OR community_core.refuse_other_person(tableoid, 'profile_id'))
+    WITH CHECK ((profile_id = (SELECT auth.uid())
+                 OR community_core.refuse_other_person(tableoid, 'profile_id'))
                 AND (space_id IS NULL OR may_see_space(space_id)));
 CREATE POLICY notification_preferences_update_own ON notification_preferences
     FOR UPDATE TO authenticated
@@ -41,7 +46,8 @@ CREATE POLICY notification_preferences_delete_own ON notification_preferences
 SELECT community_core.protect_columns('notification_preferences', maintained => '{updated_at}',
     immutable => '{profile_id,space_id,content_type,channel}');
 CREATE OR REPLACE TRIGGER _provide_profile
-    BEFORE INSERT ON notification_preferences FOR EACH ROW EXECUTE FUNCTION provide_profile_of_row('profile_id');
+    BEFORE INSERT ON notification_preferences FOR EACH ROW
+    EXECUTE FUNCTION provide_profile_of_row('profile_id');
 
 CREATE TABLE notifications (
     id              uuid        NOT NULL DEFAULT uuid_v7(),
@@ -55,19 +61,23 @@ CREATE TABLE notifications (
     read_at         timestamptz,
     digested_at     timestamptz,
     CONSTRAINT notifications_pkey PRIMARY KEY (id),
-    CONSTRAINT notifications_profile_id_fkey FOREIGN KEY (profile_id) REFERENCES profiles (id) ON DELETE CASCADE,
-    CONSTRAINT notifications_space_id_fkey FOREIGN KEY (space_id) REFERENCES spaces (id) ON DELETE CASCADE,
+    CONSTRAINT notifications_profile_id_fkey
+        FOREIGN KEY (profile_id) REFERENCES profiles (id) ON DELETE CASCADE,
+    CONSTRAINT notifications_space_id_fkey
+        FOREIGN KEY (space_id) REFERENCES spaces (id) ON DELETE CASCADE,
     CONSTRAINT notifications_type_check CHECK (type <> ''),
     CONSTRAINT notifications_payload_check CHECK (jsonb_typeof(payload) = 'object'),
     CONSTRAINT notifications_channel_check CHECK (channel <> ''),
-    CONSTRAINT notifications_delivery_status_check CHECK (delivery_status IN ('pending', 'delivered', 'failed'))
+    CONSTRAINT notifications_delivery_status_check
+        CHECK (delivery_status IN ('pending', 'delivered', 'failed'))
 );
 COMMENT ON TABLE notifications IS
     'Notifications: one row for each channel that the person has not switched off. The person reads them and writes read_at. notify creates them.';
 SELECT community_core.create_value_rules('notifications', '{"read_at": "finite"}');
 COMMENT ON COLUMN notifications.payload IS
     'The ids of the rows that the notification is about. Their content is not copied, so a person who loses access cannot read it here.';
-COMMENT ON COLUMN notifications.channel IS 'in_app, email or push. The server inserts and sends the rows of any other channel itself.';
+COMMENT ON COLUMN notifications.channel IS
+    'in_app, email or push. The server inserts and sends the rows of any other channel itself.';
 COMMENT ON COLUMN notifications.delivery_status IS
     'One of pending, delivered and failed. Your worker sets it for email and push. It has no meaning for the channel in_app.';
 
@@ -91,29 +101,37 @@ CREATE OR REPLACE TRIGGER _provide_profile
     BEFORE INSERT ON notifications FOR EACH ROW EXECUTE FUNCTION @private@.provide_recipient();
 COMMENT ON COLUMN notifications.digested_at IS 'The time at which it was included in a digest.';
 CREATE INDEX notifications_profile_id_idx ON notifications (profile_id, id DESC);
-CREATE INDEX notifications_unread_idx ON notifications (profile_id, type) WHERE read_at IS NULL AND channel = 'in_app';
+CREATE INDEX notifications_unread_idx ON notifications (profile_id, type)
+    WHERE read_at IS NULL AND channel = 'in_app';
 CREATE INDEX notifications_pending_idx ON notifications (channel, id)
     WHERE delivery_status = 'pending' AND channel <> 'in_app';
 CREATE INDEX notifications_space_id_idx ON notifications (space_id);
 CREATE INDEX notifications_payload_idx ON notifications USING gin (payload);
-CREATE INDEX notifications_post_idx ON notifications ((payload ->> 'post_id'), profile_id) WHERE type IN ('space.post', 'tag.post');
-CREATE INDEX notifications_failed_idx ON notifications (created_at) WHERE delivery_status = 'failed';
+CREATE INDEX notifications_post_idx ON notifications ((payload ->> 'post_id'), profile_id)
+    WHERE type IN ('space.post', 'tag.post');
+CREATE INDEX notifications_failed_idx ON notifications (created_at)
+    WHERE delivery_status = 'failed';
 
 CREATE POLICY notifications_select_own ON notifications
     FOR SELECT TO authenticated USING (profile_id = (SELECT auth.uid()));
 CREATE POLICY notifications_update_own ON notifications
-    FOR UPDATE TO authenticated USING (profile_id = (SELECT auth.uid())) WITH CHECK (profile_id = (SELECT auth.uid()));
+    FOR UPDATE TO authenticated USING (profile_id = (SELECT auth.uid()))
+    WITH CHECK (profile_id = (SELECT auth.uid()));
 CREATE POLICY notifications_delete_own ON notifications
     FOR DELETE TO authenticated USING (profile_id = (SELECT auth.uid()));
 SELECT community_core.protect_columns('notifications',
     server => '{profile_id,space_id,type,payload,channel,delivery_status,created_at,digested_at}');
 
 CREATE OR REPLACE VIEW @private@.waiting_notifications WITH (security_invoker) AS
-    SELECT n.id, n.created_at AS due_at FROM notifications n WHERE n.delivery_status = 'pending' AND n.channel <> 'in_app';
-COMMENT ON VIEW @private@.waiting_notifications IS 'E-mail and push notifications that a worker has yet to send.';
+    SELECT n.id, n.created_at AS due_at FROM notifications n
+    WHERE n.delivery_status = 'pending' AND n.channel <> 'in_app';
+COMMENT ON VIEW @private@.waiting_notifications IS
+    'E-mail and push notifications that a worker has yet to send.';
 
-CREATE OR REPLACE FUNCTION @private@.write_notifications(people uuid[], type text, payload jsonb, space_id uuid) RETURNS void
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
+CREATE OR REPLACE FUNCTION @private@.write_notifications(people uuid[], type text, payload jsonb,
+                                                         space_id uuid) RETURNS void
+LANGUAGE plpgsql
+SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
 #variable_conflict use_column
 BEGIN
     IF cardinality(people) > 1 THEN
@@ -135,8 +153,10 @@ $$;
 COMMENT ON FUNCTION @private@.write_notifications(uuid[], text, jsonb, uuid) IS
     'Inserts the notifications of several people, each once. A soft-deleted account gets no e-mail and no push. Volatile. For tell and notify_entitled.';
 
-CREATE OR REPLACE FUNCTION @private@.notify_entitled(people uuid[], type text, payload jsonb, space_id uuid) RETURNS void
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
+CREATE OR REPLACE FUNCTION @private@.notify_entitled(people uuid[], type text, payload jsonb,
+                                                     space_id uuid) RETURNS void
+LANGUAGE plpgsql
+SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
 BEGIN
     IF @private@.needs_access(type, space_id) THEN
         people := ARRAY(SELECT id FROM unnest(people) AS id WHERE @private@.has_access(id, space_id));
@@ -147,7 +167,8 @@ $$;
 COMMENT ON FUNCTION @private@.notify_entitled(uuid[], text, jsonb, uuid) IS
     'As write_notifications, but leaves out people without access from the news of a space. Volatile. For notify_people and send_announcements.';
 
-CREATE OR REPLACE FUNCTION notify_people(people uuid[], type text, payload jsonb, space_id uuid) RETURNS void
+CREATE OR REPLACE FUNCTION notify_people(people uuid[], type text, payload jsonb, space_id uuid)
+RETURNS void
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     IF @private@.is_large_audience(cardinality(people)) THEN
@@ -163,7 +184,8 @@ $$;
 COMMENT ON FUNCTION notify_people(uuid[], text, jsonb, uuid) IS
     'As notify, for several people, each once. Leaves a large audience to send_announcements. Volatile. For triggers of the module.';
 
-CREATE OR REPLACE FUNCTION notify(profile_id uuid, type text, payload jsonb DEFAULT '{}', space_id uuid DEFAULT NULL)
+CREATE OR REPLACE FUNCTION notify(profile_id uuid, type text, payload jsonb DEFAULT '{}',
+                                  space_id uuid DEFAULT NULL)
 RETURNS void
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN

@@ -1,7 +1,9 @@
 -- Triggers that notify people of comments, answers, sanctions and reports.
 
-CREATE OR REPLACE FUNCTION tell(people uuid[], type text, payload jsonb, space_id uuid, by uuid) RETURNS void
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
+CREATE OR REPLACE FUNCTION tell(people uuid[], type text, payload jsonb, space_id uuid, by uuid)
+RETURNS void
+LANGUAGE plpgsql SECURITY DEFINER
+SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
 DECLARE
     person     uuid;
     recipients uuid[];
@@ -38,8 +40,10 @@ $$;
 COMMENT ON FUNCTION @private@.is_hidden_text(uuid, uuid) IS
     'Checks whether the post or the answer is deleted, removed, quarantined or held, so that texts on it are not announced. Stable. For triggers.';
 
-CREATE OR REPLACE FUNCTION @private@.has_heard(person_id uuid, types text[], about jsonb) RETURNS boolean
-LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
+CREATE OR REPLACE FUNCTION @private@.has_heard(person_id uuid, types text[], about jsonb)
+RETURNS boolean
+LANGUAGE plpgsql STABLE
+SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
 BEGIN
     RETURN EXISTS (SELECT FROM @schema@.notifications n WHERE n.profile_id = person_id AND n.payload @> about AND n.type = ANY (types));
 END;
@@ -117,10 +121,12 @@ CREATE OR REPLACE TRIGGER answers_tell
     AFTER INSERT ON answers FOR EACH ROW WHEN (NEW.state = 'published')
     EXECUTE FUNCTION tell_of_answer('question.answer');
 CREATE OR REPLACE TRIGGER answers_tell_approved
-    AFTER UPDATE OF state ON answers FOR EACH ROW WHEN (OLD.state = 'held' AND NEW.state = 'published')
+    AFTER UPDATE OF state ON answers FOR EACH ROW
+    WHEN (OLD.state = 'held' AND NEW.state = 'published')
     EXECUTE FUNCTION tell_of_answer('question.answer');
 CREATE OR REPLACE TRIGGER answers_tell_accepted
-    AFTER UPDATE OF is_accepted ON answers FOR EACH ROW WHEN (NEW.is_accepted AND NOT OLD.is_accepted)
+    AFTER UPDATE OF is_accepted ON answers FOR EACH ROW
+    WHEN (NEW.is_accepted AND NOT OLD.is_accepted)
     EXECUTE FUNCTION tell_of_answer('answer.accepted');
 
 CREATE OR REPLACE FUNCTION tell_of_sanction() RETURNS trigger
@@ -155,7 +161,9 @@ BEGIN
     RETURN NULL;
 END;
 $$;
-COMMENT ON FUNCTION tell_of_report() IS 'Trigger: notifies reporters of the decision (report.resolved).';
+COMMENT ON FUNCTION tell_of_report() IS
+    'Trigger: notifies reporters of the decision (report.resolved).';
 CREATE OR REPLACE TRIGGER reports_tell_resolved
     AFTER UPDATE OF status ON reports FOR EACH ROW
-    WHEN (OLD.status IS DISTINCT FROM NEW.status AND NEW.status IN ('upheld', 'dismissed')) EXECUTE FUNCTION tell_of_report();
+    WHEN (OLD.status IS DISTINCT FROM NEW.status AND NEW.status IN ('upheld', 'dismissed'))
+    EXECUTE FUNCTION tell_of_report();

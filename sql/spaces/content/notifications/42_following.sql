@@ -10,8 +10,10 @@ CREATE TABLE follows (
     created_at timestamptz NOT NULL DEFAULT now(),
     CONSTRAINT follows_pkey PRIMARY KEY (id),
     CONSTRAINT follows_target_key UNIQUE NULLS NOT DISTINCT (profile_id, space_id, tag_id, post_id),
-    CONSTRAINT follows_profile_id_fkey FOREIGN KEY (profile_id) REFERENCES profiles (id) ON DELETE CASCADE,
-    CONSTRAINT follows_space_id_fkey FOREIGN KEY (space_id) REFERENCES spaces (id) ON DELETE CASCADE,
+    CONSTRAINT follows_profile_id_fkey
+        FOREIGN KEY (profile_id) REFERENCES profiles (id) ON DELETE CASCADE,
+    CONSTRAINT follows_space_id_fkey
+        FOREIGN KEY (space_id) REFERENCES spaces (id) ON DELETE CASCADE,
     CONSTRAINT follows_tag_id_space_id_fkey FOREIGN KEY (tag_id, space_id)
         REFERENCES tags (id, space_id) ON UPDATE CASCADE ON DELETE CASCADE,
     CONSTRAINT follows_post_id_space_id_fkey FOREIGN KEY (post_id, space_id)
@@ -28,7 +30,8 @@ COMMENT ON COLUMN follows.post_id IS
 COMMENT ON COLUMN follows.seen_at IS 'The last visit. Newer texts are unread. See mark_seen.';
 CREATE INDEX follows_space_id_idx ON follows (space_id);
 -- The followers of one post, tag or space, in the order in which batches take them.
-CREATE INDEX follows_audience_idx ON follows (coalesce(post_id, tag_id, space_id), num_nonnulls(post_id, tag_id), profile_id);
+CREATE INDEX follows_audience_idx
+    ON follows (coalesce(post_id, tag_id, space_id), num_nonnulls(post_id, tag_id), profile_id);
 CREATE INDEX follows_tag_id_space_id_idx ON follows (tag_id, space_id) WHERE tag_id IS NOT NULL;
 CREATE INDEX follows_post_id_space_id_idx ON follows (post_id, space_id) WHERE post_id IS NOT NULL;
 
@@ -36,13 +39,16 @@ CREATE POLICY follows_select_own ON follows
     FOR SELECT TO authenticated USING (profile_id = (SELECT auth.uid()));
 CREATE POLICY follows_insert_own ON follows
     FOR INSERT TO authenticated
-    WITH CHECK ((profile_id = (SELECT auth.uid()) OR community_core.refuse_other_person(tableoid, 'profile_id'))
+    WITH CHECK ((profile_id = (SELECT auth.uid())
+                 OR community_core.refuse_other_person(tableoid, 'profile_id'))
                 AND may_read_space(space_id));
 CREATE POLICY follows_update_own ON follows
-    FOR UPDATE TO authenticated USING (profile_id = (SELECT auth.uid())) WITH CHECK (profile_id = (SELECT auth.uid()));
+    FOR UPDATE TO authenticated USING (profile_id = (SELECT auth.uid()))
+    WITH CHECK (profile_id = (SELECT auth.uid()));
 CREATE POLICY follows_delete_own ON follows
     FOR DELETE TO authenticated USING (profile_id = (SELECT auth.uid()));
-SELECT community_core.protect_columns('follows', immutable => '{profile_id,space_id,tag_id,post_id}', server => '{created_at}');
+SELECT community_core.protect_columns('follows',
+    immutable => '{profile_id,space_id,tag_id,post_id}', server => '{created_at}');
 CREATE OR REPLACE TRIGGER _provide_profile
     BEFORE INSERT ON follows FOR EACH ROW EXECUTE FUNCTION provide_profile_of_row('profile_id');
 
@@ -122,9 +128,11 @@ $$;
 COMMENT ON FUNCTION tell_followers_of_post() IS
     'Trigger: notifies the followers of a space of a published post, or those of a tag of a post that gets it, each person once. Argument: space.post or tag.post.';
 CREATE OR REPLACE TRIGGER posts_tell_followers
-    AFTER INSERT ON posts FOR EACH ROW WHEN (NEW.state = 'published') EXECUTE FUNCTION tell_followers_of_post('space.post');
+    AFTER INSERT ON posts FOR EACH ROW WHEN (NEW.state = 'published')
+    EXECUTE FUNCTION tell_followers_of_post('space.post');
 CREATE OR REPLACE TRIGGER posts_tell_followers_approved
-    AFTER UPDATE OF state ON posts FOR EACH ROW WHEN (OLD.state = 'held' AND NEW.state = 'published')
+    AFTER UPDATE OF state ON posts FOR EACH ROW
+    WHEN (OLD.state = 'held' AND NEW.state = 'published')
     EXECUTE FUNCTION tell_followers_of_post('space.post');
 CREATE OR REPLACE TRIGGER post_tags_tell_followers
     AFTER INSERT ON post_tags FOR EACH ROW EXECUTE FUNCTION tell_followers_of_post('tag.post');
@@ -135,8 +143,10 @@ FROM follows f
 CROSS JOIN LATERAL (
     SELECT count(*) AS items, max(i.created_at) AS last_at FROM (
         (SELECT p.created_at FROM posts p
-         WHERE f.post_id IS NULL AND p.space_id = f.space_id AND p.created_at > f.seen_at AND p.state = 'published'
-           AND (f.tag_id IS NULL OR EXISTS (SELECT FROM post_tags t WHERE t.post_id = p.id AND t.tag_id = f.tag_id))
+         WHERE f.post_id IS NULL AND p.space_id = f.space_id AND p.created_at > f.seen_at
+           AND p.state = 'published'
+           AND (f.tag_id IS NULL
+                OR EXISTS (SELECT FROM post_tags t WHERE t.post_id = p.id AND t.tag_id = f.tag_id))
            AND p.author_id IS DISTINCT FROM f.profile_id
          ORDER BY p.created_at DESC LIMIT 100)
         UNION ALL

@@ -13,19 +13,23 @@ CREATE TABLE @private@.announcements (
     resume_after  uuid,
     created_at    timestamptz NOT NULL DEFAULT clock_timestamp(),
     CONSTRAINT announcements_pkey PRIMARY KEY (id),
-    CONSTRAINT announcements_space_id_fkey FOREIGN KEY (space_id) REFERENCES @schema@.spaces (id) ON DELETE CASCADE,
-    CONSTRAINT announcements_author_id_fkey FOREIGN KEY (author_id) REFERENCES @schema@.profiles (id) ON DELETE SET NULL,
+    CONSTRAINT announcements_space_id_fkey
+        FOREIGN KEY (space_id) REFERENCES @schema@.spaces (id) ON DELETE CASCADE,
+    CONSTRAINT announcements_author_id_fkey
+        FOREIGN KEY (author_id) REFERENCES @schema@.profiles (id) ON DELETE SET NULL,
     -- These repeat the constraints of notifications. A row that violated them would block the
     -- queue.
     CONSTRAINT announcements_type_check CHECK (type <> ''),
     CONSTRAINT announcements_payload_check CHECK (jsonb_typeof(payload) = 'object')
 );
-COMMENT ON TABLE @private@.announcements IS 'Notifications that send_announcements has yet to write. A row is deleted with its last batch.';
+COMMENT ON TABLE @private@.announcements IS
+    'Notifications that send_announcements has yet to write. A row is deleted with its last batch.';
 COMMENT ON COLUMN @private@.announcements.recipient_ids IS
     'The recipients of one batch. NULL means the followers of the post, tag or space that the announcement is about.';
 COMMENT ON COLUMN @private@.announcements.excluded_ids IS
     'Followers to skip, because the author''s transaction has already notified them.';
-COMMENT ON COLUMN @private@.announcements.resume_after IS 'The last follower of the previous batch.';
+COMMENT ON COLUMN @private@.announcements.resume_after IS
+    'The last follower of the previous batch.';
 CREATE INDEX announcements_space_id_idx ON @private@.announcements (space_id);
 CREATE INDEX announcements_author_id_idx ON @private@.announcements (author_id);
 
@@ -52,8 +56,10 @@ $$;
 COMMENT ON FUNCTION @private@.is_large_audience(integer) IS
     'Checks whether the job notifies so many people, by the setting community_core.spaces_notify_at_once. Stable. For other functions.';
 
-CREATE OR REPLACE FUNCTION @private@.next_followers(news @private@.announcements, most integer) RETURNS uuid[]
-LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan
+CREATE OR REPLACE FUNCTION @private@.next_followers(news @private@.announcements, most integer)
+RETURNS uuid[]
+LANGUAGE plpgsql STABLE
+SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan
 SET enable_sort = off SET jit = off AS $$
 DECLARE
     tag  CONSTANT uuid := news.payload ->> 'tag_id';
@@ -73,8 +79,10 @@ $$;
 COMMENT ON FUNCTION @private@.next_followers(@private@.announcements, integer) IS
     'Returns the next followers of the space, tag or post of an announcement, in order. most: NULL for all. Stable. For other functions.';
 
-CREATE OR REPLACE FUNCTION @private@.tell_batch(news @private@.announcements, followers uuid[]) RETURNS void
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
+CREATE OR REPLACE FUNCTION @private@.tell_batch(news @private@.announcements, followers uuid[])
+RETURNS void
+LANGUAGE plpgsql
+SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
 BEGIN
     PERFORM @schema@.tell(array_agg(f.id), news.type, news.payload || jsonb_build_object('author_id', news.author_id),
                           news.space_id, news.author_id)
@@ -89,7 +97,8 @@ $$;
 COMMENT ON FUNCTION @private@.tell_batch(@private@.announcements, uuid[]) IS
     'Notifies those of the followers who have not heard of the announcement. Volatile. For other functions.';
 
-CREATE OR REPLACE FUNCTION @private@.tell_followers(type text, payload jsonb, space_id uuid, excluded_ids uuid[])
+CREATE OR REPLACE FUNCTION @private@.tell_followers(type text, payload jsonb, space_id uuid,
+                                                    excluded_ids uuid[])
 RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE

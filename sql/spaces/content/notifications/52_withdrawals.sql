@@ -3,8 +3,10 @@
 
 CREATE OR REPLACE VIEW @private@.open_notifications WITH (security_invoker) AS
     SELECT n.id, n.profile_id, n.space_id, n.type, n.payload, n.channel FROM notifications n
-    WHERE (n.channel = 'in_app' AND n.read_at IS NULL) OR (n.channel <> 'in_app' AND n.delivery_status <> 'delivered');
-COMMENT ON VIEW @private@.open_notifications IS 'Notifications that are unread or unsent, and so can be withdrawn.';
+    WHERE (n.channel = 'in_app' AND n.read_at IS NULL)
+      OR (n.channel <> 'in_app' AND n.delivery_status <> 'delivered');
+COMMENT ON VIEW @private@.open_notifications IS
+    'Notifications that are unread or unsent, and so can be withdrawn.';
 
 CREATE OR REPLACE FUNCTION @private@.content_news_types() RETURNS text[]
 LANGUAGE sql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
@@ -25,7 +27,8 @@ $$;
 COMMENT ON FUNCTION @private@.needs_access(text, uuid) IS
     'Checks whether a notification is only for people with access to its space. Sanctions, money and cancellations reach everybody. Immutable. For other functions.';
 
-CREATE OR REPLACE FUNCTION @private@.withdraw_news(types text[], about jsonb, space uuid, channels text[] DEFAULT NULL) RETURNS void
+CREATE OR REPLACE FUNCTION @private@.withdraw_news(types text[], about jsonb, space uuid,
+                                                   channels text[] DEFAULT NULL) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_custom_plan AS $$
 BEGIN
     -- This waits for a job that is sending the announcement, so that the next statement sees its notifications.
@@ -43,7 +46,8 @@ $$;
 COMMENT ON FUNCTION @private@.withdraw_news(text[], jsonb, uuid, text[]) IS
     'Deletes the queued, unread and unsent notifications of these types whose payload contains about. space, channels: NULL for all. Volatile. For triggers.';
 
-CREATE OR REPLACE FUNCTION @private@.withdraw_news_to(person_id uuid, types text[], about jsonb) RETURNS void
+CREATE OR REPLACE FUNCTION @private@.withdraw_news_to(person_id uuid, types text[], about jsonb)
+RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     -- A job that is sending the announcement may wait for the person's row, which the caller can have locked.
@@ -103,24 +107,28 @@ COMMENT ON FUNCTION @private@.follow_removed_content() IS
     'Trigger: withdraws the news of a text that is deleted, removed, quarantined, held, or hidden by a shadow ban.';
 CREATE OR REPLACE TRIGGER posts_withdraw_news
     AFTER UPDATE OF state, title, body, content ON posts FOR EACH ROW
-    WHEN (NEW.state <> 'published' AND (OLD.state, OLD.hidden_until) IS DISTINCT FROM (NEW.state, NEW.hidden_until))
+    WHEN (NEW.state <> 'published'
+          AND (OLD.state, OLD.hidden_until) IS DISTINCT FROM (NEW.state, NEW.hidden_until))
     EXECUTE FUNCTION @private@.follow_removed_content();
 CREATE OR REPLACE TRIGGER posts_withdraw_news_on_delete
     AFTER DELETE ON posts FOR EACH ROW EXECUTE FUNCTION @private@.follow_removed_content();
 CREATE OR REPLACE TRIGGER answers_withdraw_news
     AFTER UPDATE OF state, body ON answers FOR EACH ROW
-    WHEN (NEW.state <> 'published' AND (OLD.state, OLD.hidden_until) IS DISTINCT FROM (NEW.state, NEW.hidden_until))
+    WHEN (NEW.state <> 'published'
+          AND (OLD.state, OLD.hidden_until) IS DISTINCT FROM (NEW.state, NEW.hidden_until))
     EXECUTE FUNCTION @private@.follow_removed_content();
 CREATE OR REPLACE TRIGGER answers_withdraw_news_on_delete
     AFTER DELETE ON answers FOR EACH ROW EXECUTE FUNCTION @private@.follow_removed_content();
 CREATE OR REPLACE TRIGGER comments_withdraw_news
     AFTER UPDATE OF state, body ON comments FOR EACH ROW
-    WHEN (NEW.state <> 'published' AND (OLD.state, OLD.hidden_until) IS DISTINCT FROM (NEW.state, NEW.hidden_until))
+    WHEN (NEW.state <> 'published'
+          AND (OLD.state, OLD.hidden_until) IS DISTINCT FROM (NEW.state, NEW.hidden_until))
     EXECUTE FUNCTION @private@.follow_removed_content();
 CREATE OR REPLACE TRIGGER comments_withdraw_news_on_delete
     AFTER DELETE ON comments FOR EACH ROW EXECUTE FUNCTION @private@.follow_removed_content();
 CREATE OR REPLACE TRIGGER sanctions_withdraw_news
-    AFTER INSERT ON sanctions FOR EACH ROW WHEN (NEW.type = 'shadow_ban') EXECUTE FUNCTION @private@.follow_removed_content();
+    AFTER INSERT ON sanctions FOR EACH ROW WHEN (NEW.type = 'shadow_ban')
+    EXECUTE FUNCTION @private@.follow_removed_content();
 CREATE OR REPLACE TRIGGER direct_message_messages_withdraw_news
     AFTER UPDATE OF status, deleted_at OR DELETE ON direct_message_messages FOR EACH ROW
     WHEN (OLD.deleted_at IS NULL) EXECUTE FUNCTION @private@.follow_removed_content();
@@ -128,7 +136,8 @@ CREATE OR REPLACE TRIGGER direct_message_messages_withdraw_news
 -- The best index depends on whether the blocker has received or the blocked person has caused more
 -- notifications, so the queries are planned for each call.
 CREATE OR REPLACE FUNCTION @private@.withdraw_blocked_news() RETURNS trigger
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_custom_plan AS $$
+LANGUAGE plpgsql SECURITY DEFINER
+SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_custom_plan AS $$
 DECLARE
     types     CONSTANT text[] := @private@.content_news_types();
     by_author CONSTANT jsonb := jsonb_build_object('author_id', NEW.blocked_id);

@@ -16,7 +16,8 @@ $$;
 COMMENT ON FUNCTION @private@.tell_of_invitation() IS
     'Trigger: notifies a person of an invitation (space.invited), and withdraws the notification with the invitation.';
 CREATE OR REPLACE TRIGGER space_members_tell_invited
-    AFTER INSERT ON space_members FOR EACH ROW WHEN (NEW.status = 'pending' AND num_nonnulls(NEW.invited_by, NEW.invited_at) > 0)
+    AFTER INSERT ON space_members FOR EACH ROW
+    WHEN (NEW.status = 'pending' AND num_nonnulls(NEW.invited_by, NEW.invited_at) > 0)
     EXECUTE FUNCTION @private@.tell_of_invitation();
 CREATE OR REPLACE TRIGGER space_members_withdraw_invitation
     AFTER DELETE ON space_members FOR EACH ROW EXECUTE FUNCTION @private@.tell_of_invitation();

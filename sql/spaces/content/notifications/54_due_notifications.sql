@@ -41,7 +41,8 @@ $$;
 COMMENT ON FUNCTION @private@.is_outdated(notifications, timestamptz) IS
     'Internal. Checks whether an unsent notification has lost its point: its time has passed, its matter is settled, or its account is soft-deleted. Stable.';
 
-CREATE OR REPLACE FUNCTION due_notifications(how_many int, at timestamptz DEFAULT now()) RETURNS SETOF notifications
+CREATE OR REPLACE FUNCTION due_notifications(how_many int, at timestamptz DEFAULT now())
+RETURNS SETOF notifications
 LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
     SELECT n.* FROM unnest('{email,push}'::text[]) AS c (channel)
     CROSS JOIN LATERAL (

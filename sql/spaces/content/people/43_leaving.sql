@@ -3,7 +3,8 @@
 -- id.
 
 -- These tables have no author column. The audit log shows which texts the person wrote.
-CREATE OR REPLACE FUNCTION erase_from_descriptions(person uuid, names text[], contacts text[]) RETURNS void
+CREATE OR REPLACE FUNCTION erase_from_descriptions(person uuid, names text[], contacts text[])
+RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     written record;
@@ -68,9 +69,11 @@ BEGIN
     FROM redacted r WHERE v.id = r.id AND (v.content, v.metadata) <> (r.content, r.metadata);
 END;
 $$;
-COMMENT ON FUNCTION erase_from_posts(uuid, text[], text[]) IS 'Redacts a person''s posts and versions. Volatile. For erase_from_content.';
+COMMENT ON FUNCTION erase_from_posts(uuid, text[], text[]) IS
+    'Redacts a person''s posts and versions. Volatile. For erase_from_content.';
 
-CREATE OR REPLACE FUNCTION erase_from_messages(person uuid, names text[], contacts text[]) RETURNS void
+CREATE OR REPLACE FUNCTION erase_from_messages(person uuid, names text[], contacts text[])
+RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     thread uuid;
@@ -96,7 +99,8 @@ COMMENT ON FUNCTION erase_from_messages(uuid, text[], text[]) IS
 
 CREATE INDEX comments_mentions_idx ON comments USING gin (mentions) WHERE mentions <> '{}';
 
-CREATE OR REPLACE FUNCTION erase_from_content(person uuid, names text[], contacts text[]) RETURNS void
+CREATE OR REPLACE FUNCTION erase_from_content(person uuid, names text[], contacts text[])
+RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     PERFORM @schema@.erase_from_descriptions(person, names, contacts);

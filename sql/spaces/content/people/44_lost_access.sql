@@ -5,15 +5,18 @@ CREATE TABLE @private@.space_guests (
     space_id   uuid NOT NULL,
     profile_id uuid NOT NULL,
     CONSTRAINT space_guests_pkey PRIMARY KEY (space_id, profile_id),
-    CONSTRAINT space_guests_space_id_fkey FOREIGN KEY (space_id) REFERENCES @schema@.spaces (id) ON DELETE CASCADE,
-    CONSTRAINT space_guests_profile_id_fkey FOREIGN KEY (profile_id) REFERENCES @schema@.profiles (id) ON DELETE CASCADE
+    CONSTRAINT space_guests_space_id_fkey
+        FOREIGN KEY (space_id) REFERENCES @schema@.spaces (id) ON DELETE CASCADE,
+    CONSTRAINT space_guests_profile_id_fkey
+        FOREIGN KEY (profile_id) REFERENCES @schema@.profiles (id) ON DELETE CASCADE
 );
 COMMENT ON TABLE @private@.space_guests IS
     'Non-members to whom the site''s staff gave a ticket or an enrolment in a space that is not public. A row does not let the person read the space.';
 CREATE INDEX space_guests_profile_id_idx ON @private@.space_guests (profile_id);
 
 CREATE OR REPLACE FUNCTION @private@.is_reader(person_id uuid, space_id uuid) RETURNS boolean
-LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
+LANGUAGE plpgsql STABLE
+SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
 BEGIN
     PERFORM FROM @schema@.active_sanctions s
     WHERE s.profile_id = person_id AND (s.type = 'site_ban' OR (s.type = 'space_ban' AND s.space_id = is_reader.space_id));
@@ -41,7 +44,8 @@ $$;
 COMMENT ON FUNCTION @private@.has_access(uuid, uuid) IS
     'Checks whether a person may hold places in a space and get its news: not banned, and a member or guest unless it is public. Stable. For other functions.';
 
-CREATE OR REPLACE FUNCTION @private@.require_access(person_id uuid, space_id uuid, hint text) RETURNS void
+CREATE OR REPLACE FUNCTION @private@.require_access(person_id uuid, space_id uuid, hint text)
+RETURNS void
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     IF person_id IS NOT NULL AND NOT @private@.has_access(person_id, space_id) THEN
@@ -173,9 +177,12 @@ CREATE OR REPLACE TRIGGER sanctions_take_access
     WHEN (NEW.type IN ('space_ban', 'site_ban')) EXECUTE FUNCTION @private@.follow_lost_access();
 CREATE OR REPLACE TRIGGER space_members_take_access
     AFTER UPDATE OF status ON space_members FOR EACH ROW
-    WHEN (OLD.status <> 'pending' AND NEW.status = 'pending') EXECUTE FUNCTION @private@.follow_lost_access();
+    WHEN (OLD.status <> 'pending' AND NEW.status = 'pending')
+    EXECUTE FUNCTION @private@.follow_lost_access();
 CREATE OR REPLACE TRIGGER space_members_take_access_on_delete
-    AFTER DELETE ON space_members FOR EACH ROW WHEN (OLD.status <> 'pending') EXECUTE FUNCTION @private@.follow_lost_access();
+    AFTER DELETE ON space_members FOR EACH ROW WHEN (OLD.status <> 'pending')
+    EXECUTE FUNCTION @private@.follow_lost_access();
 CREATE OR REPLACE TRIGGER spaces_take_access
     AFTER UPDATE OF visibility ON spaces FOR EACH ROW
-    WHEN (OLD.visibility = 'public' AND NEW.visibility <> 'public') EXECUTE FUNCTION @private@.follow_lost_access();
+    WHEN (OLD.visibility = 'public' AND NEW.visibility <> 'public')
+    EXECUTE FUNCTION @private@.follow_lost_access();

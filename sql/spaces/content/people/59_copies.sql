@@ -5,7 +5,8 @@ CREATE INDEX notifications_created_at_idx ON notifications (created_at);
 
 -- The indexes on the payloads can find an id at any depth, but only if the jsonpath is a constant
 -- in the plan. That requires force_custom_plan.
-CREATE OR REPLACE FUNCTION erase_from_payloads(about uuid, names text[], contacts text[], space uuid DEFAULT NULL) RETURNS void
+CREATE OR REPLACE FUNCTION erase_from_payloads(about uuid, names text[], contacts text[],
+                                               space uuid DEFAULT NULL) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_custom_plan AS $$
 DECLARE
     has_id CONSTANT jsonpath := format('$.** ? (@ == "%s")', about);
@@ -33,7 +34,8 @@ BEGIN
     RETURN NULL;
 END;
 $$;
-COMMENT ON FUNCTION forget_member() IS 'Trigger: removes the id from the event member.left that an erasure itself causes.';
+COMMENT ON FUNCTION forget_member() IS
+    'Trigger: removes the id from the event member.left that an erasure itself causes.';
 -- Triggers fire in the order of their names. This one must follow space_members_emit_left, whose
 -- webhook payload it redacts.
 CREATE OR REPLACE TRIGGER space_members_forget_member
@@ -50,8 +52,10 @@ $$;
 COMMENT ON FUNCTION forget_attendance() IS
     'Trigger: deletes the notifications that would tie an anonymized row to its person. Argument: the column that they name.';
 CREATE OR REPLACE TRIGGER workshop_enrollments_forget_attendance
-    AFTER UPDATE OF profile_id ON workshop_enrollments FOR EACH ROW WHEN (OLD.profile_id IS NOT NULL AND NEW.profile_id IS NULL)
+    AFTER UPDATE OF profile_id ON workshop_enrollments FOR EACH ROW
+    WHEN (OLD.profile_id IS NOT NULL AND NEW.profile_id IS NULL)
     EXECUTE FUNCTION forget_attendance('workshop_id');
 CREATE OR REPLACE TRIGGER assignment_submissions_forget_attendance
-    AFTER UPDATE OF profile_id ON assignment_submissions FOR EACH ROW WHEN (OLD.profile_id IS NOT NULL AND NEW.profile_id IS NULL)
+    AFTER UPDATE OF profile_id ON assignment_submissions FOR EACH ROW
+    WHEN (OLD.profile_id IS NOT NULL AND NEW.profile_id IS NULL)
     EXECUTE FUNCTION forget_attendance('assignment_id');

@@ -24,7 +24,8 @@ CREATE TABLE posts (
     CONSTRAINT posts_id_space_id_key UNIQUE (id, space_id),
     CONSTRAINT posts_id_space_id_post_type_key UNIQUE (id, space_id, post_type),
     CONSTRAINT posts_space_id_fkey FOREIGN KEY (space_id) REFERENCES spaces (id) ON DELETE CASCADE,
-    CONSTRAINT posts_author_id_fkey FOREIGN KEY (author_id) REFERENCES profiles (id) ON DELETE SET NULL,
+    CONSTRAINT posts_author_id_fkey
+        FOREIGN KEY (author_id) REFERENCES profiles (id) ON DELETE SET NULL,
     CONSTRAINT posts_template_id_space_id_fkey FOREIGN KEY (template_id, space_id)
         REFERENCES post_templates (id, space_id) ON UPDATE CASCADE ON DELETE SET NULL (template_id),
     CONSTRAINT posts_post_type_check CHECK (post_type <> ''),
@@ -32,11 +33,14 @@ CREATE TABLE posts (
     -- Each vote updates the row and evaluates this check. octet_length comes first, because unlike
     -- char_length it does not have to read a long text.
     CONSTRAINT posts_body_check CHECK (octet_length(body) <= 100000 OR char_length(body) <= 100000),
-    CONSTRAINT posts_state_check CHECK (state IN ('published', 'held', 'quarantined', 'removed', 'deleted'))
+    CONSTRAINT posts_state_check
+        CHECK (state IN ('published', 'held', 'quarantined', 'removed', 'deleted'))
 );
-COMMENT ON TABLE posts IS 'Posts of a space, questions included. People who read the space read them.';
+COMMENT ON TABLE posts IS
+    'Posts of a space, questions included. People who read the space read them.';
 COMMENT ON COLUMN posts.author_id IS 'The author; NULL after the account is deleted.';
-COMMENT ON COLUMN posts.post_type IS 'post, question, or a word of the application''s, such as article. Only a question takes answers.';
+COMMENT ON COLUMN posts.post_type IS
+    'post, question, or a word of the application''s, such as article. Only a question takes answers.';
 COMMENT ON COLUMN posts.template_id IS
     'The template that the post uses, or NULL. The column content must have the template''s required sections.';
 COMMENT ON COLUMN posts.body IS 'The text, at most 100,000 characters.';
@@ -46,21 +50,26 @@ COMMENT ON COLUMN posts.state IS
     'One of published, held, quarantined, removed and deleted. Only the author and moderators see a held, quarantined or removed post, and only moderators see a deleted one. Changed by functions.';
 COMMENT ON COLUMN posts.hidden_until IS
     'The time at which a quarantine or removal ends; NULL if it has no end. Maintained from the table sanctions.';
-COMMENT ON COLUMN posts.deleted_at IS 'The time at which the author deleted it. restore_content can undo that for a day.';
-COMMENT ON COLUMN posts.pinned_at IS 'The time at which it was pinned above the other posts of its space; see pin_post.';
-COMMENT ON COLUMN posts.locked_at IS 'The time from which only moderators can answer and comment; see lock_thread.';
+COMMENT ON COLUMN posts.deleted_at IS
+    'The time at which the author deleted it. restore_content can undo that for a day.';
+COMMENT ON COLUMN posts.pinned_at IS
+    'The time at which it was pinned above the other posts of its space; see pin_post.';
+COMMENT ON COLUMN posts.locked_at IS
+    'The time from which only moderators can answer and comment; see lock_thread.';
 COMMENT ON COLUMN posts.score IS 'Up-votes minus down-votes, maintained by a counter.';
 COMMENT ON COLUMN posts.comment_count IS
     'Published comments on the post itself, maintained by a counter.';
 SELECT community_core.create_value_rules('posts',
-    '{"post_type": "name 60", "title": "text 300", "body": "text 100000", "content": "json 2000000"}', quota => 'posts',
+    '{"post_type": "name 60", "title": "text 300", "body": "text 100000", "content": "json 2000000"}',
+    quota => 'posts',
     checks => '{"posts_post_type_check": "post_type must have a visible character",
                 "posts_body_check": "body must have at most 100000 characters"}');
 -- The feed of a space scans this index backwards. The id orders posts that have the same time.
 CREATE INDEX posts_space_id_created_at_idx ON posts (space_id, created_at, id);
 CREATE INDEX posts_space_id_state_idx ON posts (space_id, state) WHERE state <> 'published';
 CREATE INDEX posts_author_id_idx ON posts (author_id, created_at);
-CREATE INDEX posts_template_id_space_id_idx ON posts (template_id, space_id) WHERE template_id IS NOT NULL;
+CREATE INDEX posts_template_id_space_id_idx ON posts (template_id, space_id)
+    WHERE template_id IS NOT NULL;
 
 CREATE POLICY posts_select_anon ON posts
     FOR SELECT TO anon
@@ -83,7 +92,8 @@ CREATE POLICY posts_insert_own ON posts
 CREATE POLICY posts_update_author_or_editor ON posts
     FOR UPDATE TO authenticated
     USING ((author_id = (SELECT auth.uid())
-            AND (state IN ('published', 'held') OR (state IN ('quarantined', 'removed') AND hidden_until <= now()))
+            AND (state IN ('published', 'held')
+                 OR (state IN ('quarantined', 'removed') AND hidden_until <= now()))
             AND community_core.memoized('may_write_in(uuid)', space_id))
            OR (state = 'published' AND @private@.is_privileged(space_id, 'edit')))
     -- This does not repeat the conditions on state, because automod may change an edited post to
@@ -130,7 +140,8 @@ CREATE OR REPLACE TRIGGER _require_writer
     BEFORE INSERT ON posts FOR EACH ROW EXECUTE FUNCTION require_writer_of_row();
 
 CREATE OR REPLACE FUNCTION check_required_sections() RETURNS trigger
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET standard_conforming_strings = on AS $$
+LANGUAGE plpgsql SECURITY DEFINER
+SET search_path = pg_catalog, pg_temp SET standard_conforming_strings = on AS $$
 DECLARE
     template @schema@.post_templates;
     section  text;
@@ -163,7 +174,8 @@ CREATE OR REPLACE TRIGGER posts_check_required_sections
 -- pg_trigger_depth() = 0 exempts the redaction of a deleted account's posts, which a trigger does.
 CREATE OR REPLACE TRIGGER posts_check_required_sections_again
     BEFORE UPDATE OF template_id, content ON posts FOR EACH ROW
-    WHEN (NEW.template_id IS NOT NULL AND pg_trigger_depth() = 0) EXECUTE FUNCTION check_required_sections();
+    WHEN (NEW.template_id IS NOT NULL AND pg_trigger_depth() = 0)
+    EXECUTE FUNCTION check_required_sections();
 
 -- Updates the membership at most every five minutes, so that a busy author does not rewrite it with
 -- every post.
@@ -176,7 +188,8 @@ BEGIN
     RETURN NULL;
 END;
 $$;
-COMMENT ON FUNCTION record_activity() IS 'Trigger: notes when a member was last active, to within five minutes.';
+COMMENT ON FUNCTION record_activity() IS
+    'Trigger: notes when a member was last active, to within five minutes.';
 CREATE OR REPLACE TRIGGER posts_record_activity
     AFTER INSERT ON posts FOR EACH ROW EXECUTE FUNCTION record_activity();
 

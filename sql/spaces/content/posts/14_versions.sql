@@ -11,20 +11,26 @@ CREATE TABLE post_versions (
     created_at     timestamptz NOT NULL DEFAULT now(),
     CONSTRAINT post_versions_pkey PRIMARY KEY (id),
     CONSTRAINT post_versions_post_id_version_number_key UNIQUE (post_id, version_number),
-    CONSTRAINT post_versions_post_id_fkey FOREIGN KEY (post_id) REFERENCES posts (id) ON DELETE CASCADE,
-    CONSTRAINT post_versions_created_by_fkey FOREIGN KEY (created_by) REFERENCES profiles (id) ON DELETE SET NULL,
+    CONSTRAINT post_versions_post_id_fkey
+        FOREIGN KEY (post_id) REFERENCES posts (id) ON DELETE CASCADE,
+    CONSTRAINT post_versions_created_by_fkey
+        FOREIGN KEY (created_by) REFERENCES profiles (id) ON DELETE SET NULL,
     CONSTRAINT post_versions_version_number_check CHECK (version_number > 0)
 );
-COMMENT ON TABLE post_versions IS 'Every version of every post, including the present one. People who see the post read them; a trigger writes them.';
+COMMENT ON TABLE post_versions IS
+    'Every version of every post, including the present one. People who see the post read them; a trigger writes them.';
 COMMENT ON COLUMN post_versions.version_number IS 'From 1, without gaps.';
 COMMENT ON COLUMN post_versions.content IS 'The value of posts.content in this version.';
-COMMENT ON COLUMN post_versions.metadata IS 'The other columns: {"title": …, "body": …, "template_id": …}.';
-COMMENT ON COLUMN post_versions.created_by IS 'The author of this version; NULL after the account is deleted, or if nobody was signed in.';
+COMMENT ON COLUMN post_versions.metadata IS
+    'The other columns: {"title": …, "body": …, "template_id": …}.';
+COMMENT ON COLUMN post_versions.created_by IS
+    'The author of this version; NULL after the account is deleted, or if nobody was signed in.';
 CREATE INDEX post_versions_created_by_idx ON post_versions (created_by);
 
 -- may_read_post applies the policies of posts, and memoized calls it once for each post.
 CREATE POLICY post_versions_select_reader ON post_versions
-    FOR SELECT TO anon, authenticated USING (community_core.memoized('may_read_post(uuid)', post_id));
+    FOR SELECT TO anon, authenticated
+    USING (community_core.memoized('may_read_post(uuid)', post_id));
 
 -- The UPDATE of the post locks its row until the commit, so concurrent changes cannot take the same
 -- number.
@@ -46,14 +52,16 @@ BEGIN
     RETURN NULL;
 END;
 $$;
-COMMENT ON FUNCTION record_version() IS 'Trigger: stores the post''s new content as its next version.';
+COMMENT ON FUNCTION record_version() IS
+    'Trigger: stores the post''s new content as its next version.';
 CREATE OR REPLACE TRIGGER posts_record_first_version
     AFTER INSERT ON posts FOR EACH ROW EXECUTE FUNCTION record_version();
 CREATE OR REPLACE TRIGGER posts_record_version
     AFTER UPDATE OF title, body, content ON posts FOR EACH ROW
     -- The redaction of a deleted account's posts runs in a trigger, and must not create a version.
     WHEN (pg_trigger_depth() = 0
-          AND (OLD.title, OLD.body, OLD.content) IS DISTINCT FROM (NEW.title, NEW.body, NEW.content))
+          AND (OLD.title, OLD.body, OLD.content)
+              IS DISTINCT FROM (NEW.title, NEW.body, NEW.content))
     EXECUTE FUNCTION record_version();
 
 -- A version is deleted with its post. If its author's account is deleted, the version loses the
@@ -77,6 +85,8 @@ BEGIN
         USING ERRCODE = 'insufficient_privilege', HINT = 'Edit the post: that makes a new version.';
 END;
 $$;
-COMMENT ON FUNCTION refuse_change_of_version() IS 'Trigger: a version is never changed, and deleted only with its post.';
+COMMENT ON FUNCTION refuse_change_of_version() IS
+    'Trigger: a version is never changed, and deleted only with its post.';
 CREATE OR REPLACE TRIGGER post_versions_refuse_change
-    BEFORE UPDATE OR DELETE ON post_versions FOR EACH ROW EXECUTE FUNCTION refuse_change_of_version();
+    BEFORE UPDATE OR DELETE ON post_versions FOR EACH ROW
+    EXECUTE FUNCTION refuse_change_of_version();

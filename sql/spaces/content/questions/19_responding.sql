@@ -18,7 +18,8 @@ GRANT EXECUTE ON FUNCTION may_read_answer(uuid) TO anon, authenticated, service_
 
 -- Reads the post and the answer with the owner's privileges. That is safe because the new row's
 -- triggers have already rejected a parent that the caller cannot read.
-CREATE OR REPLACE FUNCTION @private@.may_respond(space_id uuid, post_id uuid, answer_id uuid) RETURNS boolean
+CREATE OR REPLACE FUNCTION @private@.may_respond(space_id uuid, post_id uuid, answer_id uuid)
+RETURNS boolean
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     PERFORM FROM @private@.writable_spaces w WHERE w.id = space_id AND w.profile_id = auth.uid();
@@ -42,7 +43,8 @@ COMMENT ON FUNCTION @private@.may_respond(uuid, uuid, uuid) IS
 GRANT EXECUTE ON FUNCTION @private@.may_respond(uuid, uuid, uuid) TO authenticated;
 
 CREATE OR REPLACE FUNCTION require_open_thread(post_id uuid, author_id uuid) RETURNS void
-LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
+LANGUAGE plpgsql STABLE SECURITY DEFINER
+SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
 DECLARE
     place uuid;
 BEGIN

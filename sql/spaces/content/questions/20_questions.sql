@@ -19,19 +19,25 @@ CREATE TABLE questions (
     CONSTRAINT questions_post_id_fkey FOREIGN KEY (post_id, space_id, post_type)
         REFERENCES posts (id, space_id, post_type) ON UPDATE CASCADE ON DELETE CASCADE,
     CONSTRAINT questions_post_type_check CHECK (post_type = 'question'),
-    CONSTRAINT questions_closed_by_fkey FOREIGN KEY (closed_by) REFERENCES profiles (id) ON DELETE SET NULL,
+    CONSTRAINT questions_closed_by_fkey
+        FOREIGN KEY (closed_by) REFERENCES profiles (id) ON DELETE SET NULL,
     CONSTRAINT questions_bounty_check CHECK (
         num_nonnulls(bounty_amount, bounty_currency) IN (0, 2)
         AND bounty_amount > 0 AND bounty_currency ~ '^[A-Z]{3}$'),
     CONSTRAINT questions_closed_check CHECK (
-        (closed_at IS NULL) = (close_reason IS NULL) AND (closed_at IS NOT NULL OR closed_by IS NULL)),
+        (closed_at IS NULL) = (close_reason IS NULL)
+        AND (closed_at IS NOT NULL OR closed_by IS NULL)),
     CONSTRAINT questions_close_reason_check CHECK (@private@.is_visible_text(close_reason, 1000))
 );
-COMMENT ON TABLE questions IS 'Further data of posts that are questions: the accepted answer, the bounty, and the time of closing.';
-COMMENT ON COLUMN questions.post_type IS 'Always question; with post_id it refers to a post of that type.';
-COMMENT ON COLUMN questions.accepted_answer_id IS 'One of its own answers; written by accept_answer and unaccept_answer.';
+COMMENT ON TABLE questions IS
+    'Further data of posts that are questions: the accepted answer, the bounty, and the time of closing.';
+COMMENT ON COLUMN questions.post_type IS
+    'Always question; with post_id it refers to a post of that type.';
+COMMENT ON COLUMN questions.accepted_answer_id IS
+    'One of its own answers; written by accept_answer and unaccept_answer.';
 COMMENT ON COLUMN questions.answer_count IS 'Published answers, maintained by a counter.';
-COMMENT ON COLUMN questions.bounty_amount IS 'The amount in escrow for a good answer, in bounty_currency; written by the functions of bounties.';
+COMMENT ON COLUMN questions.bounty_amount IS
+    'The amount in escrow for a good answer, in bounty_currency; written by the functions of bounties.';
 COMMENT ON COLUMN questions.closed_at IS
     'The time at which the question was closed to new answers; NULL while it is open. Written by close_question and reopen_question.';
 SELECT community_core.create_value_rules('questions',
@@ -62,22 +68,26 @@ CREATE TABLE answers (
     CONSTRAINT answers_id_space_id_key UNIQUE (id, space_id),
     CONSTRAINT answers_question_id_space_id_fkey FOREIGN KEY (question_id, space_id)
         REFERENCES questions (post_id, space_id) ON UPDATE CASCADE ON DELETE CASCADE,
-    CONSTRAINT answers_author_id_fkey FOREIGN KEY (author_id) REFERENCES profiles (id) ON DELETE SET NULL,
+    CONSTRAINT answers_author_id_fkey
+        FOREIGN KEY (author_id) REFERENCES profiles (id) ON DELETE SET NULL,
     CONSTRAINT answers_accepted_points_check CHECK (is_accepted OR accepted_points IS NULL),
     CONSTRAINT answers_body_check CHECK (@private@.is_visible_text(body, 100000)),
-    CONSTRAINT answers_state_check CHECK (state IN ('published', 'held', 'quarantined', 'removed', 'deleted'))
+    CONSTRAINT answers_state_check
+        CHECK (state IN ('published', 'held', 'quarantined', 'removed', 'deleted'))
 );
 COMMENT ON TABLE answers IS 'Answers to questions. Read by those who read the space.';
 COMMENT ON COLUMN answers.author_id IS 'The author; NULL after the account is deleted.';
 COMMENT ON COLUMN answers.body IS 'Not blank, at most 100,000 characters.';
-COMMENT ON COLUMN answers.is_accepted IS 'True if it is its question''s accepted_answer_id; maintained by a trigger.';
+COMMENT ON COLUMN answers.is_accepted IS
+    'True if it is its question''s accepted_answer_id; maintained by a trigger.';
 COMMENT ON COLUMN answers.accepted_points IS
     'The reputation points that the author received when the answer was accepted, stored so that the award can be reversed. NULL if none have been awarded yet.';
 COMMENT ON COLUMN answers.state IS
     'One of published, held, quarantined, removed and deleted. Only the author and moderators see a held, quarantined or removed answer, and only moderators see a deleted one. Changed by functions.';
 COMMENT ON COLUMN answers.hidden_until IS
     'The time at which a quarantine or removal ends; NULL if it has no end. Maintained from the table sanctions.';
-COMMENT ON COLUMN answers.deleted_at IS 'The time at which the author deleted it. restore_content can undo that for a day.';
+COMMENT ON COLUMN answers.deleted_at IS
+    'The time at which the author deleted it. restore_content can undo that for a day.';
 COMMENT ON COLUMN answers.score IS 'Up-votes minus down-votes, maintained by a counter.';
 COMMENT ON COLUMN answers.comment_count IS
     'Published comments on the answer, maintained by a counter.';
@@ -93,7 +103,8 @@ ALTER TABLE questions ADD CONSTRAINT questions_accepted_answer_id_fkey
     ON DELETE SET NULL (accepted_answer_id);
 
 CREATE POLICY questions_select_reader ON questions
-    FOR SELECT TO anon, authenticated USING (community_core.memoized('may_read_post(uuid)', post_id));
+    FOR SELECT TO anon, authenticated
+    USING (community_core.memoized('may_read_post(uuid)', post_id));
 
 CREATE POLICY answers_select_anon ON answers
     FOR SELECT TO anon
@@ -114,11 +125,13 @@ CREATE POLICY answers_select_authenticated ON answers
            OR community_core.memoized('may_moderate(uuid)', space_id));
 CREATE POLICY answers_insert_own ON answers
     FOR INSERT TO authenticated
-    WITH CHECK (author_id = (SELECT auth.uid()) AND @private@.may_respond(space_id, question_id, NULL));
+    WITH CHECK (author_id = (SELECT auth.uid())
+                AND @private@.may_respond(space_id, question_id, NULL));
 CREATE POLICY answers_update_author_or_editor ON answers
     FOR UPDATE TO authenticated
     USING ((author_id = (SELECT auth.uid())
-            AND (state IN ('published', 'held') OR (state IN ('quarantined', 'removed') AND hidden_until <= now()))
+            AND (state IN ('published', 'held')
+                 OR (state IN ('quarantined', 'removed') AND hidden_until <= now()))
             AND community_core.memoized('may_write_in(uuid)', space_id))
            OR (state = 'published' AND @private@.is_privileged(space_id, 'edit')))
     WITH CHECK (may_read_space(space_id));
@@ -157,7 +170,8 @@ Errors: None.
 Example:
 -- As a guest:
 SELECT p.title, a.body FROM posts p, answers(p) a;$$;
-CREATE OR REPLACE FUNCTION questions(answers) RETURNS SETOF questions ROWS 1 LANGUAGE sql STABLE AS $$
+CREATE OR REPLACE FUNCTION questions(answers) RETURNS SETOF questions ROWS 1
+LANGUAGE sql STABLE AS $$
     SELECT q.* FROM @schema@.questions q WHERE q.post_id OPERATOR(pg_catalog.=) $1.question_id
 $$;
 COMMENT ON FUNCTION questions(answers) IS
@@ -168,7 +182,8 @@ Errors: None.
 Example:
 -- As a guest:
 SELECT a.body, q.closed_at FROM answers a, questions(a) q;$$;
-GRANT EXECUTE ON FUNCTION answers(questions), answers(posts), questions(answers) TO anon, authenticated, service_role;
+GRANT EXECUTE ON FUNCTION answers(questions), answers(posts), questions(answers)
+    TO anon, authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION make_question() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -177,9 +192,11 @@ BEGIN
     RETURN NULL;
 END;
 $$;
-COMMENT ON FUNCTION make_question() IS 'Trigger: a post that is a question has its row in questions.';
+COMMENT ON FUNCTION make_question() IS
+    'Trigger: a post that is a question has its row in questions.';
 CREATE OR REPLACE TRIGGER posts_make_question
-    AFTER INSERT ON posts FOR EACH ROW WHEN (NEW.post_type = 'question') EXECUTE FUNCTION make_question();
+    AFTER INSERT ON posts FOR EACH ROW WHEN (NEW.post_type = 'question')
+    EXECUTE FUNCTION make_question();
 SELECT @private@.finish_adopted_rows('{posts}');
 
 -- A trigger creates the row in questions together with the post. If the server then inserts that
@@ -198,7 +215,8 @@ $$;
 COMMENT ON FUNCTION take_question() IS
     'Trigger: makes the post of a new question one, and removes its row that nothing has happened to yet.';
 CREATE OR REPLACE TRIGGER questions_take
-    BEFORE INSERT ON questions FOR EACH ROW WHEN (pg_trigger_depth() = 0) EXECUTE FUNCTION take_question();
+    BEFORE INSERT ON questions FOR EACH ROW WHEN (pg_trigger_depth() = 0)
+    EXECUTE FUNCTION take_question();
 
 -- Runs with the caller's privileges, so that a question that the caller cannot read is treated as
 -- missing.

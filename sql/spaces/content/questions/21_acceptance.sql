@@ -13,7 +13,8 @@ BEGIN
     RETURN NEW;
 END;
 $$;
-COMMENT ON FUNCTION require_accepted_by_question() IS 'Trigger: keeps is_accepted equal to the question''s accepted_answer_id.';
+COMMENT ON FUNCTION require_accepted_by_question() IS
+    'Trigger: keeps is_accepted equal to the question''s accepted_answer_id.';
 CREATE OR REPLACE TRIGGER answers_require_accepted_by_question
     BEFORE UPDATE OF is_accepted, question_id ON answers FOR EACH ROW
     WHEN ((OLD.is_accepted, OLD.question_id) IS DISTINCT FROM (NEW.is_accepted, NEW.question_id))
@@ -21,11 +22,13 @@ CREATE OR REPLACE TRIGGER answers_require_accepted_by_question
 -- This is an AFTER trigger, because a BEFORE INSERT trigger would also reject an upsert of an
 -- answer that is already accepted.
 CREATE OR REPLACE TRIGGER answers_start_unaccepted
-    AFTER INSERT ON answers FOR EACH ROW WHEN (NEW.is_accepted) EXECUTE FUNCTION require_accepted_by_question();
+    AFTER INSERT ON answers FOR EACH ROW WHEN (NEW.is_accepted)
+    EXECUTE FUNCTION require_accepted_by_question();
 
 -- Accepting one's own answer gives no points.
 CREATE OR REPLACE FUNCTION follow_acceptance() RETURNS trigger
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
+LANGUAGE plpgsql SECURITY DEFINER
+SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
 DECLARE
     answer @schema@.answers;
 BEGIN
@@ -58,7 +61,8 @@ COMMENT ON FUNCTION follow_acceptance() IS
 
 CREATE OR REPLACE TRIGGER questions_follow_acceptance
     AFTER UPDATE OF accepted_answer_id ON questions FOR EACH ROW
-    WHEN (OLD.accepted_answer_id IS DISTINCT FROM NEW.accepted_answer_id) EXECUTE FUNCTION follow_acceptance();
+    WHEN (OLD.accepted_answer_id IS DISTINCT FROM NEW.accepted_answer_id)
+    EXECUTE FUNCTION follow_acceptance();
 
 CREATE OR REPLACE FUNCTION end_acceptance() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -68,7 +72,8 @@ BEGIN
     RETURN NULL;
 END;
 $$;
-COMMENT ON FUNCTION end_acceptance() IS 'Trigger: an answer that is deleted or removed is no longer accepted.';
+COMMENT ON FUNCTION end_acceptance() IS
+    'Trigger: an answer that is deleted or removed is no longer accepted.';
 CREATE OR REPLACE TRIGGER answers_end_acceptance
     AFTER UPDATE OF state ON answers FOR EACH ROW
     WHEN (NEW.is_accepted AND NEW.state <> 'published') EXECUTE FUNCTION end_acceptance();

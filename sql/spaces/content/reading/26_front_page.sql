@@ -22,7 +22,8 @@ CREATE INDEX posts_top_idx ON posts (space_id, score, id);
 CREATE INDEX posts_hot_idx ON posts (space_id, hot_rank(score, created_at), id);
 CREATE INDEX posts_site_newest_idx ON posts (created_at, id) WHERE state = 'published';
 CREATE INDEX posts_site_top_idx ON posts (score, id) WHERE state = 'published';
-CREATE INDEX posts_site_hot_idx ON posts (hot_rank(score, created_at), id) WHERE state = 'published';
+CREATE INDEX posts_site_hot_idx ON posts (hot_rank(score, created_at), id)
+    WHERE state = 'published';
 CREATE INDEX posts_pinned_idx ON posts (space_id, pinned_at) WHERE pinned_at IS NOT NULL;
 
 CREATE OR REPLACE FUNCTION few_readable_spaces() RETURNS uuid[]
@@ -54,9 +55,11 @@ GRANT EXECUTE ON FUNCTION few_readable_spaces() TO anon, authenticated, service_
 -- takes longer than execution. A generic plan assumes a space of average size, and without the
 -- planner settings below it would sort all posts of a large space.
 CREATE OR REPLACE FUNCTION front_page(
-    sort text DEFAULT 'hot', space_id uuid DEFAULT NULL, page_size integer DEFAULT 20, after_id uuid DEFAULT NULL)
+    sort text DEFAULT 'hot', space_id uuid DEFAULT NULL, page_size integer DEFAULT 20,
+    after_id uuid DEFAULT NULL)
 RETURNS SETOF posts
-LANGUAGE plpgsql STABLE ROWS 20 SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan
+LANGUAGE plpgsql STABLE ROWS 20
+SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan
 SET enable_sort = off SET jit = off AS $$
 DECLARE
     place  CONSTANT uuid := front_page.space_id;
@@ -153,4 +156,5 @@ Errors:
 Example:
 -- As a guest:
 SELECT title, score FROM front_page('newest');$$;
-GRANT EXECUTE ON FUNCTION front_page(text, uuid, integer, uuid) TO anon, authenticated, service_role;
+GRANT EXECUTE ON FUNCTION front_page(text, uuid, integer, uuid)
+    TO anon, authenticated, service_role;

@@ -11,13 +11,15 @@ CREATE TABLE @private@.search_words (
     -- The key includes the kind, because a client can give a comment the same id as a post.
     CONSTRAINT search_words_pkey PRIMARY KEY (id, kind)
 );
-COMMENT ON TABLE @private@.search_words IS 'The words of each post, answer and comment, written by triggers.';
+COMMENT ON TABLE @private@.search_words IS
+    'The words of each post, answer and comment, written by triggers.';
 CREATE INDEX search_words_words_idx ON @private@.search_words USING gin (words);
 CREATE INDEX search_words_created_at_idx ON @private@.search_words (created_at);
 CREATE INDEX search_words_space_id_idx ON @private@.search_words (space_id, created_at);
 CREATE INDEX spaces_language_idx ON spaces (language);
 
-CREATE OR REPLACE FUNCTION words_of(language text, title text, body text, content jsonb) RETURNS tsvector
+CREATE OR REPLACE FUNCTION words_of(language text, title text, body text, content jsonb)
+RETURNS tsvector
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     IF content <> '{}' THEN
@@ -59,13 +61,17 @@ BEGIN
     RETURN NULL;
 END;
 $$;
-COMMENT ON FUNCTION note_words() IS 'Trigger: keeps the words of a text for search. Argument: post, answer or comment.';
+COMMENT ON FUNCTION note_words() IS
+    'Trigger: keeps the words of a text for search. Argument: post, answer or comment.';
 CREATE OR REPLACE TRIGGER posts_note_words
-    AFTER INSERT OR DELETE OR UPDATE OF title, body, content ON posts FOR EACH ROW EXECUTE FUNCTION note_words('post');
+    AFTER INSERT OR DELETE OR UPDATE OF title, body, content ON posts FOR EACH ROW
+    EXECUTE FUNCTION note_words('post');
 CREATE OR REPLACE TRIGGER answers_note_words
-    AFTER INSERT OR DELETE OR UPDATE OF body ON answers FOR EACH ROW EXECUTE FUNCTION note_words('answer');
+    AFTER INSERT OR DELETE OR UPDATE OF body ON answers FOR EACH ROW
+    EXECUTE FUNCTION note_words('answer');
 CREATE OR REPLACE TRIGGER comments_note_words
-    AFTER INSERT OR DELETE OR UPDATE OF body ON comments FOR EACH ROW EXECUTE FUNCTION note_words('comment');
+    AFTER INSERT OR DELETE OR UPDATE OF body ON comments FOR EACH ROW
+    EXECUTE FUNCTION note_words('comment');
 
 CREATE OR REPLACE FUNCTION refresh_search(space_id uuid) RETURNS bigint
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -108,9 +114,11 @@ BEGIN
     RETURN NULL;
 END;
 $$;
-COMMENT ON FUNCTION follow_language() IS 'Trigger: reads the words of a space anew in its new language.';
+COMMENT ON FUNCTION follow_language() IS
+    'Trigger: reads the words of a space anew in its new language.';
 CREATE OR REPLACE TRIGGER spaces_follow_language
-    AFTER UPDATE OF language ON spaces FOR EACH ROW WHEN (OLD.language <> NEW.language) EXECUTE FUNCTION follow_language();
+    AFTER UPDATE OF language ON spaces FOR EACH ROW WHEN (OLD.language <> NEW.language)
+    EXECUTE FUNCTION follow_language();
 
 -- A frequent word is found fastest by scanning the newest texts, and a rare one through the
 -- full-text index. The planner could choose the scan for a word that only old texts have, and would

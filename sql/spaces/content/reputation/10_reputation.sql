@@ -9,18 +9,25 @@ CREATE TABLE reputation_aggregates (
     decayed_points double precision NOT NULL DEFAULT 0,
     last_decay_at  timestamptz      NOT NULL DEFAULT now(),
     CONSTRAINT reputation_aggregates_pkey PRIMARY KEY (profile_id, space_id),
-    CONSTRAINT reputation_aggregates_profile_id_fkey FOREIGN KEY (profile_id) REFERENCES profiles (id) ON DELETE CASCADE,
-    CONSTRAINT reputation_aggregates_space_id_fkey FOREIGN KEY (space_id) REFERENCES spaces (id) ON DELETE CASCADE
+    CONSTRAINT reputation_aggregates_profile_id_fkey
+        FOREIGN KEY (profile_id) REFERENCES profiles (id) ON DELETE CASCADE,
+    CONSTRAINT reputation_aggregates_space_id_fkey
+        FOREIGN KEY (space_id) REFERENCES spaces (id) ON DELETE CASCADE
 );
-COMMENT ON TABLE reputation_aggregates IS 'A person''s reputation in a space. Read by those who read the space.';
-COMMENT ON COLUMN reputation_aggregates.event_points IS 'The sum of the person''s reputation_events; maintained by the counter engine.';
-COMMENT ON COLUMN reputation_aggregates.month_points IS 'The sum of the person''s reputation_months; maintained by the counter engine.';
+COMMENT ON TABLE reputation_aggregates IS
+    'A person''s reputation in a space. Read by those who read the space.';
+COMMENT ON COLUMN reputation_aggregates.event_points IS
+    'The sum of the person''s reputation_events; maintained by the counter engine.';
+COMMENT ON COLUMN reputation_aggregates.month_points IS
+    'The sum of the person''s reputation_months; maintained by the counter engine.';
 COMMENT ON COLUMN reputation_aggregates.total_points IS 'The sum of all points, without decay.';
 COMMENT ON COLUMN reputation_aggregates.decayed_points IS
     'The reputation at last_decay_at, where each event''s points are halved for every half-life that has passed. reputation() returns the current value.';
 CREATE OR REPLACE TRIGGER _provide_profile
-    BEFORE INSERT ON reputation_aggregates FOR EACH ROW EXECUTE FUNCTION provide_profile_of_row('profile_id');
-SELECT community_core.protect_columns('reputation_aggregates', maintained => '{event_points,month_points,total_points}');
+    BEFORE INSERT ON reputation_aggregates FOR EACH ROW
+    EXECUTE FUNCTION provide_profile_of_row('profile_id');
+SELECT community_core.protect_columns('reputation_aggregates',
+    maintained => '{event_points,month_points,total_points}');
 
 -- total_points is not a generated column, because PostgreSQL would then reject a client that saves
 -- the whole row.
@@ -31,7 +38,8 @@ BEGIN
     RETURN NEW;
 END;
 $$;
-COMMENT ON FUNCTION sum_reputation() IS 'Trigger: total_points is the sum of event_points and month_points.';
+COMMENT ON FUNCTION sum_reputation() IS
+    'Trigger: total_points is the sum of event_points and month_points.';
 CREATE OR REPLACE TRIGGER reputation_aggregates_sum
     BEFORE INSERT OR UPDATE OF event_points, month_points, total_points ON reputation_aggregates
     FOR EACH ROW EXECUTE FUNCTION sum_reputation();
@@ -40,7 +48,8 @@ CREATE INDEX reputation_aggregates_last_decay_at_idx ON reputation_aggregates (l
 CREATE POLICY reputation_aggregates_select_reader ON reputation_aggregates
     FOR SELECT TO authenticated
     USING (profile_id = (SELECT auth.uid())
-           OR ((SELECT auth.uid()) IS NOT NULL AND community_core.memoized('may_read_space(uuid)', space_id)));
+           OR ((SELECT auth.uid()) IS NOT NULL
+               AND community_core.memoized('may_read_space(uuid)', space_id)));
 
 CREATE TABLE reputation_events (
     id         uuid        NOT NULL DEFAULT uuid_v7(),
@@ -53,18 +62,21 @@ CREATE TABLE reputation_events (
     CONSTRAINT reputation_events_pkey PRIMARY KEY (id),
     CONSTRAINT reputation_events_profile_id_space_id_fkey FOREIGN KEY (profile_id, space_id)
         REFERENCES reputation_aggregates (profile_id, space_id) ON DELETE CASCADE,
-    CONSTRAINT reputation_events_event_type_check CHECK (char_length(event_type) <@ '[1,60]'::int4range)
+    CONSTRAINT reputation_events_event_type_check
+        CHECK (char_length(event_type) <@ '[1,60]'::int4range)
 );
 COMMENT ON TABLE reputation_events IS
     'Changes of people''s reputation in a space, with their points. Rows never change; after 24 months they are summed in reputation_months.';
 COMMENT ON COLUMN reputation_events.event_type IS
     'up_vote, down_vote, vote_withdrawn, answer_accepted, answer_unaccepted, badge, or a word of the application''s.';
-CREATE INDEX reputation_events_profile_id_space_id_created_at_idx ON reputation_events (profile_id, space_id, created_at);
+CREATE INDEX reputation_events_profile_id_space_id_created_at_idx
+    ON reputation_events (profile_id, space_id, created_at);
 CREATE INDEX reputation_events_space_id_idx ON reputation_events (space_id, created_at);
 CREATE INDEX reputation_events_created_at_idx ON reputation_events (created_at);
 CREATE POLICY reputation_events_select_own_or_moderator ON reputation_events
     FOR SELECT TO authenticated
-    USING (profile_id = (SELECT auth.uid()) OR space_id = ANY (ARRAY(SELECT moderated_space_ids())));
+    USING (profile_id = (SELECT auth.uid())
+           OR space_id = ANY (ARRAY(SELECT moderated_space_ids())));
 
 CREATE TABLE reputation_months (
     profile_id uuid    NOT NULL,
@@ -83,13 +95,17 @@ COMMENT ON COLUMN reputation_months.month IS 'The first day of the month, in UTC
 CREATE INDEX reputation_months_space_id_idx ON reputation_months (space_id);
 CREATE POLICY reputation_months_select_own_or_moderator ON reputation_months
     FOR SELECT TO authenticated
-    USING (profile_id = (SELECT auth.uid()) OR space_id = ANY (ARRAY(SELECT moderated_space_ids())));
+    USING (profile_id = (SELECT auth.uid())
+           OR space_id = ANY (ARRAY(SELECT moderated_space_ids())));
 
 SELECT community_core.create_sum('reputation_events', ARRAY['profile_id', 'space_id'], 'points',
-                                 'reputation_aggregates', 'event_points', ARRAY['profile_id', 'space_id']);
+                                 'reputation_aggregates', 'event_points',
+                                 ARRAY['profile_id', 'space_id']);
 SELECT community_core.create_sum('reputation_months', ARRAY['profile_id', 'space_id'], 'points',
-                                 'reputation_aggregates', 'month_points', ARRAY['profile_id', 'space_id']);
-SELECT community_core.create_retention_policy('reputation_events', 'created_at', '24 months', 'summarize',
+                                 'reputation_aggregates', 'month_points',
+                                 ARRAY['profile_id', 'space_id']);
+SELECT community_core.create_retention_policy('reputation_events', 'created_at', '24 months',
+    'summarize',
     '{"profile_id": "profile_id", "space_id": "space_id",
       "month": "date_trunc(''month'', created_at AT TIME ZONE ''UTC'')::date", "event_type": "event_type",
       "points": "sum(points)", "events": "count(*)"}', 'reputation_months');
@@ -129,7 +145,8 @@ $$;
 COMMENT ON FUNCTION refuse_change_of_event() IS
     'Trigger: events are never updated, and deleted only with their person or space, or by retention.';
 CREATE OR REPLACE TRIGGER reputation_events_refuse_change
-    BEFORE UPDATE OR DELETE ON reputation_events FOR EACH ROW EXECUTE FUNCTION refuse_change_of_event();
+    BEFORE UPDATE OR DELETE ON reputation_events FOR EACH ROW
+    EXECUTE FUNCTION refuse_change_of_event();
 
 CREATE OR REPLACE FUNCTION add_to_decayed() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -154,7 +171,8 @@ BEGIN
     RETURN NULL;
 END;
 $$;
-COMMENT ON FUNCTION add_to_decayed() IS 'Trigger: applies the decay up to now, then adds the points of the event. Creates a missing aggregate.';
+COMMENT ON FUNCTION add_to_decayed() IS
+    'Trigger: applies the decay up to now, then adds the points of the event. Creates a missing aggregate.';
 -- Triggers fire in the order of their names. The capital A puts this one before the foreign key's
 -- trigger RI_…, which needs the row that it creates in reputation_aggregates.
 CREATE OR REPLACE TRIGGER "Add_to_decayed"
@@ -188,7 +206,8 @@ Example:
 SELECT round(reputation(:'ada', :'space')) AS points;$$;
 GRANT EXECUTE ON FUNCTION reputation(uuid, uuid, timestamptz) TO authenticated, service_role;
 
-CREATE OR REPLACE FUNCTION decay_reputation(batch integer DEFAULT 10000, at timestamptz DEFAULT now())
+CREATE OR REPLACE FUNCTION decay_reputation(batch integer DEFAULT 10000,
+                                            at timestamptz DEFAULT now())
 RETURNS integer
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
@@ -224,7 +243,8 @@ SELECT decay_reputation(1000, now() + interval '2 days');$$;
 GRANT EXECUTE ON FUNCTION decay_reputation(integer, timestamptz) TO service_role;
 
 CREATE OR REPLACE FUNCTION credit(
-    profile_id uuid, space_id uuid, event_type text, points integer, metadata jsonb, at timestamptz DEFAULT now())
+    profile_id uuid, space_id uuid, event_type text, points integer, metadata jsonb,
+    at timestamptz DEFAULT now())
 RETURNS void
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN

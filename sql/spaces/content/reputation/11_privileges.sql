@@ -8,28 +8,34 @@ CREATE TABLE privilege_thresholds (
     created_at      timestamptz NOT NULL DEFAULT now(),
     CONSTRAINT privilege_thresholds_pkey PRIMARY KEY (id),
     CONSTRAINT privilege_thresholds_space_id_action_key UNIQUE (space_id, action),
-    CONSTRAINT privilege_thresholds_space_id_fkey FOREIGN KEY (space_id) REFERENCES spaces (id) ON DELETE CASCADE,
-    CONSTRAINT privilege_thresholds_action_check CHECK (action IN ('vote_down', 'create_tag', 'edit', 'suggest_synonym', 'close')),
+    CONSTRAINT privilege_thresholds_space_id_fkey
+        FOREIGN KEY (space_id) REFERENCES spaces (id) ON DELETE CASCADE,
+    CONSTRAINT privilege_thresholds_action_check
+        CHECK (action IN ('vote_down', 'create_tag', 'edit', 'suggest_synonym', 'close')),
     CONSTRAINT privilege_thresholds_required_points_check CHECK (required_points >= 0)
 );
 COMMENT ON TABLE privilege_thresholds IS
     'The reputation that a member needs for each action in a space. An action without a row is reserved for owners and moderators.';
 COMMENT ON COLUMN privilege_thresholds.action IS
     'One of vote_down, create_tag, edit (other people''s posts), suggest_synonym (for a tag) and close (which includes reopening a question).';
-COMMENT ON COLUMN privilege_thresholds.required_points IS 'The reputation after decay that the action requires, in whole points.';
+COMMENT ON COLUMN privilege_thresholds.required_points IS
+    'The reputation after decay that the action requires, in whole points.';
 SELECT community_core.create_value_rules('privilege_thresholds');
 
 CREATE POLICY privilege_thresholds_select_visible ON privilege_thresholds
-    FOR SELECT TO anon, authenticated USING (community_core.memoized('may_see_space(uuid)', space_id));
+    FOR SELECT TO anon, authenticated
+    USING (community_core.memoized('may_see_space(uuid)', space_id));
 CREATE POLICY privilege_thresholds_insert_owner ON privilege_thresholds
     FOR INSERT TO authenticated WITH CHECK (space_id = ANY (ARRAY(SELECT owned_space_ids()))
                 OR refuse_outsider(tableoid, 'space', space_id));
 CREATE POLICY privilege_thresholds_update_owner ON privilege_thresholds
     FOR UPDATE TO authenticated
-    USING (space_id = ANY (ARRAY(SELECT owned_space_ids()))) WITH CHECK (space_id = ANY (ARRAY(SELECT owned_space_ids())));
+    USING (space_id = ANY (ARRAY(SELECT owned_space_ids())))
+    WITH CHECK (space_id = ANY (ARRAY(SELECT owned_space_ids())));
 CREATE POLICY privilege_thresholds_delete_owner ON privilege_thresholds
     FOR DELETE TO authenticated USING (space_id = ANY (ARRAY(SELECT owned_space_ids())));
-SELECT community_core.protect_columns('privilege_thresholds', immutable => '{space_id,action}', server => '{created_at}');
+SELECT community_core.protect_columns('privilege_thresholds', immutable => '{space_id,action}',
+    server => '{created_at}');
 
 CREATE OR REPLACE FUNCTION set_usual_thresholds() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -40,11 +46,13 @@ BEGIN
     RETURN NULL;
 END;
 $$;
-COMMENT ON FUNCTION set_usual_thresholds() IS 'Trigger: a new space begins with the thresholds usual on question sites.';
+COMMENT ON FUNCTION set_usual_thresholds() IS
+    'Trigger: a new space begins with the thresholds usual on question sites.';
 CREATE OR REPLACE TRIGGER spaces_set_usual_thresholds
     AFTER INSERT ON spaces FOR EACH ROW EXECUTE FUNCTION set_usual_thresholds();
 
-CREATE OR REPLACE FUNCTION has_privilege(profile_id uuid, space_id uuid, action text) RETURNS boolean
+CREATE OR REPLACE FUNCTION has_privilege(profile_id uuid, space_id uuid, action text)
+RETURNS boolean
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_column
 BEGIN

@@ -6,7 +6,8 @@ CREATE INDEX reputation_events_source_idx ON reputation_events (jsonb_hash(metad
 -- The new event gets the time of the one that it undoes. So both fade alike, and their sum is 0 in
 -- every period.
 CREATE OR REPLACE FUNCTION @private@.take_back(
-    person_id uuid, space uuid, given_as text, given_points integer, source jsonb, earliest timestamptz)
+    person_id uuid, space uuid, given_as text, given_points integer, source jsonb,
+    earliest timestamptz)
 RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET timezone = 'UTC' AS $$
 DECLARE

@@ -14,7 +14,8 @@ CREATE TABLE votes (
         REFERENCES posts (id, space_id) ON UPDATE CASCADE ON DELETE CASCADE,
     CONSTRAINT votes_answer_id_space_id_fkey FOREIGN KEY (answer_id, space_id)
         REFERENCES answers (id, space_id) ON UPDATE CASCADE ON DELETE CASCADE,
-    CONSTRAINT votes_profile_id_fkey FOREIGN KEY (profile_id) REFERENCES profiles (id) ON DELETE SET NULL,
+    CONSTRAINT votes_profile_id_fkey
+        FOREIGN KEY (profile_id) REFERENCES profiles (id) ON DELETE SET NULL,
     CONSTRAINT votes_post_id_profile_id_key UNIQUE (post_id, profile_id),
     CONSTRAINT votes_answer_id_profile_id_key UNIQUE (answer_id, profile_id),
     CONSTRAINT votes_target_check CHECK (num_nonnulls(post_id, answer_id) = 1),
@@ -24,13 +25,15 @@ COMMENT ON TABLE votes IS
     'Up-votes and down-votes of posts and answers, one per person; read and changed by the voter.';
 COMMENT ON COLUMN votes.space_id IS
     'The space of the post or answer. The database sets it if it is omitted.';
-COMMENT ON COLUMN votes.profile_id IS 'The voter; NULL for votes that were imported without their voters, and after the account is deleted.';
+COMMENT ON COLUMN votes.profile_id IS
+    'The voter; NULL for votes that were imported without their voters, and after the account is deleted.';
 COMMENT ON COLUMN votes.points IS
     'The reputation points that the vote gave the author, stored so that they can be reversed if it is withdrawn. NULL if none have been awarded yet.';
 SELECT community_core.create_value_rules('votes',
     checks => '{"votes_value_check": "value must be 1 or -1"}');
 CREATE INDEX votes_post_id_space_id_idx ON votes (post_id, space_id) WHERE post_id IS NOT NULL;
-CREATE INDEX votes_answer_id_space_id_idx ON votes (answer_id, space_id) WHERE answer_id IS NOT NULL;
+CREATE INDEX votes_answer_id_space_id_idx ON votes (answer_id, space_id)
+    WHERE answer_id IS NOT NULL;
 CREATE INDEX votes_profile_id_idx ON votes (profile_id);
 CREATE INDEX votes_not_credited_idx ON votes (id) WHERE points IS NULL;
 
@@ -38,17 +41,20 @@ CREATE POLICY votes_select_own ON votes
     FOR SELECT TO authenticated USING (profile_id = (SELECT auth.uid()));
 CREATE POLICY votes_insert_own ON votes
     FOR INSERT TO authenticated
-    WITH CHECK (profile_id = (SELECT auth.uid()) AND @private@.may_respond(space_id, post_id, answer_id)
+    WITH CHECK (profile_id = (SELECT auth.uid())
+                AND @private@.may_respond(space_id, post_id, answer_id)
                 AND (value = 1 OR @private@.is_privileged(space_id, 'vote_down')));
 CREATE POLICY votes_delete_own ON votes
     FOR DELETE TO authenticated
-    USING (profile_id = (SELECT auth.uid()) AND community_core.memoized('may_write_in(uuid)', space_id));
+    USING (profile_id = (SELECT auth.uid())
+           AND community_core.memoized('may_write_in(uuid)', space_id));
 CREATE POLICY votes_update_own ON votes
     FOR UPDATE TO authenticated
-    USING (profile_id = (SELECT auth.uid()) AND community_core.memoized('may_write_in(uuid)', space_id))
+    USING (profile_id = (SELECT auth.uid())
+           AND community_core.memoized('may_write_in(uuid)', space_id))
     WITH CHECK (profile_id = (SELECT auth.uid()));
-SELECT community_core.protect_columns('votes', immutable => '{space_id,post_id,answer_id,profile_id}',
-    server => '{points,created_at}');
+SELECT community_core.protect_columns('votes',
+    immutable => '{space_id,post_id,answer_id,profile_id}', server => '{points,created_at}');
 
 SELECT community_core.create_sum('votes', 'post_id', 'value', 'posts', 'score');
 SELECT community_core.create_sum('votes', 'answer_id', 'value', 'answers', 'score');
@@ -89,7 +95,8 @@ COMMENT ON FUNCTION prepare_vote() IS
 CREATE OR REPLACE TRIGGER votes_prepare
     BEFORE INSERT ON votes FOR EACH ROW EXECUTE FUNCTION prepare_vote();
 CREATE OR REPLACE TRIGGER votes_prepare_change
-    BEFORE UPDATE OF value ON votes FOR EACH ROW WHEN (OLD.value <> NEW.value) EXECUTE FUNCTION prepare_vote();
+    BEFORE UPDATE OF value ON votes FOR EACH ROW WHEN (OLD.value <> NEW.value)
+    EXECUTE FUNCTION prepare_vote();
 
 CREATE OR REPLACE FUNCTION vote_points(value smallint) RETURNS integer
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -148,7 +155,8 @@ COMMENT ON FUNCTION @private@.weigh_vote() IS
 CREATE OR REPLACE TRIGGER votes_weigh
     BEFORE INSERT ON votes FOR EACH ROW EXECUTE FUNCTION @private@.weigh_vote();
 CREATE OR REPLACE TRIGGER votes_weigh_change
-    BEFORE UPDATE OF value ON votes FOR EACH ROW WHEN (OLD.value <> NEW.value) EXECUTE FUNCTION @private@.weigh_vote();
+    BEFORE UPDATE OF value ON votes FOR EACH ROW WHEN (OLD.value <> NEW.value)
+    EXECUTE FUNCTION @private@.weigh_vote();
 
 CREATE OR REPLACE FUNCTION credit_vote() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -180,4 +188,5 @@ COMMENT ON FUNCTION credit_vote() IS
 CREATE OR REPLACE TRIGGER votes_credit
     AFTER INSERT OR DELETE ON votes FOR EACH ROW EXECUTE FUNCTION credit_vote();
 CREATE OR REPLACE TRIGGER votes_credit_change
-    AFTER UPDATE OF value ON votes FOR EACH ROW WHEN (OLD.value <> NEW.value) EXECUTE FUNCTION credit_vote();
+    AFTER UPDATE OF value ON votes FOR EACH ROW WHEN (OLD.value <> NEW.value)
+    EXECUTE FUNCTION credit_vote();

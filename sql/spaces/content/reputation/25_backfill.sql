@@ -1,6 +1,7 @@
 -- Adds reputation for votes and accepted answers that were loaded without triggers.
 
-CREATE OR REPLACE FUNCTION backfill_reputation(resume text DEFAULT NULL, batch integer DEFAULT 1000) RETURNS text
+CREATE OR REPLACE FUNCTION backfill_reputation(resume text DEFAULT NULL, batch integer DEFAULT 1000)
+RETURNS text
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     phase CONSTANT text := coalesce(split_part(resume, ' ', 1), 'votes');

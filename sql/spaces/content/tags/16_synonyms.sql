@@ -15,7 +15,8 @@ CREATE TABLE tag_synonyms (
         REFERENCES tags (id, space_id) ON DELETE CASCADE,
     CONSTRAINT tag_synonyms_synonym_tag_id_space_id_fkey FOREIGN KEY (synonym_tag_id, space_id)
         REFERENCES tags (id, space_id) ON DELETE CASCADE,
-    CONSTRAINT tag_synonyms_created_by_fkey FOREIGN KEY (created_by) REFERENCES profiles (id) ON DELETE SET NULL,
+    CONSTRAINT tag_synonyms_created_by_fkey
+        FOREIGN KEY (created_by) REFERENCES profiles (id) ON DELETE SET NULL,
     CONSTRAINT tag_synonyms_status_check CHECK (status IN ('proposed', 'approved', 'rejected')),
     CONSTRAINT tag_synonyms_self_check CHECK (tag_id <> synonym_tag_id)
 );
@@ -25,30 +26,36 @@ COMMENT ON COLUMN tag_synonyms.tag_id IS 'The main tag, which posts get instead 
 COMMENT ON COLUMN tag_synonyms.synonym_tag_id IS 'The tag that is a synonym of tag_id.';
 SELECT community_core.create_value_rules('tag_synonyms',
     checks => '{"tag_synonyms_self_check": "synonym_tag_id must be another tag than tag_id"}');
-CREATE UNIQUE INDEX tag_synonyms_approved_idx ON tag_synonyms (synonym_tag_id) WHERE status = 'approved';
+CREATE UNIQUE INDEX tag_synonyms_approved_idx ON tag_synonyms (synonym_tag_id)
+    WHERE status = 'approved';
 CREATE INDEX tag_synonyms_tag_id_space_id_idx ON tag_synonyms (tag_id, space_id);
 CREATE INDEX tag_synonyms_synonym_tag_id_space_id_idx ON tag_synonyms (synonym_tag_id, space_id);
 CREATE INDEX tag_synonyms_space_id_idx ON tag_synonyms (space_id, status);
 CREATE INDEX tag_synonyms_created_by_idx ON tag_synonyms (created_by);
 
 CREATE POLICY tag_synonyms_select_reader ON tag_synonyms
-    FOR SELECT TO anon, authenticated USING (community_core.memoized('may_read_space(uuid)', space_id));
+    FOR SELECT TO anon, authenticated
+    USING (community_core.memoized('may_read_space(uuid)', space_id));
 CREATE POLICY tag_synonyms_insert_privileged ON tag_synonyms
     FOR INSERT TO authenticated
-    WITH CHECK ((created_by = (SELECT auth.uid()) OR community_core.refuse_other_person(tableoid, 'created_by'))
+    WITH CHECK ((created_by = (SELECT auth.uid())
+                 OR community_core.refuse_other_person(tableoid, 'created_by'))
                 AND @private@.is_privileged(space_id, 'suggest_synonym'));
 CREATE POLICY tag_synonyms_update_moderator ON tag_synonyms
     FOR UPDATE TO authenticated
     USING (space_id = ANY (ARRAY(SELECT moderated_space_ids())))
     WITH CHECK (may_moderate(space_id));
-SELECT community_core.protect_columns('tag_synonyms', immutable => '{space_id,tag_id,synonym_tag_id,created_by}',
+SELECT community_core.protect_columns('tag_synonyms',
+    immutable => '{space_id,tag_id,synonym_tag_id,created_by}',
     server => '{created_at}', initial => '{status}');
 CREATE OR REPLACE TRIGGER _provide_profile
-    BEFORE INSERT ON tag_synonyms FOR EACH ROW EXECUTE FUNCTION provide_profile_of_row('created_by');
+    BEFORE INSERT ON tag_synonyms FOR EACH ROW
+    EXECUTE FUNCTION provide_profile_of_row('created_by');
 CREATE OR REPLACE TRIGGER _provide_space
     BEFORE INSERT ON tag_synonyms FOR EACH ROW EXECUTE FUNCTION provide_space_of_tag();
 CREATE OR REPLACE TRIGGER _require_privilege
-    BEFORE INSERT ON tag_synonyms FOR EACH ROW EXECUTE FUNCTION require_privilege_for_row('suggest_synonym');
+    BEFORE INSERT ON tag_synonyms FOR EACH ROW
+    EXECUTE FUNCTION require_privilege_for_row('suggest_synonym');
 
 -- Runs with the caller's rights, so that it reveals no synonym of a private space.
 CREATE OR REPLACE FUNCTION resolve_tag(tag_id uuid) RETURNS uuid

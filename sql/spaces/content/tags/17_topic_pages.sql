@@ -17,7 +17,8 @@ CREATE TABLE topic_pages (
             || ((!exists(@.type) || @.type == "post" || @.type == "event")
                 && @.id like_regex "^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$" flag "i")))'))
 );
-COMMENT ON TABLE topic_pages IS 'The page of a tag, arranged by moderators. Read by those who read the space.';
+COMMENT ON TABLE topic_pages IS
+    'The page of a tag, arranged by moderators. Read by those who read the space.';
 COMMENT ON COLUMN topic_pages.featured_ids IS
     'Posts and events of the space, in order: a list of ids, or [{"type": "post", "id": …}, {"type": "event", "id": …}].';
 SELECT community_core.create_value_rules('topic_pages',
@@ -27,7 +28,8 @@ CREATE INDEX topic_pages_tag_id_space_id_idx ON topic_pages (tag_id, space_id);
 CREATE INDEX topic_pages_space_id_idx ON topic_pages (space_id);
 
 CREATE POLICY topic_pages_select_reader ON topic_pages
-    FOR SELECT TO anon, authenticated USING (community_core.memoized('may_read_space(uuid)', space_id));
+    FOR SELECT TO anon, authenticated
+    USING (community_core.memoized('may_read_space(uuid)', space_id));
 CREATE POLICY topic_pages_insert_moderator ON topic_pages
     FOR INSERT TO authenticated WITH CHECK (may_moderate(space_id)
                 OR refuse_outsider(tableoid, 'space', space_id));
@@ -39,7 +41,8 @@ CREATE POLICY topic_pages_delete_moderator ON topic_pages
     FOR DELETE TO authenticated USING (space_id = ANY (ARRAY(SELECT moderated_space_ids())));
 CREATE OR REPLACE TRIGGER _provide_space
     BEFORE INSERT ON topic_pages FOR EACH ROW EXECUTE FUNCTION provide_space_of_tag();
-SELECT community_core.protect_columns('topic_pages', maintained => '{updated_at}', immutable => '{tag_id,space_id}');
+SELECT community_core.protect_columns('topic_pages', maintained => '{updated_at}',
+    immutable => '{tag_id,space_id}');
 
 -- Events come with a later part of the module, which may be absent.
 CREATE OR REPLACE FUNCTION check_featured() RETURNS trigger
@@ -62,6 +65,8 @@ BEGIN
     RETURN NULL;
 END;
 $$;
-COMMENT ON FUNCTION check_featured() IS 'Trigger: refuses a topic page that features missing rows or rows of another space.';
+COMMENT ON FUNCTION check_featured() IS
+    'Trigger: refuses a topic page that features missing rows or rows of another space.';
 CREATE OR REPLACE TRIGGER topic_pages_check_featured
-    AFTER INSERT OR UPDATE OF featured_ids, space_id ON topic_pages FOR EACH ROW EXECUTE FUNCTION check_featured();
+    AFTER INSERT OR UPDATE OF featured_ids, space_id ON topic_pages FOR EACH ROW
+    EXECUTE FUNCTION check_featured();

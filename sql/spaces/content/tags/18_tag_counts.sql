@@ -1,7 +1,8 @@
 -- The number of published posts of each tag. A counter reads only its child, so post_tags repeats
 -- the state of the post.
 
-SELECT community_core.create_counter('post_tags', 'tag_id', 'tags', 'post_count', filter => 'is_published');
+SELECT community_core.create_counter('post_tags', 'tag_id', 'tags', 'post_count',
+    filter => 'is_published');
 
 CREATE OR REPLACE FUNCTION @private@.copy_post_state(post_ids uuid[]) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
@@ -16,7 +17,8 @@ BEGIN
     END IF;
 END;
 $$;
-COMMENT ON FUNCTION @private@.copy_post_state(uuid[]) IS 'Internal. Sets post_tags.is_published for posts that the caller has locked. Volatile.';
+COMMENT ON FUNCTION @private@.copy_post_state(uuid[]) IS
+    'Internal. Sets post_tags.is_published for posts that the caller has locked. Volatile.';
 
 CREATE OR REPLACE FUNCTION @private@.follow_post_state() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -25,7 +27,8 @@ BEGIN
     RETURN NULL;
 END;
 $$;
-COMMENT ON FUNCTION @private@.follow_post_state() IS 'Internal. Trigger: the tags of a post count it while it is published.';
+COMMENT ON FUNCTION @private@.follow_post_state() IS
+    'Internal. Trigger: the tags of a post count it while it is published.';
 -- The trigger is not limited to UPDATE OF state, because automod can hold a post during an UPDATE
 -- that does not set that column.
 CREATE OR REPLACE TRIGGER posts_follow_state

@@ -3,7 +3,8 @@
 -- A host name can still resolve to an internal address, now or later. So the worker that sends must
 -- check the address, too.
 CREATE OR REPLACE FUNCTION is_public_https(url text) RETURNS boolean
-LANGUAGE plpgsql IMMUTABLE SET search_path = pg_catalog, pg_temp SET standard_conforming_strings = on AS $$
+LANGUAGE plpgsql IMMUTABLE
+SET search_path = pg_catalog, pg_temp SET standard_conforming_strings = on AS $$
 DECLARE
     host    CONSTANT text := pg_catalog.lower(pg_catalog.substring(url,
         '^https://(\[[0-9a-fA-F:.]+\]|[A-Za-z0-9._-]+)(?::[0-9]{1,5})?(?:[/?][!-~]*)?$'));
@@ -53,19 +54,24 @@ CREATE TABLE webhooks (
     updated_at       timestamptz NOT NULL DEFAULT now(),
     CONSTRAINT webhooks_pkey PRIMARY KEY (id),
     CONSTRAINT webhooks_space_id_target_url_key UNIQUE NULLS NOT DISTINCT (space_id, target_url),
-    CONSTRAINT webhooks_space_id_fkey FOREIGN KEY (space_id) REFERENCES spaces (id) ON DELETE CASCADE,
+    CONSTRAINT webhooks_space_id_fkey
+        FOREIGN KEY (space_id) REFERENCES spaces (id) ON DELETE CASCADE,
     CONSTRAINT webhooks_target_url_check CHECK (is_public_https(target_url)),
     CONSTRAINT webhooks_event_types_check CHECK (
-        cardinality(event_types) BETWEEN 1 AND 100 AND array_position(event_types, NULL) IS NULL AND '' <> ALL (event_types)),
+        cardinality(event_types) BETWEEN 1 AND 100 AND array_position(event_types, NULL) IS NULL
+        AND '' <> ALL (event_types)),
     CONSTRAINT webhooks_status_check CHECK (status IN ('active', 'paused'))
 );
 COMMENT ON TABLE webhooks IS
     'Webhooks: external systems that receive the events of a space. Owners of the space manage them and write the secret, which no role can read.';
-COMMENT ON COLUMN webhooks.space_id IS 'The space whose events it receives; NULL: the events of all spaces.';
-COMMENT ON COLUMN webhooks.event_types IS 'The types of events that it receives, such as post.created; * means all.';
+COMMENT ON COLUMN webhooks.space_id IS
+    'The space whose events it receives; NULL: the events of all spaces.';
+COMMENT ON COLUMN webhooks.event_types IS
+    'The types of events that it receives, such as post.created; * means all.';
 COMMENT ON COLUMN webhooks.secret IS
     'The signing key, of 32 to 256 bytes. A trigger moves the value to a private table, and then sets this column to NULL. Writing NULL keeps the stored key.';
-COMMENT ON COLUMN webhooks.status IS 'A paused webhook receives nothing; its deliveries are sent when it is active again.';
+COMMENT ON COLUMN webhooks.status IS
+    'A paused webhook receives nothing; its deliveries are sent when it is active again.';
 SELECT community_core.create_value_rules('webhooks',
     '{"target_url": "link 2000", "event_types": "list", "secret": "text 256"}', quota => 'listings',
     checks => '{"webhooks_target_url_check": "target_url must be an https address of a public host, in ASCII",
@@ -74,26 +80,32 @@ CREATE INDEX webhooks_event_types_idx ON webhooks USING gin (event_types);
 
 CREATE POLICY webhooks_select_owners ON webhooks
     FOR SELECT TO authenticated
-    USING (space_id = ANY (ARRAY(SELECT owned_space_ids())) OR (space_id IS NULL AND (SELECT is_staff())));
+    USING (space_id = ANY (ARRAY(SELECT owned_space_ids()))
+           OR (space_id IS NULL AND (SELECT is_staff())));
 CREATE POLICY webhooks_insert_owners ON webhooks
     FOR INSERT TO authenticated
-    WITH CHECK (space_id = ANY (ARRAY(SELECT owned_space_ids())) OR (space_id IS NULL AND (SELECT is_staff()))
+    WITH CHECK (space_id = ANY (ARRAY(SELECT owned_space_ids()))
+                OR (space_id IS NULL AND (SELECT is_staff()))
                 OR refuse_outsider(tableoid, 'space', space_id));
 CREATE POLICY webhooks_update_owners ON webhooks
     FOR UPDATE TO authenticated
-    USING (space_id = ANY (ARRAY(SELECT owned_space_ids())) OR (space_id IS NULL AND (SELECT is_staff())))
-    WITH CHECK (space_id = ANY (ARRAY(SELECT owned_space_ids())) OR (space_id IS NULL AND (SELECT is_staff())));
+    USING (space_id = ANY (ARRAY(SELECT owned_space_ids()))
+           OR (space_id IS NULL AND (SELECT is_staff())))
+    WITH CHECK (space_id = ANY (ARRAY(SELECT owned_space_ids()))
+                OR (space_id IS NULL AND (SELECT is_staff())));
 CREATE POLICY webhooks_delete_owners ON webhooks
     FOR DELETE TO authenticated
-    USING (space_id = ANY (ARRAY(SELECT owned_space_ids())) OR (space_id IS NULL AND (SELECT is_staff())));
-SELECT community_core.protect_columns('webhooks', maintained => '{updated_at}', immutable => '{space_id}',
-    server => '{last_delivery_at,created_at}');
+    USING (space_id = ANY (ARRAY(SELECT owned_space_ids()))
+           OR (space_id IS NULL AND (SELECT is_staff())));
+SELECT community_core.protect_columns('webhooks', maintained => '{updated_at}',
+    immutable => '{space_id}', server => '{last_delivery_at,created_at}');
 
 CREATE TABLE @private@.webhook_secrets (
     webhook_id uuid NOT NULL,
     secret     text NOT NULL,
     CONSTRAINT webhook_secrets_pkey PRIMARY KEY (webhook_id),
-    CONSTRAINT webhook_secrets_webhook_id_fkey FOREIGN KEY (webhook_id) REFERENCES @schema@.webhooks (id) ON DELETE CASCADE,
+    CONSTRAINT webhook_secrets_webhook_id_fkey
+        FOREIGN KEY (webhook_id) REFERENCES @schema@.webhooks (id) ON DELETE CASCADE,
     CONSTRAINT webhook_secrets_secret_check CHECK (octet_length(secret) BETWEEN 32 AND 256)
 );
 COMMENT ON TABLE @private@.webhook_secrets IS
@@ -115,10 +127,12 @@ COMMENT ON FUNCTION move_webhook_secret() IS
 CREATE OR REPLACE TRIGGER webhooks_move_new_secret
     AFTER INSERT ON webhooks FOR EACH ROW EXECUTE FUNCTION move_webhook_secret();
 CREATE OR REPLACE TRIGGER webhooks_move_secret
-    AFTER UPDATE OF secret ON webhooks FOR EACH ROW WHEN (NEW.secret IS NOT NULL) EXECUTE FUNCTION move_webhook_secret();
+    AFTER UPDATE OF secret ON webhooks FOR EACH ROW WHEN (NEW.secret IS NOT NULL)
+    EXECUTE FUNCTION move_webhook_secret();
 SELECT @private@.finish_adopted_rows('{webhooks}');
 CREATE OR REPLACE TRIGGER webhooks_record_staff_action
-    AFTER INSERT OR DELETE OR UPDATE OF space_id, target_url, event_types, secret, status ON webhooks
+    AFTER INSERT OR DELETE OR UPDATE OF space_id, target_url, event_types, secret, status
+    ON webhooks
     FOR EACH ROW EXECUTE FUNCTION record_staff_action('webhook', 'secret');
 CREATE OR REPLACE TRIGGER webhooks_record_truncate
     AFTER TRUNCATE ON webhooks FOR EACH STATEMENT EXECUTE FUNCTION record_staff_action('webhook');
@@ -136,24 +150,31 @@ CREATE TABLE webhook_deliveries (
     created_at    timestamptz NOT NULL DEFAULT now(),
     sent_at       timestamptz,
     CONSTRAINT webhook_deliveries_pkey PRIMARY KEY (id),
-    CONSTRAINT webhook_deliveries_webhook_id_fkey FOREIGN KEY (webhook_id) REFERENCES webhooks (id) ON DELETE CASCADE,
-    CONSTRAINT webhook_deliveries_status_check CHECK (status IN ('pending', 'sending', 'delivered', 'dead')),
-    CONSTRAINT webhook_deliveries_payload_check CHECK (status IN ('delivered', 'dead') OR payload IS NOT NULL),
+    CONSTRAINT webhook_deliveries_webhook_id_fkey
+        FOREIGN KEY (webhook_id) REFERENCES webhooks (id) ON DELETE CASCADE,
+    CONSTRAINT webhook_deliveries_status_check
+        CHECK (status IN ('pending', 'sending', 'delivered', 'dead')),
+    CONSTRAINT webhook_deliveries_payload_check
+        CHECK (status IN ('delivered', 'dead') OR payload IS NOT NULL),
     CONSTRAINT webhook_deliveries_attempts_check CHECK (attempts >= 0),
     CONSTRAINT webhook_deliveries_response_code_check CHECK (response_code BETWEEN 100 AND 599),
     CONSTRAINT webhook_deliveries_sent_check CHECK ((status = 'delivered') = (sent_at IS NOT NULL))
 );
 COMMENT ON TABLE webhook_deliveries IS
     'Deliveries to webhooks, with their status and the response. emit_event writes them in the transaction of the event. Workers send them with claim_webhook_deliveries and finish_webhook_delivery.';
-COMMENT ON COLUMN webhook_deliveries.event_type IS 'The type of the event, such as post.created; "event" if the server gives none.';
+COMMENT ON COLUMN webhook_deliveries.event_type IS
+    'The type of the event, such as post.created; "event" if the server gives none.';
 COMMENT ON COLUMN webhook_deliveries.payload IS 'The content to send; purged after 30 days.';
-COMMENT ON COLUMN webhook_deliveries.status IS 'sending: a worker has it; dead: given up after as many attempts as the setting spaces_webhook_attempts allows.';
+COMMENT ON COLUMN webhook_deliveries.status IS
+    'sending: a worker has it; dead: given up after as many attempts as the setting spaces_webhook_attempts allows.';
 COMMENT ON COLUMN webhook_deliveries.available_at IS
     'The time from which a worker may claim it: after the back-off, or after the lease of a worker that has not answered.';
 CREATE INDEX webhook_deliveries_webhook_id_idx ON webhook_deliveries (webhook_id, id DESC);
-CREATE INDEX webhook_deliveries_pending_idx ON webhook_deliveries (available_at) WHERE status IN ('pending', 'sending');
+CREATE INDEX webhook_deliveries_pending_idx ON webhook_deliveries (available_at)
+    WHERE status IN ('pending', 'sending');
 CREATE INDEX webhook_deliveries_payload_idx ON webhook_deliveries USING gin (payload);
-CREATE INDEX webhook_deliveries_created_at_idx ON webhook_deliveries (created_at) WHERE payload IS NOT NULL;
+CREATE INDEX webhook_deliveries_created_at_idx ON webhook_deliveries (created_at)
+    WHERE payload IS NOT NULL;
 CREATE INDEX webhook_deliveries_dead_idx ON webhook_deliveries (created_at) WHERE status = 'dead';
 CREATE POLICY webhook_deliveries_select_owners ON webhook_deliveries
     FOR SELECT TO authenticated USING (webhook_id = ANY (ARRAY(SELECT w.id FROM webhooks w)));

@@ -3,8 +3,10 @@
 
 CREATE OR REPLACE VIEW @private@.waiting_deliveries WITH (security_invoker) AS
     SELECT d.id, d.attempts, d.available_at AS due_at FROM webhook_deliveries d
-    WHERE d.status IN ('pending', 'sending') AND EXISTS (SELECT FROM webhooks w WHERE w.id = d.webhook_id AND w.status = 'active');
-COMMENT ON VIEW @private@.waiting_deliveries IS 'Deliveries that a worker can claim from due_at on, those with an expired lease included.';
+    WHERE d.status IN ('pending', 'sending')
+      AND EXISTS (SELECT FROM webhooks w WHERE w.id = d.webhook_id AND w.status = 'active');
+COMMENT ON VIEW @private@.waiting_deliveries IS
+    'Deliveries that a worker can claim from due_at on, those with an expired lease included.';
 
 CREATE OR REPLACE FUNCTION claim_webhook_deliveries(how_many int, at timestamptz DEFAULT now())
 RETURNS TABLE (delivery_id uuid, attempt int, target_url text, event_type text, body text,
@@ -106,7 +108,8 @@ Errors:
 Example:
 -- As the service:
 SELECT finish_webhook_delivery(delivery_id, attempt, 204) FROM claim_webhook_deliveries(1);$$;
-GRANT EXECUTE ON FUNCTION finish_webhook_delivery(uuid, int, int, text, timestamptz) TO service_role;
+GRANT EXECUTE ON FUNCTION finish_webhook_delivery(uuid, int, int, text, timestamptz)
+    TO service_role;
 
 CREATE OR REPLACE FUNCTION replay_webhook_delivery(delivery_id uuid) RETURNS uuid
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -147,7 +150,8 @@ SELECT replay_webhook_delivery(id) IS NOT NULL AS queued FROM webhook_deliveries
 GRANT EXECUTE ON FUNCTION replay_webhook_delivery(uuid) TO authenticated, service_role;
 
 -- A delivery that was not sent within 30 days becomes dead.
-SELECT community_core.create_retention_policy('webhook_deliveries', 'created_at', '30 days', 'anonymize',
+SELECT community_core.create_retention_policy('webhook_deliveries', 'created_at', '30 days',
+    'anonymize',
     '{"payload": "NULL", "status": "CASE WHEN status = ''delivered'' THEN status ELSE ''dead'' END"}',
     condition => 'payload IS NOT NULL')
 WHERE NOT community_core.has_retention_policy('webhook_deliveries', 'anonymize_created_at');

@@ -29,22 +29,29 @@ $$;
 COMMENT ON FUNCTION emit_content_event() IS
     'Trigger: tells the webhooks of content that can be read, by its ids. Arguments: the type of the event, what its id is called.';
 CREATE OR REPLACE TRIGGER posts_emit_created
-    AFTER INSERT ON posts FOR EACH ROW EXECUTE FUNCTION emit_content_event('post.created', 'post_id');
+    AFTER INSERT ON posts FOR EACH ROW
+    EXECUTE FUNCTION emit_content_event('post.created', 'post_id');
 CREATE OR REPLACE TRIGGER posts_emit_approved
-    AFTER UPDATE OF state ON posts FOR EACH ROW WHEN (OLD.state = 'held' AND NEW.state = 'published')
+    AFTER UPDATE OF state ON posts FOR EACH ROW
+    WHEN (OLD.state = 'held' AND NEW.state = 'published')
     EXECUTE FUNCTION emit_content_event('post.created', 'post_id');
 CREATE OR REPLACE TRIGGER answers_emit_created
-    AFTER INSERT ON answers FOR EACH ROW EXECUTE FUNCTION emit_content_event('answer.created', 'answer_id');
+    AFTER INSERT ON answers FOR EACH ROW
+    EXECUTE FUNCTION emit_content_event('answer.created', 'answer_id');
 CREATE OR REPLACE TRIGGER answers_emit_approved
-    AFTER UPDATE OF state ON answers FOR EACH ROW WHEN (OLD.state = 'held' AND NEW.state = 'published')
+    AFTER UPDATE OF state ON answers FOR EACH ROW
+    WHEN (OLD.state = 'held' AND NEW.state = 'published')
     EXECUTE FUNCTION emit_content_event('answer.created', 'answer_id');
 CREATE OR REPLACE TRIGGER answers_emit_accepted
-    AFTER UPDATE OF is_accepted ON answers FOR EACH ROW WHEN (NEW.is_accepted AND NOT OLD.is_accepted)
+    AFTER UPDATE OF is_accepted ON answers FOR EACH ROW
+    WHEN (NEW.is_accepted AND NOT OLD.is_accepted)
     EXECUTE FUNCTION emit_content_event('answer.accepted', 'answer_id');
 CREATE OR REPLACE TRIGGER comments_emit_created
-    AFTER INSERT ON comments FOR EACH ROW EXECUTE FUNCTION emit_content_event('comment.created', 'comment_id');
+    AFTER INSERT ON comments FOR EACH ROW
+    EXECUTE FUNCTION emit_content_event('comment.created', 'comment_id');
 CREATE OR REPLACE TRIGGER comments_emit_approved
-    AFTER UPDATE OF state ON comments FOR EACH ROW WHEN (OLD.state = 'held' AND NEW.state = 'published')
+    AFTER UPDATE OF state ON comments FOR EACH ROW
+    WHEN (OLD.state = 'held' AND NEW.state = 'published')
     EXECUTE FUNCTION emit_content_event('comment.created', 'comment_id');
 
 CREATE OR REPLACE FUNCTION emit_row_event() RETURNS trigger
@@ -64,7 +71,8 @@ CREATE OR REPLACE TRIGGER space_members_emit_joined
     AFTER INSERT ON space_members FOR EACH ROW WHEN (NEW.status = 'active')
     EXECUTE FUNCTION emit_row_event('member.joined', 'profile_id', 'role');
 CREATE OR REPLACE TRIGGER space_members_emit_let_in
-    AFTER UPDATE OF status ON space_members FOR EACH ROW WHEN (OLD.status = 'pending' AND NEW.status = 'active')
+    AFTER UPDATE OF status ON space_members FOR EACH ROW
+    WHEN (OLD.status = 'pending' AND NEW.status = 'active')
     EXECUTE FUNCTION emit_row_event('member.joined', 'profile_id', 'role');
 CREATE OR REPLACE TRIGGER space_members_emit_left
     AFTER DELETE ON space_members FOR EACH ROW WHEN (OLD.status = 'active')
@@ -72,14 +80,16 @@ CREATE OR REPLACE TRIGGER space_members_emit_left
 -- The payload deliberately omits reporter_id.
 CREATE OR REPLACE TRIGGER reports_emit_created
     AFTER INSERT ON reports FOR EACH ROW
-    EXECUTE FUNCTION emit_row_event('report.created', 'id', 'target_type', 'target_id', 'automatic');
+    EXECUTE FUNCTION emit_row_event('report.created', 'id', 'target_type', 'target_id',
+                                    'automatic');
 CREATE OR REPLACE TRIGGER reports_emit_resolved
     AFTER UPDATE OF status ON reports FOR EACH ROW
     WHEN (OLD.status IS DISTINCT FROM NEW.status AND NEW.status IN ('upheld', 'dismissed'))
     EXECUTE FUNCTION emit_row_event('report.resolved', 'id', 'target_type', 'target_id', 'status');
 CREATE OR REPLACE TRIGGER sanctions_emit_imposed
     AFTER INSERT ON sanctions FOR EACH ROW WHEN (NEW.type <> 'shadow_ban' AND NEW.ended_at IS NULL)
-    EXECUTE FUNCTION emit_row_event('sanction.imposed', 'id', 'type', 'profile_id', 'target_type', 'target_id', 'expires_at');
+    EXECUTE FUNCTION emit_row_event('sanction.imposed', 'id', 'type', 'profile_id', 'target_type',
+                                    'target_id', 'expires_at');
 CREATE OR REPLACE TRIGGER sanctions_emit_ended
     AFTER UPDATE OF status ON sanctions FOR EACH ROW
     WHEN (OLD.ended_at IS NULL AND NEW.ended_at IS NOT NULL AND NEW.type <> 'shadow_ban')

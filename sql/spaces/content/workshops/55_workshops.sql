@@ -12,15 +12,18 @@ CREATE TABLE workshops (
     created_at    timestamptz NOT NULL DEFAULT now(),
     updated_at    timestamptz NOT NULL DEFAULT now(),
     CONSTRAINT workshops_pkey PRIMARY KEY (id),
-    CONSTRAINT workshops_space_id_fkey FOREIGN KEY (space_id) REFERENCES spaces (id) ON DELETE CASCADE,
+    CONSTRAINT workshops_space_id_fkey
+        FOREIGN KEY (space_id) REFERENCES spaces (id) ON DELETE CASCADE,
     CONSTRAINT workshops_title_check CHECK (@private@.is_visible_text(title, 200)),
     CONSTRAINT workshops_description_check CHECK (char_length(description) <= 100000),
-    CONSTRAINT workshops_status_check CHECK (status IN ('draft', 'published', 'completed', 'cancelled'))
+    CONSTRAINT workshops_status_check
+        CHECK (status IN ('draft', 'published', 'completed', 'cancelled'))
 );
 COMMENT ON TABLE workshops IS
     'Courses in a space, which its moderators plan. Only moderators see a draft. Everybody who reads the space sees the others.';
 COMMENT ON COLUMN workshops.curriculum IS 'The topics, as any JSON.';
-COMMENT ON COLUMN workshops.status IS 'draft, published, then completed or cancelled; see keep_lifecycle.';
+COMMENT ON COLUMN workshops.status IS
+    'draft, published, then completed or cancelled; see keep_lifecycle.';
 SELECT community_core.create_value_rules('workshops',
     '{"title": "text 200", "description": "text 100000", "curriculum": "json 1000000", "prerequisites": "text 100000",
       "materials_url": "link"}', quota => 'listings');
@@ -44,7 +47,8 @@ COMMENT ON FUNCTION keep_lifecycle() IS
 CREATE OR REPLACE TRIGGER workshops_keep_lifecycle
     BEFORE UPDATE OF status ON workshops FOR EACH ROW EXECUTE FUNCTION keep_lifecycle();
 CREATE OR REPLACE TRIGGER workshops_record_staff_action
-    AFTER INSERT OR UPDATE OR DELETE ON workshops FOR EACH ROW EXECUTE FUNCTION record_staff_action('workshop');
+    AFTER INSERT OR UPDATE OR DELETE ON workshops FOR EACH ROW
+    EXECUTE FUNCTION record_staff_action('workshop');
 CREATE OR REPLACE TRIGGER workshops_record_truncate
     AFTER TRUNCATE ON workshops FOR EACH STATEMENT EXECUTE FUNCTION record_staff_action('workshop');
 
@@ -60,17 +64,22 @@ CREATE TABLE workshop_sessions (
     updated_at     timestamptz NOT NULL DEFAULT now(),
     CONSTRAINT workshop_sessions_pkey PRIMARY KEY (id),
     -- Deferrable, so that one statement can renumber the sessions.
-    CONSTRAINT workshop_sessions_workshop_id_session_number_key UNIQUE (workshop_id, session_number) DEFERRABLE,
-    CONSTRAINT workshop_sessions_workshop_id_fkey FOREIGN KEY (workshop_id) REFERENCES workshops (id) ON DELETE CASCADE,
+    CONSTRAINT workshop_sessions_workshop_id_session_number_key
+        UNIQUE (workshop_id, session_number) DEFERRABLE,
+    CONSTRAINT workshop_sessions_workshop_id_fkey
+        FOREIGN KEY (workshop_id) REFERENCES workshops (id) ON DELETE CASCADE,
     CONSTRAINT workshop_sessions_session_number_check CHECK (session_number > 0),
     CONSTRAINT workshop_sessions_end_at_check CHECK (end_at > start_at)
 );
-COMMENT ON TABLE workshop_sessions IS 'Sessions of workshops, numbered from 1 without gaps in the order of planning.';
-COMMENT ON COLUMN workshop_sessions.session_number IS 'Given by the database, whatever a client sends; when a session is deleted, the later ones move up.';
+COMMENT ON TABLE workshop_sessions IS
+    'Sessions of workshops, numbered from 1 without gaps in the order of planning.';
+COMMENT ON COLUMN workshop_sessions.session_number IS
+    'Given by the database, whatever a client sends; when a session is deleted, the later ones move up.';
 COMMENT ON COLUMN workshop_sessions.meeting_link IS
     'The link to the online session. A trigger moves the value to workshop_session_links, which moderators and enrolled people read. Writing NULL keeps the stored link.';
 SELECT community_core.create_value_rules('workshop_sessions',
-    '{"location": "text 2000", "meeting_link": "link", "start_at": "finite", "end_at": "finite"}', quota => 'listings',
+    '{"location": "text 2000", "meeting_link": "link", "start_at": "finite", "end_at": "finite"}',
+    quota => 'listings',
     checks => '{"workshop_sessions_end_at_check": "end_at must be after start_at"}');
 
 -- The workshop's row is locked first, so that sessions planned side by side are numbered one after
@@ -84,7 +93,8 @@ BEGIN
     RETURN NEW;
 END;
 $$;
-COMMENT ON FUNCTION number_session() IS 'Trigger: a new session gets the number after the last of its workshop.';
+COMMENT ON FUNCTION number_session() IS
+    'Trigger: a new session gets the number after the last of its workshop.';
 CREATE OR REPLACE TRIGGER workshop_sessions_number_session
     BEFORE INSERT ON workshop_sessions FOR EACH ROW EXECUTE FUNCTION number_session();
 
@@ -99,7 +109,8 @@ BEGIN
     RETURN NULL;
 END;
 $$;
-COMMENT ON FUNCTION close_session_gap() IS 'Trigger: after a session is deleted the later ones of its workshop move up.';
+COMMENT ON FUNCTION close_session_gap() IS
+    'Trigger: after a session is deleted the later ones of its workshop move up.';
 CREATE OR REPLACE TRIGGER workshop_sessions_close_gap
     AFTER DELETE ON workshop_sessions FOR EACH ROW EXECUTE FUNCTION close_session_gap();
 
@@ -164,7 +175,8 @@ SELECT may_read_workshop(:'workshop');$$;
 GRANT EXECUTE ON FUNCTION may_read_workshop(uuid) TO anon, authenticated, service_role;
 
 CREATE POLICY workshops_select_guest ON workshops
-    FOR SELECT TO anon USING (status <> 'draft' AND community_core.memoized('may_read_space(uuid)', space_id));
+    FOR SELECT TO anon
+    USING (status <> 'draft' AND community_core.memoized('may_read_space(uuid)', space_id));
 CREATE POLICY workshops_select_reader ON workshops
     FOR SELECT TO authenticated
     USING ((status <> 'draft' AND community_core.memoized('may_read_space(uuid)', space_id))
@@ -175,20 +187,24 @@ CREATE POLICY workshops_insert_moderator ON workshops
 CREATE POLICY workshops_update_moderator ON workshops
     FOR UPDATE TO authenticated USING (space_id = ANY (ARRAY(SELECT moderated_space_ids())));
 CREATE POLICY workshops_delete_moderator ON workshops
-    FOR DELETE TO authenticated USING (status = 'draft' AND space_id = ANY (ARRAY(SELECT moderated_space_ids())));
-SELECT community_core.protect_columns('workshops', maintained => '{updated_at}', immutable => '{space_id}',
-    server => '{created_at}', initial => '{status}');
+    FOR DELETE TO authenticated
+    USING (status = 'draft' AND space_id = ANY (ARRAY(SELECT moderated_space_ids())));
+SELECT community_core.protect_columns('workshops', maintained => '{updated_at}',
+    immutable => '{space_id}', server => '{created_at}', initial => '{status}');
 
 CREATE POLICY workshop_sessions_select_guest ON workshop_sessions
     FOR SELECT TO anon USING (community_core.memoized('may_read_workshop(uuid)', workshop_id));
 CREATE POLICY workshop_sessions_select_reader ON workshop_sessions
-    FOR SELECT TO authenticated USING (community_core.memoized('may_read_workshop(uuid)', workshop_id));
+    FOR SELECT TO authenticated
+    USING (community_core.memoized('may_read_workshop(uuid)', workshop_id));
 CREATE POLICY workshop_sessions_insert_moderator ON workshop_sessions
-    FOR INSERT TO authenticated WITH CHECK (workshop_id = ANY (ARRAY(SELECT moderated_workshop_ids()))
+    FOR INSERT TO authenticated
+    WITH CHECK (workshop_id = ANY (ARRAY(SELECT moderated_workshop_ids()))
                 OR refuse_outsider(tableoid, 'workshop', workshop_id));
 CREATE POLICY workshop_sessions_update_moderator ON workshop_sessions
     FOR UPDATE TO authenticated USING (workshop_id = ANY (ARRAY(SELECT moderated_workshop_ids())));
 CREATE POLICY workshop_sessions_delete_moderator ON workshop_sessions
     FOR DELETE TO authenticated USING (workshop_id = ANY (ARRAY(SELECT moderated_workshop_ids())));
-SELECT community_core.protect_columns('workshop_sessions', maintained => '{session_number,updated_at}',
+SELECT community_core.protect_columns('workshop_sessions',
+    maintained => '{session_number,updated_at}',
     immutable => '{workshop_id}', server => '{created_at}');

@@ -12,24 +12,30 @@ CREATE TABLE workshop_enrollments (
     updated_at     timestamptz NOT NULL DEFAULT now(),
     CONSTRAINT workshop_enrollments_pkey PRIMARY KEY (id),
     CONSTRAINT workshop_enrollments_workshop_id_profile_id_key UNIQUE (workshop_id, profile_id),
-    CONSTRAINT workshop_enrollments_workshop_id_fkey FOREIGN KEY (workshop_id) REFERENCES workshops (id) ON DELETE CASCADE,
-    CONSTRAINT workshop_enrollments_profile_id_fkey FOREIGN KEY (profile_id) REFERENCES profiles (id) ON DELETE SET NULL,
-    CONSTRAINT workshop_enrollments_status_check CHECK (status IN ('enrolled', 'completed', 'dropped')),
+    CONSTRAINT workshop_enrollments_workshop_id_fkey
+        FOREIGN KEY (workshop_id) REFERENCES workshops (id) ON DELETE CASCADE,
+    CONSTRAINT workshop_enrollments_profile_id_fkey
+        FOREIGN KEY (profile_id) REFERENCES profiles (id) ON DELETE SET NULL,
+    CONSTRAINT workshop_enrollments_status_check
+        CHECK (status IN ('enrolled', 'completed', 'dropped')),
     CONSTRAINT workshop_enrollments_progress_check CHECK (progress BETWEEN 0 AND 100),
     CONSTRAINT workshop_enrollments_completed_check CHECK (
-        (status = 'completed') = (progress = 100) AND (status = 'completed') = (completed_at IS NOT NULL)),
+        (status = 'completed') = (progress = 100)
+        AND (status = 'completed') = (completed_at IS NOT NULL)),
     CONSTRAINT workshop_enrollments_feedback_score_check CHECK (feedback_score BETWEEN 1 AND 5)
 );
 COMMENT ON TABLE workshop_enrollments IS
     'Enrolments in workshops, one per person. The status completed, a progress of 100 and completed_at always come together.';
-COMMENT ON COLUMN workshop_enrollments.profile_id IS 'NULL once the person is deleted, or 24 months after the row last changed.';
+COMMENT ON COLUMN workshop_enrollments.profile_id IS
+    'NULL once the person is deleted, or 24 months after the row last changed.';
 COMMENT ON COLUMN workshop_enrollments.progress IS
     'The progress in percent. Setting it to 100 completes the enrolment, and lowering it again undoes that.';
 COMMENT ON COLUMN workshop_enrollments.feedback_score IS
     'The participant''s rating, from 1 to 5. Only the participant can set it, once the workshop has begun.';
 SELECT community_core.create_value_rules('workshop_enrollments');
 CREATE INDEX workshop_enrollments_profile_id_idx ON workshop_enrollments (profile_id, status);
-CREATE INDEX workshop_enrollments_updated_at_idx ON workshop_enrollments (updated_at) WHERE profile_id IS NOT NULL;
+CREATE INDEX workshop_enrollments_updated_at_idx ON workshop_enrollments (updated_at)
+    WHERE profile_id IS NOT NULL;
 
 CREATE OR REPLACE FUNCTION settle_enrollment() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -78,7 +84,8 @@ $$;
 COMMENT ON FUNCTION settle_enrollment() IS
     'Trigger: only a published workshop takes people, and a completed one those whom the server imports; a progress of 100 completes; feedback comes from the participant, once there was something to judge. Errors: 42501, 23514.';
 CREATE OR REPLACE TRIGGER workshop_enrollments_settle
-    BEFORE INSERT OR UPDATE ON workshop_enrollments FOR EACH ROW EXECUTE FUNCTION settle_enrollment();
+    BEFORE INSERT OR UPDATE ON workshop_enrollments FOR EACH ROW
+    EXECUTE FUNCTION settle_enrollment();
 
 CREATE OR REPLACE FUNCTION @private@.may_enroll(workshop_id uuid) RETURNS boolean
 LANGUAGE plpgsql STABLE STRICT SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -122,19 +129,23 @@ GRANT EXECUTE ON FUNCTION my_workshop_ids(), joinable_workshop_ids() TO authenti
 
 CREATE POLICY workshop_enrollments_select_party ON workshop_enrollments
     FOR SELECT TO authenticated
-    USING (profile_id = (SELECT auth.uid()) OR workshop_id = ANY (ARRAY(SELECT moderated_workshop_ids())));
+    USING (profile_id = (SELECT auth.uid())
+           OR workshop_id = ANY (ARRAY(SELECT moderated_workshop_ids())));
 CREATE POLICY workshop_enrollments_insert_own ON workshop_enrollments
     FOR INSERT TO authenticated
-    WITH CHECK ((profile_id = (SELECT auth.uid()) OR community_core.refuse_other_person(tableoid, 'profile_id'))
+    WITH CHECK ((profile_id = (SELECT auth.uid())
+                 OR community_core.refuse_other_person(tableoid, 'profile_id'))
                 AND @private@.may_enroll(workshop_id));
 CREATE POLICY workshop_enrollments_update_party ON workshop_enrollments
     FOR UPDATE TO authenticated
-    USING (profile_id = (SELECT auth.uid()) OR workshop_id = ANY (ARRAY(SELECT moderated_workshop_ids())));
+    USING (profile_id = (SELECT auth.uid())
+           OR workshop_id = ANY (ARRAY(SELECT moderated_workshop_ids())));
 SELECT community_core.protect_columns('workshop_enrollments', maintained => '{updated_at}',
     immutable => '{workshop_id,profile_id}', server => '{completed_at,created_at}',
     initial => '{status,progress,feedback_score}');
 CREATE OR REPLACE TRIGGER _provide_profile
-    BEFORE INSERT ON workshop_enrollments FOR EACH ROW EXECUTE FUNCTION provide_profile_of_row('profile_id');
+    BEFORE INSERT ON workshop_enrollments FOR EACH ROW
+    EXECUTE FUNCTION provide_profile_of_row('profile_id');
 
 CREATE TABLE workshop_session_links (
     session_id   uuid NOT NULL,
@@ -149,7 +160,8 @@ COMMENT ON TABLE workshop_session_links IS
 SELECT community_core.create_value_rules('workshop_session_links', '{"meeting_link": "link"}');
 CREATE POLICY workshop_session_links_select_party ON workshop_session_links
     FOR SELECT TO authenticated
-    USING (workshop_id = ANY (ARRAY(SELECT my_workshop_ids())) OR workshop_id = ANY (ARRAY(SELECT moderated_workshop_ids())));
+    USING (workshop_id = ANY (ARRAY(SELECT my_workshop_ids()))
+           OR workshop_id = ANY (ARRAY(SELECT moderated_workshop_ids())));
 CREATE POLICY workshop_session_links_delete_moderator ON workshop_session_links
     FOR DELETE TO authenticated USING (workshop_id = ANY (ARRAY(SELECT moderated_workshop_ids())));
 
@@ -163,13 +175,15 @@ BEGIN
     RETURN NULL;
 END;
 $$;
-COMMENT ON FUNCTION move_session_link() IS 'Trigger: moves the link of a session to workshop_session_links.';
+COMMENT ON FUNCTION move_session_link() IS
+    'Trigger: moves the link of a session to workshop_session_links.';
 CREATE OR REPLACE TRIGGER workshop_sessions_move_link
     AFTER INSERT OR UPDATE OF meeting_link ON workshop_sessions FOR EACH ROW
     WHEN (NEW.meeting_link IS NOT NULL) EXECUTE FUNCTION move_session_link();
 SELECT @private@.finish_adopted_rows('{workshop_sessions}');
 
-CREATE OR REPLACE FUNCTION workshop_links(workshop_id uuid) RETURNS TABLE (session_number int, meeting_link text)
+CREATE OR REPLACE FUNCTION workshop_links(workshop_id uuid)
+RETURNS TABLE (session_number int, meeting_link text)
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_column
 BEGIN
@@ -195,6 +209,6 @@ GRANT EXECUTE ON FUNCTION workshop_links(uuid) TO authenticated, service_role;
 
 -- Attendance is anonymized after 24 months. An existing policy keeps the values that the owner gave
 -- it.
-SELECT community_core.create_retention_policy('workshop_enrollments', 'updated_at', '24 months', 'anonymize',
-    '{"profile_id": "NULL::uuid"}', condition => 'profile_id IS NOT NULL')
+SELECT community_core.create_retention_policy('workshop_enrollments', 'updated_at', '24 months',
+    'anonymize', '{"profile_id": "NULL::uuid"}', condition => 'profile_id IS NOT NULL')
 WHERE NOT community_core.has_retention_policy('workshop_enrollments', 'anonymize_updated_at');

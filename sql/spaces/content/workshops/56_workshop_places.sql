@@ -31,12 +31,15 @@ $$;
 COMMENT ON FUNCTION @private@.follow_enrollment() IS
     'Trigger: refuses (23514) a place after the last session or without access, and notifies a person who was dropped (enrollment.dropped).';
 CREATE OR REPLACE TRIGGER workshop_enrollments_place
-    AFTER INSERT ON workshop_enrollments FOR EACH ROW WHEN (NEW.status <> 'dropped') EXECUTE FUNCTION @private@.follow_enrollment();
+    AFTER INSERT ON workshop_enrollments FOR EACH ROW WHEN (NEW.status <> 'dropped')
+    EXECUTE FUNCTION @private@.follow_enrollment();
 CREATE OR REPLACE TRIGGER workshop_enrollments_place_change
     AFTER UPDATE OF status, progress ON workshop_enrollments FOR EACH ROW
-    WHEN ((OLD.status = 'dropped') <> (NEW.status = 'dropped')) EXECUTE FUNCTION @private@.follow_enrollment();
+    WHEN ((OLD.status = 'dropped') <> (NEW.status = 'dropped'))
+    EXECUTE FUNCTION @private@.follow_enrollment();
 
-CREATE OR REPLACE FUNCTION @private@.tell_enrolled(workshop workshops, type text, details jsonb DEFAULT '{}') RETURNS void
+CREATE OR REPLACE FUNCTION @private@.tell_enrolled(workshop workshops, type text,
+                                                   details jsonb DEFAULT '{}') RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     PERFORM @schema@.notify_people(array_agg(e.profile_id), type,
@@ -79,13 +82,16 @@ $$;
 COMMENT ON FUNCTION @private@.tell_of_session() IS
     'Trigger: notifies the enrolled people of a change to a coming session, in place of the unsent news that it overrides. The payload has no link. Argument: the type of the notification.';
 CREATE OR REPLACE TRIGGER workshop_sessions_tell_added
-    AFTER INSERT ON workshop_sessions FOR EACH ROW EXECUTE FUNCTION @private@.tell_of_session('workshop.session_added');
+    AFTER INSERT ON workshop_sessions FOR EACH ROW
+    EXECUTE FUNCTION @private@.tell_of_session('workshop.session_added');
 CREATE OR REPLACE TRIGGER workshop_sessions_tell_moved
     AFTER UPDATE OF start_at, end_at, location ON workshop_sessions FOR EACH ROW
-    WHEN ((OLD.start_at, OLD.end_at, OLD.location) IS DISTINCT FROM (NEW.start_at, NEW.end_at, NEW.location))
+    WHEN ((OLD.start_at, OLD.end_at, OLD.location)
+          IS DISTINCT FROM (NEW.start_at, NEW.end_at, NEW.location))
     EXECUTE FUNCTION @private@.tell_of_session('workshop.moved');
 CREATE OR REPLACE TRIGGER workshop_sessions_tell_cancelled
-    AFTER DELETE ON workshop_sessions FOR EACH ROW EXECUTE FUNCTION @private@.tell_of_session('workshop.session_cancelled');
+    AFTER DELETE ON workshop_sessions FOR EACH ROW
+    EXECUTE FUNCTION @private@.tell_of_session('workshop.session_cancelled');
 CREATE OR REPLACE TRIGGER workshop_session_links_tell
     AFTER INSERT OR UPDATE OR DELETE ON workshop_session_links FOR EACH ROW
     EXECUTE FUNCTION @private@.tell_of_session('workshop.link_changed');
@@ -109,7 +115,9 @@ $$;
 COMMENT ON FUNCTION @private@.tell_of_cancelled_workshop() IS
     'Trigger: notifies the enrolled people of a cancellation, or of a deletion before the end (workshop.cancelled), in place of unsent news of its sessions.';
 CREATE OR REPLACE TRIGGER workshops_tell_cancelled
-    AFTER UPDATE OF status ON workshops FOR EACH ROW WHEN (OLD.status = 'published' AND NEW.status = 'cancelled')
+    AFTER UPDATE OF status ON workshops FOR EACH ROW
+    WHEN (OLD.status = 'published' AND NEW.status = 'cancelled')
     EXECUTE FUNCTION @private@.tell_of_cancelled_workshop();
 CREATE OR REPLACE TRIGGER workshops_tell_deleted
-    BEFORE DELETE ON workshops FOR EACH ROW WHEN (OLD.status = 'published') EXECUTE FUNCTION @private@.tell_of_cancelled_workshop();
+    BEFORE DELETE ON workshops FOR EACH ROW WHEN (OLD.status = 'published')
+    EXECUTE FUNCTION @private@.tell_of_cancelled_workshop();

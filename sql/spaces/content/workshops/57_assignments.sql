@@ -10,13 +10,16 @@ CREATE TABLE assignments (
     created_at  timestamptz NOT NULL DEFAULT now(),
     updated_at  timestamptz NOT NULL DEFAULT now(),
     CONSTRAINT assignments_pkey PRIMARY KEY (id),
-    CONSTRAINT assignments_workshop_id_fkey FOREIGN KEY (workshop_id) REFERENCES workshops (id) ON DELETE CASCADE,
+    CONSTRAINT assignments_workshop_id_fkey
+        FOREIGN KEY (workshop_id) REFERENCES workshops (id) ON DELETE CASCADE,
     CONSTRAINT assignments_title_check CHECK (@private@.is_visible_text(title, 200))
 );
-COMMENT ON TABLE assignments IS 'Assignments of workshops, with their due dates; read by the enrolled and the moderators.';
+COMMENT ON TABLE assignments IS
+    'Assignments of workshops, with their due dates; read by the enrolled and the moderators.';
 COMMENT ON COLUMN assignments.due_at IS 'Later submissions are marked late; NULL: none are.';
 SELECT community_core.create_value_rules('assignments',
-    '{"title": "text 200", "description": "text 100000", "rubric": "json", "due_at": "finite"}', quota => 'listings');
+    '{"title": "text 200", "description": "text 100000", "rubric": "json", "due_at": "finite"}',
+    quota => 'listings');
 CREATE INDEX assignments_workshop_id_idx ON assignments (workshop_id, due_at);
 
 CREATE TABLE assignment_submissions (
@@ -31,15 +34,19 @@ CREATE TABLE assignment_submissions (
     submitted_at   timestamptz   NOT NULL DEFAULT now(),
     reviewed_at    timestamptz,
     CONSTRAINT assignment_submissions_pkey PRIMARY KEY (id),
-    CONSTRAINT assignment_submissions_assignment_id_profile_id_key UNIQUE (assignment_id, profile_id),
+    CONSTRAINT assignment_submissions_assignment_id_profile_id_key
+        UNIQUE (assignment_id, profile_id),
     CONSTRAINT assignment_submissions_assignment_id_fkey
         FOREIGN KEY (assignment_id) REFERENCES assignments (id) ON DELETE CASCADE,
-    CONSTRAINT assignment_submissions_profile_id_fkey FOREIGN KEY (profile_id) REFERENCES profiles (id) ON DELETE CASCADE,
+    CONSTRAINT assignment_submissions_profile_id_fkey
+        FOREIGN KEY (profile_id) REFERENCES profiles (id) ON DELETE CASCADE,
     CONSTRAINT assignment_submissions_submission_url_check CHECK (
-        @private@.is_visible_text(submission_url, 2000) OR (submission_url IS NULL AND profile_id IS NULL)),
+        @private@.is_visible_text(submission_url, 2000)
+        OR (submission_url IS NULL AND profile_id IS NULL)),
     CONSTRAINT assignment_submissions_status_check CHECK (status IN ('submitted', 'graded')),
     CONSTRAINT assignment_submissions_graded_check CHECK (
-        (status = 'graded') = (grade IS NOT NULL) AND (status <> 'graded' OR reviewed_at IS NOT NULL)),
+        (status = 'graded') = (grade IS NOT NULL)
+        AND (status <> 'graded' OR reviewed_at IS NOT NULL)),
     CONSTRAINT assignment_submissions_grade_check CHECK (grade BETWEEN 0 AND 100),
     CONSTRAINT assignment_submissions_feedback_check CHECK (char_length(feedback) <= 10000)
 );
@@ -47,14 +54,17 @@ COMMENT ON TABLE assignment_submissions IS
     'Submissions, one per person and assignment; seen by that person and the moderators. It can be replaced until it is graded.';
 COMMENT ON COLUMN assignment_submissions.profile_id IS
     'The participant. It is set to NULL 24 months after the submission, together with the link and the feedback.';
-COMMENT ON COLUMN assignment_submissions.is_late IS 'True if it came after due_at; set by the database.';
+COMMENT ON COLUMN assignment_submissions.is_late IS
+    'True if it came after due_at; set by the database.';
 COMMENT ON COLUMN assignment_submissions.grade IS 'Percent; given by grade_submission.';
 SELECT community_core.create_value_rules('assignment_submissions',
     '{"submission_url": "link 2000", "grade": "finite", "feedback": "text 10000"}',
     checks => '{"assignment_submissions_submission_url_check": "submission_url must have a visible character"}');
 CREATE INDEX assignment_submissions_profile_id_idx ON assignment_submissions (profile_id);
-CREATE INDEX assignment_submissions_submitted_at_idx ON assignment_submissions (submitted_at) WHERE profile_id IS NOT NULL;
-CREATE INDEX assignment_submissions_ungraded_idx ON assignment_submissions (assignment_id, submitted_at)
+CREATE INDEX assignment_submissions_submitted_at_idx ON assignment_submissions (submitted_at)
+    WHERE profile_id IS NOT NULL;
+CREATE INDEX assignment_submissions_ungraded_idx
+    ON assignment_submissions (assignment_id, submitted_at)
     WHERE status = 'submitted';
 
 CREATE OR REPLACE FUNCTION receive_submission() RETURNS trigger
@@ -96,7 +106,8 @@ BEGIN
     RETURN NULL;
 END;
 $$;
-COMMENT ON FUNCTION judge_lateness() IS 'Trigger: updates is_late of the submissions when due_at of the assignment changes.';
+COMMENT ON FUNCTION judge_lateness() IS
+    'Trigger: updates is_late of the submissions when due_at of the assignment changes.';
 CREATE OR REPLACE TRIGGER assignments_judge_lateness
     AFTER UPDATE OF due_at ON assignments FOR EACH ROW WHEN (OLD.due_at IS DISTINCT FROM NEW.due_at)
     EXECUTE FUNCTION judge_lateness();
@@ -128,40 +139,47 @@ Errors: None.
 Example:
 -- As Ada:
 SELECT title FROM assignments WHERE id IN (SELECT moderated_assignment_ids());$$;
-GRANT EXECUTE ON FUNCTION open_assignment_ids(), moderated_assignment_ids() TO authenticated, service_role;
+GRANT EXECUTE ON FUNCTION open_assignment_ids(), moderated_assignment_ids()
+    TO authenticated, service_role;
 
 CREATE POLICY assignments_select_enrolled ON assignments
     FOR SELECT TO authenticated
     USING (workshop_id = ANY (ARRAY(SELECT my_workshop_ids()))
            OR workshop_id = ANY (ARRAY(SELECT moderated_workshop_ids())));
 CREATE POLICY assignments_insert_moderator ON assignments
-    FOR INSERT TO authenticated WITH CHECK (workshop_id = ANY (ARRAY(SELECT moderated_workshop_ids()))
+    FOR INSERT TO authenticated
+    WITH CHECK (workshop_id = ANY (ARRAY(SELECT moderated_workshop_ids()))
                 OR refuse_outsider(tableoid, 'workshop', workshop_id));
 CREATE POLICY assignments_update_moderator ON assignments
     FOR UPDATE TO authenticated USING (workshop_id = ANY (ARRAY(SELECT moderated_workshop_ids())));
 CREATE POLICY assignments_delete_moderator ON assignments
     FOR DELETE TO authenticated USING (workshop_id = ANY (ARRAY(SELECT moderated_workshop_ids())));
-SELECT community_core.protect_columns('assignments', maintained => '{updated_at}', immutable => '{workshop_id}',
-    server => '{created_at}');
+SELECT community_core.protect_columns('assignments', maintained => '{updated_at}',
+    immutable => '{workshop_id}', server => '{created_at}');
 
 CREATE POLICY assignment_submissions_select_party ON assignment_submissions
     FOR SELECT TO authenticated
-    USING (profile_id = (SELECT auth.uid()) OR assignment_id = ANY (ARRAY(SELECT moderated_assignment_ids())));
+    USING (profile_id = (SELECT auth.uid())
+           OR assignment_id = ANY (ARRAY(SELECT moderated_assignment_ids())));
 CREATE POLICY assignment_submissions_insert_own ON assignment_submissions
     FOR INSERT TO authenticated
-    WITH CHECK ((profile_id = (SELECT auth.uid()) OR community_core.refuse_other_person(tableoid, 'profile_id'))
+    WITH CHECK ((profile_id = (SELECT auth.uid())
+                 OR community_core.refuse_other_person(tableoid, 'profile_id'))
                 AND assignment_id = ANY (ARRAY(SELECT open_assignment_ids())));
 CREATE POLICY assignment_submissions_update_own ON assignment_submissions
     FOR UPDATE TO authenticated
-    USING (profile_id = (SELECT auth.uid()) AND assignment_id = ANY (ARRAY(SELECT open_assignment_ids())));
-SELECT community_core.protect_columns('assignment_submissions', immutable => '{assignment_id,profile_id}',
-    server => '{is_late,submitted_at,reviewed_at}',
+    USING (profile_id = (SELECT auth.uid())
+           AND assignment_id = ANY (ARRAY(SELECT open_assignment_ids())));
+SELECT community_core.protect_columns('assignment_submissions',
+    immutable => '{assignment_id,profile_id}', server => '{is_late,submitted_at,reviewed_at}',
     functions => '{"status": "grade_submission(submission_id, grade)", "grade": "grade_submission(submission_id, grade)",
                    "feedback": "grade_submission(submission_id, grade, feedback)"}');
 CREATE OR REPLACE TRIGGER _provide_profile
-    BEFORE INSERT ON assignment_submissions FOR EACH ROW EXECUTE FUNCTION provide_profile_of_row('profile_id');
+    BEFORE INSERT ON assignment_submissions FOR EACH ROW
+    EXECUTE FUNCTION provide_profile_of_row('profile_id');
 
-CREATE OR REPLACE FUNCTION grade_submission(submission_id uuid, grade numeric, feedback text DEFAULT NULL)
+CREATE OR REPLACE FUNCTION grade_submission(submission_id uuid, grade numeric,
+                                            feedback text DEFAULT NULL)
 RETURNS assignment_submissions
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_column
@@ -206,7 +224,8 @@ Example:
 SELECT status, grade FROM grade_submission(:'submission', 87.5, 'A clean cut.');$$;
 GRANT EXECUTE ON FUNCTION grade_submission(uuid, numeric, text) TO authenticated, service_role;
 
-SELECT community_core.create_retention_policy('assignment_submissions', 'submitted_at', '24 months', 'anonymize',
+SELECT community_core.create_retention_policy('assignment_submissions', 'submitted_at', '24 months',
+    'anonymize',
     '{"profile_id": "NULL::uuid", "submission_url": "NULL::text", "feedback": "NULL::text"}',
     condition => 'profile_id IS NOT NULL')
 WHERE NOT community_core.has_retention_policy('assignment_submissions', 'anonymize_submitted_at');

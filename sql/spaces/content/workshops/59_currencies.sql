@@ -68,7 +68,8 @@ Example:
 -- As Ada:
 SELECT fits_currency(10.50, 'EUR') AS eur, fits_currency(10.50, 'JPY') AS jpy;$$;
 
-CREATE OR REPLACE FUNCTION round_half_even(amount numeric, decimals int, divisor numeric DEFAULT 1) RETURNS numeric
+CREATE OR REPLACE FUNCTION round_half_even(amount numeric, decimals int, divisor numeric DEFAULT 1)
+RETURNS numeric
 LANGUAGE sql IMMUTABLE PARALLEL SAFE STRICT SET search_path = pg_catalog, pg_temp AS $$
     -- In whole units of the last decimal; div() and what it leaves are exact, a division is not.
     SELECT sign(amount) * sign(divisor) * ('1e-' || decimals)::numeric
@@ -92,5 +93,6 @@ Example:
 -- As Ada:
 SELECT round_half_even(0.125, 2);$$;
 
-GRANT EXECUTE ON FUNCTION currency_decimals(text), valid_currency(text), fits_currency(numeric, text),
+GRANT EXECUTE
+    ON FUNCTION currency_decimals(text), valid_currency(text), fits_currency(numeric, text),
     round_half_even(numeric, int, numeric) TO anon, authenticated, service_role;

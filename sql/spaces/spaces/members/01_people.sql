@@ -12,16 +12,21 @@ CREATE TABLE profiles (
 COMMENT ON TABLE profiles IS
     'The people of the spaces, one row per user, made at the latest when the person first does something here. Signed-in people read all of them, guests those whose writing they can read.';
 COMMENT ON COLUMN profiles.id IS 'The user, as in auth.users.';
-COMMENT ON COLUMN profiles.display_name IS 'The public name; the person''s first use sets the one given at sign-up.';
-COMMENT ON COLUMN profiles.avatar_url IS 'The public picture; the person''s first use sets the one given at sign-up.';
-SELECT community_core.create_value_rules('profiles', '{"display_name": "name", "avatar_url": "link"}');
+COMMENT ON COLUMN profiles.display_name IS
+    'The public name; the person''s first use sets the one given at sign-up.';
+COMMENT ON COLUMN profiles.avatar_url IS
+    'The public picture; the person''s first use sets the one given at sign-up.';
+SELECT community_core.create_value_rules('profiles',
+    '{"display_name": "name", "avatar_url": "link"}');
 
 CREATE POLICY profiles_select_signed_in ON profiles
     FOR SELECT TO authenticated USING ((SELECT auth.uid()) IS NOT NULL);
 CREATE POLICY profiles_insert_own ON profiles
-    FOR INSERT TO authenticated WITH CHECK (id = (SELECT auth.uid()) OR community_core.refuse_other_person(tableoid, 'id'));
+    FOR INSERT TO authenticated
+    WITH CHECK (id = (SELECT auth.uid()) OR community_core.refuse_other_person(tableoid, 'id'));
 CREATE POLICY profiles_update_own ON profiles
-    FOR UPDATE TO authenticated USING (id = (SELECT auth.uid())) WITH CHECK (id = (SELECT auth.uid()));
+    FOR UPDATE TO authenticated USING (id = (SELECT auth.uid()))
+    WITH CHECK (id = (SELECT auth.uid()));
 SELECT community_core.protect_columns('profiles', server => '{created_at}');
 
 CREATE OR REPLACE FUNCTION is_staff() RETURNS boolean
@@ -62,13 +67,15 @@ GRANT EXECUTE ON FUNCTION uuid_v7() TO authenticated, service_role;
 CREATE TABLE @private@.unused_profiles (
     id uuid NOT NULL,
     CONSTRAINT unused_profiles_pkey PRIMARY KEY (id),
-    CONSTRAINT unused_profiles_id_fkey FOREIGN KEY (id) REFERENCES @schema@.profiles (id) ON DELETE CASCADE
+    CONSTRAINT unused_profiles_id_fkey
+        FOREIGN KEY (id) REFERENCES @schema@.profiles (id) ON DELETE CASCADE
 );
 COMMENT ON TABLE @private@.unused_profiles IS
     'Profiles that another person''s action created, such as a block. They get name and picture at the person''s own first use.';
 
 CREATE OR REPLACE FUNCTION sign_up_names(given jsonb) RETURNS text[]
-LANGUAGE plpgsql IMMUTABLE SET search_path = pg_catalog, pg_temp SET standard_conforming_strings = on AS $$
+LANGUAGE plpgsql IMMUTABLE
+SET search_path = pg_catalog, pg_temp SET standard_conforming_strings = on AS $$
 BEGIN
     RETURN ARRAY(SELECT given ->> k.key FROM unnest('{display_name,full_name,name,user_name}'::text[]) WITH ORDINALITY AS k (key, place)
                  WHERE given ->> k.key ~ '@visible@'
@@ -89,7 +96,8 @@ COMMENT ON FUNCTION @private@.missing_name() IS
     'Internal. Returns the display_name of a person without a name: NULL, or an empty text if an adopted table refuses NULL. Stable.';
 
 -- Reads auth.users as a document: a database may have another version of that table.
-CREATE OR REPLACE FUNCTION provide_profile(person uuid, may_be_actor boolean DEFAULT true) RETURNS void
+CREATE OR REPLACE FUNCTION provide_profile(person uuid, may_be_actor boolean DEFAULT true)
+RETURNS void
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     given jsonb;
@@ -162,4 +170,5 @@ BEGIN
     RETURN FOUND;
 END;
 $$;
-COMMENT ON FUNCTION @private@.is_closed_account(uuid) IS 'Internal. Checks whether an account is soft-deleted. NULL gives false. Stable.';
+COMMENT ON FUNCTION @private@.is_closed_account(uuid) IS
+    'Internal. Checks whether an account is soft-deleted. NULL gives false. Stable.';

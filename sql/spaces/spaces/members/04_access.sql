@@ -30,8 +30,10 @@ SELECT is_site_banned();$$;
 GRANT EXECUTE ON FUNCTION is_site_banned() TO authenticated, service_role;
 
 CREATE OR REPLACE VIEW @private@.known_spaces AS
-SELECT m.space_id FROM space_members m WHERE m.profile_id = auth.uid() AND (m.status <> 'banned' OR m.banned_until <= now());
-COMMENT ON VIEW @private@.known_spaces IS 'The spaces that the caller has joined, has asked to join or is invited to. For policies.';
+SELECT m.space_id FROM space_members m
+WHERE m.profile_id = auth.uid() AND (m.status <> 'banned' OR m.banned_until <= now());
+COMMENT ON VIEW @private@.known_spaces IS
+    'The spaces that the caller has joined, has asked to join or is invited to. For policies.';
 GRANT SELECT ON @private@.known_spaces TO anon, authenticated;
 
 CREATE OR REPLACE FUNCTION visible_space_ids() RETURNS SETOF uuid
@@ -145,7 +147,8 @@ GRANT EXECUTE ON FUNCTION owned_space_ids() TO authenticated, service_role;
 CREATE OR REPLACE VIEW @private@.shadow_bans WITH (security_barrier = true) AS
 SELECT s.profile_id AS author_id, s.space_id
 FROM sanctions s
-WHERE s.type = 'shadow_ban' AND s.status IN ('active', 'appealed') AND (s.expires_at IS NULL OR s.expires_at > now())
+WHERE s.type = 'shadow_ban' AND s.status IN ('active', 'appealed')
+  AND (s.expires_at IS NULL OR s.expires_at > now())
   AND s.profile_id IS DISTINCT FROM auth.uid() AND s.profile_id IS NOT NULL;
 COMMENT ON VIEW @private@.shadow_bans IS
     'Shadow bans that hold now, with their space (NULL: everywhere), except the caller''s own. For policies.';

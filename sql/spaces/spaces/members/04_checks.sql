@@ -46,14 +46,16 @@ SELECT may_read_space(:'space');$$;
 GRANT EXECUTE ON FUNCTION may_read_space(uuid) TO anon, authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION @private@.is_banned(person_id uuid, place uuid) RETURNS boolean
-LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
+LANGUAGE plpgsql STABLE
+SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
 BEGIN
     PERFORM FROM @schema@.active_sanctions s
     WHERE s.profile_id = person_id AND (s.type = 'site_ban' OR (s.type = 'space_ban' AND s.space_id = place));
     RETURN FOUND;
 END;
 $$;
-COMMENT ON FUNCTION @private@.is_banned(uuid, uuid) IS 'Checks whether a person is banned from a space or the site now. Stable. For functions.';
+COMMENT ON FUNCTION @private@.is_banned(uuid, uuid) IS
+    'Checks whether a person is banned from a space or the site now. Stable. For functions.';
 
 CREATE OR REPLACE FUNCTION @private@.is_barred(person_id uuid, place uuid) RETURNS boolean
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
@@ -73,7 +75,8 @@ WHERE (m.status = 'active' OR m.banned_until <= now())
   -- avoids the call. OFFSET 0 keeps the planner from hashing the whole table.
   AND (NOT EXISTS (SELECT FROM sanctions s WHERE s.profile_id = m.profile_id OFFSET 0)
        OR NOT @private@.is_banned(m.profile_id, m.space_id));
-COMMENT ON VIEW @private@.writable_spaces IS 'The spaces in which each person is an active member without a ban. For functions.';
+COMMENT ON VIEW @private@.writable_spaces IS
+    'The spaces in which each person is an active member without a ban. For functions.';
 
 CREATE OR REPLACE FUNCTION may_write_in(space_id uuid) RETURNS boolean
 LANGUAGE plpgsql STABLE STRICT SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$

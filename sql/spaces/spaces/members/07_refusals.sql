@@ -88,7 +88,8 @@ CREATE OR REPLACE FUNCTION refuse_banned(table_id oid) RETURNS boolean
 LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
     SELECT community_core.refuse(table_id, 'you are banned from this site', 'Read the reason in sanctions.');
 $$;
-COMMENT ON FUNCTION refuse_banned(oid) IS 'Refuses (42501) a new row by a caller who is banned from the site. Volatile. For policies.';
+COMMENT ON FUNCTION refuse_banned(oid) IS
+    'Refuses (42501) a new row by a caller who is banned from the site. Volatile. For policies.';
 GRANT EXECUTE ON FUNCTION refuse_banned(oid) TO authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION require_owner(space_id uuid, deed text) RETURNS void
@@ -110,8 +111,10 @@ CREATE TABLE blocks (
     blocked_id uuid        NOT NULL,
     created_at timestamptz NOT NULL DEFAULT now(),
     CONSTRAINT blocks_pkey PRIMARY KEY (blocker_id, blocked_id),
-    CONSTRAINT blocks_blocker_id_fkey FOREIGN KEY (blocker_id) REFERENCES profiles (id) ON DELETE CASCADE,
-    CONSTRAINT blocks_blocked_id_fkey FOREIGN KEY (blocked_id) REFERENCES profiles (id) ON DELETE CASCADE,
+    CONSTRAINT blocks_blocker_id_fkey
+        FOREIGN KEY (blocker_id) REFERENCES profiles (id) ON DELETE CASCADE,
+    CONSTRAINT blocks_blocked_id_fkey
+        FOREIGN KEY (blocked_id) REFERENCES profiles (id) ON DELETE CASCADE,
     CONSTRAINT blocks_self_check CHECK (blocker_id <> blocked_id)
 );
 COMMENT ON TABLE blocks IS
@@ -119,16 +122,20 @@ COMMENT ON TABLE blocks IS
 CREATE INDEX blocks_blocked_id_idx ON blocks (blocked_id);
 CREATE OR REPLACE TRIGGER _provide_profile
     BEFORE INSERT ON blocks FOR EACH ROW EXECUTE FUNCTION provide_profile_of_row('blocker_id');
-SELECT community_core.protect_columns('blocks', immutable => '{blocker_id,blocked_id}', server => '{created_at}');
+SELECT community_core.protect_columns('blocks', immutable => '{blocker_id,blocked_id}',
+    server => '{created_at}');
 
 
 CREATE POLICY blocks_select_own ON blocks
     FOR SELECT TO authenticated USING (blocker_id = (SELECT auth.uid()));
 CREATE POLICY blocks_insert_own ON blocks
-    FOR INSERT TO authenticated WITH CHECK (blocker_id = (SELECT auth.uid()) OR community_core.refuse_other_person(tableoid, 'blocker_id'));
+    FOR INSERT TO authenticated
+    WITH CHECK (blocker_id = (SELECT auth.uid())
+                OR community_core.refuse_other_person(tableoid, 'blocker_id'));
 -- No column can be changed. This policy exists so that an upsert of an existing row succeeds.
 CREATE POLICY blocks_update_own ON blocks
-    FOR UPDATE TO authenticated USING (blocker_id = (SELECT auth.uid())) WITH CHECK (blocker_id = (SELECT auth.uid()));
+    FOR UPDATE TO authenticated USING (blocker_id = (SELECT auth.uid()))
+    WITH CHECK (blocker_id = (SELECT auth.uid()));
 CREATE POLICY blocks_delete_own ON blocks
     FOR DELETE TO authenticated USING (blocker_id = (SELECT auth.uid()));
 

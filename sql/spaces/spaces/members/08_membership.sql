@@ -4,14 +4,18 @@ CREATE POLICY spaces_select_visible ON spaces
     FOR SELECT TO anon, authenticated
     -- The last condition lets INSERT ... RETURNING read a new private space, before the trigger has
     -- made its creator a member.
-    USING (visibility <> 'private' OR id = ANY (ARRAY(TABLE @private@.known_spaces)) OR (SELECT is_staff())
+    USING (visibility <> 'private' OR id = ANY (ARRAY(TABLE @private@.known_spaces))
+           OR (SELECT is_staff())
            OR (created_by = (SELECT auth.uid()) AND created_at = now()));
 CREATE POLICY spaces_insert_founder ON spaces
-    FOR INSERT TO authenticated WITH CHECK ((created_by = (SELECT auth.uid()) OR community_core.refuse_other_person(tableoid, 'created_by'))
+    FOR INSERT TO authenticated
+    WITH CHECK ((created_by = (SELECT auth.uid())
+                 OR community_core.refuse_other_person(tableoid, 'created_by'))
                 AND (NOT (SELECT is_site_banned()) OR refuse_banned(tableoid)));
 CREATE POLICY spaces_update_owner ON spaces
     FOR UPDATE TO authenticated
-    USING (id = ANY (ARRAY(SELECT owned_space_ids()))) WITH CHECK (id = ANY (ARRAY(SELECT owned_space_ids())));
+    USING (id = ANY (ARRAY(SELECT owned_space_ids())))
+    WITH CHECK (id = ANY (ARRAY(SELECT owned_space_ids())));
 
 CREATE POLICY feature_flag_audit_select_moderator ON feature_flag_audit
     FOR SELECT TO authenticated USING (space_id = ANY (ARRAY(SELECT moderated_space_ids())));
@@ -25,7 +29,8 @@ CREATE POLICY space_members_select_authenticated ON space_members
 
 -- space_members has two foreign keys to profiles, profile_id and invited_by. This function makes
 -- PostgREST embed the member.
-CREATE OR REPLACE FUNCTION profiles(space_members) RETURNS SETOF profiles ROWS 1 LANGUAGE sql STABLE AS $$
+CREATE OR REPLACE FUNCTION profiles(space_members) RETURNS SETOF profiles ROWS 1
+LANGUAGE sql STABLE AS $$
     SELECT p.* FROM @schema@.profiles p WHERE p.id OPERATOR(pg_catalog.=) $1.profile_id
 $$;
 COMMENT ON FUNCTION profiles(space_members) IS
@@ -47,10 +52,12 @@ END;
 $$;
 COMMENT ON FUNCTION make_founder_owner() IS 'Trigger: who creates a space is its first owner.';
 CREATE OR REPLACE TRIGGER spaces_make_founder_owner
-    AFTER INSERT ON spaces FOR EACH ROW WHEN (NEW.created_by IS NOT NULL) EXECUTE FUNCTION make_founder_owner();
+    AFTER INSERT ON spaces FOR EACH ROW WHEN (NEW.created_by IS NOT NULL)
+    EXECUTE FUNCTION make_founder_owner();
 
 CREATE OR REPLACE FUNCTION create_space(
-    slug text, name text, visibility text DEFAULT 'public', description text DEFAULT '', rules text DEFAULT '')
+    slug text, name text, visibility text DEFAULT 'public', description text DEFAULT '',
+    rules text DEFAULT '')
 RETURNS spaces
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
@@ -168,7 +175,8 @@ Example:
 SELECT invite_member(:'space', :'cleo');$$;
 GRANT EXECUTE ON FUNCTION invite_member(uuid, uuid) TO authenticated, service_role;
 
-CREATE OR REPLACE FUNCTION set_member_status(space_id uuid, profile_id uuid, status text) RETURNS boolean
+CREATE OR REPLACE FUNCTION set_member_status(space_id uuid, profile_id uuid, status text)
+RETURNS boolean
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_column
 BEGIN
@@ -216,7 +224,8 @@ Example:
 SELECT set_member_status(:'space', :'ben', 'banned');$$;
 GRANT EXECUTE ON FUNCTION set_member_status(uuid, uuid, text) TO authenticated, service_role;
 
-CREATE OR REPLACE FUNCTION set_member_role(space_id uuid, profile_id uuid, role text) RETURNS boolean
+CREATE OR REPLACE FUNCTION set_member_role(space_id uuid, profile_id uuid, role text)
+RETURNS boolean
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_column
 DECLARE

@@ -18,7 +18,8 @@ BEGIN
                    WHERE m.space_id = has_active_owner.space_id AND m.role = 'owner' AND @private@.is_active(m.*));
 END;
 $$;
-COMMENT ON FUNCTION @private@.has_active_owner(uuid) IS 'Internal. Checks whether a space has an active owner. Stable.';
+COMMENT ON FUNCTION @private@.has_active_owner(uuid) IS
+    'Internal. Checks whether a space has an active owner. Stable.';
 
 CREATE OR REPLACE FUNCTION @private@.next_owner(space_id uuid) RETURNS uuid
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
@@ -75,7 +76,8 @@ CREATE OR REPLACE TRIGGER space_members_keep_an_owner
     WHEN (OLD.role = 'owner' AND (NEW.role <> 'owner' OR NEW.space_id <> OLD.space_id))
     EXECUTE FUNCTION keep_an_owner();
 CREATE OR REPLACE TRIGGER space_members_keep_an_owner_on_delete
-    AFTER DELETE ON space_members FOR EACH ROW WHEN (OLD.role = 'owner') EXECUTE FUNCTION keep_an_owner();
+    AFTER DELETE ON space_members FOR EACH ROW WHEN (OLD.role = 'owner')
+    EXECUTE FUNCTION keep_an_owner();
 
 CREATE OR REPLACE FUNCTION check_owners()
 RETURNS TABLE (object text, level text, value numeric, unit text, detail text, hint text)

@@ -8,7 +8,8 @@ CREATE TABLE space_rules (
     value    jsonb   NOT NULL,
     position integer NOT NULL,
     CONSTRAINT space_rules_pkey PRIMARY KEY (id),
-    CONSTRAINT space_rules_space_id_fkey FOREIGN KEY (space_id) REFERENCES spaces (id) ON DELETE CASCADE,
+    CONSTRAINT space_rules_space_id_fkey
+        FOREIGN KEY (space_id) REFERENCES spaces (id) ON DELETE CASCADE,
     -- Deferrable, so that one statement can swap the positions of two rows.
     CONSTRAINT space_rules_space_id_type_position_key UNIQUE (space_id, type, position) DEFERRABLE,
     CONSTRAINT space_rules_type_check CHECK (type IN ('rule', 'flair', 'template', 'automod')),
@@ -22,7 +23,8 @@ COMMENT ON COLUMN space_rules.position IS
 SELECT community_core.create_value_rules('space_rules', '{"value": "json"}');
 
 CREATE POLICY space_rules_select_anon ON space_rules
-    FOR SELECT TO anon USING (type <> 'automod' AND community_core.memoized('may_see_space(uuid)', space_id));
+    FOR SELECT TO anon
+    USING (type <> 'automod' AND community_core.memoized('may_see_space(uuid)', space_id));
 CREATE POLICY space_rules_select_visible ON space_rules
     FOR SELECT TO authenticated
     USING ((type <> 'automod' AND community_core.memoized('may_see_space(uuid)', space_id))

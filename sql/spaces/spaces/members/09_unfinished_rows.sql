@@ -4,7 +4,8 @@
 -- skipped until the module's part with that trigger is installed. Its condition selects the
 -- unfinished rows, with the alias r, and is appended to its statement as the WHERE clause.
 CREATE OR REPLACE FUNCTION @private@.adoption_steps()
-RETURNS TABLE (source text, trigger_name text, target text, fault text, condition text, statement text)
+RETURNS TABLE (source text, trigger_name text, target text, fault text, condition text,
+               statement text)
 LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
     SELECT step.* FROM (VALUES
         ('spaces', 'spaces_make_founder_owner', 'space_members', 'have no member, not even their creator',
@@ -24,7 +25,8 @@ LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
     ) AS step (source, trigger_name, target, fault, condition, statement)
     WHERE EXISTS (SELECT FROM pg_trigger t WHERE t.tgrelid = to_regclass('@schema@.' || step.source) AND t.tgname = step.trigger_name::name);
 $$;
-COMMENT ON FUNCTION @private@.adoption_steps() IS 'Internal. Lists the work that the rows of an adopted table can lack. Stable.';
+COMMENT ON FUNCTION @private@.adoption_steps() IS
+    'Internal. Lists the work that the rows of an adopted table can lack. Stable.';
 
 CREATE OR REPLACE FUNCTION @private@.count_unfinished(source text, condition text) RETURNS bigint
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
@@ -35,7 +37,8 @@ BEGIN
     RETURN unfinished;
 END;
 $$;
-COMMENT ON FUNCTION @private@.count_unfinished(text, text) IS 'Internal. Counts the rows that need one of adoption_steps. Stable.';
+COMMENT ON FUNCTION @private@.count_unfinished(text, text) IS
+    'Internal. Counts the rows that need one of adoption_steps. Stable.';
 
 CREATE OR REPLACE FUNCTION @private@.finish_adopted_rows(sources text[]) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
@@ -56,7 +59,8 @@ BEGIN
     END LOOP;
 END;
 $$;
-COMMENT ON FUNCTION @private@.finish_adopted_rows(text[]) IS 'Internal. Runs the adoption_steps of these tables. Volatile.';
+COMMENT ON FUNCTION @private@.finish_adopted_rows(text[]) IS
+    'Internal. Runs the adoption_steps of these tables. Volatile.';
 SELECT @private@.finish_adopted_rows('{spaces}');
 
 CREATE OR REPLACE FUNCTION check_adopted_rows(adopted text[])

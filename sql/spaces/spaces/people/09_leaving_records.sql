@@ -8,7 +8,8 @@ CREATE INDEX feature_flag_audit_actor_id_idx ON feature_flag_audit (actor_id);
 CREATE INDEX audit_logs_appeal_idx ON audit_logs (entity_id)
     WHERE coalesce(metadata #>> '{new,appeal}', metadata #>> '{old,appeal}') IS NOT NULL;
 
-CREATE OR REPLACE FUNCTION erase_from_records(person uuid, names text[], contacts text[]) RETURNS void
+CREATE OR REPLACE FUNCTION erase_from_records(person uuid, names text[], contacts text[])
+RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     UPDATE @schema@.feature_flag_audit f SET actor_id = NULL WHERE f.actor_id = person;
@@ -51,7 +52,8 @@ EXCEPTION WHEN integrity_constraint_violation THEN
     @raise_without_row@;
 END;
 $$;
-COMMENT ON FUNCTION erase_person(uuid) IS 'Does the part of an erasure that foreign keys cannot do. Volatile. For triggers of the module.';
+COMMENT ON FUNCTION erase_person(uuid) IS
+    'Does the part of an erasure that foreign keys cannot do. Volatile. For triggers of the module.';
 
 CREATE OR REPLACE FUNCTION erase_identity() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -60,7 +62,8 @@ BEGIN
     RETURN OLD;
 END;
 $$;
-COMMENT ON FUNCTION erase_identity() IS 'Trigger: erases a person from their texts before the profile is deleted.';
+COMMENT ON FUNCTION erase_identity() IS
+    'Trigger: erases a person from their texts before the profile is deleted.';
 CREATE OR REPLACE TRIGGER profiles_erase_identity
     BEFORE DELETE ON profiles FOR EACH ROW EXECUTE FUNCTION erase_identity();
 

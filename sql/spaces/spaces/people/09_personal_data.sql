@@ -11,10 +11,11 @@ SELECT community_core.declare_personal_data('space_members', 'profile_id',
     erasure => 'The row is deleted. If the person was the last owner, another member becomes one.');
 SELECT community_core.declare_personal_data('space_members', 'invited_by', exported => false);
 SELECT community_core.declare_personal_data('blocks', 'blocked_id', exported => false);
-SELECT community_core.declare_personal_data('sanctions', 'profile_id', condition => $$type <> 'shadow_ban'$$,
-    exclude => '{created_by,ended_by}', covers => '{appeal}',
+SELECT community_core.declare_personal_data('sanctions', 'profile_id',
+    condition => $$type <> 'shadow_ban'$$, exclude => '{created_by,ended_by}', covers => '{appeal}',
     erasure => 'The sanction stays without the id. The appeal is redacted, and erased from the log.');
-SELECT community_core.declare_personal_data('sanctions', 'created_by', condition => $$type <> 'shadow_ban'$$,
+SELECT community_core.declare_personal_data('sanctions', 'created_by',
+    condition => $$type <> 'shadow_ban'$$,
     exclude => '{profile_id,target_id,appeal,appealed_at,ended_by}');
 SELECT community_core.declare_personal_data('sanctions', 'ended_by', exported => false);
 SELECT community_core.declare_personal_data('sanctions', 'reason', holds => 'copy', stays => true,
@@ -26,7 +27,9 @@ SELECT community_core.declare_personal_data('feature_flag_audit', 'actor_id', co
 SELECT community_core.declare_personal_data('audit_logs', 'actor_id',
     condition => $$entity_type IN ('space', 'space_rule', 'automod_rule', 'post_template', 'topic_page', 'workshop', 'event')$$,
     erasure => 'The entry stays without the id, and its seal still verifies.');
-SELECT community_core.declare_personal_data('audit_logs', 'entity_id', exported => false, covers => '{metadata}',
+SELECT community_core.declare_personal_data('audit_logs', 'entity_id', exported => false,
+    covers => '{metadata}',
     erasure => 'The entry stays without these values, and its seal still verifies.');
-SELECT community_core.declare_personal_data('audit_logs', 'metadata', holds => 'copy', stays => true,
+SELECT community_core.declare_personal_data('audit_logs', 'metadata', holds => 'copy',
+    stays => true,
     erasure => 'The person''s id leaves. Descriptions and reasons that staff wrote stay, because the log is the sealed record of their actions.');

@@ -15,13 +15,16 @@ CREATE TABLE audit_logs (
 );
 COMMENT ON TABLE audit_logs IS
     'Every action of the staff of a space or of the site, written by the database alone. Each space has a hash chain, and the site has one. Kept for ever. It has no foreign keys, so that entries outlive the rows that they describe.';
-COMMENT ON COLUMN audit_logs.space_id IS 'The space that it concerns, also once it is deleted; NULL: the whole site.';
-COMMENT ON COLUMN audit_logs.actor_id IS 'The person who acted; NULL if nobody was signed in, and after the person is erased.';
+COMMENT ON COLUMN audit_logs.space_id IS
+    'The space that it concerns, also once it is deleted; NULL: the whole site.';
+COMMENT ON COLUMN audit_logs.actor_id IS
+    'The person who acted; NULL if nobody was signed in, and after the person is erased.';
 COMMENT ON COLUMN audit_logs.actor_role IS
     'The actor''s role: staff, owner, moderator or member, or authenticated for any other signed-in person. If nobody was signed in, it is the database role.';
 COMMENT ON COLUMN audit_logs.action IS
     'insert, update, delete or truncate, by triggers; another word, such as read or export, by log_staff_action.';
-COMMENT ON COLUMN audit_logs.entity_id IS 'The id of the changed row, or of the person, post or tag that it belongs to; NULL after that person is erased.';
+COMMENT ON COLUMN audit_logs.entity_id IS
+    'The id of the changed row, or of the person, post or tag that it belongs to; NULL after that person is erased.';
 COMMENT ON COLUMN audit_logs.metadata IS
     'The change, as {"old": …, "new": …}. An update has the changed columns, and an insert or delete has the whole row. Times are in UTC. NULL once a person in it is erased.';
 CREATE INDEX audit_logs_space_id_idx ON audit_logs (space_id, created_at);
@@ -37,8 +40,10 @@ CREATE POLICY audit_logs_select_moderators ON audit_logs
            AND (metadata @> ANY (ARRAY(
                    SELECT jsonb_build_object(side, about)
                    FROM unnest('{old,new}'::text[]) AS side,
-                        (VALUES (jsonb_build_object('type', 'shadow_ban', 'profile_id', (SELECT auth.uid()))),
-                                (jsonb_build_object('reported_id', (SELECT auth.uid())))) AS hidden (about)))) IS NOT TRUE);
+                        (VALUES (jsonb_build_object('type', 'shadow_ban', 'profile_id',
+                                                    (SELECT auth.uid()))),
+                                (jsonb_build_object('reported_id',
+                                    (SELECT auth.uid())))) AS hidden (about)))) IS NOT TRUE);
 
 -- The service role may insert into any table of a module. Entries here come from triggers and
 -- log_staff_action alone.
@@ -53,12 +58,14 @@ BEGIN
     RETURN NULL;
 END;
 $$;
-COMMENT ON FUNCTION refuse_direct_entry() IS 'Trigger: refuses (42501) an entry of audit_logs that a client writes.';
+COMMENT ON FUNCTION refuse_direct_entry() IS
+    'Trigger: refuses (42501) an entry of audit_logs that a client writes.';
 CREATE OR REPLACE TRIGGER audit_logs_refuse_direct_entry
     BEFORE INSERT ON audit_logs FOR EACH STATEMENT EXECUTE FUNCTION refuse_direct_entry();
 
 -- In an adopted table, NOT NULL would stop an erasure.
-ALTER TABLE audit_logs ALTER actor_id DROP NOT NULL, ALTER entity_id DROP NOT NULL, ALTER metadata DROP NOT NULL;
+ALTER TABLE audit_logs ALTER actor_id DROP NOT NULL, ALTER entity_id DROP NOT NULL,
+    ALTER metadata DROP NOT NULL;
 SELECT community_core.create_audit_log('@schema@.audit_logs', chain_by => '{space_id}',
                                        erasable => '{actor_id,entity_id,metadata}');
 
@@ -130,7 +137,8 @@ COMMENT ON FUNCTION record_staff_action() IS
     'Trigger AFTER INSERT OR UPDATE OR DELETE FOR EACH ROW, or AFTER TRUNCATE: records the change in audit_logs, in the chain of the row''s space_id, or of the site if it has none. Arguments: the entity_type, then columns whose values are recorded as null. Example: CREATE TRIGGER … EXECUTE FUNCTION record_staff_action(''webhook'', ''secret'')';
 
 CREATE OR REPLACE FUNCTION log_staff_action(
-    action text, entity_type text, entity_id uuid DEFAULT NULL, space_id uuid DEFAULT NULL, details jsonb DEFAULT '{}')
+    action text, entity_type text, entity_id uuid DEFAULT NULL, space_id uuid DEFAULT NULL,
+    details jsonb DEFAULT '{}')
 RETURNS uuid
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
@@ -165,10 +173,12 @@ Errors:
 Example:
 -- As Ada:
 SELECT log_staff_action('export', 'member', :'ben', :'space', '{"reason": "request 7"}') IS NOT NULL AS logged;$$;
-GRANT EXECUTE ON FUNCTION log_staff_action(text, text, uuid, uuid, jsonb) TO authenticated, service_role;
+GRANT EXECUTE ON FUNCTION log_staff_action(text, text, uuid, uuid, jsonb)
+    TO authenticated, service_role;
 
 CREATE OR REPLACE TRIGGER spaces_record_staff_action
-    AFTER INSERT OR UPDATE OR DELETE ON spaces FOR EACH ROW EXECUTE FUNCTION record_staff_action('space');
+    AFTER INSERT OR UPDATE OR DELETE ON spaces FOR EACH ROW
+    EXECUTE FUNCTION record_staff_action('space');
 CREATE OR REPLACE TRIGGER spaces_record_truncate
     AFTER TRUNCATE ON spaces FOR EACH STATEMENT EXECUTE FUNCTION record_staff_action('space');
 
@@ -179,17 +189,20 @@ CREATE OR REPLACE TRIGGER space_members_record_joining
     EXECUTE FUNCTION record_staff_action('member');
 CREATE OR REPLACE TRIGGER space_members_record_change
     AFTER UPDATE OF role, status, suspended_role ON space_members FOR EACH ROW
-    WHEN (NEW.profile_id IS DISTINCT FROM auth.uid() OR NEW.role <> 'member' OR OLD.role <> 'member')
+    WHEN (NEW.profile_id IS DISTINCT FROM auth.uid() OR NEW.role <> 'member'
+          OR OLD.role <> 'member')
     EXECUTE FUNCTION record_staff_action('member');
 CREATE OR REPLACE TRIGGER space_members_record_leaving
     AFTER DELETE ON space_members FOR EACH ROW
     WHEN (OLD.profile_id IS DISTINCT FROM auth.uid() OR OLD.role <> 'member')
     EXECUTE FUNCTION record_staff_action('member');
 CREATE OR REPLACE TRIGGER space_members_record_truncate
-    AFTER TRUNCATE ON space_members FOR EACH STATEMENT EXECUTE FUNCTION record_staff_action('member');
+    AFTER TRUNCATE ON space_members FOR EACH STATEMENT
+    EXECUTE FUNCTION record_staff_action('member');
 
 CREATE OR REPLACE TRIGGER sanctions_record_staff_action
-    AFTER INSERT OR DELETE OR UPDATE OF status, reason, expires_at, ended_by ON sanctions FOR EACH ROW
+    AFTER INSERT OR DELETE OR UPDATE OF status, reason, expires_at, ended_by ON sanctions
+    FOR EACH ROW
     EXECUTE FUNCTION record_staff_action('sanction', 'appeal');
 CREATE OR REPLACE TRIGGER sanctions_record_truncate
     AFTER TRUNCATE ON sanctions FOR EACH STATEMENT EXECUTE FUNCTION record_staff_action('sanction');

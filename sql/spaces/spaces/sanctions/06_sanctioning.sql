@@ -4,7 +4,8 @@ CREATE POLICY sanctions_select_moderators ON sanctions
     FOR SELECT TO authenticated
     -- People cannot see their own shadow ban, even if they are moderators.
     USING (CASE WHEN profile_id = (SELECT auth.uid()) THEN type <> 'shadow_ban'
-                ELSE space_id = ANY (ARRAY(SELECT moderated_space_ids())) OR (SELECT is_staff()) END);
+                ELSE space_id = ANY (ARRAY(SELECT moderated_space_ids()))
+                     OR (SELECT is_staff()) END);
 
 CREATE OR REPLACE FUNCTION require_authority(space_id uuid, profile_id uuid) RETURNS void
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -34,7 +35,8 @@ COMMENT ON FUNCTION require_authority(uuid, uuid) IS
     'Raises 42501 unless the caller may decide on sanctions against a person in a space. Callers must be moderators there, cannot decide about themselves, and must be owners to decide about an owner. space_id: NULL for the site. Stable. For the functions of moderation.';
 
 CREATE OR REPLACE FUNCTION sanction(
-    profile_id uuid, type text, reason text, space_id uuid DEFAULT NULL, expires_at timestamptz DEFAULT NULL)
+    profile_id uuid, type text, reason text, space_id uuid DEFAULT NULL,
+    expires_at timestamptz DEFAULT NULL)
 RETURNS sanctions
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_column
@@ -69,7 +71,8 @@ Errors:
 Example:
 -- As Ada:
 SELECT type, status FROM sanction(:'ben', 'space_ban', 'Spam', :'space', now() + interval '7 days');$$;
-GRANT EXECUTE ON FUNCTION sanction(uuid, text, text, uuid, timestamptz) TO authenticated, service_role;
+GRANT EXECUTE ON FUNCTION sanction(uuid, text, text, uuid, timestamptz)
+    TO authenticated, service_role;
 
 -- The end of a ban is copied to space_members.banned_until, so that policies do not have to read
 -- sanctions.
@@ -118,10 +121,12 @@ COMMENT ON FUNCTION follow_space_ban() IS
     'Trigger: while a space_ban holds the membership is banned, and its role is suspended; afterwards it is active in that role. A membership that was pending goes.';
 CREATE OR REPLACE TRIGGER sanctions_follow_space_ban
     AFTER INSERT OR UPDATE OF status, expires_at ON sanctions FOR EACH ROW
-    WHEN (NEW.type = 'space_ban' AND NEW.profile_id IS NOT NULL) EXECUTE FUNCTION follow_space_ban();
+    WHEN (NEW.type = 'space_ban' AND NEW.profile_id IS NOT NULL)
+    EXECUTE FUNCTION follow_space_ban();
 CREATE OR REPLACE TRIGGER sanctions_follow_space_ban_on_delete
     AFTER DELETE ON sanctions FOR EACH ROW
-    WHEN (OLD.type = 'space_ban' AND OLD.profile_id IS NOT NULL) EXECUTE FUNCTION follow_space_ban();
+    WHEN (OLD.type = 'space_ban' AND OLD.profile_id IS NOT NULL)
+    EXECUTE FUNCTION follow_space_ban();
 
 CREATE OR REPLACE FUNCTION keep_ban() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -157,9 +162,11 @@ BEGIN
     RETURN NEW;
 END;
 $$;
-COMMENT ON FUNCTION refuse_banned_member() IS 'Trigger: refuses new members who are banned (42501).';
+COMMENT ON FUNCTION refuse_banned_member() IS
+    'Trigger: refuses new members who are banned (42501).';
 CREATE OR REPLACE TRIGGER space_members_refuse_banned
-    BEFORE INSERT ON space_members FOR EACH ROW WHEN (NEW.status <> 'banned') EXECUTE FUNCTION refuse_banned_member();
+    BEFORE INSERT ON space_members FOR EACH ROW WHEN (NEW.status <> 'banned')
+    EXECUTE FUNCTION refuse_banned_member();
 CREATE OR REPLACE TRIGGER space_members_refuse_banned_again
     BEFORE UPDATE OF status ON space_members FOR EACH ROW
     WHEN (NEW.status <> 'banned' AND OLD.status = 'banned') EXECUTE FUNCTION refuse_banned_member();
