@@ -29,6 +29,7 @@ mod claims {
         }
         pub mod pair {
             pub mod concurrency;
+            pub mod lookups;
         }
         pub mod retention {
             pub mod batches;

@@ -28,7 +28,7 @@ errors! {
         "Name two different people.";
     stored_twice(table: &str, faults: &str, list: &str) ERRCODE_UNIQUE_VIOLATION,
         "table {table} has {faults}",
-        "Merge or delete the rows that this lists: {list}";
+        "If each row is the choice of one user, such as a follow or a like, keep both directions, and use community_core.create_mutual_choice to store the matches. Otherwise merge or delete the rows that this lists: {list}";
     stored_with_itself(table: &str, faults: &str, list: &str) ERRCODE_CHECK_VIOLATION,
         "table {table} has {faults}",
         "Merge or delete the rows that this lists: {list}";

@@ -12,6 +12,7 @@ BEGIN
 EXCEPTION WHEN unique_violation THEN
     PERFORM test.holds(SQLERRM ~ 'both directions \(1, such as \(2, 1\)\) and pairs with themselves \(1, such as \(3, 3\)', SQLERRM);
     GET STACKED DIAGNOSTICS hint = PG_EXCEPTION_HINT;
+    PERFORM test.holds(hint ~ 'create_mutual_choice.*delete', 'the hint offers a mutual choice before a deletion');
     EXECUTE substring(hint FROM 'SELECT.*');
     GET DIAGNOSTICS listed = ROW_COUNT;
     PERFORM test.equal(listed, 3, 'rows that the hint lists');
