@@ -68,6 +68,7 @@ mod claims {
     }
     pub mod operations {
         pub mod backup;
+        pub mod backup_recipes;
         pub mod exit;
         pub mod faults;
         pub mod installation;

@@ -138,7 +138,12 @@ fn a_schema_dump_and_a_data_dump_restore_the_same() {
     let original = Original::new();
     let copy = Database::bare(Cluster::shared());
     let name = &copy.name;
-    let commands = commands_after(PAGE, "## Restore data alone")
+    // maintain() would change the rows that are compared. `backup_recipes.rs` runs the whole recipe.
+    let (commands, _) = commands_after(PAGE, "## Restore data alone")
+        .split_once("psql -U app_owner")
+        .expect("the call of maintain()");
+    let commands = commands
+        .replace("createdb", "# createdb")
         .replace(
             ".sql community",
             &format!(".sql {}", original.database.name),
