@@ -106,6 +106,39 @@ for (const isReplaced of [false, true]) {
   });
 }
 
+for (const form of ["configuration", "Query"]) {
+  const label = `the callback of a reused ${form}`;
+  test(`${label} keeps the actor of each call`, async (context) => {
+    const client = await pool.connect();
+    context.after(() => client.release());
+    let finish: (write: unknown) => void;
+    const config = Object.freeze({ text: "SELECT 1", callback: () => finish(pool.query(insert(label))) });
+    const query = new pg.Query(config);
+    const userIds = ["ada", "bob", null];
+    for (const userId of userIds) {
+      await actAs({ userId }, () => new Promise((resolve) => {
+        finish = resolve;
+        if (form === "Query") assert.equal(client.query(query), query);
+        else client.query(config);
+      }));
+    }
+    assert.deepEqual(await actorsOf(label), userIds);
+  });
+}
+
+test("a loop over a stream keeps its actor across batches", async () => {
+  await Promise.all(["ada", "bob"].map(async (userId) => {
+    const label = `streamed by ${userId}`;
+    const stream = withKnex.raw("SELECT ?::text AS email FROM generate_series(1, 5)", [label]).stream({ batchSize: 2 });
+    await actAs({ userId }, async () => {
+      for await (const row of stream) {
+        await withKnex("User").insert({ email: row.email });
+      }
+    });
+    assert.deepEqual(await actorsOf(label), Array(5).fill(userId));
+  }));
+});
+
 test("knex opens its connections outside any actor", async (context) => {
   const db = knexWithActors(knex({ client: "pg", connection: process.env.APP_URL }));
   context.after(() => db.destroy());

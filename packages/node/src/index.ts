@@ -70,6 +70,26 @@ function bindToActor(argument: unknown): unknown {
   };
 }
 
+/** The unbound callbacks of query objects. Binding a bound callback again would keep its first actor. */
+const originalCallbacks = new WeakMap<object, unknown>();
+
+/** Binds the callback in `query(text, callback)`, `query({ text, callback })` or `query(new Query(text, callback))`. */
+function bindQueryArgument(argument: unknown): unknown {
+  const config = argument as { callback?: unknown; submit?: unknown } | null | undefined;
+  if (typeof config?.callback !== "function") return bindToActor(argument);
+
+  const original = originalCallbacks.get(config.callback) ?? config.callback;
+  const callback = bindToActor(original) as object;
+  if (typeof config.submit === "function") {
+    // A query object cannot be copied, because its caller reads its state and its events.
+    originalCallbacks.set(callback, original);
+    config.callback = callback;
+    return config;
+  }
+  // Requests can share a configuration, so it must not change. A spread would lose a getter for `text`.
+  return Object.create(config, { callback: { value: callback, writable: true } });
+}
+
 /** Extends a client class of `pg`, so that no callback runs as the user whose request opened the connection. */
 function isolateActors(Client: typeof pg.Client): typeof pg.Client {
   return class extends Client {
@@ -77,7 +97,7 @@ function isolateActors(Client: typeof pg.Client): typeof pg.Client {
       super(config);
       const { connect, query } = this;
       this.connect = (...values: unknown[]) => withoutActor(() => Reflect.apply(connect, this, values));
-      this.query = (...values: unknown[]) => Reflect.apply(query, this, values.map(bindToActor));
+      this.query = (...values: unknown[]) => Reflect.apply(query, this, values.map(bindQueryArgument));
     }
   };
 }
