@@ -252,3 +252,11 @@ class InChromium(StaticLiveServerTestCase):
         Topic.objects.update(title="<img src=x> & <b>bold</b>")
         self.visit("log/recent/")
         self.assertEqual(self.find("//ins").text, "<img src=x> & <b>bold</b>")
+
+        phone = {"width": 375, "height": 700, "deviceScaleFactor": 1, "mobile": True}
+        self.browser.execute_cdp_cmd("Emulation.setDeviceMetricsOverride", phone)
+        self.visit("42/history/")
+        self.assertGreater(self.find("//td[.//ins]").size["width"], 300, "values get the whole width of a phone")
+        self.assertEqual(self.browser.execute_script("return document.documentElement.scrollWidth"), phone["width"])
+        self.find("//a[.='‹ Back to this topic']").click()
+        self.find("//h1[.='Change topic']")

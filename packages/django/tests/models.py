@@ -19,6 +19,18 @@ class Label(models.Model):
         return f"on {self.note.text}"
 
 
+class Draft(models.Model):
+    slug = models.TextField(primary_key=True)
+    label = models.ForeignKey(Label, models.DO_NOTHING, null=True)
+    author = models.ForeignKey("auth.User", models.CASCADE, null=True)
+    editor = models.ForeignKey("auth.User", models.CASCADE, null=True, to_field="username", related_name="+")
+    saved = models.DateTimeField(auto_now=True)
+    modified = models.DateField(null=True, db_column="lastModifiedOn")
+    lock_version = models.IntegerField(default=0)
+    updated = models.BooleanField(default=False)
+    due_on = models.DateField(null=True)
+
+
 class Place(models.Model):
     name = models.TextField()
 

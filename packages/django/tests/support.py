@@ -11,7 +11,7 @@ from .models import Note
 
 MIDDLEWARE = "django_community_core.middleware.actor_middleware"
 SET_UP = """
-SELECT community_core.audit_tables(tables => '{tests_note,Odd Label,tests_place,tests_cafe,tests_member,tests_member_friends}');
+SELECT community_core.audit_tables(tables => '{tests_note,Odd Label,tests_draft,tests_place,tests_cafe,tests_member,tests_member_friends}');
 CREATE OR REPLACE FUNCTION add_note() RETURNS void LANGUAGE sql AS $$INSERT INTO tests_note (text) VALUES ('')$$"""
 NEW_ENTRIES = "SELECT actor_id, context FROM public_audit.audit_log WHERE created_at >= %s ORDER BY id"
 

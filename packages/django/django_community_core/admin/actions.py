@@ -2,6 +2,7 @@
 
 from dataclasses import dataclass, field
 
+from .bookkeeping import changes_only_bookkeeping
 from .feed import Change
 from .names import Person, name_of_row, person_of
 from .versions import Versions
@@ -11,10 +12,25 @@ MOST_LINES = 200
 
 
 @dataclass
+class ShownValue:
+    text: str | None
+    # The name of the row that a foreign key references. `name_referenced_rows` sets it.
+    row_name: str = ""
+
+
+@dataclass
+class ShownColumn:
+    name: str
+    old: ShownValue
+    new: ShownValue
+
+
+@dataclass
 class Line:
     change: Change
     row_name: str
     can_restore: bool
+    columns: list[ShownColumn]
 
 
 @dataclass
@@ -26,6 +42,9 @@ class Action:
     contexts: list[str] = field(default_factory=list)
     lines: list[Line] = field(default_factory=list)
     lines_left_out: int = 0
+
+    def is_bookkeeping(self) -> bool:
+        return not self.lines_left_out and all(changes_only_bookkeeping(line.change) for line in self.lines)
 
 
 def group_by_request(using: str, changes: list[Change]) -> list[Action]:
@@ -46,5 +65,6 @@ def group_by_request(using: str, changes: list[Change]) -> list[Action]:
         row = (change.table, change.key)
         if row not in row_names:
             row_names[row] = name_of_row(using, change.table, change.key, change)
-        action.lines.append(Line(change, row_names[row], versions.can_restore(change)))
+        columns = [ShownColumn(name, ShownValue(old), ShownValue(new)) for name, old, new in change.shown_columns()]
+        action.lines.append(Line(change, row_names[row], versions.can_restore(change), columns))
     return list(actions.values())

@@ -8,7 +8,7 @@ from django.apps import apps
 from django.contrib.auth import get_user_model
 from django.core.exceptions import ValidationError
 from django.db import transaction
-from django.db.models import JSONField, Model
+from django.db.models import JSONField, Model, QuerySet
 from django.utils.text import Truncator
 
 from .feed import Change
@@ -53,11 +53,15 @@ def model_of(table: str) -> type[Model] | None:
     return models.get(qualified) or models.get(qualified.partition(".")[2])
 
 
-def live_row(using: str, model: type[Model], key: str | None) -> Model | None:
+def live_rows(using: str, model: type[Model]) -> QuerySet[Model]:
     # Python cannot load deeply nested JSON, and few names need such a field.
     documents = [field.name for field in model._meta.concrete_fields if isinstance(field, JSONField)]
+    return model._base_manager.using(using).defer(*documents)
+
+
+def live_row(using: str, model: type[Model], key: str | None) -> Model | None:
     try:
-        return model._base_manager.using(using).defer(*documents).filter(pk=model._meta.pk.to_python(key)).first()
+        return live_rows(using, model).filter(pk=model._meta.pk.to_python(key)).first()
     except (ValueError, ValidationError):  # The key has another type today.
         return None
 
@@ -77,6 +81,10 @@ def logged_row(using: str, model: type[Model], change: Change) -> Model | None:
     return model.from_db(using, list(values), list(values.values()))
 
 
+def short_name(row: Model) -> str:
+    return Truncator(str(row)).chars(LONGEST_NAME)
+
+
 def name_of_row(using: str, table: str, key: str | None, change: Change | None = None) -> str:
     """Returns a name such as `topic “Hello”`, or else `topic 42`. A deleted row takes its values from `change`."""
     model = model_of(table)
@@ -90,5 +98,5 @@ def name_of_row(using: str, table: str, key: str | None, change: Change | None =
             if row is None and change is not None:
                 row = logged_row(using, model, change)
             if row is not None:
-                return f"{label} “{Truncator(str(row)).chars(LONGEST_NAME)}”"
+                return f"{label} “{short_name(row)}”"
     return f"{label} {key}"

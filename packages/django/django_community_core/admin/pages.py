@@ -20,6 +20,7 @@ from .edits import latest_admin_edits
 from .feed import log_name, read_feed
 from .filters import PersonAndModelFilter, PersonFilter
 from .names import actor_of, live_row, name_of_row
+from .references import name_referenced_rows
 from .undo import revert, revert_the_rest
 
 PAGE_SIZE = 50
@@ -120,10 +121,13 @@ class HistoryMixin(admin.ModelAdmin):  # type: ignore[type-arg]  # It is generic
         return True
 
     def _show_feed(self, request: HttpRequest, title: str, form: PersonFilter, **filters: str) -> HttpResponse:
+        using = self._log_database()
+        page: dict[str, object] = {"filters": form}
+        if "key" in filters:
+            page["live_object"] = live_row(using, self.model, filters["key"])
         if not form.is_valid():
             reasons = [str(reason) for errors in form.errors.values() for reason in errors]
-            return self._show_log(request, title, filters=form, refusal="\n".join(reasons))
-        using = self._log_database()
+            return self._show_log(request, title, refusal="\n".join(reasons), **page)
         table = form.cleaned_data.get("model", self.opts.db_table)
         target = connections[using].ops.quote_name(table) if table else log_name()
         if person := form.cleaned_data["person"]:
@@ -133,14 +137,15 @@ class HistoryMixin(admin.ModelAdmin):  # type: ignore[type-arg]  # It is generic
         try:
             changes = read_feed(using, target, page_size=PAGE_SIZE, **filters)
         except DatabaseError as error:
-            return self._show_log(request, title, filters=form, refusal=reason_of(error))
+            return self._show_log(request, title, refusal=reason_of(error), **page)
         older = changes[-1].entry if len(changes) >= PAGE_SIZE else None
         if filters.get("operation") == "DELETE":
             changes = [change for change in changes if live_row(using, self.model, change.key) is None]
         starts_history = "key" in filters and not before
         edits = latest_admin_edits(self.model, filters["key"], filters.get("actor")) if starts_history else []
         actions = group_by_request(using, changes)
-        return self._show_log(request, title, filters=form, actions=actions, older=older, admin_edits=edits)
+        name_referenced_rows(using, actions)
+        return self._show_log(request, title, actions=actions, older=older, admin_edits=edits, **page)
 
     def _show_preview(self, request: HttpRequest, title: str, refusal: str = "") -> HttpResponse:
         using = self._log_database()
@@ -152,6 +157,8 @@ class HistoryMixin(admin.ModelAdmin):  # type: ignore[type-arg]  # It is generic
                 transaction.set_rollback(True, using)
         except DatabaseError as error:
             return self._show_log(request, title, conflicts=conflicts, refusal=reason_of(error))
+        # After the rollback, because until then the rows have values from the log.
+        name_referenced_rows(using, actions)
         return self._show_log(
             request,
             title,
