@@ -5,13 +5,10 @@
 SET client_min_messages = warning;
 SET TimeZone = 'UTC';
 
-\echo
-\echo '== Installation: CREATE EXTENSION community_core'
-\echo 'By default, this also installs five modules, which are optional application schemas:'
+-- A query that is expected to return no rows prints a sentence instead, or else the rows that it found.
+\set as_sentence '\\g (format=unaligned tuples_only)'
+
 CREATE EXTENSION community_core;
-SELECT module, schema, version, tables FROM community_core.modules();
-\echo 'verify_module() compares the database with the definitions of the modules, and finds no difference:'
-SELECT kind, relation, name, difference FROM community_core.verify_module();
 
 \echo
 \echo '== Counter caches on your own tables'
@@ -48,9 +45,40 @@ SELECT operation, actor, changed_columns, new_data FROM community_core.audit_his
 SELECT community_core.audit_row_at('accounts', '42', :'before_upgrade') AS "the row before that change";
 
 \echo
+\echo '== Group statistics with consent and k-anonymity'
+CREATE TABLE scores (user_id bigint PRIMARY KEY, team text, score integer, shares boolean);
+INSERT INTO scores
+SELECT n, CASE WHEN n <= 10 THEN 'sales' WHEN n <= 18 THEN 'support' ELSE 'legal' END, 50 + n * 7 % 30, true FROM generate_series(1, 20) AS n;
+\echo 'Twenty users agree to share their score. One call creates a benchmark, which is a view of group statistics:'
+\set ECHO queries
+SELECT * FROM community_core.benchmark_table(name => 'by_team', target => 'scores', subject => 'user_id',
+    value => 'score', consent => 'shares', dimensions => '{team}');
+\set ECHO none
+\echo 'The legal team is suppressed, because it has fewer than five members. Counts are rounded down to a multiple of five:'
+SELECT coalesce(team, '(total)') AS "group", contributors, average FROM by_team ORDER BY team;
+
+\echo
+\echo '== Contact pairs and mutual matches'
+CREATE TABLE friendships (a bigint, b bigint, PRIMARY KEY (a, b));
+CREATE TABLE likes (from_id bigint, to_id bigint, liked boolean DEFAULT true, PRIMARY KEY (from_id, to_id));
+\set ECHO queries
+SELECT community_core.create_canonical_pair('friendships', a => 'a', b => 'b') \g /dev/null
+\set ECHO none
+INSERT INTO friendships VALUES (2, 1), (1, 2) ON CONFLICT DO NOTHING;
+\echo 'A friendship is inserted as (2, 1) and as (1, 2), but stored only once:'
+TABLE friendships;
+\set ECHO queries
+SELECT community_core.create_mutual_choice('likes', scope => '{}',
+    chooser => 'from_id', target => 'to_id', choice => 'liked', matches => 'friendships') \g /dev/null
+\set ECHO none
+INSERT INTO likes VALUES (7, 3), (7, 4), (3, 7);
+\echo 'User 7 likes users 3 and 4. Only user 3 likes user 7 too, so only these two become friends:'
+TABLE friendships;
+
+\echo
 \echo '== Undoing an accidental deletion'
 DELETE FROM accounts;
-\echo 'A DELETE without WHERE empties the table. One call reverts that transaction:'
+\echo 'A DELETE without WHERE empties the table of accounts. One call reverts that transaction:'
 \set ECHO queries
 SELECT * FROM community_core.undo_transaction('accounts', entry => (
     SELECT entry FROM community_core.audit_feed('accounts') LIMIT 1)) \g /dev/null
@@ -72,19 +100,6 @@ DELETE FROM accounts WHERE id = 42;
 EXECUTE traces;
 
 \echo
-\echo '== Group statistics with consent and k-anonymity'
-CREATE TABLE scores (user_id bigint PRIMARY KEY, team text, score integer, shares boolean);
-INSERT INTO scores
-SELECT n, CASE WHEN n <= 10 THEN 'sales' WHEN n <= 18 THEN 'support' ELSE 'legal' END, 50 + n * 7 % 30, true FROM generate_series(1, 20) AS n;
-\echo 'Twenty users agree to share their score. One call creates a benchmark, which is a view of group statistics:'
-\set ECHO queries
-SELECT * FROM community_core.benchmark_table(name => 'by_team', target => 'scores', subject => 'user_id',
-    value => 'score', consent => 'shares', dimensions => '{team}');
-\set ECHO none
-\echo 'The legal team is suppressed, because it has fewer than five members. Counts are rounded down to a multiple of five:'
-SELECT coalesce(team, '(total)') AS "group", contributors, average FROM by_team ORDER BY team;
-
-\echo
 \echo '== Publishing an anonymous survey once'
 CREATE TABLE answers (employee_id bigint PRIMARY KEY, office text, stars integer, agreed boolean);
 INSERT INTO answers
@@ -97,6 +112,13 @@ SELECT coalesce(dimensions ->> 'office', '(total)') AS office, contributors, ave
 FROM community_core.benchmark_once('SELECT employee_id AS subject, stars AS value, agreed AS consent, office FROM answers',
     dimensions => '{office}', minimum => 1, maximum => 5);
 \set ECHO none
+
+\echo
+\echo '== Modules: five optional application schemas'
+\echo 'CREATE EXTENSION installs them by default, with the accounts that they share:'
+SELECT module, schema, version, tables FROM community_core.modules();
+SELECT coalesce(string_agg(found::text, E'\n'), 'verify_module() finds no difference between the database and these modules.')
+FROM community_core.verify_module() AS found :as_sentence
 
 \echo
 \echo '== The founders module: a peer network with 2,000 generated members'
@@ -133,18 +155,20 @@ SELECT id, 40 + 8 * row_number() OVER (ORDER BY id) FROM auth.users ORDER BY id 
 INSERT INTO founders.consent_preferences (user_id, category, enabled)
 SELECT id, 'benchmarks', true FROM auth.users ORDER BY id LIMIT 4;
 SELECT founders.refresh_benchmark_aggregates() \g /dev/null
-\echo 'Four founders in the stage "orbit" consent, so nothing is published about that stage:'
-SELECT stage, founder_count, avg_irs_score AS average_score FROM founders.benchmark_stage_aggregates WHERE stage = 'orbit';
+\echo 'Only four founders in the stage "orbit" consent.'
+SELECT coalesce(string_agg(found::text, E'\n'), 'Nothing is published about the stage "orbit".')
+FROM founders.benchmark_stage_aggregates AS found WHERE stage = 'orbit' :as_sentence
 INSERT INTO founders.consent_preferences (user_id, category, enabled)
 SELECT id, 'benchmarks', true FROM auth.users ORDER BY id OFFSET 4 LIMIT 1;
 SELECT founders.refresh_benchmark_aggregates() \g /dev/null
 \echo 'A fifth founder consents, and the stage appears. The counts are rounded, so they do not reveal each new member:'
 SELECT stage, founder_count, avg_irs_score AS average_score FROM founders.benchmark_stage_aggregates ORDER BY stage;
-\echo 'The fifth founder withdraws consent. The stage disappears immediately, in the same transaction:'
+\echo 'The fifth founder withdraws consent, which takes effect in the same transaction.'
 BEGIN;
 UPDATE founders.consent_preferences SET enabled = false
 WHERE category = 'benchmarks' AND user_id = '00000000-0000-4000-8000-000000000005';
-SELECT stage, founder_count, avg_irs_score AS average_score FROM founders.benchmark_stage_aggregates WHERE stage = 'orbit';
+SELECT coalesce(string_agg(found::text, E'\n'), 'Nothing is published about the stage "orbit".')
+FROM founders.benchmark_stage_aggregates AS found WHERE stage = 'orbit' :as_sentence
 COMMIT;
 
 \echo
@@ -158,14 +182,14 @@ JOIN (SELECT id, row_number() OVER (ORDER BY id) AS n FROM auth.users) u ON (u.n
 SELECT count(*) AS posts, sum(reaction_count) AS "sum of reaction_count",
        (SELECT count(*) FROM founders.social_feed_reactions) AS "rows counted"
 FROM founders.social_feed_posts;
-\echo 'verify_counters() recounts the rows, and finds no wrong counter:'
-SELECT * FROM community_core.verify_counters();
+SELECT coalesce(string_agg(found::text, E'\n'), 'verify_counters() recounts the rows, and finds no wrong counter.')
+FROM community_core.verify_counters() AS found :as_sentence
 
 \echo
 \echo '== A tamper-evident audit log'
 SELECT count(*) AS "consent changes logged" FROM founders.consent_audit_log;
-\echo 'verify_audit() checks the hash chain, and finds no tampering:'
-SELECT * FROM community_core.verify_audit();
+SELECT coalesce(string_agg(found::text, E'\n'), 'verify_audit() checks the hash chain, and finds no tampering.')
+FROM community_core.verify_audit() AS found :as_sentence
 \echo 'No role may change an entry, not even the owner:'
 CREATE FUNCTION pg_temp.forge_consent() RETURNS text LANGUAGE plpgsql AS $$
 BEGIN
@@ -186,7 +210,7 @@ ALTER TABLE founders.consent_audit_log ENABLE TRIGGER USER;
 SELECT sequence, left(entry, 8) AS entry, fault, detail FROM community_core.verify_audit('founders.consent_audit_log');
 
 \echo
-\echo '== Contact pairs: each connection is stored once'
+\echo '== Connection requests between founders'
 \echo 'Founders 1 and 2 send each other a request. The result is one accepted connection:'
 SELECT set_config('request.jwt.claims', '{"sub":"00000000-0000-4000-8000-000000000001","role":"authenticated"}', false) \g /dev/null
 SET ROLE authenticated;

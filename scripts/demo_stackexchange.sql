@@ -14,5 +14,5 @@ SELECT p.display_name AS person, r.total_points AS reputation,
        (SELECT count(*) FROM spaces.answers a WHERE a.author_id = p.id AND a.is_accepted) AS accepted
 FROM spaces.reputation_aggregates r JOIN spaces.profiles p ON p.id = r.profile_id
 ORDER BY r.total_points DESC, p.id LIMIT 5;
-\echo 'Posts whose counter differs from a recount (none):'
-SELECT * FROM community_core.verify_counters();
+SELECT coalesce(string_agg(found::text, E'\n'), 'verify_counters() recounts the rows, and finds no wrong counter.')
+FROM community_core.verify_counters() AS found \g (format=unaligned tuples_only)

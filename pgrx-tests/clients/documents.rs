@@ -180,6 +180,34 @@ fn the_seed_fills_every_module_and_every_verifier_finds_nothing() {
     );
 }
 
+#[test]
+fn the_demo_begins_with_the_four_features_and_prints_no_empty_result() {
+    let database = Database::bare(Cluster::shared());
+    let script = concat!(env!("CHECKOUT"), "/scripts/demo.sql");
+    let arguments = ["-qX", "-v", "ON_ERROR_STOP=1", "-f", script];
+    let output = database.cluster.run("psql", &arguments, &[&database.name]);
+    let printed = String::from_utf8_lossy(&output.stdout);
+
+    let mut sections = printed.split("\n== ").skip(1);
+    for call in [
+        "create_rollup",
+        "audit_tables",
+        "benchmark_table",
+        "create_mutual_choice",
+    ] {
+        assert!(sections.next().expect(call).contains(call), "{printed}");
+    }
+    assert!(!printed.contains("(0 rows)"), "{printed}");
+    for sentence in [
+        "no difference",
+        "Nothing is published",
+        "no wrong counter",
+        "no tampering",
+    ] {
+        assert!(printed.contains(sentence), "{sentence}: {printed}");
+    }
+}
+
 fn without_indentation(text: &str) -> String {
     text.lines()
         .map(str::trim)
