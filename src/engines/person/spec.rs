@@ -61,7 +61,8 @@ pub struct Entry {
     /// The table of `declare_parent`, as SQL writes it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub parent: Option<String>,
-    /// The owner has repeated the call for a column that does not look like an id.
+    /// The column is not named like an id, but the owner has repeated the call, or has answered a
+    /// question of the health check with it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub confirmed: bool,
     /// For a table of nobody's rows, the columns that were in foreign keys at the call. Release 0.5.0 stored none.

@@ -6,6 +6,7 @@ use super::{defaults, former, migrations};
 use crate::attachment::table::Table;
 use crate::attachment::{module_script, secrets};
 use crate::engines::audit::log_copies::stopped;
+use crate::engines::person::questions::gaps;
 use crate::engines::person::spec::{Entry, Holds, Role};
 use crate::engines::person::{export, map};
 use crate::error::{self, person as errors};
@@ -19,8 +20,9 @@ pub fn declare(table: Oid, mut entry: Entry) {
     }
     if !module_script::is_running() {
         if link.may_hold_values() {
-            entry.confirmed =
-                map::declared(table, &entry.key()).is_some_and(|old| old.holds == Holds::Person);
+            entry.confirmed = map::declared(table, &entry.key())
+                .is_some_and(|old| old.holds == Holds::Person)
+                || gaps::is_look_alike(&link.column);
             if !entry.confirmed {
                 errors::not_an_id(&link.table.name.to_string(), &entry.key())
                     .report(PgLogLevel::WARNING);

@@ -100,6 +100,16 @@ pub fn look_alikes(people: &Declared, links: &[Link]) -> Vec<Link> {
     columns.into_iter().filter(fits).filter_map(link).collect()
 }
 
+/// Checks whether the health check takes the column for a person's id as long as it is undeclared.
+pub fn is_look_alike(column: &ColumnRef) -> bool {
+    defaults::declared().iter().any(|people| {
+        let mut links = map::links();
+        links.retain(|link| link.column != *column);
+        let alike = look_alikes(people, &links);
+        alike.iter().any(|link| link.column == *column)
+    })
+}
+
 /// Returns the gaps of each table of people that the caller owns, and those of the caller's tables behind the accounts.
 pub fn all(engines: &[&'static Engine]) -> Vec<Gaps> {
     let mut declared = defaults::declared();
