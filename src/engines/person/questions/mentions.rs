@@ -58,6 +58,32 @@ pub fn personal_tables(links: &[Link]) -> HashSet<Oid> {
     tables
 }
 
+/// Checks whether the name of `column` suggests a value of the person whom `key` references.
+fn is_named_like_copy(column: &str, key: &str) -> bool {
+    let is_copied = |word: &str| COPIED.split(' ').any(|copied| copied == word);
+    let name = words(column);
+    let mut stem = words(key);
+    stem.pop_if(|last| ["id", "uid", "uuid"].contains(&last.as_str()));
+    let Some((noun, role)) = stem.split_last() else {
+        return false;
+    };
+
+    // The examples are for the key last_post_user_id, whose role is last_post.
+    match name.strip_prefix(role) {
+        // last_post_user_display_name
+        Some([first, .., last]) if first == noun => is_copied(last),
+        // last_post_email is a copy, but last_post_name and last_post_slug describe the post.
+        Some([word]) if !role.is_empty() && noun.starts_with("user") && is_copied(word) => {
+            word != "name" && word != "slug"
+        }
+        // last_post_useremail, lastpostusername
+        _ => name
+            .concat()
+            .strip_prefix(&stem.concat())
+            .is_some_and(is_copied),
+    }
+}
+
 /// The audited columns that seem to copy values of the person whom a key references.
 pub struct Copies {
     table: Name,
@@ -70,20 +96,13 @@ impl Copies {
         if link.action == Some(KeyAction::Cascade) {
             return None;
         }
-        let mut stem = words(&link.column.name);
-        stem.pop_if(|last| last == "id");
-        let is_copy = |name: &String| {
-            let name = words(name);
-            let rest = name.strip_prefix(&stem[..]).and_then(<[String]>::last);
-            rest.is_some_and(|last| COPIED.split(' ').any(|word| word == last))
-                || name == [stem.concat() + "name"]
-        };
         let names = columns::all(link.table.oid)
             .into_iter()
             .map(|column| column.name);
         let columns: Vec<_> = names
             .filter(|name| {
-                !stem.is_empty() && is_copy(name) && !link.table.primary_key().contains(name)
+                is_named_like_copy(name, &link.column.name)
+                    && !link.table.primary_key().contains(name)
             })
             .filter(|name| Recorded::of(link.table.oid).is_some_and(|table| table.records(name)))
             .collect();
@@ -98,7 +117,8 @@ impl Copies {
         let columns: Vec<_> = self.columns.iter().map(qualified).collect();
         Action::new(
             "if the rows only mention the user, a copied name outlives an erasure. \
-             To keep it out of the log (an undo then cannot restore it)",
+             Do not accept this for the user's own rows, which are erased anyway. \
+             To keep the copy out of the log (an undo then cannot restore it)",
             format!(
                 "SELECT community_core.audit_tables({}, {}, exclude => {})",
                 text_array([&self.table.relation]),
@@ -123,7 +143,8 @@ pub fn exclusions(all: &[&Copies]) -> Vec<Fix> {
     }
     let offer = |(schema, rows): (&String, Vec<_>)| {
         Fix::choice(
-            "if a row only mentions a user, a copied name outlives an erasure. For these copies, \
+            "if a row only mentions a user, a copied name outlives an erasure. \
+             Do not accept this for the user's own rows, which are erased anyway. For other copies, \
              replace NULL with false to keep them out of the log (an undo then cannot restore them)",
             format!(
                 "SELECT community_core.audit_tables(ARRAY[t], {}, exclude => ARRAY[t || '.' || c])\n\

@@ -16,37 +16,43 @@ pub fn next_round(questions: &[Question]) -> Vec<Finding> {
         "Put your answers into a migration. More questions follow them."
     };
     let round = if direct.is_empty() { others } else { direct };
+
     let mut forms: Vec<(&Form, Vec<_>)> = Vec::new();
     let mut single = Vec::new();
-    for question in &round {
-        let Some((form, column)) = question.form.clone() else {
+    for question in round {
+        let Some((form, _)) = question.form else {
             single.push(with_own_calls(question));
             continue;
         };
         match forms.iter_mut().find(|(known, _)| *known == form) {
-            Some((_, columns)) => columns.push(column),
-            None => forms.push((form, vec![column])),
+            Some((_, questions)) => questions.push(question),
+            None => forms.push((form, vec![question])),
         }
     }
+
     let mut findings: Vec<_> = forms
         .iter()
-        .map(|(form, columns)| {
-            Finding::warning("", "")
-                .with_heading(form.heading)
-                .with_explanation(form.explanation)
-                .with_fix(Fix::choice(form.instruction, form.statement(columns)))
-        })
+        .map(|(form, questions)| with_shared_statement(form, questions))
         .chain(single)
         .collect();
-    let copies: Vec<_> = round
-        .iter()
-        .filter_map(|question| question.copies.as_ref())
-        .collect();
     if let Some(last) = findings.last_mut() {
-        last.fixes.extend(mentions::exclusions(&copies));
         last.closing = Some(closing);
     }
     findings
+}
+
+fn with_shared_statement(form: &Form, questions: &[&Question]) -> Finding {
+    let mut columns = Vec::new();
+    let mut copies = Vec::new();
+    for question in questions {
+        columns.extend(question.form.clone().map(|(_, column)| column));
+        copies.extend(&question.copies);
+    }
+    Finding::warning("", "")
+        .with_heading(form.heading)
+        .with_explanation(form.explanation)
+        .with_fix(Fix::choice(form.instruction, form.statement(&columns)))
+        .with_fixes(mentions::exclusions(&copies))
 }
 
 fn with_own_calls(question: &Question) -> Finding {
@@ -57,4 +63,5 @@ fn with_own_calls(question: &Question) -> Finding {
     Finding::warning("", "")
         .with_explanation(format!("Choose one answer, because {}.", question.text))
         .with_fixes(confirmation.chain(question.answers()).map(Fix::Choice))
+        .with_fixes(mentions::exclusions(question.copies.as_ref().as_slice()))
 }
