@@ -90,6 +90,13 @@ pub fn looks_like_secret_text(column: &str, others: &[&str]) -> bool {
     }
 }
 
+/// Checks for names that justify a question but no exclusion: `mailbox_pass` is a secret, and
+/// `boarding_pass` is not.
+pub fn is_ambiguous_name(column: &str) -> bool {
+    let last = words(column).pop();
+    matches!(last.as_deref(), Some("pass" | "pw" | "nonce"))
+}
+
 /// Checks whether a table is named like one that often keeps live tokens in columns with plain names.
 pub fn may_hold_tokens(table: &str) -> bool {
     let words = words(table);

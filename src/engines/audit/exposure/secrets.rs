@@ -1,4 +1,4 @@
-//! Names the recorded columns that look secret by their values, or by a name that earlier releases let pass.
+//! Names the recorded columns that look secret by their values, or by a name that was not excluded.
 
 use crate::attachment::daily::DailyCheck;
 use crate::attachment::finding::Finding;
@@ -78,6 +78,9 @@ pub fn findings(recordings: &[OwnRecording]) -> Vec<Finding> {
             if !secrets::unaccepted(table, spec, NameLists::First).contains(&column) {
                 findings.push(finding(one, &column, "looks like a secret"));
             }
+        }
+        for column in secrets::ambiguous(table, spec) {
+            findings.push(finding(one, &column, "looks like a secret"));
         }
     }
     findings

@@ -8,7 +8,9 @@ use crate::attachment::{secrets, store};
 use crate::engines::audit::exposure::accepted;
 use crate::engines::audit::spec::Recording;
 use crate::error;
+use crate::pg::catalog::types::PgType;
 use crate::pg::catalog::{Column, columns, quote_ident, quote_literal};
+use crate::text::secret::is_ambiguous_name;
 use pgrx::PgLogLevel;
 use pgrx::pg_sys::Oid;
 
@@ -29,6 +31,20 @@ pub fn unaccepted(table: &Table, recording: &Recording, lists: NameLists) -> Vec
     let mut names = suspects(table.oid, recording, lists);
     names.retain(|name| !is_accepted(table, recording, name));
     secrets::unaccepted(table, names, &[])
+}
+
+/// Returns the audited text columns with names such as `mailbox_pass` that the owner has not
+/// accepted. Unlike the [`suspects`], they are neither excluded nor accepted by a create call.
+pub fn ambiguous(table: &Table, recording: &Recording) -> Vec<String> {
+    let columns = columns::all(table.oid).into_iter().filter(|column| {
+        is_ambiguous_name(&column.name)
+            && PgType::of(column.type_oid).category == b'S'
+            && !column.is_virtual()
+            && recording.records(&column.name)
+            && !is_accepted(table, recording, &column.name)
+            && !suspects(table.oid, recording, NameLists::All).contains(&column.name)
+    });
+    secrets::unaccepted(table, columns.map(|column| column.name).collect(), &[])
 }
 
 /// Checks whether a create call or the log's option has accepted a column.
