@@ -62,6 +62,7 @@ pub fn daily_checks() -> Vec<&'static DailyCheck> {
         &pair::missing::CHECK,
         &person::leftovers::CHECK,
         &audit::exposure::secrets::CHECK,
+        &audit::log::removal::statistics::CHECK,
         &NEW_RULES,
     ]
 }
