@@ -49,8 +49,9 @@ pub struct Finding {
     pub explanation: Option<String>,
     /// Replaces the advice in the last line of `doctor()`.
     pub closing: Option<&'static str>,
-    /// `doctor()` prints these findings instead of this one, if there are any.
-    pub parts: Vec<Finding>,
+    /// `doctor()` prints these findings instead of this one. The list is empty if the parts of
+    /// another finding already cover this one.
+    pub parts: Option<Vec<Finding>>,
     /// The problems that the detail describes. With the next two fields, they identify findings about the same fault.
     pub causes: Vec<Cause>,
     /// The triggers that the fixes restore.

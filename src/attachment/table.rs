@@ -106,11 +106,17 @@ impl Table {
 
     /// Returns the columns of each key that ON CONFLICT can name.
     pub fn unique_keys(&self, without_index: Option<Oid>) -> Vec<BTreeSet<String>> {
+        let keys = self.ordered_unique_keys(without_index).into_iter();
+        keys.map(BTreeSet::from_iter).collect()
+    }
+
+    /// As [`Table::unique_keys`], with the columns in the order of their index.
+    pub fn ordered_unique_keys(&self, without_index: Option<Oid>) -> Vec<Vec<String>> {
         let keys = Snapshot::Latest.run(|| {
             query::values::<Vec<i16>>(UNIQUE_KEYS, &[self.oid.into(), without_index.into()])
         });
         keys.iter()
-            .map(|key| BTreeSet::from_iter(lookup::column_names(self.oid, key)))
+            .map(|key| lookup::column_names(self.oid, key))
             .collect()
     }
 

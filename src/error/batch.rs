@@ -13,7 +13,8 @@ errors! {
     restore_is_running(pid: i32) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "cannot run maintenance: pg_restore is connected to this database (process {pid})",
         "Call maintain() again when the restore has finished.";
-    restore_is_incomplete(table: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+    restore_is_incomplete(table: &str, add_keys: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "cannot run maintenance: table community_state.{table} has no primary key, so a restore is running or has failed",
-        "Complete the restore, including its post-data section.";
+        "Complete the restore, including its post-data section. \
+         Only if the restore has ended and nothing else is missing, run:\n{add_keys};";
 }

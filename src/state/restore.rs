@@ -13,19 +13,45 @@ WHERE d.datname = current_database() AND a.application_name = 'pg_restore'
 
 const PAUSE: &str = "SELECT true FROM pg_sleep(0.05), pg_stat_clear_snapshot()";
 
-/// Returns a state table that lacks its primary key, as all do until the last section of a dump is restored.
-pub fn table_without_key() -> Option<&'static str> {
-    let added = super::ADDED_TABLES.iter().map(|(name, _)| *name);
-    let others = [
-        "module",
-        "module_object",
-        "maintenance",
-        "maintenance_progress",
-    ];
-    added.chain(others).find(|name| {
+/// Each state table with the columns of its primary key.
+const PRIMARY_KEYS: &[(&str, &str)] = &[
+    ("catch_up", "schema, ordinal"),
+    ("erasure", "people, id"),
+    ("module_run", "schema, kind, started_at"),
+    ("former_link", "id"),
+    ("postponed_erasure", "log, subject"),
+    ("leftover_entry", "log, entry"),
+    ("daily_check", "name, object"),
+    ("rule", "id"),
+    ("module", "schema"),
+    ("module_object", "schema, origin, ordinal"),
+    ("maintenance", "task"),
+    ("maintenance_progress", "task"),
+];
+
+fn missing_keys() -> impl Iterator<Item = (&'static str, &'static str)> {
+    PRIMARY_KEYS.iter().copied().filter(|(name, _)| {
         let table = catalog::find("community_state", name);
         table.is_some_and(|table| constraints::key_columns(table).is_empty())
     })
+}
+
+/// Returns a state table that lacks its primary key, as all do until the last section of a dump is restored.
+pub fn table_without_key() -> Option<&'static str> {
+    missing_keys().next().map(|(name, _)| name)
+}
+
+/// Returns the statements that remove duplicate rows and add the missing keys. The extension never
+/// runs them itself, because a restore that is still running would fail when it adds the same key.
+pub fn add_keys_sql() -> String {
+    let statements = missing_keys().map(|(name, columns)| {
+        let table = format!("community_state.{name}");
+        format!(
+            "DELETE FROM {table} WHERE ctid IN (SELECT lag(ctid) OVER (PARTITION BY {columns} ORDER BY ctid) FROM {table});\n\
+             ALTER TABLE {table} ADD PRIMARY KEY ({columns})"
+        )
+    });
+    statements.collect::<Vec<_>>().join(";\n")
 }
 
 /// Returns what the health checks advise for the result of [`table_without_key`].
@@ -39,7 +65,7 @@ pub fn advice(table: &str) -> String {
 /// Raises 55000 during a restore. The caller acts as the state's owner.
 pub fn refuse_if_running() {
     if let Some(name) = table_without_key() {
-        error::raise(errors::restore_is_incomplete(name));
+        error::raise(errors::restore_is_incomplete(name, &add_keys_sql()));
     }
     // The backend of pg_restore outlasts the program for a moment, and a script may call maintain() next.
     let mut pauses = 0;

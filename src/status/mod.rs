@@ -25,7 +25,7 @@ mod task;
 mod validation;
 mod verification;
 
-use crate::attachment::fix::{self, Fix};
+use crate::attachment::fix;
 use crate::pg::query::Snapshot;
 use crate::state::restore;
 use check::Row;
@@ -38,7 +38,7 @@ fn inspect() -> Vec<Row> {
     // A fix could create a trigger that the dump also contains, which would stop the restore.
     if let Some(table) = restore::table_without_key() {
         for row in rows.iter_mut().filter(|row| !row.finding.fixes.is_empty()) {
-            row.finding.fixes = vec![Fix::advice(restore::advice(table))];
+            row.finding.fixes = remedy::during_restore(table);
         }
     }
     rows

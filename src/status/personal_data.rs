@@ -17,7 +17,7 @@ pub fn questions(run: &Inspection) -> Vec<Finding> {
             .collect();
         Finding {
             fixes: wording::fixes(&gaps.questions),
-            parts: questionnaire::next_round(&gaps.questions),
+            parts: Some(questionnaire::next_round(&gaps.questions)),
             ..Finding::warning(&gaps.people, texts.join("; ")).with_value(texts.len() as i64)
         }
     })

@@ -4,6 +4,7 @@ use super::check::Row;
 use crate::attachment::cause::{self, Cause};
 use crate::attachment::finding::{Finding, Severity, Subject};
 use crate::attachment::fix::Fix;
+use crate::state::restore;
 
 /// The checks that list an attachment's problems, the one with the best hint first.
 const ABOUT_ATTACHMENTS: [&str; 3] = ["counter_problem", "audit_protection", "attachment"];
@@ -20,6 +21,17 @@ pub fn unify(rows: &mut [Row]) {
             row.finding.fixes = fixes;
         }
     }
+}
+
+/// Returns the fixes that replace all others while a state table lacks its primary key.
+pub fn during_restore(table: &str) -> Vec<Fix> {
+    vec![
+        Fix::advice(restore::advice(table)),
+        Fix::choice(
+            "only if the restore has ended and nothing else is missing",
+            restore::add_keys_sql(),
+        ),
+    ]
 }
 
 /// Gives the rows of SQL checks their causes, and prefers the fixes of a cause to those of the check.

@@ -35,8 +35,8 @@ pub fn lines(rows: &[Row]) -> Vec<String> {
 /// Replaces the whole report, because the checks would offer to create triggers that the restore has yet to create.
 pub fn during_restore(table: &str) -> Vec<String> {
     let heading = "Error: A restore is running or has failed. [maintenance]";
-    let advice = crate::state::restore::advice(table);
-    [wrap_prose(heading, ""), wrap_prose(&advice, INDENT)].concat()
+    let fixes = super::remedy::during_restore(table);
+    [wrap_prose(heading, ""), fix_lines(&fixes)].concat()
 }
 
 fn sections(rows: &[Row]) -> Vec<Section<'_>> {
@@ -48,9 +48,9 @@ fn sections(rows: &[Row]) -> Vec<Section<'_>> {
     let mut sections = Vec::new();
     let mut places = HashMap::new();
     for row in problems {
-        let findings = match &row.finding.parts[..] {
-            [] => std::slice::from_ref(&row.finding),
-            parts => parts,
+        let findings = match &row.finding.parts {
+            None => std::slice::from_ref(&row.finding),
+            Some(parts) => parts,
         };
         for finding in findings {
             let place = *places.entry(fix::hint(&finding.fixes)).or_insert_with(|| {

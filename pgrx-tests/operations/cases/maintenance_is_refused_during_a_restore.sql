@@ -8,7 +8,7 @@ SELECT dblink_connect('job', format('host=%s port=%s dbname=%s user=%s', :'HOST'
 ALTER TABLE community_state.daily_check DROP CONSTRAINT daily_check_pkey;
 SELECT test.fails(:'maintain', '55000', 'daily_check has no primary key'),
        test.fails($$SELECT community_core.run_maintenance_task('SELECT 1')$$, '55000');
-SELECT test.holds(report ~ '^Error: A restore is running' AND report !~ '\n    ', report)
+SELECT test.holds(report ~ '^Error: A restore is running' AND split_part(report, 'Only if the restore has ended', 1) !~ '\n    ', report)
 FROM (SELECT string_agg(line, E'\n') FROM community_core.doctor() AS line) AS whole (report);
 ALTER TABLE community_state.daily_check ADD PRIMARY KEY (name, object);
 

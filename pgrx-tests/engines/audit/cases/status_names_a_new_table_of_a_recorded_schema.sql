@@ -27,6 +27,6 @@ ROLLBACK;
 
 SELECT hint FROM test.warnings \gexec
 SELECT test.equal(test.warned(), 'warn audit_new_table public.tags_talks', 'no unchanged hint makes entries that cannot be erased');
-SELECT test.offered(hint, '^(?!.*skip)') FROM test.warnings \gexec
+SELECT test.offered(hint, '^SELECT(?!.*skip)') FROM test.warnings \gexec
 SELECT test.equal(test.warned(), NULL);
 SELECT test.equal(count(*), 3) FROM audit_tables() WHERE recorded;

@@ -6,6 +6,7 @@
 
 pub mod new_tables;
 mod plan;
+mod primary_key;
 pub mod selection;
 mod shared_log;
 mod skip;

@@ -1,9 +1,9 @@
 //! Finds the unrecorded tables of a schema that `audit_tables` has recorded as a whole.
 
-use super::shared_log;
 use super::skip::SkipReason;
+use super::{primary_key, shared_log};
 use crate::attachment::finding::Finding;
-use crate::attachment::fix::Fix;
+use crate::attachment::fix::{Fix, select};
 use crate::attachment::kind::Engine;
 use crate::attachment::literal::text_array;
 use crate::attachment::table::Table;
@@ -18,18 +18,21 @@ use pgrx::pg_sys::Oid;
 use std::cell::LazyCell;
 use std::collections::BTreeMap;
 
+/// Returns a finding for each table. `doctor()` prints one section for all of them.
 pub fn findings(recordings: &[OwnRecording], engines: &[&Engine]) -> Vec<Finding> {
     let marked = recordings
         .iter()
         .filter(|one| one.spec.covers_schema && access::owns(one.log));
     let precedents = LazyCell::new(|| Precedents::of(findings::notes_of_own_logs()));
     let mut findings = Vec::new();
+    let mut combined_fixes = Vec::new();
     for (schema, log) in marked
         .map(|one| (&one.table.name.schema, one.log))
         .collect::<BTreeMap<_, _>>()
     {
         let mut members = lookup::members_of(schema, "pg_class");
         members.retain(|one| lookup::is_table(*one) && !store::has::<Recording>(*one));
+        let mut tables = Vec::new();
         for table in members.into_iter().filter_map(Table::of) {
             // A table that is known was skipped, or has the warning of a lost recording.
             if matches!(
@@ -40,33 +43,99 @@ pub fn findings(recordings: &[OwnRecording], engines: &[&Engine]) -> Vec<Finding
                 && precedents.last_switch(&table).is_none()
                 && remembered::definitions::<Recording>(&table.name).is_empty()
             {
-                findings.push(finding(&table, log));
+                tables.push(table);
             }
         }
+        findings.extend(tables.iter().map(|table| finding(table, log)));
+        combined_fixes.extend(fixes(&tables, schema, log));
+    }
+
+    let names: Vec<_> = findings.iter().map(|one| one.object.as_str()).collect();
+    let mut section = Finding::warning("", "")
+        .with_explanation(format!("Changes are not logged for {}.", names.join(", ")))
+        .with_fixes(combined_fixes);
+    if names.len() > 1 {
+        section = section
+            .with_heading(&format!("{} tables are not audited.", names.len()))
+            .with_fix(Fix::advice(
+                "To decide for each table, edit the lists in these statements.",
+            ));
+    }
+    if let Some(first) = findings.first_mut() {
+        first.parts = Some(vec![section]);
     }
     findings
 }
 
 fn finding(table: &Table, log: Oid) -> Finding {
-    let name = text_array([&table.name.relation]);
-    let schema = quote_literal(&table.name.schema);
-    let log = quote_literal(&table_name(log));
-    let skip = format!(
-        "SELECT community_core.audit_tables('{{}}', {schema}, skip => {name}, log => {log})"
-    );
-    let record = format!("SELECT community_core.audit_tables({name}, {schema}, log => {log})");
-    let (detail, record) = if table.primary_key().is_empty() {
-        (
-            "is not recorded, because it has no primary key",
-            Fix::choice("to audit it with entries that cannot be erased", record),
-        )
+    let detail = if table.primary_key().is_empty() {
+        "is not recorded, because it has no primary key"
     } else {
-        (
-            "is not recorded, unlike the other tables of its schema",
-            Fix::repair("to audit it", record),
-        )
+        "is not recorded, unlike the other tables of its schema"
     };
-    Finding::warning(&table.name, detail)
-        .with_explanation(format!("{} {detail}.", table.name))
-        .with_fixes([record, Fix::choice("to leave it out instead", skip)])
+    Finding {
+        fixes: fixes(std::slice::from_ref(table), &table.name.schema, log),
+        parts: Some(Vec::new()),
+        ..Finding::warning(&table.name, detail)
+    }
+}
+
+/// Offers to audit or to skip tables of one schema.
+fn fixes(tables: &[Table], schema: &str, log: Oid) -> Vec<Fix> {
+    let schema = quote_literal(schema);
+    let log = quote_literal(&table_name(log));
+    let audit = |tables: &[&Table]| {
+        let names = name_array(tables);
+        select(&format!("audit_tables({names}, {schema}, log => {log})"))
+    };
+    let tables: Vec<_> = tables.iter().collect();
+    let pronoun = if tables.len() == 1 { "it" } else { "these" };
+    let (keyless, keyed): (Vec<&Table>, Vec<_>) =
+        tables.iter().partition(|one| one.primary_key().is_empty());
+
+    let mut fixes = Vec::new();
+    if !keyed.is_empty() {
+        fixes.push(Fix::repair(format!("to audit {pronoun}"), audit(&keyed)));
+    }
+
+    let mut altered = Vec::new();
+    let mut statements = String::new();
+    for &table in &keyless {
+        if let Some(statement) = primary_key::add_statement(table) {
+            altered.push(table);
+            statements += &format!("{statement};\n");
+        } else {
+            let advice = format!("Add a primary key to {}, and then audit it.", table.name);
+            fixes.push(Fix::advice(advice));
+        }
+    }
+    if !altered.is_empty() {
+        let condition = format!(
+            "erasure and undo need a primary key, whose own values are never erased. \
+             Adding one locks the table. To add it in a migration, and audit {pronoun}"
+        );
+        fixes.push(Fix::choice(condition, statements + &audit(&altered)));
+    }
+
+    if !keyless.is_empty() {
+        let condition = format!("to audit {pronoun} with entries that cannot be erased");
+        fixes.push(Fix::choice(condition, audit(&keyless)));
+    }
+    if !tables.is_empty() {
+        let names = name_array(&tables);
+        let skip = format!("audit_tables('{{}}', {schema}, skip => {names}, log => {log})");
+        let condition = format!("to leave {pronoun} out instead");
+        fixes.push(Fix::choice(condition, select(&skip)));
+    }
+    fixes
+}
+
+/// Uses `ARRAY[...]` for several names, because `doctor()` cannot wrap one long literal.
+fn name_array(tables: &[&Table]) -> String {
+    let names = tables.iter().map(|table| &table.name.relation);
+    if tables.len() == 1 {
+        return text_array(names);
+    }
+    let literals: Vec<_> = names.map(|name| quote_literal(name)).collect();
+    format!("ARRAY[{}]", literals.join(", "))
 }
