@@ -64,7 +64,7 @@ $$Undoes a transaction or a whole request, and can keep later values in the colu
 
 It follows the rules of `undo_transaction`. The DETAIL of a conflict lists all conflicts of that transaction. Its last line is
 `Arguments for undo_changes: ` and a JSON object with the arrays `keep_later` and `skip` that resolve them. A total that keeps its
-later value does not reflect the undo, so recount it.
+later value does not reflect the undo, so recount it. Each warning appears once in a call.
 
 Arguments:
 - target: An audited table. With `context`, it can be any table of the log, or the log itself.
@@ -74,10 +74,13 @@ Arguments:
 - keep_later: Columns as `table.column`, without quotes. If one of them has changed since in a row, or its former value references
   a deleted row, none of them is updated in that row. In a restored row, a nullable foreign key to a deleted row becomes NULL,
   unless it has ON DELETE CASCADE or a legal hold defers erasures. A row that was edited since is never deleted.
-- skip: Tables whose entries are ignored, without quotes. They need not be audited any more.
+  An item that is no column can be a table's name. Its rows that were updated or inserted, and whose later DELETE is in the log,
+  then stay deleted, also for the older transactions of the context. This keeps no column of any other row.
+- skip: Tables whose entries are ignored, without quotes. They need not be audited any more, and may have been dropped.
 
 Returns: The columns of `undo_transaction`, and in `kept` the columns that did not get their logged values. `operation` is NULL
-if nothing was left to write in the row. A row appears once for each transaction that changed it.
+if nothing was left to write in the row. If `kept` is empty too, the row stays deleted.
+A row appears once for each transaction that changed it.
 
 Errors:
 - 22001: An argument is too long.
@@ -86,7 +89,7 @@ Errors:
   a primary key.
 - 23503: A row would reference a deleted row.
 - 42501: Row-level security hides some entries of the context.
-- 42703: A column in `keep_later` is unknown.
+- 42703: An item of `keep_later` is neither a column nor a table.
 - 42P01: A table in `skip` is unknown.
 - 55000: The context shares a transaction with another context, or a table of the log records no context. The errors of
   `undo_transaction` apply too.

@@ -1,13 +1,28 @@
 //! Errors and warnings of `undo_transaction`, `undo_changes` and `restore_row`.
 
+// The Django package recognizes lines of a DETAIL by these two endings.
 pub const UNRECORDED: &str = "the log no longer records it";
+pub const UNAUDITED_CHILD: &str = ", and that table is not audited";
+
+pub const UNDO_LATER_CHANGES: &str =
+    "undo the later transactions first, or overwrite a row with community_core.restore_row";
+pub const REMOVE_UNAUDITED_ROWS: &str =
+    "first delete or change the referencing rows of the table that is not audited";
 
 /// Replaces the hint of an error that lists the conflicts of an undo.
-/// The arguments are SQL literals.
-pub fn conflict_hint(keep_later: &str, skip: &str) -> String {
+/// `keep_later` and `skip` are SQL literals.
+pub fn conflict_hint(keep_later: &str, skip: &str, alternative: &str) -> String {
     format!(
         "If these columns and tables may remain as they are, call community_core.undo_changes with keep_later => {keep_later}, \
-         skip => {skip}. Otherwise undo the later transactions first, or overwrite a row with community_core.restore_row."
+         skip => {skip}. Otherwise {alternative}."
+    )
+}
+
+/// Replaces the hint of [`required_value`] for a column that is no secret. Both names are quoted.
+pub fn default_hint(table: &str, column: &str) -> String {
+    format!(
+        "If one value suits all restored and new rows, run ALTER TABLE {table} ALTER {column} SET DEFAULT <value>, and try again. \
+         Otherwise call community_core.restore_row, and write the values that the log lacks into its argument overrides."
     )
 }
 
@@ -32,7 +47,7 @@ errors! {
         "Write the table's present name without quotes. Write schema.table if the log has several tables of that name.";
     unknown_kept_column(item: &str) ERRCODE_UNDEFINED_COLUMN,
         "column \"{item}\" in argument \"keep_later\" is unknown or ambiguous",
-        "Write table.column with the present names and without quotes, as in '{{boards.topic_count}}'.";
+        "Write table.column, or a table alone, with the present names and without quotes, as in '{{boards.topic_count}}'.";
     kept_key(item: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "column \"{item}\" in argument \"keep_later\" is part of the primary key",
         "Remove this column from keep_later.";
@@ -98,7 +113,7 @@ errors! {
         "Read the row's entries with community_core.audit_history, and make the change as the application would.";
     consent(table: &str, action: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "cannot put the rows of {table} back: a person would {action}, and does not now",
-        "Only the person can consent again. Put the other values back with community_core.restore_row, whose argument overrides can keep a consent off.";
+        "community_core.restore_row cannot restore a consent either, so the application must write it when the person consents again. To restore only the other values of a row, turn the consent off in the argument overrides of restore_row.";
     no_version(row: &str, entry: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "{row} has no entry \"{entry}\"",
         "Pass a value of the column entry of community_core.audit_history for this row.";

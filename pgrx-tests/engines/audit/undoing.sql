@@ -4,7 +4,7 @@ SET check_function_bodies = off;
 CREATE FUNCTION last_entry() RETURNS text LANGUAGE sql AS 'SELECT max(id)::text FROM public.audit_log';
 -- Returns the call that undoes the latest transaction.
 CREATE FUNCTION undo() RETURNS text LANGUAGE sql AS $$
-    SELECT format('SELECT * FROM community_core.undo_transaction(%L, %L)', table_name, id) FROM public.audit_log ORDER BY id DESC LIMIT 1
+    SELECT format('SELECT * FROM community_core.undo_transaction(%L, %L)', quote_ident(table_name), id) FROM public.audit_log ORDER BY id DESC LIMIT 1
 $$;
 RESET check_function_bodies;
 -- Returns the DETAIL of a statement's error.

@@ -47,6 +47,8 @@ pub fn take(table: Oid, mut keys: Vec<i64>) {
         let lock = |key| advisory_lock::take(Of::Orphans(table, key as u32), pg_sys::ExclusiveLock);
         return keys.into_iter().for_each(lock);
     };
+    // On a standby, this raises 25006 in place of the insertion's internal error.
+    super::current();
     insert_and_delete(store, index, table, &keys);
     let by = rollback::subtransaction();
     LOCKED.with_borrow_mut(|locked| {

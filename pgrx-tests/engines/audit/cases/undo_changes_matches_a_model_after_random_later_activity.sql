@@ -8,7 +8,9 @@ SELECT audit_changes('boards'), audit_changes('jobs');
 CREATE VIEW state AS SELECT coalesce(jsonb_object_agg(name || ' ' || id, to_jsonb(r) - 'name' - 'id'), '{}')
 FROM (SELECT 'boards' AS name, * FROM boards UNION ALL SELECT 'jobs', * FROM jobs) r;
 CREATE TABLE outcomes (outcome text);
-GRANT ALL ON boards, jobs, outcomes TO authenticated;
+-- The key changes of a round. `snapshot` is the number of the first snapshot that shows the change.
+CREATE TABLE moves (snapshot int, old_key text, new_key text);
+GRANT ALL ON boards, jobs, outcomes, moves TO authenticated;
 GRANT SELECT ON audit_log, state TO authenticated;
 
 CREATE FUNCTION pick(count int) RETURNS int LANGUAGE sql RETURN floor(random() * count);
@@ -19,6 +21,21 @@ BEGIN
                    CASE pick(4) WHEN 0 THEN 'jobs' ELSE 'boards' END, pick(2), chr(ascii('a') + pick(3)), 1 + pick(2));
 END $$;
 
+-- Gives a board an unused key, which another board may have had before.
+CREATE PROCEDURE change_key(snapshot int) LANGUAGE sql AS $$
+    WITH chosen AS (SELECT id, unused FROM boards, generate_series(0, 2) unused WHERE unused NOT IN (SELECT id FROM boards)
+                    ORDER BY random() LIMIT 1),
+         moved AS (UPDATE boards SET id = unused FROM chosen WHERE boards.id = chosen.id)
+    INSERT INTO moves SELECT snapshot, 'boards ' || id, 'boards ' || unused FROM chosen
+$$;
+
+-- Checks whether the key changes after a snapshot lead from a key to a live row.
+CREATE FUNCTION may_live(key text, since int, live jsonb, changes moves[]) RETURNS boolean LANGUAGE sql AS $$
+    WITH RECURSIVE reached (one) AS (
+        SELECT key UNION SELECT new_key FROM reached, unnest(changes) WHERE old_key = one AND snapshot > since)
+    SELECT bool_or(live ? one) FROM reached
+$$;
+
 -- Returns the state after the undo, or NULL for a refusal. `states` has the snapshots around the request's transactions.
 CREATE FUNCTION model(states jsonb[], live jsonb, keep_later text[], skip text[]) RETURNS jsonb LANGUAGE plpgsql AS $$
 DECLARE
@@ -26,10 +43,28 @@ DECLARE
     field text;
     named text[];
     kept text[] := '{}';
+    deleted text[] := '{}';
+    changes moves[] := ARRAY(SELECT moves FROM moves);
 BEGIN
-    FOR r IN SELECT key, split_part(key, ' ', 1) AS name, states[n - 1] -> key AS before, states[n] -> key AS after
-             FROM generate_series(2, cardinality(states)) n, jsonb_object_keys(states[n - 1] || states[n]) key ORDER BY n DESC LOOP
+    FOR r IN SELECT n, key, old_key, split_part(key, ' ', 1) AS name, states[n - 1] -> key AS before, states[n] -> key AS after
+             FROM generate_series(2, cardinality(states)) n LEFT JOIN moves ON snapshot = n, jsonb_object_keys(states[n - 1] || states[n]) key
+             WHERE key = coalesce(new_key, key) ORDER BY n DESC LOOP
         CONTINUE WHEN r.before = r.after OR r.name = ANY (skip);
+        IF r.name = ANY (keep_later)
+           AND (CASE WHEN r.after IS NULL OR live ? r.key THEN r.key = ANY (deleted) ELSE NOT may_live(r.key, r.n, live, changes) END) THEN
+            deleted := array_remove(deleted, r.key) || coalesce(r.old_key, r.key);
+            CONTINUE;
+        END IF;
+        IF r.old_key IS NOT NULL THEN
+            IF live ? r.old_key OR NOT live ? r.key THEN
+                RETURN NULL;
+            END IF;
+            live := live - r.key || jsonb_build_object(r.old_key, live -> r.key);
+            changes := changes || (r.n, r.key, r.old_key)::moves;
+            deleted := array_remove(deleted, r.old_key);
+            kept := kept || ARRAY(SELECT r.old_key WHERE r.key = ANY (kept));
+            CONTINUE;
+        END IF;
         IF r.before IS NULL OR r.after IS NULL OR NOT live ? r.key THEN
             IF live -> r.key IS DISTINCT FROM r.after THEN
                 RETURN NULL;
@@ -55,7 +90,7 @@ END $$;
 -- After each refusal, the call is repeated with the arguments from its DETAIL.
 CREATE PROCEDURE undo_and_compare(request text, states jsonb[]) LANGUAGE plpgsql AS $$
 DECLARE
-    keep_later text[] := ARRAY(SELECT name FROM unnest('{boards.a, boards.b, jobs.a}'::text[]) name WHERE pick(3) > 0);
+    keep_later text[] := ARRAY(SELECT name FROM unnest('{boards.a, boards.b, jobs.a, jobs}'::text[]) name WHERE pick(3) > 0);
     skip text[] := ARRAY(SELECT 'jobs' WHERE pick(3) = 0);
     wanted jsonb;
     offered jsonb;
@@ -70,7 +105,8 @@ BEGIN
         skip := ARRAY(SELECT jsonb_array_elements_text(offered -> 'skip'));
         INSERT INTO outcomes VALUES ('refused');
     END LOOP;
-    INSERT INTO outcomes SELECT concat(operation, CASE WHEN kept <> '{}' THEN '+kept' END) FROM undo_changes('boards', NULL, request, keep_later, skip);
+    INSERT INTO outcomes SELECT concat(operation, CASE WHEN kept <> '{}' THEN '+kept' WHEN operation IS NULL THEN 'deleted' END)
+    FROM undo_changes('boards', NULL, request, keep_later, skip);
     PERFORM test.equal((TABLE state), wanted, format('%s is undone with %s and %s', request, keep_later, skip));
 END $$;
 
@@ -79,18 +115,29 @@ DECLARE
     states jsonb[];
 BEGIN
     FOR round IN 1 .. rounds LOOP
+        DELETE FROM moves;
+        DELETE FROM boards WHERE id = 2;
+        COMMIT;
         states := ARRAY(TABLE state);
         FOR part IN 0 .. pick(3) LOOP
             PERFORM set_config('community_core.audit_context', label || round, true);
-            FOR i IN 0 .. pick(4) LOOP
-                CALL step();
-            END LOOP;
+            IF pick(5) = 0 THEN
+                CALL change_key(cardinality(states) + 1);
+            ELSE
+                FOR i IN 0 .. pick(4) LOOP
+                    CALL step();
+                END LOOP;
+            END IF;
             COMMIT;
             states := states || (TABLE state);
         END LOOP;
         CONTINUE WHEN states[1] = ALL (states);
-        FOR i IN 0 .. pick(2) LOOP
-            CALL step();
+        FOR i IN 0 .. pick(4) LOOP
+            CASE pick(4)
+                WHEN 0 THEN CALL change_key(cardinality(states) + 1);
+                WHEN 1 THEN DELETE FROM boards WHERE id = (SELECT pick(3));
+                ELSE CALL step();
+            END CASE;
         END LOOP;
         COMMIT;
         CALL undo_and_compare(label || round, states);
@@ -105,4 +152,4 @@ RESET ROLE;
 SELECT set_option('boards', 'record', 'changes'), set_option('jobs', 'record', 'changes');
 SET ROLE authenticated;
 CALL play('changes ', test.short_or_long(30, 300));
-SELECT test.holds(array_agg(outcome) @> '{refused, INSERT, UPDATE, DELETE, UPDATE+kept, +kept}', 'each outcome occurs') FROM outcomes;
+SELECT test.holds(array_agg(outcome) @> '{refused, INSERT, UPDATE, DELETE, UPDATE+kept, +kept, deleted}', 'each outcome occurs') FROM outcomes;

@@ -146,6 +146,24 @@ pub enum Cause {
 }
 
 impl Event {
+    /// Returns the tables that the note mentions, with the names that they had at its time.
+    pub fn tables(&self) -> Vec<&Identity> {
+        match self {
+            Event::TableRenamed { former, table } => vec![former, table],
+            Event::PartitionLeft {
+                partition, table, ..
+            } => vec![partition, table],
+            Event::DefaultTruncated { table, .. }
+            | Event::TableTruncated { table }
+            | Event::RecordingStarted { table }
+            | Event::RecordingStopped { table, .. }
+            | Event::KeyEnded { table, .. }
+            | Event::RecordSwitched { table, .. }
+            | Event::Gap { table, .. } => vec![table],
+            _ => Vec::new(),
+        }
+    }
+
     /// Returns the table and the choices of a recording that ended or lost a trigger.
     pub fn privacy(&self) -> Option<(&Identity, &Privacy)> {
         match self {

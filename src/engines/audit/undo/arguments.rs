@@ -3,10 +3,11 @@
 //! As in `audit_tables`, a name has no quotes and no schema. If a log has tables of one name in several schemas, the name means
 //! the table in the target's schema, and `schema.table` means any other.
 
+use super::entries;
 use crate::attachment::table::Table;
 use crate::engines::audit::log::Log;
-use crate::engines::audit::log::note::Event;
 use crate::engines::audit::reading::entry::EntryOrigin;
+use crate::engines::audit::reading::layout::EntryLayout;
 use crate::engines::audit::reading::notes;
 use crate::engines::audit::reading::scope::{ListedTable, LogScope, bearer};
 use crate::error::{self, undo as errors};
@@ -41,12 +42,15 @@ pub struct UndoRequest<'a> {
 pub struct UndoArguments {
     pub log: Oid,
     pub keep_later: Vec<(Name, String)>,
+    /// The tables that `keep_later` specifies without a column.
+    pub keep_deleted: Vec<Name>,
     pub skip: Vec<Name>,
     target: Oid,
 }
 
 impl UndoArguments {
-    pub fn resolve(log: Oid, request: &UndoRequest) -> UndoArguments {
+    /// `named` has one entry of each transaction to undo.
+    pub fn resolve(layout: &EntryLayout, request: &UndoRequest, named: &[String]) -> UndoArguments {
         let UndoRequest {
             target,
             keep_later,
@@ -54,8 +58,9 @@ impl UndoArguments {
             ..
         } = *request;
         let mut arguments = UndoArguments {
-            log,
+            log: layout.log.table,
             keep_later: Vec::new(),
+            keep_deleted: Vec::new(),
             skip: Vec::new(),
             target,
         };
@@ -64,12 +69,35 @@ impl UndoArguments {
             let table = |item: &String| {
                 names
                     .find(item)
+                    .or_else(|| arguments.find_in_entries(layout, named, item))
                     .unwrap_or_else(|| error::raise(errors::unknown_skip(item)))
             };
             arguments.skip = skip.iter().map(table).collect();
-            arguments.keep_later = keep_later.iter().map(|item| names.column(item)).collect();
+
+            for item in keep_later {
+                if let Some((table, column)) = names.column(item) {
+                    if table.primary_key().contains(&column) {
+                        error::raise(errors::kept_key(item));
+                    }
+                    arguments.keep_later.push((table.name, column));
+                } else if let Some(table) = names.find(item) {
+                    arguments.keep_deleted.push(table);
+                } else {
+                    error::raise(errors::unknown_kept_column(item));
+                }
+            }
         }
         arguments
+    }
+
+    /// Finds a table that no note mentions, such as a partition that was dropped with its parent.
+    fn find_in_entries(&self, layout: &EntryLayout, named: &[String], item: &str) -> Option<Name> {
+        let scope = LogScope::of(self.log);
+        let ids = named.iter().filter(|id| layout.is_entry_id(id));
+        ids.flat_map(|id| entries::of_transaction(layout, id))
+            .filter(|entry| bearer(&scope.tables, &entry.origin).is_none())
+            .filter_map(|entry| self.table_of(&scope.tables, &entry.origin))
+            .find(|table| table.relation == item || qualified(table) == item)
     }
 
     pub fn table_names(&self) -> LogTableNames {
@@ -78,12 +106,12 @@ impl UndoArguments {
         let mut all: HashSet<_> = tables.iter().filter_map(|one| Name::of(one.oid)).collect();
         // Only the notes have the name of a dropped table.
         for note in notes::of(&Log::open(self.log)).iter() {
-            let mut aliases = tables.iter().flat_map(|one| &one.aliases);
-            if let Event::RecordingStarted { table } | Event::TableRenamed { table, .. } =
-                &note.event
-                && !aliases.any(|alias| alias.identity.has_name_of(table))
-            {
-                all.insert(Name::new(&table.schema, &table.name));
+            for table in note.event.tables() {
+                let mut aliases = tables.iter().flat_map(|one| &one.aliases);
+                if !aliases.any(|alias| alias.identity.has_name_of(table) && note.at <= alias.until)
+                {
+                    all.insert(Name::new(&table.schema, &table.name));
+                }
             }
         }
         LogTableNames {
@@ -139,20 +167,17 @@ impl LogTableNames {
     }
 
     /// Both names of `table.column` can contain dots, so each dot is tried.
-    fn column(&self, item: &str) -> (Name, String) {
+    pub fn column(&self, item: &str) -> Option<(Table, String)> {
         for (dot, _) in item.match_indices('.') {
             pgrx::check_for_interrupts!();
             let column = item[dot + 1..].to_owned();
             if let Some(table) = self.find(&item[..dot]).as_ref().and_then(Table::named)
                 && table.column(&column).is_some()
             {
-                if table.primary_key().contains(&column) {
-                    error::raise(errors::kept_key(item));
-                }
-                return (table.name, column);
+                return Some((table, column));
             }
         }
-        error::raise(errors::unknown_kept_column(item))
+        None
     }
 }
 

@@ -2,7 +2,10 @@
 
 use super::arguments::{MissingParents, UndoArguments, UndoRequest, UndoSelection};
 use super::conflicts::Conflicts;
+use super::deleted::DeletedRows;
+use super::erased::RowCount;
 use super::keep::KeptRows;
+use super::packed_row::PackedRow;
 use super::write::UndoWrite;
 use super::writer::{self, UndoWriter};
 use super::{GroupedEntries, Undo, entries, erased, guards, log_tables, orphans, repeat};
@@ -17,7 +20,7 @@ use pgrx::pg_sys::{Oid, panic::ErrorReport};
 pub struct UndoneRow {
     pub table: String,
     pub key: Option<String>,
-    /// `None` if the row keeps all its values.
+    /// `None` if the row keeps all its values, or stays deleted.
     pub operation: Option<&'static str>,
     pub kept: Vec<String>,
 }
@@ -43,24 +46,37 @@ pub fn undo(request: &UndoRequest, engines: &[&'static Engine]) -> Vec<UndoneRow
     };
     let mut call = UndoCall {
         request,
-        arguments: UndoArguments::resolve(layout.log.table, request),
+        arguments: UndoArguments::resolve(&layout, request, &named),
         remaining: named.len(),
         kept: KeptRows::default(),
+        deleted: DeletedRows::default(),
+        erased: RowCount::default(),
+        referring: RowCount::default(),
+        avoidable: Conflicts::default(),
         erasure_error: None,
         rows: Vec::new(),
     };
+
+    let mut writer = UndoWriter::default();
     for entry in &named {
         call.remaining -= 1;
         let mut conflicts = Conflicts::default();
         if let Some((undo, entries)) =
             Undo::read(&layout, request, &call.arguments, entry, &mut conflicts)
         {
-            let mut writer = UndoWriter::new(engines);
+            let tables = entries.keys().map(|place| undo.tables[*place].oid);
+            writer.begin(engines, &tables.collect::<Vec<_>>());
             writer::in_context(&context, || {
                 call.undo(&undo, entries, &mut writer, &mut conflicts)
             });
             repeat::remember(layout.log.table, undo.transaction);
         }
+    }
+
+    if call.erased.total + call.referring.total > 0 {
+        let report = errors::left_out(call.erased.total, call.referring.total);
+        let report = call.avoidable.describe(report, &call.arguments);
+        report.report(PgLogLevel::WARNING);
     }
     call.rows
 }
@@ -90,6 +106,12 @@ struct UndoCall<'a> {
     /// The number of transactions after the current one.
     remaining: usize,
     kept: KeptRows,
+    deleted: DeletedRows,
+    /// The excluded rows: those whose entries were erased, and those that reference an erased row.
+    erased: RowCount,
+    referring: RowCount,
+    /// The references to erased rows that `keep_later` could avoid.
+    avoidable: Conflicts,
     /// The error to raise if erasures leave the whole call nothing to write.
     erasure_error: Option<ErrorReport>,
     rows: Vec<UndoneRow>,
@@ -130,6 +152,12 @@ impl UndoCall<'_> {
         let log = self.arguments.log;
         let planned = undo.plan(writer, entries, &self.arguments);
         writer.lock();
+        for own in writer.writes.chunk_by_mut(|a, b| a.table == b.table) {
+            let place = own[0].table;
+            let later = undo.later_entries(&planned[place], &writer.targets[place]);
+            self.deleted.mark(&later, own);
+        }
+
         if writer.targets.iter().any(|one| !one.keep_later.is_empty()) {
             for orphan in orphans::find(writer, &writer.writes, log) {
                 let write = &mut writer.writes[orphan.write];
@@ -148,9 +176,17 @@ impl UndoCall<'_> {
             self.rows
                 .extend(unwritten.iter().map(|write| result(writer, write)));
         }
+
         let erased: Vec<_> = planned.into_iter().map(|table| table.erased).collect();
         let referring = erased::leave_out(writer, undo.layout, &undo.tables, &erased);
-        self.report_erased(writer, erased.iter().map(Vec::len).sum(), &referring);
+        let stays_deleted = |write: &mut UndoWrite| {
+            write.is_deleted_since && writer.targets[write.table].keeps_deletions
+        };
+        let deleted: Vec<_> = writer.writes.extract_if(.., stays_deleted).collect();
+        self.rows
+            .extend(deleted.iter().map(|write| result(writer, write)));
+        self.count_erased(writer, &erased, &referring);
+
         writer.check(conflicts);
         if !conflicts.is_empty() || self.request.missing_parents == MissingParents::Report {
             orphans::list(writer, &writer.writes, log, conflicts);
@@ -160,17 +196,29 @@ impl UndoCall<'_> {
         }
     }
 
-    /// Warns of the rows that an erasure excludes, or refuses if the call has no others.
-    fn report_erased(&mut self, writer: &UndoWriter, erased: usize, referring: &[UndoWrite]) {
-        let mut avoidable = Conflicts::default();
+    /// Counts the rows that an erasure excludes, or refuses if the call has no others.
+    fn count_erased(
+        &mut self,
+        writer: &UndoWriter,
+        erased: &[Vec<PackedRow>],
+        referring: &[UndoWrite],
+    ) {
+        for (target, keys) in writer.targets.iter().zip(erased) {
+            keys.iter().for_each(|key| self.erased.add(target, key));
+        }
+        for write in referring {
+            self.referring
+                .add(&writer.targets[write.table], write.row());
+        }
+
         if let Some(write) = referring.first() {
-            orphans::list(writer, referring, self.arguments.log, &mut avoidable);
+            orphans::list(writer, referring, self.arguments.log, &mut self.avoidable);
             let action = writer.targets[write.table].action(write.row());
             let report =
                 errors::erased_row(&action, "it refers to a person or a row that was erased");
             self.erasure_error
-                .get_or_insert(avoidable.describe(report, &self.arguments));
-        } else if erased > 0
+                .get_or_insert(self.avoidable.describe(report, &self.arguments));
+        } else if self.erased.total > 0
             && let UndoSelection::Context(context) = self.request.selection
         {
             self.erasure_error
@@ -183,12 +231,6 @@ impl UndoCall<'_> {
         {
             error::raise(report);
         }
-        if erased + referring.len() > 0 {
-            let report = errors::left_out(erased, referring.len());
-            avoidable
-                .describe(report, &self.arguments)
-                .report(PgLogLevel::WARNING);
-        }
     }
 }
 
@@ -197,7 +239,7 @@ fn result(writer: &UndoWriter, write: &UndoWrite) -> UndoneRow {
     UndoneRow {
         table: target.name.clone(),
         key: (!target.key.is_empty()).then(|| target.key_text(write.row())),
-        operation: (!write.keeps_all()).then(|| write.operation.name()),
+        operation: (!write.keeps_all() && !write.is_deleted_since).then(|| write.operation.name()),
         kept: write.kept.clone(),
     }
 }

@@ -10,9 +10,11 @@ use super::packed_row::PackedRow;
 use super::target::{Purpose, UndoTarget, equal};
 use super::write::UndoWrite;
 use crate::attachment::table::Table;
+use crate::attachment::{secrets, store};
 use crate::engines::audit::log::ENTRY_SETTINGS;
 use crate::engines::audit::recording::images::ImageColumn;
 use crate::engines::audit::recording::operation::Operation;
+use crate::engines::audit::spec::Recording;
 use crate::error::{self, undo as errors};
 use crate::pg::catalog::constraints::KeyAction;
 use crate::pg::catalog::{lookup, quote_ident, triggers};
@@ -88,12 +90,17 @@ pub fn find_changes(target: &UndoTarget, writes: &mut [UndoWrite], conflicts: &m
         pgrx::check_for_interrupts!();
         if write.is_missing() {
             let reason = "it was deleted since, or has another key";
+            let resolution = if write.is_deleted_since {
+                Resolution::KeepDeleted
+            } else {
+                Resolution::Skip
+            };
             conflicts.add(
                 errors::changed_row,
                 target,
                 &write.expected,
                 reason,
-                Resolution::Skip,
+                resolution,
             );
         } else if write.operation != Operation::Insert {
             compare(target, write, &mut stamps, conflicts);
@@ -199,7 +206,12 @@ pub fn require_values(target: &UndoTarget, writes: &[UndoWrite]) {
             .find(|write| write.operation == Operation::Insert && !write.wanted.has(name))
             && !triggers::may_fill_new_rows(&target.relatives)
         {
-            target.refuse(errors::required_value, write.row(), name);
+            // A default would give every new row the same secret.
+            if secrets::suspects(target.table.oid, &[]).contains(name) {
+                target.refuse(errors::required_value, write.row(), name);
+            }
+            let report = errors::required_value(&target.action(write.row()), name);
+            error::raise(report.set_hint(errors::default_hint(&target.name, &quote_ident(name))));
         }
     }
 }
@@ -214,6 +226,7 @@ fn find_taken_keys(target: &UndoTarget, writes: &[UndoWrite], conflicts: &mut Co
         moving(Operation::Insert).map(|write| target.key_of(&write.live)),
     );
     let keys: Vec<_> = moving(Operation::Delete)
+        .filter(|write| !write.is_deleted_since)
         .map(|write| &write.wanted)
         .collect();
     let holders = target.rows(&keys, &target.key, "").into_iter().flatten();
@@ -332,12 +345,17 @@ pub fn find_new_children(
             })
         });
     if let Some(write) = referred {
+        let resolution = if store::has::<Recording>(child.oid) {
+            Resolution::Skip
+        } else {
+            Resolution::SkipForUnauditedChild
+        };
         conflicts.add(
             errors::referred_row,
             parent,
             &write.expected,
             &format!("it has gained rows of {} that refer to it", child.name),
-            Resolution::Skip,
+            resolution,
         );
     }
 }

@@ -20,7 +20,11 @@ const LISTED_ROWS: usize = 10;
 #[derive(PartialEq)]
 pub enum Resolution {
     KeepLater(Vec<String>),
+    /// The name of the table in `keep_later`.
+    KeepDeleted,
     Skip,
+    /// As `Skip`, for rows that an unaudited table references. No later change need be the cause.
+    SkipForUnauditedChild,
 }
 
 struct Conflict {
@@ -52,7 +56,10 @@ impl Conflicts {
         self.first
             .get_or_insert_with(|| report(&target.action(row), reason));
         let keys = self.keys(&target.table.name, reason, resolution);
-        if keys.len() <= LISTED_ROWS && !target.key.is_empty() {
+        if keys.len() <= LISTED_ROWS
+            && !target.key.is_empty()
+            && !keys.contains(&target.key_text(row))
+        {
             keys.push(target.key_text(row));
         }
     }
@@ -94,7 +101,18 @@ impl Conflicts {
             error::raise(match arguments {
                 Some(arguments) => {
                     let [keep_later, skip] = self.resolution(arguments);
-                    let hint = errors::conflict_hint(&text_array(&keep_later), &text_array(&skip));
+                    let is_unaudited =
+                        |one: &Conflict| one.resolution == Resolution::SkipForUnauditedChild;
+                    let alternative = if self.all.iter().any(is_unaudited) {
+                        errors::REMOVE_UNAUDITED_ROWS
+                    } else {
+                        errors::UNDO_LATER_CHANGES
+                    };
+                    let hint = errors::conflict_hint(
+                        &text_array(&keep_later),
+                        &text_array(&skip),
+                        alternative,
+                    );
                     self.describe(first.set_hint(hint), arguments)
                 }
                 None => first,
@@ -110,25 +128,35 @@ impl Conflicts {
         let mut keep_later: BTreeSet<_> =
             kept.map(|(table, column)| spell(table, column)).collect();
         let mut skip: BTreeSet<_> = arguments.skip.iter().map(|one| names.spell(one)).collect();
+        keep_later.extend(arguments.keep_deleted.iter().map(|one| names.spell(one)));
+
+        let to_skip = self.tables_to_skip();
         for one in &self.all {
+            let table = names.spell(&one.table);
+            // In `keep_later`, the name `mail.jobs` means a column if a table `mail` has that column.
+            let can_keep = !to_skip.contains(&&one.table) && names.column(&table).is_none();
             match &one.resolution {
                 Resolution::KeepLater(columns) => {
                     keep_later.extend(columns.iter().map(|column| spell(&one.table, column)))
                 }
-                Resolution::Skip => skip.extend([names.spell(&one.table)]),
+                Resolution::KeepDeleted if can_keep => keep_later.extend([table]),
+                _ => skip.extend([table]),
             }
         }
         [keep_later, skip]
     }
 
+    fn tables_to_skip(&self) -> Vec<&Name> {
+        let conflicts = self.all.iter().filter(|one| match one.resolution {
+            Resolution::Skip | Resolution::SkipForUnauditedChild => true,
+            Resolution::KeepLater(_) | Resolution::KeepDeleted => false,
+        });
+        conflicts.map(|one| &one.table).collect()
+    }
+
     /// Returns a caution for each table to skip that has audited children. Skipping an order does not retain its items.
     fn cautions(&self, arguments: &UndoArguments) -> BTreeSet<String> {
-        let to_skip: Vec<_> = self
-            .all
-            .iter()
-            .filter(|one| one.resolution == Resolution::Skip)
-            .map(|one| &one.table)
-            .collect();
+        let to_skip = self.tables_to_skip();
         if to_skip.is_empty() {
             return BTreeSet::new();
         }
@@ -168,7 +196,11 @@ impl Conflicts {
                 2..=LISTED_ROWS => format!(", rows {}", one.keys.join(", ")),
                 _ => format!(", rows {} and more", one.keys[..LISTED_ROWS].join(", ")),
             };
-            lines.push(format!("{}{rows}: {}", one.table, one.reason));
+            let remark = match one.resolution {
+                Resolution::SkipForUnauditedChild => errors::UNAUDITED_CHILD,
+                _ => "",
+            };
+            lines.push(format!("{}{rows}: {}{remark}", one.table, one.reason));
         }
         lines.extend(self.cautions(arguments));
         let [keep_later, skip] = self.resolution(arguments);

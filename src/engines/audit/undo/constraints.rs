@@ -22,17 +22,12 @@ pub struct TargetLink {
     pub parent_columns: Vec<String>,
 }
 
-/// Returns all foreign keys of the database.
-pub fn foreign_keys(targets: &[UndoTarget]) -> Vec<TargetLink> {
-    let place = |table| {
-        targets
-            .iter()
-            .position(|target| target.relatives.contains(&table))
-    };
+/// Returns all foreign keys of the database, without their places among the targets.
+pub fn foreign_keys() -> Vec<TargetLink> {
     let keys = constraints::declared_foreign_keys(None).into_iter();
     keys.map(|key| TargetLink {
-        child_target: place(key.table),
-        parent_target: place(key.referenced),
+        child_target: None,
+        parent_target: None,
         child_columns: key.column_names(),
         parent_columns: key.referenced_names(),
         constraint: key,
@@ -101,6 +96,7 @@ impl TargetLink {
 }
 
 /// A unique index or an exclusion constraint.
+#[derive(Clone)]
 pub struct UniqueIndex {
     pub table: usize,
     /// The columns that it reads.

@@ -86,7 +86,7 @@ SELECT <facts>, <old>, <new> FROM ONLY <log> l WHERE <key> = ANY ($1) AND <opera
 
 const OF_ROWS: &str = "
 SELECT <facts>, r.before, r.after FROM ONLY <log> l <join_rows>
-WHERE (<key> = ANY ($1) OR <lacks_key>) AND (greatest(<happened_at>, <time>) >= $2) IS NOT FALSE AND ";
+WHERE (<key> = ANY ($1) OR <had_key> OR <lacks_key>) AND (greatest(<happened_at>, <time>) >= $2) IS NOT FALSE AND ";
 
 const HAS_TRANSACTION: &str = "
 SELECT true FROM ONLY <log> l WHERE <time> = $1 AND coalesce(<transaction>::text = $2, true) LIMIT 1";
@@ -246,6 +246,7 @@ pub fn each_without_key(
 }
 
 /// Passes the entries about some rows of a table to `take`, and all parts of its bulk entries.
+/// If the log has no column for the former key, any UPDATE may concern the rows, so all are passed.
 pub fn each_of_rows(
     layout: &EntryLayout,
     table: &ListedTable,
@@ -253,7 +254,15 @@ pub fn each_of_rows(
     since: Option<i64>,
     take: &mut dyn FnMut(UndoEntry),
 ) {
-    let sql = layout.sql(OF_ROWS) + &layout.is_named(&table.aliases);
+    // The undo's own layout omits the column of the former key.
+    let mappings = table.recording.iter().map(|one| one.mapping.clone());
+    let layout = &EntryLayout::new(layout.log.clone(), mappings.collect());
+    let had_key = match layout.find(&[Source::OldKey]) {
+        Some(_) => "<old_key> = ANY ($1)",
+        None => "<operation>::text = 'UPDATE'",
+    };
+
+    let sql = layout.sql(&OF_ROWS.replace("<had_key>", had_key)) + &layout.is_named(&table.aliases);
     let keys: Vec<_> = keys.iter().cloned().collect();
     layout.log.owner_switch().run(|| {
         query::for_each(&sql, &[keys.into(), timestamp(since).into()], |row| {

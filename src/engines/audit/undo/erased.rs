@@ -27,6 +27,23 @@ struct GoneRow {
     is_lost: bool,
 }
 
+/// Counts each row once, although several transactions of a request may have changed it.
+#[derive(Default)]
+pub struct RowCount {
+    pub total: usize,
+    seen: HashSet<(Oid, PackedRow)>,
+}
+
+impl RowCount {
+    /// A row without a known key cannot be recognized, so it always counts.
+    pub fn add(&mut self, target: &UndoTarget, row: &PackedRow) {
+        let key = target.key_of(row);
+        if key.is_empty() || self.seen.insert((target.table.oid, key)) {
+            self.total += 1;
+        }
+    }
+}
+
 /// Removes and returns the writes that need a lost row. `erased` has, for each target, the keys of the rows whose entries were erased.
 /// A key that was erased too is empty.
 pub fn leave_out(

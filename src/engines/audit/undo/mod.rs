@@ -6,7 +6,7 @@
 //! 1. [`entries`] reads the transaction's entries, and [`log_tables`] finds their tables.
 //! 2. [`plan`] turns each row's [`net`] change into one write. From here on, the [`writer`] also serves `restore_row`.
 //! 3. [`checks`] locks the rows, table by table and in the order of their keys. [`keep`] removes the columns that keep their later
-//!    values, and then [`erased`] excludes the rows of erased people.
+//!    values, and then [`erased`] excludes the rows of erased people. The remaining [`deleted`] rows may stay deleted.
 //! 4. Any other later change is one of the [`conflicts`], unless it is [`bookkeeping`]. So are [`orphans`].
 //! 5. [`constraints`] finds the dependencies between the writes, [`schedule`] orders them, and [`statements`] runs them.
 //! 6. [`consent`] verifies that no consent was restored. [`checks`] reads the rows back, since the application's triggers can
@@ -20,6 +20,7 @@ mod column;
 mod conflicts;
 mod consent;
 mod constraints;
+mod deleted;
 mod entries;
 mod erased;
 mod guards;
@@ -49,9 +50,8 @@ use super::recording::operation::Operation;
 use crate::attachment::kind::Derived;
 use crate::error::{self, undo as errors};
 use crate::pg::catalog::lookup::Name;
-use crate::pg::query;
-use crate::pg::transaction::advisory_lock::{self, Of};
-use crate::pg::transaction::table_lock;
+use crate::pg::query::{self, Snapshot};
+use crate::pg::transaction::{key_lock, table_lock};
 use arguments::{UndoArguments, UndoRequest, UndoSelection};
 use conflicts::Conflicts;
 use entries::{TransactionName, UndoEntry};
@@ -126,9 +126,9 @@ impl<'a> Undo<'a> {
         let transaction =
             transaction.unwrap_or_else(|| error::raise(errors::no_transaction(&log.name(), entry)));
         // Another session's undo of the same transaction waits, and then finds the first one's rows.
-        advisory_lock::take(
-            Of::Row(log.table, FxBuildHasher.hash_one(&transaction.id) as u32),
-            pg_sys::ExclusiveLock,
+        key_lock::take(
+            log.table,
+            vec![FxBuildHasher.hash_one(&transaction.id) as i64],
         );
         let mut entries = entries::of_transaction(layout, entry);
         if is_callers_entry && entries::may_be_meant_as_key(layout, &named, &entries) {
@@ -229,6 +229,7 @@ impl<'a> Undo<'a> {
             }
             target.set_conversions(table.timeline().conversions_since(first));
             target.set_keep_later(&arguments.keep_later);
+            target.keeps_deletions = arguments.keep_deleted.contains(&target.table.name);
             let erased = plan::take_erased(&target, &mut entries, self.named.as_deref());
             let planned = PlannedTable {
                 place,
@@ -237,7 +238,14 @@ impl<'a> Undo<'a> {
             };
             let keys = entries.iter().filter_map(|entry| entry.key.clone());
             let keys = (!target.conversions.is_empty()).then(|| keys.collect());
-            let mut writes = plan::writes(writer.targets.len(), &target, table, entries, first);
+            let mut writes = plan::writes(
+                writer.targets.len(),
+                &target,
+                table,
+                entries,
+                first,
+                &writer.sent,
+            );
             if let Some(keys) = keys {
                 self.later_entries(&planned, &target)
                     .exempt_unchanged(&mut writes, keys);
@@ -251,12 +259,13 @@ impl<'a> Undo<'a> {
                 });
             }
             refuse_erasure(writer, &target, &writes);
-            // Without a key, a second undo would insert the rows once more.
-            if target.key.is_empty()
-                && !writes.is_empty()
-                && self.latest_without_key(Operation::Insert).get(&place) > Some(&last)
-                && keyless::count(&target, &writes, |column| !column.is_stamp()) > 0
-            {
+            // Without a key, a second undo would insert the rows once more. Under REPEATABLE READ,
+            // only the latest snapshot shows the rows of an undo for which this one has waited.
+            let is_restored = || {
+                self.latest_without_key(Operation::Insert).get(&place) > Some(&last)
+                    && keyless::count(&target, &writes, |column| !column.is_stamp()) > 0
+            };
+            if target.key.is_empty() && !writes.is_empty() && Snapshot::Latest.run(is_restored) {
                 error::raise(errors::refused_table(
                     &target.name,
                     "it has no primary key, and has a row like a deleted one again",
@@ -299,30 +308,37 @@ impl<'a> Undo<'a> {
     }
 
     fn warn(&self, writer: &UndoWriter) {
+        let sent = &writer.sent;
         for (place, own) in write::by_table(&writer.writes) {
-            warnings::of_cleared_keys(&writer.targets[place], own);
-            warnings::of_fills(&writer.targets[place], own, &PackedRow::default());
+            warnings::of_cleared_keys(sent, &writer.targets[place], own);
+            warnings::of_fills(sent, &writer.targets[place], own, &PackedRow::default());
             if own.iter().any(|write| write.operation == Operation::Update) {
-                warnings::of_secrets(&writer.targets[place], &PackedRow::default());
+                warnings::of_secrets(sent, &writer.targets[place], &PackedRow::default());
             }
         }
         let log = self.layout.log.table;
-        warnings::of_cascades(&writer.keys, &writer.targets, &writer.writes, |child| {
-            let is_whole = |table: &Rc<ListedTable>| {
-                let is_target = || {
-                    writer
-                        .targets
-                        .iter()
-                        .any(|target| target.table.oid == table.oid)
+        warnings::of_cascades(
+            sent,
+            &writer.keys,
+            &writer.targets,
+            &writer.writes,
+            |child| {
+                let is_whole = |table: &Rc<ListedTable>| {
+                    let is_target = || {
+                        writer
+                            .targets
+                            .iter()
+                            .any(|target| target.table.oid == table.oid)
+                    };
+                    table.includes(child) && (is_target() || table.gap_since(self.time).is_none())
                 };
-                table.includes(child) && (is_target() || table.gap_since(self.time).is_none())
-            };
-            child == log
-                || writer.derived_tables.contains(&child)
-                || writer.derived.contains(&Derived::SideTable(child))
-                || self.tables.iter().any(is_whole)
-        });
-        warnings::of_other_logs(&writer.attachments, log, &self.transaction);
+                child == log
+                    || writer.derived_tables.contains(&child)
+                    || writer.derived.contains(&Derived::SideTable(child))
+                    || self.tables.iter().any(is_whole)
+            },
+        );
+        warnings::of_other_logs(sent, &writer.attachments, log, &self.transaction);
     }
 }
 

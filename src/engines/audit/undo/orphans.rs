@@ -43,6 +43,7 @@ pub fn find(writer: &UndoWriter, writes: &[UndoWrite], log: Oid) -> Vec<Orphan> 
         }
         let candidates = writes.iter().enumerate().filter(|(_, write)| {
             Some(write.table) == key.child_target
+                && !write.is_deleted_since
                 && !optional_columns(key, target, write).is_empty()
         });
         let mut needed: HashSet<_> = candidates
@@ -52,7 +53,7 @@ pub fn find(writer: &UndoWriter, writes: &[UndoWrite], log: Oid) -> Vec<Orphan> 
         let mut gone = HashSet::new();
         if !needed.is_empty() {
             for write in writer.writes.iter().chain(writes) {
-                if Some(write.table) == key.parent_target {
+                if Some(write.table) == key.parent_target && !write.is_deleted_since {
                     needed.remove(&write.live.with(&write.wanted).part(&key.parent_columns));
                 }
             }

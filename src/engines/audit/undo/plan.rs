@@ -5,13 +5,14 @@ use super::entries::UndoEntry;
 use super::net::{self, NetChange, Tallies};
 use super::packed_row::PackedRow;
 use super::target::UndoTarget;
+use super::warnings::SentWarnings;
 use super::write::{self, UndoWrite};
 use crate::engines::audit::history::order::has_pseudonym;
 use crate::engines::audit::reading::scope::ListedTable;
 use crate::engines::audit::recording::operation::Operation;
 use crate::engines::audit::source::Source;
 use crate::error::{self, undo as errors};
-use pgrx::{PgLogLevel, pg_sys};
+use pgrx::pg_sys;
 use serde_json::Value;
 use std::collections::{BTreeSet, HashSet};
 
@@ -55,6 +56,7 @@ pub fn writes(
     table: &ListedTable,
     entries: Vec<UndoEntry>,
     first: i64,
+    sent: &SentWarnings,
 ) -> Vec<UndoWrite> {
     let recorded = target.recorded();
     let lacks_key =
@@ -93,7 +95,7 @@ pub fn writes(
         });
         return changes.into_iter().filter_map(plan).collect();
     }
-    let changes = tally(target, images).finish().map(|change| {
+    let changes = tally(target, images, sent).finish().map(|change| {
         change.unwrap_or_else(|key| {
             target.refuse(
                 errors::unrestorable_row,
@@ -105,7 +107,11 @@ pub fn writes(
     changes.filter_map(plan).collect()
 }
 
-fn tally(target: &UndoTarget, images: impl Iterator<Item = [Option<PackedRow>; 2]>) -> Tallies {
+fn tally(
+    target: &UndoTarget,
+    images: impl Iterator<Item = [Option<PackedRow>; 2]>,
+    sent: &SentWarnings,
+) -> Tallies {
     let mut tallies = Tallies::new(&target.key, target.has_deferrable_key());
     let mut arrays = BTreeSet::new();
     for [old, new] in images {
@@ -124,7 +130,7 @@ fn tally(target: &UndoTarget, images: impl Iterator<Item = [Option<PackedRow>; 2
         tallies.add(old, new, is_rollup_write);
     }
     for name in arrays {
-        errors::unknown_bounds(&target.name, &name).report(PgLogLevel::WARNING);
+        sent.warn_once(errors::unknown_bounds(&target.name, &name));
     }
     tallies
 }

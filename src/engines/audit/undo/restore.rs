@@ -43,7 +43,8 @@ pub fn restore(request: &RestoreRequest, engines: &[&'static Engine]) -> String 
     }
     table_lock::lock_for_writing(request.table);
     let record = spelling::as_in_table(Record::new(Reader::of(request.table, None), request.key));
-    let mut writer = UndoWriter::new(engines);
+    let mut writer = UndoWriter::default();
+    writer.begin(engines, &[request.table]);
     let mut target = UndoTarget::of(request.table, &record.reader.recording, &writer.derived);
     target.purpose = Purpose::Restore;
     let key = PackedRow::from_iter(
@@ -85,10 +86,10 @@ pub fn restore(request: &RestoreRequest, engines: &[&'static Engine]) -> String 
         conflicts.raise_any(None);
         writer.write(None);
         let target = &writer.targets[0];
-        warnings::of_fills(target, &writer.writes, &overrides);
-        warnings::of_uncommitted(target, &key, &version, &overrides);
+        warnings::of_fills(&writer.sent, target, &writer.writes, &overrides);
+        warnings::of_uncommitted(&writer.sent, target, &key, &version, &overrides);
         if live.is_some() {
-            warnings::of_secrets(target, &overrides);
+            warnings::of_secrets(&writer.sent, target, &overrides);
         }
         readable_row(target, &key)
     })

@@ -41,6 +41,8 @@ pub struct UndoTarget {
     pub conversions: BTreeMap<String, String>,
     /// The columns that the caller has specified in `keep_later`.
     pub keep_later: Vec<String>,
+    /// `keep_later` contains the name of the table, so its deleted rows stay deleted.
+    pub keeps_deletions: bool,
 }
 
 impl UndoTarget {
@@ -81,6 +83,7 @@ impl UndoTarget {
             purpose: Purpose::Undo,
             conversions: BTreeMap::new(),
             keep_later: Vec::new(),
+            keeps_deletions: false,
             key,
             relatives,
             table,

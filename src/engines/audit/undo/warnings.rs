@@ -18,11 +18,29 @@ use crate::pg::owner_rights;
 use crate::pg::query::{self, Snapshot};
 use crate::pg::transaction::subtransaction::{attempt_unless_locked, rehearse};
 use pgrx::PgLogLevel;
-use pgrx::pg_sys::Oid;
+use pgrx::pg_sys::{Oid, panic::ErrorReport};
+use std::cell::RefCell;
 use std::collections::BTreeSet;
 
+/// The messages of the warnings that a call has raised. Each transaction of a job would repeat them.
+#[derive(Default)]
+pub struct SentWarnings(RefCell<BTreeSet<String>>);
+
+impl SentWarnings {
+    pub fn warn_once(&self, report: ErrorReport) {
+        if self.0.borrow_mut().insert(report.message().to_owned()) {
+            report.report(PgLogLevel::WARNING);
+        }
+    }
+}
+
 /// Names each column of the inserted rows that got its default or a random value.
-pub fn of_fills(target: &UndoTarget, writes: &[UndoWrite], overrides: &PackedRow) {
+pub fn of_fills(
+    sent: &SentWarnings,
+    target: &UndoTarget,
+    writes: &[UndoWrite],
+    overrides: &PackedRow,
+) {
     let inserts = || {
         writes
             .iter()
@@ -39,38 +57,39 @@ pub fn of_fills(target: &UndoTarget, writes: &[UndoWrite], overrides: &PackedRow
             } else {
                 "the entries are older than the column or its recording"
             };
-            errors::default_taken(&target.name, name, reason).report(PgLogLevel::WARNING);
+            sent.warn_once(errors::default_taken(&target.name, name, reason));
         } else if column.is_excluded && !column.is_stamp() && inserts().next().is_some() {
-            errors::random_taken(&target.name, name).report(PgLogLevel::WARNING);
+            sent.warn_once(errors::random_taken(&target.name, name));
         }
     }
 }
 
 /// Reports each foreign key that is NULL in a restored row because its parent is gone.
-pub fn of_cleared_keys(target: &UndoTarget, writes: &[UndoWrite]) {
+pub fn of_cleared_keys(sent: &SentWarnings, target: &UndoTarget, writes: &[UndoWrite]) {
     let inserts = writes
         .iter()
         .filter(|write| write.operation == Operation::Insert);
     let names: BTreeSet<_> = inserts.flat_map(|write| &write.kept).collect();
     for name in names {
-        errors::key_cleared(&target.name, name).report(PgLogLevel::WARNING);
+        sent.warn_once(errors::key_cleared(&target.name, name));
     }
 }
 
 /// Names the excluded columns of an updated table that look secret. After a takeover, they hold the intruder's password.
-pub fn of_secrets(target: &UndoTarget, overrides: &PackedRow) {
+pub fn of_secrets(sent: &SentWarnings, target: &UndoTarget, overrides: &PackedRow) {
     let mut names = secrets::suspects(target.table.oid, &[]);
     names.retain(|name| {
         let column = target.columns.get(name);
         column.is_some_and(|one| one.is_excluded && !one.is_computed()) && !overrides.has(name)
     });
     if !names.is_empty() {
-        errors::secrets_kept(&target.name, &names.join(", ")).report(PgLogLevel::WARNING);
+        sent.warn_once(errors::secrets_kept(&target.name, &names.join(", ")));
     }
 }
 
 /// Warns of a version that differs both from what its transaction found and from what it left.
 pub fn of_uncommitted(
+    sent: &SentWarnings,
     target: &UndoTarget,
     key: &PackedRow,
     version: &RowVersion,
@@ -82,13 +101,15 @@ pub fn of_uncommitted(
     };
     let [before, after] = &version.changed_around;
     if before.iter().any(is_restored) && after.iter().any(is_restored) {
-        errors::uncommitted_version(&target.name, &target.key_text(key))
-            .report(PgLogLevel::WARNING);
+        sent.warn_once(errors::uncommitted_version(
+            &target.name,
+            &target.key_text(key),
+        ));
     }
 }
 
 /// Names each written column whose values may differ from the former ones in a way that images do not show.
-pub fn of_values(target: &UndoTarget, writes: &[UndoWrite]) {
+pub fn of_values(sent: &SentWarnings, target: &UndoTarget, writes: &[UndoWrite]) {
     for (name, column) in target
         .columns
         .iter()
@@ -96,15 +117,15 @@ pub fn of_values(target: &UndoTarget, writes: &[UndoWrite]) {
     {
         let values = || writes.iter().filter_map(|write| write.wanted.get(name));
         if column.image.json_type.is_some() && values().any(|value| value != "null") {
-            errors::json_normalized(&target.name, name).report(PgLogLevel::WARNING);
+            sent.warn_once(errors::json_normalized(&target.name, name));
         }
         if column.is_json() && column.is_nullable && values().any(|value| value == "null") {
-            errors::unknown_null(&target.name, name).report(PgLogLevel::WARNING);
+            sent.warn_once(errors::unknown_null(&target.name, name));
         }
         if values().any(|value| column.has_array(value))
             && has_other_subscripts(target, &column.image.quoted)
         {
-            errors::unknown_bounds(&target.name, name).report(PgLogLevel::WARNING);
+            sent.warn_once(errors::unknown_bounds(&target.name, name));
         }
     }
 }
@@ -119,7 +140,12 @@ fn has_other_subscripts(target: &UndoTarget, column: &str) -> bool {
 }
 
 /// Names each other log that has entries of the transaction, unless the running transaction has undone those too.
-pub fn of_other_logs(attachments: &[Attachment], own: Oid, transaction: &TransactionName) {
+pub fn of_other_logs(
+    sent: &SentWarnings,
+    attachments: &[Attachment],
+    own: Oid,
+    transaction: &TransactionName,
+) {
     let _snapshot = Snapshot::Active.enter();
     let mut seen = vec![own];
     for attachment in attachments {
@@ -138,7 +164,7 @@ pub fn of_other_logs(attachments: &[Attachment], own: Oid, transaction: &Transac
             };
             // The rollback releases the locks, and a damaged log does not stop the undo in another.
             if attempt_unless_locked(|| rehearse(has_entries)) == Ok(true) {
-                errors::other_log(&table_name(log)).report(PgLogLevel::WARNING);
+                sent.warn_once(errors::other_log(&table_name(log)));
             }
         }
     }
@@ -147,6 +173,7 @@ pub fn of_other_logs(attachments: &[Attachment], own: Oid, transaction: &Transac
 /// Names each table that a cascade of the restored rows can reach, unless the log shows what happened to it. A key without
 /// ON DELETE counts as a cascade, because Django and Rails delete the children themselves.
 pub fn of_cascades(
+    sent: &SentWarnings,
     keys: &[TargetLink],
     targets: &[UndoTarget],
     writes: &[UndoWrite],
@@ -179,6 +206,6 @@ pub fn of_cascades(
         }
     }
     for name in names {
-        errors::unrecorded_cascade(&name).report(PgLogLevel::WARNING);
+        sent.warn_once(errors::unrecorded_cascade(&name));
     }
 }

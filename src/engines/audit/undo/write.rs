@@ -23,6 +23,8 @@ pub struct UndoWrite {
     pub passed: PackedRow,
     /// The transaction deleted the row, so its cascades ran.
     pub was_deleted: bool,
+    /// A later transaction deleted the row.
+    pub is_deleted_since: bool,
     /// The locked row.
     pub live: PackedRow,
     /// Columns that have changed since. They pass if a trigger turns out to set them.
@@ -63,6 +65,7 @@ impl UndoWrite {
             cascaded: Vec::new(),
             passed: PackedRow::default(),
             was_deleted: false,
+            is_deleted_since: false,
             live: PackedRow::default(),
             doubtful: Vec::new(),
             kept: Vec::new(),

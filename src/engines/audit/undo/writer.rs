@@ -4,6 +4,7 @@ use super::arguments::UndoArguments;
 use super::conflicts::Conflicts;
 use super::constraints::{self, TargetLink, UniqueIndex};
 use super::target::UndoTarget;
+use super::warnings::SentWarnings;
 use super::write::{UndoWrite, by_table};
 use super::{checks, consent, keyless, statements, warnings};
 use crate::attachment::kind::{Derived, Engine};
@@ -16,6 +17,7 @@ use crate::pg::catalog::constraints::KeyAction;
 use crate::pg::context::with_settings;
 use crate::pg::query::{self, Snapshot};
 use pgrx::pg_sys::Oid;
+use std::collections::{HashMap, HashSet};
 
 #[derive(Default)]
 pub struct UndoWriter {
@@ -28,9 +30,14 @@ pub struct UndoWriter {
     /// The tables whose rows an engine derives from the targets, and the targets from which it does.
     pub derived_tables: Vec<Oid>,
     pub sources: Vec<usize>,
-    /// [`UndoWriter::lock`] reads these.
+    /// All foreign keys of the database. [`UndoWriter::lock`] links them to the targets.
     pub keys: Vec<TargetLink>,
+    /// The unique indexes of the targets, and those of every table that has been a target.
     indexes: Vec<UniqueIndex>,
+    indexes_by_table: HashMap<Oid, Vec<UniqueIndex>>,
+    /// The tables that were locked when `attachments` and `keys` were read.
+    locked_tables: HashSet<Oid>,
+    pub sent: SentWarnings,
 }
 
 /// Runs `work` under the settings that read an entry's values. Its entries get this context, unless the session has set one.
@@ -44,27 +51,49 @@ pub fn in_context<T>(context: &str, work: impl FnOnce() -> T) -> T {
 }
 
 impl UndoWriter {
-    pub fn new(engines: &[&'static Engine]) -> UndoWriter {
-        let attachments = store::on(engines, &trigger::tables());
-        UndoWriter {
-            derived: attachments
-                .iter()
+    /// Prepares for the writes of one transaction, whose `tables` the caller has locked.
+    ///
+    /// The locks keep migrations from changing the attachments and foreign keys of these tables,
+    /// so the catalog is read again only for a table that no previous transaction of the call had.
+    pub fn begin(&mut self, engines: &[&'static Engine], tables: &[Oid]) {
+        self.targets.clear();
+        self.writes.clear();
+        self.derived_tables.clear();
+        self.sources.clear();
+        self.indexes.clear();
+
+        let is_known = |table| self.locked_tables.contains(table);
+        if self.attachments.is_empty() || !tables.iter().all(is_known) {
+            self.locked_tables.extend(tables);
+            self.attachments = store::on(engines, &trigger::tables());
+            let attachments = self.attachments.iter();
+            self.derived = attachments
                 .flat_map(|one| one.spec.derives(&one.table))
-                .collect(),
-            attachments,
-            ..UndoWriter::default()
+                .collect();
+            self.keys = Snapshot::Latest.run(constraints::foreign_keys);
         }
     }
 
     /// Locks the rows of the writes, and reads their live values.
     pub fn lock(&mut self) {
-        Snapshot::Latest.run(|| {
-            self.keys = constraints::foreign_keys(&self.targets);
-            for (place, target) in self.targets.iter().enumerate() {
-                self.indexes
-                    .extend(constraints::unique_indexes(place, target));
+        let place = |table| {
+            let mut targets = self.targets.iter();
+            targets.position(|target| target.relatives.contains(&table))
+        };
+        for key in &mut self.keys {
+            key.child_target = place(key.constraint.table);
+            key.parent_target = place(key.constraint.referenced);
+        }
+
+        for (table, target) in self.targets.iter().enumerate() {
+            let read = || Snapshot::Latest.run(|| constraints::unique_indexes(table, target));
+            let known = self.indexes_by_table.entry(target.table.oid);
+            for mut index in known.or_insert_with(read).clone() {
+                index.table = table;
+                self.indexes.push(index);
             }
-        });
+        }
+
         for own in self.writes.chunk_by_mut(|a, b| a.table == b.table) {
             let table = own[0].table;
             let children = self
@@ -155,7 +184,8 @@ impl UndoWriter {
             }
         }
         conflicts.raise_any(arguments);
-        by_table(writes).for_each(|(table, own)| warnings::of_values(&targets[table], own));
+        by_table(writes)
+            .for_each(|(table, own)| warnings::of_values(&self.sent, &targets[table], own));
         order
     }
 }

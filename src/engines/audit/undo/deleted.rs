@@ -1,0 +1,134 @@
+//! Finds the rows that were deleted after the undone transaction. They stay deleted if `keep_later`
+//! contains the name of their table, and are a conflict otherwise.
+//!
+//! A DELETE entry with the key of a missing row is not proof enough. Product `b` may have become
+//! `z`, before another product `b` was inserted and deleted. So the search follows all later key
+//! changes, and a row counts as deleted only if they lead to a DELETE and to no live row. It ignores
+//! the order of the entries, which nested statements and swapped keys make unreliable.
+
+use super::checks;
+use super::entries::{self, TransactionName};
+use super::later_entries::LaterEntries;
+use super::packed_row::PackedRow;
+use super::write::UndoWrite;
+use crate::engines::audit::reading::key::KeyReader;
+use crate::engines::audit::recording::operation::Operation;
+use crate::pg::catalog;
+use crate::pg::transaction::subtransaction::attempt_unless_locked;
+use pgrx::pg_sys::Oid;
+use std::collections::{HashMap, HashSet};
+
+/// The rows that stay deleted, each with the key that it had before the transactions undone so far.
+/// Without them, the undo of an import that deleted a voucher and inserted it again in a second
+/// transaction would restore the voucher after it was redeemed.
+#[derive(Default)]
+pub struct DeletedRows(HashSet<(Oid, String)>);
+
+impl DeletedRows {
+    /// Sets `is_deleted_since` in the writes of one table, whose rows must have been locked.
+    pub fn mark(&mut self, later: &LaterEntries, writes: &mut [UndoWrite]) {
+        let target = later.target;
+        let missing: HashSet<_> = writes
+            .iter()
+            .filter(|write| write.is_missing())
+            .filter(|write| target.keeps_deletions || !checks::is_missing_touch(target, write))
+            .map(|write| target.key_text(&write.expected))
+            .collect();
+        if missing.is_empty() && self.0.is_empty() {
+            return;
+        }
+
+        let deleted = deleted_keys(later, missing);
+        let row = |image: &PackedRow| (target.table.oid, target.key_text(image));
+        for write in writes.iter_mut() {
+            pgrx::check_for_interrupts!();
+            let key = match write.operation {
+                Operation::Insert => row(&write.wanted),
+                _ => row(&write.expected),
+            };
+            let is_known = self.0.remove(&key);
+            if write.is_missing() {
+                write.is_deleted_since = deleted.contains(&key.1);
+            } else if is_known {
+                write.is_deleted_since = true;
+                // If the lock found a row, that is another one, which has reused the key.
+                write.live = PackedRow::default();
+            }
+        }
+
+        // This needs a second pass, because one row can return to the key that another one leaves.
+        for write in writes {
+            if write.is_deleted_since {
+                self.0.insert(row(write.row()));
+            } else {
+                self.0.remove(&row(write.row()));
+            }
+        }
+    }
+}
+
+/// Returns a set that contains each of the `missing` keys whose row the log shows as deleted.
+fn deleted_keys(later: &LaterEntries, missing: HashSet<String>) -> HashSet<String> {
+    let LaterEntries { target, table, .. } = *later;
+    let mut deleted = Vec::new();
+    let mut new_keys = Vec::new();
+    let mut former_keys = HashMap::<String, Vec<String>>::new();
+
+    let mut seen = missing.clone();
+    let mut pending = missing;
+    while !pending.is_empty() {
+        let keys = std::mem::take(&mut pending);
+        let ids = record_ids(target.table.oid, &keys);
+        entries::each_of_rows(later.layout, table, &ids, Some(later.first), &mut |entry| {
+            let moment = entry.moment.unwrap_or(later.first);
+            let images = table.change_as_of_today([entry.old, entry.new], moment);
+            let [old, new] = images.map(|image| target.key_of(&image.unwrap_or_default()));
+            let key = target.key_text(&old);
+            let is_own = TransactionName::of(&entry.origin).as_ref() == Some(later.transaction);
+            if is_own || old.is_empty() || !keys.contains(&key) {
+                return;
+            }
+
+            if entry.operation == Operation::Delete {
+                deleted.push(key);
+            } else if !new.is_empty() && new != old {
+                let new = old.with(&new);
+                let new_key = target.key_text(&new);
+                former_keys.entry(new_key.clone()).or_default().push(key);
+                if seen.insert(new_key.clone()) {
+                    pending.insert(new_key);
+                    new_keys.push(new);
+                }
+            }
+        });
+    }
+
+    let new_keys: Vec<_> = new_keys.iter().collect();
+    let mut live = Vec::new();
+    target.each_image(&new_keys, &target.key, "", &mut |place, _| {
+        live.push(target.key_text(new_keys[place]))
+    });
+    &with_former_keys(deleted, &former_keys) - &with_former_keys(live, &former_keys)
+}
+
+/// Returns the keys as the column `record_id` spells them, which differs for types such as
+/// `timestamptz`. `KeyReader` rejects the JSON of an array, whose row then remains a conflict.
+fn record_ids(table: Oid, keys: &HashSet<String>) -> HashSet<String> {
+    let reader = KeyReader::of(&catalog::open(table));
+    let read = || keys.iter().flat_map(|key| reader.read(key).ids).collect();
+    attempt_unless_locked(read).unwrap_or_else(|_| keys.clone())
+}
+
+/// Returns the keys, and every key from which a chain of key changes leads to one of them.
+fn with_former_keys(
+    mut keys: Vec<String>,
+    former_keys: &HashMap<String, Vec<String>>,
+) -> HashSet<String> {
+    let mut all = HashSet::new();
+    while let Some(key) = keys.pop() {
+        if all.insert(key.clone()) {
+            keys.extend(former_keys.get(&key).into_iter().flatten().cloned());
+        }
+    }
+    all
+}
