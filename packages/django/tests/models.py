@@ -42,3 +42,18 @@ class Cafe(Place):
 class Member(models.Model):
     name = models.TextField()
     friends = models.ManyToManyField("self", blank=True)
+
+
+class Ticket(models.Model):
+    state = models.TextField(default="open")
+    view_count = models.IntegerField(default=0)
+    secret_key = models.TextField(default="unguessable")
+    modified = models.DateTimeField(auto_now=True)
+
+
+class Comment(models.Model):
+    ticket = models.ForeignKey(Ticket, models.CASCADE)
+
+
+class Revision(models.Model):
+    ticket = models.ForeignKey(Ticket, models.CASCADE)

@@ -1,4 +1,4 @@
-"""Reads from an error of undo_changes which later changes block it, and which arguments would undo the rest."""
+"""Reads from an error of undo_changes what blocks it, and which arguments would undo the rest."""
 
 import json
 from dataclasses import dataclass, field
@@ -8,6 +8,11 @@ from django.db import DatabaseError
 
 # Begins the last line of the error's detail, if any arguments can help. JSON follows.
 ARGUMENTS = "Arguments for undo_changes: "
+# The endings of the detail's lines about tables that are not audited.
+UNAUDITED_CHILD = ", and that table is not audited"
+UNAUDITED = (UNAUDITED_CHILD, ": the log no longer records it")
+# Begins a line that describes an effect of `skip`, and no conflict.
+CAUTION = "If you skip "
 
 
 @dataclass
@@ -23,12 +28,24 @@ class Conflicts:
         if not last.startswith(ARGUMENTS):
             return False
         suggested = json.loads(last.removeprefix(ARGUMENTS))
-        columns = [column for column in suggested["keep_later"] if column not in self.keep_later]
-        tables = [table for table in suggested["skip"] if table not in self.skip]
-        self.keep_later += columns
-        self.skip += tables
+        kept = [name for name in suggested["keep_later"] if name not in self.keep_later]
+        skipped = [table for table in suggested["skip"] if table not in self.skip]
+        self.keep_later += kept
+        self.skip += skipped
         self.descriptions += [line for line in lines if line not in self.descriptions]
-        return bool(columns or tables)
+        return bool(kept or skipped)
+
+    def later_changes(self) -> list[str]:
+        return [line for line in self.descriptions if not line.endswith(UNAUDITED) and not line.startswith(CAUTION)]
+
+    def cautions(self) -> list[str]:
+        return [line for line in self.descriptions if line.startswith(CAUTION)]
+
+    def unaudited(self) -> list[str]:
+        return [line for line in self.descriptions if line.endswith(UNAUDITED)]
+
+    def has_unaudited_child(self) -> bool:
+        return any(line.endswith(UNAUDITED_CHILD) for line in self.descriptions)
 
 
 def diagnostic_of(error: DatabaseError) -> Any:

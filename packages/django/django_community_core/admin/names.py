@@ -85,10 +85,15 @@ def short_name(row: Model) -> str:
     return Truncator(str(row)).chars(LONGEST_NAME)
 
 
+def label_of(table: str) -> str:
+    model = model_of(table)
+    return table if model is None else str(model._meta.verbose_name)
+
+
 def name_of_row(using: str, table: str, key: str | None, change: Change | None = None) -> str:
     """Returns a name such as `topic “Hello”`, or else `topic 42`. A deleted row takes its values from `change`."""
     model = model_of(table)
-    label = table if model is None else str(model._meta.verbose_name)
+    label = label_of(table)
     if key is None:
         return label
     if model is not None:

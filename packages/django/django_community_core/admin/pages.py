@@ -14,12 +14,12 @@ from django.template.response import TemplateResponse
 from django.urls import URLPattern, path, reverse
 
 from ..database import has_extension, is_postgres
-from .actions import group_by_request
+from .actions import MOST_LINES, group_by_request
 from .conflicts import Conflicts, reason_of
 from .edits import latest_admin_edits
 from .feed import log_name, read_feed
 from .filters import PersonAndModelFilter, PersonFilter
-from .names import actor_of, live_row, name_of_row
+from .names import actor_of, label_of, live_row, name_of_row
 from .references import name_referenced_rows
 from .undo import revert, revert_the_rest
 
@@ -166,6 +166,9 @@ class HistoryMixin(admin.ModelAdmin):  # type: ignore[type-arg]  # It is generic
             actions=actions,
             total=len(outcome.changes),
             warnings=outcome.warnings,
+            kept_columns=outcome.kept_columns,
+            deleted_rows=[f"{label_of(table)} {key}" for table, key in outcome.deleted_rows[:MOST_LINES]],
+            more_deleted_rows=len(outcome.deleted_rows[MOST_LINES:]),
             conflicts=conflicts,
             refusal=refusal,
         )

@@ -14,14 +14,19 @@ from ..database import query
 from .conflicts import Conflicts, explain
 from .feed import Change, log_name, read_feed, request_id
 
-UNDO = """SELECT count(*) FROM community_core.undo_changes(
-              %s, entry => %s, context => %s, keep_later => %s::text[], skip => %s::text[])"""
+UNDO = """SELECT table_name, key, kept FROM community_core.undo_changes(
+              %s, entry => %s, context => %s, keep_later => %s::text[], skip => %s::text[])
+          WHERE operation IS NULL OR kept <> '{}'"""
 
 
 @dataclass
 class Outcome:
     changes: list[Change]
     warnings: list[str]
+    # The items of keep_later that kept a column. The other items are tables.
+    kept_columns: list[str]
+    # The table and the key of each row that stays deleted.
+    deleted_rows: list[tuple[str, str]]
 
 
 def revert_the_rest(using: str, user: object, form: QueryDict, conflicts: Conflicts) -> Outcome:
@@ -40,20 +45,28 @@ def revert_the_rest(using: str, user: object, form: QueryDict, conflicts: Confli
 def revert(using: str, user: object, form: QueryDict, accepted: Conflicts) -> Outcome:
     """Writes in the caller's open transaction. A conflict that is not accepted raises an error."""
     with transaction.atomic(using), acting(user) as context, collecting_warnings(using) as warnings:
-        undo_or_restore(using, form, accepted)
+        kept_rows = undo_or_restore(using, form, accepted)
         # Django's foreign keys would wait for a commit, which a preview never reaches.
         connections[using].check_constraints()
     [(start,)] = query(using, "SELECT now()")
-    return Outcome(read_feed(using, log_name(), context=context, since=start, page_size=None), warnings)
+    endings = tuple({f".{column}" for _table, _key, columns in kept_rows for column in columns})
+    return Outcome(
+        changes=read_feed(using, log_name(), context=context, since=start, page_size=None),
+        # The application's triggers can repeat a warning for each row.
+        warnings=list(dict.fromkeys(warnings)),
+        kept_columns=[name for name in accepted.keep_later if name.endswith(endings)],
+        deleted_rows=list(dict.fromkeys((table, key) for table, key, columns in kept_rows if not columns)),
+    )
 
 
-def undo_or_restore(using: str, form: QueryDict, accepted: Conflicts) -> None:
+def undo_or_restore(using: str, form: QueryDict, accepted: Conflicts) -> list[tuple[Any, ...]]:
+    """Returns the table, the key and the kept columns of each row that keep_later has affected."""
     if "key" in form:
         query(using, "SELECT community_core.restore_row(%s, %s, %s)", form.get("table"), form["key"], form.get("entry"))
-    elif context := request_id(form.get("context")):
-        query(using, UNDO, log_name(), None, context, accepted.keep_later, accepted.skip)
-    else:
-        query(using, UNDO, form.get("table"), form.get("entry"), None, accepted.keep_later, accepted.skip)
+        return []
+    if context := request_id(form.get("context")):
+        return query(using, UNDO, log_name(), None, context, accepted.keep_later, accepted.skip)
+    return query(using, UNDO, form.get("table"), form.get("entry"), None, accepted.keep_later, accepted.skip)
 
 
 @contextmanager

@@ -1,0 +1,83 @@
+"""Undoes common mistakes with only the buttons and the advice of the pages."""
+
+import html
+import re
+
+from .models import Comment, Revision, Ticket
+from .support import Committed, run
+from .test_admin import NOTES
+from .test_conflicts import hidden_fields
+
+AUDIT = "SELECT community_core.audit_tables(tables => '{tests_ticket,tests_comment}', exclude => '{tests_ticket.view_count}')"
+
+
+def import_tickets(_request=None):
+    for _ in range(4):
+        Ticket.objects.create().comment_set.create()
+
+
+def close_tickets(_request):
+    for ticket in Ticket.objects.all():
+        ticket.state = "closed"
+        ticket.save()
+        ticket.comment_set.create()
+
+
+class Mistakes(Committed):
+    def setUp(self):
+        super().setUp()
+        run(AUDIT)
+        Ticket.objects.all().delete()
+
+    def press_undo(self):
+        """Presses the button of Ada's latest request in Recent changes."""
+        recent = self.client.get(f"{NOTES}/log/recent/", {"person": self.ada.username})
+        return self.client.post(f"{NOTES}/log/undo/", {"context": hidden_fields(recent)["context"][0]})
+
+    def press(self, preview, button):
+        self.assertContains(preview, f'name="confirmed" value="{button}"')
+        self.client.post(f"{NOTES}/log/undo/", {**hidden_fields(preview), "confirmed": button})
+
+    def delete_a_ticket(self):
+        """Returns what a preview says about the ticket and its latest comment."""
+        comment = Comment.objects.latest("pk")
+        Ticket.objects.filter(pk=comment.ticket_id).delete()
+        return f"stay deleted: <strong>comment {comment.pk}, ticket {comment.ticket_id}</strong>."
+
+    def test_a_bulk_edit_is_undone_after_one_of_its_rows_was_deleted(self):
+        import_tickets()
+        self.request(close_tickets)
+        sentence = self.delete_a_ticket()
+        preview = self.press_undo()
+        self.assertContains(preview, sentence)
+        self.assertContains(preview, "keep their present secrets", count=1)
+        self.assertNotContains(preview, "keep their current values")
+        self.press(preview, "Undo the rest")
+        self.assertEqual([(ticket.state, ticket.comment_set.count()) for ticket in Ticket.objects.all()], [("open", 1)] * 3)
+
+    def test_an_import_is_undone_after_one_of_its_rows_was_deleted(self):
+        older = Ticket.objects.create()
+        self.request(import_tickets)
+        sentence = self.delete_a_ticket()
+        preview = self.press_undo()
+        self.assertContains(preview, sentence)
+        self.press(preview, "Undo the rest")
+        self.assertEqual(list(Ticket.objects.all()), [older])
+
+    def test_a_deletion_is_undone_after_the_statement_that_the_refusal_shows(self):
+        import_tickets()
+        self.request(lambda _request: Ticket.objects.all().delete())
+        refusal = html.unescape(self.press_undo().content.decode())
+        run(re.search("(ALTER TABLE .*) <value>", refusal)[1] + " 0")
+        self.addCleanup(run, "ALTER TABLE tests_ticket ALTER view_count DROP DEFAULT")
+        self.press(self.press_undo(), "Confirm")
+        self.assertEqual([(ticket.view_count, ticket.comment_set.count()) for ticket in Ticket.objects.all()], [(0, 1)] * 4)
+
+    def test_rows_that_are_not_audited_are_not_called_later_changes(self):
+        self.request(lambda _request: Ticket.objects.create().revision_set.create())
+        preview = self.press_undo()
+        self.assertContains(preview, "Delete or change them, and try again")
+        self.assertNotContains(preview, "Later changes")
+        Revision.objects.all().delete()
+        self.press(self.press_undo(), "Confirm")
+        self.assertFalse(Ticket.objects.exists())
