@@ -3,7 +3,7 @@
 COMMENT ON FUNCTION benchmark_table(text, regclass, text, text, text, text[], integer, double precision, double precision, boolean) IS
 $$Creates and refreshes a benchmark, a view of k-anonymous group statistics, from a table with one row per person.
 
-A repeated call changes the benchmark, as with `create_benchmark`. The call warns if a total is wrong. It blocks writes to
+A repeated call changes the benchmark, as with `create_benchmark`. The call warns of inaccurate or missing statistics. It blocks writes to
 the table until the transaction ends.
 
 Arguments:
@@ -143,7 +143,7 @@ It reports how many people are in several groups or have several rows with the s
 
 Arguments:
 - name: The benchmark, as `name` or `schema.name`.
-- full: Reads the whole source again, and warns if a total is wrong. The first refresh of each day (UTC) reads the whole source
+- full: Reads the whole source again, and warns of inaccurate or missing statistics. The first refresh of each day (UTC) reads the whole source
   automatically if the consent is a view, or if the source uses the clock, a function that is not immutable, or a table that is
   missing from `watch`. For such a source, so does a refresh that finds a new series or doubles the number of people.
 

@@ -13,7 +13,7 @@ use crate::claims::support::long::short_or_long;
 use postgres::Client;
 use std::collections::BTreeSet;
 
-/// Statements that switch one rule off.
+/// Statements that switch one rule off, or add events to a history.
 #[derive(Default)]
 struct Weakening {
     before_refresh: &'static str,
@@ -103,6 +103,29 @@ fn attacker_wins(histories: usize, weakening: &Weakening) -> bool {
 #[test]
 fn the_attacker_isolates_nobody_while_values_and_consents_change() {
     assert!(!attacker_wins(short_or_long(4, 12), &Weakening::default()));
+}
+
+#[test]
+fn the_attacker_isolates_nobody_while_imports_are_undone() {
+    assert!(!attacker_wins(
+        short_or_long(4, 24),
+        &Weakening {
+            before_refresh: "CALL import_or_undo()",
+            after_refresh: "CALL require_no_undone_import()",
+            ..Weakening::default()
+        }
+    ));
+}
+
+#[test]
+fn the_attacker_wins_if_an_undone_import_is_renewed_instead_of_suppressed() {
+    assert!(attacker_wins(
+        80,
+        &Weakening {
+            before_refresh: "CALL import_or_undo(); UPDATE figures_people SET former = NULL",
+            ..Weakening::default()
+        }
+    ));
 }
 
 #[test]

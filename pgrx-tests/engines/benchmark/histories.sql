@@ -40,3 +40,26 @@ SELECT behind.* FROM figures LEFT JOIN LATERAL (
                                      WHERE renewed && ARRAY(TABLE hit)))
     GROUP BY is_wide HAVING count(*) = contributors) AS behind ON true;
 GRANT SELECT ON readable TO authenticated;
+
+-- A mistaken import divides all or most scores by ten. A later day restores those that nobody has changed since.
+CREATE TABLE imported (id integer, former numeric);
+CREATE PROCEDURE import_or_undo() LANGUAGE plpgsql AS $$
+BEGIN
+    IF NOT EXISTS (TABLE imported) AND random() < 0.3 THEN
+        INSERT INTO imported SELECT id, score FROM scores WHERE random() < (SELECT 0.6 + random());
+        UPDATE scores SET score = div(score, 10) WHERE id IN (SELECT id FROM imported);
+    ELSIF random() < 0.7 THEN
+        UPDATE scores SET score = former FROM imported WHERE imported.id = scores.id AND score = div(former, 10);
+        DELETE FROM imported;
+    END IF;
+END $$;
+
+CREATE PROCEDURE require_no_undone_import() LANGUAGE plpgsql AS $$
+BEGIN
+    ASSERT NOT EXISTS (
+        SELECT FROM figures_people JOIN figures_blocks USING (block),
+            LATERAL (SELECT bucket = ANY (former) AND released_at > now() - interval '30 days' AS has_returned) AS one
+        GROUP BY label
+        HAVING count(*) FILTER (WHERE has_returned AND released > 0 AND bucket > 2 * released) >= 3
+           AND sum(bucket - released) FILTER (WHERE has_returned) > sum(released) / 4), 'an undone import is published';
+END $$;

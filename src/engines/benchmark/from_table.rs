@@ -199,9 +199,10 @@ impl TableBenchmark {
     /// A warning calls the benchmark `shown`.
     fn refresh_and_count(&self, name: &BenchmarkName, shown: &BenchmarkName) -> Vec<(String, i64)> {
         refresh(&name.view(), true);
-        accuracy::warn_of_totals(name, shown);
+        accuracy::warn(name, shown);
         let query = format!(
-            "SELECT CASE WHEN consent IS NOT TRUE THEN 'no consent'
+            "SELECT CASE WHEN own.subject IS NULL THEN 'not eligible'
+                         WHEN consent IS NOT TRUE THEN 'no consent'
                          WHEN own.value IS NULL THEN 'no value'
                          WHEN block IS NOT NULL THEN 'included'
                          WHEN own.value NOT BETWEEN $1 AND $2 THEN 'outside the range'
@@ -211,7 +212,7 @@ impl TableBenchmark {
                          ELSE 'waiting' END, count(*)
              FROM (SELECT t.{}, {}, {} FROM {} AS t) AS own (subject, value, consent)
              LEFT JOIN {} AS person ON person.subject = own.subject
-             WHERE own.subject IS NOT NULL GROUP BY 1 ORDER BY 2 DESC, 1",
+             GROUP BY 1 ORDER BY 2 DESC, 1",
             quote_ident(&self.subject.name),
             self.measure.as_float(&self.value),
             self.consent,

@@ -174,7 +174,7 @@ fn refresh_benchmark(name: &str, full: default!(bool, false)) -> bool {
     let is_done = refresh::refresh(name, full);
     if is_done && full {
         let name = BenchmarkName::find(name);
-        accuracy::warn_of_totals(&name, &name);
+        accuracy::warn(&name, &name);
     }
     is_done
 }

@@ -57,12 +57,13 @@ const WITHOUT_REFUSALS: &str = "
 (SELECT * FROM <source> AS source WHERE NOT EXISTS (SELECT FROM <answers> AS answer WHERE person = subject AND NOT enabled))";
 
 /// Words with their meanings in a benchmark with series, and in one without.
-const OF_SERIES: [(&str, &str, &str); 4] = [
+const OF_SERIES: [(&str, &str, &str); 5] = [
     // The key of the table `people`.
     ("key", "subject, series", "subject"),
     ("identity", "subject::text || md5(series)", "subject::text"),
     // The place of the series in a label. The element at 0 is NULL.
     ("series", "1", "0"),
+    ("series_name", "series", "NULL"),
     // Restricts people to the series of `label`.
     ("in_series", "AND series = label[1]", ""),
 ];

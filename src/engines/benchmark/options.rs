@@ -10,6 +10,8 @@ use pgrx::pg_sys::Oid;
 
 pub const OPTIONS: [Known; 3] = [UNANIMOUS, MIN_COVERAGE, MAX_ERROR];
 
+pub const DEFAULT_MAX_ERROR: f64 = 0.05;
+
 const SHOW: &str = "show";
 
 const UNANIMOUS: Known = Known {
@@ -63,7 +65,7 @@ pub fn min_coverage(name: &BenchmarkName) -> f64 {
 
 pub fn max_error(name: &BenchmarkName) -> f64 {
     let share = value(name, &MAX_ERROR).and_then(|value| value.parse().ok());
-    share.unwrap_or(0.05)
+    share.unwrap_or(DEFAULT_MAX_ERROR)
 }
 
 fn value(name: &BenchmarkName, option: &Known) -> Option<String> {

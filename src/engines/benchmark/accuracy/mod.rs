@@ -2,8 +2,9 @@
 //!
 //! [`truth`] reads people's values, and [`tolerance`] measures the difference of one average. Totals have a stricter limit
 //! than groups, and [`totals`] also finds the cause of a wrong one. Warnings reach logs and monitoring, so they contain no
-//! value, group or number of people.
+//! value, group or number of people. [`flaws`] finds the problems that these tolerances miss.
 
+mod flaws;
 mod tolerance;
 pub mod totals;
 mod truth;
@@ -17,6 +18,7 @@ use crate::attachment::fix::Fix;
 use crate::attachment::guard;
 use crate::error;
 use crate::pg::catalog::{self, lookup};
+use flaws::Flaw;
 use pgrx::{JsonB, PgLogLevel};
 use std::collections::BTreeSet;
 use totals::ErrorCause;
@@ -47,6 +49,7 @@ pub struct Accuracy {
     pub groups: Vec<GroupAccuracy>,
     /// One cause for each total that is wrong or missing.
     causes: Vec<ErrorCause>,
+    flaws: Vec<Flaw>,
 }
 
 impl Accuracy {
@@ -57,12 +60,15 @@ impl Accuracy {
     }
 }
 
-/// Warns the caller of a full refresh if a total is wrong. The message calls the benchmark `shown`.
-pub fn warn_of_totals(name: &BenchmarkName, shown: &BenchmarkName) {
-    let causes = Accuracy::of(name, Basis::LastRefresh).causes;
+/// Warns the caller of a full refresh of wrong totals and of flaws. The message calls the benchmark `shown`.
+pub fn warn(name: &BenchmarkName, shown: &BenchmarkName) {
+    let Accuracy { causes, flaws, .. } = Accuracy::of(name, Basis::LastRefresh);
     for cause in causes.iter().collect::<BTreeSet<_>>() {
         error::benchmark::wrong_total(&shown.view(), cause.text(), cause.remedy())
             .report(PgLogLevel::WARNING);
+    }
+    for flaw in flaws {
+        flaw.warning(shown).report(PgLogLevel::WARNING);
     }
 }
 
@@ -87,7 +93,21 @@ fn finding(name: &BenchmarkName) -> Option<Finding> {
     let is_reported =
         |group: &&GroupAccuracy| group.is_far && (group.people >= 100 || group.depth <= 1);
     let far = groups.iter().filter(is_reported).count();
+
+    // These remedies reveal data or start a cooldown, so the unchanged hint must not run them.
+    let flaws: Vec<_> = accuracy
+        .flaws
+        .iter()
+        .map(|flaw| flaw.warning(name))
+        .collect();
+    let remedies = flaws.iter().filter_map(|flaw| flaw.hint()).map(Fix::advice);
     if far == 0 && accuracy.causes.is_empty() {
+        if !flaws.is_empty() {
+            let messages: Vec<_> = flaws.iter().map(|flaw| flaw.message()).collect();
+            let finding = Finding::warning(view, messages.join("; "))
+                .with_heading("The statistics of a benchmark are misleading or missing.");
+            return Some(finding.with_value(flaws.len() as i64).with_fixes(remedies));
+        }
         let detail = if groups.iter().any(|group| group.published_average.is_some()) {
             "the published averages are near the true ones".to_owned()
         } else if refreshed_at.is_none() {
@@ -121,6 +141,7 @@ fn finding(name: &BenchmarkName) -> Option<Finding> {
             "A total is wrong or missing, because {text}. {remedy}"
         )));
     }
+    fixes.extend(remedies);
     fixes.push(Fix::advice(
         "To accept the difference, raise the option max_error with set_option.",
     ));
@@ -143,6 +164,7 @@ fn compare(benchmark: &Benchmark, basis: Basis) -> Accuracy {
     if basis == Basis::LastRefresh {
         totals::apply_verdicts(&benchmark.name, &mut wrong_totals);
     }
+    let flaws = flaws::find(benchmark, &published, &truths);
     let mut groups = Vec::new();
     for (label, truth) in truths {
         let latest = truth.latest();
@@ -173,5 +195,9 @@ fn compare(benchmark: &Benchmark, basis: Basis) -> Accuracy {
         });
     }
     let causes = wrong_totals.values().map(|total| total.cause).collect();
-    Accuracy { groups, causes }
+    Accuracy {
+        groups,
+        causes,
+        flaws,
+    }
 }

@@ -9,6 +9,7 @@ use crate::attachment::daily::DailyCheck;
 use crate::attachment::table::Table;
 use crate::engines::benchmark::name::BenchmarkName;
 use crate::engines::benchmark::options;
+use crate::engines::benchmark::publish::scan::OutsideRange;
 use crate::engines::benchmark::reading::figures::round;
 use crate::engines::benchmark::reading::read::{Benchmark, Figures, Label};
 use crate::error;
@@ -145,8 +146,9 @@ pub fn apply_verdicts(name: &BenchmarkName, wrong: &mut WrongTotals) {
 }
 
 /// Runs at the end of a full refresh. A source that fails only for rows outside the range does not stop the refresh.
-pub fn store_verdicts(name: &BenchmarkName) {
-    let found = attempt_unless_locked(|| Benchmark::open(name, verdicts));
+pub fn store_verdicts(name: &BenchmarkName, outside: OutsideRange) {
+    let found =
+        attempt_unless_locked(|| Benchmark::open(name, |benchmark| verdicts(benchmark, outside)));
     match (found, view(name)) {
         (Ok(found), Some(view)) if found != stored(name) => VERDICTS.remember(&view, &found),
         (Ok(_), _) => (),
@@ -156,9 +158,15 @@ pub fn store_verdicts(name: &BenchmarkName) {
     }
 }
 
-fn verdicts(benchmark: Benchmark) -> Verdicts {
+fn verdicts(benchmark: Benchmark, outside: OutsideRange) -> Verdicts {
+    let truths = match outside {
+        // `status()` sees every exact value, so there is nothing to correct.
+        OutsideRange::Absent if truth::is_small(&benchmark) => return Verdicts::new(),
+        OutsideRange::Absent => truth::exact_totals(&benchmark),
+        OutsideRange::Possible => truth::with_outside(&benchmark, truth::exact_totals(&benchmark)),
+    };
+
     let published = published(&benchmark);
-    let truths = truth::totals_after_full_refresh(&benchmark);
     let exact = judge(&benchmark, &published, &truths);
     let quick = judge(&benchmark, &published, &truth::at_last_refresh(&benchmark));
     let mut verdicts = Verdicts::new();

@@ -5,7 +5,7 @@ use crate::engines::benchmark::reading::figures::Histogram;
 use crate::engines::benchmark::reading::read::{Benchmark, Label};
 use crate::engines::benchmark::setup::{anonymous, views};
 use crate::pg::limited::{Growth, require_room};
-use crate::pg::query::Record;
+use crate::pg::query::{self, Record};
 use crate::pg::transaction::rewrite;
 use std::collections::BTreeMap;
 use std::iter::zip;
@@ -72,22 +72,26 @@ pub fn from_source(benchmark: &Benchmark) -> Truths {
     })
 }
 
-/// Gives the totals of [`from_source`] directly after a full refresh, without sorting the source again.
-pub fn totals_after_full_refresh(benchmark: &Benchmark) -> Truths {
+/// Gives the exact values of each total at the last refresh, without those outside the range.
+pub fn exact_totals(benchmark: &Benchmark) -> Truths {
     let query = by_combination(EXACT_BY_SERIES);
     let mut combinations = benchmark.name.rows(&query, &[], combination);
     for (label, _) in &mut combinations {
         label.resize(benchmark.columns.len(), None);
     }
-    with_outside(benchmark, by_group(benchmark, combinations))
+    by_group(benchmark, combinations)
+}
+
+/// Checks whether [`at_last_refresh`] returns exact values.
+pub fn is_small(benchmark: &Benchmark) -> bool {
+    let is_large = benchmark.name.sql("SELECT sum(people) > $1 FROM <groups>");
+    !query::is_true(&is_large, &[MOST_EXACT_PEOPLE.into()])
 }
 
 /// Reads no source, and so lacks the values outside the range. The values of a large benchmark are rounded.
 pub fn at_last_refresh(benchmark: &Benchmark) -> Truths {
     let name = &benchmark.name;
-    let is_large = "SELECT true FROM <groups> HAVING sum(people) > $1";
-    let found = name.rows(is_large, &[MOST_EXACT_PEOPLE.into()], |_| ());
-    let combinations = if found.is_empty() {
+    let combinations = if is_small(benchmark) {
         name.rows(&by_combination(EXACT), &[], combination)
     } else {
         name.indexed_rows(&by_combination(ROUNDED), &[], combination)
@@ -96,7 +100,7 @@ pub fn at_last_refresh(benchmark: &Benchmark) -> Truths {
 }
 
 /// Adds the people whose latest value is outside the range.
-fn with_outside(benchmark: &Benchmark, mut truths: Truths) -> Truths {
+pub fn with_outside(benchmark: &Benchmark, mut truths: Truths) -> Truths {
     let name = &benchmark.name;
     if benchmark.rules.step.is_none() {
         return truths;

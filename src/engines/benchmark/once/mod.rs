@@ -65,6 +65,7 @@ pub fn publish(
     let types = columns.require(&grouping.dimensions, error::benchmark::query_lacks_columns);
     measure::require_boolean_consent(types[1]);
     let measure = Measure::new(types[2], &grouping);
+    columns.warn_if_case_insensitive(query, &grouping.dimensions);
     let answers = source::read(query, &columns, &grouping.dimensions, &measure);
     // Two people could each derive the other's value.
     let k = grouping.k.max(3).into();
@@ -83,6 +84,12 @@ pub fn publish(
     };
     let mut all_series: Vec<_> = answers.series.into_iter().collect();
     all_series.sort_unstable_by_key(|(series, _)| publication.names.text(*series));
+    if all_series
+        .iter()
+        .any(|(_, people)| is_too_coarse(people, publication.rules))
+    {
+        error::benchmark::coarse_quantiles().report(PgLogLevel::WARNING);
+    }
     for (series, people) in all_series {
         publication.add_series(series, people);
     }
@@ -186,6 +193,14 @@ impl Publication {
             (JsonB(self.object(group.series, group.label)), figures)
         })
     }
+}
+
+/// Checks whether the rounding of the quantiles conceals how the values of a series differ.
+fn is_too_coarse(people: &[Person], rules: Rules) -> bool {
+    limited::require_room(WORKING_BYTES * people.len());
+    let values = Histogram::new(people.iter().map(|person| (person.value, 1)).collect());
+    let step = values.two_digit_step().min(rules.step.unwrap_or(f64::MAX));
+    values.people() >= rules.k && values.is_blurred_by(step)
 }
 
 /// Returns the average and the quantiles of a group, given the sum of its exact values.

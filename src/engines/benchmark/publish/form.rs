@@ -52,7 +52,7 @@ pub struct Dealer<'a> {
     blocks: &'a Blocks<'a>,
     pub seed: u64,
     /// The number of the last block.
-    pub last: i32,
+    last: i32,
     /// The blocks that are not published yet.
     formed: Vec<i32>,
 }

@@ -1,6 +1,7 @@
 //! Refreshes a benchmark. [`refresh`] reads the changed people and suppresses the blocks that lost a member, and [`renewal`]
 //! publishes changed values. [`waiting`] then forms new blocks: [`labels`] chooses their groups, [`deal`] their members, and
-//! [`form`] stores them. [`first`] is a faster path for an empty benchmark.
+//! [`form`] stores them. [`first`] is a faster path for an empty benchmark, and [`scan`] finds the
+//! changed people for a full refresh.
 
 pub mod blocks;
 pub mod daily;
@@ -10,5 +11,6 @@ pub mod form;
 pub mod labels;
 pub mod refresh;
 pub mod renewal;
+pub mod scan;
 pub mod statements;
 pub mod waiting;

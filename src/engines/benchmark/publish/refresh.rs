@@ -4,6 +4,7 @@
 //! `docs/details/benchmark-privacy.md` defines the other terms.
 
 use super::blocks::{Blocks, Series};
+use super::scan::{OutsideRange, ScanPurpose, SourceScan};
 use super::{first, renewal, statements as sql, waiting};
 use crate::engines::benchmark::accuracy::totals;
 use crate::engines::benchmark::changes::{hidden, report};
@@ -11,9 +12,9 @@ use crate::engines::benchmark::compat::Layout;
 use crate::engines::benchmark::name::{BenchmarkName, collect_rows, with_part};
 use crate::engines::benchmark::options;
 use crate::engines::benchmark::setup::{anonymous, checks, definition, unwatched};
-use crate::engines::benchmark::subject::Subject;
+use crate::engines::benchmark::subject::{IdType, Subject};
 use crate::error;
-use crate::pg::query::Record;
+use crate::pg::query::{self, Record};
 use pgrx::prelude::*;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -94,17 +95,16 @@ impl Refresh<'_> {
             );
         }
         let (before, is_partial) = (self.sizes(), reports.changed.is_some());
-        if reports.changed.is_none()
-            && let Some(ambiguous) = first::fill(blocks)
-        {
-            self.count_ambiguous(None, &ambiguous);
+        let mut outside = OutsideRange::Possible;
+        if is_partial {
+            self.apply(&reports, reports.changed.as_ref());
         } else {
-            self.apply(reports);
+            outside = self.apply_whole_source(&reports);
         }
         let mut doubled = self.doubled_since(&before);
         // An unwatched table may have brought a whole series, of which this refresh has met only the changed people.
         if is_partial && !doubled.is_empty() && unwatched::is_in_source(name) {
-            self.apply(Reports::default());
+            outside = self.apply_whole_source(&Reports::default());
             doubled = self.doubled_since(&before);
         }
         let has_monthly = self.is_monthly || !doubled.is_empty();
@@ -120,7 +120,7 @@ impl Refresh<'_> {
         blocks.execute(sql::date(name), &[]);
         // A refresh that doubles the people, such as the first one after an import, has read most of the source too.
         if !is_partial || !doubled.is_empty() {
-            totals::store_verdicts(name);
+            totals::store_verdicts(name, outside);
         }
     }
 
@@ -179,12 +179,51 @@ impl Refresh<'_> {
         }
     }
 
-    /// Reads the changed people's values, and retires or renews blocks.
-    fn apply(&self, reports: Reports) {
+    /// Fills an empty benchmark, or finds the changed people without relying on the triggers.
+    fn apply_whole_source(&self, reports: &Reports) -> OutsideRange {
+        let has_row = |table| {
+            query::is_true(
+                &self.name.sql(&format!("SELECT EXISTS (TABLE {table})")),
+                &[],
+            )
+        };
+        if has_row("<people>") {
+            let scan = SourceScan::read(&self.blocks, ScanPurpose::Comparison);
+            let outside = scan.outside;
+            self.apply(reports, scan.differing_people(&self.blocks).as_ref());
+            return outside;
+        }
+
+        if !self.name.has_series() && !has_row("<memory>") {
+            let scan = SourceScan::read(&self.blocks, ScanPurpose::FirstBuild);
+            let outside = scan.outside;
+            if let Some(ambiguous) = first::fill(&self.blocks, scan) {
+                self.count_ambiguous(None, &ambiguous);
+                return outside;
+            }
+        }
+
+        self.apply(reports, None);
+        OutsideRange::Possible
+    }
+
+    /// Reads the values of `people`, and retires or renews blocks. `None` means all people.
+    fn apply(&self, reports: &Reports, people: Option<&Vec<Subject>>) {
         let (blocks, id_type) = (&self.blocks, self.blocks.id_type);
-        let changed = || id_type.array(reports.changed.as_ref());
+        let is_full = reports.changed.is_none();
+        let changed = || id_type.array(people);
+
+        // A source without `watch` may have no index. PostgreSQL then compares each `integer` id with
+        // every element of a `bigint[]`, because it hashes the array only if the types are equal.
+        let needs_cast = is_full && id_type == IdType::Integer;
+        let source_id = if needs_cast {
+            "subject::bigint"
+        } else {
+            "subject"
+        };
+        let statement = with_part(sql::READ, "source_id", source_id);
+        let statement = self.name.sql(&anonymous::leave_out(self.name, &statement));
         let (mut left, mut touched, mut ambiguous) = (Vec::new(), Vec::new(), Vec::new());
-        let statement = self.name.sql(&anonymous::leave_out(self.name, sql::READ));
         collect_rows(&statement, &[changed()], |row| {
             let list = if row.value(3) {
                 &mut ambiguous
@@ -202,13 +241,20 @@ impl Refresh<'_> {
         }
 
         // Checks only people who left or changed group. A changed value alone does not break a block.
-        let left = || id_type.array(reports.changed.as_ref().map(|_| &left));
+        let checks_everybody = people.is_none() || reports.is_suspended;
+        let left = || id_type.array((!checks_everybody).then_some(&left));
         let mut broken = blocks.execute(sql::BROKEN, &[left(), reports.is_suspended.into()]);
-        if reports.changed.is_none() || self.is_k_raised {
+        if is_full || self.is_k_raised {
             broken.extend(blocks.execute(sql::TOO_SMALL, &[blocks.k.into()]));
         }
-        blocks.retire([broken, reports.hidden].concat());
+        broken.extend(&reports.hidden);
+        blocks.retire(broken);
         blocks.execute(sql::FORGET, &[left()]);
-        renewal::renew(blocks, touched);
+
+        if is_full {
+            touched = blocks.execute(sql::OUTDATED_BLOCKS, &[]);
+        }
+        renewal::renew(blocks, touched.clone());
+        renewal::suppress_undone(blocks, touched);
     }
 }

@@ -74,6 +74,27 @@ SELECT label[<series>], waiting.buckets, member.* FROM waiting CROSS JOIN LATERA
 const FREED: &str = "
 UPDATE <groups> SET has_failed_deal = false WHERE dimensions = (SELECT label FROM <blocks> WHERE block = $1[1])";
 
+/// Finds the blocks that still publish an undone import, if one of the blocks $1 has a returned
+/// member. A member has returned if the current bucket is one that the block published before its
+/// latest release. In one label, $2 members must have returned in the same direction by more than a
+/// factor of two, and the returns must amount to more than a quarter of the published sum.
+///
+/// Each condition is needed. In simulations, judging single blocks missed partial imports, omitting
+/// the thresholds excluded up to half of the people, and counting zeros excluded up to 29 % of those
+/// who answered a yes-or-no question.
+const UNDONE: &str = "
+WITH returned AS NOT MATERIALIZED (
+    SELECT block, label, bucket, released FROM <people> AS person CROSS JOIN LATERAL (
+        SELECT label FROM <blocks> WHERE block = person.block AND released_at > now() - <memory_of> OFFSET 0) AS recent
+    WHERE bucket <> released AND bucket = ANY (former))
+SELECT unnest(array_agg(DISTINCT block)) FROM returned
+WHERE EXISTS (SELECT FROM returned WHERE block = ANY ($1))
+GROUP BY label
+HAVING greatest(count(*) FILTER (WHERE bucket <> 0 AND abs(released) > 2 * abs(bucket)),
+                count(*) FILTER (WHERE released <> 0 AND abs(bucket) > 2 * abs(released))) >= $2
+   AND 4 * abs(sum(bucket - released)) > (
+        SELECT sum(abs(value) * count) FROM <groups>, unnest(buckets, counts) AS bin (value, count) WHERE dimensions = label)";
+
 struct Outdated {
     block: i32,
     label: i64,
@@ -155,6 +176,20 @@ pub fn renew(blocks: &Blocks, touched: Vec<i32>) {
     blocks.retire(again.iter().map(|one| one.block).collect());
     for one in first_time {
         blocks.retire(blocks.execute(SPARE, &[one.block.into()]));
+    }
+}
+
+/// Suppresses the blocks that publish a mistaken bulk change, such as amounts in cents, after its undo.
+///
+/// These blocks cannot be renewed for 30 days, because their new sum could differ from the one before
+/// the mistake in a single person. Republishing the earlier release would break the guarantee too.
+pub fn suppress_undone(blocks: &Blocks, touched: Vec<i32>) {
+    if !touched.is_empty() {
+        let arguments = [touched.into(), blocks.k.into()];
+        let undone = blocks
+            .name
+            .indexed_rows(UNDONE, &arguments, |row| row.value(1));
+        blocks.retire(undone);
     }
 }
 

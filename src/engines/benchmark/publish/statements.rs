@@ -30,15 +30,18 @@ UNION ALL SELECT NULL, block, false FROM hidden";
 /// Reads the latest value of each changed person, and counts the people of each group. The value of a person who is gone
 /// becomes NULL. Returns the people who are gone or have moved, the blocks of all changed people, and, marked in the last
 /// column, the changed people who are ambiguous: the source has them in several groups, or in several rows that are the latest.
+///
+/// The INSERT excludes unchanged people, because ON CONFLICT would lock their rows even without
+/// updating them, and each lock writes a WAL record.
 pub const READ: &str = "
 WITH latest AS MATERIALIZED (
     SELECT DISTINCT ON (<key>) <key>, value, bucket, dimensions COLLATE \"C\",
            min(dimensions COLLATE \"C\") OVER own <> max(dimensions COLLATE \"C\") OVER own
            OR count(*) OVER own > 1 AND nth_value(observed_at, 2) OVER own IS NOT DISTINCT FROM observed_at AS is_ambiguous
-    FROM <consenting> AS source WHERE <changed>
+    FROM <consenting> AS source WHERE $1 IS NULL OR cardinality($1) > 0 AND <source_id> = ANY ($1)
     WINDOW own AS (PARTITION BY <key> ORDER BY <latest_first> ROWS BETWEEN UNBOUNDED PRECEDING AND UNBOUNDED FOLLOWING)
     ORDER BY <key>, <latest_first>),
-former AS MATERIALIZED (SELECT <key>, dimensions, block FROM <people> WHERE <changed>),
+former AS MATERIALIZED (SELECT <key>, dimensions, value, bucket, block FROM <people> WHERE <changed>),
 counted AS (
     INSERT INTO <groups> AS old (dimensions, people)
     SELECT dimensions, sum(change) FROM (
@@ -49,9 +52,9 @@ gone AS (
     UPDATE <people> SET (value, bucket) = (NULL, NULL)
     WHERE (<key>) IN (SELECT <key> FROM former EXCEPT SELECT <key> FROM latest)),
 stored AS (
-    INSERT INTO <people> AS person (<key>, dimensions, value, bucket) SELECT <key>, dimensions, value, bucket FROM latest
-    ON CONFLICT (<key>) DO UPDATE SET (dimensions, value, bucket) = (excluded.dimensions, excluded.value, excluded.bucket)
-    WHERE (person.dimensions, person.value) IS DISTINCT FROM (excluded.dimensions, excluded.value))
+    INSERT INTO <people> (<key>, dimensions, value, bucket)
+    SELECT <key>, dimensions, value, bucket FROM latest EXCEPT SELECT <key>, dimensions, value, bucket FROM former ORDER BY <key>
+    ON CONFLICT (<key>) DO UPDATE SET (dimensions, value, bucket) = (excluded.dimensions, excluded.value, excluded.bucket))
 SELECT subject, NULL::integer, false FROM (SELECT subject, dimensions FROM former EXCEPT SELECT subject, dimensions FROM latest) AS moved
 UNION ALL SELECT NULL, block, false FROM former WHERE block IS NOT NULL GROUP BY block
 UNION ALL SELECT subject, NULL, true FROM latest WHERE is_ambiguous GROUP BY subject";
@@ -78,6 +81,8 @@ WHERE <changed> AND (value IS NULL OR $2 AND bucket <> released
         OR dimensions <> label AND EXISTS (
             SELECT FROM unnest(label, dimensions) AS dimension (wanted, found)
             WHERE wanted IS NOT NULL AND wanted IS DISTINCT FROM found))";
+
+pub const OUTDATED_BLOCKS: &str = "SELECT DISTINCT block FROM <people> WHERE bucket <> released";
 
 /// Finds the blocks of fewer than $1 people. Reads all blocks.
 pub const TOO_SMALL: &str = "SELECT block FROM <blocks> WHERE cardinality(members) < $1";

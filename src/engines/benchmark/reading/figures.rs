@@ -137,6 +137,20 @@ impl Histogram {
         (self.bins().map(square).sum::<f64>() / (self.people() - 1) as f64).sqrt()
     }
 
+    /// Returns the step to which two significant digits round a typical value, such as 100 for years.
+    pub fn two_digit_step(&self) -> f64 {
+        10f64.powf(self.mean_size().log10().floor() - 1.0)
+    }
+
+    /// Checks whether the values differ, but by less than a rounding step in their standard deviation.
+    /// Values that span 100 steps, as a very rare yes among noes does, allow no finer range.
+    pub fn is_blurred_by(&self, step: f64) -> bool {
+        let [(lowest, _), .., (highest, _)] = self.0[..] else {
+            return false;
+        };
+        self.deviation() < step && highest - lowest < 100.0 * step
+    }
+
     /// Returns the mean of the absolute values.
     pub fn mean_size(&self) -> f64 {
         let sizes = self

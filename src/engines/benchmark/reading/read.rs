@@ -59,6 +59,8 @@ pub enum Hidden {
 pub struct Figures {
     pub label: Label,
     pub people: i64,
+    /// The sum of the published values before rounding, which readers must not see.
+    pub sum: f64,
     /// The group's people outside of the figure at the last refresh. It is 0 unless they were counted.
     pub missing: i64,
     /// The people, rounded down for readers.
@@ -181,6 +183,7 @@ impl Benchmark {
             let figures = Figures {
                 label: label.clone(),
                 people,
+                sum: average? * people as f64,
                 missing,
                 contributors: people / band * band,
                 values: [average, median, p25, p75, p90].map(|value| Some(round(value?, step))),

@@ -70,6 +70,7 @@ pub fn create(definition: &Definition) {
             error::benchmark::source_lacks_columns,
         );
         require_source_types(&types, &name, id_type);
+        source.warn_if_case_insensitive(definition.source, &definition.dimensions);
         let exists = name.oid("benchmark").is_some();
         let schemas = || tenant::schemas(name.oid(SOURCE), triggers::tables(&name));
         let former_schemas = (exists && is_unqualified).then(|| with_settings(schemas));
@@ -95,7 +96,7 @@ pub fn create(definition: &Definition) {
             )
         });
         with_settings(|| {
-            views::create_published(&name, &definition.label_columns(), &types[FIXED.len()..]);
+            views::create_published(&name, definition, &types[FIXED.len()..]);
             definition.store(&name, id_type);
         });
         // The author's search path applies to the source and to nothing else.

@@ -2,7 +2,7 @@
 
 use crate::engines::benchmark::series;
 use crate::error::{self, benchmark as errors};
-use crate::pg::catalog::{lookup::Name, quote_ident};
+use crate::pg::catalog::{lookup::Name, quote_ident, types::PgType};
 use crate::pg::query::{self, Unpinned};
 use crate::pg::transaction::subtransaction::{attempt, sql_error_code};
 use pgrx::pg_sys::panic::ErrorReport;
@@ -42,6 +42,25 @@ impl SourceColumns {
     pub fn has_series(&self, dimensions: &[String]) -> bool {
         self.type_of(series::COLUMN).is_some()
             && !dimensions.iter().any(|name| name == series::COLUMN)
+    }
+
+    /// Warns of each dimension or series for which `Oslo` equals `oslo`, because groups are compared
+    /// byte by byte. UNION applies the column's own type and collation, and the source is not run.
+    pub fn warn_if_case_insensitive(&self, source: &str, dimensions: &[String]) {
+        for (name, type_oid) in &self.found {
+            let is_label = dimensions.contains(name) || name == series::COLUMN;
+            if !is_label || PgType::of(*type_oid).category != b'S' {
+                continue;
+            }
+
+            let column = quote_ident(name);
+            let spellings = format!(
+                "SELECT source.{column} FROM (\n{source}\n) AS source WHERE false UNION SELECT 'a' UNION SELECT 'A'"
+            );
+            if attempt(|| query::execute(Unpinned(&spellings), &[])).is_ok_and(|rows| rows == 1) {
+                errors::case_insensitive_dimension(&column).report(PgLogLevel::WARNING);
+            }
+        }
     }
 
     fn type_of(&self, column: &str) -> Option<pg_sys::Oid> {

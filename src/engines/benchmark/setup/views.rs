@@ -92,18 +92,30 @@ pub fn create_source(
     name.oid(SOURCE).and_then(view_text) != former
 }
 
-/// Returns the query of `<name>_source` with the test of the range reversed. Every release has written this test as the
-/// last CASE of the view. Values that `float8` cannot sum up remain excluded.
+/// Returns the query of `<name>_source` with the test of the range reversed. Values that `float8`
+/// cannot sum up remain excluded.
 pub fn rows_outside_range(name: &BenchmarkName) -> String {
-    let query = name.oid(SOURCE).and_then(view_text);
-    let parts = query
-        .as_ref()
-        .and_then(|sql| sql.rsplit_once("END IS NOT NULL"));
-    let Some((before, after)) = parts else {
-        error::raise(error::benchmark::no_source(&name.view()));
+    let [before, test, after] = split_at_range_test(name);
+    format!("SELECT {before} {test} IS NULL AND abs(source.value::numeric) <= 1e30 {after}")
+}
+
+/// Returns the query of `<name>_source` with a column `is_outside` instead of the test of the range.
+pub fn rows_of_any_value(name: &BenchmarkName) -> String {
+    let [before, test, after] = split_at_range_test(name);
+    format!("SELECT {test} IS NULL AS is_outside, {before} source.value IS NOT NULL {after}")
+}
+
+/// Splits the query of `<name>_source` into the three parts of `SELECT before test IS NOT NULL after`.
+/// Every release has written the test of the range as the last CASE of the view.
+fn split_at_range_test(name: &BenchmarkName) -> [String; 3] {
+    let split = |query: String| {
+        let (_, query) = query.trim_end_matches(';').split_once("SELECT")?;
+        let (before, after) = query.rsplit_once("END IS NOT NULL")?;
+        let (before, test) = before.rsplit_once("CASE")?;
+        Some([before.into(), format!("CASE{test}END"), after.into()])
     };
-    let after = after.trim_end_matches(';');
-    format!("{before}END IS NULL AND abs(source.value::numeric) <= 1e30{after}")
+    let parts = name.oid(SOURCE).and_then(view_text).and_then(split);
+    parts.unwrap_or_else(|| error::raise(error::benchmark::no_source(&name.view())))
 }
 
 /// Creates or replaces a view. A view with other columns is dropped first, which fails if another view reads it.
@@ -125,10 +137,15 @@ fn view_text(view: pg_sys::Oid) -> Option<String> {
 
 /// Creates the view that is read. It calls a function, so that neither EXPLAIN nor a condition of a reader's own sees
 /// the tables, and so that it goes when the extension goes. Its readers and options stay. Default privileges admit no guests.
-pub fn create_published(name: &BenchmarkName, dimensions: &[String], types: &[pg_sys::Oid]) {
-    let columns = dimensions.iter().zip(types).map(|(name, type_oid)| {
+pub fn create_published(name: &BenchmarkName, definition: &Definition, types: &[pg_sys::Oid]) {
+    let label = definition.label_columns();
+    let columns = label.iter().zip(types).map(|(name, type_oid)| {
         let (key, column) = (quote_literal(name), quote_ident(name));
-        let column_type = catalog::type_name(*type_oid, -1);
+        let column_type = if definition.dimensions.contains(name) {
+            nullable_type(*type_oid)
+        } else {
+            catalog::type_name(*type_oid, -1)
+        };
         format!("(dimensions ->> {key})::{column_type} AS {column}, ")
     });
     let query = format!(
@@ -151,6 +168,15 @@ pub fn create_published(name: &BenchmarkName, dimensions: &[String], types: &[pg
         let grants = former_readers.unwrap_or_else(|| readers(false));
         keep_private(vec![view]);
         grants.iter().for_each(|grant| query::execute_ddl(grant));
+    }
+}
+
+/// Returns the name of a dimension's type, or of its base type if a domain rejects the NULL of a total.
+fn nullable_type(type_oid: pg_sys::Oid) -> String {
+    let name = catalog::type_name(type_oid, -1);
+    match attempt(|| query::execute(&format!("SELECT NULL::{name}"), &[])) {
+        Ok(_) => name,
+        Err(_) => catalog::type_name(catalog::base_type(type_oid), -1),
     }
 }
 

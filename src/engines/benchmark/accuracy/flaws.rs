@@ -1,0 +1,123 @@
+//! Finds misleading statistics that a comparison of averages within their tolerances would accept.
+
+use super::totals::Published;
+use super::truth::{self, Truths};
+use crate::engines::benchmark::changes::hidden;
+use crate::engines::benchmark::name::{BenchmarkName, with_part};
+use crate::engines::benchmark::options;
+use crate::engines::benchmark::reading::figures::Histogram;
+use crate::engines::benchmark::reading::read::Benchmark;
+use crate::error::benchmark as errors;
+use crate::pg::query::{self, Record};
+use pgrx::pg_sys::panic::ErrorReport;
+use std::cell::LazyCell;
+use std::iter::zip;
+
+/// A person's current value and the published one differ at least threefold, or in their signs.
+const THREEFOLD: &str =
+    "bucket <> released AND abs(bucket - released) >= 2 * least(abs(bucket), abs(released))";
+
+/// Lists the block and the size of each such change, by label.
+const LARGE_CHANGES: &str = "
+WITH withdrawn AS (TABLE <withdrawn>), <hidden>
+SELECT (SELECT label FROM <blocks> WHERE block = person.block), array_agg(block), array_agg(bucket - released)
+FROM <people> AS person WHERE <threefold> AND block NOT IN (TABLE hidden) GROUP BY 1";
+
+/// Checks whether the last refresh had $1 people of one series outside any cooldown. While
+/// withdrawals are pending, only the next refresh can tell.
+const HAS_AVAILABLE_PEOPLE: &str = "
+SELECT count(*) >= $1 FROM <people>
+WHERE rests_until <= (SELECT refreshed_at FROM <benchmark>)
+  AND (block IS NULL OR NOT EXISTS (TABLE <withdrawn>))
+GROUP BY dimensions[<series>]";
+
+/// A hint lists at most this many blocks.
+const MOST_LISTED: usize = 20;
+
+pub enum Flaw {
+    /// Each of these blocks publishes an outdated value that alone distorts an average.
+    UnpublishedChange(Vec<i32>),
+    NothingPublished,
+    CoarseRounding,
+}
+
+impl Flaw {
+    pub fn warning(&self, name: &BenchmarkName) -> ErrorReport {
+        let view = name.view();
+        match self {
+            Flaw::UnpublishedChange(blocks) => {
+                let people = name.sql("<people>");
+                let search = format!(
+                    "SELECT subject FROM {people} WHERE block = ANY (ARRAY{blocks:?}) AND {THREEFOLD}"
+                );
+                errors::unpublished_change(&view, &search)
+            }
+            Flaw::NothingPublished => errors::nothing_published(&view),
+            Flaw::CoarseRounding => errors::coarse_rounding(&view),
+        }
+    }
+}
+
+pub fn find(benchmark: &Benchmark, published: &Published, truths: &Truths) -> Vec<Flaw> {
+    let mut flaws = Vec::new();
+    let enough = 10 * benchmark.rules.k;
+    if published.is_empty()
+        && query::is_true(&benchmark.sql(HAS_AVAILABLE_PEOPLE), &[enough.into()])
+    {
+        flaws.push(Flaw::NothingPublished);
+    }
+
+    let max_error = options::max_error(&benchmark.name);
+    if benchmark.rules.step.is_none() {
+        let blocks = distorting_blocks(benchmark, published, max_error.max(0.1));
+        if !blocks.is_empty() {
+            flaws.push(Flaw::UnpublishedChange(blocks));
+        }
+    }
+    if max_error <= options::DEFAULT_MAX_ERROR && is_too_coarse(benchmark, truths) {
+        flaws.push(Flaw::CoarseRounding);
+    }
+    flaws
+}
+
+/// Returns the blocks in which one large change would move an average by more than `tolerance`.
+fn distorting_blocks(benchmark: &Benchmark, published: &Published, tolerance: f64) -> Vec<i32> {
+    let name = &benchmark.name;
+    let query = hidden::expand(name, &with_part(LARGE_CHANGES, "threefold", THREEFOLD));
+    let read = |row: &Record| (row.value(1), row.numbers::<i32>(2), row.numbers::<f64>(3));
+
+    let mut found = Vec::new();
+    for (label, blocks, changes) in name.indexed_rows(&query, &[], read) {
+        let groups = benchmark.groups_of(&label);
+        for group in groups.iter().filter_map(|group| published.get(group)) {
+            for (block, change) in zip(&blocks, &changes) {
+                if change.abs() > tolerance * group.sum.abs().min((group.sum + change).abs()) {
+                    found.push(*block);
+                }
+            }
+        }
+    }
+
+    found.sort_unstable();
+    found.dedup();
+    found.truncate(MOST_LISTED);
+    found
+}
+
+/// Includes hidden totals, because a group is hidden if all its values are rounded to one.
+fn is_too_coarse(benchmark: &Benchmark, truths: &Truths) -> bool {
+    let step = |values: &Histogram| benchmark.rules.step.unwrap_or(values.two_digit_step());
+    // The `truths` of a large benchmark are rounded, so they can only rule the flaw out.
+    let exact = LazyCell::new(|| truth::exact_totals(benchmark));
+    truths.iter().any(|(label, truth)| {
+        let rounded = &truth.in_range;
+        if benchmark.depth(label) > 0
+            || rounded.people() < benchmark.rules.k
+            || rounded.deviation() > 2.0 * step(rounded)
+        {
+            return false;
+        }
+        let values = exact.get(label).map(|truth| &truth.in_range);
+        values.is_some_and(|values| values.is_blurred_by(step(values)))
+    })
+}

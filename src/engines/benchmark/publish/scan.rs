@@ -1,0 +1,191 @@
+//! Reads the whole source of a benchmark into memory, and keeps each person's latest row.
+//!
+//! The first refresh builds its blocks from this scan. A later full refresh compares the scan with
+//! `<name>_people`, and processes only the people who differ. Unlike DISTINCT ON, this needs no sort.
+
+use super::blocks::{Blocks, Series};
+use super::deal::Value;
+use crate::engines::benchmark::name::{BYTES_PER_PERSON, with_part};
+use crate::engines::benchmark::setup::{anonymous, views};
+use crate::engines::benchmark::subject::Subject;
+use crate::pg::context::with_settings;
+use crate::pg::limited::Growth;
+use crate::pg::query::{self, Record};
+use crate::pg::transaction::subtransaction::attempt_unless_locked;
+use pgrx::prelude::*;
+use rustc_hash::FxHashMap;
+use std::ffi::CStr;
+
+const FROM_SOURCE: &str = "
+SELECT subject, value, <bucket>, observed_at, dimensions, <series_name>, <is_outside>
+FROM <consenting> AS source";
+
+const STORED: &str = "SELECT subject, value, dimensions FROM <people>";
+
+/// The planner charges this cost for each row of a join, but hardly for a join with a unique key. So it would look up the
+/// consent once for each row of the source, where once for each person is enough.
+const WITHOUT_ROW_COST: (&CStr, &str) = (c"cpu_tuple_cost", "0");
+
+pub enum ScanPurpose {
+    FirstBuild,
+    /// Omits the buckets, because rounding to significant digits is slow.
+    Comparison,
+}
+
+/// Whether the source has rows whose value is outside the benchmark's range.
+#[derive(Clone, Copy, Default, PartialEq)]
+pub enum OutsideRange {
+    #[default]
+    Absent,
+    Possible,
+}
+
+/// A row of the source.
+#[derive(Clone, Copy)]
+pub struct Observation {
+    at: i64,
+    pub value: Value,
+    /// An index into [`SourceScan::combinations`].
+    pub combination: u32,
+    /// Another row of the person has the same time.
+    pub is_tied: bool,
+    /// Another row of the person has another combination.
+    pub has_several_groups: bool,
+}
+
+/// A person, and the number of a series.
+type PersonKey = (Subject, u32);
+
+#[derive(Default)]
+pub struct SourceScan {
+    pub people: FxHashMap<PersonKey, Observation>,
+    /// Each combination of dimensions, as an array literal.
+    pub combinations: Vec<String>,
+    pub outside: OutsideRange,
+    /// The numbers of each combination and of its series, by the bytes of its `text[]`.
+    numbers: FxHashMap<Vec<u8>, (u32, u32)>,
+    series: FxHashMap<Series, u32>,
+}
+
+impl SourceScan {
+    pub fn read(blocks: &Blocks, purpose: ScanPurpose) -> SourceScan {
+        let name = blocks.name;
+        let bucket = match purpose {
+            ScanPurpose::FirstBuild => "bucket",
+            ScanPurpose::Comparison => "NULL",
+        };
+        let query = with_part(&anonymous::leave_out(name, FROM_SOURCE), "bucket", bucket);
+        let inside = name.sql(&with_part(&query, "is_outside", "NULL"));
+        let run = |query| with_settings(&[WITHOUT_ROW_COST], || Self::of_query(blocks, query));
+        if !blocks.is_bounded {
+            return run(&inside);
+        }
+
+        // Seeing that no value is outside the range spares the check of the totals another scan.
+        // A source that fails only for such a value, such as 1e400, must not stop the refresh.
+        let marked = name.sql(&with_part(&query, "is_outside", "is_outside"));
+        let from_all = format!("FROM ({}) AS", views::rows_of_any_value(name));
+        let all = marked.replacen(&name.sql("FROM <source> AS"), &from_all, 1);
+        attempt_unless_locked(|| run(&all)).unwrap_or_else(|_| SourceScan {
+            outside: OutsideRange::Possible,
+            ..run(&inside)
+        })
+    }
+
+    fn of_query(blocks: &Blocks, query: &String) -> SourceScan {
+        let mut scan = SourceScan::default();
+        let mut batch = Vec::new();
+        let mut growth = Growth::default();
+        query::for_each(query, &[], |row| {
+            if row.value(7) {
+                scan.outside = OutsideRange::Possible;
+                return;
+            }
+
+            // Updates the hash map in batches, so that the processor can overlap the cache misses.
+            if batch.len() == 1_000 {
+                let known = scan.people.len();
+                scan.keep_latest(&mut batch);
+                growth.add(BYTES_PER_PERSON * (scan.people.len() - known));
+            }
+
+            let (combination, series) = scan.number_combination(row);
+            let at = row.get(4);
+            let observation = Observation {
+                at: at.map_or(i64::MIN, TimestampWithTimeZone::into_inner),
+                value: Value {
+                    exact: row.value(2),
+                    bucket: row.value(3),
+                },
+                combination,
+                is_tied: false,
+                has_several_groups: false,
+            };
+            if let Some(subject) = blocks.id_type.read(row) {
+                batch.push(((subject, series), observation));
+            }
+        });
+        scan.keep_latest(&mut batch);
+        scan
+    }
+
+    /// Returns the numbers of a row's combination and series, and assigns them if they are new.
+    fn number_combination(&mut self, row: &Record) -> (u32, u32) {
+        let bytes = row.bytes(5).unwrap_or_default();
+        if let Some(numbers) = self.numbers.get(bytes) {
+            return *numbers;
+        }
+
+        let next_series = self.series.len() as u32;
+        let series = *self.series.entry(row.text(6)).or_insert(next_series);
+        let numbers = (self.combinations.len() as u32, series);
+        self.combinations.push(row.text(5).unwrap_or_default());
+        self.numbers.insert(bytes.to_vec(), numbers);
+        numbers
+    }
+
+    /// Drains `batch` into `people`. If two rows have the same time, the larger value is kept.
+    fn keep_latest(&mut self, batch: &mut Vec<(PersonKey, Observation)>) {
+        for (key, new) in batch.drain(..) {
+            let compare = |known: &mut Observation| {
+                known.has_several_groups |= known.combination != new.combination;
+                if known.at <= new.at {
+                    known.is_tied = known.at == new.at;
+                }
+                if (known.at, known.value.exact) < (new.at, new.value.exact) {
+                    known.at = new.at;
+                    known.value = new.value;
+                }
+            };
+            self.people.entry(key).and_modify(compare).or_insert(new);
+        }
+    }
+
+    /// Returns the people who are new, gone or changed since `<name>_people` was written. Ambiguous
+    /// people are always included, because the refresh must choose their row and count them.
+    ///
+    /// Returns `None`, which means everybody, if a lookup of each would be slower than another scan.
+    pub fn differing_people(mut self, blocks: &Blocks) -> Option<Vec<Subject>> {
+        let most = self.people.len() / 4;
+        let mut differing = Vec::new();
+        query::for_each(&blocks.name.sql(STORED), &[], |row| {
+            if differing.len() <= most && self.take_and_compare(blocks, row) != Some(true) {
+                differing.extend(blocks.id_type.read(row));
+            }
+        });
+        if differing.len() + self.people.len() > most {
+            return None;
+        }
+
+        differing.extend(self.people.into_keys().map(|(subject, _)| subject));
+        Some(differing)
+    }
+
+    /// Removes the person of a row of [`STORED`], and returns whether the row is up to date.
+    fn take_and_compare(&mut self, blocks: &Blocks, row: &Record) -> Option<bool> {
+        let (combination, series) = *self.numbers.get(row.bytes(3)?)?;
+        let latest = self.people.remove(&(blocks.id_type.read(row)?, series))?;
+        let is_equal = latest.combination == combination && Some(latest.value.exact) == row.get(2);
+        Some(is_equal && !latest.is_tied && !latest.has_several_groups)
+    }
+}
