@@ -14,18 +14,18 @@ SELECT community_core.create_benchmark(
 
 CREATE OR REPLACE VIEW benchmark_stage_aggregates WITH (security_barrier, security_invoker) AS
 SELECT stage, contributors AS founder_count, average::numeric(5,2) AS avg_irs_score,
-       coalesce(median, average) AS median_irs_score
+       median AS median_irs_score
 FROM irs_by_group
 WHERE stage IS NOT NULL AND industry IS NULL;
 COMMENT ON VIEW benchmark_stage_aggregates IS
-    'Investor readiness by stage, of at least five consenting founders with a score. founder_count is rounded down to a multiple of five. With ten founders or fewer, median_irs_score is the average.';
+    'Investor readiness by stage, of at least five consenting founders with a score. founder_count counts only the published founders, and is rounded down to a multiple of five. With ten published founders or fewer, median_irs_score is NULL.';
 CREATE OR REPLACE VIEW benchmark_industry_aggregates WITH (security_barrier, security_invoker) AS
 SELECT industry, contributors AS founder_count, average::numeric(5,2) AS avg_irs_score,
-       coalesce(median, average) AS median_irs_score
+       median AS median_irs_score
 FROM irs_by_group
 WHERE industry IS NOT NULL AND stage IS NULL;
 COMMENT ON VIEW benchmark_industry_aggregates IS
-    'Investor readiness by industry, of at least five consenting founders with a score. founder_count is rounded down to a multiple of five. With ten founders or fewer, median_irs_score is the average.';
+    'Investor readiness by industry, of at least five consenting founders with a score. founder_count counts only the published founders, and is rounded down to a multiple of five. With ten published founders or fewer, median_irs_score is NULL.';
 GRANT SELECT ON irs_by_group, benchmark_stage_aggregates, benchmark_industry_aggregates
     TO authenticated, service_role;
 
@@ -82,3 +82,20 @@ Example:
 -- As Ada:
 SELECT stage, reason, back_on FROM benchmark_coverage() WHERE stage = 'seed' AND industry IS NULL;$$;
 GRANT EXECUTE ON FUNCTION benchmark_coverage() TO authenticated, service_role;
+
+CREATE OR REPLACE FUNCTION benchmark_shares()
+RETURNS TABLE (stage text, industry text, share numeric)
+LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
+    SELECT published.dimensions ->> 'stage', published.dimensions ->> 'industry', published.share
+    FROM community_core.benchmark_shares($name$@schema@.irs_by_group$name$) AS published;
+$$;
+COMMENT ON FUNCTION benchmark_shares() IS
+$$Returns the share of each group's consenting founders with a score that its statistics include.
+Returns: One row for each published group. A `stage` or `industry` of NULL means any. `share` is
+rounded down to tenths.
+Errors:
+- 42501: The caller is not signed in.
+Example:
+-- As Ada:
+SELECT stage, share FROM benchmark_shares() WHERE stage = 'seed' AND industry IS NULL;$$;
+GRANT EXECUTE ON FUNCTION benchmark_shares() TO authenticated, service_role;

@@ -399,10 +399,7 @@ fn a_benchmark_appears_with_the_fifth_consenting_score_and_not_with_people_witho
     assert_eq!(published(&mut client), ["", ""]);
     founder(&mut client, Some(87));
     refresh(&mut client);
-    assert_eq!(
-        published(&mut client),
-        ["seed 5 70.00 70", "health 5 70.00 70"]
-    );
+    assert_eq!(published(&mut client), ["seed 5 70.00", "health 5 70.00"]);
 }
 
 #[test]
@@ -441,7 +438,7 @@ fn withdrawn_consent_leaves_both_benchmarks_in_the_same_transaction_however_it_i
     ] {
         assert_eq!(
             published(&mut client),
-            ["seed 5 70.00 70", "health 5 70.00 70"],
+            ["seed 5 70.00", "health 5 70.00"],
             "before {withdrawal}"
         );
         client.batch_execute("BEGIN").expect("begin");
@@ -470,10 +467,7 @@ fn benchmarks_are_read_by_whoever_is_signed_in_and_refreshed_by_the_service() {
         )
         .expect("the service refreshes");
     let mut mine = database.connect_as(&me);
-    assert_eq!(
-        published(&mut mine),
-        ["seed 5 70.00 70", "health 5 70.00 70"]
-    );
+    assert_eq!(published(&mut mine), ["seed 5 70.00", "health 5 70.00"]);
     let position = "SELECT position FROM founders.benchmark_position() WHERE stage = 'seed' AND industry IS NULL";
     assert_eq!(text(&mut mine, position), "lower half");
     let shown = "SELECT string_agg(DISTINCT stage, '') FROM founders.benchmark_coverage() WHERE reason IS NULL";
