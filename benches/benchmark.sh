@@ -1,6 +1,9 @@
 #!/usr/bin/env bash
-# The benchmark engine beside a plain materialized view: consenting people with five scores each, in 160
-# cells. The two take turns.
+# Compares a benchmark of a million people in 160 groups with a materialized view of each group's count, average and median.
+# The view recomputes everything at each refresh, and does not protect against subtraction.
+# The rows that begin with "one table" use README's example, which has one row for each person. Both refreshes follow 1,000 changes.
+# The other rows join three tables, with five scores for each person. Their view is much slower, because it looks up each
+# person's latest score in an index.
 # usage: PG_CONFIG=... benches/benchmark.sh        PEOPLE (1000000) and ROUNDS (3) scale it
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -28,13 +31,18 @@ compare() {
     report_rounds benchmark "$@" || failed=1
 }
 report_heading
+table=$(samples table plain)
+compare 'one table, first build' 'a materialized view' ms "$(samples table_build ours)" "$table"
+compare 'one table, refresh after 1,000 changes' 'a materialized view' ms "$(samples table_refresh ours)" "$table"
+compare 'one table, daily full refresh' 'a materialized view' ms "$(samples table_full ours)" "$table"
+[ -z "${README_ONLY:-}" ] || exit "$failed"
+
 document=$(samples document plain)
 # 0.0125 is 80 times faster, and 0.05 is 20 times.
 compare 'refresh after 1,000 changes' 'a materialized view' ms "$(samples refresh ours)" "$document" '<= 0.0125' '<= 0.001'
 compare 'refresh that renews 1,000 blocks' 'a materialized view' ms \
     "$(samples renewal ours)" "$document" '<= 0.05' '<= 0.0125'
 compare "first build, ${PEOPLE:-1000000} people" 'a materialized view' ms "$(samples build ours)" "$document" '<= 1.5' '<= 1.0'
-[ -z "${README_ONLY:-}" ] || exit "$failed"
 # The view has only one dimension to group by, which favours it.
 compare 'refresh after 1,000 changes, with four skewed dimensions' 'a materialized view' ms \
     "$(samples skewed ours)" "$document" '<= 0.05' '<= 0.0125'

@@ -1,5 +1,4 @@
 -- Times the works of benchmark.sh.
-\ir load/scores.sql
 
 -- Milliseconds of each statement measured, `side` being ours or the plain one beside it.
 CREATE TABLE sample (work text, side text, ms double precision, number integer GENERATED ALWAYS AS IDENTITY);
@@ -9,6 +8,13 @@ BEGIN
     EXECUTE statement;
     INSERT INTO sample VALUES (work, side, extract(epoch FROM clock_timestamp() - started) * 1000);
 END $$;
+
+\ir benchmark_table.sql
+\if :readme_only
+    \quit
+\endif
+
+\ir load/scores.sql
 
 -- Scores that change between two refreshes.
 CREATE PROCEDURE change_scores(how_many integer) LANGUAGE sql AS $$
@@ -47,10 +53,6 @@ SELECT 'CALL outdate_blocks()', 'CALL change_scores(1000)',
        $$CALL measure('renewal', 'ours', 'SELECT community_core.refresh_benchmark(''irs_by_stage'')')$$,
        'DO $$ BEGIN ASSERT (SELECT count(*) FROM irs_by_stage_blocks JOIN irs_by_stage_benchmark ON released_at = refreshed_at) >= 990; END $$'
 FROM generate_series(1, :rounds) \gexec
-
-\if :readme_only
-    \quit
-\endif
 
 SELECT $$CALL measure('reading', 'ours', 'SELECT * FROM irs_by_stage')$$,
        $$CALL measure('reading', 'plain', 'SELECT * FROM benchmark_stage_aggregates')$$
