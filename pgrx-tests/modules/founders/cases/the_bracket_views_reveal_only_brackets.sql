@@ -1,0 +1,55 @@
+-- modules: founders
+-- A member reads the manual's two views for small sites. The groups have 4, 5 and 31 people with
+-- random scores and salaries, and one more person in the smallest group has no value.
+SELECT 'CREATE ROLE brackets_owner' WHERE to_regrole('brackets_owner') IS NULL \gexec
+GRANT CREATE ON SCHEMA public TO brackets_owner;
+SELECT setseed(0.2);
+SET ROLE brackets_owner;
+CREATE TABLE users AS
+SELECT n AS id, CASE WHEN n > 0 THEN 30000 + floor(100000 * random()) END AS salary, true AS shares_salary,
+       CASE WHEN n <= 4 THEN 'four' WHEN n <= 9 THEN 'five' ELSE 'many' END AS city
+FROM generate_series(0, 40) AS n;
+\set recipe `sed -n '/^CREATE VIEW pay_brackets/,/^GRANT/p' "$TESTS/../docs/benchmarks.md"`
+:recipe
+GRANT SELECT (id), UPDATE (shares_salary) ON users TO authenticated;
+RESET ROLE;
+
+INSERT INTO auth.users (id) SELECT test.id(id) FROM users;
+INSERT INTO founders.profiles SELECT test.id(id), city, CASE WHEN id > 20 THEN 'health' END FROM users;
+INSERT INTO founders.investor_readiness_scores (user_id, overall_score) SELECT test.id(id), 99 * random() FROM users WHERE id > 0;
+INSERT INTO founders.consent_preferences (user_id, category, enabled) SELECT test.id(id), 'benchmarks', true FROM users;
+SELECT founders.refresh_benchmark_aggregates();
+\ir ../../../../examples/founders/brackets.sql
+SELECT test.holds(abs(avg(salary) / (SELECT average FROM pay_brackets WHERE city = 'many') - 1) < 0.1, 'near the true salary'),
+       test.holds(abs(avg(overall_score) - (SELECT average FROM readiness WHERE stage = 'many')) < 5, 'near the true score')
+FROM users JOIN founders.investor_readiness_scores ON user_id = test.id(users.id) WHERE city = 'many';
+
+\set groups 'ARRAY(SELECT coalesce(stage, industry) FROM readiness UNION ALL SELECT city FROM pay_brackets ORDER BY 1)'
+\set rows 'ARRAY(SELECT readiness::text FROM readiness UNION ALL SELECT pay_brackets::text FROM pay_brackets ORDER BY 1)'
+SELECT test.be(5);
+SELECT test.equal(:groups, '{five,five,health,many,many}', 'no group of four');
+SELECT :rows AS earlier \gset
+SELECT test.fails('SELECT * FROM founders.' || closed, '42501')
+FROM unnest('{irs_by_group,benchmark_stage_aggregates,benchmark_industry_aggregates,benchmark_position()}'::text[]) AS closed;
+SELECT test.fails($$SELECT community_core.benchmark('founders.irs_by_group')$$, '42501');
+
+RESET ROLE;
+UPDATE founders.investor_readiness_scores SET overall_score = 20 * floor(overall_score / 20) + 19.99 * random();
+UPDATE users SET salary = 10 ^ ((floor(6 * log(salary)) + random()) / 6);
+SELECT test.be(5);
+SELECT test.equal(:rows, :'earlier', 'values have moved within their brackets');
+
+BEGIN;
+UPDATE founders.consent_preferences SET enabled = false WHERE category = 'benchmarks';
+UPDATE users SET shares_salary = false WHERE id = 5;
+SELECT test.equal(:groups, '{health,many,many}', 'a withdrawal acts in its transaction');
+ROLLBACK;
+
+SELECT set_config('request.jwt.claims', jsonb_build_object('sub', test.id(99), 'is_anonymous', true)::text, false);
+SELECT test.equal(:groups, '{}', 'an anonymous sign-in reads nothing');
+SELECT test.be('anon');
+SELECT test.fails('TABLE readiness', '42501'), test.fails('TABLE pay_brackets', '42501');
+
+RESET ROLE;
+SELECT community_core.install_module('founders');
+SELECT test.holds(has_table_privilege('authenticated', 'founders.irs_by_group', 'SELECT'), 'a repair opens the benchmark again');
