@@ -2,7 +2,7 @@
 
 use super::fix::Fix;
 use crate::pg::catalog::lookup::Name;
-use crate::pg::catalog::unpinned::Unpinned;
+use crate::pg::catalog::unpinned::PathWarning;
 use std::fmt;
 
 #[derive(Clone, PartialEq)]
@@ -31,7 +31,7 @@ pub enum Cause {
     /// The partition has none of the attachment's triggers.
     BarePartition(Name),
     /// A trigger of the application fails under the engine's search path.
-    Unpinned(Unpinned),
+    Unpinned(PathWarning),
     /// A flaw of the application's table or view, and the statement that ends it.
     Flaw {
         sentence: String,
@@ -70,7 +70,7 @@ impl Cause {
 /// Returns the fixes that belong to the causes themselves, whichever check reports them.
 pub fn fixes(causes: &[Cause]) -> Vec<Fix> {
     let own = causes.iter().flat_map(|cause| match cause {
-        Cause::Unpinned(Unpinned { remedy, .. }) | Cause::Flaw { remedy, .. } => {
+        Cause::Unpinned(PathWarning { remedy, .. }) | Cause::Flaw { remedy, .. } => {
             vec![Fix::repair("to fix it", remedy)]
         }
         Cause::Secret(secret) => secret.fixes.clone(),

@@ -5,6 +5,7 @@ use super::table::{Table, TableColumn};
 use super::trigger;
 use crate::error::{self, attachment as errors};
 use crate::pg::catalog::base_type;
+use crate::pg::catalog::trigger_path::TriggerPath;
 use crate::pg::catalog::unpinned::{self, Write};
 use crate::pg::catalog::{lookup, operators};
 use crate::pg::query::{self, Snapshot};
@@ -165,8 +166,29 @@ impl Check<'_> {
         }
     }
 
-    /// Warns of the application's triggers that fail when the engine writes their table.
+    /// Warns of the application's triggers that may fail under the [`TriggerPath`] of a statement.
+    pub fn writes_under(&mut self, derive: impl FnOnce() -> TriggerPath) {
+        if self.wants_warnings {
+            let path = derive();
+            let found = if self.is_creating {
+                path.warnings()
+            } else {
+                unpinned::unresolved_names(&path.triggers, &path.schemas)
+            };
+            for trigger in found {
+                self.add(Cause::Unpinned(trigger), Level::Warns);
+            }
+        }
+    }
+
+    /// As [`Check::writes_under`], for a statement that writes one table.
     pub fn writes(&mut self, table: &Table, write: Write) {
+        let owner = self.table.owner;
+        self.writes_under(|| TriggerPath::derive(owner, &[(table.oid, write)]));
+    }
+
+    /// As [`Check::writes`], for a log, whose triggers always run under `pg_catalog, pg_temp`.
+    pub fn writes_log(&mut self, table: &Table, write: Write) {
         if self.wants_warnings {
             let found = if self.is_creating {
                 unpinned::find_all(table.oid, write)

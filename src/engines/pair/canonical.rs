@@ -10,6 +10,8 @@ use crate::error::{self, pair as errors};
 use crate::pg::catalog::constraints::{self, KeyAction};
 use crate::pg::catalog::lookup;
 use crate::pg::catalog::trigger_cache::{Registry, Remembered};
+use crate::pg::catalog::trigger_path::TriggerPath;
+use crate::pg::catalog::unpinned::Write;
 use crate::pg::catalog::{self, qualified_name, quote_ident};
 use crate::pg::owner_rights::as_owner;
 use crate::pg::query::{self, Snapshot};
@@ -26,6 +28,11 @@ pub fn create(table: pg_sys::Oid, pair: &CanonicalPair) {
     let name = &table.name;
     let [low, high] = [&pair.low, &pair.high].map(|name| quote_ident(name));
     let less = less(&table, &pair.low, &pair.high).unwrap_or("<".into());
+
+    let columns = [pair.low.clone(), pair.high.clone()];
+    let path = TriggerPath::derive(table.owner, &[(table.oid, Write::Update(&columns))]);
+    let warnings = path.warnings();
+
     altering_tables(table.owner, &[table.oid], || {
         let is_first_call = !store::has::<CanonicalPair>(table.oid) && !module_script::is_running();
         // This precedes the error about pairs that are stored twice, whose hint would delete half of Django's rows.
@@ -37,14 +44,21 @@ pub fn create(table: pg_sys::Oid, pair: &CanonicalPair) {
             existing_rows::warn_of_sides(&table, pair);
         }
         store::write(table.oid, pair);
-        query::connect(|connection| {
-            connection.execute_unpinned_on_latest(
-                &format!(
-                    "UPDATE {name} SET {low} = {high}, {high} = {low} WHERE {high} {less} {low}"
-                ),
-                &[],
-            )
-        });
+
+        // This is the only UPDATE that we ever run on the table, so its triggers matter only now.
+        let is_reversed = format!("{high} {less} {low}");
+        let any_reversed = format!("SELECT true FROM {name} WHERE {is_reversed} LIMIT 1");
+        if Snapshot::Latest.run(|| query::is_true(&any_reversed, &[])) {
+            for warning in warnings {
+                warning!("{warning}");
+            }
+            let swap =
+                format!("UPDATE {name} SET {low} = {high}, {high} = {low} WHERE {is_reversed}");
+            query::connect(|connection| {
+                path.run(|| connection.execute_unpinned_on_latest(&swap, &[]))
+            });
+        }
+
         let required = [&pair.low, &pair.high]
             .into_iter()
             .filter(|column| !may_outlive_person(&table, column));

@@ -2,7 +2,7 @@
 //! two people. The second to choose waits for that row's lock and then sees both flags. A statement about many pairs
 //! locks them in order, so that two such statements do not deadlock.
 
-use super::setup::{has_own_check, require_one_table};
+use super::setup::{has_own_check, require_one_table, writing_matches};
 use super::single_choice::SingleChoice;
 use super::spec::MutualChoice;
 use crate::attachment::table::Table;
@@ -26,6 +26,7 @@ pub struct ChoiceNames {
     pub choices: String,
     pub state: String,
     matches: String,
+    pub matches_id: Option<pg_sys::Oid>,
     choice: String,
     /// The columns of a pair in the side table: the scope, then the two people.
     pub key: Vec<String>,
@@ -55,6 +56,7 @@ impl ChoiceNames {
             choices: qualified_name(choices),
             state,
             matches: format!("{}.{}", quote_ident(schema), quote_ident(&choice.matches)),
+            matches_id: lookup::Name::new(schema, &choice.matches).find_table(),
             choice: quote_ident(&choice.choice),
             match_key: key.clone(),
             key,
@@ -262,7 +264,7 @@ impl Maintenance {
             "SELECT {columns}, {balance} > 0 AS yes FROM ({said} UNION ALL {unsaid}) AS changes
              GROUP BY {columns} HAVING {balance} <> 0"
         );
-        let matches = own.beside(&choice.schema, &choice.matches).find_table();
+        let matches = names.matches_id;
         tables.extend(matches);
         let is_unchecked =
             matches.is_some_and(|matches| !has_own_check(matches, &choice.low, &choice.high));
@@ -310,7 +312,8 @@ impl Maintenance {
             self.matches
                 .into_iter()
                 .for_each(table_lock::lock_for_writing);
-            let applied = RoleSwitch::unrestricted(self.owner).run(|| single.apply(row));
+            let applied =
+                RoleSwitch::unrestricted(self.owner).run(|| single.apply(row, self.matches));
             if applied.is_some() {
                 return;
             }
@@ -337,9 +340,13 @@ impl Maintenance {
                     {
                         error::raise(errors::same_person(&self.name));
                     }
-                    for statement in statements {
-                        connection.execute(statement.sized(rows), &[]);
-                    }
+                    // A DELETE of choices does not write the matches, and must not lock them.
+                    let matches = changes.new.as_ref().and(self.matches);
+                    writing_matches(matches, || {
+                        for statement in statements {
+                            connection.execute(statement.sized(rows), &[]);
+                        }
+                    });
                     self.can_match
                         .set(self.can_match.get() || changes.new.is_some());
                 });

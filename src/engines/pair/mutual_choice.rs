@@ -1,7 +1,7 @@
 //! Creates mutual choices. Each call builds the side table anew from the choices, so that a second call repairs it.
 
 use super::choice_rows::{ChoiceNames, insert_matches, set_flags, source, unseen_pairs, upsert};
-use super::setup::{add_order_check, altering_tables, is_ordered};
+use super::setup::{add_order_check, altering_tables, is_ordered, writing_matches};
 use super::spec::MutualChoice;
 use super::{checks, missing};
 use crate::attachment::kind::ColumnTexts;
@@ -106,12 +106,12 @@ pub fn create(wanted: &Wanted) {
         }
         // A side table outlives the triggers, which go with the extension.
         let outlived = choice.side(&table);
-        let fill =
+        let remaining =
             match_before_rebuild(&names, former_side.as_ref().or(outlived.as_ref()), matching);
         former_side.inspect(SideTable::drop_table);
         create_side_table(wanted.choices, &choice, &names);
         store::write(wanted.choices, &choice);
-        query::connect(|connection| connection.execute_unpinned_on_latest(&fill, &[]));
+        fill_side_table(&names, remaining);
     });
 }
 
@@ -162,20 +162,20 @@ pub fn rebuild(table: pg_sys::Oid, matching: Matching) -> bool {
     );
     drop(choices);
     as_owner(owner, || {
-        let fill = match_before_rebuild(&names, Some(&side), matching);
+        let remaining = match_before_rebuild(&names, Some(&side), matching);
         side.drop_table();
         create_side_table(table, &choice, &names);
-        query::execute_on_latest(&fill, &[]);
+        fill_side_table(&names, remaining);
     });
     true
 }
 
-/// Inserts the matches that only the former side table can tell. Returns the statement that fills the new one.
+/// Inserts the matches that only the former side table can tell. Returns those that remain to be inserted.
 fn match_before_rebuild(
     names: &ChoiceNames,
     former: Option<&SideTable>,
     matching: Matching,
-) -> String {
+) -> Matching {
     let is_readable = |pairs: &String| {
         attempt_unless_locked(|| query::execute_ddl(&format!("{pairs} LIMIT 0"))).is_ok()
     };
@@ -183,17 +183,26 @@ fn match_before_rebuild(
     let unseen = former
         .map(|side| unseen_pairs(names, &side.name))
         .filter(is_readable);
-    if let Some(pairs) = &unseen {
-        query::connect(|connection| {
-            connection.execute_unpinned_on_latest(&insert_matches(names, pairs), &[])
-        });
-    }
+    let Some(pairs) = unseen else {
+        return matching;
+    };
+    write_matches(names, &insert_matches(names, &pairs));
+    Matching::Nothing
+}
+
+fn fill_side_table(names: &ChoiceNames, matching: Matching) {
     let said = source(names, &names.choices, "true");
-    if unseen.is_some() || matching == Matching::Nothing {
-        set_flags(names, &said)
+    if matching == Matching::Nothing {
+        query::execute_on_latest(&set_flags(names, &said), &[]);
     } else {
-        upsert(names, &said)
+        write_matches(names, &upsert(names, &said));
     }
+}
+
+fn write_matches(names: &ChoiceNames, sql: &str) {
+    writing_matches(names.matches_id, || {
+        query::connect(|connection| connection.execute_unpinned_on_latest(sql, &[]))
+    });
 }
 
 /// Returns the key of each yes whose key columns all have a value of `rows`.

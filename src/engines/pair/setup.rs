@@ -1,12 +1,13 @@
-//! Checks of tables that both functions of the pair engine need.
+//! Helpers that check and write the tables of pairs and matches.
 
 use crate::attachment::table::Table;
 use crate::error::{self, pair as errors};
-use crate::pg::catalog::{lookup, operators};
+use crate::pg::catalog::unpinned::Write;
+use crate::pg::catalog::{lookup, operators, trigger_path};
 use crate::pg::catalog::{qualified_name, quote_ident};
 use crate::pg::context::with_settings;
 use crate::pg::query::{self, Snapshot};
-use crate::pg::role_switch::RoleSwitch;
+use crate::pg::role_switch::{RoleSwitch, SAFE_PATH};
 use pgrx::PgRelation;
 use pgrx::prelude::*;
 
@@ -24,7 +25,7 @@ pub fn altering_tables<T>(
             &[tables.to_vec().into(), is_deferred.into()],
         )
     };
-    RoleSwitch::restricted(owner).run(|| {
+    RoleSwitch::restricted(owner).under(SAFE_PATH).run(|| {
         for names in deferrable(false) {
             query::execute_ddl(&format!("SET CONSTRAINTS {names} IMMEDIATE"));
         }
@@ -34,6 +35,15 @@ pub fn altering_tables<T>(
         }
         result
     })
+}
+
+/// Runs `work` under the search path that the triggers on the matches need. If the table is missing,
+/// the INSERT itself reports that.
+pub fn writing_matches<T>(matches: Option<pg_sys::Oid>, work: impl FnOnce() -> T) -> T {
+    match matches {
+        Some(table) => trigger_path::writing(table, Write::Insert, work),
+        None => work(),
+    }
 }
 
 /// A statement trigger does not see rows that are written into a part of the table by the part's own name, nor rows

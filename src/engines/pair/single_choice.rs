@@ -1,6 +1,7 @@
 //! Applies one inserted choice, which is the usual request. The side table is written without an executor where possible,
 //! and otherwise by a plain upsert. Only the second yes of a pair starts a statement on the matches.
 
+use super::setup::writing_matches;
 use crate::pg::catalog::{Column, columns, lookup};
 use crate::pg::context::with_settings;
 use crate::pg::direct::flag_upsert::{self, PairFlag};
@@ -71,7 +72,7 @@ impl SingleChoice {
     }
 
     /// Returns `None` and writes nothing if the row has a NULL, or names one person twice.
-    pub fn apply(&self, row: &RowSet) -> Option<()> {
+    pub fn apply(&self, row: &RowSet, matches: Option<Oid>) -> Option<()> {
         // The operators of built-in types look up no name, so they need no safe search path.
         let settings = if self.direct.is_some() {
             &[]
@@ -79,11 +80,11 @@ impl SingleChoice {
             SAFE_PATH
         };
         with_settings(settings, || {
-            row.with_first_row(&self.columns, |values| self.apply_values(values))
+            row.with_first_row(&self.columns, |values| self.apply_values(values, matches))
         })
     }
 
-    fn apply_values(&self, values: &[DatumWithOid]) -> Option<()> {
+    fn apply_values(&self, values: &[DatumWithOid], matches: Option<Oid>) -> Option<()> {
         let (choice, key) = values.split_last()?;
         let (scope, [chooser, target]) = key.split_last_chunk()?;
         if key.iter().any(|value| value.datum().is_none()) {
@@ -109,7 +110,9 @@ impl SingleChoice {
                 connection.for_each(&statements.say_yes, key, |row| other_flag = row.get(1));
             }
             if other_flag == Some(true) {
-                connection.execute(&statements.insert_match, key);
+                writing_matches(matches, || {
+                    connection.execute(&statements.insert_match, key)
+                });
             }
         };
         with_settings(SAFE_PATH, || query::connect(finish_in_sql));

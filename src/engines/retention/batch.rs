@@ -4,9 +4,10 @@
 use super::copies::{Copies, chosen};
 use super::idle;
 use super::policy::{self, Policy};
+use crate::attachment::table::Table;
 use crate::error::{self, retention as errors};
 use crate::pg::catalog::{self, qualified_name, quote_ident};
-use crate::pg::query::{self, Record};
+use crate::pg::query::{self, Record, Unpinned};
 use crate::pg::removal::removing;
 use crate::pg::role_switch::RoleSwitch;
 use crate::pg::transaction::deferred::{Stage, finishing};
@@ -69,7 +70,8 @@ impl<'a> Batch<'a> {
     /// Plans the statements, so that PostgreSQL says what is wrong with them. Runs none and fires no trigger.
     pub fn rehearse(&self) {
         self.choose("EXPLAIN ", 1, None);
-        self.treat::<String>("EXPLAIN ", &[]);
+        let no_rows: Vec<String> = Vec::new();
+        query::values::<String>(&format!("EXPLAIN {}", self.treat), &[no_rows.into()]);
     }
 
     /// Returns how many rows are due, and the age of the oldest. With `percent`, it reads only that share of the pages.
@@ -96,26 +98,25 @@ impl<'a> Batch<'a> {
         query::values(&sql, &[self.cutoff.into(), after.into(), size.into()])
     }
 
-    fn treat<T: FromDatum + IntoDatum + 'static>(
-        &self,
-        explain: &str,
-        rows: &[String],
-    ) -> Option<T> {
-        let sql = format!("{explain}{}", self.treat);
-        query::value(&sql, &[rows.to_vec().into()])
-    }
-
     fn apply(&self, size: i32, after: Option<&str>) -> Outcome {
         let rows = self.choose("", size, after);
         let mut outcome = Outcome {
             last: rows.last().cloned(),
             ..Outcome::default()
         };
+        if rows.is_empty() {
+            return outcome;
+        }
+
         let copies = Copies::of(self.policy);
+        let table = Table::existing(self.policy.table);
+        let path = policy::trigger_path(&table, &self.policy.spec);
+
         let (mut rest, mut count) = (&rows[..], rows.len());
         while !rest.is_empty() {
             let (some, others) = rest.split_at(count.min(rest.len()));
-            match attempt(|| copies.erasing(some, || self.treat::<i64>("", some))) {
+            let treat = || query::value::<i64>(Unpinned(&self.treat), &[some.to_vec().into()]);
+            match attempt(|| copies.erasing(some, || path.run(treat))) {
                 Ok(Some(treated)) => {
                     outcome.treated += treated;
                     outcome.stayed += some.len() as i64 - treated;

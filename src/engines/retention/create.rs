@@ -2,7 +2,7 @@
 //! night.
 
 use super::batch::Batch;
-use super::policy::{Policy, all, open, safely};
+use super::policy::{Policy, all, open, safely, trigger_path};
 use super::spec::{LOGGED, Retention, TRIGGER};
 use crate::attachment::locks::SetupLocks;
 use crate::attachment::table::Table;
@@ -66,6 +66,9 @@ pub fn create(
         }
     };
     safely(|| RoleSwitch::restricted(owner).run(work));
+
+    let derive = || trigger_path(&Table::existing(table), &policy.spec);
+    check::require_that(table, |check| check.writes_under(derive));
     policy.spec.name
 }
 

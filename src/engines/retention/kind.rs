@@ -1,6 +1,7 @@
 //! Describes a retention policy.
 
 use super::copies::ERASE_LOG;
+use super::policy::trigger_path;
 use super::spec::{LOGGED, Retention, TRIGGER};
 use crate::attachment::kind::{Engine, Hooks, Kind, Loss, Shape};
 use crate::attachment::literal::{document, nullable};
@@ -11,7 +12,6 @@ use crate::attachment::table::Table;
 use crate::attachment::trigger::Definition;
 use crate::error::retention as errors;
 use crate::pg::catalog::lookup::Name;
-use crate::pg::catalog::unpinned::Write;
 use crate::pg::catalog::{self, quote_literal};
 use crate::pg::owner_rights::as_owner;
 use crate::pg::query;
@@ -65,8 +65,12 @@ impl Kind for Retention {
         check.can_fill(&log, &LOGGED);
         match &self.summary {
             Some(summary) => self.check_summary(check, &Table::parse(summary)?),
-            None if self.columns.is_empty() => check.writes(table, Write::Delete),
+            None if self.columns.is_empty() => (),
             None => self.check_updates(check)?,
+        }
+        // The create call checks this separately, under its caller's search path.
+        if !check.is_creating {
+            check.writes_under(|| trigger_path(table, self));
         }
         Some(())
     }
@@ -165,8 +169,6 @@ impl Retention {
             );
             check.note(text, Level::Tolerated);
         }
-        check.writes(check.table, Write::Delete);
-        check.writes(summary, Write::Insert);
     }
 
     fn check_updates(&self, check: &mut Check) -> Option<()> {
@@ -182,8 +184,6 @@ impl Retention {
                 check.refuse(errors::unfit_value(&column.table, name, sql, &reason));
             }
         }
-        let columns: Vec<_> = self.columns.keys().cloned().collect();
-        check.writes(table, Write::Update(&columns));
         Some(())
     }
 }

@@ -2,8 +2,11 @@
 
 use super::spec::Retention;
 use crate::attachment::store::{self, Attachment};
+use crate::attachment::table::Table;
 use crate::attachment::trigger;
 use crate::error::{self, retention as errors};
+use crate::pg::catalog::trigger_path::TriggerPath;
+use crate::pg::catalog::unpinned::Write;
 use crate::pg::catalog::{self, qualified_name};
 use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
 use crate::pg::query;
@@ -23,6 +26,21 @@ impl Policy {
         let cutoff = query::values("SELECT $1 - $2::interval", &[now.into(), keep.into()]);
         cutoff.into_iter().next().unwrap_or(now)
     }
+}
+
+/// Derives the search path for the statement that deletes, summarizes or updates the expired rows.
+pub fn trigger_path(table: &Table, spec: &Retention) -> TriggerPath {
+    let columns: Vec<_> = spec.columns.keys().cloned().collect();
+    let writes = match spec.summary.as_deref().and_then(Table::parse) {
+        Some(summary) => vec![
+            (table.oid, Write::Delete),
+            (summary.oid, Write::Insert),
+            (summary.oid, Write::Update(&columns)),
+        ],
+        None if columns.is_empty() => vec![(table.oid, Write::Delete)],
+        None => vec![(table.oid, Write::Update(&columns))],
+    };
+    TriggerPath::derive(table.owner, &writes)
 }
 
 /// Returns the policies of a table, or of all that the current user owns. Opens no table, and so never waits for a lock.

@@ -84,6 +84,7 @@ fn group(counters: &[&Rollup], child: &PgRelation) -> Group {
         keys,
         figures,
         reads,
+        writes: counters.iter().map(|one| one.column.clone()).collect(),
     }
 }
 

@@ -7,7 +7,7 @@ use crate::installer::compare::kind::ObjectKind;
 use crate::installer::compare::wording::{called_in, mentions, names_in};
 use crate::installer::topics::definition;
 use crate::pg::catalog::quote_ident;
-use crate::pg::catalog::unpinned::{self, Unpinned, Write};
+use crate::pg::catalog::unpinned::{self, PathWarning, Write};
 use pgrx::pg_sys::Oid;
 use std::collections::BTreeSet;
 
@@ -253,7 +253,7 @@ impl<'a> TableUsage<'a> {
     }
 
     /// Returns the application's triggers that `search` finds for the writes of the module's functions.
-    pub fn unpinned_triggers(self, table: Oid, search: unpinned::Search) -> BTreeSet<Unpinned> {
+    pub fn unpinned_triggers(self, table: Oid, search: unpinned::Search) -> BTreeSet<PathWarning> {
         let columns = self.columns();
         let is_inserted = self.is_target_of("INSERT INTO");
         let writes = [

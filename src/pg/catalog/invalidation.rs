@@ -3,13 +3,13 @@
 
 use pgrx::{pg_guard, pg_sys};
 use rustc_hash::FxHashSet;
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 
 #[derive(Clone, Copy)]
 pub enum Change {
     /// A table's columns, indexes, constraints, triggers, owner or rights.
     Table(pg_sys::Oid),
-    /// A schema's name, a type, a function or a role, or any number of tables.
+    /// A schema, a type, a function, an operator, a role or a database, or any number of tables.
     Other,
 }
 
@@ -25,6 +25,7 @@ backend_state! {
     };
     /// The relations that have changed since [`take_changed_tables`]. `None` stands for all.
     static CHANGED: RefCell<Option<FxHashSet<pg_sys::Oid>>> = const { RefCell::new(None) };
+    static TYPE_CHANGES: Cell<u64> = const { Cell::new(0) };
 }
 
 /// A backend notes at most this many changed relations.
@@ -40,6 +41,11 @@ pub fn take_changed_tables() -> Option<Vec<pg_sys::Oid>> {
     CHANGED
         .replace(Some(FxHashSet::default()))
         .map(Vec::from_iter)
+}
+
+/// Counts the changes to `pg_type`, including the row types of all sessions' temporary tables.
+pub fn type_changes() -> u64 {
+    TYPE_CHANGES.get()
 }
 
 /// Forwards every change from now on.
@@ -74,11 +80,15 @@ fn listen() {
         for cache in [
             pg_sys::SysCacheIdentifier::NAMESPACEOID,
             pg_sys::SysCacheIdentifier::PROCOID,
+            pg_sys::SysCacheIdentifier::OPEROID,
+            pg_sys::SysCacheIdentifier::DATABASEOID,
             pg_sys::SysCacheIdentifier::AUTHOID,
             pg_sys::SysCacheIdentifier::AUTHMEMMEMROLE,
         ] {
             pg_sys::CacheRegisterSyscacheCallback(cache as i32, Some(other_changed), nothing);
         }
+        let types = pg_sys::SysCacheIdentifier::TYPEOID as i32;
+        pg_sys::CacheRegisterSyscacheCallback(types, Some(type_changed), nothing);
     }
 }
 
@@ -100,6 +110,11 @@ unsafe extern "C-unwind" fn table_changed(_argument: pg_sys::Datum, table: pg_sy
 #[pg_guard]
 unsafe extern "C-unwind" fn other_changed(_argument: pg_sys::Datum, _cache: i32, _hash: u32) {
     tell_all(Change::Other);
+}
+
+#[pg_guard]
+unsafe extern "C-unwind" fn type_changed(_argument: pg_sys::Datum, _cache: i32, _hash: u32) {
+    TYPE_CHANGES.set(TYPE_CHANGES.get().wrapping_add(1));
 }
 
 fn tell_all(change: Change) {

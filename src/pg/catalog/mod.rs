@@ -12,6 +12,7 @@ pub mod operators;
 pub mod scan;
 pub mod side_table;
 pub mod trigger_cache;
+pub mod trigger_path;
 pub mod triggers;
 pub mod types;
 pub mod unpinned;

@@ -80,6 +80,17 @@ pub fn children(tables: &[Oid]) -> Vec<Oid> {
         .collect()
 }
 
+/// Returns a table, and its partitions and inheritance children of all levels.
+pub fn with_descendants(table: Oid) -> Vec<Oid> {
+    let mut all = Vec::new();
+    let mut level = vec![table];
+    while !level.is_empty() {
+        all.extend(&level);
+        level = children(&level);
+    }
+    all
+}
+
 /// Returns the tables of which a table is a direct partition or heir.
 pub fn parents(table: Oid) -> Vec<Oid> {
     inheritance(&BY_CHILD, &[table])

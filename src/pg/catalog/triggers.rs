@@ -180,6 +180,38 @@ pub fn may_fill_new_rows(tables: &[Oid]) -> bool {
         .any(|oid| own.iter().all(|one| one.oid != *oid))
 }
 
+/// Checks whether one of the tables has a procedural trigger without a search path of its own. This
+/// spares most connections the planning of `pathless.sql` at their first write.
+pub fn may_lack_search_path(tables: &[Oid]) -> bool {
+    let functions = collect(tables, |row| {
+        (!row.fixed.tgisinternal).then_some(row.fixed.tgfoid)
+    });
+    functions.into_iter().any(is_pathless_function)
+}
+
+/// Checks whether a function is procedural, and has no `SET search_path` clause.
+fn is_pathless_function(function: Oid) -> bool {
+    let cache = pg_sys::SysCacheIdentifier::PROCOID as i32;
+    let proconfig = pg_sys::Anum_pg_proc_proconfig as i16;
+    // SAFETY: the cache returns NULL or a row of pg_proc, which is read before it is released. Its
+    // proconfig is NULL or a text[]. Text is stored like bytea, and bytes are valid in any encoding.
+    unsafe {
+        let row = pg_sys::SearchSysCache1(cache, function.into());
+        if row.is_null() {
+            return false;
+        }
+        let language = (*pg_sys::heap_tuple_get_struct::<pg_sys::FormData_pg_proc>(row)).prolang;
+        let mut is_null = false;
+        let settings = pg_sys::SysCacheGetAttr(cache, row, proconfig, &mut is_null);
+        let is_path = |setting: &[u8]| setting.starts_with(b"search_path=");
+        let has_path = pgrx::Array::<&[u8]>::from_datum(settings, is_null)
+            .is_some_and(|settings| settings.iter().flatten().any(is_path));
+        pg_sys::ReleaseSysCache(row);
+        // Only the languages internal, c and sql have fixed OIDs.
+        language.to_u32() >= pg_sys::FirstGenbkiObjectId && !has_path
+    }
+}
+
 /// Checks cheaply whether one of the tables can have a trigger of the extension.
 pub fn may_be_on(tables: &[Oid]) -> bool {
     let has_one = |table: &Oid| collect(&[*table], |row| Some(row.fixed.tgnargs)).contains(&1);

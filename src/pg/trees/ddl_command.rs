@@ -67,13 +67,16 @@ impl Event {
         }
     }
 
-    /// Checks whether the statement can change the name or the default of a type.
+    /// Checks whether the statement can change the name, the default or the owner of a type.
     pub fn may_change_a_type(&self) -> bool {
         // SAFETY: the tree lives as long as the statement.
         let tag = unsafe { (*self.0).type_ };
         matches!(
             tag,
-            NodeTag::T_RenameStmt | NodeTag::T_AlterObjectSchemaStmt | NodeTag::T_AlterDomainStmt
+            NodeTag::T_RenameStmt
+                | NodeTag::T_AlterObjectSchemaStmt
+                | NodeTag::T_AlterDomainStmt
+                | NodeTag::T_AlterOwnerStmt
         )
     }
 

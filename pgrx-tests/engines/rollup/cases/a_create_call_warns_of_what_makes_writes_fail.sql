@@ -38,5 +38,5 @@ CREATE TABLE visit (id int PRIMARY KEY, at timestamptz);
 CREATE TABLE click (visit_id int REFERENCES visit ON DELETE CASCADE);
 CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN OLD; END';
 CREATE TRIGGER note BEFORE DELETE ON click FOR EACH ROW EXECUTE FUNCTION note();
-\set told `psql -XqAt -c "SELECT community_core.create_retention_policy('visit', 'at', '1 day', 'delete')" 2>&1`
-SELECT test.holds(:'told' ~ 'trigger note on public.click.*SET search_path = public, pg_temp', :'told');
+\set told `psql -XqAt -c "SET search_path = public, kinds; SELECT community_core.create_retention_policy('visit', 'at', '1 day', 'delete')" 2>&1`
+SELECT test.holds(:'told' ~ 'trigger note on public.click.*SET search_path = public, kinds, pg_temp', :'told');

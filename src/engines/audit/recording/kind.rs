@@ -101,7 +101,7 @@ impl Kind for Recording {
                 )));
             }
         }
-        check.writes(&log, Write::Insert);
+        check.writes_log(&log, Write::Insert);
         // The check `audit_secret` reports the other names.
         secrets::report(
             check,

@@ -1,4 +1,4 @@
-//! The SQL that recounts rollups with the same parent, key and timing. It runs with `search_path = pg_catalog, pg_temp`,
+//! The SQL that recounts rollups with the same parent, key and timing. Its search path begins with `pg_catalog`,
 //! so only names of other schemas are qualified.
 //!
 //! Aliases: `p` is a parent, `t` a child, `w` a parent's stored figures (`s0`, …) beside its actual ones (`a0`, …). The
@@ -7,8 +7,11 @@
 use super::figure::{Figure, Method};
 use crate::engines::rollup::write::extreme::Extreme;
 use crate::pg::catalog::constraints;
+use crate::pg::catalog::trigger_path;
+use crate::pg::catalog::unpinned::Write;
 use crate::pg::catalog::{Column, quote_literal};
-use crate::pg::query::Statement;
+use crate::pg::query::{Connection, Query, Statement};
+use pgrx::datum::DatumWithOid;
 use pgrx::pg_sys;
 use std::cell::OnceCell;
 use std::ffi::CStr;
@@ -58,6 +61,8 @@ pub struct Group {
     pub extremes: Vec<Extreme>,
     /// The columns of the child that the group reads.
     pub reads: Vec<String>,
+    /// The columns of the parent that the group updates.
+    pub writes: Vec<String>,
 }
 
 /// Joins `one` of each item and its position.
@@ -104,6 +109,17 @@ impl Group {
         Statement::new(sql, parameters)
             .unpinned()
             .planned_under(self.planner_settings())
+    }
+
+    /// Runs an UPDATE of the parents, under the search path that their triggers need.
+    pub fn update_parents(
+        &self,
+        connection: &Connection,
+        update: impl Query,
+        arguments: &[DatumWithOid],
+    ) -> usize {
+        let execute = || connection.execute(update, arguments);
+        trigger_path::writing(self.parent_oid, Write::Update(&self.writes), execute)
     }
 
     pub fn keys(&self, one: impl Fn(usize, &KeyColumns) -> String) -> String {

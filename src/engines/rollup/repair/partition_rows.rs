@@ -68,7 +68,7 @@ pub fn of_child(child: &Table, spec: &Rollups, moved: &[Oid], is_added: bool) ->
                 let update = statement(sql).planned_under(delta.0.planner_settings());
                 with_settings(&[ALL_DIGITS], || {
                     query::connect(|connection| {
-                        as_rollup_write(|| connection.execute(&update, &[]))
+                        as_rollup_write(|| delta.0.update_parents(connection, &update, &[]))
                     })
                 });
             }

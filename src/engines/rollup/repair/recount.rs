@@ -56,7 +56,7 @@ pub fn correct(
     };
     let (correct, places) = (group.correct_at(condition), [places.into()]);
     // Planning for the actual places tells the planner how many there are.
-    connection.execute(Unpinned(&correct), &places) as i64
+    group.update_parents(connection, Unpinned(&correct), &places) as i64
 }
 
 /// As [`require_latest`], for the parents of one write.

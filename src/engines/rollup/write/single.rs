@@ -60,15 +60,16 @@ impl Single {
 
     /// Returns whether the work is done.
     pub fn apply(&self, connection: &Connection, delta: Delta, rows: &RowSet) -> bool {
+        let group = delta.0;
         rows.with_first_row(&self.columns, |child| {
             if has_null(&child[..self.key_length]) {
                 return true;
             }
             let is_applied = match &self.look {
-                None if queue::serves(delta.1.has_new) => self.add(connection, delta.0, child),
-                None => self.settle(connection, child),
+                None if queue::serves(delta.1.has_new) => self.add(connection, group, child),
+                None => self.settle(connection, group, child),
                 Some(look) => {
-                    self.settle(connection, child)
+                    self.settle(connection, group, child)
                         || self.lock_and_look(connection, delta, look, child)
                 }
             };
@@ -76,10 +77,10 @@ impl Single {
         })
     }
 
-    fn settle(&self, connection: &Connection, child: &[DatumWithOid]) -> bool {
+    fn settle(&self, connection: &Connection, group: &Group, child: &[DatumWithOid]) -> bool {
         self.settle
             .as_ref()
-            .is_some_and(|settle| connection.execute(settle, child) > 0)
+            .is_some_and(|settle| group.update_parents(connection, settle, child) > 0)
     }
 
     fn changes_nothing(&self, connection: &Connection, child: &[DatumWithOid]) -> bool {
@@ -98,7 +99,7 @@ impl Single {
         let mut stays = false;
         let is_locked = connection.for_each(&self.lock, child, |row| stays = row.value(1)) > 0;
         if is_locked && !stays {
-            connection.execute(look, child);
+            delta.0.update_parents(connection, look, child);
             look_again(connection, delta.0, || delta.wrong());
         }
         is_locked
@@ -106,14 +107,14 @@ impl Single {
 
     fn add(&self, connection: &Connection, group: &Group, child: &[DatumWithOid]) -> bool {
         let queue = ParentQueue::of(group, &self.columns[..self.key_length], child);
-        if let Some(is_added) = queue.if_empty(|| self.settle(connection, child)) {
+        if let Some(is_added) = queue.if_empty(|| self.settle(connection, group, child)) {
             is_added
         } else if self.changes_nothing(connection, child) {
             true
         } else if queue.is_shared() || self.must_pass_queue(connection, child) {
-            self.settle(connection, child)
+            self.settle(connection, group, child)
         } else {
-            queue.in_turn(|| self.settle(connection, child))
+            queue.in_turn(|| self.settle(connection, group, child))
         }
     }
 

@@ -248,11 +248,11 @@ impl Target {
         for (update, group) in work.updates.iter().zip(&self.groups) {
             let delta = Delta(group, sets);
             if !can_add || group.reads_children() && !group.is_indexed {
-                connection.execute(update.correct.sized(rows), &[]);
+                group.update_parents(connection, update.correct.sized(rows), &[]);
                 look_again(connection, group, || group.wrong_each(&delta.parents()));
                 continue;
             }
-            connection.execute(update.apply.sized(rows), &[]);
+            group.update_parents(connection, update.apply.sized(rows), &[]);
             if group.reads_children() {
                 // Another session may have written a child that left the parent as it was.
                 look_again(connection, group, || delta.wrong());
@@ -350,7 +350,7 @@ impl Renewal {
             &self.correct_many
         };
         for correct in [with_key].into_iter().chain(&self.correct_without_key) {
-            connection.execute(correct.sized(rows), &[]);
+            group.update_parents(connection, correct.sized(rows), &[]);
         }
         look_again(connection, group, || group.wrong_each(&self.parents));
     }
