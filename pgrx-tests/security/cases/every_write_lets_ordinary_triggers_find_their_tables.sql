@@ -83,7 +83,8 @@ CALL expect('posts_1', 'recount_counters');
 
 -- With public in the path, the operators of citext must not change what a rollup computes.
 SELECT community_core.create_rollup('posts', 'tag', 'max(tag)', 'likes', '{post_id}');
-SELECT community_core.create_rollup('posts', 'others', 'count(*)', 'likes', '{post_id}', filter => $$tag IS DISTINCT FROM 'b'$$);
+SELECT community_core.create_rollup('posts', 'others', $$sum(CASE tag WHEN 'b' THEN 10 ELSE length(nullif(tag, 'b')) END)$$,
+                                    'likes', '{post_id}', filter => $$tag IS DISTINCT FROM 'b'$$);
 INSERT INTO likes VALUES (2, 1, 'a'), (2, 1, 'B'), (2, 1, 'c');
 DELETE FROM app.seen;
 DELETE FROM likes WHERE tag = 'c';

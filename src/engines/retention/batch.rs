@@ -12,7 +12,7 @@ use crate::pg::removal::removing;
 use crate::pg::role_switch::RoleSwitch;
 use crate::pg::transaction::deferred::{Stage, finishing};
 use crate::pg::transaction::subtransaction::{attempt, message, sql_error_code};
-use crate::pg::trees::expression::Expression;
+use crate::pg::trees::expression::{Expression, with_explicit_casts};
 use pgrx::prelude::*;
 use pgrx::{PgRelation, Uuid};
 use std::collections::BTreeMap;
@@ -174,7 +174,7 @@ fn treatment(table: &PgRelation, policy: &Policy) -> (String, Option<String>) {
         let sql = if policy.spec.action == "null" {
             "NULL"
         } else {
-            sql
+            &with_explicit_casts(sql, table)
         };
         format!(
             "CAST(({sql}) AS {})",
@@ -217,6 +217,7 @@ fn summarize(table: &PgRelation, summary: &str, figures: &BTreeMap<String, Strin
     let (mut keys, mut key_values) = (Vec::new(), Vec::new());
     for (column, sql) in figures {
         let (column, figure) = (quote_ident(column), Expression::resolve(sql, table));
+        let value = with_explicit_casts(&figure.sql, table);
         let (old, new) = (format!("s.{column}"), format!("excluded.{column}"));
         match figure.aggregate.as_deref() {
             Some("count" | "sum") => {
@@ -226,11 +227,11 @@ fn summarize(table: &PgRelation, summary: &str, figures: &BTreeMap<String, Strin
             Some("max") => merged.push(format!("{column} = GREATEST({old}, {new})")),
             _ => {
                 keys.push(column.clone());
-                key_values.push(format!("({})", figure.sql));
+                key_values.push(format!("({value})"));
             }
         }
         columns.push(column);
-        values.push(figure.sql);
+        values.push(value);
     }
     if keys.is_empty() {
         error::raise(errors::no_key(summary));

@@ -48,13 +48,7 @@ impl Kind for Rollups {
                 names.own_column(reference);
                 names.column(parent, key);
             }
-            let order = counter.order.iter_mut().map(|key| &mut key.expression);
-            for sql in counter
-                .filter
-                .iter_mut()
-                .chain(&mut counter.expression)
-                .chain(order)
-            {
+            for sql in counter.expressions_mut() {
                 names.expression(sql);
             }
         }

@@ -14,7 +14,7 @@ use crate::pg::catalog::lookup::{self, Name};
 use crate::pg::catalog::{self, Column, qualified_name, quote_ident};
 use crate::pg::catalog::{columns, constraints, operators};
 use crate::pg::query::{self, Snapshot};
-use crate::pg::trees::expression::Expression;
+use crate::pg::trees::expression::{Expression, with_explicit_casts};
 use pgrx::PgRelation;
 use pgrx::pg_sys::{self, Oid};
 use std::cell::OnceCell;
@@ -27,7 +27,12 @@ pub fn groups(spec: &Rollups, child: &PgRelation) -> Vec<Group> {
     fn place<'a>(counter: &&'a Rollup) -> (&'a String, bool, &'a [(String, String)]) {
         (&counter.parent, counter.at_commit, &counter.key)
     }
-    let mut sorted = Vec::from_iter(&spec.counters);
+    let mut counters = spec.counters.clone();
+    for sql in counters.iter_mut().flat_map(Rollup::expressions_mut) {
+        *sql = with_explicit_casts(sql, child);
+    }
+
+    let mut sorted = Vec::from_iter(&counters);
     sorted.sort_by_cached_key(place);
     let same = sorted.chunk_by(|a, b| place(a) == place(b));
     same.map(|counters| group(counters, child)).collect()

@@ -169,6 +169,14 @@ impl Sort {
 }
 
 impl Rollup {
+    pub fn expressions_mut(&mut self) -> impl Iterator<Item = &mut String> {
+        let order = self.order.iter_mut().map(|key| &mut key.expression);
+        self.filter
+            .iter_mut()
+            .chain(&mut self.expression)
+            .chain(order)
+    }
+
     /// Returns the aggregate's argument as an expression, unless it is `*`.
     pub fn argument(&self) -> Option<String> {
         let column = self

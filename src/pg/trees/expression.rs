@@ -6,7 +6,7 @@ use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
 use crate::pg::transaction::subtransaction::{attempt, message, sql_error_code};
 use crate::pg::trees::own_name;
 use crate::pg::trees::tree::{self, Labels};
-use pgrx::{PgRelation, PgSqlErrorCode, pg_guard, pg_sys};
+use pgrx::{PgList, PgRelation, PgSqlErrorCode, is_a, pg_guard, pg_sys};
 use std::ffi::{CStr, CString, c_void};
 
 #[derive(Clone)]
@@ -120,6 +120,53 @@ impl Expression {
                 false,
             )
         }
+    }
+}
+
+/// Rewrites a stored expression so that a longer search path does not change its meaning.
+///
+/// IS DISTINCT FROM, NULLIF and `CASE x WHEN` have no syntax for the schema of their `=`. They compare
+/// a citext column as text under our usual path, but would ignore case once `public` is in the path.
+/// A rollup's UPDATE would then disagree with its recount. Explicit casts prevent that.
+pub fn with_explicit_casts(sql: &str, table: &PgRelation) -> String {
+    if !["DISTINCT FROM", "NULLIF", "CASE"]
+        .iter()
+        .any(|word| sql.contains(word))
+    {
+        return sql.to_owned();
+    }
+    let expression = with_settings(&[SAFE_SEARCH_PATH], || Expression::resolve(sql, table));
+    // SAFETY: nodeToString wrote the tree of an analyzed expression. The walker needs no context.
+    unsafe {
+        let node = pg_sys::stringToNode(expression.tree.as_ptr()).cast();
+        show_casts_after_when(node, std::ptr::null_mut());
+        deparse(node, table.oid(), true)
+    }
+}
+
+/// PostgreSQL prints the implicit casts of all operands, except that of `y` in `CASE x WHEN y`.
+#[pg_guard]
+unsafe extern "C-unwind" fn show_casts_after_when(
+    node: *mut pg_sys::Node,
+    context: *mut c_void,
+) -> bool {
+    use pg_sys::NodeTag::{T_CaseExpr, T_OpExpr, T_RelabelType};
+    // SAFETY: PostgreSQL passes NULL or a node, whose tag tells its struct. `is_a` and the walker
+    // accept NULL. The arguments of a CaseExpr are CaseWhen nodes.
+    unsafe {
+        if is_a(node, T_CaseExpr) {
+            let branches = (*node.cast::<pg_sys::CaseExpr>()).args;
+            for branch in PgList::<pg_sys::CaseWhen>::from_pg(branches).iter_ptr() {
+                let test = (*branch).expr.cast::<pg_sys::OpExpr>();
+                if is_a(test.cast(), T_OpExpr)
+                    && let Some(cast) = PgList::<pg_sys::RelabelType>::from_pg((*test).args).tail()
+                    && is_a(cast.cast(), T_RelabelType)
+                {
+                    (*cast).relabelformat = pg_sys::CoercionForm::COERCE_EXPLICIT_CAST;
+                }
+            }
+        }
+        pg_sys::expression_tree_walker(node, Some(show_casts_after_when), context)
     }
 }
 
