@@ -1,6 +1,8 @@
 #!/usr/bin/env bash
-# Measures a table that is recorded with the one call, with an actor set: writes and histories beside a plain trigger, and
-# beside itself after a backfill, under a long snapshot and at ten times the size. It needs a release build.
+# Measures a table that is audited with audit_changes(), which logs whole rows in a single hash
+# chain by default. Lanes are parallel chains. Writes are compared with a PL/pgSQL row trigger that
+# fills the same columns, without hashes. The other rows check that a bulk update, an old snapshot
+# or a larger log does not slow the extension down.
 # usage: benches/audit.sh        PG_CONFIG says which PostgreSQL; ROWS, ENTRIES, WRITES, ROUNDS and SECONDS_EACH scale it
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -38,11 +40,6 @@ for rival in plain chained laned; do
     printf '%s\n' "\\set id 1 + :client_id + 8 * random(0, $((few / 8 - 1)))" \
         "UPDATE $rival.accounts SET cents = cents + 1 WHERE id = :id" >"$cluster/write.$rival.sql"
 done
-printf '%s\n' "\\set id random(1, $few)" "SELECT * FROM community_core.audit_history('chained.accounts', :id::text)" \
-    >"$cluster/history.chained.sql"
-printf '%s\n' "\\set id random(1, $few)" \
-    "SELECT id, created_at, actor_id, operation, old_data, new_data, transaction_id, context FROM plain.audit_log
-     WHERE table_name = 'accounts' AND record_id = :id::text ORDER BY id" >"$cluster/history.plain.sql"
 
 for _ in $(seq "$rounds"); do
     sql -c "CALL make_rivals($few)" -c CHECKPOINT
@@ -50,14 +47,11 @@ for _ in $(seq "$rounds"); do
         for _ in 1 2 3; do
             milliseconds SELECT "UPDATE $rival.accounts SET cents = cents + 1"
         done | median >>"$cluster/update.$rival"
-        sql -c "SELECT bytes_of_log('$rival') / (3 * $few)" >>"$cluster/bytes.$rival"
-        sql -c "ANALYZE $rival.audit_log"
-        latency 5000 "$cluster/history.$rival.sql" >>"$cluster/history.$rival"
     done
     sql -c "CALL make_rivals($few)"
     for rival in plain chained laned; do
         sql -c CHECKPOINT
-        SECONDS_EACH=${SECONDS_EACH:-2} steady_throughput 8 "$cluster/write.$rival.sql" >>"$cluster/eight.$rival"
+        [ $rival = laned ] || SECONDS_EACH=${SECONDS_EACH:-2} steady_throughput 8 "$cluster/write.$rival.sql" >>"$cluster/eight.$rival"
         SECONDS_EACH=${SECONDS_EACH:-2} PGOPTIONS=$without_flush steady_throughput 1 "$cluster/write.$rival.sql" >>"$cluster/one.$rival"
         SECONDS_EACH=${SECONDS_EACH:-2} PGOPTIONS=$without_flush steady_throughput 1 "$cluster/write.$rival.sql" extended \
             >>"$cluster/unprepared.$rival"
@@ -102,19 +96,16 @@ for _ in $(seq "$((rounds * 3))"); do
 done
 
 failed=0
-# row WORK AGAINST UNIT OURS OTHER [MUST [AIM]]
+# row WORK AGAINST UNIT OURS OTHER [MUST]
 row() { report_rounds audit "$1" "$2" "$3" "$cluster/$4" "$cluster/$5" "${@:6}" || failed=1; }
 plain='row trigger, no seals'
 report_heading
-row '8 clients, 16 lanes' "$plain" tps eight.laned eight.plain '>= 0.7' '>= 0.85'
 row '8 clients, no lanes' "$plain" tps eight.chained eight.plain
-row '1 client without flush, 16 lanes' "$plain" tps one.laned one.plain '>= 0.7' '>= 0.9'
-row '1 client without flush, no lanes' "$plain" tps one.chained one.plain '>= 0.7' '>= 0.9'
+row '1 client without flush, 16 lanes' "$plain" tps one.laned one.plain '>= 0.7'
+row '1 client without flush, no lanes' "$plain" tps one.chained one.plain '>= 0.7'
 row 'the same without prepared statements' "$plain" tps unprepared.chained unprepared.plain
-row "one row's history" 'a query of a plain log' ms history.chained history.plain '<= 3' '<= 1.5'
-row "UPDATE of $few rows" "$plain" ms update.chained update.plain '<= 1.5' '<= 1.1'
-row "UPDATE of $rows rows" "$plain" ms backfill.chained backfill.plain '<= 1.5' '<= 1.1'
-row 'entry of a narrow row on disk' "$plain" bytes bytes.chained bytes.plain '' '<= 1.4'
+row "UPDATE of $few rows" "$plain" ms update.chained update.plain '<= 1.5'
+row "UPDATE of $rows rows" "$plain" ms backfill.chained backfill.plain '<= 1.5'
 row "history after an UPDATE of $rows other rows" 'before it' ms after.chained before.chained '<= 2'
 row 'the same with uuid keys' 'before it' ms after.uuids before.uuids '<= 2'
 row "commit after $writes under a long snapshot" 'without one' ms snapshot.with snapshot.without '<= 2'

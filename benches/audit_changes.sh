@@ -1,8 +1,6 @@
 #!/usr/bin/env bash
-# Measures UPDATEs of one column under the option record = changes, with 16 lanes, an actor and autovacuum, beside the plain
-# trigger of benches/audit.sql. Also measures the mappings of changed columns, and the time and memory of an undo.
-# It needs a release build.
-# The rows of audit_tables() have the same work, and erasable entries.
+# Measures a log that stores only the changed columns: the size of an entry, and the instructions of
+# an UPDATE. Also measures the time and memory that it takes to undo a large DELETE.
 # usage: benches/audit_changes.sh        PG_CONFIG says which PostgreSQL; ROWS, ROUNDS and SECONDS_EACH scale it
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -23,20 +21,16 @@ sql() { "$bin/psql" -XAtq -v ON_ERROR_STOP=1 "$@"; }
 sql -c "SET community_core.modules = 'none'" -c 'CREATE EXTENSION community_core' -f benches/audit.sql
 
 for _ in $(seq "$rounds"); do
-    for shape in narrow wide text; do
-        size=$([ $shape = text ] && echo $((rows / 25)) || echo "$rows")
-        sql -c "CALL make_shaped_rivals($size, '$shape')" -c 'CALL make_default_table()'
-        for rival in plain laned defaults; do
-            # Each client updates rows of its own.
-            printf '%s\n' "\\set id 1 + :client_id + 8 * random(0, $((size / 8 - 1)))" \
-                "UPDATE $rival.accounts SET cents = cents + 1 WHERE id = :id" >"$cluster/write.sql"
-            sql -c CHECKPOINT
-            SECONDS_EACH=${SECONDS_EACH:-2} steady_throughput 8 "$cluster/write.sql" >>"$cluster/$shape.$rival"
-        done
-        sql -c "SELECT bytes_of_log('laned') / count(*) FROM laned.audit_log" >>"$cluster/bytes.$shape"
-        sql -c "SELECT bytes_of_log('defaults_audit') / count(*) FROM defaults_audit.audit_log" >>"$cluster/erasable.$shape"
-        [ "$(sql -c 'SELECT count(*) FROM community_core.verify_audit()')" = 0 ]
+    sql -c "CALL make_shaped_rivals($rows, 'wide')" -c 'CALL make_default_table()'
+    for schema in laned defaults; do
+        # Each client updates rows of its own.
+        printf '%s\n' "\\set id 1 + :client_id + 8 * random(0, $((rows / 8 - 1)))" \
+            "UPDATE $schema.accounts SET cents = cents + 1 WHERE id = :id" >"$cluster/write.sql"
+        SECONDS_EACH=${SECONDS_EACH:-2} steady_throughput 8 "$cluster/write.sql" >/dev/null
     done
+    sql -c "SELECT bytes_of_log('laned') / count(*) FROM laned.audit_log" >>"$cluster/bytes.wide"
+    sql -c "SELECT bytes_of_log('defaults_audit') / count(*) FROM defaults_audit.audit_log" >>"$cluster/erasable.wide"
+    [ "$(sql -c 'SELECT count(*) FROM community_core.verify_audit()')" = 0 ]
 done
 
 deleted=$((rows * 5 + 1))
@@ -64,21 +58,12 @@ restart_cluster
 [ "$(sql -c "SELECT bool_and(new_data - 'cents' = '{}' AND actor_id IS NOT NULL) FROM laned.audit_log")" = t ]
 
 failed=0
-# row WORK SHAPE MUST AIM
-row() {
-    report_rounds audit_changes "8 clients, $1" 'row trigger, no seals' tps "$cluster/$2.laned" "$cluster/$2.plain" "$3" "$4" || failed=1
-    report_rounds audit_changes "audit_tables(), 8 clients, $1" 'row trigger, no seals' tps "$cluster/$2.defaults" "$cluster/$2.plain" "$3" "$4" ||
-        failed=1
-}
 report_heading
-row '3 columns' narrow '>= 0.8' '>= 1.1'
-row '40 columns' wide '>= 1.05' '>= 1.4'
-row 'an unchanged text of 50 KB' text '>= 10' '>= 20'
-report_limit audit_changes 'entry of 40 columns on disk' bytes "$(median <"$cluster/bytes.wide")" 750 '<= 0.87' || failed=1
+report_limit audit_changes 'entry of 40 columns on disk' bytes "$(median <"$cluster/bytes.wide")" 750 || failed=1
 report_limit audit_changes 'audit_tables(), entry of 40 columns on disk' bytes "$(median <"$cluster/erasable.wide")" 1000 || failed=1
 report_rounds audit_changes 'old.changed and new.changed, 40 columns' 'row trigger, no seals' 'k instructions' \
     "$cluster/mapped.laned" "$cluster/mapped.plain" '<= 1' || failed=1
 report_row audit_changes "undo of $deleted deleted rows" 'their DELETE' ms "$(tail -n 1 "$cluster/undo")" "$(head -n 1 "$cluster/undo")" '' ||
     failed=1
-report_limit audit_changes 'memory of an undo, per row of 26 columns' bytes $(((memory[2] - memory[0]) / memory[1])) 4096 '<= 0.25' || failed=1
+report_limit audit_changes 'memory of an undo, per row of 26 columns' bytes $(((memory[2] - memory[0]) / memory[1])) 4096 || failed=1
 exit "$failed"

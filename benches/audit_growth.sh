@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Measures the audit engine beside itself: on a used connection, with ten times the rows, and in ten times the log.
+# Checks that auditing scales. Each row compares the extension with itself: on a new connection,
+# with a tenth of the rows, or with a tenth of the log.
 # usage: benches/audit_growth.sh        PG_CONFIG says which PostgreSQL; ROWS, UPDATED and ROUNDS scale it
 set -euo pipefail
 cd "$(dirname "$0")/.."

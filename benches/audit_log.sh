@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Measures the audit engine beside what it stands in for, on the same rows: inserts, verifying,
-# erasing, and loading a module's table by COPY. The extension must be installed as a release build.
+# Measures bulk operations on an audit log: inserting rows, verifying the log, erasing one entry,
+# and loading a module's audited table with COPY.
 # usage: benches/audit_log.sh        PG_CONFIG says which PostgreSQL; ROWS, ENTRIES, LOADED and ROUNDS scale it
 set -euo pipefail
 cd "$(dirname "$0")/.."

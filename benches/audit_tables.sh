@@ -1,6 +1,8 @@
 #!/usr/bin/env bash
-# Measures tables under audit_tables(), beside a PL/pgSQL row trigger whose log has no seals and three indexes: key, row and time.
-# Clients update one column, or run pgbench's TPC-B. Each transaction has an actor and a random context, and commits to disk.
+# Compares audit_tables() with a PL/pgSQL row trigger, the "plain log". Our log stores the changed
+# columns and a hash chain. The plain log stores the whole old and new row, without hashes, and has
+# three indexes. Clients update one column, or run pgbench's TPC-B. Each transaction has an actor
+# and a random context, and commits to disk.
 # usage: benches/audit_tables.sh        PG_CONFIG says which PostgreSQL; ROWS, BRANCHES, ROUNDS and SECONDS_EACH scale it
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -70,12 +72,12 @@ done
 [ "$(sql -c 'SELECT count(*) FROM community_core.verify_audit()')" = 0 ]
 
 failed=0
-# row WORK UNIT FILE [MUST [AIM]]
+# row WORK UNIT FILE [MUST]
 row() { report_rounds audit_tables "$1" 'plain log' "$2" "$cluster/$3.ours" "$cluster/$3.plain" "${@:4}" || failed=1; }
 report_heading
-row '8 clients, 3 columns' tps narrow '>= 0.7' '>= 1.1'
-row '8 clients, TPC-B' tps tpcb '>= 0.7' '>= 1.0'
+row '8 clients, 3 columns' tps narrow '>= 0.7'
+row '8 clients, TPC-B' tps tpcb '>= 0.7'
 row '8 clients, 40 columns' tps wide
-row '8 clients, an unchanged text of 50 KB' tps text '>= 10' '>= 20'
+row '8 clients, an unchanged text of 50 KB' tps text '>= 10'
 row 'history of 3 entries' tps history
 exit "$failed"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Measures what automod costs: ordinary members post, under the policies, in a space with one rule of each type that
-# lets them pass, beside the same posts in a space without rules.
+# Measures the cost of automatic moderation. Members post in a space that has one rule of each type,
+# and in a space without rules. No rule matches their posts.
 # usage: benches/automod.sh        PG_CONFIG says which PostgreSQL; MEMBERS, ROUNDS and POSTS scale it
 # Rounds are interleaved, so that a busy machine is busy for both; medians are compared. The limit applies to instructions.
 set -euo pipefail

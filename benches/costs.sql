@@ -1,4 +1,4 @@
--- Creates the tables of costs.sh, with the rivals of audit_tables.sh, pair.sh and benchmark.sh.
+-- Creates the tables of costs.sh, with the rivals of audit_tables.sh, counter.sh, pair.sh and benchmark.sh.
 SET community_core.modules = 'none';
 CREATE EXTENSION community_core;
 \ir audit.sql
@@ -19,3 +19,15 @@ CALL record_both('tpcb');
 \set schema ours_pair
 \ir load/everyday_tables.sql
 SELECT community_core.create_mutual_choice('choices', '{event}', 'chooser', 'target', 'choice', 'matches');
+
+\ir load/counter_rivals.sql
+\set schema plain_counter
+\ir load/everyday_tables.sql
+CALL public.count_simply(:'schema');
+\set schema careful_counter
+\ir load/everyday_tables.sql
+CALL public.count_carefully(:'schema');
+\set schema ours_counter
+\ir load/everyday_tables.sql
+SELECT community_core.create_rollup('posts', 'likes', 'count(*)', 'likes');
+SELECT format('VACUUM ANALYZE %1$s_counter.posts, %1$s_counter.likes', side) FROM unnest('{plain,careful,ours}'::text[]) AS side \gexec

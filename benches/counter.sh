@@ -1,6 +1,8 @@
 #!/usr/bin/env bash
-# The counter engine beside a row trigger, a statement trigger and a deferred trigger in PL/pgSQL, on tables as communities have
-# them: a key, a foreign key that cascades, and its index.
+# Compares rollups with counters in PL/pgSQL, on tables of posts and likes with an indexed foreign
+# key. The row trigger, the statement trigger and the deferred trigger only count inserts. The
+# careful row trigger also follows deletes, moved rows and TRUNCATE, ignores values that a client
+# supplies, and needs no privilege on the posts. The script tests these guarantees.
 # usage: benches/counter.sh        PG_CONFIG says which PostgreSQL; ROUNDS, CHILDREN, ATTACHED, SIBLINGS and SECONDS_EACH scale it
 # Each round measures one after the other, and gives a ratio.
 set -euo pipefail
@@ -20,8 +22,7 @@ start_cluster "$bin" shared_buffers=512MB max_wal_size=8GB checkpoint_timeout=1h
 psql() { "$bin/psql" -X -q -v ON_ERROR_STOP=1 -d postgres "$@"; }
 
 psql -c "SET community_core.modules = 'none'; CREATE EXTENSION community_core" 2>/dev/null
-variants='engine per_row statement'
-for variant in $variants at_commit rollup deferred; do
+for variant in engine per_row careful statement at_commit rollup deferred; do
     psql -c "CREATE SCHEMA $variant" -c "SET search_path = $variant" -f - <<'SQL'
 CREATE TABLE posts (id int PRIMARY KEY, body text, likes int NOT NULL DEFAULT 0);
 CREATE TABLE likes (id bigserial PRIMARY KEY, post_id int NOT NULL REFERENCES posts ON DELETE CASCADE);
@@ -33,11 +34,9 @@ psql -o /dev/null <<'SQL'
 SELECT community_core.create_counter('engine.likes', 'post_id', 'engine.posts', 'likes');
 SELECT community_core.create_rollup('rollup.posts', 'likes', 'count(*)', 'rollup.likes');
 SELECT community_core.create_rollup('at_commit.posts', 'likes', 'count(*)', 'at_commit.likes', at_commit => true);
-CREATE FUNCTION per_row.count() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
-    UPDATE per_row.posts SET likes = likes + 1 WHERE id = NEW.post_id;
-    RETURN NULL;
-END $$;
-CREATE TRIGGER count AFTER INSERT ON per_row.likes FOR EACH ROW EXECUTE FUNCTION per_row.count();
+\i benches/load/counter_rivals.sql
+CALL count_simply('per_row');
+CALL count_carefully('careful');
 CREATE FUNCTION deferred.count() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
     UPDATE deferred.posts SET likes = likes + 1 WHERE id = NEW.post_id;
     RETURN NULL;
@@ -138,23 +137,24 @@ compare() {
 
 finish() {
     differences=$(psql -At -c "SELECT count(*) FROM community_core.verify_counters()")
+    [ -z "$(psql -At -c "SELECT broken_guarantees('careful')")" ] || { echo 'counter: the careful row trigger has miscounted' >&2; exit 2; }
     echo "differences between the counters and a recount: $differences"
     [ "$differences" = 0 ] || exit 2
     exit "$failed"
 }
 
 children="SELECT 1 + n % 10000 FROM generate_series(1, ${CHILDREN:-200000}) AS n"
-measure load "$rounds" 'rollup statement' insert "$children"
-measure single "$rounds" 'rollup per_row' throughput 4 'random(1, 10000)'
+measure load "$rounds" 'rollup statement per_row' insert "$children"
+measure single "$rounds" 'rollup per_row careful' throughput 4 'random(1, 10000)'
 measure late "$rounds" 'at_commit deferred' open_throughput
 report_heading
-compare load rollup statement "create_rollup, ${CHILDREN:-200000} children" 'statement trigger' ms '<= 1.05' '<= 0.667'
-compare single rollup per_row 'create_rollup, one child each, 4 clients' 'row trigger' tps '' '>= 1.1'
+compare load rollup statement "create_rollup, ${CHILDREN:-200000} children" 'statement trigger' ms '<= 1.05'
+compare load rollup per_row "create_rollup, ${CHILDREN:-200000} children" 'row trigger' ms '<= 0.4'
+compare single rollup per_row 'create_rollup, one child each, 4 clients' 'row trigger' tps
+compare single rollup careful 'create_rollup, one child each, 4 clients' 'careful row trigger' tps
 compare late at_commit deferred '16 clients, one parent, open 5 ms, at_commit' 'deferred trigger' tps
 [ -z "${README_ONLY:-}" ] || finish
 
-measure bulk "$rounds" "$variants" insert "$children"
-measure spread "$rounds" 'engine per_row' throughput 4 'random(1, 10000)'
 measure hot "$rounds" 'engine per_row' throughput 16 1
 measure busy "$rounds" 'engine per_row' throughput 16 1 "$(($(nproc) / 2))"
 measure open "$rounds" 'at_commit per_row' open_throughput
@@ -214,16 +214,13 @@ start_counting
 measure work 1 'engine per_row' hot_instructions
 restart_cluster
 
-compare bulk engine statement "${CHILDREN:-200000} children, 10000 parents" 'the trigger by hand' ms '<= 1.05' '<= 0.95'
-compare bulk engine per_row "${CHILDREN:-200000} children, 10000 parents" 'PL/pgSQL row trigger' ms '<= 0.4' '<= 0.3'
-compare spread engine per_row 'one child per transaction, 4 clients' 'PL/pgSQL row trigger' tps '>= 0.8' '>= 1.1'
 compare hot engine per_row '16 clients, one parent' 'PL/pgSQL row trigger' tps
 compare busy engine per_row '16 clients, one parent, half of the cores busy' 'PL/pgSQL row trigger' tps
-compare work engine per_row '16 clients, one parent, instructions' 'PL/pgSQL row trigger' thousands '<= 0.5' '<= 0.33'
+compare work engine per_row '16 clients, one parent, instructions' 'PL/pgSQL row trigger' thousands '<= 0.5'
 compare open at_commit per_row '16 clients, one parent, open 5 ms, at_commit' 'PL/pgSQL row trigger' tps
 report_row counter 'two likes on 5 parents, at_commit: deadlocked' 'all of the load' transactions "$deadlocked" 800 '' '<= 0' || failed=1
-compare attach online locked "longest wait while attaching to $attached rows" create_counter ms '<= 0.02' '<= 0.005'
+compare attach online locked "longest wait while attaching to $attached rows" create_counter ms '<= 0.02'
 for aggregate in "${aggregates[@]}"; do
-    compare "$aggregate" many few "one insert under $aggregate, $siblings siblings" '100 siblings' us '<= 1.5' '<= 1'
+    compare "$aggregate" many few "one insert under $aggregate, $siblings siblings" '100 siblings' us '<= 1.5'
 done
 finish

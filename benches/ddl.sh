@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# The time that the event triggers add to DDL on a table without an engine, with all modules installed. Then the time of a
-# recorded write right after another session made a temporary table, beside the same after one in another database.
+# Measures the time that the event triggers add to DDL on an unrelated table, with all modules
+# installed. Also checks that an audited write is not slowed down when another session creates a
+# temporary table.
 # usage: benches/ddl.sh        PG_CONFIG says which PostgreSQL; ROUNDS and TIMES scale it
 set -euo pipefail
 cd "$(dirname "$0")/.."

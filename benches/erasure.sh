@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# The time to erase a person with 100 rows beside many other recorded tables and logs, against the same in a database
-# without them. One connection erases several people, as an application's does.
+# Measures the time to erase a person who has 100 rows, in a database with many other audited tables
+# and logs, and in one without them. One connection erases several people.
 # usage: benches/erasure.sh        PG_CONFIG says which PostgreSQL; ROUNDS, TABLES and LOGS scale it
 set -euo pipefail
 cd "$(dirname "$0")/.."

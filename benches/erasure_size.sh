@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# The commit that erases a person with many rows, against the recorded DELETE before it, and against a tenth of the rows. Each
-# row has one sealed INSERT. Then 8 workers delete people who share no row, but whose rows have equal keys in different tables.
+# Measures the commit that erases a person with many rows, each of which has one audit entry. It is
+# compared with the preceding DELETE, and with a tenth of the rows. Then 8 workers delete unrelated
+# people, whose rows have equal keys in different tables, and the script counts their deadlocks.
 # usage: benches/erasure_size.sh        PG_CONFIG says which PostgreSQL; ROUNDS, ROWS and PEOPLE scale it
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -63,9 +64,9 @@ check_log
 
 report_heading
 report_rounds erasure_size "the commit that erases $rows rows" 'the recorded DELETE' ms \
-    "$cluster/commit.$rows" "$cluster/delete.$rows" '<= 15' '<= 8' || failed=1
+    "$cluster/commit.$rows" "$cluster/delete.$rows" '<= 15' || failed=1
 report_rounds erasure_size "the commit that erases $((10 * rows)) rows" "$rows rows" ms \
-    "$cluster/commit.$((10 * rows))" "$cluster/commit.$rows" '<= 16' '<= 11' || failed=1
+    "$cluster/commit.$((10 * rows))" "$cluster/commit.$rows" '<= 16' || failed=1
 report_row erasure_size '8 workers delete unrelated people: deadlocked' 'all deletions' transactions \
     "$deadlocks" "$people" '' '<= 0' || failed=1
 exit "$failed"

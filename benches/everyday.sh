@@ -1,6 +1,8 @@
 #!/usr/bin/env bash
-# Counts the instructions of the commonest requests, beside plain SQL and beside a limit. Statements are prepared, each runs
-# in a transaction of its own, and the library is not preloaded. load/everyday_*.sql has the tables and the rivals.
+# Counts the instructions of the modules' most common requests, and of a connection's first audited
+# write. Each is compared with a fixed limit, and with plain tables without search, quotas or
+# moderation. Statements are prepared, each runs in its own transaction, and the library is not
+# preloaded.
 # usage: benches/everyday.sh        PG_CONFIG says which PostgreSQL
 #   ONLY       a pattern for the rows to measure, such as 'forum|history'
 #   RIVALS=no  leaves the rivals out
@@ -16,28 +18,22 @@ cd "$(dirname "$0")/.."
 bin=$("${PG_CONFIG:?}" --bindir)
 people=2000 failed=0
 
-# Prints the rows: work | kind | our schema | limit | aim | statement, with @ for the schema | the rival's, if it differs.
+# Prints the rows: work | kind | our schema | limit | statement, with @ for the schema.
 # The caller is person :n. :post is another person's post of 300 bytes, and :long is one of 5 KB.
 all_rows() {
-    local two="(ARRAY['00000000-0000-4000-8000-00000000000a', '00000000-0000-4000-8000-00000000000b']::uuid[])"
     local answer='Late winter, and a third at most.'
     local question='Our apple trees are about forty years old and nobody has pruned them since we moved in. The neighbour says to'
     question+=' wait for a dry day in late winter, but a book recommends summer for vigorous trees. Which is right, and how much'
     question+=' of the crown can safely go in one year without a forest of shoots?'
-    local entries='SELECT id, created_at, actor_id, operation, old_data, new_data, transaction_id, context FROM @.audit_log'
-    entries+=" WHERE table_name = 'accounts' AND record_id = :n::text ORDER BY id"
     cat <<ROWS
-forum: like|request|forum|700|550|INSERT INTO @.community_post_likes (post_id, user_id) VALUES (id(:post), id(:n))
-forum: like of a 5 KB post|request|forum|850|550|INSERT INTO @.community_post_likes (post_id, user_id) VALUES (id(:long), id(:n))
-forum: reply|request|forum|1000|700|INSERT INTO @.community_post_replies (post_id, author_id, content) VALUES (id(:post), id(:n), '$answer')
-tenancy: revenue|request|tenancy|2200|1300|INSERT INTO @.revenue (organization_id, customer_id, amount, date) VALUES (id(:n), id(:n), 12.50, current_date)
-spaces: post|request|spaces|2850|1700|INSERT INTO @.posts (space_id, author_id, title, body) VALUES (id(1), id(:n), 'When to prune?', '$question')
-spaces: comment|request|spaces|3500|2100|INSERT INTO @.comments (space_id, post_id, author_id, body) VALUES (id(1), id(:post), id(:n), '$answer')
-spaces: vote|request|spaces|2300|1400|INSERT INTO @.votes (space_id, post_id, profile_id, value) VALUES (id(1), id(:post), id(:n), 1)
-history of 3 entries|statement|ours|310|170|SELECT * FROM community_core.audit_history('@.accounts', :n::text)|$entries
-mutual choice|statement|ours|195|170|INSERT INTO @.choices VALUES (:event, ${two}[1 + :side], ${two}[2 - :side], true)
-a connection's first recorded update|first|ours|52000|15000|UPDATE @.accounts SET cents = cents + 1 WHERE id = :n
-counted insert|statement|ours|222|190|INSERT INTO @.likes (post_id) VALUES (:n)
+forum: like|request|forum|700|INSERT INTO @.community_post_likes (post_id, user_id) VALUES (id(:post), id(:n))
+forum: like of a 5 KB post|request|forum|850|INSERT INTO @.community_post_likes (post_id, user_id) VALUES (id(:long), id(:n))
+forum: reply|request|forum|1000|INSERT INTO @.community_post_replies (post_id, author_id, content) VALUES (id(:post), id(:n), '$answer')
+tenancy: revenue|request|tenancy|2200|INSERT INTO @.revenue (organization_id, customer_id, amount, date) VALUES (id(:n), id(:n), 12.50, current_date)
+spaces: post|request|spaces|2850|INSERT INTO @.posts (space_id, author_id, title, body) VALUES (id(1), id(:n), 'When to prune?', '$question')
+spaces: comment|request|spaces|3500|INSERT INTO @.comments (space_id, post_id, author_id, body) VALUES (id(1), id(:post), id(:n), '$answer')
+spaces: vote|request|spaces|2300|INSERT INTO @.votes (space_id, post_id, profile_id, value) VALUES (id(1), id(:post), id(:n), 1)
+a connection's first recorded update|first|ours|52000|UPDATE @.accounts SET cents = cents + 1 WHERE id = :n
 ROWS
 }
 
@@ -51,7 +47,7 @@ load() {
 write_script() {
     local writers=$((people - 130))
     printf '%s\n' "\\set n 21 + (:turn * 7) % $writers" "\\set post 21 + (:turn * 7 + 1) % $writers" \
-        "\\set long $people - :turn % 100" '\set event :turn / 2' '\set side :turn % 2' '\set turn :turn + 1' "$@" >"$cluster/row.sql"
+        "\\set long $people - :turn % 100" '\set turn :turn + 1' "$@" >"$cluster/row.sql"
 }
 
 # count KIND STATEMENT: prints thousands of instructions.
@@ -61,10 +57,6 @@ count() {
         request)
             write_script 'BEGIN;' "SELECT set_config('role', 'authenticated', true), set_config('request.jwt.claims', $claims, true);" "$2;" 'COMMIT;'
             PGDATABASE=modules instructions_each "$cluster/row.sql" 40 prepared 15
-            ;;
-        statement)
-            write_script "$2;"
-            PGDATABASE=engines instructions_each "$cluster/row.sql" 200 prepared 300
             ;;
         first)
             write_script "$2;"
@@ -85,12 +77,11 @@ export PGOPTIONS='-c client_min_messages=error -c request.jwt.claims={"sub":"000
 [[ $rows != *'|ours|'* ]] || load engines -f benches/load/everyday_engines.sql
 report_heading
 start_counting
-while IFS='|' read -r -u 3 work kind schema limit aim statement rival; do
+while IFS='|' read -r -u 3 work kind schema limit statement; do
     ours=$(count "$kind" "${statement//@/$schema}") || exit 2
     [ -z "${PROFILES:-}" ] || install -D -m 644 "$cluster/profile" "$PROFILES/${work//[^a-zA-Z0-9]/_}"
-    report_limit everyday "$work" 'k instructions' "$ours" "$limit" "$(awk "BEGIN { printf \"<= %.3f\", $aim / $limit }")" || failed=1
+    report_limit everyday "$work" 'k instructions' "$ours" "$limit" || failed=1
     [ "${RIVALS:-}" != no ] || continue
-    rival=${rival:-$statement}
-    report_row everyday "$work" 'plain SQL' 'k instructions' "$ours" "$(count "$kind" "${rival//@/plain}")" '' || failed=1
+    report_row everyday "$work" 'plain SQL' 'k instructions' "$ours" "$(count "$kind" "${statement//@/plain}")" '' || failed=1
 done 3<<<"$rows"
 exit "$failed"

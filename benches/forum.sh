@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Measures reading a forum of 1,000,000 posts by 100,000 members: the feed, what is unread, and searches for a rare and a
-# frequent word.
+# Measures reads in a forum with 1,000,000 posts by 100,000 members: the feed, unread posts, and
+# searches for a rare and a frequent word.
 # usage: benches/forum.sh        PG_CONFIG says which PostgreSQL; POSTS, MEMBERS and SAMPLES scale it
 set -euo pipefail
 cd "$(dirname "$0")/.."

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Measures what the engines cost when their tables are 10 and 100 times as large, and when the table that they are attached
-# to is partitioned by month. Writing should cost what is written; the verifiers cost what is there.
+# Measures the features on tables that are 10 and 100 times as large, and on a table that is
+# partitioned by month. The time of a write should depend only on the written rows, while a
+# verification reads the whole table.
 # usage: benches/growth.sh        PG_CONFIG says which PostgreSQL; SMALLEST (at least 1,000) and ROUNDS (at most 9) scale it
 set -euo pipefail
 cd "$(dirname "$0")/.."

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Measures a member's single INSERT under value rules, beside the same module table without them, and then the cost of
-# counting it against a quota. No commit waits for the disk.
+# Compares a member's INSERT into a module's table with and without input validation, and with and
+# without a quota. Commits do not wait for the disk.
 # usage: benches/input.sh        PG_CONFIG says which PostgreSQL; SAMPLES and REQUESTS scale it
 set -euo pipefail
 cd "$(dirname "$0")/.."

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# The daily search for leftover entries against verify_audit, in a log whose tables have lost a seventh of their rows.
-# Each row has one INSERT and one UPDATE. One of twenty people who lost their posts was deleted without an erasure.
+# Compares the daily search for audit entries of deleted people with verify_audit(). Each row was
+# inserted and updated once, and a seventh of the rows were then deleted. One in twenty of their
+# authors was deleted without an erasure.
 # usage: benches/leftovers.sh        PG_CONFIG says which PostgreSQL; ROUNDS and PEOPLE scale it
 set -euo pipefail
 cd "$(dirname "$0")/.."

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# The peak private memory of a backend that counts leftover entries, for ten times as many leftovers.
-# People and their rows were removed by TRUNCATE, so the INSERT of each row is a leftover.
+# Checks that the search for audit entries of deleted people needs little more memory for ten times
+# as many entries. The people and their rows were removed with TRUNCATE, so all their entries
+# remain.
 # usage: benches/leftovers_memory.sh        PG_CONFIG says which PostgreSQL; LEFTOVERS is the smaller number
 set -euo pipefail
 cd "$(dirname "$0")/.."

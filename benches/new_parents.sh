@@ -32,6 +32,6 @@ failed=0
 report_heading
 for kind in deferred no; do
     report_rounds new_parents "$parents new parents, $kind foreign key" 'an immediate key' ms \
-        "$cluster/$kind" "$cluster/immediate" '<= 2.5' '' || failed=1
+        "$cluster/$kind" "$cluster/immediate" '<= 2.5' || failed=1
 done
 exit "$failed"

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Grows the objects: DDL on a table of 1,000 partitions beside the same without engines, and status() and an idle maintain()
-# with 200 tenant schemas beside 20. The server has the default lock table.
+# Measures databases with many objects. DDL on a table with 1,000 partitions is compared with the
+# same DDL without our triggers. status() and an idle maintain() are measured with 200 tenant
+# schemas and with 20. The server's lock table has its default size.
 # usage: benches/objects.sh        PG_CONFIG says which PostgreSQL; PARTITIONS, TENANTS and ROUNDS scale it
 set -euo pipefail
 cd "$(dirname "$0")/.."

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Measures CREATE EXTENSION with all modules, beside restoring the same schemas from a dump. Then it measures status() and
-# an idle maintain() with 1,000,000 rows in each table, beside a tenth of that. Loading them takes twelve minutes and 17 GB of disk.
+# Compares CREATE EXTENSION with all modules to restoring the same schemas from a dump. Then
+# measures status() and an idle maintain() with 1,000,000 rows in each table, and with a tenth of
+# that. Loading the rows takes twelve minutes and 17 GB of disk space.
 # usage: benches/operations.sh        PG_CONFIG says which PostgreSQL; ROWS and ROUNDS scale it
 set -euo pipefail
 cd "$(dirname "$0")/.."

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# The mutual choice beside what an application would write by hand for the same three rows (the
-# choice, the pair's state, the match): a PL/pgSQL row trigger, and one statement of the
-# application's own with the upsert in it. Both directions of every pair, by several clients at once.
+# Compares a mutual choice with two hand-written alternatives: a PL/pgSQL row trigger, and a single
+# statement with an upsert. All three write the choice, the pair's state and the match. Concurrent
+# clients insert both choices of every pair.
 # usage: benches/pair.sh        PG_CONFIG says which PostgreSQL; ROUNDS, PAIRS and CLIENTS scale it
 # Rounds are interleaved, so that a busy machine is busy for all; medians are compared.
 set -euo pipefail

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Measures a single INSERT and a single UPDATE under protect_columns, beside the same table under column grants. Both tables
-# have a foreign key, a policy and a maintained updated_at, as those of the modules do. No commit waits for the disk.
+# Compares protect_columns() with column privileges, for a single INSERT and a single UPDATE. Like
+# the modules' tables, both tables have a foreign key, a policy and a maintained updated_at. Commits
+# do not wait for the disk.
 # usage: benches/protect.sh        PG_CONFIG says which PostgreSQL; SAMPLES scales it
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -36,6 +37,6 @@ share_a_core
 failed=0
 report_heading
 for statement in UPDATE INSERT; do
-    compare_requests protect "a single $statement" 'column grants' $statement.protected $statement.granted 2000 '<= 1.08' '<= 1.04' || failed=1
+    compare_requests protect "a single $statement" 'column grants' $statement.protected $statement.granted 2000 '<= 1.08' || failed=1
 done
 exit "$failed"

@@ -36,14 +36,14 @@ request() {
         "SELECT set_config('role', '${3:-authenticated}', true), set_config('request.jwt.claims', $claims, true)${4:+, $4};" \
         "$2;" 'COMMIT;' >"$cluster/$1.sql"
 }
-# compare WORK AGAINST OURS OTHER REQUESTS MUST [AIM]
+# compare WORK AGAINST OURS OTHER REQUESTS MUST
 compare() {
     request ours "$3"
     request other "$4"
     compare_requests requests "$1" "$2" ours other "${@:5}" || failed=1
 }
 # beside_plain WORK MODULE INSERT
-beside_plain() { compare "$1" plain "INSERT INTO $2.$3" "INSERT INTO plain.$3" "$writes" '<= 2.5' '<= 1.5'; }
+beside_plain() { compare "$1" plain "INSERT INTO $2.$3" "INSERT INTO plain.$3" "$writes" '<= 2.5'; }
 # without_jit WORK STATEMENT ROLE
 without_jit() {
     request ours "$2" "$3"
@@ -87,11 +87,11 @@ compare "a post to $((2 * size)) followers" 'a post to nobody' "$post test.id(3)
 other_post='test.id(:n + 1000001)'
 comment="INSERT INTO spaces.comments (post_id, body) VALUES ($other_post, 'Thank you.')"
 compare 'a comment in spaces' plain "$comment" "INSERT INTO plain.comments (id, thread_root_id, path, space_id, post_id, body)
-    SELECT id, id, replace(id::text, '-', ''), test.id(1), $other_post, 'Thank you.' FROM gen_random_uuid() AS id" "$writes" '<= 5' '<= 3'
+    SELECT id, id, replace(id::text, '-', ''), test.id(1), $other_post, 'Thank you.' FROM gen_random_uuid() AS id" "$writes" '<= 5'
 vote="votes (space_id, post_id, value) VALUES (test.id(1), $other_post, 1)"
-compare 'a vote in spaces' plain "INSERT INTO spaces.$vote" "INSERT INTO plain.$vote" "$writes" '<= 5' '<= 3'
+compare 'a vote in spaces' plain "INSERT INTO spaces.$vote" "INSERT INTO plain.$vote" "$writes" '<= 5'
 compare 'a ticket in spaces' plain 'SELECT * FROM spaces.book_ticket(test.id(:n + 1))' "INSERT INTO plain.event_tickets
-    (event_id, profile_id, price, event_end_at) VALUES (test.id(:n + 1), auth.uid(), 0, now()) RETURNING *" "$writes" '<= 5' '<= 3'
+    (event_id, profile_id, price, event_end_at) VALUES (test.id(:n + 1), auth.uid(), 0, now()) RETURNING *" "$writes" '<= 5'
 compare accept_invite plain 'SELECT linkup.accept_invite(test.id(:n))' \
     "UPDATE plain.linkup_invites SET state = 'accepted', responded_at = now() WHERE id = test.id(:n)" "$writes" '<= 6'
 like='community_post_likes (post_id) VALUES (test.id(:n + 1))'

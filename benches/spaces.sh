@@ -1,8 +1,7 @@
 #!/usr/bin/env bash
-# Measures reading a space: front pages, search, the newest 50 posts of a space among 1,000,000, read by a member under
-# the policies, beside the same query by the tables' owner, alone and as PostgREST asks it; and opening a
-# question with 500 answers and 5,000 comments in the order of their threads, by path, beside walking the
-# threads by parent_id.
+# Measures reads in spaces with 1,000,000 posts: front pages, search, and a space's newest 50 posts
+# with and without row-level security. It also opens a question with 500 answers and 5,000 comments,
+# and compares sorting them by their stored path with a recursive query.
 # usage: benches/spaces.sh        PG_CONFIG says which PostgreSQL; POSTS, SPACES and SAMPLES scale it
 set -euo pipefail
 cd "$(dirname "$0")/.."

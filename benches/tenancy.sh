@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Measures what row security costs a reader: the newest 50 of 5,000,000 rows in 10,000 organizations, read by a
-# member under the policies, beside the same query by the tables' owner with the organization spelt out.
+# Measures the cost of row-level security. A member reads their organization's newest 50 rows, among
+# 5,000,000 rows of 10,000 organizations. For comparison, the tables' owner runs the same query with
+# an explicit filter.
 # usage: benches/tenancy.sh        PG_CONFIG says which PostgreSQL; ROWS, ORGANIZATIONS and SAMPLES scale it
 set -euo pipefail
 cd "$(dirname "$0")/.."

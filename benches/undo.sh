@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Measures the undo of one UPDATE beside restore_row, in a log that has many tables and a note for each. Each session makes one
-# call with empty caches, and then further ones. It needs a release build.
+# Compares undoing one UPDATE with restore_row(), in a log that many tables share. A session's first
+# call, which finds empty caches, is measured separately from its later calls.
 # usage: benches/undo.sh        PG_CONFIG says which PostgreSQL; TABLES and ROUNDS scale it
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -45,6 +45,6 @@ failed=0
 report_heading
 for call in first later; do
     report_rounds undo "one row among $tables tables with a note each, a session's $call call" restore_row ms \
-        "$cluster/$call.undo" "$cluster/$call.restore" '<= 3' '<= 1.5' || failed=1
+        "$cluster/$call.undo" "$cluster/$call.restore" '<= 3' || failed=1
 done
 exit "$failed"

@@ -1,9 +1,9 @@
 # Sourced by the benches: how a measured row is printed, once for people and once for machines.
 #
-#   RESULT|bench|work|against|unit|ours|other|ratio|must|aim|spread|reached
+#   RESULT|bench|work|against|unit|ours|other|ratio|must|spread|reached
 #
-# ours, other: in that unit, the medians of the rounds. ratio: ours / other. must, aim: what the ratio is to reach, as
-# "<= 1.15"; both are empty where a row is only measured. spread: the lowest and the highest ratio of a round, as
+# ours, other: in that unit, the medians of the rounds. ratio: ours / other. must: what the ratio is to reach, as
+# "<= 1.15"; it is empty where a row is only measured. spread: the lowest and the highest ratio of a round, as
 # "0.93..1.07"; empty for a single round. reached: yes or no.
 # A work that is not held against another, but against a number, has that number as its other.
 
@@ -19,14 +19,14 @@ report_heading() {
         FROM pg_settings
         WHERE source IN ('command line', 'client', 'database', 'user') AND setting IS DISTINCT FROM boot_val
           AND name !~ '^(application_name|client_|listen_addresses|unix_socket_)'"
-    printf '%-52s %-24s %11s %11s %9s  %-9s %-9s %-16s %s\n' work against ours other ratio must aim spread reached
+    printf '%-52s %-24s %11s %11s %9s  %-9s %-16s %s\n' work against ours other ratio must spread reached
 }
 
-# report_row BENCH WORK AGAINST UNIT OURS OTHER SPREAD [MUST [AIM]]
+# report_row BENCH WORK AGAINST UNIT OURS OTHER SPREAD [MUST]
 # Gives 1 where the row is missed.
 report_row() {
     awk -v bench="$1" -v work="$2" -v against="$3" -v unit="$4" -v ours="$5" -v other="$6" \
-        -v spread="$7" -v must="${8:-}" -v aim="${9:-}" '
+        -v spread="$7" -v must="${8:-}" '
     function shown(number) { return sprintf(number >= 1000 ? "%.0f" : "%.4g", number) }
     BEGIN {
         if (ours == "" || other + 0 <= 0) { ours = other = ratio = "none"; must = must == "" ? "a figure" : must }
@@ -35,10 +35,10 @@ report_row() {
         reached = must == "" || (wanted[1] == "<=" && ratio + 0 <= wanted[2] + 0) || (wanted[1] == ">=" && ratio + 0 >= wanted[2] + 0)
         reached = reached && ratio != "none"
         said = must == "" ? "" : reached ? "yes" : "no"
-        printf "%-52s %-24s %11s %11s %9s  %-9s %-9s %-16s %s\n",
-            work " (" unit ")", against, ours, other, ratio, must, aim, spread, reached ? said : "NO"
-        printf "RESULT|%s|%s|%s|%s|%s|%s|%s|%s|%s|%s|%s\n",
-            bench, work, against, unit, ours, other, ratio, must, aim, spread, said
+        printf "%-52s %-24s %11s %11s %9s  %-9s %-16s %s\n",
+            work " (" unit ")", against, ours, other, ratio, must, spread, reached ? said : "NO"
+        printf "RESULT|%s|%s|%s|%s|%s|%s|%s|%s|%s|%s\n",
+            bench, work, against, unit, ours, other, ratio, must, spread, said
         exit !reached }'
 }
 
@@ -49,15 +49,15 @@ spread() {
         awk '{ v[NR] = $1 } END { if (NR > 1) printf "%.3g..%.3g", v[1], v[NR] }'
 }
 
-# report_rounds BENCH WORK AGAINST UNIT OURS_FILE OTHER_FILE [MUST [AIM]]
+# report_rounds BENCH WORK AGAINST UNIT OURS_FILE OTHER_FILE [MUST]
 # The ratio is ours / other: "<=" wants it small, ">=" large.
 report_rounds() {
-    report_row "$1" "$2" "$3" "$4" "$(median <"$5")" "$(median <"$6")" "$(spread "$5" "$6")" "${7:-}" "${8:-}"
+    report_row "$1" "$2" "$3" "$4" "$(median <"$5")" "$(median <"$6")" "$(spread "$5" "$6")" "${7:-}"
 }
 
-# report_limit BENCH WORK UNIT OURS LIMIT [AIM]
+# report_limit BENCH WORK UNIT OURS LIMIT
 report_limit() {
-    report_row "$1" "$2" 'the limit' "$3" "$4" "$5" '' '<= 1' "${6:-}"
+    report_row "$1" "$2" 'the limit' "$3" "$4" "$5" '' '<= 1'
 }
 
 # steady_throughput CLIENTS FILE [PROTOCOL]

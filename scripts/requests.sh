@@ -39,7 +39,7 @@ report_request() {
     report_limit "$1" "$2" us "$time" "$5"
 }
 
-# compare_requests BENCH WORK AGAINST OURS_FILE OTHER_FILE REQUESTS [MUST [AIM]]
+# compare_requests BENCH WORK AGAINST OURS_FILE OTHER_FILE REQUESTS [MUST]
 # Mixes both requests at random on one connection, so that a machine whose speed changes is as fast for one as for the other.
 # Each round has about REQUESTS requests. A script can count them in :turn.
 compare_requests() {

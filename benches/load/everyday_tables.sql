@@ -1,4 +1,4 @@
--- Creates the tables of the engines' rows of everyday.sh in the schema :schema.
+-- Creates the tables of costs.sh and everyday.sh in the schema :schema.
 CREATE SCHEMA :schema; SET search_path = :schema;
 CREATE TABLE posts (id int PRIMARY KEY, body text, likes int NOT NULL DEFAULT 0) WITH (fillfactor = 90);
 CREATE TABLE likes (id bigserial PRIMARY KEY, post_id int NOT NULL REFERENCES posts ON DELETE CASCADE);
