@@ -221,7 +221,10 @@ mod tests {
              CREATE TRIGGER note BEFORE INSERT ON matches FOR EACH ROW EXECUTE FUNCTION note()");
         says(3, A, B, true);
         says(3, B, A, true);
-        assert_eq!(text(seen), "matches INSERT pg_catalog, pg_temp");
+        assert_eq!(
+            text(seen),
+            r#"matches INSERT pg_catalog, "Odd ' pairs", public, pg_temp"#
+        );
         run("DROP TRIGGER note ON matches; TRUNCATE seen;
              CREATE FUNCTION look() RETURNS date LANGUAGE plpgsql AS $$
                  BEGIN RAISE 'path: %', current_setting('search_path'); END $$;

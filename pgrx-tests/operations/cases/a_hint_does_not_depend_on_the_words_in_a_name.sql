@@ -7,7 +7,8 @@ ALTER TABLE "a; ALTER FUNCTION b" DISABLE TRIGGER USER;
 SELECT test.equal(count(*), 3), test.equal(count(DISTINCT hint), 1) FROM faults;
 SELECT DISTINCT hint FROM faults \gexec
 
-CREATE FUNCTION "c; d"() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM FROM posts; RETURN NULL; END';
+CREATE SCHEMA archive CREATE TABLE versions ();
+CREATE FUNCTION "c; d"() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM FROM versions; RETURN NULL; END';
 CREATE TRIGGER own AFTER UPDATE ON posts EXECUTE FUNCTION "c; d"();
 SELECT test.equal(count(*), 2), test.equal(count(DISTINCT hint), 1) FROM faults;
 SELECT DISTINCT hint FROM faults \gexec

@@ -1,11 +1,12 @@
 -- modules: none
 -- The parent table of a counter gets application triggers. One of them fires when the counter is
--- updated, and refers to a table without its schema.
+-- updated, and refers to a table without its schema, which is not in the derived search path.
 \ir ../blog.sql
-CREATE TABLE versions (id int);
+CREATE SCHEMA archive;
+CREATE TABLE archive.versions (id int);
 CREATE FUNCTION qualified() RETURNS trigger LANGUAGE plpgsql AS $$
 BEGIN -- copies from post
-    INSERT INTO public.versions (id) VALUES (abs(OLD.id)); RAISE DEBUG 'update post'; RETURN NULL;
+    INSERT INTO archive.versions (id) VALUES (abs(OLD.id)); RAISE DEBUG 'update post'; RETURN NULL;
 END $$;
 CREATE FUNCTION unqualified() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN INSERT INTO Versions VALUES (OLD.id); RETURN NULL; END $$;
 CREATE TRIGGER qualified AFTER UPDATE ON post FOR EACH ROW EXECUTE FUNCTION qualified();
