@@ -73,7 +73,7 @@ BEGIN
             INSERT INTO posts (id) VALUES (-1), (-2);
             INSERT INTO likes (post_id) VALUES (-1), (-1);
             EXECUTE format(statements, schema);
-            is_correct := bool_and(p.likes = (SELECT count(*) FROM likes l WHERE l.post_id = p.id)) FROM posts p;
+            is_correct := bool_and(p.likes = (SELECT pg_catalog.count(*) FROM likes l WHERE l.post_id = p.id)) FROM posts p;
             RAISE EXCEPTION 'roll back';
         EXCEPTION WHEN raise_exception OR insufficient_privilege THEN
             IF NOT is_correct THEN
