@@ -14,6 +14,9 @@ SELECT test.fails(undo(), '23502', '^(?!.*SET DEFAULT).*overrides');
 DELETE FROM "Post";
 \set statement 'ALTER TABLE public."Post" ALTER "viewCount" SET DEFAULT'
 SELECT test.fails(undo(), '23502', :'statement' || ' <value>');
+CREATE FUNCTION fill_nothing() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NEW; END';
+CREATE TRIGGER fill_nothing BEFORE INSERT ON "Post" FOR EACH ROW EXECUTE FUNCTION fill_nothing();
+SELECT test.fails(undo(), '23502', :'statement' || ' <value>');
 :statement 0;
 SELECT undo() \gexec
 SELECT test.equal(array_agg("viewCount"), '{0}') FROM "Post";

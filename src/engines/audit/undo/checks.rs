@@ -8,7 +8,7 @@ use super::conflicts::{Conflicts, Resolution};
 use super::constraints::TargetLink;
 use super::packed_row::PackedRow;
 use super::target::{Purpose, UndoTarget, equal};
-use super::write::UndoWrite;
+use super::write::{UndoWrite, by_table};
 use crate::attachment::table::Table;
 use crate::attachment::{secrets, store};
 use crate::engines::audit::log::ENTRY_SETTINGS;
@@ -20,6 +20,9 @@ use crate::pg::catalog::constraints::KeyAction;
 use crate::pg::catalog::{lookup, quote_ident, triggers};
 use crate::pg::query;
 use crate::pg::role_switch::RoleSwitch;
+use crate::pg::transaction::subtransaction::{attempt, message, sql_error_code};
+use pgrx::PgSqlErrorCode;
+use pgrx::pg_sys::panic::ErrorReport;
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
@@ -194,26 +197,61 @@ fn add_later_change(
     }
 }
 
-/// Refuses to insert a row that lacks a required value, unless a trigger may supply it. PostgreSQL's own error has no hint.
+/// Refuses to insert a row that lacks a required value, unless a trigger may supply it.
 pub fn require_values(target: &UndoTarget, writes: &[UndoWrite]) {
-    let required = target
-        .columns
-        .iter()
-        .filter(|(_, column)| column.is_required && !column.is_computed());
-    for (name, _) in required {
-        if let Some(write) = writes
-            .iter()
-            .find(|write| write.operation == Operation::Insert && !write.wanted.has(name))
-            && !triggers::may_fill_new_rows(&target.relatives)
-        {
-            // A default would give every new row the same secret.
-            if secrets::suspects(target.table.oid, &[]).contains(name) {
-                target.refuse(errors::required_value, write.row(), name);
+    if let Some((_, refusal)) = missing_values(target, writes).into_iter().next()
+        && !triggers::may_fill_new_rows(&target.relatives)
+    {
+        error::raise(refusal);
+    }
+}
+
+/// Runs `apply`. If a BEFORE INSERT trigger did not supply a required value after all, this raises
+/// the error of [`require_values`], because PostgreSQL's own has no hint.
+pub fn explaining_missing_values<T>(
+    targets: &[UndoTarget],
+    writes: &[UndoWrite],
+    apply: impl FnOnce() -> T,
+) -> T {
+    let missing: Vec<_> = by_table(writes)
+        .flat_map(|(table, own)| missing_values(&targets[table], own))
+        .collect();
+    if missing.is_empty() {
+        return apply();
+    }
+
+    attempt(apply).unwrap_or_else(|failure| {
+        if sql_error_code(&failure) == PgSqlErrorCode::ERRCODE_NOT_NULL_VIOLATION {
+            for (column, refusal) in missing {
+                // pgrx does not expose an error's column name.
+                if message(&failure).contains(&format!("\"{column}\"")) {
+                    error::raise(refusal);
+                }
             }
-            let report = errors::required_value(&target.action(write.row()), name);
-            error::raise(report.set_hint(errors::default_hint(&target.name, &quote_ident(name))));
+        }
+        failure.rethrow()
+    })
+}
+
+/// Returns each NOT NULL column without a default that a row to insert lacks, with its error.
+fn missing_values(target: &UndoTarget, writes: &[UndoWrite]) -> Vec<(String, ErrorReport)> {
+    let mut missing = Vec::new();
+    for (name, column) in &target.columns {
+        let lacks_value =
+            |write: &&UndoWrite| write.operation == Operation::Insert && !write.wanted.has(name);
+        if column.is_required
+            && !column.is_computed()
+            && let Some(write) = writes.iter().find(lacks_value)
+        {
+            let mut refusal = errors::required_value(&target.action(write.row()), name);
+            // A default would give every new row the same secret.
+            if !secrets::suspects(target.table.oid, &[]).contains(name) {
+                refusal = refusal.set_hint(errors::default_hint(&target.name, &quote_ident(name)));
+            }
+            missing.push((name.clone(), refusal));
         }
     }
+    missing
 }
 
 fn find_taken_keys(target: &UndoTarget, writes: &[UndoWrite], conflicts: &mut Conflicts) {

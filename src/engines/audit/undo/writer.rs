@@ -169,7 +169,9 @@ impl UndoWriter {
             .map(|(table, own)| equal_rows(table, own))
             .collect();
         let order = consent::adding_none(&self.attachments, targets, writes, || {
-            statements::apply(targets, writes, &edges, &self.indexes, &self.sources)
+            checks::explaining_missing_values(targets, writes, || {
+                statements::apply(targets, writes, &edges, &self.indexes, &self.sources)
+            })
         });
         let mut conflicts = Conflicts::default();
         for ((table, own), before) in by_table(writes).zip(before) {
