@@ -15,7 +15,7 @@ pub fn write(spec: &impl Serialize) -> String {
 pub fn read<T: DeserializeOwned>(trigger: &str, table: &str, arguments: &[String]) -> T {
     let text = arguments.first().map_or("", String::as_str);
     serde_json::from_str(text).unwrap_or_else(|failure| {
-        error::raise(library::explain(error::invalid_trigger(
+        error::raise(library::with_version_hint(error::invalid_trigger(
             trigger,
             table,
             &failure.to_string(),

@@ -1,13 +1,13 @@
 //! The cause of a problem. Code decides by the variant, and the sentence is written last.
 
 use super::fix::Fix;
-use crate::pg::catalog::lookup::Name;
+use crate::pg::catalog::lookup::RelationName;
 use crate::pg::catalog::unpinned::PathWarning;
 use std::fmt;
 
 #[derive(Clone, PartialEq)]
 pub struct TriggerName {
-    pub table: Name,
+    pub table: RelationName,
     pub name: String,
 }
 
@@ -29,7 +29,7 @@ pub enum Cause {
     DisabledTrigger(TriggerName),
     MissingTrigger(TriggerName),
     /// The partition has none of the attachment's triggers.
-    BarePartition(Name),
+    PartitionWithoutTriggers(RelationName),
     /// A trigger of the application fails under the engine's search path.
     Unpinned(PathWarning),
     /// A flaw of the application's table or view, and the statement that ends it.
@@ -62,7 +62,7 @@ impl Cause {
         }
     }
 
-    pub fn is_doubt(&self) -> bool {
+    pub fn is_uncertain_secret(&self) -> bool {
         self.secret().is_some_and(|secret| secret.is_doubt)
     }
 }
@@ -76,7 +76,7 @@ pub fn fixes(causes: &[Cause]) -> Vec<Fix> {
         Cause::Secret(secret) => secret.fixes.clone(),
         Cause::DisabledTrigger(_)
         | Cause::MissingTrigger(_)
-        | Cause::BarePartition(_)
+        | Cause::PartitionWithoutTriggers(_)
         | Cause::Other(_) => Vec::new(),
     });
     let mut distinct = Vec::new();
@@ -97,7 +97,7 @@ impl fmt::Display for Cause {
             Cause::MissingTrigger(TriggerName { table, name }) => {
                 write!(out, "trigger {name} on {table} is missing")
             }
-            Cause::BarePartition(name) => {
+            Cause::PartitionWithoutTriggers(name) => {
                 write!(out, "partition {name} has no triggers of its own")
             }
             Cause::Unpinned(trigger) => trigger.fmt(out),
@@ -110,7 +110,7 @@ impl fmt::Display for Cause {
 }
 
 /// Returns the sentences in one line, if there are any.
-pub fn line(causes: &[Cause]) -> Option<String> {
+pub fn describe_all(causes: &[Cause]) -> Option<String> {
     causes
         .iter()
         .map(Cause::to_string)

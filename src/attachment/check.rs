@@ -2,9 +2,9 @@
 
 use super::cause::{self, Cause};
 use super::compat;
-use super::kind::{Engine, Kind};
-use super::names::{Memory, Names};
-use super::problem::{Check, Level, Problem};
+use super::feature::{Engine, FeatureSpec};
+use super::names::{NameHistory, NameResolver};
+use super::problem::{Problem, ProblemCollector, ProblemLevel};
 use super::store::Attachment;
 use super::table::Table;
 use super::trigger;
@@ -13,12 +13,12 @@ use crate::pg::catalog::lookup;
 use pgrx::pg_sys::Oid;
 
 /// Raises the first error that keeps `spec` from working on the table, and warns of lesser problems.
-pub fn require<K: Kind>(table: Oid, spec: &K) {
+pub fn require_valid<K: FeatureSpec>(table: Oid, spec: &K) {
     require_that(table, |check| run(check, K::engine(), spec, true));
 }
 
-/// As [`require`], for the checks that a create call makes before its argument is complete.
-pub fn require_that(table: Oid, find: impl FnOnce(&mut Check)) {
+/// As [`require_valid`], for the checks that a create call makes before its argument is complete.
+pub fn require_that(table: Oid, find: impl FnOnce(&mut ProblemCollector)) {
     let table = Table::existing(table);
     let mut check = start(&table, None, true);
     check.is_creating = true;
@@ -26,9 +26,9 @@ pub fn require_that(table: Oid, find: impl FnOnce(&mut Check)) {
     let mut warnings = Vec::new();
     for Problem { level, cause } in check.problems {
         match level {
-            Level::Refuses(error) => error::raise(*error),
-            Level::Tolerated | Level::Warns => warnings.push(cause),
-            Level::Off => (),
+            ProblemLevel::Refuses(error) => error::raise(*error),
+            ProblemLevel::RefusesMigration | ProblemLevel::Warns => warnings.push(cause),
+            ProblemLevel::MissingOrDisabled => (),
         }
     }
     for cause in warnings {
@@ -37,23 +37,23 @@ pub fn require_that(table: Oid, find: impl FnOnce(&mut Check)) {
 }
 
 /// Checks whether each name in `spec` stands for an object.
-pub fn is_resolved(table: Oid, spec: &dyn Kind) -> bool {
-    let (table, memory) = (Table::existing(table), &mut Memory::default());
-    let mut names = Names::following(&table, &table, memory);
-    spec.boxed().names(&mut names);
+pub fn is_resolved(table: Oid, spec: &dyn FeatureSpec) -> bool {
+    let (table, memory) = (Table::existing(table), &mut NameHistory::default());
+    let mut names = NameResolver::following(&table, &table, memory);
+    spec.boxed().resolve_names(&mut names);
     names.errors.is_empty()
 }
 
 /// Returns the problems of one part, without warnings, as if `without_index` were dropped.
-pub fn damage(part: &Attachment, without_index: Option<Oid>) -> Vec<Problem> {
+pub fn problems_without_warnings(part: &Attachment, without_index: Option<Oid>) -> Vec<Problem> {
     let mut check = start(&part.table, without_index, false);
     run(&mut check, part.engine, &*part.spec, false);
     check.problems
 }
 
 /// Returns all problems of one part in a line, if it has any.
-pub fn report(part: &Attachment) -> Option<String> {
-    cause::line(&causes(part))
+pub fn describe_problems(part: &Attachment) -> Option<String> {
+    cause::describe_all(&causes(part))
 }
 
 /// Returns the causes of all problems of one part. A part that another session has dropped meanwhile has none.
@@ -78,8 +78,8 @@ pub fn has_all_triggers(attachment: &Attachment) -> bool {
     check.problems.is_empty()
 }
 
-fn start(table: &Table, without_index: Option<Oid>, wants_warnings: bool) -> Check<'_> {
-    Check {
+fn start(table: &Table, without_index: Option<Oid>, wants_warnings: bool) -> ProblemCollector<'_> {
+    ProblemCollector {
         table,
         without_index,
         wants_warnings,
@@ -88,11 +88,11 @@ fn start(table: &Table, without_index: Option<Oid>, wants_warnings: bool) -> Che
     }
 }
 
-fn run(check: &mut Check, engine: &Engine, spec: &dyn Kind, is_creating: bool) {
-    let memory = &mut Memory::default();
-    let mut names = Names::following(check.table, check.table, memory);
+fn run(check: &mut ProblemCollector, engine: &Engine, spec: &dyn FeatureSpec, is_creating: bool) {
+    let memory = &mut NameHistory::default();
+    let mut names = NameResolver::following(check.table, check.table, memory);
     names.is_creating = is_creating;
-    spec.boxed().names(&mut names);
+    spec.boxed().resolve_names(&mut names);
     if !names.errors.is_empty() {
         let missing = names.errors.into_iter();
         return missing.for_each(|error| check.refuse(error));
@@ -105,15 +105,15 @@ fn run(check: &mut Check, engine: &Engine, spec: &dyn Kind, is_creating: bool) {
             {
                 let names = [&check.table.name, &partition.name];
                 let text = format!("{} and {} have different owners", names[0], names[1]);
-                check.note(text, Level::Tolerated);
+                check.add_message(text, ProblemLevel::RefusesMigration);
             }
         }
     }
-    spec.problems(check);
+    spec.find_problems(check);
 }
 
 /// Finds missing and disabled triggers, on the table and on its partitions.
-fn triggers(check: &mut Check, part: &Attachment) {
+fn triggers(check: &mut ProblemCollector, part: &Attachment) {
     let partitions = lookup::partitions(part.table.oid);
     let triggers = if partitions.is_empty() {
         Vec::new()
@@ -145,7 +145,7 @@ fn triggers(check: &mut Check, part: &Attachment) {
         let own = own.take_while(|one| one.table == partition.oid);
         let needed = wanted
             .iter()
-            .filter(|one| one.is_per_row || part.engine.is_copied);
+            .filter(|one| one.is_per_row || part.engine.is_copied_to_partitions);
         let states: Vec<_> = needed
             .map(|definition| {
                 let found = own.clone().find(|one| one.name == definition.name);
@@ -153,7 +153,10 @@ fn triggers(check: &mut Check, part: &Attachment) {
             })
             .collect();
         if !states.is_empty() && states.iter().all(|(_, state)| state.is_none()) {
-            check.add(Cause::BarePartition(partition.name), Level::Off);
+            check.add(
+                Cause::PartitionWithoutTriggers(partition.name),
+                ProblemLevel::MissingOrDisabled,
+            );
             continue;
         }
         for (name, is_enabled) in states {

@@ -1,8 +1,8 @@
 //! Gives the attachments of earlier releases the triggers that their engines have gained since. No row is read.
 
-use super::kind::Engine;
+use super::feature::Engine;
 use super::store::{self, Attachment};
-use super::trigger::{self, Definition};
+use super::trigger::{self, TriggerDefinition};
 use crate::pg::catalog::{self, lookup};
 use crate::pg::query::{self, Snapshot};
 use pgrx::pg_sys::{self, LOCKMODE, Oid};
@@ -41,7 +41,7 @@ pub fn add_later_triggers(engines: &[&'static Engine]) {
 }
 
 /// The copies on partitions count as attachments here, because each needs the trigger too.
-fn missing(engines: &[&'static Engine]) -> Vec<(Attachment, Definition)> {
+fn missing(engines: &[&'static Engine]) -> Vec<(Attachment, TriggerDefinition)> {
     let functions: Vec<_> = engines
         .iter()
         .flat_map(|engine| engine.functions)
@@ -50,8 +50,9 @@ fn missing(engines: &[&'static Engine]) -> Vec<(Attachment, Definition)> {
     let triggers = trigger::on(&trigger::tables_calling(&functions));
     let mut all = Vec::new();
     for attachment in store::group(engines, triggers).0 {
-        let can_move_rows = attachment.is_copy() || lookup::is_partitioned(attachment.table.oid);
-        let is_missing = |wanted: &Definition| {
+        let can_move_rows =
+            attachment.is_partition_copy() || lookup::is_partitioned(attachment.table.oid);
+        let is_missing = |wanted: &TriggerDefinition| {
             wanted.is_optional
                 && (can_move_rows || !wanted.is_for_moves)
                 && attachment

@@ -29,7 +29,7 @@ pub struct DailyCheck {
     pub name: &'static str,
     /// Lists the tables to check. Every call of `maintain` runs this, so it reads the catalog alone.
     pub subjects: fn() -> Vec<Table>,
-    /// Checks one table, starting as the state's owner. The check stays due until it calls [`DailyCheck::remember`].
+    /// Checks one table, starting as the state's owner. The check stays due until it calls [`DailyCheck::store_finding`].
     pub run: fn(&Table),
 }
 
@@ -37,7 +37,7 @@ impl DailyCheck {
     /// Returns the subjects whose owner's privileges the current user has.
     pub fn own_subjects(&self) -> Vec<Table> {
         let mut subjects = (self.subjects)();
-        subjects.retain(|table| table.is_callers() && !table.is_temporary());
+        subjects.retain(|table| table.is_owned_by_caller() && !table.is_temporary());
         subjects
     }
 
@@ -56,7 +56,7 @@ impl DailyCheck {
         subjects
     }
 
-    pub fn remember(&self, table: &Table, finding: &impl Serialize) {
+    pub fn store_finding(&self, table: &Table, finding: &impl Serialize) {
         let finding = JsonB(serde_json::json!(finding));
         let arguments = [
             self.name.into(),
@@ -67,7 +67,7 @@ impl DailyCheck {
     }
 
     /// Drops the finding, which makes the check due.
-    pub fn forget(&self, table: &Table) {
+    pub fn delete_finding(&self, table: &Table) {
         let arguments = [self.name.into(), table.name.to_string().into()];
         state::as_owner_of(TABLE, || query::execute(Uncached(FORGET), &arguments));
     }

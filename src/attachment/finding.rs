@@ -56,12 +56,12 @@ pub struct Finding {
     pub causes: Vec<Cause>,
     /// The triggers that the fixes restore.
     pub triggers: Vec<TriggerName>,
-    pub subject: Option<Subject>,
+    pub subject: Option<FindingSubject>,
 }
 
 /// An attachment, identified by the object that the check of its own feature reports.
 #[derive(Clone)]
-pub enum Subject {
+pub enum FindingSubject {
     Benchmark(String),
     Recording(String),
     Rollup(String),

@@ -7,7 +7,7 @@ use crate::text::sql_layout::for_comment;
 
 /// SQL without its last semicolon, and the condition for running it, such as "if the role may read all rows".
 #[derive(Clone, PartialEq)]
-pub struct Action {
+pub struct FixStatement {
     pub condition: String,
     pub sql: String,
 }
@@ -15,13 +15,13 @@ pub struct Action {
 #[derive(Clone, PartialEq)]
 pub enum Fix {
     /// The unchanged hint runs this. It must not erase or reveal data, or disable a feature.
-    Repair(Action),
+    Repair(FixStatement),
     /// The owner decides whether to run this.
-    Choice(Action),
+    Choice(FixStatement),
     /// The only choice besides a repair. It ends the hint, as a comment on the same line.
-    Alternative(Action),
+    Alternative(FixStatement),
     /// One of several independent decisions, which the text describes.
-    Question(String, Vec<Action>),
+    Question(String, Vec<FixStatement>),
     /// Sentences on a step for which there is no ready SQL.
     Advice(String),
 }
@@ -30,9 +30,9 @@ const ANSWER: &str = "SELECT 'Run one call from each comment.'";
 const CHOOSE: &str = "SELECT 'Run the calls of one comment.'";
 const FOLLOW: &str = "SELECT 'Follow the advice in the comment.'";
 
-impl Action {
-    pub fn new(condition: impl ToString, sql: impl ToString) -> Action {
-        Action {
+impl FixStatement {
+    pub fn new(condition: impl ToString, sql: impl ToString) -> FixStatement {
+        FixStatement {
             condition: condition.to_string(),
             sql: sql.to_string(),
         }
@@ -45,11 +45,11 @@ impl Action {
 
 impl Fix {
     pub fn repair(purpose: impl ToString, sql: impl ToString) -> Fix {
-        Fix::Repair(Action::new(purpose, sql))
+        Fix::Repair(FixStatement::new(purpose, sql))
     }
 
     pub fn choice(condition: impl ToString, sql: impl ToString) -> Fix {
-        Fix::Choice(Action::new(condition, sql))
+        Fix::Choice(FixStatement::new(condition, sql))
     }
 
     pub fn advice(sentences: impl ToString) -> Fix {
@@ -78,12 +78,12 @@ pub fn hint(fixes: &[Fix]) -> Option<String> {
                 placeholder = CHOOSE;
                 comments += &format!("\n/* {} */", action.in_comment());
             }
-            Fix::Alternative(Action { condition, sql }) => {
+            Fix::Alternative(FixStatement { condition, sql }) => {
                 comments += &format!(" -- {condition}: {}", for_comment(sql));
             }
             Fix::Question(text, answers) => {
                 placeholder = ANSWER;
-                let answers: Vec<_> = answers.iter().map(Action::in_comment).collect();
+                let answers: Vec<_> = answers.iter().map(FixStatement::in_comment).collect();
                 comments += &format!("\n/* {}; {} */", inert(text), answers.join(" "));
             }
             Fix::Advice(text) => comments += &format!("\n/* {} */", inert(text)),

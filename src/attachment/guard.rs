@@ -36,7 +36,9 @@ pub fn run(check: impl FnOnce() -> Vec<Finding>) -> Vec<Finding> {
     // The queries of one check must agree with each other, although other sessions commit.
     let _snapshot = Snapshot::Active.enter();
     let found = subtransaction::attempt(|| {
-        subtransaction::rehearse(|| with_settings(&[(c"lock_timeout", LOCK_TIMEOUT.get())], check))
+        subtransaction::run_and_roll_back(|| {
+            with_settings(&[(c"lock_timeout", LOCK_TIMEOUT.get())], check)
+        })
     });
     found.unwrap_or_else(|failure| {
         let object = "not checked";

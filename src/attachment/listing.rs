@@ -2,13 +2,13 @@
 
 use super::cause::Cause;
 use super::check;
-use super::kind::Engine;
-use super::store::{self, Attachment, Unreadable};
+use super::feature::Engine;
+use super::store::{self, Attachment, UnreadableTrigger};
 use super::table::Table;
 use super::trigger;
 use crate::pg::catalog::quote_ident;
 
-pub struct Listed {
+pub struct ListedAttachment {
     pub table: String,
     pub engine: &'static str,
     pub name: Option<String>,
@@ -19,16 +19,21 @@ pub struct Listed {
 }
 
 /// Lists the attachments of all tables.
-pub fn all(engines: &[&'static Engine]) -> Vec<Listed> {
+pub fn all(engines: &[&'static Engine]) -> Vec<ListedAttachment> {
     let (found, unreadable) = store::group(engines, trigger::on(&trigger::tables()));
-    let originals = found.iter().filter(|one| !one.is_copy());
-    of(originals.flat_map(Attachment::parts).collect(), unreadable)
+    let originals = found.iter().filter(|one| !one.is_partition_copy());
+    of(
+        originals.flat_map(Attachment::detachable_parts).collect(),
+        unreadable,
+    )
 }
 
-pub fn of(parts: Vec<Attachment>, unreadable: Vec<Unreadable>) -> Vec<Listed> {
-    let parts = parts.into_iter().filter(|part| part.table.is_callers());
+pub fn of(parts: Vec<Attachment>, unreadable: Vec<UnreadableTrigger>) -> Vec<ListedAttachment> {
+    let parts = parts
+        .into_iter()
+        .filter(|part| part.table.is_owned_by_caller());
     let mut all: Vec<_> = parts
-        .map(|part| Listed {
+        .map(|part| ListedAttachment {
             table: part.table.name.to_string(),
             engine: part.engine.name,
             name: part.label(),
@@ -49,12 +54,12 @@ pub fn of(parts: Vec<Attachment>, unreadable: Vec<Unreadable>) -> Vec<Listed> {
     all
 }
 
-fn invalid(found: Unreadable) -> Option<Listed> {
+fn invalid(found: UnreadableTrigger) -> Option<ListedAttachment> {
     let table = Table::of(found.trigger.table)
-        .filter(Table::is_callers)?
+        .filter(Table::is_owned_by_caller)?
         .name;
     let name = found.trigger.name;
-    Some(Listed {
+    Some(ListedAttachment {
         table: table.to_string(),
         engine: found.engine.name,
         detach_call: format!("DROP TRIGGER {} ON {table}", quote_ident(&name)),

@@ -8,7 +8,7 @@
 //! Opening a table with a lock mode is no substitute, because pgrx releases that lock when the
 //! `PgRelation` is dropped.
 
-use super::kind::Kind;
+use super::feature::FeatureSpec;
 use super::store;
 use crate::pg::catalog::lookup;
 use crate::pg::transaction::table_lock;
@@ -30,13 +30,13 @@ impl SetupLocks {
     }
 
     /// Adds the locks for [`store::write`]. Readers are blocked only if it has to drop a trigger.
-    pub fn for_write<K: Kind>(self, table: Oid, spec: &K) -> Self {
+    pub fn for_write<K: FeatureSpec>(self, table: Oid, spec: &K) -> Self {
         let losing = store::tables_losing_triggers(table, spec, &spec.triggers());
         self.block_writers([table]).add(losing, AccessExclusiveLock)
     }
 
     /// Adds the locks for [`store::remove`]. Readers are not blocked if there is nothing to remove.
-    pub fn for_removal<K: Kind>(self, table: Oid, spec: &K) -> Self {
+    pub fn for_removal<K: FeatureSpec>(self, table: Oid, spec: &K) -> Self {
         let losing = store::tables_losing_triggers(table, spec, &[]);
         self.block_writers([table]).add(losing, AccessExclusiveLock)
     }

@@ -3,10 +3,10 @@
 
 use super::table::Table;
 use crate::error::{self, attachment as errors};
-use crate::pg::catalog::lookup::{self, Name};
+use crate::pg::catalog::lookup::{self, RelationName};
 use crate::pg::catalog::{self, side_table};
 use crate::pg::owner_rights::as_owner;
-use crate::pg::transaction::subtransaction::{attempt_unless_locked, rehearse};
+use crate::pg::transaction::subtransaction::{attempt_unless_locked, run_and_roll_back};
 use crate::pg::trees::expression::Expression;
 use pgrx::pg_sys::Oid;
 use pgrx::pg_sys::panic::ErrorReport;
@@ -14,15 +14,15 @@ use std::collections::{BTreeMap, HashMap};
 
 /// The objects that the names of one attachment have had in this transaction.
 #[derive(Clone, Default)]
-pub struct Memory {
-    tables: HashMap<Name, Oid>,
+pub struct NameHistory {
+    tables: HashMap<RelationName, Oid>,
     columns: HashMap<(Oid, String), Vec<i16>>,
     expressions: HashMap<String, Expression>,
 }
 
 /// The objects that an attachment uses now.
 #[derive(Clone, Default)]
-pub struct Uses {
+pub struct UsedObjects {
     pub relations: Vec<Oid>,
     pub columns: Vec<(Oid, i16)>,
     pub expressions: Vec<String>,
@@ -34,44 +34,48 @@ pub struct Uses {
     pub missing: usize,
 }
 
-pub struct Names<'a> {
+pub struct NameResolver<'a> {
     /// The attachment's table when the argument was written.
     pub then: &'a Table,
     pub now: &'a Table,
     /// Parsing an expression briefly locks its tables. If this is false, expressions are only listed.
     parses: bool,
-    memory: &'a mut Memory,
+    memory: &'a mut NameHistory,
     /// The create call is running, and has yet to make the engine's own relations.
     pub is_creating: bool,
-    pub uses: Uses,
+    pub uses: UsedObjects,
     /// An error for each name without an object.
     pub errors: Vec<ErrorReport>,
 }
 
-impl<'a> Names<'a> {
-    pub fn following(then: &'a Table, now: &'a Table, memory: &'a mut Memory) -> Names<'a> {
-        Names {
+impl<'a> NameResolver<'a> {
+    pub fn following(
+        then: &'a Table,
+        now: &'a Table,
+        memory: &'a mut NameHistory,
+    ) -> NameResolver<'a> {
+        NameResolver {
             then,
             now,
             parses: true,
             memory,
             is_creating: false,
-            uses: Uses::default(),
+            uses: UsedObjects::default(),
             errors: Vec::new(),
         }
     }
 
     /// Returns a resolver that lists expressions without parsing them, and so takes no lock.
-    pub fn listing(table: &'a Table, memory: &'a mut Memory) -> Names<'a> {
-        Names {
+    pub fn listing(table: &'a Table, memory: &'a mut NameHistory) -> NameResolver<'a> {
+        NameResolver {
             parses: false,
-            ..Names::following(table, table, memory)
+            ..NameResolver::following(table, table, memory)
         }
     }
 
     /// Returns the table that a name stands for. A table that was itself renamed keeps its partners: their former names
     /// belong to the partners of its successor.
-    pub fn optional_table(&mut self, name: &Name) -> Option<Table> {
+    pub fn optional_table(&mut self, name: &RelationName) -> Option<Table> {
         let known = self.memory.tables.get(name).copied().and_then(Table::of);
         let named = name.find_table().and_then(Table::of);
         let found = if self.then.name == self.now.name {
@@ -84,7 +88,7 @@ impl<'a> Names<'a> {
         Some(found)
     }
 
-    fn table(&mut self, name: &Name) -> Option<Table> {
+    fn table(&mut self, name: &RelationName) -> Option<Table> {
         let found = self.optional_table(name);
         if found.is_none() {
             self.lacks(errors::no_table(&name.to_string()));
@@ -93,22 +97,26 @@ impl<'a> Names<'a> {
     }
 
     /// Follows a table that is written as in SQL.
-    pub fn qualified(&mut self, name: &mut String) -> Option<Oid> {
-        let table = self.table(&Name::parse(name)?)?;
+    pub fn qualified_table(&mut self, name: &mut String) -> Option<Oid> {
+        let table = self.table(&RelationName::parse(name)?)?;
         *name = table.name.to_string();
         Some(table.oid)
     }
 
     /// Follows a table whose schema is left out while it is that of the attachment's table.
-    pub fn beside(&mut self, schema: &mut Option<String>, relation: &mut String) -> Option<Oid> {
-        let Table { oid, name, .. } = self.table(&self.then.beside(schema, relation))?;
+    pub fn table_in_schema(
+        &mut self,
+        schema: &mut Option<String>,
+        relation: &mut String,
+    ) -> Option<Oid> {
+        let Table { oid, name, .. } = self.table(&self.then.name_in_schema(schema, relation))?;
         *relation = name.relation;
         *schema = (name.schema != self.now.name.schema).then_some(name.schema);
         Some(oid)
     }
 
     /// Notes a relation that an engine made, whose name is fixed.
-    pub fn fixed(&mut self, name: &Name, found: Option<Oid>) {
+    pub fn fixed_relation(&mut self, name: &RelationName, found: Option<Oid>) {
         match found {
             Some(oid) => self.uses.relations.push(oid),
             None if self.is_creating => (),
@@ -118,9 +126,9 @@ impl<'a> Names<'a> {
 
     pub fn side_tables(&mut self, sides: &[String]) {
         for side in sides {
-            let name = self.now.beside(&None, side);
+            let name = self.now.name_in_schema(&None, side);
             let bound = || side_table::find(self.now.oid, side).map(|side| side.oid);
-            self.fixed(&name, name.find().or_else(bound));
+            self.fixed_relation(&name, name.find().or_else(bound));
         }
     }
 
@@ -141,7 +149,7 @@ impl<'a> Names<'a> {
     }
 
     /// Follows the needed columns that are the keys of a map.
-    pub fn keys<V>(&mut self, table: Option<Oid>, map: &mut BTreeMap<String, V>) {
+    pub fn column_keys<V>(&mut self, table: Option<Oid>, map: &mut BTreeMap<String, V>) {
         for (mut name, value) in std::mem::take(map) {
             self.column(table, &mut name);
             map.insert(name, value);
@@ -150,7 +158,7 @@ impl<'a> Names<'a> {
 
     /// Follows a list that gives columns a property. A renamed column keeps it, a new column of the same name gets it,
     /// and a dropped column leaves the others in force.
-    pub fn marked(&mut self, list: &mut Vec<String>) {
+    pub fn marked_columns(&mut self, list: &mut Vec<String>) {
         for name in std::mem::take(list) {
             for present in self.marked_heirs_of(&name) {
                 if !list.contains(&present) {
@@ -160,8 +168,8 @@ impl<'a> Names<'a> {
         }
     }
 
-    /// As [`Names::marked`], for the keys of a map.
-    pub fn marked_keys<V: Clone>(&mut self, map: &mut BTreeMap<String, V>) {
+    /// As [`NameResolver::marked_columns`], for the keys of a map.
+    pub fn marked_column_keys<V: Clone>(&mut self, map: &mut BTreeMap<String, V>) {
         for (name, value) in std::mem::take(map) {
             for present in self.marked_heirs_of(&name) {
                 if present == name || !map.contains_key(&present) {
@@ -209,7 +217,7 @@ impl<'a> Names<'a> {
     }
 
     fn lacks_column(&mut self, table: Oid, column: &str) {
-        let table = Name::of(table).unwrap_or_default().to_string();
+        let table = RelationName::of(table).unwrap_or_default().to_string();
         self.lacks(error::undefined_column(&table, column));
     }
 
@@ -222,15 +230,16 @@ impl<'a> Names<'a> {
         let (table, known) = (self.now, self.memory.expressions.get(sql));
         // Without the column, `t.count` still parses, as a function of the whole row.
         let reads_row = |expression: &Expression| expression.columns.contains(&0);
-        let kept = parse(table, || sql.clone()).and_then(|mut found| {
+        let kept = parse_expression(table, || sql.clone()).and_then(|mut found| {
             if reads_row(&found) && known.is_some_and(|known| !reads_row(known)) {
                 return Err("one of its columns does not exist".to_owned());
             }
             found.sql.clone_from(sql);
             Ok(found)
         });
-        let renamed =
-            |known: &Expression| parse(table, || known.with_present_names(table.oid)).ok();
+        let renamed = |known: &Expression| {
+            parse_expression(table, || known.with_present_names(table.oid)).ok()
+        };
         match kept.or_else(|reason| known.and_then(renamed).ok_or(reason)) {
             Ok(found) => {
                 let columns = found.columns.iter().map(|number| (table.oid, *number));
@@ -245,7 +254,7 @@ impl<'a> Names<'a> {
 }
 
 /// Parses a stored expression as the table's owner, because constants can run the owner's code. Keeps no lock.
-pub fn parse(table: &Table, sql: impl FnOnce() -> String) -> Result<Expression, String> {
+pub fn parse_expression(table: &Table, sql: impl FnOnce() -> String) -> Result<Expression, String> {
     let resolve = || Expression::resolve(&sql(), &catalog::open(table.oid));
-    attempt_unless_locked(|| rehearse(|| as_owner(table.owner, resolve)))
+    attempt_unless_locked(|| run_and_roll_back(|| as_owner(table.owner, resolve)))
 }

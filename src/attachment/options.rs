@@ -5,7 +5,7 @@
 
 use super::argument;
 use super::table::Table;
-use super::trigger::{self, Definition};
+use super::trigger::{self, TriggerDefinition};
 use crate::error;
 use crate::pg::catalog::lookup;
 use pgrx::pg_sys::Oid;
@@ -15,7 +15,7 @@ const TRIGGER: &str = "community_core_options";
 const FUNCTION: &str = "stored_options";
 
 /// An option that an engine offers.
-pub struct Known {
+pub struct OptionDefinition {
     pub name: &'static str,
     /// The valid values, as the end of a sentence.
     pub accepts: &'static str,
@@ -29,7 +29,7 @@ pub struct Known {
     pub changed: fn(Oid, Option<&str>),
 }
 
-impl Known {
+impl OptionDefinition {
     /// Returns the relation's value, or else the default.
     pub fn value(&self, relation: Oid) -> Option<String> {
         stored(relation, self.name).or(self.default.map(str::to_owned))
@@ -63,7 +63,7 @@ pub fn is_last(relation: Oid, name: &str) -> bool {
 }
 
 /// Stores the value that an option has already, without telling its engine.
-pub fn adopt(relation: Oid, name: &str, value: Option<String>) {
+pub fn store_without_hook(relation: Oid, name: &str, value: Option<String>) {
     let mut all = read(relation);
     if all.remove(name) != value {
         all.extend(value.map(|value| (name.to_owned(), value)));
@@ -72,7 +72,7 @@ pub fn adopt(relation: Oid, name: &str, value: Option<String>) {
 }
 
 /// Resets options without telling their engine, which has left the relation.
-pub fn forget(relation: Oid, options: &[Known]) {
+pub fn reset_without_hook(relation: Oid, options: &[OptionDefinition]) {
     let mut all = read(relation);
     let count = all.len();
     all.retain(|name, _| !options.iter().any(|option| option.name == name));
@@ -101,5 +101,6 @@ fn write(relation: Oid, options: &BTreeMap<String, String>) {
     } else {
         "BEFORE DELETE"
     };
-    Definition::per_statement(TRIGGER, events, FUNCTION).create(&name, &argument::write(options));
+    TriggerDefinition::per_statement(TRIGGER, events, FUNCTION)
+        .create(&name, &argument::write(options));
 }

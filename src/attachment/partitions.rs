@@ -3,8 +3,8 @@
 
 use super::store::Attachment;
 use super::table::Table;
-use super::trigger::{self, Definition, Trigger};
-use crate::pg::catalog::lookup::{self, Name};
+use super::trigger::{self, Trigger, TriggerDefinition};
+use crate::pg::catalog::lookup::{self, RelationName};
 use crate::pg::catalog::{self, alter};
 use crate::pg::owner_rights::as_owner;
 use crate::pg::query::{self, Snapshot};
@@ -16,7 +16,7 @@ fn counterparts(of: &Attachment, partition: Oid) -> Vec<Trigger> {
     let mut triggers = trigger::on(&[partition]);
     triggers.retain(|one| {
         let is_same = |own: &Trigger| (&own.name, &own.function) == (&one.name, &one.function);
-        (one.is_inherited || of.engine.is_copied) && of.triggers.iter().any(is_same)
+        (one.is_inherited || of.engine.is_copied_to_partitions) && of.triggers.iter().any(is_same)
     });
     triggers
 }
@@ -33,7 +33,10 @@ pub fn write(attachment: &Attachment) {
 
 pub fn write_on(attachment: &Attachment, partition: Oid) {
     let mut spec = attachment.spec.clone();
-    spec.adapt_to_partition(&attachment.table, &Name::of(partition).unwrap_or_default());
+    spec.adapt_to_partition(
+        &attachment.table,
+        &RelationName::of(partition).unwrap_or_default(),
+    );
     for trigger in counterparts(attachment, partition) {
         alter::set_trigger_argument(partition, trigger.oid, &spec.text());
     }
@@ -42,11 +45,12 @@ pub fn write_on(attachment: &Attachment, partition: Oid) {
 /// Gives a new partition the statement triggers of its table.
 pub fn equip(attachment: &Attachment, partition: Oid) {
     adopt(attachment, partition);
-    if attachment.engine.is_copied {
+    if attachment.engine.is_copied_to_partitions {
         let (present, definitions) = (trigger::on(&[partition]), attachment.spec.triggers());
         for trigger in &attachment.triggers {
             if !present.iter().any(|one| one.name == trigger.name) {
-                let is_for_moves = |one: &Definition| one.is_for_moves && one.name == trigger.name;
+                let is_for_moves =
+                    |one: &TriggerDefinition| one.is_for_moves && one.name == trigger.name;
                 let after_each_delete =
                     !lookup::is_partitioned(partition) && definitions.iter().any(is_for_moves);
                 alter::copy_trigger(trigger.oid, partition, after_each_delete);
@@ -64,7 +68,7 @@ pub fn adopt(attachment: &Attachment, partition: Oid) {
         |owner| owner != table.owner && catalog::has_privileges_of(catalog::current_user(), owner);
     if attachment.engine.acts_as_owner && lookup::owner(partition).is_some_and(is_callers) {
         alter::set_owner(partition, table.owner);
-        let name = Name::of(partition).unwrap_or_default();
+        let name = RelationName::of(partition).unwrap_or_default();
         pgrx::notice!(
             "partition {name} now belongs to the owner of {}",
             table.name

@@ -6,37 +6,40 @@ use super::trigger;
 use crate::error::{self, attachment as errors};
 use crate::pg::catalog::base_type;
 use crate::pg::catalog::trigger_path::TriggerPath;
-use crate::pg::catalog::unpinned::{self, Write};
+use crate::pg::catalog::unpinned::{self, TableWrite};
 use crate::pg::catalog::{lookup, operators};
 use crate::pg::query::{self, Snapshot};
 use pgrx::pg_sys::Oid;
 use pgrx::pg_sys::panic::ErrorReport;
 use std::collections::BTreeSet;
 
-pub enum Level {
+pub enum ProblemLevel {
     /// Refuses a migration, and the create call with this error.
     Refuses(Box<ErrorReport>),
     /// Refuses a migration. An earlier release accepted the create call, which therefore only warns.
-    Tolerated,
+    RefusesMigration,
     /// A trigger or CHECK is missing or disabled. Bulk loads and restores do that, so it refuses nothing.
-    Off,
+    MissingOrDisabled,
     /// Refuses nothing. The create call warns.
     Warns,
 }
 
 pub struct Problem {
-    pub level: Level,
+    pub level: ProblemLevel,
     pub cause: Cause,
 }
 
 impl Problem {
     pub fn refuses_migration(&self) -> bool {
-        matches!(self.level, Level::Refuses(_) | Level::Tolerated)
+        matches!(
+            self.level,
+            ProblemLevel::Refuses(_) | ProblemLevel::RefusesMigration
+        )
     }
 }
 
 /// The problems of one attachment. Its methods take no locks.
-pub struct Check<'a> {
+pub struct ProblemCollector<'a> {
     pub table: &'a Table,
     /// An index that is about to be dropped.
     pub without_index: Option<Oid>,
@@ -59,16 +62,19 @@ SELECT true FROM pg_type s, pg_type t WHERE (s.oid, t.oid) = ($1, $2)
  AND (s.oid = t.oid OR t.typcategory = 'S' OR (s.typcategory, t.typcategory) = ('A', 'A')
       OR EXISTS (SELECT FROM pg_cast WHERE (castsource, casttarget) = ($1, $2) AND castcontext <> 'e'))";
 
-impl Check<'_> {
+impl ProblemCollector<'_> {
     pub fn refuse(&mut self, error: ErrorReport) {
-        self.note(error.message().to_owned(), Level::Refuses(Box::new(error)));
+        self.add_message(
+            error.message().to_owned(),
+            ProblemLevel::Refuses(Box::new(error)),
+        );
     }
 
-    pub fn note(&mut self, text: String, level: Level) {
+    pub fn add_message(&mut self, text: String, level: ProblemLevel) {
         self.add(Cause::Other(text), level);
     }
 
-    pub fn add(&mut self, cause: Cause, level: Level) {
+    pub fn add(&mut self, cause: Cause, level: ProblemLevel) {
         self.problems.push(Problem { level, cause });
     }
 
@@ -78,7 +84,7 @@ impl Check<'_> {
     }
 
     /// Checks that another table has an enabled trigger that the engine needs there.
-    pub fn has_trigger(&mut self, other: &Table, name: &str) {
+    pub fn expect_trigger(&mut self, other: &Table, name: &str) {
         let triggers = trigger::on(&[other.oid]);
         let found = triggers.iter().find(|trigger| trigger.name == name);
         self.is_on(other, name, found.map(|trigger| trigger.is_enabled));
@@ -94,21 +100,21 @@ impl Check<'_> {
             table: table.name.clone(),
             name: trigger.to_owned(),
         };
-        self.add(cause(trigger), Level::Off);
+        self.add(cause(trigger), ProblemLevel::MissingOrDisabled);
     }
 
     /// Checks that statements on another table cannot write this one past its statement triggers.
-    pub fn stands_alone(&mut self) {
-        if self.table.is_part() {
+    pub fn expect_no_parent_table(&mut self) {
+        if self.table.has_parent_table() {
             let name = &self.table.name;
             let text = format!(
                 "{name} is part of another table, whose statements do not fire its triggers"
             );
-            self.note(text, Level::Tolerated);
+            self.add_message(text, ProblemLevel::RefusesMigration);
         }
     }
 
-    pub fn same_owner(&mut self, other: &Table) {
+    pub fn expect_same_owner(&mut self, other: &Table) {
         if other.owner != self.table.owner {
             let names = [self.table, other].map(|table| table.name.to_string());
             self.refuse(errors::owners_differ(&names[0], &names[1]));
@@ -116,7 +122,7 @@ impl Check<'_> {
     }
 
     /// Checks that the table's owner may insert into another table.
-    pub fn may_insert(&mut self, other: &Table) {
+    pub fn expect_insert_privilege(&mut self, other: &Table) {
         if Snapshot::Latest
             .run(|| query::values::<bool>(MAY_INSERT, &[other.oid.into(), self.table.owner.into()]))
             == [false]
@@ -127,37 +133,37 @@ impl Check<'_> {
     }
 
     /// Checks that the engine can insert a row with these columns alone.
-    pub fn can_fill(&mut self, table: &Table, columns: &[&str]) {
+    pub fn expect_insertable(&mut self, table: &Table, columns: &[&str]) {
         let name = table.name.to_string();
         for column in columns {
             match table.column(column) {
-                Some(column) => self.is_assignable(&column),
+                Some(column) => self.expect_assignable(&column),
                 None => self.refuse(error::undefined_column(&name, column)),
             }
         }
-        self.requires_only(table, columns);
+        self.expect_no_other_required_columns(table, columns);
     }
 
     /// Checks that an INSERT needs a value for no other column than these.
-    pub fn requires_only(&mut self, table: &Table, columns: &[&str]) {
+    pub fn expect_no_other_required_columns(&mut self, table: &Table, columns: &[&str]) {
         let name = &table.name;
         for column in table.required_columns() {
             if !columns.contains(&column.as_str()) {
                 let text = format!("column \"{column}\" of {name} is NOT NULL and has no default");
-                self.note(text, Level::Tolerated);
+                self.add_message(text, ProblemLevel::RefusesMigration);
             }
         }
     }
 
     /// Checks that the engine can write the column.
-    pub fn is_assignable(&mut self, column: &TableColumn) {
+    pub fn expect_assignable(&mut self, column: &TableColumn) {
         if column.is_generated {
             self.refuse(errors::generated(&column.name, &column.table));
         }
     }
 
     /// Checks that triggers see the values of these columns of the attachment's table.
-    pub fn are_stored(&mut self, is_read: impl Fn(&str, i16) -> bool) {
+    pub fn expect_stored_columns(&mut self, is_read: impl Fn(&str, i16) -> bool) {
         for name in self.table.virtual_columns() {
             let number = lookup::column_number(self.table.oid, &name);
             if number.is_some_and(|number| is_read(&name, number)) {
@@ -176,19 +182,19 @@ impl Check<'_> {
                 unpinned::unresolved_names(&path.triggers, &path.schemas)
             };
             for trigger in found {
-                self.add(Cause::Unpinned(trigger), Level::Warns);
+                self.add(Cause::Unpinned(trigger), ProblemLevel::Warns);
             }
         }
     }
 
-    /// As [`Check::writes_under`], for a statement that writes one table.
-    pub fn writes(&mut self, table: &Table, write: Write) {
+    /// As [`ProblemCollector::writes_under`], for a statement that writes one table.
+    pub fn warn_of_unpinned_triggers(&mut self, table: &Table, write: TableWrite) {
         let owner = self.table.owner;
         self.writes_under(|| TriggerPath::derive(owner, &[(table.oid, write)]));
     }
 
-    /// As [`Check::writes`], for a log, whose triggers always run under `pg_catalog, pg_temp`.
-    pub fn writes_log(&mut self, table: &Table, write: Write) {
+    /// As [`ProblemCollector::warn_of_unpinned_triggers`], for a log, whose triggers always run under `pg_catalog, pg_temp`.
+    pub fn writes_log(&mut self, table: &Table, write: TableWrite) {
         if self.wants_warnings {
             let found = if self.is_creating {
                 unpinned::find_all(table.oid, write)
@@ -196,14 +202,14 @@ impl Check<'_> {
                 unpinned::find(table.oid, write)
             };
             for trigger in found {
-                self.add(Cause::Unpinned(trigger), Level::Warns);
+                self.add(Cause::Unpinned(trigger), ProblemLevel::Warns);
             }
         }
     }
 }
 
 /// Checks whether an INSERT can put a value of this type into the column.
-pub fn accepts(column: &TableColumn, type_oid: Oid) -> bool {
+pub fn accepts_type(column: &TableColumn, type_oid: Oid) -> bool {
     let types = [base_type(type_oid).into(), column.base_type.into()];
     Snapshot::Latest.run(|| query::is_true(HAS_ASSIGNMENT_CAST, &types))
 }

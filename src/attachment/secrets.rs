@@ -2,10 +2,10 @@
 //! and a later one is a reported problem until the call is repeated.
 
 use super::cause::{Cause, ExposedSecret};
+use super::feature::Engine;
 use super::fix::Fix;
-use super::kind::Engine;
-use super::names::Names;
-use super::problem::{Check, Level};
+use super::names::NameResolver;
+use super::problem::{ProblemCollector, ProblemLevel};
 use super::table::Table;
 use super::{partitions, store, trigger};
 use crate::pg::catalog::columns;
@@ -108,22 +108,22 @@ fn accepting(engines: &[&'static Engine]) -> Vec<store::Attachment> {
     all.retain_mut(|one| {
         let before = one.spec.text();
         one.spec.accept_secrets(&one.table);
-        one.spec.text() != before && one.table.is_callers()
+        one.spec.text() != before && one.table.is_owned_by_caller()
     });
     all
 }
 
 /// Follows the accepted columns through a migration. A dropped one leaves the list.
-pub fn follow(names: &mut Names, accepted: &mut Vec<String>) {
+pub fn follow(names: &mut NameResolver, accepted: &mut Vec<String>) {
     let dropped = names.uses.dropped.clone();
     accepted.retain(|name| names.has_known(name));
-    names.marked(accepted);
+    names.marked_columns(accepted);
     names.uses.dropped = dropped;
 }
 
 /// Returns the suspects that are not accepted. Before the upgrade has accepted the existing ones, none counts.
 pub fn unaccepted(table: &Table, mut suspects: Vec<String>, accepted: &[String]) -> Vec<String> {
-    suspects.retain(|name| !accepted.contains(name) && crate::state::has("erasure"));
+    suspects.retain(|name| !accepted.contains(name) && crate::state::has_table("erasure"));
     to_accept(table, suspects)
 }
 
@@ -136,7 +136,7 @@ fn describe(table: &Table, column: &str, target: &str) -> String {
 
 /// Notes the columns that `unaccepted` finds as problems that refuse nothing.
 pub fn report(
-    check: &mut Check,
+    check: &mut ProblemCollector,
     target: &'static str,
     unaccepted: impl Fn(NameLists) -> Vec<String>,
     fixes: impl Fn(&str) -> Vec<Fix>,
@@ -150,7 +150,7 @@ pub fn report(
                 is_doubt: !unaccepted(NameLists::First).contains(&column),
                 fixes: fixes(&column),
             };
-            check.add(Cause::Secret(secret), Level::Warns);
+            check.add(Cause::Secret(secret), ProblemLevel::Warns);
         }
     }
 }

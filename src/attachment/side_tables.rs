@@ -1,10 +1,10 @@
 //! Lists the side tables that triggers name: `{"side_tables": ["choices_mutual"], …}`. A dump carries the trigger but
 //! not the dependency that [`side_table::bind`] makes, so this list finds the side tables that have to be bound again.
 
-use super::kind::Kind;
+use super::feature::FeatureSpec;
 use super::table::Table;
 use super::{store, trigger};
-use crate::pg::catalog::lookup::{self, Name};
+use crate::pg::catalog::lookup::{self, RelationName};
 use crate::pg::catalog::side_table::{self, SideTable};
 use crate::pg::catalog::{self};
 use crate::pg::query::{self, Snapshot};
@@ -13,7 +13,7 @@ use pgrx::PgLogLevel;
 use serde::Deserialize;
 
 /// A side table as a trigger of its table names it.
-pub struct Named {
+pub struct ListedSideTable {
     pub table: Table,
     /// Qualified and quoted as in SQL.
     pub name: String,
@@ -30,8 +30,8 @@ struct Spec {
 }
 
 /// Returns the side tables of all tables that the current user owns, ordered by table.
-pub fn all() -> Vec<Named> {
-    let mut all = Vec::<Named>::new();
+pub fn all() -> Vec<ListedSideTable> {
+    let mut all = Vec::<ListedSideTable>::new();
     let mut triggers = trigger::on(&trigger::tables());
     triggers.dedup_by(|one, other| (one.table, &one.argument) == (other.table, &other.argument));
     for trigger in triggers {
@@ -48,7 +48,7 @@ pub fn all() -> Vec<Named> {
             continue;
         }
         for side in spec.side_tables {
-            let place = table.beside(&spec.side_schema, &side);
+            let place = table.name_in_schema(&spec.side_schema, &side);
             let (name, is_apart) = (place.to_string(), spec.side_schema.is_some());
             if !all
                 .iter()
@@ -56,9 +56,9 @@ pub fn all() -> Vec<Named> {
                 .take_while(|one| one.table.oid == table.oid)
                 .any(|one| one.name == name)
             {
-                all.push(Named {
+                all.push(ListedSideTable {
                     found: if is_apart {
-                        side_table::find_apart(&place, table.owner)
+                        side_table::find_in_side_schema(&place, table.owner)
                     } else {
                         side_table::find(table.oid, &side)
                     },
@@ -101,15 +101,15 @@ pub fn schema_for(table: &Table) -> String {
 }
 
 /// As [`schema_for`], for the default log of an engine. Warns if the other tables of the schema have theirs elsewhere.
-pub fn schema_for_log<K: Kind>(table: &Table, log: &str) -> String {
+pub fn schema_for_log<K: FeatureSpec>(table: &Table, log: &str) -> String {
     let schema = schema_for(table);
     let mut neighbours = lookup::members_of(&table.name.schema, "pg_class");
     neighbours.retain(|other| *other != table.oid);
     let used = store::on(&[K::engine()], &neighbours)
         .into_iter()
-        .flat_map(|one| one.uses().relations);
+        .flat_map(|one| one.used_objects().relations);
     let logs: Vec<_> = used
-        .filter_map(Name::of)
+        .filter_map(RelationName::of)
         .filter(|name| name.relation == log)
         .collect();
     if let Some(other) = logs
@@ -117,7 +117,7 @@ pub fn schema_for_log<K: Kind>(table: &Table, log: &str) -> String {
         .find(|name| ![&schema, &table.name.schema].contains(&&name.schema))
     {
         let (own, setting) = (
-            Name::new(&schema, log).to_string(),
+            RelationName::new(&schema, log).to_string(),
             catalog::quote_literal(&other.schema),
         );
         error::attachment::second_log(&table.name.to_string(), &own, &other.to_string(), &setting)

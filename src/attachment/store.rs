@@ -1,11 +1,11 @@
 //! Reads attachments from their triggers, and writes them. Engines use [`read`], [`write`] and [`remove`].
 
-use super::kind::{Engine, Kind};
-use super::names::{Memory, Names, Uses};
+use super::feature::{Engine, FeatureSpec};
+use super::names::{NameHistory, NameResolver, UsedObjects};
 use super::options;
-use super::remembered::{self, RuleKey};
+use super::stored_rules::{self, RuleKey};
 use super::table::Table;
-use super::trigger::{self, Definition, Trigger};
+use super::trigger::{self, Trigger, TriggerDefinition};
 use crate::pg::catalog::{self, lookup, view_columns};
 use crate::pg::transaction::rewrite;
 use pgrx::pg_sys::Oid;
@@ -16,13 +16,13 @@ use std::any::Any;
 pub struct Attachment {
     pub table: Table,
     pub engine: &'static Engine,
-    pub spec: Box<dyn Kind>,
+    pub spec: Box<dyn FeatureSpec>,
     /// Never empty.
     pub triggers: Vec<Trigger>,
 }
 
 /// A trigger whose argument is not of its engine's type.
-pub struct Unreadable {
+pub struct UnreadableTrigger {
     pub engine: &'static Engine,
     pub trigger: Trigger,
     pub reason: String,
@@ -32,11 +32,13 @@ pub struct Unreadable {
 pub fn group(
     engines: &[&'static Engine],
     triggers: Vec<Trigger>,
-) -> (Vec<Attachment>, Vec<Unreadable>) {
+) -> (Vec<Attachment>, Vec<UnreadableTrigger>) {
     let (mut all, mut unreadable) = (Vec::<Attachment>::new(), Vec::new());
     for trigger in triggers {
         // Most attachments have several triggers in a row, so their argument is parsed once.
-        if let Some(last) = all.last_mut().filter(|last| !last.engine.is_labelled)
+        if let Some(last) = all
+            .last_mut()
+            .filter(|last| !last.engine.allows_several_per_table)
             && let first = &last.triggers[0]
             && (first.table, &first.function, &first.argument)
                 == (trigger.table, &trigger.function, &trigger.argument)
@@ -55,7 +57,7 @@ pub fn group(
             Ok(spec) => spec,
             Err(failure) => {
                 let reason = failure.to_string();
-                unreadable.push(Unreadable {
+                unreadable.push(UnreadableTrigger {
                     engine,
                     trigger,
                     reason,
@@ -63,7 +65,7 @@ pub fn group(
                 continue;
             }
         };
-        spec.read_name(&trigger.name);
+        spec.read_trigger_name(&trigger.name);
         let same = all
             .iter_mut()
             .rev()
@@ -88,38 +90,38 @@ pub fn group(
 /// Returns the attachments of distinct tables, without the copies on partitions.
 pub fn on(engines: &[&'static Engine], tables: &[Oid]) -> Vec<Attachment> {
     let mut all = group(engines, trigger::on(tables)).0;
-    all.retain(|one| !one.is_copy());
+    all.retain(|one| !one.is_partition_copy());
     all
 }
 
 /// Returns the attachments of one kind on a table, or the copies if it is a partition.
-pub fn attachments<K: Kind>(table: Oid) -> Vec<Attachment> {
+pub fn attachments<K: FeatureSpec>(table: Oid) -> Vec<Attachment> {
     group(&[K::engine()], trigger::on(&[table])).0
 }
 
 /// Returns the argument of a kind that a table has at most once.
-pub fn read<K: Kind + Clone>(table: Oid) -> Option<K> {
+pub fn read<K: FeatureSpec + Clone>(table: Oid) -> Option<K> {
     attachments::<K>(table).first()?.typed().cloned()
 }
 
 /// Checks whether a table has an attachment of this kind.
-pub fn has<K: Kind>(table: Oid) -> bool {
+pub fn has<K: FeatureSpec>(table: Oid) -> bool {
     !attachments::<K>(table).is_empty()
 }
 
 /// Returns all attachments of one kind in the database, without the copies on partitions.
-pub fn all<K: Kind>() -> Vec<Attachment> {
+pub fn all<K: FeatureSpec>() -> Vec<Attachment> {
     let tables = trigger::tables_calling(K::engine().functions);
     on(&[K::engine()], &tables)
 }
 
 /// Gives a table and its partitions the triggers of `spec`, in place of those that it had for the same purpose. Runs
 /// with the current user's rights.
-pub fn write<K: Kind>(table: Oid, spec: &K) {
+pub fn write<K: FeatureSpec>(table: Oid, spec: &K) {
     write_triggers(K::engine(), table, spec);
 }
 
-fn write_triggers(engine: &'static Engine, table: Oid, spec: &dyn Kind) {
+fn write_triggers(engine: &'static Engine, table: Oid, spec: &dyn FeatureSpec) {
     let (table, definitions) = (Table::existing(table), spec.triggers());
     remember(engine, &table, spec);
     drop_triggers(engine, &table, spec, &definitions);
@@ -136,55 +138,59 @@ fn write_triggers(engine: &'static Engine, table: Oid, spec: &dyn Kind) {
 }
 
 /// Remembers the parts of `spec`, and forgets those that it is about to replace.
-fn remember(engine: &'static Engine, table: &Table, spec: &dyn Kind) {
-    if !remembered::covers(table) {
+fn remember(engine: &'static Engine, table: &Table, spec: &dyn FeatureSpec) {
+    if !stored_rules::covers(table) {
         return;
     }
     let mut replaced = rules_replaced_by(engine, table, spec);
     for part in spec
-        .parts()
+        .detachable_parts()
         .iter()
         .filter(|part| !part.triggers().is_empty())
     {
         let key = RuleKey::of(engine, table, &**part);
         replaced.retain(|other| *other != key);
-        remembered::keep(engine, table, &**part);
+        stored_rules::keep(engine, table, &**part);
     }
     replaced.iter().for_each(RuleKey::forget);
 }
 
-fn rules_replaced_by(engine: &'static Engine, table: &Table, spec: &dyn Kind) -> Vec<RuleKey> {
+fn rules_replaced_by(
+    engine: &'static Engine,
+    table: &Table,
+    spec: &dyn FeatureSpec,
+) -> Vec<RuleKey> {
     let mut present = on(&[engine], &[table.oid]);
     present.retain(|one| one.is_replaced_by(engine, spec));
-    let parts = present.iter().flat_map(Attachment::parts);
+    let parts = present.iter().flat_map(Attachment::detachable_parts);
     parts.map(|part| part.rule_key()).collect()
 }
 
 /// Drops the triggers that a table of the caller's has for the purpose of `spec`. The engine's options go with its last
 /// attachment.
-pub fn remove<K: Kind>(table: Oid, spec: &K) {
+pub fn remove<K: FeatureSpec>(table: Oid, spec: &K) {
     catalog::require_own_table(table);
     let target = Table::existing(table);
     let detached = rules_replaced_by(K::engine(), &target, spec);
     detached.iter().for_each(RuleKey::forget);
     if detached.is_empty() {
-        remembered::forget(&target, spec);
+        stored_rules::forget(&target, spec);
     }
     drop_triggers(K::engine(), &target, spec, &[]);
     if !K::engine().options.is_empty() && !has::<K>(table) {
-        options::forget(table, K::engine().options);
+        options::reset_without_hook(table, K::engine().options);
     }
 }
 
 /// As [`remove`], for a kind that a table has at most once. Returns the argument if the table had one.
-pub fn take<K: Kind + Clone + Default>(table: Oid) -> Option<K> {
+pub fn take<K: FeatureSpec + Clone + Default>(table: Oid) -> Option<K> {
     let found = read::<K>(table);
     remove(table, &K::default());
     found
 }
 
 fn copies(engine: &'static Engine, table: &Table) -> Vec<Table> {
-    if engine.is_copied {
+    if engine.is_copied_to_partitions {
         lookup::partitions(table.oid)
             .into_iter()
             .filter_map(Table::of)
@@ -196,10 +202,10 @@ fn copies(engine: &'static Engine, table: &Table) -> Vec<Table> {
 
 /// Returns the table and those of its partitions from which [`write`] or [`remove`] would drop a
 /// trigger, if only the triggers `kept` are to remain.
-pub(super) fn tables_losing_triggers<K: Kind>(
+pub(super) fn tables_losing_triggers<K: FeatureSpec>(
     table: Oid,
     spec: &K,
-    kept: &[Definition],
+    kept: &[TriggerDefinition],
 ) -> Vec<Oid> {
     let obsolete = obsolete_triggers(K::engine(), &Table::existing(table), spec, kept);
     let mut tables: Vec<_> = obsolete.iter().map(|trigger| trigger.table).collect();
@@ -211,7 +217,12 @@ pub(super) fn tables_losing_triggers<K: Kind>(
     tables
 }
 
-fn drop_triggers(engine: &'static Engine, table: &Table, spec: &dyn Kind, kept: &[Definition]) {
+fn drop_triggers(
+    engine: &'static Engine,
+    table: &Table,
+    spec: &dyn FeatureSpec,
+    kept: &[TriggerDefinition],
+) {
     for obsolete in obsolete_triggers(engine, table, spec, kept) {
         trigger::drop(&Table::existing(obsolete.table).name, &obsolete.name);
     }
@@ -220,19 +231,20 @@ fn drop_triggers(engine: &'static Engine, table: &Table, spec: &dyn Kind, kept: 
 fn obsolete_triggers(
     engine: &'static Engine,
     table: &Table,
-    spec: &dyn Kind,
-    kept: &[Definition],
+    spec: &dyn FeatureSpec,
+    kept: &[TriggerDefinition],
 ) -> Vec<Trigger> {
     let is_obsolete = |trigger: &Trigger| !kept.iter().any(|wanted| wanted.name == trigger.name);
     let mut obsolete = Vec::new();
     let (label, names) = (spec.label(table), spec.triggers());
     for place in [table].into_iter().chain(&copies(engine, table)) {
         let (mut found, unreadable) = group(&[engine], trigger::on(&[place.oid]));
-        found.retain(|one| !engine.is_labelled || one.label() == label);
-        let is_named = |one: &Unreadable| names.iter().any(|own| own.name == one.trigger.name);
+        found.retain(|one| !engine.allows_several_per_table || one.label() == label);
+        let is_named =
+            |one: &UnreadableTrigger| names.iter().any(|own| own.name == one.trigger.name);
         let unreadable = unreadable
             .into_iter()
-            .filter(|one| !engine.is_labelled || is_named(one));
+            .filter(|one| !engine.allows_several_per_table || is_named(one));
         let triggers = found.into_iter().flat_map(|one| one.triggers);
         for trigger in triggers.chain(unreadable.map(|one| one.trigger)) {
             // A partition's inherited triggers go with those of its table.
@@ -251,20 +263,21 @@ impl Attachment {
         oids.min().unwrap_or_default()
     }
 
-    pub fn typed<K: Kind>(&self) -> Option<&K> {
+    pub fn typed<K: FeatureSpec>(&self) -> Option<&K> {
         (&*self.spec as &dyn Any).downcast_ref()
     }
 
     /// Checks whether the triggers belong to an attachment of a partitioned table above.
-    pub fn is_copy(&self) -> bool {
-        let is_copy =
-            |one: &Trigger| one.is_inherited || self.engine.is_copied && one.has_twin_above;
+    pub fn is_partition_copy(&self) -> bool {
+        let is_copy = |one: &Trigger| {
+            one.is_inherited || self.engine.is_copied_to_partitions && one.has_twin_above
+        };
         self.spec.is_of_partition() || self.triggers.iter().all(is_copy)
     }
 
-    fn is_replaced_by(&self, engine: &'static Engine, spec: &dyn Kind) -> bool {
+    fn is_replaced_by(&self, engine: &'static Engine, spec: &dyn FeatureSpec) -> bool {
         std::ptr::eq(self.engine, engine)
-            && (!engine.is_labelled || self.label() == spec.label(&self.table))
+            && (!engine.allows_several_per_table || self.label() == spec.label(&self.table))
     }
 
     /// Returns the attachment as it is now, unless it was detached or dropped.
@@ -276,35 +289,39 @@ impl Attachment {
     }
 
     /// Splits the attachment into the parts that one detach call each removes.
-    pub fn parts(&self) -> Vec<Attachment> {
+    pub fn detachable_parts(&self) -> Vec<Attachment> {
         let part = |spec| Attachment {
             spec,
             ..self.clone()
         };
-        self.spec.parts().into_iter().map(part).collect()
+        self.spec.detachable_parts().into_iter().map(part).collect()
     }
 
     /// Returns the objects that the attachment names outside its expressions. Takes no lock.
-    pub fn uses(&self) -> Uses {
-        let memory = &mut Memory::default();
-        let mut names = Names::listing(&self.table, memory);
-        self.spec.boxed().names(&mut names);
+    pub fn used_objects(&self) -> UsedObjects {
+        let memory = &mut NameHistory::default();
+        let mut names = NameResolver::listing(&self.table, memory);
+        self.spec.boxed().resolve_names(&mut names);
         names.uses
     }
 
     /// Returns the argument with the names that its objects have in `now`, and those objects.
-    pub fn follow(&self, now: &Table, memory: &mut Memory) -> (Box<dyn Kind>, Uses) {
+    pub fn follow(
+        &self,
+        now: &Table,
+        memory: &mut NameHistory,
+    ) -> (Box<dyn FeatureSpec>, UsedObjects) {
         let (mut spec, mut names) = (
             self.spec.boxed(),
-            Names::following(&self.table, now, memory),
+            NameResolver::following(&self.table, now, memory),
         );
-        spec.names(&mut names);
+        spec.resolve_names(&mut names);
         (spec, names.uses)
     }
 
     /// Checks whether the attachment uses a column: by name, in an expression, or through its view.
     pub fn uses_column(&self, table: Oid, number: i16) -> bool {
-        let (_, uses) = self.follow(&self.table, &mut Memory::default());
+        let (_, uses) = self.follow(&self.table, &mut NameHistory::default());
         let view = self.spec.source_view(&self.table);
         let mut read = view.into_iter().flat_map(view_columns::of);
         uses.columns.contains(&(table, number))
@@ -314,12 +331,12 @@ impl Attachment {
     /// Returns the tables and views that the attachment reads through its view.
     pub fn sources(&self) -> Vec<Oid> {
         let view = self.spec.source_view(&self.table);
-        view.map(rewrite::under_view).unwrap_or_default()
+        view.map(rewrite::relations_of_view).unwrap_or_default()
     }
 
     /// Returns the number of names without an object.
     pub fn missing(&self) -> usize {
-        let uses = self.follow(&self.table, &mut Memory::default()).1;
+        let uses = self.follow(&self.table, &mut NameHistory::default()).1;
         uses.missing
     }
 
@@ -345,7 +362,7 @@ impl Attachment {
     }
 }
 
-pub fn title(engine: &Engine, table: &Table, part: &dyn Kind) -> String {
+pub fn title(engine: &Engine, table: &Table, part: &dyn FeatureSpec) -> String {
     let label = part.label(table).map(|label| format!(" ({label})"));
     format!(
         "{} on {}{}",

@@ -1,7 +1,7 @@
 //! Describes a table from the latest catalog, without a lock.
 
 use crate::error;
-use crate::pg::catalog::lookup::{self, Name};
+use crate::pg::catalog::lookup::{self, RelationName};
 use crate::pg::catalog::{self, Column, columns, constraints, scan};
 use crate::pg::query::{self, Snapshot};
 use pgrx::pg_sys::Oid;
@@ -10,7 +10,7 @@ use std::collections::BTreeSet;
 #[derive(Clone)]
 pub struct Table {
     pub oid: Oid,
-    pub name: Name,
+    pub name: RelationName,
     pub owner: Oid,
 }
 
@@ -52,7 +52,7 @@ impl Table {
     pub fn of(oid: Oid) -> Option<Table> {
         Some(Table {
             oid,
-            name: Name::of(oid)?,
+            name: RelationName::of(oid)?,
             owner: lookup::owner(oid)?,
         })
     }
@@ -62,18 +62,18 @@ impl Table {
         Table::of(oid).unwrap_or_else(|| error::raise(error::undefined_relation(oid.to_u32())))
     }
 
-    pub fn named(name: &Name) -> Option<Table> {
+    pub fn named(name: &RelationName) -> Option<Table> {
         Table::of(name.find()?)
     }
 
     /// Finds a table whose name is qualified and quoted as in SQL.
     pub fn parse(qualified: &str) -> Option<Table> {
-        Table::named(&Name::parse(qualified)?)
+        Table::named(&RelationName::parse(qualified)?)
     }
 
     /// Returns the name of a relation that lies in this table's schema, unless `schema` names another.
-    pub fn beside(&self, schema: &Option<String>, relation: &str) -> Name {
-        Name::new(schema.as_ref().unwrap_or(&self.name.schema), relation)
+    pub fn name_in_schema(&self, schema: &Option<String>, relation: &str) -> RelationName {
+        RelationName::new(schema.as_ref().unwrap_or(&self.name.schema), relation)
     }
 
     /// Returns the table's name as an SQL string.
@@ -136,7 +136,7 @@ impl Table {
     }
 
     /// Checks whether the table is a partition or an heir of another one.
-    pub fn is_part(&self) -> bool {
+    pub fn has_parent_table(&self) -> bool {
         !scan::parents(self.oid).is_empty()
     }
 
@@ -150,7 +150,7 @@ impl Table {
     }
 
     /// Checks whether the current user has the owner's privileges.
-    pub fn is_callers(&self) -> bool {
+    pub fn is_owned_by_caller(&self) -> bool {
         catalog::has_privileges_of(catalog::current_user(), self.owner)
     }
 

@@ -1,6 +1,6 @@
 //! Reads the extension's triggers from the latest catalog, and defines new ones. Reading takes no lock.
 
-use crate::pg::catalog::lookup::{self, Name};
+use crate::pg::catalog::lookup::{self, RelationName};
 use crate::pg::catalog::{quote_ident, quote_literal};
 use crate::pg::query;
 
@@ -9,7 +9,7 @@ pub use crate::pg::catalog::triggers::{
 };
 
 /// A trigger that an attachment needs.
-pub struct Definition {
+pub struct TriggerDefinition {
     pub name: String,
     pub function: &'static str,
     /// Such as `AFTER INSERT`.
@@ -25,16 +25,20 @@ pub struct Definition {
     pub is_for_moves: bool,
 }
 
-impl Definition {
-    pub fn per_row(name: &str, events: &'static str, function: &'static str) -> Definition {
-        Definition {
+impl TriggerDefinition {
+    pub fn per_row(name: &str, events: &'static str, function: &'static str) -> TriggerDefinition {
+        TriggerDefinition {
             is_per_row: true,
-            ..Definition::per_statement(name, events, function)
+            ..TriggerDefinition::per_statement(name, events, function)
         }
     }
 
-    pub fn per_statement(name: &str, events: &'static str, function: &'static str) -> Definition {
-        Definition {
+    pub fn per_statement(
+        name: &str,
+        events: &'static str,
+        function: &'static str,
+    ) -> TriggerDefinition {
+        TriggerDefinition {
             name: name.to_owned(),
             function,
             events,
@@ -45,8 +49,8 @@ impl Definition {
         }
     }
 
-    pub fn referencing(self, transitions: &'static str) -> Definition {
-        Definition {
+    pub fn referencing(self, transitions: &'static str) -> TriggerDefinition {
+        TriggerDefinition {
             transitions: Some(transitions),
             ..self
         }
@@ -54,9 +58,9 @@ impl Definition {
 
     /// Returns the triggers by which an engine sees all rows that a statement writes, as `old_rows` and `new_rows`. Their
     /// names are that of the function and the event. The function must begin with [`crate::pg::rows::moved_rows::watch`].
-    pub fn for_all_writes(function: &'static str) -> Vec<Definition> {
+    pub fn for_all_writes(function: &'static str) -> Vec<TriggerDefinition> {
         let after = |event: &str, events| {
-            Definition::per_statement(&format!("{function}_{event}"), events, function)
+            TriggerDefinition::per_statement(&format!("{function}_{event}"), events, function)
         };
         vec![
             after("insert", "AFTER INSERT").referencing("NEW TABLE AS new_rows"),
@@ -64,27 +68,31 @@ impl Definition {
                 .referencing("OLD TABLE AS old_rows NEW TABLE AS new_rows"),
             after("delete", "AFTER DELETE").referencing("OLD TABLE AS old_rows"),
             after("truncate", "AFTER TRUNCATE"),
-            Definition {
+            TriggerDefinition {
                 is_optional: true,
                 is_for_moves: true,
-                ..Definition::per_statement(&format!("{function}_move"), "BEFORE INSERT", function)
+                ..TriggerDefinition::per_statement(
+                    &format!("{function}_move"),
+                    "BEFORE INSERT",
+                    function,
+                )
             },
         ]
     }
 
-    /// As [`Definition::for_all_writes`], with the trigger that tells [`crate::pg::transaction::open_statements`] of each start.
-    pub fn around_all_writes(function: &'static str) -> Vec<Definition> {
+    /// As [`TriggerDefinition::for_all_writes`], with the trigger that tells [`crate::pg::transaction::open_statements`] of each start.
+    pub fn around_all_writes(function: &'static str) -> Vec<TriggerDefinition> {
         let events = "BEFORE INSERT OR UPDATE OR DELETE OR TRUNCATE";
-        let mut all = Definition::for_all_writes(function);
-        all.push(Definition {
+        let mut all = TriggerDefinition::for_all_writes(function);
+        all.push(TriggerDefinition {
             is_optional: true,
-            ..Definition::per_statement(&format!("{function}_start"), events, function)
+            ..TriggerDefinition::per_statement(&format!("{function}_start"), events, function)
         });
         all
     }
 
     /// Creates or replaces the trigger, which also enables it.
-    pub fn create(&self, table: &Name, argument: &str) {
+    pub fn create(&self, table: &RelationName, argument: &str) {
         let (events, is_per_row) = match table.find().filter(|_| self.is_for_moves) {
             Some(table) if !lookup::is_partitioned(table) => {
                 if lookup::ancestors(table).is_empty() {
@@ -110,7 +118,7 @@ impl Definition {
 }
 
 /// Drops a trigger with the current user's rights, unless it went with that of a partitioned table.
-pub fn drop(table: &Name, trigger: &str) {
+pub fn drop(table: &RelationName, trigger: &str) {
     let trigger = quote_ident(trigger);
     query::execute_ddl(&format!("DROP TRIGGER IF EXISTS {trigger} ON {table}"));
 }

@@ -1,6 +1,6 @@
 //! Reads and writes a trigger of the extension as `pg_get_triggerdef` prints it. The registry of modules stores that text.
 
-use super::kind::Kind;
+use super::feature::FeatureSpec;
 use serde::de::DeserializeOwned;
 
 const CALL: &str = " EXECUTE FUNCTION community_core.";
@@ -27,7 +27,7 @@ impl<'a> TriggerText<'a> {
     }
 
     /// Returns the argument, if the trigger is one of this kind.
-    pub fn spec<K: Kind + DeserializeOwned>(self) -> Option<K> {
+    pub fn spec<K: FeatureSpec + DeserializeOwned>(self) -> Option<K> {
         self.argument(K::engine().functions)
     }
 
@@ -39,7 +39,7 @@ impl<'a> TriggerText<'a> {
     }
 
     /// Returns the definition with another argument.
-    pub fn with(self, spec: &dyn Kind) -> String {
+    pub fn with(self, spec: &dyn FeatureSpec) -> String {
         let quoted = spec.text().replace('\'', "''");
         format!("{}{CALL}{}('{quoted}')", self.head, self.function)
     }

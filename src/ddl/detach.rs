@@ -1,6 +1,6 @@
 //! Handles attachments whose tables were dropped.
 
-use crate::attachment::kind::Loss;
+use crate::attachment::feature::CascadeAction;
 use crate::attachment::store::Attachment;
 use crate::attachment::{check, partitions, trigger};
 use crate::error::ddl as errors;
@@ -10,21 +10,24 @@ use pgrx::pg_sys::Oid;
 
 /// Removes the parts that lost a table by CASCADE, and returns them. Returns `None` if the attachment stays.
 pub fn after_loss(mut attachment: Attachment) -> Option<Vec<Attachment>> {
-    match attachment.spec.on_loss(&attachment.table) {
-        Loss::Detach => (),
-        Loss::Keep(effect) => {
+    match attachment.spec.on_cascade(&attachment.table) {
+        CascadeAction::Detach => (),
+        CascadeAction::Keep(effect) => {
             pgrx::notice!("drop cascades to the {}: {effect}", attachment.title());
             return None;
         }
-        Loss::Suspend => {
+        CascadeAction::Suspend => {
             partitions::disable(&attachment);
-            let problem = &check::damage(&attachment, None).pop()?.cause.to_string();
+            let problem = &check::problems_without_warnings(&attachment, None)
+                .pop()?
+                .cause
+                .to_string();
             errors::suspended(&attachment.title(), problem, &attachment.detach_call())
                 .report(PgLogLevel::WARNING);
             return None;
         }
     }
-    let mut parts = attachment.parts();
+    let mut parts = attachment.detachable_parts();
     let is_whole: Vec<_> = parts.iter().map(|part| part.missing() == 0).collect();
     let mut verdicts = is_whole.iter();
     parts.retain(|_| verdicts.next() == Some(&false));
@@ -43,7 +46,7 @@ pub fn after_loss(mut attachment: Attachment) -> Option<Vec<Attachment>> {
 
 /// Lets a side table be dropped alone once its engine is gone. `pg_restore --clean` drops triggers, then each table.
 pub fn release_if_unused(side: Oid) {
-    if let Some(table) = scan::whole_of(side).filter(|_| lookup::is_table(side))
+    if let Some(table) = scan::owning_relation(side).filter(|_| lookup::is_table(side))
         && lookup::owner(side)
             .is_some_and(|owner| catalog::has_privileges_of(catalog::current_user(), owner))
         && trigger::on(&[side, table]).is_empty()

@@ -2,10 +2,10 @@
 //!
 //! A backend reads the triggers' arguments at its first DDL. After that it reads only those of tables that have changed.
 
-use crate::attachment::kind::Engine;
+use crate::attachment::feature::Engine;
 use crate::attachment::trigger::{self, Trigger};
 use crate::engines;
-use crate::pg::catalog::lookup::{self, Name};
+use crate::pg::catalog::lookup::{self, RelationName};
 use crate::pg::catalog::{invalidation, scan};
 use pgrx::pg_sys::Oid;
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -16,7 +16,7 @@ use std::cell::Cell;
 #[derive(Default)]
 pub struct Mentions {
     qualified: FxHashSet<String>,
-    relations: Vec<(Oid, Name)>,
+    relations: Vec<(Oid, RelationName)>,
 }
 
 impl Mentions {
@@ -24,7 +24,7 @@ impl Mentions {
     pub fn of(relations: &[Oid], others: Vec<String>) -> Mentions {
         let relations: Vec<_> = relations
             .iter()
-            .filter_map(|one| Some((*one, Name::of(*one)?)))
+            .filter_map(|one| Some((*one, RelationName::of(*one)?)))
             .collect();
         let names = relations.iter().map(|(_, name)| name.to_string());
         Mentions {
@@ -66,7 +66,7 @@ const MOST_UPDATES: usize = 20_000;
 
 #[derive(Default)]
 struct TermIndex {
-    /// The tables whose arguments have had a term, each with `names_bare_tables` of the engine.
+    /// The tables whose arguments have had a term, each with `uses_tables_without_triggers` of the engine.
     tables: FxHashMap<String, FxHashSet<(Oid, bool)>>,
     /// It covers only the engines that can name a table without triggers.
     is_for_bare: bool,
@@ -87,7 +87,7 @@ impl TermIndex {
             ..TermIndex::default()
         };
         index.add(&if is_for_bare {
-            trigger::tables_calling(&functions(|engine| engine.names_bare_tables))
+            trigger::tables_calling(&functions(|engine| engine.uses_tables_without_triggers))
         } else {
             trigger::tables()
         });
@@ -100,13 +100,13 @@ impl TermIndex {
 
     /// Leaves out the tables of other tenants. A bare name means a relation in the table's own schema, one in a schema that
     /// the argument names, or a side table that is bound to the table.
-    fn with_bare_name(&self, relation: Oid, name: &Name) -> Vec<&(Oid, bool)> {
+    fn with_bare_name(&self, relation: Oid, name: &RelationName) -> Vec<&(Oid, bool)> {
         // An engine may name several relations by the stem of `<stem>_<part>`.
         let stem = name.relation.rsplit_once('_').map(|(stem, _)| stem);
         let terms = stem.into_iter().chain([name.relation.as_str()]);
         let mut found: Vec<_> = terms.flat_map(|term| self.with(term)).collect();
         if !found.is_empty() {
-            let (schema, whole) = (lookup::schema(relation), scan::whole_of(relation));
+            let (schema, whole) = (lookup::schema(relation), scan::owning_relation(relation));
             let naming_schema = self.tables.get(&name.schema);
             found.retain(|place| {
                 lookup::schema(place.0) == schema
@@ -118,7 +118,7 @@ impl TermIndex {
     }
 
     fn add(&mut self, tables: &[Oid]) {
-        let naming_bare = functions(|engine| engine.names_bare_tables);
+        let naming_bare = functions(|engine| engine.uses_tables_without_triggers);
         let mut triggers = originals_on(tables);
         triggers.dedup_by(|one, other| {
             (one.table, &one.function, &one.argument)
@@ -153,7 +153,7 @@ impl TermIndex {
 
 /// Returns the triggers of distinct tables, without those that stem from a partitioned table above.
 pub fn originals_on(tables: &[Oid]) -> Vec<Trigger> {
-    trigger::originals_on(tables, &functions(|engine| engine.is_copied))
+    trigger::originals_on(tables, &functions(|engine| engine.is_copied_to_partitions))
 }
 
 fn functions(is_meant: fn(&Engine) -> bool) -> Vec<&'static str> {

@@ -1,15 +1,15 @@
 //! The work of the event triggers at the start and the end of a statement, and before the commit.
 
-use super::scope::Scope;
+use super::scope::DdlScope;
 use super::watch::{Watch, refuse};
 use super::{detach, remembered_rules};
-use crate::attachment::kind::Unseen;
+use crate::attachment::feature::UnseenChange;
 use crate::attachment::problem::Problem;
 use crate::attachment::store::Attachment;
 use crate::attachment::{check, names};
 use crate::error::{self, ddl as errors};
 use crate::pg::catalog;
-use crate::pg::catalog::lookup::{self, Name};
+use crate::pg::catalog::lookup::{self, RelationName};
 use crate::pg::context::with_standard_sql;
 use crate::pg::context::{SAFE_SEARCH_PATH, with_ordinary_objects, with_settings};
 use crate::pg::owner_rights::as_owner;
@@ -17,7 +17,7 @@ use crate::pg::query;
 use crate::pg::transaction;
 use crate::pg::transaction::deferred::{self, Stage};
 use crate::pg::transaction::table_lock::{lock_all, try_with_lock};
-use crate::pg::trees::ddl_command::{Action, Command, Event, Target};
+use crate::pg::trees::ddl_command::{DdlAction, DdlCommand, DdlEvent, DdlTarget};
 use crate::pg::trees::expression::Expression;
 use crate::settings;
 use pgrx::pg_sys::{self, LOCKMODE, Oid, TransactionId};
@@ -31,9 +31,9 @@ struct MigrationState {
     /// The states of each attachment's watch, the latest last, with the subtransactions that made them.
     watches: BTreeMap<u32, Vec<(TransactionId, Watch)>>,
     /// Statements that have started. One can run inside another.
-    running: HashMap<usize, (Command, Scope)>,
+    running: HashMap<usize, (DdlCommand, DdlScope)>,
     /// The targets of RENAME and SET SCHEMA, with their names before.
-    former_names: Vec<(Oid, Option<Name>)>,
+    former_names: Vec<(Oid, Option<RelationName>)>,
 }
 
 backend_state! {
@@ -60,13 +60,13 @@ fn with_migration(work: impl FnOnce(&mut MigrationState)) {
     });
 }
 
-pub fn start(event: &Event) {
+pub fn start(event: &DdlEvent) {
     with_migration(|migration| {
         migration.running.remove(&event.id());
         let Some(command) = event.command() else {
             return;
         };
-        if let (Action::DropTable, [Target::Relation(table)]) =
+        if let (DdlAction::DropTable, [DdlTarget::Relation(table)]) =
             (&command.action, &command.targets[..])
         {
             detach::release_if_unused(*table);
@@ -78,11 +78,11 @@ pub fn start(event: &Event) {
             .for_each(|attachment| refuse_at_start(&command, attachment));
         if matches!(
             command.action,
-            Action::DetachConcurrently | Action::DropIndexConcurrently(_)
+            DdlAction::DetachConcurrently | DdlAction::DropIndexConcurrently(_)
         ) {
             return;
         }
-        if matches!(command.action, Action::Rename | Action::CreateTable) {
+        if matches!(command.action, DdlAction::Rename | DdlAction::CreateTable) {
             let is_new = |watch: &&Watch| {
                 !scope
                     .attachments
@@ -114,17 +114,19 @@ pub fn start(event: &Event) {
             migration.keep(watch);
         }
         if migration.transaction.is_some() {
-            if let (Action::Rename, [Target::Relation(table)]) =
+            if let (DdlAction::Rename, [DdlTarget::Relation(table)]) =
                 (&command.action, &command.targets[..])
             {
-                migration.former_names.push((*table, Name::of(*table)));
+                migration
+                    .former_names
+                    .push((*table, RelationName::of(*table)));
             }
             migration.running.insert(event.id(), (command, scope));
         }
     });
 }
 
-pub fn end(event: &Event) {
+pub fn end(event: &DdlEvent) {
     with_migration(|migration| {
         let Some((command, scope)) = migration.running.remove(&event.id()) else {
             return;
@@ -158,10 +160,10 @@ pub fn end(event: &Event) {
 }
 
 /// Lets the engines check the new definition of a view.
-pub fn end_create_view(event: &Event) {
-    if let Some(Target::Relation(view)) = event.replaced_view() {
+pub fn end_create_view(event: &DdlEvent) {
+    if let Some(DdlTarget::Relation(view)) = event.replaced_view() {
         with_migration(|_| {
-            let scope = with_settings(&[SAFE_SEARCH_PATH], || Scope::around(vec![view]));
+            let scope = with_settings(&[SAFE_SEARCH_PATH], || DdlScope::around(vec![view]));
             for one in scope.attachments {
                 one.spec.check_replaced_view(&one.table, view);
             }
@@ -195,7 +197,7 @@ impl MigrationState {
         let renamed = self
             .former_names
             .iter()
-            .filter(|(table, name)| Name::of(*table) != *name);
+            .filter(|(table, name)| RelationName::of(*table) != *name);
         let renamed: Vec<_> = renamed.map(|(table, _)| *table).collect();
         for watch in self.all() {
             watch.refuse_swap(&renamed);
@@ -216,7 +218,7 @@ impl MigrationState {
     }
 
     fn keep(&mut self, watch: Watch) {
-        let by = transaction::current();
+        let by = transaction::current_subtransaction();
         if self.transaction.is_none() {
             self.transaction = transaction::id();
             transaction::before_commit(commit);
@@ -227,14 +229,15 @@ impl MigrationState {
     }
 
     fn is_behind(&self) -> bool {
-        self.all().any(|watch| watch.unseen != Unseen::Nothing)
+        self.all()
+            .any(|watch| watch.unseen != UnseenChange::Nothing)
     }
 
     fn catch_up(&mut self) {
         let mut done = Vec::new();
         for mut watch in self
             .all()
-            .filter(|watch| watch.unseen != Unseen::Nothing)
+            .filter(|watch| watch.unseen != UnseenChange::Nothing)
             .cloned()
             .collect::<Vec<_>>()
         {
@@ -246,7 +249,7 @@ impl MigrationState {
 
 /// Takes the statement's first lock before it reads the scope, so that it sees an engine that is being attached.
 /// Tables whose triggers may change are locked in the same step: their writers wait for the target, and would deadlock.
-fn locked_scope(command: &Command) -> Scope {
+fn locked_scope(command: &DdlCommand) -> DdlScope {
     let is_callers = |table| {
         lookup::is_table(table)
             && lookup::owner(table)
@@ -254,15 +257,15 @@ fn locked_scope(command: &Command) -> Scope {
     };
     let mut locks = Vec::new();
     match (command.targets.first(), command.lock) {
-        (Some(Target::Relation(table)), Some(mode)) if is_callers(*table) => {
+        (Some(DdlTarget::Relation(table)), Some(mode)) if is_callers(*table) => {
             locks.push((*table, mode))
         }
-        (Some(Target::Schema(_)), Some(_)) => (),
-        _ => return Scope::of(command),
+        (Some(DdlTarget::Schema(_)), Some(_)) => (),
+        _ => return DdlScope::of(command),
     }
-    if matches!(command.action, Action::Rename | Action::Attach) {
+    if matches!(command.action, DdlAction::Rename | DdlAction::Attach) {
         let without_engines =
-            || Some(Scope::of(command)).filter(|scope| scope.attachments.is_empty());
+            || Some(DdlScope::of(command)).filter(|scope| scope.attachments.is_empty());
         if let Some(scope) = locks
             .first()
             .and_then(|lock| try_with_lock(*lock, without_engines))
@@ -270,8 +273,8 @@ fn locked_scope(command: &Command) -> Scope {
             return scope;
         }
         let is_written =
-            |one: &Attachment| command.action == Action::Rename || one.engine.writes_at_attach;
-        let tables = Scope::of(command)
+            |one: &Attachment| command.action == DdlAction::Rename || one.engine.writes_at_attach;
+        let tables = DdlScope::of(command)
             .attachments
             .into_iter()
             .filter(is_written)
@@ -283,38 +286,41 @@ fn locked_scope(command: &Command) -> Scope {
         );
     }
     lock_all(&locks);
-    Scope::of(command)
+    DdlScope::of(command)
 }
 
 /// Refuses statements that commit by themselves, and those whose damage no later check can see.
-fn refuse_at_start(command: &Command, attachment: &Attachment) {
+fn refuse_at_start(command: &DdlCommand, attachment: &Attachment) {
     match (&command.action, command.targets.first()) {
-        (Action::DetachConcurrently, Some(Target::Relation(table))) => {
+        (DdlAction::DetachConcurrently, Some(DdlTarget::Relation(table))) => {
             let own = attachment.table.oid;
             let is_above = own == *table || lookup::partitions(own).contains(table);
-            if attachment.engine.is_copied && is_above {
+            if attachment.engine.is_copied_to_partitions && is_above {
                 error::raise(errors::detach_concurrently(&attachment.title()));
             }
         }
-        (Action::DropIndexConcurrently(index), _) => {
-            for part in attachment.parts() {
-                let old = check::damage(&part, None);
+        (DdlAction::DropIndexConcurrently(index), _) => {
+            for part in attachment.detachable_parts() {
+                let old = check::problems_without_warnings(&part, None);
                 let is_new = |new: &&Problem| !old.iter().any(|known| known.cause == new.cause);
-                if let Some(problem) = check::damage(&part, Some(*index)).iter().find(is_new) {
+                if let Some(problem) = check::problems_without_warnings(&part, Some(*index))
+                    .iter()
+                    .find(is_new)
+                {
                     refuse(&part, &problem.cause.to_string());
                 }
             }
         }
-        (Action::RenameLabel(label), Some(Target::Type(enum_type))) => {
+        (DdlAction::RenameLabel(label), Some(DdlTarget::Type(enum_type))) => {
             let compares = |sql: &&String| {
-                names::parse(&attachment.table, || (*sql).clone()).is_ok_and(
+                names::parse_expression(&attachment.table, || (*sql).clone()).is_ok_and(
                     |Expression { labels, .. }| {
                         labels.cast_enums.contains(enum_type) && labels.texts.contains(label)
                     },
                 )
             };
-            for part in attachment.parts() {
-                if let Some(sql) = part.uses().expressions.iter().find(compares) {
+            for part in attachment.detachable_parts() {
+                if let Some(sql) = part.used_objects().expressions.iter().find(compares) {
                     refuse(
                         &part,
                         &format!("expression {sql} compares the label as text"),

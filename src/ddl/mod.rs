@@ -4,7 +4,7 @@
 //! statement, [`scope`] finds the attachments that it can affect, and [`watch`] records which objects their names refer to.
 //! After the statement, [`watch`] writes the new names back, adds triggers to new partitions and has stored values corrected.
 //! Before the commit, [`migration`] raises an error if an attachment is still broken. This module accesses each feature only
-//! through its [`crate::attachment::kind::Kind`].
+//! through its [`crate::attachment::feature::FeatureSpec`].
 
 mod detach;
 mod mentions;
@@ -19,24 +19,24 @@ mod watch;
 
 use crate::attachment::store::{self};
 use crate::attachment::table::Table;
-use crate::attachment::{cause, listing, lost, trigger};
+use crate::attachment::{cause, listing, lost_rules, trigger};
 use crate::engines;
 use crate::error::required;
 use crate::pg::arguments::Regclass;
 use crate::pg::catalog::invalidation;
 use crate::pg::catalog::{self};
 use crate::pg::query::Snapshot;
-use crate::pg::trees::ddl_command::Event;
+use crate::pg::trees::ddl_command::DdlEvent;
 use crate::settings;
 use pgrx::prelude::*;
-use scope::Scope;
+use scope::DdlScope;
 
 #[pg_extern(
     sql = "CREATE FUNCTION before_ddl() RETURNS event_trigger LANGUAGE c AS 'MODULE_PATHNAME', '@FUNCTION_NAME@';"
 )]
 fn before_ddl(call: pg_sys::FunctionCallInfo) {
     let _snapshot = Snapshot::PerQuery.enter();
-    let Some(event) = Event::of(&call) else {
+    let Some(event) = DdlEvent::of(&call) else {
         return;
     };
     if event.may_change_writes() && settings::follows_ddl() {
@@ -53,7 +53,7 @@ fn before_ddl(call: pg_sys::FunctionCallInfo) {
 )]
 fn after_ddl(call: pg_sys::FunctionCallInfo) {
     let _snapshot = Snapshot::PerQuery.enter();
-    let Some(event) = Event::of(&call) else {
+    let Some(event) = DdlEvent::of(&call) else {
         return;
     };
     // `before_ddl` does not run for this statement.
@@ -87,7 +87,7 @@ fn attachments(
         None => listing::all(&engines::all()),
         Some(table) => {
             let (_, unreadable) = store::group(&engines::all(), trigger::on(&[table.oid()]));
-            listing::of(Scope::around(vec![table.oid()]).parts(), unreadable)
+            listing::of(DdlScope::around(vec![table.oid()]).parts(), unreadable)
         }
     };
     let rows = listed.into_iter().map(|one| {
@@ -96,7 +96,7 @@ fn attachments(
             one.engine,
             one.name,
             one.detach_call,
-            cause::line(&one.causes),
+            cause::describe_all(&one.causes),
         )
     });
     TableIterator::new(rows.collect::<Vec<_>>())
@@ -107,7 +107,7 @@ fn forget_rules(target: Option<Regclass>) -> i64 {
     let _snapshot = Snapshot::PerQuery.enter();
     let target = catalog::open(required(target, "target").oid());
     catalog::require_owner(&target);
-    lost::forget(&engines::all(), &Table::existing(target.oid()))
+    lost_rules::forget(&engines::all(), &Table::existing(target.oid()))
 }
 
 extension_sql_file!(

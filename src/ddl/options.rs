@@ -1,6 +1,6 @@
 //! The SQL functions that set and list options.
 
-use crate::attachment::options::{Known, adopt, is_last, stored};
+use crate::attachment::options::{OptionDefinition, is_last, store_without_hook, stored};
 use crate::engines;
 use crate::engines::audit::log;
 use crate::error::{self, attachment as errors, required};
@@ -13,14 +13,14 @@ use pgrx::pg_sys::{AccessExclusiveLock, LOCKMODE, Oid, ShareRowExclusiveLock};
 use pgrx::prelude::*;
 
 /// Returns each option with the name of its engine.
-fn all_options() -> impl Iterator<Item = (&'static str, &'static Known)> {
+fn all_options() -> impl Iterator<Item = (&'static str, &'static OptionDefinition)> {
     let engines = engines::all().into_iter();
     let of_engines =
         engines.flat_map(|engine| engine.options.iter().map(|option| (engine.name, option)));
     of_engines.chain([("module", &MODULE_ACCESS)])
 }
 
-fn options_of(relation: Oid) -> Vec<&'static Known> {
+fn options_of(relation: Oid) -> Vec<&'static OptionDefinition> {
     let all = all_options().map(|(_, option)| option);
     all.filter(|option| (option.applies)(relation)).collect()
 }
@@ -76,7 +76,7 @@ fn lock_and_set(relation: &Regclass, name: &str, value: Option<&str>) {
         })
     };
     for (name, value) in options_in_data(relation.oid()) {
-        adopt(relation.oid(), name, value);
+        store_without_hook(relation.oid(), name, value);
     }
     option.set(relation.oid(), value);
 }

@@ -1,18 +1,18 @@
 //! Brings the remembered rules up to date with a statement. [`super::renames`] does so for the names of tables.
 
-use super::scope::Scope;
+use super::scope::DdlScope;
 use crate::attachment::store::Attachment;
 use crate::attachment::table::Table;
-use crate::pg::catalog::lookup::{self, Name};
-use crate::pg::trees::ddl_command::{Command, Target};
+use crate::pg::catalog::lookup::{self, RelationName};
+use crate::pg::trees::ddl_command::{DdlCommand, DdlTarget};
 
 /// `before` is the attachment before the statement. The parts that CASCADE has removed stay remembered.
-pub fn follow(before: &Attachment, command: &Command) {
+pub fn follow(before: &Attachment, command: &DdlCommand) {
     let Some(now) = before.reload() else {
         return;
     };
-    let former_parts = before.parts();
-    let parts = now.parts();
+    let former_parts = before.detachable_parts();
+    let parts = now.detachable_parts();
     if former_parts.len() != parts.len() {
         return;
     }
@@ -34,10 +34,10 @@ pub fn follow(before: &Attachment, command: &Command) {
 }
 
 /// A later transaction may give the column's former name to its replacement.
-fn note_renamed_column(former: &Attachment, part: &Attachment, command: &Command) {
+fn note_renamed_column(former: &Attachment, part: &Attachment, command: &DdlCommand) {
     if let Some([old_name, new_name]) = &command.renamed_column
-        && let Some(Target::Relation(table)) = command.targets.first()
-        && let Some(table_name) = Name::of(*table)
+        && let Some(DdlTarget::Relation(table)) = command.targets.first()
+        && let Some(table_name) = RelationName::of(*table)
         && let Some(number) = lookup::column_number(*table, new_name)
         && part.uses_column(*table, number)
     {
@@ -47,7 +47,7 @@ fn note_renamed_column(former: &Attachment, part: &Attachment, command: &Command
 
 /// A view goes on reading a renamed relation when a later transaction gives the former name to its replacement.
 pub fn note_renamed_source(former: &Table, now: &Table) {
-    for reader in Scope::around(vec![now.oid]).attachments {
+    for reader in DdlScope::around(vec![now.oid]).attachments {
         if reader.sources().contains(&now.oid) {
             reader
                 .rule_key()

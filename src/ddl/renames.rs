@@ -1,10 +1,10 @@
 //! Tells the engines that a statement has renamed tables. These need no attachment: an engine may remember a table that it has left.
 
 use super::remembered_rules;
-use crate::attachment::remembered;
+use crate::attachment::stored_rules;
 use crate::attachment::table::Table;
 use crate::pg::catalog::lookup;
-use crate::pg::trees::ddl_command::{Action, Event, Target};
+use crate::pg::trees::ddl_command::{DdlAction, DdlEvent, DdlTarget};
 use crate::{engines, settings};
 use std::cell::RefCell;
 use std::collections::HashMap;
@@ -14,16 +14,16 @@ backend_state! {
     static BEFORE: RefCell<HashMap<usize, Vec<Table>>> = RefCell::default();
 }
 
-pub fn start(event: &Event) {
+pub fn start(event: &DdlEvent) {
     // A statement that failed may have had the same id.
     take(event);
     let command = settings::follows_ddl().then(|| event.command()).flatten();
-    let Some(command) = command.filter(|command| command.action == Action::Rename) else {
+    let Some(command) = command.filter(|command| command.action == DdlAction::Rename) else {
         return;
     };
     let relations = command.targets.iter().flat_map(|target| match target {
-        Target::Relation(relation) => vec![*relation],
-        Target::Schema(schema) => lookup::members_of(schema, "pg_class"),
+        DdlTarget::Relation(relation) => vec![*relation],
+        DdlTarget::Schema(schema) => lookup::members_of(schema, "pg_class"),
         _ => Vec::new(),
     });
     let tables = relations
@@ -33,7 +33,7 @@ pub fn start(event: &Event) {
     BEFORE.with_borrow_mut(|before| before.insert(event.id(), tables));
 }
 
-pub fn end(event: &Event) {
+pub fn end(event: &DdlEvent) {
     let renamed = take(event).into_iter().filter_map(|former| {
         let now = Table::of(former.oid).filter(|now| now.name != former.name)?;
         Some([former, now])
@@ -41,7 +41,7 @@ pub fn end(event: &Event) {
     let (renamed, views): (Vec<_>, Vec<_>) =
         renamed.partition(|[_, now]| lookup::is_table(now.oid));
     for [former, now] in &renamed {
-        remembered::follow_rename(&former.name, &now.name);
+        stored_rules::follow_rename(&former.name, &now.name);
     }
     // A schema takes its benchmarks along, so only a single relation can leave one behind.
     if let ([[former, now]], []) | ([], [[former, now]]) = (&renamed[..], &views[..]) {
@@ -52,7 +52,7 @@ pub fn end(event: &Event) {
     }
 }
 
-fn take(event: &Event) -> Vec<Table> {
+fn take(event: &DdlEvent) -> Vec<Table> {
     let before = BEFORE.with_borrow_mut(|before| before.remove(&event.id()));
     before.unwrap_or_default()
 }

@@ -6,7 +6,7 @@ use crate::attachment::trigger;
 use crate::engines;
 use crate::pg::catalog::{lookup, quote_ident, scan, type_name};
 use crate::pg::query::{self, Snapshot};
-use crate::pg::trees::ddl_command::{Action, Command, Target};
+use crate::pg::trees::ddl_command::{DdlAction, DdlCommand, DdlTarget};
 use pgrx::pg_sys::Oid;
 use std::collections::HashSet;
 
@@ -33,36 +33,38 @@ FROM unnest($1) AS r (oid), LATERAL (SELECT classid, objid FROM pg_depend WHERE 
 WHERE classid = 'pg_rewrite'::regclass";
 
 #[derive(Default)]
-pub struct Scope {
+pub struct DdlScope {
     pub relations: Vec<Oid>,
     pub attachments: Vec<Attachment>,
     mentions: Mentions,
 }
 
-impl Scope {
-    pub fn of(command: &Command) -> Scope {
+impl DdlScope {
+    pub fn of(command: &DdlCommand) -> DdlScope {
         let (mut relations, mut types, mut in_expressions) = (Vec::new(), Vec::new(), Vec::new());
         for target in &command.targets {
             match target {
-                Target::Relation(oid) => {
+                DdlTarget::Relation(oid) => {
                     relations.push(*oid);
                     types.extend(
                         Snapshot::Latest.run(|| query::values::<Oid>(COMPOSITE, &[(*oid).into()])),
                     );
                 }
-                Target::Role(role) => relations.extend(
+                DdlTarget::Role(role) => relations.extend(
                     Snapshot::Latest.run(|| query::values::<Oid>(OF_ROLE, &[(*role).into()])),
                 ),
-                Target::Schema(name) => {
+                DdlTarget::Schema(name) => {
                     relations.extend(lookup::members_of(name, "pg_class"));
                     types.extend(lookup::members_of(name, "pg_type"));
                     in_expressions.push(format!("{}.", quote_ident(name)));
                 }
-                Target::Type(oid) => {
+                DdlTarget::Type(oid) => {
                     types.push(*oid);
                     in_expressions.push(type_name(*oid, -1));
                 }
-                Target::Function(name) => in_expressions.push(format!(".{}(", quote_ident(name))),
+                DdlTarget::Function(name) => {
+                    in_expressions.push(format!(".{}(", quote_ident(name)))
+                }
             }
         }
         if !types.is_empty() {
@@ -78,23 +80,23 @@ impl Scope {
         }
         // A new partition leaves the other partitions of its table as they are.
         let siblings_stay = match command.action {
-            Action::CreateTable => relations.len(),
-            Action::Attach => relations.len().min(1),
+            DdlAction::CreateTable => relations.len(),
+            DdlAction::Attach => relations.len().min(1),
             _ => 0,
         };
         let below = reachable(relations.split_off(siblings_stay), scan::children);
-        Scope::above([relations, below].concat(), in_expressions)
+        DdlScope::above([relations, below].concat(), in_expressions)
     }
 
     /// Finds the attachments that use these relations or their parts.
-    pub fn around(relations: Vec<Oid>) -> Scope {
-        Scope::above(reachable(relations, scan::children), Vec::new())
+    pub fn around(relations: Vec<Oid>) -> DdlScope {
+        DdlScope::above(reachable(relations, scan::children), Vec::new())
     }
 
     /// Finds the attachments that use these relations or those above them, or have one of these texts in an expression.
-    fn above(relations: Vec<Oid>, in_expressions: Vec<String>) -> Scope {
+    fn above(relations: Vec<Oid>, in_expressions: Vec<String>) -> DdlScope {
         if relations.is_empty() && in_expressions.is_empty() {
-            return Scope::default();
+            return DdlScope::default();
         }
         let relations = reachable(relations, users);
         // Most engines have triggers on all tables that they name, so they cannot name a table without any.
@@ -112,13 +114,13 @@ impl Scope {
             .collect();
         own.dedup();
         let mut attachments = store::on(&engines::all(), &own);
-        let scope = Scope {
+        let scope = DdlScope {
             relations,
             mentions,
             attachments: Vec::new(),
         };
         attachments.retain(|attachment| scope.concerns(attachment));
-        Scope {
+        DdlScope {
             attachments,
             ..scope
         }
@@ -127,13 +129,13 @@ impl Scope {
     pub fn parts(&self) -> Vec<Attachment> {
         self.attachments
             .iter()
-            .flat_map(Attachment::parts)
+            .flat_map(Attachment::detachable_parts)
             .filter(|part| self.concerns(part))
             .collect()
     }
 
     fn concerns(&self, attachment: &Attachment) -> bool {
-        let uses = attachment.uses();
+        let uses = attachment.used_objects();
         let is_named = |sql: &String| self.mentions.are_in_sql(sql);
         uses.relations
             .iter()

@@ -1,7 +1,7 @@
 //! Watches the tables behind a view through which an engine reads, and behind the views that this one reads.
 
 use crate::attachment::store::Attachment;
-use crate::pg::catalog::lookup::{self, Name};
+use crate::pg::catalog::lookup::{self, RelationName};
 use crate::pg::catalog::view_columns::{self, ReadColumn};
 use pgrx::pg_sys::Oid;
 use std::cell::LazyCell;
@@ -18,7 +18,7 @@ pub struct SourceView {
 #[derive(Clone)]
 struct ViewColumn {
     object: (Oid, i16),
-    table: Name,
+    table: RelationName,
     name: String,
     /// The view that reads the column.
     reader: Oid,
@@ -33,7 +33,7 @@ impl SourceView {
             let (table, number) = (found.relation, found.number);
             Some(ViewColumn {
                 object: (table, number),
-                table: Name::of(table)?,
+                table: RelationName::of(table)?,
                 name: lookup::column_name(table, number)?,
                 reader: found.reader,
             })
@@ -67,12 +67,12 @@ impl SourceView {
     }
 
     /// Names a view of the application that still reads a replaced column, and that column. No create call mends this.
-    pub fn outdated_view(&self, now: &Attachment) -> Option<(Name, String)> {
+    pub fn outdated_view(&self, now: &Attachment) -> Option<(RelationName, String)> {
         let present = LazyCell::new(|| SourceView::of(now));
         for column in self.columns.iter().filter(|column| column.is_replaced()) {
             for other in &present.columns {
                 if other.object == column.object && Some(other.reader) != present.view {
-                    return Some((Name::of(other.reader)?, column.title()));
+                    return Some((RelationName::of(other.reader)?, column.title()));
                 }
             }
         }

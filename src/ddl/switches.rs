@@ -4,11 +4,11 @@ use crate::attachment::{store, trigger};
 use crate::engines;
 use crate::pg::catalog::{self, lookup};
 use crate::pg::transaction::table_lock::lock_all;
-use crate::pg::trees::ddl_command::Event;
-use crate::pg::trees::trigger_command::{Switch, TriggerCommand};
+use crate::pg::trees::ddl_command::DdlEvent;
+use crate::pg::trees::trigger_command::{TriggerCommand, TriggerSwitch};
 use crate::settings;
 
-pub fn start(event: &Event) {
+pub fn start(event: &DdlEvent) {
     let Some(command) = TriggerCommand::of(event).filter(|_| settings::follows_ddl()) else {
         return;
     };
@@ -18,7 +18,7 @@ pub fn start(event: &Event) {
         return;
     }
     lock_all(&[(command.table, command.lock)]);
-    for Switch { trigger, is_on } in &command.switches {
+    for TriggerSwitch { trigger, is_on } in &command.switches {
         let mut switched = trigger::on(&[command.table]);
         switched.retain(|one| {
             one.is_enabled != *is_on && trigger.as_ref().is_none_or(|name| *name == one.name)
@@ -35,7 +35,7 @@ pub fn start(event: &Event) {
             if !names.is_empty() {
                 attachment
                     .spec
-                    .before_switch(&attachment.table, &names, *is_on);
+                    .before_trigger_switch(&attachment.table, &names, *is_on);
             }
         }
     }

@@ -2,17 +2,17 @@
 
 use super::detach;
 use super::source_view::SourceView;
-use crate::attachment::kind::{Step, Unseen};
-use crate::attachment::names::{Memory, Uses};
-use crate::attachment::problem::{Level, Problem};
+use crate::attachment::feature::{DdlChange, UnseenChange};
+use crate::attachment::names::{NameHistory, UsedObjects};
+use crate::attachment::problem::{Problem, ProblemLevel};
 use crate::attachment::store::{self, Attachment};
 use crate::attachment::{check, partitions};
 use crate::error::{self, ddl as errors};
 use crate::pg::catalog::alter;
-use crate::pg::catalog::lookup::{self, Name};
+use crate::pg::catalog::lookup::{self, RelationName};
 use crate::pg::catalog::quote_ident;
 use crate::pg::query;
-use crate::pg::trees::ddl_command::{Action, Command, Target};
+use crate::pg::trees::ddl_command::{DdlAction, DdlCommand, DdlTarget};
 use pgrx::pg_sys::Oid;
 use rustc_hash::FxHashSet;
 
@@ -25,15 +25,15 @@ pub struct Watch {
     /// The attachment whose names `memory` resolves: `first`, or the result of a later create call.
     base: Attachment,
     /// The objects that `base` used.
-    base_uses: Uses,
-    memory: Memory,
+    base_uses: UsedObjects,
+    memory: NameHistory,
     pub last: Attachment,
-    uses: Uses,
+    uses: UsedObjects,
     partitions: Vec<Oid>,
     source: SourceView,
     /// The source of `first`. A create call replaces none of the application's views.
     first_source: SourceView,
-    pub unseen: Unseen,
+    pub unseen: UnseenChange,
     /// The table was dropped with the attachment on it.
     is_dropped: bool,
     /// The parts that CASCADE has removed.
@@ -49,8 +49,10 @@ fn problems(
     counts: impl Fn(&Problem) -> bool,
 ) -> (Damage, Vec<(usize, String)>) {
     let mut all = Vec::new();
-    for (i, part) in attachment.parts().iter().enumerate() {
-        let problems = check::damage(part, None).into_iter().filter(&counts);
+    for (i, part) in attachment.detachable_parts().iter().enumerate() {
+        let problems = check::problems_without_warnings(part, None)
+            .into_iter()
+            .filter(&counts);
         all.extend(problems.map(|problem| (i, problem.cause.to_string())));
     }
     let missing = if all.is_empty() {
@@ -80,7 +82,7 @@ pub fn refuse(part: &Attachment, problem: &str) -> ! {
 
 impl Watch {
     pub fn new(now: Attachment) -> Watch {
-        let mut memory = Memory::default();
+        let mut memory = NameHistory::default();
         let uses = now.follow(&now.table, &mut memory).1;
         let source = SourceView::of(&now);
         Watch {
@@ -94,7 +96,7 @@ impl Watch {
             first: now.clone(),
             base: now.clone(),
             last: now,
-            unseen: Unseen::Nothing,
+            unseen: UnseenChange::Nothing,
             is_dropped: false,
             detached: Vec::new(),
         }
@@ -121,10 +123,15 @@ impl Watch {
     }
 
     /// Brings the triggers up to date after a statement that changed `relations`.
-    pub fn follow(&mut self, command: &Command, relations: &[Oid]) {
+    pub fn follow(&mut self, command: &DdlCommand, relations: &[Oid]) {
         let Some(mut now) = self.last.reload() else {
-            self.is_dropped = Name::of(self.last.table.oid).is_none();
-            for part in self.last.parts().iter().filter(|_| self.is_dropped) {
+            self.is_dropped = RelationName::of(self.last.table.oid).is_none();
+            for part in self
+                .last
+                .detachable_parts()
+                .iter()
+                .filter(|_| self.is_dropped)
+            {
                 part.spec.clean_up(&part.table);
             }
             return;
@@ -133,7 +140,7 @@ impl Watch {
         let (spec, uses) = self.base.follow(&now.table, &mut self.memory);
         let is_changed = spec.text() != now.spec.text();
         now.spec = spec;
-        if command.action == Action::Cascade && uses.missing > self.uses.missing {
+        if command.action == DdlAction::Cascade && uses.missing > self.uses.missing {
             return self.follow_loss(now, uses);
         }
         // The last table that the attachment served was dropped.
@@ -145,7 +152,7 @@ impl Watch {
             partitions::write(&now);
         }
         self.follow_partitions(&now, command, relations);
-        let unseen = now.spec.follow(&Step {
+        let unseen = now.spec.follow_ddl(&DdlChange {
             command,
             relations,
             table: &now.table,
@@ -159,7 +166,7 @@ impl Watch {
         self.last = now.reload().unwrap_or(now);
     }
 
-    fn follow_loss(&mut self, now: Attachment, uses: Uses) {
+    fn follow_loss(&mut self, now: Attachment, uses: UsedObjects) {
         match detach::after_loss(now.clone()) {
             // `last` stays, so the next statement resumes from the parts that are left.
             Some(parts) => self.detached.extend(parts),
@@ -177,7 +184,7 @@ impl Watch {
         let (former, table) = (&self.last.table, &now.table);
         let is_own = |relation: &Oid| lookup::owner(*relation) == Some(former.owner);
         let sides = now.spec.side_tables().iter();
-        let sides = sides.filter_map(|side| former.beside(&None, side).find_table());
+        let sides = sides.filter_map(|side| former.name_in_schema(&None, side).find_table());
         let sides: Vec<_> = sides.filter(is_own).collect();
         if table.owner != former.owner {
             let others = self.last.spec.owned_relations(former);
@@ -187,26 +194,26 @@ impl Watch {
         }
         if table.name.schema != former.name.schema {
             let schema = quote_ident(&table.name.schema);
-            for side in sides.into_iter().filter_map(Name::of) {
+            for side in sides.into_iter().filter_map(RelationName::of) {
                 query::execute_ddl(&format!("ALTER TABLE {side} SET SCHEMA {schema}"));
             }
         }
     }
 
-    fn note_columns(&mut self, command: &Command, uses: &Uses) {
+    fn note_columns(&mut self, command: &DdlCommand, uses: &UsedObjects) {
         let is_used = |name: &String| match command.targets.first() {
-            Some(Target::Relation(table)) => lookup::column_number(*table, name)
+            Some(DdlTarget::Relation(table)) => lookup::column_number(*table, name)
                 .is_some_and(|number| uses.columns.contains(&(*table, number))),
             _ => false,
         };
         if uses.columns != self.uses.columns || command.rewritten.iter().any(is_used) {
-            self.unseen = Unseen::Values;
+            self.unseen = UnseenChange::Values;
         } else if command.retyped.iter().any(is_used) {
-            self.unseen = self.unseen.max(Unseen::Types);
+            self.unseen = self.unseen.max(UnseenChange::Types);
         }
     }
 
-    fn follow_partitions(&mut self, now: &Attachment, command: &Command, relations: &[Oid]) {
+    fn follow_partitions(&mut self, now: &Attachment, command: &DdlCommand, relations: &[Oid]) {
         let (former, present) = (&self.last.table, lookup::partitions(now.table.oid));
         let (added, removed) = (
             without(&present, &self.partitions),
@@ -220,23 +227,23 @@ impl Watch {
                 partitions::equip(now, *partition);
             } else if now.table.owner != former.owner {
                 partitions::adopt(now, *partition);
-            } else if command.action == Action::Rename
-                && now.engine.is_copied
+            } else if command.action == DdlAction::Rename
+                && now.engine.is_copied_to_partitions
                 && (relations.contains(partition) || now.table.name != former.name)
             {
                 partitions::write_on(now, *partition);
             }
         }
-        let has_other_rows = command.action != Action::CreateTable
+        let has_other_rows = command.action != DdlAction::CreateTable
             && !added
                 .iter()
                 .chain(&removed)
                 .copied()
                 .all(partitions::is_empty)
-            && (self.unseen != Unseen::Nothing
-                || !now.spec.follow_rows(&now.table, &added, &removed));
+            && (self.unseen != UnseenChange::Nothing
+                || !now.spec.follow_partition_rows(&now.table, &added, &removed));
         if self.source.follow_partitions() || has_other_rows {
-            self.unseen = Unseen::Values;
+            self.unseen = UnseenChange::Values;
         }
         self.partitions = present;
     }
@@ -247,10 +254,11 @@ impl Watch {
         // A table that replaces a partner never had the engine's triggers, so they were not merely switched off.
         let has_new_partner = self.uses.relations != self.base_uses.relations;
         let (damage, problems) = problems(&now, |problem| {
-            problem.refuses_migration() || has_new_partner && matches!(problem.level, Level::Off)
+            problem.refuses_migration()
+                || has_new_partner && matches!(problem.level, ProblemLevel::MissingOrDisabled)
         });
         let (part, problem) = problems.last().filter(|_| damage > self.tolerated)?;
-        let (first, present) = (self.first.parts(), now.parts());
+        let (first, present) = (self.first.detachable_parts(), now.detachable_parts());
         let parts = if first.len() == present.len() {
             first
         } else {
@@ -285,11 +293,13 @@ impl Watch {
         for part in &self.detached {
             let is_back = || {
                 let present = store::on(&[part.engine], &[part.table.oid]);
-                let mut parts = present.iter().flat_map(Attachment::parts);
+                let mut parts = present.iter().flat_map(Attachment::detachable_parts);
                 parts.any(|other| other.title() == part.title())
             };
-            let mut used = part.uses().relations.into_iter();
-            if let Some(name) = used.find(|one| renamed.contains(one)).and_then(Name::of)
+            let mut used = part.used_objects().relations.into_iter();
+            if let Some(name) = used
+                .find(|one| renamed.contains(one))
+                .and_then(RelationName::of)
                 && lookup::is_table(part.table.oid)
                 && !is_back()
             {
@@ -308,7 +318,7 @@ impl Watch {
         let is_same = |other: &Attachment| other.triggers[0].name == first.triggers[0].name;
         if is_swap
             && !store::on(&[first.engine], &[successor]).iter().any(is_same)
-            && let Some(part) = first.parts().first()
+            && let Some(part) = first.detachable_parts().first()
         {
             refuse(part, &format!("another table took the name {name}"));
         }
@@ -335,17 +345,19 @@ impl Watch {
     pub fn adopt_columns(&self) {
         if self.has_other_columns()
             && let Some(now) = self.last.reload()
-            && let Err(problem) = now.spec.adopt_columns(&now.table, &self.base_uses.columns)
+            && let Err(problem) = now
+                .spec
+                .accept_replaced_columns(&now.table, &self.base_uses.columns)
         {
             refuse(&self.first, &problem);
         }
     }
 
     /// Has the engine correct its figures. `done` lists the relations that are correct already.
-    pub fn catch_up(&mut self, done: &mut Vec<Name>) {
-        let unseen = std::mem::replace(&mut self.unseen, Unseen::Nothing);
+    pub fn catch_up(&mut self, done: &mut Vec<RelationName>) {
+        let unseen = std::mem::replace(&mut self.unseen, UnseenChange::Nothing);
         if let Some(now) = self.last.reload().filter(|now| now.missing() == 0) {
-            now.spec.catch_up(&now.table, unseen, done);
+            now.spec.apply_unseen_change(&now.table, unseen, done);
         }
     }
 }

@@ -14,15 +14,15 @@ pub mod rollup;
 pub use person::map::migrations::{after_statement, before_statement};
 
 use crate::attachment::daily::DailyCheck;
-use crate::attachment::kind::{Engine, Kind};
+use crate::attachment::feature::{Engine, FeatureSpec};
 use crate::attachment::table::Table;
-use crate::attachment::{lost, remembered};
+use crate::attachment::{lost_rules, stored_rules};
 use crate::error::{self, required};
 use crate::pg::arguments::{Appended, Document, Regclass, Texts};
-use crate::pg::catalog::lookup::Name;
+use crate::pg::catalog::lookup::RelationName;
 use crate::pg::limited::{MB, NameList, Short};
 use crate::pg::query::Snapshot;
-use crate::pg::rows::changed_rows::Side;
+use crate::pg::rows::changed_rows::RowSide;
 use crate::pg::rows::jsonb_argument::JsonbArgument;
 use crate::pg::rows::jsonb_text::JsonbText;
 use audit::recording::leaks;
@@ -71,14 +71,14 @@ pub fn daily_checks() -> Vec<&'static DailyCheck> {
 static NEW_RULES: DailyCheck = DailyCheck {
     name: "remember_rules",
     subjects: || {
-        Vec::from_iter(Table::named(&Name::new(
+        Vec::from_iter(Table::named(&RelationName::new(
             "community_state",
-            remembered::TABLE,
+            stored_rules::TABLE,
         )))
     },
     run: |table| {
-        lost::remember_existing(&all());
-        NEW_RULES.remember(table, &());
+        lost_rules::remember_existing(&all());
+        NEW_RULES.store_finding(table, &());
     },
 };
 
@@ -232,9 +232,9 @@ fn restore_row(
         entry: &required(entry, "entry"),
         overrides: &required(overrides, "overrides").text(16 * MB),
         side: if required(before, "before") {
-            Side::Old
+            RowSide::Old
         } else {
-            Side::New
+            RowSide::New
         },
     };
     JsonbText(restore::restore(&request, &all()))

@@ -3,24 +3,24 @@
 use super::adoption::table_access::{self, Access};
 use super::adoption::usage::TableUsage;
 use super::adoption::{addresses, open_columns, superseded};
-use super::compare::describe::{Description, FactKey};
+use super::compare::describe::{FactKey, SchemaDescription};
 use super::compare::kind::ObjectKind;
-use super::registry::{self, Origin, objects, record_objects};
+use super::registry::{self, ObjectOrigin, objects, record_objects};
 use super::upgrading::migration;
 use super::upgrading::upgrade::Upgrade;
 use crate::attachment::finding::{Finding, Severity};
-use crate::attachment::fix::{Action, Fix};
-use crate::attachment::options::Known;
+use crate::attachment::fix::{Fix, FixStatement};
+use crate::attachment::options::OptionDefinition;
 use crate::error;
-use crate::pg::catalog::lookup::Name;
+use crate::pg::catalog::lookup::RelationName;
 use crate::pg::catalog::{self, columns, quote_ident, quote_qualified, unpinned};
 use crate::pg::owner_rights::{as_state_owner, is_state_owner};
 use crate::pg::query;
 use crate::state::module_tables;
 use pgrx::pg_sys::Oid;
 
-/// The registry stores this option, so [`set_access`] and [`access`] take the place of the methods of [`Known`].
-pub static MODULE_ACCESS: Known = Known {
+/// The registry stores this option, so [`set_access`] and [`access`] take the place of the methods of [`OptionDefinition`].
+pub static MODULE_ACCESS: OptionDefinition = OptionDefinition {
     name: table_access::OPTION,
     accepts: "on or off",
     default: None,
@@ -37,8 +37,9 @@ fn parse(value: &str) -> Option<Access> {
 }
 
 /// Returns the name of a table that a module of the caller has created or adopted.
-fn module_table(table: Oid) -> Option<Name> {
-    let name = Name::of(table).filter(|_| crate::state::has("module_run") && is_state_owner())?;
+fn module_table(table: Oid) -> Option<RelationName> {
+    let name = RelationName::of(table)
+        .filter(|_| crate::state::has_table("module_run") && is_state_owner())?;
     (!module_tables::columns(&name).is_empty()).then_some(name)
 }
 
@@ -50,7 +51,7 @@ pub fn takes_access(table: Oid) -> bool {
 /// Returns `None` unless the table is adopted, or is a module's table with a choice or with columns of the application.
 pub fn access(table: Oid) -> Option<Access> {
     let name = module_table(table)?;
-    let before = as_state_owner(|| objects(&name.schema, Origin::Before));
+    let before = as_state_owner(|| objects(&name.schema, ObjectOrigin::Before));
     let defined = module_tables::columns(&name);
     let is_extended = columns::all(table)
         .iter()
@@ -63,14 +64,14 @@ pub fn set_access(table: Oid, value: Option<&str>) {
     let invalid =
         |value| error::attachment::invalid_option(MODULE_ACCESS.name, value, MODULE_ACCESS.accepts);
     let chosen = value.map(|value| parse(value).unwrap_or_else(|| error::raise(invalid(value))));
-    let Name { schema, relation } = &Name::of(table).unwrap_or_default();
+    let RelationName { schema, relation } = &RelationName::of(table).unwrap_or_default();
     as_state_owner(|| {
         migration::require_updated_extension();
         registry::lock(schema);
         if migration::is_due(schema) {
             error::raise(error::module::needs_rehearsal(schema));
         }
-        let mut before = objects(schema, Origin::Before);
+        let mut before = objects(schema, ObjectOrigin::Before);
         if Access::recorded(&before, relation).filter(|former| former.is_chosen()) == chosen {
             return;
         }
@@ -86,9 +87,9 @@ pub fn set_access(table: Oid, value: Option<&str>) {
                 ))),
                 None => before.facts.retain(|(key, _)| *key != accepted),
             }
-            return record_objects(schema, Origin::Before, &before);
+            return record_objects(schema, ObjectOrigin::Before, &before);
         }
-        let definition = &objects(schema, Origin::Module);
+        let definition = &objects(schema, ObjectOrigin::Module);
         let usage = TableUsage {
             schema,
             table: relation,
@@ -108,7 +109,7 @@ pub fn set_access(table: Oid, value: Option<&str>) {
             before = before.without(&dropped);
             before.facts.extend(dropped.facts);
         }
-        record_objects(schema, Origin::Before, &before);
+        record_objects(schema, ObjectOrigin::Before, &before);
         Upgrade::plan(schema).lock_and_run();
     });
 }
@@ -123,9 +124,9 @@ pub struct AdoptionFindings {
 
 /// Names the open columns that the application has added to tables which a module created.
 fn added_columns() -> Vec<Finding> {
-    let tables: Vec<(Name, Vec<String>)> =
+    let tables: Vec<(RelationName, Vec<String>)> =
         query::rows(include_str!("adoption/added_columns.sql"), &[], |row| {
-            let name = Name {
+            let name = RelationName {
                 schema: row.required(1),
                 relation: row.required(2),
             };
@@ -133,14 +134,14 @@ fn added_columns() -> Vec<Finding> {
         });
     let mut all = Vec::new();
     for of_schema in tables.chunk_by(|(one, _), (other, _)| one.schema == other.schema) {
-        let (Name { schema, .. }, _) = &of_schema[0];
-        let definition = &objects(schema, Origin::Module);
+        let (RelationName { schema, .. }, _) = &of_schema[0];
+        let definition = &objects(schema, ObjectOrigin::Module);
         for (name, own) in of_schema {
             let usage = TableUsage {
                 schema,
                 table: &name.relation,
                 definition,
-                before: &Description::default(),
+                before: &SchemaDescription::default(),
             };
             all.extend(open_columns::describe(usage, own).map(|detail| {
                 Finding::warning(quote_qualified(schema, usage.table), detail).with_fix(Fix::choice(
@@ -161,8 +162,8 @@ pub fn findings() -> AdoptionFindings {
     };
     for schema in &query::values::<String>(schemas, &[]) {
         let module = registry::require(schema).module;
-        let before = objects(schema, Origin::Before);
-        let definition = objects(schema, Origin::Module);
+        let before = objects(schema, ObjectOrigin::Before);
+        let definition = objects(schema, ObjectOrigin::Module);
         for usage in table_access::adopted(schema, &before, &definition) {
             let Some(oid) = catalog::find(schema, usage.table) else {
                 continue;
@@ -176,7 +177,7 @@ pub fn findings() -> AdoptionFindings {
                         all.access
                             .push(Finding::warning(&table, detail).with_fixes([
                                 Fix::repair("to close the table", close),
-                                Fix::Alternative(Action::new("or accept it", accept)),
+                                Fix::Alternative(FixStatement::new("or accept it", accept)),
                             ]));
                     }
                 }

@@ -27,7 +27,7 @@ pub const RETIRED: [&str; 12] = [
 
 /// Checks whether the steps of [`run`] are due. Call it before the tables of `community_state` are brought up to date.
 pub fn are_due() -> bool {
-    state::has("module") && !state::has("erasure")
+    state::has_table("module") && !state::has_table("erasure")
 }
 
 /// Accepts the secrets of a database from before 0.5.0, and names its changed defaults.

@@ -28,7 +28,7 @@ WHERE (n.nspname, c.relname) = ('auth', 'users')
 pub fn hand_over() {
     let read = |row: &Record| (row.required(1), row.required(2));
     let owners: Option<(Oid, String)> = query::rows(OWNERS, &[], read).pop();
-    let Some((former, heir)) = owners.filter(|_| state::has("module")) else {
+    let Some((former, heir)) = owners.filter(|_| state::has_table("module")) else {
         return;
     };
     let all = "SELECT schema FROM community_state.module";
@@ -67,7 +67,7 @@ fn joined_outsider(schemas: &[String], former: Oid) -> Option<Table> {
         .iter()
         .find_map(|attachment| {
             let used = attachment
-                .uses()
+                .used_objects()
                 .relations
                 .into_iter()
                 .filter_map(Table::of);

@@ -45,7 +45,7 @@ mod upgrading;
 pub use topics::definition::VERSION;
 
 use crate::attachment::compat::add_later_triggers;
-use crate::attachment::lost;
+use crate::attachment::lost_rules;
 use crate::engines;
 use crate::error::{self, required};
 use crate::pg::context::with_ordinary_objects;
@@ -54,7 +54,7 @@ use crate::pg::query::{self, Snapshot};
 use crate::pg::transaction::subtransaction;
 use crate::settings;
 use crate::state;
-use crate::state::module_run::{Ending, ModuleRun, RunKind};
+use crate::state::module_run::{ModuleRun, RunKind, RunOutcome};
 use adoption::{finding, plan};
 use apply::install;
 use compare::{describe, difference};
@@ -102,7 +102,7 @@ fn plan_module(
     migration::require_updated_extension();
     let findings = plan::plan(module, schema.unwrap_or(module.home()), part);
     TableIterator::new(findings.into_iter().map(
-        |finding::Finding {
+        |finding::InstallFinding {
              effect,
              key,
              detail,
@@ -193,7 +193,7 @@ fn verify_module(
             {
                 error::raise(error::module::needs_rehearsal(&schema));
             }
-            let defined = registry::objects(&schema, registry::Origin::Module);
+            let defined = registry::objects(&schema, registry::ObjectOrigin::Module);
             let mut found = difference::compare(&defined, &describe::describe(&schema));
             let pending = catch_up::pending(&schema);
             found.retain(|difference| !pending.contains(&scope::validation(&difference.key)));
@@ -261,7 +261,7 @@ fn migrate_modules() -> TableIterator<
             add_later_triggers(&engines::all());
         }
         is_earlier.then(compat::run);
-        lost::remember_existing(&engines::all());
+        lost_rules::remember_existing(&engines::all());
         TableIterator::new(rows)
     })
 }
@@ -286,7 +286,7 @@ fn migrate(
     let outcome = upgrade.and_then(|upgrade| attempt(|| upgrade.run()));
     let failure = outcome.err();
     let now = if let Some(error) = &failure {
-        module_run.end(Ending::Failed(error));
+        module_run.end(RunOutcome::Failed(error));
         version.clone()
     } else {
         VERSION.to_owned()

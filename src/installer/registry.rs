@@ -1,7 +1,7 @@
 //! Reads and writes `community_state`, which records the modules, their schemas and their objects. If that schema
 //! exists, CREATE EXTENSION installs nothing, because a restored dump brings the tables.
 
-use super::compare::describe::{Description, FactKey};
+use super::compare::describe::{FactKey, SchemaDescription};
 use super::topics::definition::{self, Module, VERSION};
 use crate::error;
 use crate::pg::query::{self, Unpinned};
@@ -139,27 +139,27 @@ fn notify_postgrest() {
 
 /// Objects that the registry holds of a schema, by their origin: see `state/registry.sql`.
 #[derive(Clone, Copy)]
-pub enum Origin {
+pub enum ObjectOrigin {
     Module,
     Kept,
     Before,
     Comment,
 }
 
-impl Origin {
+impl ObjectOrigin {
     fn name(self) -> &'static str {
         match self {
-            Origin::Module => "module",
-            Origin::Kept => "kept",
-            Origin::Before => "before",
-            Origin::Comment => "comment",
+            ObjectOrigin::Module => "module",
+            ObjectOrigin::Kept => "kept",
+            ObjectOrigin::Before => "before",
+            ObjectOrigin::Comment => "comment",
         }
     }
 }
 
-pub fn objects(schema: &str, origin: Origin) -> Description {
+pub fn objects(schema: &str, origin: ObjectOrigin) -> SchemaDescription {
     if !exists() {
-        return Description::default();
+        return SchemaDescription::default();
     }
     let facts = query::rows(
         "SELECT kind, relation, name, definition, is_private FROM community_state.module_object
@@ -167,10 +167,10 @@ pub fn objects(schema: &str, origin: Origin) -> Description {
         &[schema.into(), origin.name().into()],
         FactKey::read,
     );
-    Description { facts }
+    SchemaDescription { facts }
 }
 
-pub fn record_objects(schema: &str, origin: Origin, objects: &Description) {
+pub fn record_objects(schema: &str, origin: ObjectOrigin, objects: &SchemaDescription) {
     run(
         "DELETE FROM community_state.module_object WHERE schema = $1 AND origin = $2",
         &[schema.into(), origin.name().into()],

@@ -9,7 +9,7 @@ use crate::engines;
 use crate::pg::catalog::{self};
 use crate::pg::owner_rights::as_owner;
 use crate::pg::query::{self, Snapshot};
-use crate::pg::trees::ddl_command::Event;
+use crate::pg::trees::ddl_command::DdlEvent;
 use crate::pg::writer;
 use pgrx::pg_sys::Oid;
 use pgrx::prelude::*;
@@ -41,7 +41,7 @@ backend_state! {
 fn after_create(call: pg_sys::FunctionCallInfo) {
     let _snapshot = Snapshot::PerQuery.enter();
     let user = catalog::current_user();
-    let is_restore = Event::of(&call).is_some() && writer::is_restore(user);
+    let is_restore = DdlEvent::of(&call).is_some() && writer::is_restore(user);
     if !is_restore || !Snapshot::Latest.run(|| query::is_true(HAS_DEFAULTS, &[])) {
         return;
     }

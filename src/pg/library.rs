@@ -32,7 +32,7 @@ WHERE datname = current_database() AND backend_type = 'client backend' AND pid <
 /// time of the file and the start of every session.
 pub fn older_sessions() -> Vec<String> {
     RoleSwitch::restricted(pg_sys::BOOTSTRAP_SUPERUSERID.into())
-        .under(SAFE_PATH)
+        .with_settings(SAFE_PATH)
         .run(|| query::values(OLDER_SESSIONS, &[file().into()]))
 }
 
@@ -47,7 +47,7 @@ pub fn compare_extension_with(version: &str) -> Option<Ordering> {
 }
 
 /// Replaces the hint of an error about a trigger or a seal, if a later release than this library may have written it.
-pub fn explain(error: ErrorReport) -> ErrorReport {
+pub fn with_version_hint(error: ErrorReport) -> ErrorReport {
     if compare_extension_with(env!("CARGO_PKG_VERSION")) == Some(Ordering::Greater) {
         error
             .set_hint("Reconnect: this session has the library from before ALTER EXTENSION UPDATE.")

@@ -162,7 +162,7 @@ argument!(List, "text[]");
 argument!(NameList, "text[]");
 
 /// Raises a pending cancel, or 53200 unless `bytes` of memory can be had. Long loops call this before they allocate more.
-pub fn require_room(bytes: usize) {
+pub fn require_free_memory(bytes: usize) {
     pgrx::check_for_interrupts!();
     let mut room = Vec::<u8>::new();
     if room.try_reserve_exact(bytes).is_err() {
@@ -174,15 +174,15 @@ pub fn require_room(bytes: usize) {
 
 /// The estimated size, in bytes, of collections that grow with the data.
 #[derive(Default)]
-pub struct Growth(usize);
+pub struct MemoryGrowth(usize);
 
-impl Growth {
-    /// Calls [`require_room`] after each megabyte. It asks for the whole size again, because a full collection doubles.
+impl MemoryGrowth {
+    /// Calls [`require_free_memory`] after each megabyte. It asks for the whole size again, because a full collection doubles.
     pub fn add(&mut self, bytes: usize) {
         let before = self.0;
         self.0 += bytes;
         if self.0 / MB > before / MB {
-            require_room(self.0 + 8 * MB);
+            require_free_memory(self.0 + 8 * MB);
         }
     }
 }

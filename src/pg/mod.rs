@@ -24,7 +24,7 @@ pub mod placeholders;
 pub mod query;
 pub mod random;
 pub mod refusal;
-pub mod removal;
+pub mod retention_write;
 pub mod role_switch;
 pub mod rollup_write;
 pub mod rows;

@@ -48,7 +48,9 @@ pub fn as_state_owner<T>(work: impl FnOnce() -> T) -> T {
 /// Runs `work` as `owner` of objects that it reads or changes. Names resolve in PostgreSQL's own schema only, and
 /// nothing that `work` sets off outlasts it.
 pub fn as_owner<T>(owner: pg_sys::Oid, work: impl FnOnce() -> T) -> T {
-    RoleSwitch::restricted(owner).under(SAFE_PATH).run(work)
+    RoleSwitch::restricted(owner)
+        .with_settings(SAFE_PATH)
+        .run(work)
 }
 
 /// Returns the roles whose tables have an engine, if the caller has their privileges and they may call the engines.

@@ -2,7 +2,7 @@
 //! fields, so the trigger returns its refusal, and the error is raised outside pgrx's guard.
 
 use crate::pg::query::Snapshot;
-use crate::pg::rows::row::Row;
+use crate::pg::rows::row::TriggerTuple;
 use crate::pg::utf8;
 use pgrx::pg_sys::panic::{ErrorReport, pgrx_extern_c_guard};
 use pgrx::prelude::*;
@@ -14,10 +14,11 @@ pub struct Refusal {
 }
 
 /// The new row, or the reason to refuse it.
-pub type Verdict<'a> = Result<Row<'a>, Refusal>;
+pub type Verdict<'a> = Result<TriggerTuple<'a>, Refusal>;
 
 /// The work of a trigger, given the old and the new row.
-type Judge = for<'a> fn(&'a PgTrigger<'a>, Option<Row<'a>>, Row<'a>) -> Verdict<'a>;
+type Judge =
+    for<'a> fn(&'a PgTrigger<'a>, Option<TriggerTuple<'a>>, TriggerTuple<'a>) -> Verdict<'a>;
 
 unsafe extern "C-unwind" {
     fn ThrowErrorData(error: *mut pg_sys::ErrorData);
@@ -58,7 +59,7 @@ pub unsafe fn run(call: pg_sys::FunctionCallInfo, judge: Judge) -> pg_sys::Datum
             if trigger.trigger_data().tg_trigtuple.is_null() {
                 misplaced();
             }
-            let (old, Some(new)) = Row::old_and_new(&trigger) else {
+            let (old, Some(new)) = TriggerTuple::old_and_new(&trigger) else {
                 misplaced()
             };
             match judge(&trigger, old, new) {

@@ -38,7 +38,7 @@ impl<'a> RoleSwitch<'a> {
     }
 
     /// Applies the settings as [`context::with_settings`] does.
-    pub fn under(self, settings: &'a [Setting<'a>]) -> Self {
+    pub fn with_settings(self, settings: &'a [Setting<'a>]) -> Self {
         RoleSwitch {
             settings: Some(settings),
             ..self

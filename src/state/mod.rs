@@ -11,7 +11,7 @@ pub mod module_run;
 pub mod module_tables;
 pub mod restore;
 
-use crate::pg::catalog::lookup::{self, Name};
+use crate::pg::catalog::lookup::{self, RelationName};
 use crate::pg::catalog::{self, alter};
 use crate::pg::owner_rights::as_owner;
 use crate::pg::query::{self, Snapshot};
@@ -37,26 +37,26 @@ const ADDED_TABLES: &[(&str, &str)] = &[
 ];
 
 /// Checks whether a table exists. One of a later release is missing before the update, and in a restored dump.
-pub fn has(table: &str) -> bool {
+pub fn has_table(table: &str) -> bool {
     catalog::find("community_state", table).is_some()
 }
 
 /// Runs `work` as the owner of one of the tables. Returns `None` if the table is missing.
 pub fn as_owner_of<T>(table: &str, work: impl FnOnce() -> T) -> Option<T> {
-    let table = Name::new("community_state", table).find_table()?;
+    let table = RelationName::new("community_state", table).find_table()?;
     Some(as_owner(lookup::owner(table)?, work))
 }
 
 /// Creates the tables, or brings them to the present format. The caller acts as the state's owner.
 pub fn create() {
     take_over();
-    if !has("module") {
+    if !has_table("module") {
         query::execute_ddl(include_str!("registry.sql"));
     } else {
         compat::migrate_registry();
     }
     for (name, definition) in ADDED_TABLES {
-        if !has(name) {
+        if !has_table(name) {
             query::execute_ddl(definition);
         }
     }
@@ -65,7 +65,7 @@ pub fn create() {
 
 /// Creates the table that `maintain` needs even before the update.
 pub fn create_progress() {
-    if !has("maintenance_progress") {
+    if !has_table("maintenance_progress") {
         query::execute_ddl(include_str!("progress.sql"));
     }
 }
@@ -85,7 +85,7 @@ pub fn take_over() {
 
 /// Opens the schema if it has no module, and closes it otherwise. The caller acts as the state's owner.
 pub fn follow_modules() {
-    if has("module") {
+    if has_table("module") {
         let statements = query::values::<String>(include_str!("open.sql"), &[]);
         statements.iter().for_each(|one| query::execute_ddl(one));
     }

@@ -11,7 +11,7 @@ pub enum RunKind {
     CatchUp,
 }
 
-pub enum Ending<'a> {
+pub enum RunOutcome<'a> {
     /// A later batch continues the same record.
     Paused,
     Finished,
@@ -52,7 +52,7 @@ impl ModuleRun {
     }
 
     /// Records nothing before ALTER EXTENSION UPDATE, which creates the table.
-    pub fn end(self, ending: Ending) {
+    pub fn end(self, ending: RunOutcome) {
         if catalog::find_named(c"community_state", c"module_run").is_none() {
             return;
         }
@@ -62,11 +62,11 @@ impl ModuleRun {
             RunKind::CatchUp => "catch_up",
         };
         let (rows, error) = match ending {
-            Ending::Failed(error) => (0, Some(error)),
+            RunOutcome::Failed(error) => (0, Some(error)),
             // The counts of a dropped table go with it.
             _ => ((written_rows(&self.schema) - self.rows_before).max(0), None),
         };
-        let finished_at = (!matches!(ending, Ending::Paused)).then(clock_timestamp);
+        let finished_at = (!matches!(ending, RunOutcome::Paused)).then(clock_timestamp);
         let arguments = [
             self.schema.into(),
             kind.into(),
@@ -93,6 +93,6 @@ pub fn has_migration_failed(schema: &str) -> bool {
 pub fn fail_catch_up(error: &str) {
     let first = "SELECT min(schema) FROM community_state.catch_up JOIN community_state.module USING (schema) WHERE removed_at IS NULL";
     for schema in query::values::<String>(first, &[]) {
-        ModuleRun::start(&schema, RunKind::CatchUp).end(Ending::Failed(error));
+        ModuleRun::start(&schema, RunKind::CatchUp).end(RunOutcome::Failed(error));
     }
 }

@@ -1,7 +1,7 @@
 //! Tells the tables of modules from those of the application.
 
 use super::as_owner_of;
-use crate::pg::catalog::lookup::Name;
+use crate::pg::catalog::lookup::RelationName;
 use crate::pg::query::{self, Snapshot};
 
 /// The modules have thousands of objects, so this reads only those of the table's schema.
@@ -11,7 +11,7 @@ SELECT m.module FROM community_state.module m, LATERAL (
     WHERE (o.schema, o.origin, o.kind, o.relation) = (m.schema, 'module', 'table', $2) AND o.is_private = (m.schema <> $1) LIMIT 1) o
 WHERE $1 IN (m.schema, m.schema || '_private') AND (m.removed_at IS NULL OR $3)";
 
-fn module(table: &Name, may_be_removed: bool) -> Option<String> {
+fn module(table: &RelationName, may_be_removed: bool) -> Option<String> {
     let arguments = [
         table.schema.as_str().into(),
         table.relation.as_str().into(),
@@ -23,17 +23,17 @@ fn module(table: &Name, may_be_removed: bool) -> Option<String> {
 }
 
 /// Checks whether a module has the table, or has left it behind.
-pub fn has(table: &Name) -> bool {
+pub fn has(table: &RelationName) -> bool {
     module(table, true).is_some()
 }
 
 /// Returns the installed module that has the table.
-pub fn installed_module(table: &Name) -> Option<String> {
+pub fn installed_module(table: &RelationName) -> Option<String> {
     module(table, false)
 }
 
 /// Returns the columns that a module defines in the table.
-pub fn columns(table: &Name) -> Vec<String> {
+pub fn columns(table: &RelationName) -> Vec<String> {
     let query = "SELECT name FROM community_state.module_object
                  WHERE (schema, origin, kind, relation) = ($1, 'module', 'column', $2) ORDER BY name";
     let arguments = [table.schema.as_str().into(), table.relation.as_str().into()];

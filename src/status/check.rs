@@ -4,7 +4,7 @@ use super::recurring::{self, ModuleCheck};
 use crate::attachment::finding::Finding;
 use crate::attachment::guard;
 use crate::engines::audit::recording::{self, OwnRecording};
-use crate::engines::person::questions::gaps::{self, Gaps};
+use crate::engines::person::questions::gaps::{self, OpenQuestions};
 use crate::installer::adopted::{self, AdoptionFindings};
 use crate::pg::context::with_standard_sql;
 use crate::pg::owner_rights::{as_owner, as_state_owner, engine_owners, is_state_owner};
@@ -13,7 +13,7 @@ use crate::{engines, state};
 use std::cell::OnceCell;
 use std::collections::HashMap;
 
-pub struct Check {
+pub struct HealthCheck {
     pub name: &'static str,
     /// The heading in `doctor()`.
     pub title: &'static str,
@@ -54,15 +54,15 @@ impl Precondition {
             "SELECT has_function_privilege(to_regproc('community_core.' || $1), 'EXECUTE')";
         match *self {
             Precondition::Always => true,
-            Precondition::HasTable(table) => state::has(table),
+            Precondition::HasTable(table) => state::has_table(table),
             Precondition::MayCall(function) => query::is_true(may_call, &[function.into()]),
         }
     }
 }
 
 /// A row of `status()`.
-pub struct Row {
-    pub check: &'static Check,
+pub struct StatusRow {
+    pub check: &'static HealthCheck,
     pub unit: &'static str,
     pub finding: Finding,
     /// The row has the fixes of another row, which describes the same fault better.
@@ -73,9 +73,9 @@ pub struct Row {
 #[derive(Default)]
 pub struct Inspection {
     pub check_name: &'static str,
-    pub rows: Vec<Row>,
+    pub rows: Vec<StatusRow>,
     recordings: OnceCell<Vec<OwnRecording>>,
-    gaps: OnceCell<Vec<Gaps>>,
+    gaps: OnceCell<Vec<OpenQuestions>>,
     adoption: OnceCell<AdoptionFindings>,
     module_checks: OnceCell<Vec<ModuleCheck>>,
 }
@@ -85,7 +85,7 @@ impl Inspection {
         self.recordings.get_or_init(recording::of_caller)
     }
 
-    pub fn gaps(&self) -> &[Gaps] {
+    pub fn gaps(&self) -> &[OpenQuestions] {
         self.gaps.get_or_init(|| gaps::all(&engines::all()))
     }
 
@@ -98,7 +98,7 @@ impl Inspection {
     }
 
     /// Keeps one row for each object: the first of its most severe findings. Members of an owner's role see its objects, too.
-    fn add(&mut self, row: Row, places: &mut HashMap<String, usize>) {
+    fn add(&mut self, row: StatusRow, places: &mut HashMap<String, usize>) {
         let place = *places
             .entry(row.finding.object.clone())
             .or_insert(self.rows.len());
@@ -110,10 +110,10 @@ impl Inspection {
     }
 }
 
-pub fn run_all(checks: &'static [Check]) -> Vec<Row> {
+pub fn run_all(checks: &'static [HealthCheck]) -> Vec<StatusRow> {
     guard::reset_lock_timeout();
     with_standard_sql(|| {
-        let has_state = state::has("module_object") && is_state_owner();
+        let has_state = state::has_table("module_object") && is_state_owner();
         let owners = engine_owners();
         let mut inspection = Inspection::default();
         for check in checks {
@@ -136,7 +136,7 @@ pub fn run_all(checks: &'static [Check]) -> Vec<Row> {
                         .collect(),
                 };
                 for finding in findings {
-                    let row = Row {
+                    let row = StatusRow {
                         check,
                         unit: probe.unit,
                         finding,

@@ -5,14 +5,14 @@
 
 use super::check::CheckRole::{Caller, StateOwner, TableOwners};
 use super::check::Precondition::{Always, HasTable, MayCall};
-use super::check::{Check, Probe};
+use super::check::{HealthCheck, Probe};
 use super::{faults, modules, personal_data, samples, sql_check};
 use crate::engines::benchmark::setup::checks as benchmark;
 use crate::engines::{self, audit, input, pair, person, protect, retention, rollup};
 
 macro_rules! checks {
     ($($name:ident $title:literal { $($role:expr, $precondition:expr, $unit:literal, $find:expr;)+ })+) => {
-        pub static CHECKS: &[Check] = &[$(Check {
+        pub static CHECKS: &[HealthCheck] = &[$(HealthCheck {
             name: stringify!($name),
             title: $title,
             probes: &[$(Probe { role: $role, precondition: $precondition, unit: $unit, find: $find }),+],
@@ -223,7 +223,7 @@ checks! {
         TableOwners, Always, "people", |_| benchmark::consents();
     }
     benchmark_rest "A benchmark is in its 30-day cooldown." {
-        TableOwners, Always, "objects", |_| benchmark::resting();
+        TableOwners, Always, "objects", |_| benchmark::in_cooldown();
     }
     benchmark_accuracy "A published average is inaccurate." {
         TableOwners, MayCall("benchmark_accuracy"), "groups", |_| engines::benchmark::accuracy::findings();

@@ -1,14 +1,14 @@
 //! The checks that concern all features alike: damaged attachments, lost triggers and unfinished tasks.
 
-use super::check::{Inspection, Row};
+use super::check::{Inspection, StatusRow};
 use super::progress::Obstacle;
 use super::sql_check;
 use crate::attachment::cause::{self, Cause};
-use crate::attachment::finding::{Finding, Severity, Subject};
+use crate::attachment::feature::{Engine, FeatureSpec};
+use crate::attachment::finding::{Finding, FindingSubject, Severity};
 use crate::attachment::fix::{Fix, select};
-use crate::attachment::kind::{Engine, Kind};
-use crate::attachment::listing::{self, Listed};
-use crate::attachment::lost;
+use crate::attachment::listing::{self, ListedAttachment};
+use crate::attachment::lost_rules;
 use crate::attachment::store::Attachment;
 use crate::attachment::table::Table;
 use crate::engines::audit::spec::Recording;
@@ -26,9 +26,9 @@ pub fn attachments() -> Vec<Finding> {
     })
 }
 
-fn damaged(one: Listed) -> Option<Finding> {
-    let problems = cause::line(&one.causes)?;
-    let level = if one.causes.iter().all(Cause::is_doubt) {
+fn damaged(one: ListedAttachment) -> Option<Finding> {
+    let problems = cause::describe_all(&one.causes)?;
+    let level = if one.causes.iter().all(Cause::is_uncertain_secret) {
         Severity::Warn
     } else {
         Severity::Error
@@ -79,15 +79,15 @@ fn damaged(one: Listed) -> Option<Finding> {
     Some(finding)
 }
 
-fn subject(part: &Attachment) -> Option<Subject> {
+fn subject(part: &Attachment) -> Option<FindingSubject> {
     if part.typed::<Recording>().is_some() {
-        return Some(Subject::Recording(part.table.name.to_string()));
+        return Some(FindingSubject::Recording(part.table.name.to_string()));
     }
     if part.typed::<Benchmark>().is_some() {
-        return part.label().map(Subject::Benchmark);
+        return part.label().map(FindingSubject::Benchmark);
     }
     let rollup = part.typed::<Rollups>()?.counters.first()?;
-    Some(Subject::Rollup(format!(
+    Some(FindingSubject::Rollup(format!(
         "{}.{}",
         rollup.parent, rollup.column
     )))
@@ -95,17 +95,17 @@ fn subject(part: &Attachment) -> Option<Subject> {
 
 /// Omits the recordings that `recording_lost` has reported, so that one fault has one hint.
 pub fn lost_rules(run: &Inspection) -> Vec<Finding> {
-    lost::findings(&engines::all(), |engine: &Engine, table: &Table| {
+    lost_rules::findings(&engines::all(), |engine: &Engine, table: &Table| {
         let object = table.name.to_string();
         let reports =
-            |row: &Row| row.check.name == "recording_lost" && row.finding.object == object;
+            |row: &StatusRow| row.check.name == "recording_lost" && row.finding.object == object;
         std::ptr::eq(engine, Recording::engine()) && run.rows.iter().any(reports)
     })
 }
 
 /// The query reads the registry of modules, but only the caller may be able to read the logs that it returns.
 pub fn lost_triggers() -> Vec<Finding> {
-    if !crate::state::has("module_object") || !is_state_owner() {
+    if !crate::state::has_table("module_object") || !is_state_owner() {
         return Vec::new();
     }
     let mut lost = as_state_owner(|| sql_check::once(include_str!("queries/triggers_lost.sql")));

@@ -1,8 +1,8 @@
-//! The SQL functions behind `maintain`. The procedure only commits; [`Run`] decides what happens between its commits.
+//! The SQL functions behind `maintain`. The procedure only commits; [`MaintenanceRun`] decides what happens between its commits.
 
-use super::outcome::Outcome;
+use super::outcome::TaskOutcome;
 use super::progress;
-use super::run::Run;
+use super::run::MaintenanceRun;
 use super::task::Task;
 use crate::error::required;
 use crate::pg::owner_rights::as_state_owner;
@@ -14,20 +14,20 @@ use std::cell::Cell;
 
 backend_state! {
     /// The run of this session, between two of its transactions.
-    static RUN: Cell<Option<Run>> = const { Cell::new(None) };
+    static RUN: Cell<Option<MaintenanceRun>> = const { Cell::new(None) };
 }
 
 #[pg_extern]
 fn begin_maintenance(time_limit: Option<Interval>) {
     let _snapshot = Snapshot::PerQuery.enter();
     RUN.take();
-    RUN.set(Run::begin(time_limit));
+    RUN.set(MaintenanceRun::begin(time_limit));
 }
 
 #[pg_extern]
 fn continue_maintenance() -> bool {
     let _snapshot = Snapshot::PerQuery.enter();
-    let run = RUN.take().and_then(Run::step);
+    let run = RUN.take().and_then(MaintenanceRun::step);
     let goes_on = run.is_some();
     RUN.set(run);
     goes_on
@@ -43,22 +43,22 @@ fn maintenance_tasks() -> SetOfIterator<'static, String> {
 #[pg_extern]
 fn run_maintenance_task(task: Option<&str>) -> bool {
     let _snapshot = Snapshot::PerQuery.enter();
-    !matches!(run_alone(required(task, "task")), Outcome::Problem(_))
+    !matches!(run_alone(required(task, "task")), TaskOutcome::Problem(_))
 }
 
 #[pg_extern]
 fn run_maintenance_batch(task: Option<&str>) -> bool {
     let _snapshot = Snapshot::PerQuery.enter();
-    matches!(run_alone(required(task, "task")), Outcome::HasMore)
+    matches!(run_alone(required(task, "task")), TaskOutcome::HasMore)
 }
 
 /// Runs and records a statement outside a run.
-fn run_alone(statement: &str) -> Outcome {
+fn run_alone(statement: &str) -> TaskOutcome {
     as_state_owner(|| {
         crate::state::restore::refuse_if_running();
         crate::state::take_over();
         let outcome = attempt(|| Task::named(statement).run_statement());
-        let outcome = outcome.unwrap_or_else(|failure| Outcome::Problem(message(&failure)));
+        let outcome = outcome.unwrap_or_else(|failure| TaskOutcome::Problem(message(&failure)));
         progress::finish(statement, outcome.problem());
         outcome
     })

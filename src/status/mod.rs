@@ -28,11 +28,11 @@ mod verification;
 use crate::attachment::fix;
 use crate::pg::query::Snapshot;
 use crate::state::restore;
-use check::Row;
+use check::StatusRow;
 use pgrx::AnyNumeric;
 use pgrx::prelude::*;
 
-fn inspect() -> Vec<Row> {
+fn inspect() -> Vec<StatusRow> {
     let mut rows = check::run_all(checks::CHECKS);
     remedy::unify(&mut rows);
     // A fix could create a trigger that the dump also contains, which would stop the restore.

@@ -1,6 +1,6 @@
 //! The result of one step of a task.
 
-pub enum Outcome {
+pub enum TaskOutcome {
     Done,
     /// The step is committed, and the task gets another.
     HasMore,
@@ -8,14 +8,14 @@ pub enum Outcome {
     Problem(String),
 }
 
-impl Outcome {
-    pub fn faults(count: usize) -> Outcome {
-        Outcome::Problem(format!("{count} faults"))
+impl TaskOutcome {
+    pub fn faults(count: usize) -> TaskOutcome {
+        TaskOutcome::Problem(format!("{count} faults"))
     }
 
     pub fn problem(&self) -> Option<&str> {
         match self {
-            Outcome::Problem(problem) => Some(problem),
+            TaskOutcome::Problem(problem) => Some(problem),
             _ => None,
         }
     }

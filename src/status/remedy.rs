@@ -1,15 +1,15 @@
 //! Gives all rows about one fault the same fixes. Several checks can see a fault, and the one that knows most supplies them.
 
-use super::check::Row;
+use super::check::StatusRow;
 use crate::attachment::cause::{self, Cause};
-use crate::attachment::finding::{Finding, Severity, Subject};
+use crate::attachment::finding::{Finding, FindingSubject, Severity};
 use crate::attachment::fix::Fix;
 use crate::state::restore;
 
 /// The checks that list an attachment's problems, the one with the best hint first.
 const ABOUT_ATTACHMENTS: [&str; 3] = ["counter_problem", "audit_protection", "attachment"];
 
-pub fn unify(rows: &mut [Row]) {
+pub fn unify(rows: &mut [StatusRow]) {
     complete_causes(rows);
     let better: Vec<_> = rows
         .iter()
@@ -35,15 +35,15 @@ pub fn during_restore(table: &str) -> Vec<Fix> {
 }
 
 /// Gives the rows of SQL checks their causes, and prefers the fixes of a cause to those of the check.
-fn complete_causes(rows: &mut [Row]) {
+fn complete_causes(rows: &mut [StatusRow]) {
     let rollups: Vec<_> = rows
         .iter()
         .filter_map(|row| match &row.finding.subject {
-            Some(Subject::Rollup(name)) => Some((name.clone(), row.finding.causes.clone())),
+            Some(FindingSubject::Rollup(name)) => Some((name.clone(), row.finding.causes.clone())),
             _ => None,
         })
         .collect();
-    for Row { check, finding, .. } in rows {
+    for StatusRow { check, finding, .. } in rows {
         if check.name == "trigger_off" {
             let triggers = finding.triggers.iter().cloned();
             finding.causes = triggers.map(Cause::DisabledTrigger).collect();
@@ -60,7 +60,7 @@ fn complete_causes(rows: &mut [Row]) {
 }
 
 /// Returns the row whose fixes remove the fault.
-fn best<'a>(row: &Row, rows: &'a [Row]) -> Option<&'a Row> {
+fn best<'a>(row: &StatusRow, rows: &'a [StatusRow]) -> Option<&'a StatusRow> {
     let own = &row.finding;
     if own.causes.is_empty() {
         return None;
@@ -69,27 +69,27 @@ fn best<'a>(row: &Row, rows: &'a [Row]) -> Option<&'a Row> {
         rows.iter()
             .filter(move |row| row.check.name == check && row.finding.level != Severity::Ok)
     };
-    let shares = |other: &&Row| {
+    let shares = |other: &&StatusRow| {
         own.causes
             .iter()
             .any(|cause| other.finding.causes.contains(cause))
     };
     let is_only_off = |finding: &Finding| finding.causes.iter().all(Cause::is_disabled_trigger);
-    let of_module = of("rules").find(|Row { finding: rules, .. }| {
+    let of_module = of("rules").find(|StatusRow { finding: rules, .. }| {
         let mut triggers = own.causes.iter().map(Cause::trigger);
         matches!(rules.fixes[..], [Fix::Repair(_)])
             && triggers
                 .all(|trigger| trigger.is_some_and(|trigger| rules.triggers.contains(trigger)))
     });
     let of_subject = || match &own.subject {
-        Some(Subject::Benchmark(name)) => {
+        Some(FindingSubject::Benchmark(name)) => {
             of("benchmark_source").find(|other| other.finding.object == *name)
         }
-        Some(Subject::Recording(table))
+        Some(FindingSubject::Recording(table))
             if own
                 .causes
                 .iter()
-                .all(|cause| matches!(cause, Cause::BarePartition(_))) =>
+                .all(|cause| matches!(cause, Cause::PartitionWithoutTriggers(_))) =>
         {
             of("audit_unrecorded").find(|other| other.finding.object == *table)
         }
@@ -98,7 +98,7 @@ fn best<'a>(row: &Row, rows: &'a [Row]) -> Option<&'a Row> {
     // Enabling a trigger is no remedy for an engine that has lost its log, too.
     let of_damage = || {
         let mut related = ABOUT_ATTACHMENTS.into_iter().flat_map(of).filter(shares);
-        related.find(|Row { check, finding, .. }| {
+        related.find(|StatusRow { check, finding, .. }| {
             if is_only_off(own) {
                 row.check.name == "trigger_off"
                     && !is_only_off(finding)

@@ -1,8 +1,8 @@
 //! Writes the lines of `doctor()`: a section for each problem, and a verdict.
 
-use super::check::Row;
+use super::check::StatusRow;
 use crate::attachment::finding::{Finding, Severity};
-use crate::attachment::fix::{self, Action, Fix};
+use crate::attachment::fix::{self, Fix, FixStatement};
 use crate::text::sql_layout::{wrap_prose, wrap_sql};
 use std::cmp::Reverse;
 use std::collections::{BTreeSet, HashMap};
@@ -12,10 +12,10 @@ const INDENT: &str = "  ";
 /// The findings that have the same fixes. The first one supplies the heading.
 struct Section<'a> {
     level: Severity,
-    findings: Vec<(&'a Row, &'a Finding)>,
+    findings: Vec<(&'a StatusRow, &'a Finding)>,
 }
 
-pub fn lines(rows: &[Row]) -> Vec<String> {
+pub fn lines(rows: &[StatusRow]) -> Vec<String> {
     let sections = sections(rows);
     let mut lines: Vec<_> = sections.iter().flat_map(Section::lines).collect();
     lines.extend(wrap_prose(&verdict(&sections), ""));
@@ -39,7 +39,7 @@ pub fn during_restore(table: &str) -> Vec<String> {
     [wrap_prose(heading, ""), fix_lines(&fixes)].concat()
 }
 
-fn sections(rows: &[Row]) -> Vec<Section<'_>> {
+fn sections(rows: &[StatusRow]) -> Vec<Section<'_>> {
     let mut problems: Vec<_> = rows
         .iter()
         .filter(|row| row.finding.level != Severity::Ok)
@@ -71,7 +71,7 @@ fn sections(rows: &[Row]) -> Vec<Section<'_>> {
 
 impl Section<'_> {
     fn lines(&self) -> Vec<String> {
-        let (Row { check, .. }, first) = self.findings[0];
+        let (StatusRow { check, .. }, first) = self.findings[0];
         let level = match self.level {
             Severity::Error => "Error",
             Severity::Warn | Severity::Ok => "Warning",
@@ -131,7 +131,7 @@ fn fix_lines(fixes: &[Fix]) -> Vec<String> {
     lines
 }
 
-fn action_lines(action: &Action) -> Vec<String> {
+fn action_lines(action: &FixStatement) -> Vec<String> {
     let mut introduction = format!("{}:", action.condition);
     if let Some(initial) = introduction.get_mut(..1) {
         initial.make_ascii_uppercase();

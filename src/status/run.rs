@@ -3,7 +3,7 @@
 //! Each step is a transaction. A task with more to do goes to the end of the queue, so a backlog holds up no other task.
 //! The start of a task is committed before its first step, so even a cancelled call leaves a trace.
 
-use super::outcome::Outcome;
+use super::outcome::TaskOutcome;
 use super::progress::{self, Obstacle};
 use super::task::{Occasion, Task};
 use super::verification::SLICE;
@@ -25,7 +25,7 @@ const LONGEST_WAIT: Duration = Duration::from_secs(2);
 const LONGEST_STEP: Duration = Duration::from_secs(10);
 const FEWEST_ROWS: i64 = 100;
 
-pub struct Run {
+pub struct MaintenanceRun {
     occasion: Occasion,
     deadline: Deadline,
     queue: VecDeque<Turn>,
@@ -38,16 +38,16 @@ struct Turn {
     is_started: bool,
 }
 
-impl Run {
+impl MaintenanceRun {
     /// Returns `None` if another session is running.
-    pub fn begin(time_limit: Option<Interval>) -> Option<Run> {
+    pub fn begin(time_limit: Option<Interval>) -> Option<MaintenanceRun> {
         let clock = "SELECT gen_random_uuid(), now, now + $1 FROM clock_timestamp() AS now";
         let read = |row: &Record| {
             let (id, start) = (row.required(1), row.required(2));
             (Occasion { id, start }, Deadline::at(row.get(3)))
         };
         let (occasion, deadline) = query::rows(clock, &[time_limit.into()], read).pop()?;
-        if !as_state_owner(maintenance_lock::try_take) {
+        if !as_state_owner(maintenance_lock::try_acquire) {
             notice!("maintain() is running in another session, so this call does nothing");
             return None;
         }
@@ -55,7 +55,7 @@ impl Run {
         as_state_owner(restore::refuse_if_running);
         as_state_owner(crate::state::take_over);
         let queue = plan(deadline);
-        let mut run = Run {
+        let mut run = MaintenanceRun {
             occasion,
             deadline,
             queue,
@@ -65,7 +65,7 @@ impl Run {
     }
 
     /// Does the next step. Returns `None` in place of a step when the run is over.
-    pub fn step(mut self) -> Option<Run> {
+    pub fn step(mut self) -> Option<MaintenanceRun> {
         let Some(mut turn) = self.queue.pop_front() else {
             maintenance_lock::release();
             return None;
@@ -86,7 +86,7 @@ impl Run {
             .attempt(|| turn.task.step(occasion, turn.rows));
         let statement = turn.task.statement.as_str();
         match result {
-            Ok(Outcome::HasMore) => {
+            Ok(TaskOutcome::HasMore) => {
                 if 4 * clock.elapsed() < self.deadline.time_left().min(LONGEST_STEP) {
                     turn.rows = (2 * turn.rows).min(1000 * SLICE);
                 }

@@ -3,7 +3,7 @@
 use super::sql_check;
 use crate::attachment::finding::Finding;
 use crate::attachment::guard;
-use crate::engines::retention::due::{self, Reading};
+use crate::engines::retention::due::{self, ScanExtent};
 use crate::engines::retention::policy;
 use crate::engines::rollup::repair::sample;
 
@@ -17,7 +17,7 @@ pub fn retention() -> Vec<Finding> {
             policy,
             pgrx::datum::now(),
             Some(MOST_DUE_ROWS),
-            Reading::Brief,
+            ScanExtent::Brief,
         );
         let arguments = [
             format!("{} {}", due.table_name, due.policy).into(),

@@ -11,7 +11,7 @@
 use crate::attachment::cause::TriggerName;
 use crate::attachment::finding::{Finding, Severity};
 use crate::attachment::fix::{self, Fix};
-use crate::pg::catalog::lookup::Name;
+use crate::pg::catalog::lookup::RelationName;
 use crate::pg::query::{self, Query, Record};
 use pgrx::datum::DatumWithOid;
 
@@ -24,7 +24,7 @@ pub fn findings(query: impl Query, arguments: &[DatumWithOid]) -> Vec<Finding> {
     query::rows(query, arguments, |row| {
         let names: Vec<String> = row.named("triggers").unwrap_or_default();
         let triggers = names.chunks_exact(3).map(|name| TriggerName {
-            table: Name::new(&name[0], &name[1]),
+            table: RelationName::new(&name[0], &name[1]),
             name: name[2].clone(),
         });
         Finding {

@@ -1,6 +1,6 @@
 //! Lists the tasks of `maintain`, and does one step of a task. A task is known by a statement that does its work by hand.
 
-use super::outcome::Outcome;
+use super::outcome::TaskOutcome;
 use super::verification::{self, chains::Chains, pages::Pages};
 use super::{progress, recurring, validation};
 use crate::attachment::daily::DailyCheck;
@@ -135,17 +135,17 @@ impl Task {
     }
 
     /// Runs the statement as it stands, without slices.
-    pub fn run_statement(&self) -> Outcome {
+    pub fn run_statement(&self) -> TaskOutcome {
         if matches!(self.work, Work::Rollups { .. } | Work::Log(_)) {
             return verify_whole(&self.statement);
         }
         if let Work::Daily(check, table) = self.work {
             Table::of(table).inspect(check.run);
-            return Outcome::Done;
+            return TaskOutcome::Done;
         }
         match (&self.work, count_rows(&self.statement)) {
-            (Work::Batches | Work::CatchUp, 1..) => Outcome::HasMore,
-            _ => Outcome::Done,
+            (Work::Batches | Work::CatchUp, 1..) => TaskOutcome::HasMore,
+            _ => TaskOutcome::Done,
         }
     }
 
@@ -158,9 +158,10 @@ impl Task {
     }
 
     /// Does the task, or about `rows` rows of it if it works in batches.
-    pub fn step(&mut self, occasion: Occasion, rows: i64) -> Outcome {
+    pub fn step(&mut self, occasion: Occasion, rows: i64) -> TaskOutcome {
         let statement = self.statement.as_str();
-        let verify = |sliced: Option<Outcome>| sliced.unwrap_or_else(|| verify_whole(statement));
+        let verify =
+            |sliced: Option<TaskOutcome>| sliced.unwrap_or_else(|| verify_whole(statement));
         match &mut self.work {
             Work::Statement
             | Work::Batches
@@ -252,10 +253,10 @@ fn log_verifications() -> Vec<Placed> {
 }
 
 /// Runs a verifier, which returns one row for each fault.
-fn verify_whole(statement: &str) -> Outcome {
+fn verify_whole(statement: &str) -> TaskOutcome {
     match count_rows(statement) {
-        0 => Outcome::Done,
-        faults => Outcome::faults(faults),
+        0 => TaskOutcome::Done,
+        faults => TaskOutcome::faults(faults),
     }
 }
 
@@ -263,11 +264,11 @@ fn count_rows(statement: &str) -> usize {
     query::execute(Unpinned(statement), &[])
 }
 
-fn validate_batch(parent: Oid) -> Outcome {
+fn validate_batch(parent: Oid) -> TaskOutcome {
     let step = || validation::step(Some(parent), &[]);
-    match batch::giving_way("validate_rollups", step) {
-        Some(None) => Outcome::Done,
-        _ => Outcome::HasMore,
+    match batch::run_unless_blocked("validate_rollups", step) {
+        Some(None) => TaskOutcome::Done,
+        _ => TaskOutcome::HasMore,
     }
 }
 
@@ -278,7 +279,7 @@ fn apply_retention(
     after: &mut Option<String>,
     occasion: Occasion,
     rows: i64,
-) -> Outcome {
+) -> TaskOutcome {
     let batch = "SELECT last, failure, $1::regclass::text
                  FROM community_core.apply_retention_batch($1::regclass, $2, $3::int, $4, $5, $6)";
     let arguments = [
@@ -299,8 +300,8 @@ fn apply_retention(
     *after = last;
     match (after, failure) {
         // Single rows that stay are a matter of the check retention_due.
-        (Some(_), _) => Outcome::HasMore,
-        (None, Some(failure)) => Outcome::Problem(failure),
-        (None, None) => Outcome::Done,
+        (Some(_), _) => TaskOutcome::HasMore,
+        (None, Some(failure)) => TaskOutcome::Problem(failure),
+        (None, None) => TaskOutcome::Done,
     }
 }

@@ -1,7 +1,7 @@
 //! Takes the steps of a validation for `validate_rollups`, `catch_up` and `maintain`. Each step commits its place in
 //! `community_state.maintenance_progress`, so any of them goes on where the last one stopped.
 
-use crate::engines::rollup::repair::validate::{Pending, ValidationStep};
+use crate::engines::rollup::repair::validate::{PendingRollups, ValidationStep};
 use crate::error::{self, batch as errors, required};
 use crate::pg::arguments::{Regclass, Texts};
 use crate::pg::catalog::{self, lookup, quote_literal};
@@ -30,7 +30,7 @@ pub fn task(parent: &str) -> String {
 
 /// Takes the next step for `parent`, or for any parent of the caller's. Without `after`, it goes on at the stored place.
 pub fn step(parent: Option<Oid>, after: &[String]) -> Option<ValidationStep> {
-    let pending = Pending::next(parent)?;
+    let pending = PendingRollups::next(parent)?;
     let task = task(pending.parent());
     let stored = || {
         let place = with_places(|| query::value::<JsonB>(PLACE, &[task.as_str().into()]));
@@ -73,7 +73,7 @@ fn validate_rollups_step(
     let _snapshot = Snapshot::PerQuery.enter();
     let after = after.map(|Texts(after)| after).unwrap_or_default();
     let next = || step(parent.map(Regclass::oid), &after);
-    TableIterator::new(match batch::giving_way("validate_rollups", next) {
+    TableIterator::new(match batch::run_unless_blocked("validate_rollups", next) {
         Some(step) => step.map(|step| (step.title, step.checked, step.corrected, step.next)),
         None => Some((String::new(), 0, 0, Some(after))),
     })

@@ -3,7 +3,6 @@
 pub mod clean;
 pub mod excerpt;
 pub mod fold;
-pub mod holes;
 pub mod json;
 pub mod link;
 pub mod phone;
@@ -11,6 +10,7 @@ pub mod query;
 pub mod redact;
 pub mod secret;
 pub mod sql_layout;
+pub mod template;
 pub mod terms;
 pub mod words;
 

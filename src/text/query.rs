@@ -12,14 +12,14 @@ pub const NAME_MARK: char = '^';
 pub type Stemmer<'a> = &'a dyn Fn(&str) -> Vec<(String, u16)>;
 
 /// A word as it was typed, or a phrase in quotes.
-pub struct Term<'a> {
+pub struct SearchTerm<'a> {
     pub text: &'a str,
     pub is_excluded: bool,
     is_quoted: bool,
 }
 
 /// Returns the alternatives that `or` separates. A text matches an alternative if it meets all its terms.
-pub fn parse(query: &str) -> Vec<Vec<Term<'_>>> {
+pub fn parse(query: &str) -> Vec<Vec<SearchTerm<'_>>> {
     let mut alternatives = Vec::new();
     let mut terms = Vec::new();
     let mut rest = start(query, QUERY_CHARACTERS).trim();
@@ -42,7 +42,7 @@ pub fn parse(query: &str) -> Vec<Vec<Term<'_>>> {
         if text.eq_ignore_ascii_case("or") && !is_excluded && !is_quoted && !terms.is_empty() {
             alternatives.push(std::mem::take(&mut terms));
         } else if text.contains(is_word_character) {
-            terms.push(Term {
+            terms.push(SearchTerm {
                 text,
                 is_excluded,
                 is_quoted,
@@ -58,7 +58,7 @@ pub fn parse(query: &str) -> Vec<Vec<Term<'_>>> {
 /// Returns the text of a `tsquery`, or nothing for a query without words. An alternative that wants only stop words is
 /// read by `verbatim`, as a title of only stop words is. With `has_names`, a word also matches the start of a name.
 pub fn write(query: &str, stem: Stemmer, verbatim: Stemmer, has_names: bool) -> Option<String> {
-    let alternative = |terms: &Vec<Term>| {
+    let alternative = |terms: &Vec<SearchTerm>| {
         let wanted = |stem: Stemmer| {
             let wanted = terms.iter().filter(|term| !term.is_excluded);
             join(wanted.filter_map(|term| term.write(stem, has_names)), " & ")
@@ -82,7 +82,7 @@ fn join(parts: impl Iterator<Item = String>, operator: &str) -> Option<String> {
     (!parts.is_empty()).then(|| format!("({})", parts.join(operator)))
 }
 
-impl Term<'_> {
+impl SearchTerm<'_> {
     /// Lexemes consist of letters, digits and marks, so they need no escapes.
     fn write(&self, stem: Stemmer, has_names: bool) -> Option<String> {
         let readings: Vec<_> = readings(self.text)

@@ -61,14 +61,14 @@ fn escape_quoted(quoted: &str) -> String {
 }
 
 #[derive(Clone, Copy, PartialEq)]
-enum Language {
+enum TextSyntax {
     Sql,
     Prose,
 }
 
 /// Splits a text into words. SQL loses its `--` comments, which a line break would turn into code.
-fn words(mut rest: &str, language: Language) -> Vec<Word> {
-    let is_sql = language == Language::Sql;
+fn words(mut rest: &str, language: TextSyntax) -> Vec<Word> {
+    let is_sql = language == TextSyntax::Sql;
     let mut words = Vec::new();
     let mut word = Word::default();
     while let Some(character) = rest.chars().next() {
@@ -87,8 +87,8 @@ fn words(mut rest: &str, language: Language) -> Vec<Word> {
         } else if !is_inside_word && let Some(quoted) = quoted_length(rest) {
             length = quoted;
             match language {
-                Language::Sql => word.text += &escape_quoted(&rest[..length]),
-                Language::Prose => word.text += &rest[..length],
+                TextSyntax::Sql => word.text += &escape_quoted(&rest[..length]),
+                TextSyntax::Prose => word.text += &rest[..length],
             }
         } else {
             word.text.push(character);
@@ -103,7 +103,7 @@ fn words(mut rest: &str, language: Language) -> Vec<Word> {
 
 /// Spells SQL so that none of its names and literals can end a comment around it.
 pub fn for_comment(sql: &str) -> String {
-    let words = words(sql, Language::Sql).into_iter();
+    let words = words(sql, TextSyntax::Sql).into_iter();
     words.map(|word| word.gap + &word.text).collect()
 }
 
@@ -111,7 +111,7 @@ pub fn for_comment(sql: &str) -> String {
 pub fn wrap_prose(text: &str, indent: &str) -> Vec<String> {
     let mut lines: Vec<String> = Vec::new();
     let printable = escape_characters(text, "\\u", is_unprintable);
-    for Word { text, .. } in words(&printable, Language::Prose) {
+    for Word { text, .. } in words(&printable, TextSyntax::Prose) {
         match lines.last_mut() {
             Some(line) if width(line) + width(&text) < WIDTH => *line += &format!(" {text}"),
             Some(_) => lines.push(format!("  {text}")),
@@ -123,7 +123,7 @@ pub fn wrap_prose(text: &str, indent: &str) -> Vec<String> {
 
 /// Wraps and indents statements, and ends them with a semicolon. It keeps their own line breaks.
 pub fn wrap_sql(sql: &str) -> Vec<String> {
-    let mut words = words(sql, Language::Sql);
+    let mut words = words(sql, TextSyntax::Sql);
     if let Some(last) = words.last_mut().filter(|last| !last.text.ends_with(';')) {
         last.text.push(';');
     }

@@ -3,7 +3,7 @@
 #[pgrx::pg_schema]
 mod tests {
     use super::super::*;
-    use crate::pg::transaction::subtransaction::rehearse;
+    use crate::pg::transaction::subtransaction::run_and_roll_back;
     use pgrx::prelude::*;
 
     struct Payer {
@@ -184,7 +184,7 @@ mod tests {
                 .collect();
             for order in orders(events.len()) {
                 let name = format!("{story}{order:?}");
-                let standing = rehearse(|| {
+                let standing = run_and_roll_back(|| {
                     for number in &order {
                         let [subscription, kind, status] = events[*number][..] else {
                             panic!("{events:?}")

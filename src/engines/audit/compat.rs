@@ -2,7 +2,7 @@
 //! `log/shape.rs` accepts the digests of release 0.2.0.
 
 use super::log::Log;
-use super::log::shape::Shape;
+use super::log::shape::LogShape;
 use super::recording::geometry::GeometryType;
 use crate::pg::catalog::columns;
 use crate::pg::query::Snapshot;
@@ -12,7 +12,7 @@ use pgrx::pg_sys::Oid;
 /// Checks whether the log began under release 0.2.0, which sealed no renames.
 pub fn may_have_unsealed_name(log: Oid) -> bool {
     let _snapshot = Snapshot::Active.enter();
-    attempt_unless_locked(|| Shape::of(&Log::open(log)).has_untyped_entries).unwrap_or_default()
+    attempt_unless_locked(|| LogShape::of(&Log::open(log)).has_untyped_entries).unwrap_or_default()
 }
 
 /// Checks whether a value of an entry is the NULL that release 0.5.0 sealed for a virtual column.

@@ -1,6 +1,6 @@
 //! Ends a recording or a log. Rows and seals stay, and a note records the end.
 
-use super::log::note::Event;
+use super::log::note::NoteEvent;
 use super::log::sealing::{seal, seal_shape};
 use super::log::setup::{auditor, create, protection};
 use super::log::{Log, statements, table_name};
@@ -60,9 +60,9 @@ pub fn drop_log(table: Oid) {
     if is_whole && !is_unused {
         seal::seal_waiting(&log);
         seal_shape::seal(&log, BTreeMap::new());
-        seal::note(
+        seal::write_note(
             &log,
-            Event::LogDropped {
+            NoteEvent::LogDropped {
                 definition: log.spec.clone(),
             },
         );

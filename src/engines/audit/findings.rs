@@ -1,7 +1,7 @@
 //! The health checks of whole logs: their protection, the recordings that have lost all triggers, and missing auditors.
 
 use super::access;
-use super::log::note::{self, Event, Note};
+use super::log::note::{self, Note, NoteEvent};
 use super::log::proof::verify;
 use super::log::setup::{auditor, create};
 use super::log::{Log, OpenLog, table_name};
@@ -10,17 +10,17 @@ use super::spec::{AuditLog, Privacy, Recording};
 use crate::attachment::finding::{Finding, Severity};
 use crate::attachment::fix::{Fix, select};
 use crate::attachment::{guard, store};
-use crate::pg::catalog::lookup::Name;
+use crate::pg::catalog::lookup::RelationName;
 use crate::pg::catalog::{self, quote_literal};
 use crate::pg::query::{self, Snapshot};
-use crate::pg::transaction::subtransaction::rehearse;
+use crate::pg::transaction::subtransaction::run_and_roll_back;
 
 /// Reads the notes of each of the caller's logs that has its seals. Keeps no lock.
 pub(super) fn notes_of_own_logs() -> impl Iterator<Item = (OpenLog, Vec<Note>)> {
     access::owned(None).into_iter().filter_map(|log| {
         let log = Log::look_up(log).ok()?;
-        Name::parse(&log.seal)?.find()?;
-        let notes = rehearse(|| Snapshot::Latest.run(|| note::all(&log)));
+        RelationName::parse(&log.seal)?.find()?;
+        let notes = run_and_roll_back(|| Snapshot::Latest.run(|| note::all(&log)));
         Some((log, notes))
     })
 }
@@ -57,10 +57,12 @@ pub fn recordings() -> Vec<Finding> {
     let mut findings = Vec::new();
     for (log, notes) in notes_of_own_logs() {
         let tables = names::noted_tables(&notes).into_iter();
-        for table in tables.filter(|one| !store::has::<Recording>(one.oid) && !one.is_part()) {
+        for table in
+            tables.filter(|one| !store::has::<Recording>(one.oid) && !one.has_parent_table())
+        {
             let privacy = match names::last_switch(&notes, &table).map(|note| &note.event) {
-                Some(Event::RecordingStarted { .. }) => None,
-                Some(Event::Gap { privacy, .. }) => privacy.as_ref(),
+                Some(NoteEvent::RecordingStarted { .. }) => None,
+                Some(NoteEvent::Gap { privacy, .. }) => privacy.as_ref(),
                 _ => continue,
             };
             let detail = format!(
@@ -85,7 +87,7 @@ pub fn recordings() -> Vec<Finding> {
 
 /// Checks whether `drop_audit_log` has ended the log of this name. It keeps its side tables, as one that lost its triggers does.
 pub fn was_ended(log: &str) -> bool {
-    let table = Name::parse(log).and_then(|name| name.find_table());
+    let table = RelationName::parse(log).and_then(|name| name.find_table());
     table.is_some_and(|table| create::dropped_definition(&catalog::open(table)).is_some())
 }
 

@@ -60,7 +60,7 @@ use crate::pg::catalog;
 use crate::pg::query::Snapshot;
 use crate::pg::transaction::subtransaction::{attempt, message};
 use access::{audited, owned};
-use log::note::Event;
+use log::note::NoteEvent;
 use log::proof::checkpoint::{self, Checkpoint};
 use log::proof::export::{Export, Since};
 use log::proof::fault::Fault;
@@ -224,7 +224,7 @@ fn seal_audit(log: Option<Regclass>) -> i64 {
     let log = Log::open(owned(Some(log))[0]);
     let entries = create::seal_all(&log);
     if entries > 0 {
-        seal::note(&log, Event::EntriesSealed { entries });
+        seal::write_note(&log, NoteEvent::EntriesSealed { entries });
     }
     entries
 }
@@ -241,7 +241,8 @@ fn audit_logs() -> TableIterator<
 > {
     let _snapshot = Snapshot::Active.enter();
     // The rollback gives the locks back, so many logs need no more of them than one.
-    let summary = |log| crate::pg::transaction::subtransaction::rehearse(|| verify::summary(log));
+    let summary =
+        |log| crate::pg::transaction::subtransaction::run_and_roll_back(|| verify::summary(log));
     TableIterator::new(Snapshot::Active.iterate(owned(None).into_iter().map(summary)))
 }
 
@@ -288,9 +289,9 @@ fn seal_audit_note(log: Option<Regclass>, note: Option<&str>) {
         error::raise(error::audit::note_on_replica(&log.name()));
     }
     key_sequence::advance(&log);
-    seal::note(
+    seal::write_note(
         &log,
-        Event::Remark {
+        NoteEvent::Remark {
             text: text.to_owned(),
         },
     );

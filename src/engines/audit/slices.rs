@@ -2,10 +2,10 @@
 
 use super::access;
 use super::log::note::Fill;
+use super::log::proof::scope::ProofScope;
 pub use super::log::proof::scope::Range;
-use super::log::proof::scope::Scope;
 use super::log::proof::verify;
-use super::log::shape::Shape;
+use super::log::shape::LogShape;
 use super::log::{Log, statements, table_name};
 use crate::pg::query;
 use pgrx::pg_sys::Oid;
@@ -23,7 +23,7 @@ pub fn lock_and_measure(table: Oid) -> BTreeMap<String, i64> {
     let log = Log::open(table);
     let lock = log.sql("SELECT true FROM <log> l, <seal> s WHERE false");
     log.owner_switch().run(|| query::values::<bool>(&lock, &[]));
-    let ends = Scope::Whole.ends(&log).into_iter();
+    let ends = ProofScope::Whole.ends(&log).into_iter();
     ends.map(|(chain, (size, _))| (chain, size)).collect()
 }
 
@@ -36,7 +36,7 @@ pub fn count_faults(table: Oid, ranges: &[Range]) -> usize {
 pub fn count_faults_outside_ranges(table: Oid) -> usize {
     let log = Log::open(table);
     let varies = |fill: &Option<Fill>| matches!(fill, Some(Fill::Each(_)));
-    if Shape::of(&log).fills.iter().any(varies) {
+    if LogShape::of(&log).fills.iter().any(varies) {
         return verify::verify(&[table], true, None, None).len();
     }
     let count = format!(

@@ -4,7 +4,7 @@ use super::log::removal::everywhere;
 use super::log::sealing::append;
 use super::log::sealing::seal;
 use super::log::sealing::stamps;
-use super::log::{Log, Row, UTF8_CLIENT, find};
+use super::log::{Log, LogRow, UTF8_CLIENT, find};
 use super::recording::capture;
 use super::recording::operation::Operation;
 use crate::error;
@@ -19,21 +19,21 @@ use crate::pg::rows::transition_tables::{count_rows, has_unpaired_row, with_tran
 use pgrx::Uuid;
 use pgrx::prelude::*;
 
-type Outcome<'a> = Result<Option<PgHeapTuple<'a, AllocatedByRust>>, PgHeapTupleError>;
+type AuditTriggerResult<'a> = Result<Option<PgHeapTuple<'a, AllocatedByRust>>, PgHeapTupleError>;
 
 /// AFTER INSERT on a log: has the new entries sealed before the transaction commits.
 #[pg_trigger]
-fn audit_append<'a>(trigger: &'a PgTrigger<'a>) -> Outcome<'a> {
+fn audit_append<'a>(trigger: &'a PgTrigger<'a>) -> AuditTriggerResult<'a> {
     let _snapshot = Snapshot::PerQuery.enter();
     let log = Log::open(relation(trigger).oid());
     let recorded = capture::erasable_of(log.table);
     let erasable = recorded.as_deref().unwrap_or(&log.erasable);
     append::seal_rows(&log, erasable, |add| match &log.direct {
         Some(columns) => with_settings(&[UTF8_CLIENT], || {
-            each_new_row(trigger, columns, |values| add(Row::of(&log, values)))
+            each_new_row(trigger, columns, |values| add(LogRow::of(&log, values)))
         }),
         None => with_transition_tables(trigger, |connection| {
-            let read = |row: &Record| add(Row::read(&log, row, 1));
+            let read = |row: &Record| add(LogRow::read(&log, row, 1));
             log.owner_switch()
                 .run(|| connection.for_each(log.inserted.sized(count_rows(trigger)), &[], read));
         }),
@@ -48,7 +48,7 @@ fn audit_time<'a>(
 ) -> Result<Option<PgHeapTuple<'a, AllocatedByPostgres>>, PgHeapTupleError> {
     let _snapshot = Snapshot::PerQuery.enter();
     let log = Log::open(relation(trigger).oid());
-    Ok(row::Row::old_and_new(trigger).1.map(|mut entry| {
+    Ok(row::TriggerTuple::old_and_new(trigger).1.map(|mut entry| {
         let stamps = stamps::values(&log).map(|(column, value)| (column, Some(value)));
         let invented: Vec<_> = stamps
             .filter(|(column, value)| entry.value(*column) != *value)
@@ -60,7 +60,7 @@ fn audit_time<'a>(
 
 /// BEFORE UPDATE, DELETE or TRUNCATE of a log: refuses it.
 #[pg_trigger]
-fn audit_append_only<'a>(trigger: &'a PgTrigger<'a>) -> Outcome<'a> {
+fn audit_append_only<'a>(trigger: &'a PgTrigger<'a>) -> AuditTriggerResult<'a> {
     let _snapshot = Snapshot::PerQuery.enter();
     let table = name(trigger);
     if !seal::is_changing(&table) {
@@ -71,7 +71,7 @@ fn audit_append_only<'a>(trigger: &'a PgTrigger<'a>) -> Outcome<'a> {
 
 /// BEFORE UPDATE, DELETE or TRUNCATE of a side table: refuses it to all but the engine.
 #[pg_trigger]
-fn audit_protect<'a>(trigger: &'a PgTrigger<'a>) -> Outcome<'a> {
+fn audit_protect<'a>(trigger: &'a PgTrigger<'a>) -> AuditTriggerResult<'a> {
     let _snapshot = Snapshot::PerQuery.enter();
     let table = name(trigger);
     if !seal::is_changing(&table) {
@@ -82,7 +82,7 @@ fn audit_protect<'a>(trigger: &'a PgTrigger<'a>) -> Outcome<'a> {
 
 /// AFTER DELETE on auth.users: erases the person from every log.
 #[pg_trigger]
-fn audit_erase_person<'a>(trigger: &'a PgTrigger<'a>) -> Outcome<'a> {
+fn audit_erase_person<'a>(trigger: &'a PgTrigger<'a>) -> AuditTriggerResult<'a> {
     let _snapshot = Snapshot::PerQuery.enter();
     let id = trigger.old().map(|old| old.get_by_name::<Uuid>("id"));
     if let Some(Ok(Some(person))) = id {
@@ -107,7 +107,7 @@ fn erase_rows_of(account: Uuid) {
 
 /// AFTER a change of a recorded table: writes its entries into the log.
 #[pg_trigger]
-fn audit_record<'a>(trigger: &'a PgTrigger<'a>) -> Outcome<'a> {
+fn audit_record<'a>(trigger: &'a PgTrigger<'a>) -> AuditTriggerResult<'a> {
     let _snapshot = Snapshot::PerQuery.enter();
     if has_unpaired_row(trigger) {
         error::raise(error::undo::skipped_move(&name(trigger)));

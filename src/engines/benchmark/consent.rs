@@ -5,7 +5,7 @@
 
 use super::spec;
 use crate::attachment::cause::Cause;
-use crate::attachment::problem::{Check, Level};
+use crate::attachment::problem::{ProblemCollector, ProblemLevel};
 use crate::attachment::table::Table;
 use crate::error;
 use crate::pg::catalog::lookup;
@@ -13,7 +13,7 @@ use crate::pg::catalog::{self, quote_ident, quote_literal};
 use crate::pg::query::{self, Snapshot};
 use crate::pg::transaction::rewrite;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
-use crate::pg::trees::view_inputs::{FilteredView, Inputs};
+use crate::pg::trees::view_inputs::{FilteredView, ViewInputs};
 use pgrx::PgRelation;
 use pgrx::pg_sys::{self, Oid};
 
@@ -21,9 +21,9 @@ pub struct ConsentRelation {
     pub relation: Table,
     pub columns: Columns,
     /// The columns from which the relation takes its answers.
-    pub inputs: Inputs,
+    pub inputs: ViewInputs,
     /// The columns that the author's source reads.
-    pub source_inputs: Inputs,
+    pub source_inputs: ViewInputs,
 }
 
 /// Finds an app role that has a right on the view $1, and would use it with the owner's rights.
@@ -74,9 +74,9 @@ impl ConsentRelation {
 }
 
 /// Checks that row security hides no refusal from a consent view, and that the view opens no table to app roles.
-pub fn check_view(check: &mut Check, view: &Table) {
+pub fn check_view(check: &mut ProblemCollector, view: &Table) {
     let name = view.name.to_string();
-    for read in rewrite::under_view(view.oid)
+    for read in rewrite::relations_of_view(view.oid)
         .into_iter()
         .filter_map(Table::of)
     {
@@ -96,7 +96,7 @@ pub fn check_view(check: &mut Check, view: &Table) {
         let sentence = error.message().to_owned();
         check.add(
             Cause::Flaw { sentence, remedy },
-            Level::Refuses(Box::new(error)),
+            ProblemLevel::Refuses(Box::new(error)),
         );
     }
 }

@@ -6,9 +6,9 @@ use super::accuracy;
 use super::name::{BenchmarkName, CONSENTS, CONSENTS_MARK, with_settings};
 use super::options::OPTIONS;
 use super::publish::refresh::refresh;
-use super::setup::definition::Definition;
+use super::setup::definition::BenchmarkDefinition;
 use super::setup::measure::{self, Grouping, Measure};
-use super::setup::triggers::{self, Purpose};
+use super::setup::triggers::{self, CreatePurpose};
 use super::setup::{create, source, views};
 use crate::attachment::{options, table::Table};
 use crate::error::{self, benchmark as errors};
@@ -16,7 +16,7 @@ use crate::pg::catalog::{self, Column, columns, constraints, quote_ident};
 use crate::pg::owner_rights::as_owner;
 use crate::pg::query;
 use crate::pg::role_switch::RoleSwitch;
-use crate::pg::transaction::subtransaction::rehearse;
+use crate::pg::transaction::subtransaction::run_and_roll_back;
 use crate::pg::trees::expression::Expression;
 use pgrx::pg_sys::Oid;
 use pgrx::{PgLogLevel, PgRelation};
@@ -50,7 +50,7 @@ pub fn create(request: TableRequest) -> Vec<(String, i64)> {
     let (given_name, is_dry_run) = (request.name, request.is_dry_run);
     let benchmark = TableBenchmark::check(request);
     if is_dry_run {
-        return rehearse(|| benchmark.dry_run(&benchmark.choose_name(given_name)));
+        return run_and_roll_back(|| benchmark.dry_run(&benchmark.choose_name(given_name)));
     }
     let name = benchmark.choose_name(given_name);
     create::locks(&name, &[benchmark.table.oid])
@@ -58,7 +58,7 @@ pub fn create(request: TableRequest) -> Vec<(String, i64)> {
         .acquire();
     as_owner(benchmark.table.owner, || {
         let consent = benchmark.create_consent_view(&name);
-        create::create(&benchmark.definition(given_name, consent, Purpose::Publish));
+        create::create(&benchmark.definition(given_name, consent, CreatePurpose::Publish));
         benchmark.refresh_and_count(&name, &name)
     })
 }
@@ -148,9 +148,14 @@ impl TableBenchmark {
         view
     }
 
-    fn definition<'a>(&'a self, name: &'a str, consent: Oid, purpose: Purpose) -> Definition<'a> {
+    fn definition<'a>(
+        &'a self,
+        name: &'a str,
+        consent: Oid,
+        purpose: CreatePurpose,
+    ) -> BenchmarkDefinition<'a> {
         let (minimum, maximum) = self.measure.range.unzip();
-        Definition {
+        BenchmarkDefinition {
             name,
             source: &self.source,
             dimensions: self.grouping.dimensions.clone(),
@@ -174,12 +179,12 @@ impl TableBenchmark {
         };
         as_owner(self.table.owner, || {
             let (view, consent) = (trial.view(), self.create_consent_view(&trial));
-            let definition = self.definition(&view, consent, Purpose::DryRun);
+            let definition = self.definition(&view, consent, CreatePurpose::DryRun);
             create::create(&definition);
             if let Some(existing) = name.oid("") {
                 for option in &OPTIONS {
                     let value = options::stored(existing, option.name);
-                    options::adopt(trial.required(""), option.name, value);
+                    options::store_without_hook(trial.required(""), option.name, value);
                 }
             }
             let states = self.refresh_and_count(&trial, name);
@@ -245,7 +250,11 @@ fn resolve(argument: &str, sql: &str, table: &PgRelation) -> Expression {
 }
 
 /// Checks whether the definition suppresses all blocks of a benchmark, or excludes a person who is published now.
-fn starts_cooldown(name: &BenchmarkName, trial: &BenchmarkName, definition: &Definition) -> bool {
+fn starts_cooldown(
+    name: &BenchmarkName,
+    trial: &BenchmarkName,
+    definition: &BenchmarkDefinition,
+) -> bool {
     let query = name.sql(
         "SELECT subject::text FROM <people> WHERE block IS NOT NULL EXCEPT SELECT subject::text FROM <withdrawn>",
     ) + &trial.sql(" EXCEPT SELECT subject::text FROM <people> WHERE NOT $1 LIMIT 1");

@@ -36,7 +36,7 @@ use crate::error::required;
 use crate::pg::arguments::{Document, Regclass, Texts};
 use crate::pg::limited::Short;
 use crate::pg::query::Snapshot;
-use accuracy::{Accuracy, Basis};
+use accuracy::{Accuracy, TruthSource};
 use changes::{report, rest};
 use name::BenchmarkName;
 use pgrx::prelude::*;
@@ -51,8 +51,8 @@ pub mod accuracy;
 pub mod changes;
 pub mod compat;
 mod consent;
+mod feature;
 mod from_table;
-mod kind;
 mod name;
 mod once;
 mod options;
@@ -83,7 +83,7 @@ fn create_benchmark(
         let parsed = serde_json::from_value(watch.clone());
         parsed.unwrap_or_else(|_| create::refuse("watch", &watch, wanted))
     });
-    create::create(&definition::Definition {
+    create::create(&definition::BenchmarkDefinition {
         name: required(name, "name"),
         source: required(source, "source").trim().trim_end_matches(';'),
         dimensions: required(dimensions, "dimensions").0,
@@ -95,7 +95,7 @@ fn create_benchmark(
         maximum,
         band: band.unwrap_or(k),
         has_series: false,
-        purpose: setup::triggers::Purpose::Publish,
+        purpose: setup::triggers::CreatePurpose::Publish,
     });
 }
 
@@ -300,9 +300,9 @@ fn benchmark_accuracy(
 > {
     let _snapshot = Snapshot::showing_own_writes().enter();
     let basis = if full {
-        Basis::Source
+        TruthSource::Source
     } else {
-        Basis::LastRefresh
+        TruthSource::LastRefresh
     };
     let groups = Accuracy::of(&BenchmarkName::find(name), basis).groups;
     TableIterator::new(groups.into_iter().map(|group| {

@@ -6,10 +6,10 @@ use super::subject::IdType;
 use crate::engines::benchmark::compat::{Layout, OF_RELEASE};
 use crate::pg::catalog::lookup;
 use crate::pg::catalog::{self, quote_ident};
-use crate::pg::limited::Growth;
+use crate::pg::limited::MemoryGrowth;
 use crate::pg::query::{self, Record, Uncached, Unpinned};
 use crate::pg::role_switch::RoleSwitch;
-use crate::text::holes;
+use crate::text::template;
 use crate::{error, pg, settings};
 use pgrx::prelude::*;
 use pgrx::{PgRelation, datum::DatumWithOid};
@@ -121,7 +121,7 @@ impl BenchmarkName {
 
     /// Returns the benchmark whose view a relation is.
     pub fn of_view(view: pg_sys::Oid) -> Option<BenchmarkName> {
-        let lookup::Name { schema, relation } = lookup::Name::of(view)?;
+        let lookup::RelationName { schema, relation } = lookup::RelationName::of(view)?;
         let name = BenchmarkName {
             schema,
             table: relation,
@@ -138,7 +138,7 @@ impl BenchmarkName {
     /// Replaces each `<part>` of a statement by the benchmark's relation of that name, for example `<people>` by
     /// `founders.irs_people`, and the other words in angle brackets by their expressions.
     pub fn sql(&self, statement: &str) -> String {
-        holes::fill(statement, |word| match word {
+        template::fill(statement, |word| match word {
             "view" => Some(self.view()),
             "answers" => Some(
                 self.consent()?
@@ -271,13 +271,13 @@ impl BenchmarkName {
     /// Returns the switch to the benchmark's owner, with the settings of [`with_settings`].
     pub fn owner_switch(&self) -> RoleSwitch<'static> {
         let owner = self.owner().unwrap_or_else(|| self.missing());
-        RoleSwitch::restricted(owner).under(&SETTINGS)
+        RoleSwitch::restricted(owner).with_settings(&SETTINGS)
     }
 }
 
 /// As [`each_row`], for a caller that keeps each row until the end of the refresh. Raises 53200 if memory is short.
 pub fn collect_rows(sql: &str, arguments: &[DatumWithOid], mut keep: impl FnMut(&Record)) {
-    let mut growth = Growth::default();
+    let mut growth = MemoryGrowth::default();
     query::for_each(Uncached(sql), arguments, |row| {
         growth.add(BYTES_PER_PERSON);
         keep(row);
@@ -286,7 +286,7 @@ pub fn collect_rows(sql: &str, arguments: &[DatumWithOid], mut keep: impl FnMut(
 
 /// Fills one hole of a statement with a part of ours, before [`BenchmarkName::sql`] fills the holes of both.
 pub fn with_part(statement: &str, hole: &str, part: &str) -> String {
-    holes::fill(statement, |word| (word == hole).then(|| part.to_owned()))
+    template::fill(statement, |word| (word == hole).then(|| part.to_owned()))
 }
 
 /// Runs `work` with settings under which the text of a dimension does not depend on the session.

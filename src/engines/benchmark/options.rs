@@ -3,18 +3,18 @@
 use super::name::BenchmarkName;
 use super::publish::blocks::Blocks;
 use super::publish::{renewal, statements as sql};
-use crate::attachment::options::Known;
+use crate::attachment::options::OptionDefinition;
 use crate::engines::benchmark::compat::Layout;
 use crate::pg::query;
 use pgrx::pg_sys::Oid;
 
-pub const OPTIONS: [Known; 3] = [UNANIMOUS, MIN_COVERAGE, MAX_ERROR];
+pub const OPTIONS: [OptionDefinition; 3] = [UNANIMOUS, MIN_COVERAGE, MAX_ERROR];
 
 pub const DEFAULT_MAX_ERROR: f64 = 0.05;
 
 const SHOW: &str = "show";
 
-const UNANIMOUS: Known = Known {
+const UNANIMOUS: OptionDefinition = OptionDefinition {
     name: "unanimous",
     accepts: "hide or show",
     default: Some("hide"),
@@ -25,7 +25,7 @@ const UNANIMOUS: Known = Known {
     changed: apply_unanimous,
 };
 
-const MIN_COVERAGE: Known = Known {
+const MIN_COVERAGE: OptionDefinition = OptionDefinition {
     name: "min_coverage",
     accepts: "a number from 0 to 1",
     default: Some("0"),
@@ -39,7 +39,7 @@ const MIN_COVERAGE: Known = Known {
     changed: |_, _| (),
 };
 
-const MAX_ERROR: Known = Known {
+const MAX_ERROR: OptionDefinition = OptionDefinition {
     name: "max_error",
     accepts: "a number above 0, such as 0.1 for 10 %",
     default: Some("0.05"),
@@ -68,7 +68,7 @@ pub fn max_error(name: &BenchmarkName) -> f64 {
     share.unwrap_or(DEFAULT_MAX_ERROR)
 }
 
-fn value(name: &BenchmarkName, option: &Known) -> Option<String> {
+fn value(name: &BenchmarkName, option: &OptionDefinition) -> Option<String> {
     option.value(name.oid("")?)
 }
 

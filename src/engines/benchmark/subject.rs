@@ -2,14 +2,14 @@
 
 use crate::pg::query::Record;
 use crate::pg::rows::array;
-use crate::pg::rows::row::{Row, Stored};
+use crate::pg::rows::row::{StoredColumn, TriggerTuple};
 use crate::pg::{catalog, claims};
 use pgrx::datum::{DatumWithOid, Uuid};
 use pgrx::prelude::*;
 use serde_json::Value;
 
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Subject {
+pub enum PersonId {
     Uuid(Uuid),
     Integer(i64),
     /// In the database's encoding.
@@ -47,55 +47,55 @@ impl IdType {
     }
 
     /// Reads the first column of a query's row.
-    pub fn read(self, row: &Record) -> Option<Subject> {
+    pub fn read(self, row: &Record) -> Option<PersonId> {
         match self {
-            IdType::Uuid => row.get(1).map(Subject::Uuid),
-            IdType::Integer => row.text(1)?.parse().ok().map(Subject::Integer),
-            IdType::Text => Some(Subject::Text(row.bytes(1)?.into())),
+            IdType::Uuid => row.get(1).map(PersonId::Uuid),
+            IdType::Integer => row.text(1)?.parse().ok().map(PersonId::Integer),
+            IdType::Text => Some(PersonId::Text(row.bytes(1)?.into())),
         }
     }
 
     /// Reads a column of a trigger's row.
-    pub fn read_stored(self, row: &Row, column: Stored) -> Option<Subject> {
+    pub fn read_stored(self, row: &TriggerTuple, column: StoredColumn) -> Option<PersonId> {
         match self {
-            IdType::Uuid => row.get(column).map(Subject::Uuid),
-            IdType::Integer => row.text(column)?.parse().ok().map(Subject::Integer),
-            IdType::Text => Some(Subject::Text(row.bytes(column)?.into())),
+            IdType::Uuid => row.get(column).map(PersonId::Uuid),
+            IdType::Integer => row.text(column)?.parse().ok().map(PersonId::Integer),
+            IdType::Text => Some(PersonId::Text(row.bytes(column)?.into())),
         }
     }
 
     /// Returns the claim `sub` of the request, if it is an id of this type.
-    pub fn caller(self) -> Option<Subject> {
+    pub fn caller(self) -> Option<PersonId> {
         let claim = match claims::claims()?.remove("sub")? {
             Value::String(text) => text,
             Value::Number(number) => number.to_string(),
             _ => return None,
         };
         match self {
-            IdType::Uuid => claims::uuid(&claim).map(Subject::Uuid),
-            IdType::Integer => claim.parse().ok().map(Subject::Integer),
-            IdType::Text => Some(Subject::Text(claim.as_bytes().into())),
+            IdType::Uuid => claims::uuid(&claim).map(PersonId::Uuid),
+            IdType::Integer => claim.parse().ok().map(PersonId::Integer),
+            IdType::Text => Some(PersonId::Text(claim.as_bytes().into())),
         }
     }
 
     /// Returns a statement's argument for a person, or NULL.
-    pub fn one(self, person: Option<&Subject>) -> DatumWithOid<'static> {
+    pub fn one(self, person: Option<&PersonId>) -> DatumWithOid<'static> {
         match self {
-            IdType::Uuid => person.and_then(Subject::uuid).into(),
-            IdType::Integer => person.and_then(Subject::integer).into(),
-            IdType::Text => person.and_then(Subject::text).into(),
+            IdType::Uuid => person.and_then(PersonId::uuid).into(),
+            IdType::Integer => person.and_then(PersonId::integer).into(),
+            IdType::Text => person.and_then(PersonId::text).into(),
         }
     }
 
     /// Returns a statement's argument for an array of people, or NULL.
     pub fn array<'a>(
         self,
-        people: Option<impl IntoIterator<Item = &'a Subject>>,
+        people: Option<impl IntoIterator<Item = &'a PersonId>>,
     ) -> DatumWithOid<'static> {
         match (self, people.map(IntoIterator::into_iter)) {
-            (IdType::Uuid, Some(all)) => array::of(all.map(Subject::uuid)),
-            (IdType::Integer, Some(all)) => array::of(all.map(Subject::integer)),
-            (IdType::Text, Some(all)) => array::of(all.map(Subject::text)),
+            (IdType::Uuid, Some(all)) => array::of(all.map(PersonId::uuid)),
+            (IdType::Integer, Some(all)) => array::of(all.map(PersonId::integer)),
+            (IdType::Text, Some(all)) => array::of(all.map(PersonId::text)),
             (IdType::Uuid, None) => DatumWithOid::null::<Vec<Uuid>>(),
             (IdType::Integer, None) => DatumWithOid::null::<Vec<i64>>(),
             (IdType::Text, None) => DatumWithOid::null::<Vec<StoredText>>(),
@@ -103,33 +103,33 @@ impl IdType {
     }
 }
 
-impl Subject {
+impl PersonId {
     /// Compares as `cmp` does, but two uuids as numbers, which is faster.
-    pub fn order(&self, other: &Subject) -> std::cmp::Ordering {
+    pub fn order(&self, other: &PersonId) -> std::cmp::Ordering {
         let number = |id: &Uuid| u128::from_be_bytes(*id.as_bytes());
         match (self, other) {
-            (Subject::Uuid(one), Subject::Uuid(other)) => number(one).cmp(&number(other)),
+            (PersonId::Uuid(one), PersonId::Uuid(other)) => number(one).cmp(&number(other)),
             _ => self.cmp(other),
         }
     }
 
     fn uuid(&self) -> Option<Uuid> {
         match self {
-            Subject::Uuid(id) => Some(*id),
+            PersonId::Uuid(id) => Some(*id),
             _ => None,
         }
     }
 
     fn integer(&self) -> Option<i64> {
         match self {
-            Subject::Integer(id) => Some(*id),
+            PersonId::Integer(id) => Some(*id),
             _ => None,
         }
     }
 
     fn text(&self) -> Option<StoredText> {
         match self {
-            Subject::Text(id) => Some(StoredText(id.to_vec())),
+            PersonId::Text(id) => Some(StoredText(id.to_vec())),
             _ => None,
         }
     }

@@ -1,7 +1,7 @@
 //! Creates and drops the triggers of value rules and quotas.
 
 use super::quota_settings;
-use super::rule::Rule;
+use super::rule::ValueRule;
 use super::spec::{Quota, Sentences, ValueRules};
 use crate::attachment::locks::SetupLocks;
 use crate::attachment::{check, store};
@@ -12,23 +12,23 @@ use pgrx::PgRelation;
 use pgrx::pg_sys::Oid;
 use std::collections::BTreeMap;
 
-type Texts = BTreeMap<String, String>;
+type TextMap = BTreeMap<String, String>;
 
-pub fn texts(document: Option<Document>, argument: &str) -> Texts {
+pub fn texts(document: Option<Document>, argument: &str) -> TextMap {
     serde_json::from_value(error::required(document, argument).0)
         .unwrap_or_else(|_| error::raise(error::input::not_texts(argument)))
 }
 
-pub fn attach(table: Oid, columns: Texts, sentences: Texts, quota: Option<String>) {
+pub fn attach(table: Oid, columns: TextMap, sentences: TextMap, quota: Option<String>) {
     catalog::require_own_table(table);
     for rule in columns.values() {
-        Rule::parse(rule);
+        ValueRule::parse(rule);
     }
     let rules = ValueRules {
         columns,
         dropped: Vec::new(),
     };
-    check::require(table, &rules);
+    check::require_valid(table, &rules);
     let sentences = by_column(&catalog::open(table), sentences);
 
     let mut locks = SetupLocks::default().for_write(table, &rules);
@@ -45,13 +45,13 @@ pub fn attach(table: Oid, columns: Texts, sentences: Texts, quota: Option<String
     // This raises an error for a quota that does not exist.
     quota_settings::limit(&quota);
     let quota = Quota { quota };
-    check::require(table, &quota);
+    check::require_valid(table, &quota);
     store::write(table, &quota);
 }
 
 /// Files each sentence under the column that it begins with. An adopted table gets its constraints later, so a
 /// constraint may be missing.
-fn by_column(table: &PgRelation, sentences: Texts) -> Sentences {
+fn by_column(table: &PgRelation, sentences: TextMap) -> Sentences {
     let mut spec = Sentences::default();
     for (constraint, sentence) in sentences {
         let parts = sentence

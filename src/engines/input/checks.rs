@@ -5,13 +5,13 @@ use super::clause::{self, Clause};
 use super::spec::Sentences;
 use crate::attachment::argument;
 use crate::error;
-use crate::pg::catalog::trigger_cache::{Registry, Remembered};
+use crate::pg::catalog::trigger_cache::{Cacheable, TriggerCache};
 use crate::pg::catalog::{self, columns};
 use crate::pg::refusal::{Refusal, Verdict};
-use crate::pg::rows::check::Check;
-use crate::pg::rows::row::Row;
-use crate::pg::rows::value::Field;
-use crate::pg::trees::tree::{Term, stored_columns};
+use crate::pg::rows::check::CheckConstraint;
+use crate::pg::rows::row::TriggerTuple;
+use crate::pg::rows::value::MeasuredColumn;
+use crate::pg::trees::tree::{ExpressionTerm, stored_columns};
 use pgrx::PgRelation;
 use pgrx::prelude::*;
 
@@ -19,21 +19,21 @@ pub struct Constraint {
     pub name: String,
     pub column: String,
     pub requirement: String,
-    fields: Vec<Field>,
+    fields: Vec<MeasuredColumn>,
     clauses: Option<Vec<Clause>>,
-    check: Check,
+    check: CheckConstraint,
 }
 
 struct CheckedTable(pg_sys::Oid, Vec<Constraint>);
 
-impl Remembered for CheckedTable {
+impl Cacheable for CheckedTable {
     fn depends_on(&self, table: pg_sys::Oid) -> bool {
         table == self.0
     }
 }
 
 backend_state! {
-    static CACHE: &'static Registry<CheckedTable> = Registry::leak();
+    static CACHE: &'static TriggerCache<CheckedTable> = TriggerCache::leak();
 }
 
 /// Returns the constraints that have a sentence, declared or derived.
@@ -44,12 +44,13 @@ pub fn constraints(table: &PgRelation, spec: &Sentences) -> Vec<Constraint> {
         let column = all.iter().find(|column| column.number == number)?;
         column.generated.is_none().then(|| column.name.clone())
     };
-    let explained = |check: Check| {
+    let explained = |check: CheckConstraint| {
         let columns = stored_columns(&check.tree).into_iter().map(plain_name);
         let columns = columns.collect::<Option<Vec<_>>>()?;
         let name = check.name.clone();
         let first = columns.first()?;
-        let clauses = clause::parse(&Term::stored(&check.tree)).filter(|_| columns.len() == 1);
+        let clauses =
+            clause::parse(&ExpressionTerm::stored(&check.tree)).filter(|_| columns.len() == 1);
         let declared = |column: &String| {
             Some((
                 column.clone(),
@@ -60,7 +61,7 @@ pub fn constraints(table: &PgRelation, spec: &Sentences) -> Vec<Constraint> {
         let (column, requirement) = columns.iter().find_map(declared).or_else(derived)?;
         let fields = columns
             .iter()
-            .map(|name| Field::of(&catalog::column(table, name)))
+            .map(|name| MeasuredColumn::of(&catalog::column(table, name)))
             .collect();
         Some(Constraint {
             name,
@@ -71,7 +72,7 @@ pub fn constraints(table: &PgRelation, spec: &Sentences) -> Vec<Constraint> {
             check,
         })
     };
-    let mut found: Vec<_> = Check::all(table)
+    let mut found: Vec<_> = CheckConstraint::all(table)
         .into_iter()
         .filter_map(explained)
         .collect();
@@ -80,12 +81,16 @@ pub fn constraints(table: &PgRelation, spec: &Sentences) -> Vec<Constraint> {
     found
 }
 
-pub fn explain<'a>(trigger: &'a PgTrigger<'a>, old: Option<Row<'a>>, new: Row<'a>) -> Verdict<'a> {
+pub fn explain<'a>(
+    trigger: &'a PgTrigger<'a>,
+    old: Option<TriggerTuple<'a>>,
+    new: TriggerTuple<'a>,
+) -> Verdict<'a> {
     let identity = catalog::trigger_identity(trigger);
     let table = &identity.relation;
     let read = || CheckedTable(table.oid(), constraints(table, &argument::of(trigger)));
     let known = CACHE.with(|cache| cache.get(identity.oid, read));
-    let is_unchanged = |field: &Field| {
+    let is_unchanged = |field: &MeasuredColumn| {
         old.as_ref()
             .is_some_and(|old| field.is_unchanged(old, &new))
     };
@@ -109,7 +114,7 @@ pub fn explain<'a>(trigger: &'a PgTrigger<'a>, old: Option<Row<'a>>, new: Row<'a
 }
 
 impl Constraint {
-    fn is_plainly_met(&self, row: &Row) -> bool {
+    fn is_plainly_met(&self, row: &TriggerTuple) -> bool {
         let (Some(clauses), [field]) = (&self.clauses, &self.fields[..]) else {
             return false;
         };
@@ -121,13 +126,16 @@ impl Constraint {
 }
 
 /// Checks whether the row breaks a NOT NULL constraint, which PostgreSQL reports first and with another SQLSTATE.
-fn lacks_a_value(table: &PgRelation, row: &Row) -> bool {
+fn lacks_a_value(table: &PgRelation, row: &TriggerTuple) -> bool {
     let columns = table.tuple_desc();
     let mut required = columns
         .iter()
         .filter(|column| column.attnotnull && column.attgenerated == 0);
     required.any(|column| {
-        row.value(catalog::stored(&catalog::column(table, column.name())))
-            .is_none()
+        row.value(catalog::stored_column(&catalog::column(
+            table,
+            column.name(),
+        )))
+        .is_none()
     })
 }

@@ -1,6 +1,6 @@
 //! Puts the common conditions of CHECK constraints into words.
 
-use crate::pg::trees::tree::Term;
+use crate::pg::trees::tree::ExpressionTerm;
 
 /// The modules' function for a text with a visible character and a greatest length.
 const VISIBLE_TEXT: &str = "is_visible_text";
@@ -16,20 +16,22 @@ pub enum Clause {
 }
 
 /// Reads a constraint on one column. Returns nothing unless all its conditions are known.
-pub fn parse(condition: &Term) -> Option<Vec<Clause>> {
+pub fn parse(condition: &ExpressionTerm) -> Option<Vec<Clause>> {
     match condition {
-        Term::And(conditions) => {
+        ExpressionTerm::And(conditions) => {
             let clauses = conditions.iter().map(parse).collect::<Option<Vec<_>>>()?;
             Some(clauses.into_iter().flatten().collect())
         }
-        Term::UserCall(function, arguments) if function == VISIBLE_TEXT => match &arguments[..] {
-            [Term::Column] => Some(vec![Clause::Visible]),
-            [Term::Column, Term::Number(most)] => Some(vec![
-                Clause::Visible,
-                Clause::Characters(most.parse().ok()?),
-            ]),
-            _ => None,
-        },
+        ExpressionTerm::UserCall(function, arguments) if function == VISIBLE_TEXT => {
+            match &arguments[..] {
+                [ExpressionTerm::Column] => Some(vec![Clause::Visible]),
+                [ExpressionTerm::Column, ExpressionTerm::Number(most)] => Some(vec![
+                    Clause::Visible,
+                    Clause::Characters(most.parse().ok()?),
+                ]),
+                _ => None,
+            }
+        }
         condition => Some(vec![Clause::parse(condition)?]),
     }
 }
@@ -49,16 +51,16 @@ pub fn sentence(clauses: &[Clause]) -> String {
 }
 
 /// Checks whether the term applies this function to the column.
-fn is_call(term: &Term, function: &str) -> bool {
-    matches!(term, Term::Call(name, arguments) if name == function && matches!(arguments[..], [Term::Column]))
+fn is_call(term: &ExpressionTerm, function: &str) -> bool {
+    matches!(term, ExpressionTerm::Call(name, arguments) if name == function && matches!(arguments[..], [ExpressionTerm::Column]))
 }
 
 impl Clause {
-    fn parse(condition: &Term) -> Option<Clause> {
+    fn parse(condition: &ExpressionTerm) -> Option<Clause> {
         match condition {
-            Term::OneOf(term, values) if matches!(**term, Term::Column) => {
-                let text = |value: &Term| match value {
-                    Term::Text(text) => Some(text.clone()),
+            ExpressionTerm::OneOf(term, values) if matches!(**term, ExpressionTerm::Column) => {
+                let text = |value: &ExpressionTerm| match value {
+                    ExpressionTerm::Text(text) => Some(text.clone()),
                     _ => None,
                 };
                 values
@@ -67,23 +69,25 @@ impl Clause {
                     .collect::<Option<_>>()
                     .map(Clause::OneOf)
             }
-            Term::Call(operator, operands) => Clause::comparison(operator, operands),
+            ExpressionTerm::Call(operator, operands) => Clause::comparison(operator, operands),
             _ => None,
         }
     }
 
-    fn comparison(operator: &str, operands: &[Term]) -> Option<Clause> {
+    fn comparison(operator: &str, operands: &[ExpressionTerm]) -> Option<Clause> {
         match (operator, operands) {
-            ("<=", [length, Term::Number(most)]) if is_call(length, "char_length") => {
+            ("<=", [length, ExpressionTerm::Number(most)]) if is_call(length, "char_length") => {
                 most.parse().ok().map(Clause::Characters)
             }
-            ("=", [kind, Term::Text(name)]) if is_call(kind, "jsonb_typeof") => {
+            ("=", [kind, ExpressionTerm::Text(name)]) if is_call(kind, "jsonb_typeof") => {
                 Some(Clause::Other(format!("be a JSON {name}")))
             }
-            ("~", [Term::Column, Term::Text(pattern)]) if pattern.starts_with(VISIBLE) => {
+            ("~", [ExpressionTerm::Column, ExpressionTerm::Text(pattern)])
+                if pattern.starts_with(VISIBLE) =>
+            {
                 Some(Clause::Visible)
             }
-            (_, [Term::Column, Term::Number(number)]) => {
+            (_, [ExpressionTerm::Column, ExpressionTerm::Number(number)]) => {
                 let relation = match operator {
                     ">" => "more than",
                     ">=" => "at least",

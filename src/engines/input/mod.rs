@@ -6,8 +6,8 @@
 mod attach;
 mod checks;
 mod clause;
+mod feature;
 pub mod findings;
-mod kind;
 mod quota;
 pub mod quota_settings;
 mod rule;
@@ -27,7 +27,7 @@ use crate::pg::utf8::Utf8;
 use crate::text::clean;
 use pgrx::AllocatedByPostgres;
 use pgrx::prelude::*;
-use rule::Rule;
+use rule::ValueRule;
 
 #[pg_extern]
 fn create_value_rules(
@@ -84,7 +84,7 @@ fn value_rules(
 
 #[pg_extern(immutable, parallel_safe, strict)]
 fn clean_value(rule: Short, value: Long) -> Option<Utf8> {
-    Rule::parse(&rule).clean(&value).ok().map(Utf8)
+    ValueRule::parse(&rule).clean(&value).ok().map(Utf8)
 }
 
 #[pg_extern(immutable, parallel_safe, strict)]

@@ -5,7 +5,7 @@ use super::{quota_settings, spec};
 use crate::attachment::argument;
 use crate::attachment::table::Table;
 use crate::error;
-use crate::pg::catalog::trigger_cache::{Registry, Remembered};
+use crate::pg::catalog::trigger_cache::{Cacheable, TriggerCache};
 use crate::pg::query::{self, Statement};
 use crate::pg::role_switch::{RoleSwitch, SAFE_PATH};
 use crate::pg::rows::transition_tables;
@@ -20,14 +20,14 @@ struct TableQuota {
     count: Statement,
 }
 
-impl Remembered for TableQuota {
+impl Cacheable for TableQuota {
     fn depends_on(&self, table: pg_sys::Oid) -> bool {
         self.tables.contains(&table)
     }
 }
 
 backend_state! {
-    static CACHE: &'static Registry<TableQuota> = Registry::leak();
+    static CACHE: &'static TriggerCache<TableQuota> = TriggerCache::leak();
 }
 
 pub fn count(trigger: &PgTrigger) {
@@ -45,7 +45,7 @@ pub fn count(trigger: &PgTrigger) {
     if rows > i64::from(limit) {
         error::raise(error::input::above_quota(&quota.name, limit, rows));
     }
-    RoleSwitch::unrestricted(owner).under(SAFE_PATH).run(|| {
+    RoleSwitch::unrestricted(owner).with_settings(SAFE_PATH).run(|| {
         let arguments = [
             person.into(),
             quota.name.as_str().into(),

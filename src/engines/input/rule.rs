@@ -1,8 +1,8 @@
 //! The kinds of values, their limits, and the judgement of one value.
 
 use crate::error;
-use crate::pg::rows::row::Row;
-use crate::pg::rows::value::{self, Family, Field};
+use crate::pg::rows::row::TriggerTuple;
+use crate::pg::rows::value::{self, MeasuredColumn, TypeFamily};
 use crate::text::{clean, link, phone};
 
 const JSON_LEVELS: usize = 32;
@@ -43,29 +43,29 @@ const KINDS: [(&str, RuleKind, usize); 13] = [
 ];
 
 #[derive(Clone, Copy)]
-pub struct Rule {
+pub struct ValueRule {
     pub name: &'static str,
     kind: RuleKind,
     limit: usize,
 }
 
-impl Rule {
+impl ValueRule {
     /// Reads a kind and perhaps a limit, such as `text 300`.
-    pub fn read(text: &str) -> Option<Rule> {
+    pub fn read(text: &str) -> Option<ValueRule> {
         let read = |&(name, kind, default): &(&'static str, RuleKind, usize)| {
             let limit = match text.strip_prefix(name)? {
                 "" => default,
                 _ if kind == RuleKind::Finite => return None,
                 rest => rest.strip_prefix(' ')?.parse::<u32>().ok()? as usize,
             };
-            Some(Rule { name, kind, limit })
+            Some(ValueRule { name, kind, limit })
         };
         KINDS.iter().find_map(read)
     }
 
-    /// As [`Rule::read`], but raises 22023.
-    pub fn parse(text: &str) -> Rule {
-        Rule::read(text).unwrap_or_else(|| {
+    /// As [`ValueRule::read`], but raises 22023.
+    pub fn parse(text: &str) -> ValueRule {
+        ValueRule::read(text).unwrap_or_else(|| {
             error::raise(error::input::unknown_rule(
                 text,
                 &KINDS.map(|kind| kind.0).join(", "),
@@ -73,12 +73,12 @@ impl Rule {
         })
     }
 
-    pub fn fits(self, family: Family) -> bool {
+    pub fn fits(self, family: TypeFamily) -> bool {
         match self.kind {
-            RuleKind::List => family == Family::Array,
-            RuleKind::Json => family == Family::Jsonb,
-            RuleKind::Finite => matches!(family, Family::Number | Family::Time),
-            _ => family == Family::Text,
+            RuleKind::List => family == TypeFamily::Array,
+            RuleKind::Json => family == TypeFamily::Jsonb,
+            RuleKind::Finite => matches!(family, TypeFamily::Number | TypeFamily::Time),
+            _ => family == TypeFamily::Text,
         }
     }
 
@@ -137,14 +137,23 @@ impl Rule {
     }
 
     /// Checks whether prose or a document that was beyond its limit already has not grown.
-    pub fn is_shortened(self, field: Field, old: &Row, new: &Row) -> bool {
+    pub fn is_shortened(
+        self,
+        field: MeasuredColumn,
+        old: &TriggerTuple,
+        new: &TriggerTuple,
+    ) -> bool {
         matches!(self.kind, RuleKind::Text | RuleKind::Json)
             && field.size(new) <= field.size(old)
             && self.judge(field, old).is_err()
     }
 
     /// Returns the text that replaces a row's value, if any, or the requirement that the value misses.
-    pub fn judge(self, field: Field, row: &Row) -> Result<Option<String>, String> {
+    pub fn judge(
+        self,
+        field: MeasuredColumn,
+        row: &TriggerTuple,
+    ) -> Result<Option<String>, String> {
         let (size, limit) = (field.size(row), self.limit);
         let is_within = match self.kind {
             RuleKind::Finite => field.is_finite(row),

@@ -1,6 +1,6 @@
 //! Finds the name and the picture in a person's sign-up metadata. A feed asks for both once per row.
 
-use super::rule::Rule;
+use super::rule::ValueRule;
 use crate::pg::limited::KB;
 use crate::pg::rows::jsonb_argument::JsonbArgument;
 use crate::pg::utf8::{self, Utf8};
@@ -19,13 +19,13 @@ const NAME_CHARACTERS: usize = 100;
 fn signup_name(metadata: JsonbArgument) -> Option<Utf8> {
     let name = fields(&metadata, &NAME_KEYS).find(|name| !has_address(name))?;
     let name = String::from_iter(name.chars().take(NAME_CHARACTERS));
-    Rule::parse("name").clean(&name).ok().map(Utf8)
+    ValueRule::parse("name").clean(&name).ok().map(Utf8)
 }
 
 #[pg_extern(immutable, parallel_safe, strict)]
 fn signup_picture(metadata: JsonbArgument) -> Option<Utf8> {
     let link = fields(&metadata, &["avatar_url", "picture"]).next()?;
-    Rule::parse("link 2000").clean(&link).ok().map(Utf8)
+    ValueRule::parse("link 2000").clean(&link).ok().map(Utf8)
 }
 
 /// Returns the texts under the keys as `signup_field` does, each cut to 64 kB.

@@ -4,7 +4,7 @@ use crate::pg::catalog::lookup;
 use crate::pg::catalog::{self, quote_ident};
 use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
 use crate::pg::query::{self, Snapshot, Statement};
-use crate::pg::rows::row::{Row, Stored};
+use crate::pg::rows::row::{StoredColumn, TriggerTuple};
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use crate::pg::trees::tree;
 use pgrx::datum::DatumWithOid;
@@ -29,9 +29,9 @@ struct ConflictKey {
 struct ConflictQuery {
     statement: Statement,
     /// The first arguments. A NULL among them conflicts with nothing.
-    compared: Vec<Stored>,
+    compared: Vec<StoredColumn>,
     /// The further arguments, if the key is partial.
-    in_predicate: Option<Vec<Stored>>,
+    in_predicate: Option<Vec<StoredColumn>>,
 }
 
 /// The queries for one column: one per unique key.
@@ -73,7 +73,7 @@ impl StoredValue {
 
     /// Checks whether the new row conflicts with a row that has the same value. Reads with the writer's own rights,
     /// so the answer reveals nothing about hidden rows.
-    pub fn is_repeated_by(&self, new: &Row) -> bool {
+    pub fn is_repeated_by(&self, new: &TriggerTuple) -> bool {
         catalog::may_select(self.table) && self.queries.iter().any(|query| query.finds(new))
     }
 }
@@ -82,7 +82,7 @@ impl ConflictQuery {
     fn new(table: &PgRelation, column: &str, key: &ConflictKey) -> ConflictQuery {
         let mut columns = Vec::new();
         let mut argument = |name: &str| {
-            columns.push(catalog::stored(&catalog::column(table, name)));
+            columns.push(catalog::stored_column(&catalog::column(table, name)));
             (quote_ident(name), columns.len())
         };
         let mut conditions = Vec::new();
@@ -126,7 +126,7 @@ impl ConflictQuery {
         }
     }
 
-    fn finds(&self, new: &Row) -> bool {
+    fn finds(&self, new: &TriggerTuple) -> bool {
         let has_row = |arguments: &[DatumWithOid]| {
             !query::rows(&self.statement, arguments, |_| ()).is_empty()
         };

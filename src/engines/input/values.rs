@@ -1,14 +1,14 @@
 //! The first trigger of a table: it cleans new and changed values, and refuses those that break their rule.
 
-use super::rule::Rule;
+use super::rule::ValueRule;
 use super::spec::ValueRules;
 use super::upsert::StoredValue;
 use crate::attachment::argument;
 use crate::error;
-use crate::pg::catalog::trigger_cache::{Registry, Remembered};
+use crate::pg::catalog::trigger_cache::{Cacheable, TriggerCache};
 use crate::pg::refusal::{Refusal, Verdict};
-use crate::pg::rows::row::Row;
-use crate::pg::rows::value::Field;
+use crate::pg::rows::row::TriggerTuple;
+use crate::pg::rows::value::MeasuredColumn;
 use crate::pg::utf8::Utf8;
 use crate::pg::{catalog, writer};
 use pgrx::PgRelation;
@@ -17,21 +17,21 @@ use std::cell::OnceCell;
 
 pub struct RuledColumn {
     pub name: String,
-    pub rule: Rule,
-    field: Field,
+    pub rule: ValueRule,
+    field: MeasuredColumn,
     stored: OnceCell<StoredValue>,
 }
 
 struct TableRules(pg_sys::Oid, Vec<RuledColumn>);
 
-impl Remembered for TableRules {
+impl Cacheable for TableRules {
     fn depends_on(&self, table: pg_sys::Oid) -> bool {
         table == self.0
     }
 }
 
 backend_state! {
-    static CACHE: &'static Registry<TableRules> = Registry::leak();
+    static CACHE: &'static TriggerCache<TableRules> = TriggerCache::leak();
 }
 
 /// Returns the columns that have a rule. A rule findings while its column has a type that it does not fit.
@@ -40,8 +40,8 @@ pub fn columns(table: &PgRelation, spec: ValueRules) -> Vec<RuledColumn> {
         .into_iter()
         .filter(|(name, _)| catalog::has_column(table, name))
         .map(|(name, rule)| RuledColumn {
-            rule: Rule::parse(&rule),
-            field: Field::of(&catalog::column(table, &name)),
+            rule: ValueRule::parse(&rule),
+            field: MeasuredColumn::of(&catalog::column(table, &name)),
             stored: OnceCell::new(),
             name,
         })
@@ -51,8 +51,8 @@ pub fn columns(table: &PgRelation, spec: ValueRules) -> Vec<RuledColumn> {
 
 pub fn apply<'a>(
     trigger: &'a PgTrigger<'a>,
-    old: Option<Row<'a>>,
-    mut new: Row<'a>,
+    old: Option<TriggerTuple<'a>>,
+    mut new: TriggerTuple<'a>,
 ) -> Verdict<'a> {
     let identity = catalog::trigger_identity(trigger);
     let table = &identity.relation;
@@ -90,7 +90,12 @@ pub fn apply<'a>(
 impl RuledColumn {
     /// Checks whether the value was in the database before: a dump restores it, an upsert repeats it, or the owner's
     /// code edits it. An erasure must not fail because the text that it redacts is older than the limit.
-    fn is_old_value(&self, table: &PgRelation, old: Option<&Row>, new: &Row) -> bool {
+    fn is_old_value(
+        &self,
+        table: &PgRelation,
+        old: Option<&TriggerTuple>,
+        new: &TriggerTuple,
+    ) -> bool {
         let owner = catalog::owner(table);
         writer::is_restore(owner)
             || match old {

@@ -9,28 +9,28 @@ use crate::attachment::{argument, check, module_script, store};
 use crate::error::{self, pair as errors};
 use crate::pg::catalog::constraints::{self, KeyAction};
 use crate::pg::catalog::lookup;
-use crate::pg::catalog::trigger_cache::{Registry, Remembered};
+use crate::pg::catalog::trigger_cache::{Cacheable, TriggerCache};
 use crate::pg::catalog::trigger_path::TriggerPath;
-use crate::pg::catalog::unpinned::Write;
+use crate::pg::catalog::unpinned::TableWrite;
 use crate::pg::catalog::{self, qualified_name, quote_ident};
 use crate::pg::owner_rights::as_owner;
 use crate::pg::query::{self, Snapshot};
 use crate::pg::rows::column_order::ColumnOrder;
-use crate::pg::rows::row::Row;
+use crate::pg::rows::row::TriggerTuple;
 use pgrx::AllocatedByPostgres;
 use pgrx::prelude::*;
 
 pub fn create(table: pg_sys::Oid, pair: &CanonicalPair) {
     catalog::require_own_table(table);
     lock_for_create(&Table::existing(table), pair);
-    check::require(table, pair);
+    check::require_valid(table, pair);
     let table = Table::existing(table);
     let name = &table.name;
     let [low, high] = [&pair.low, &pair.high].map(|name| quote_ident(name));
     let less = less(&table, &pair.low, &pair.high).unwrap_or("<".into());
 
     let columns = [pair.low.clone(), pair.high.clone()];
-    let path = TriggerPath::derive(table.owner, &[(table.oid, Write::Update(&columns))]);
+    let path = TriggerPath::derive(table.owner, &[(table.oid, TableWrite::Update(&columns))]);
     let warnings = path.warnings();
 
     altering_tables(table.owner, &[table.oid], || {
@@ -133,14 +133,14 @@ struct Pair {
     has_check: bool,
 }
 
-impl Remembered for Pair {
+impl Cacheable for Pair {
     fn depends_on(&self, table: pg_sys::Oid) -> bool {
         table == self.table
     }
 }
 
 backend_state! {
-    static PAIRS: &'static Registry<Pair> = Registry::leak();
+    static PAIRS: &'static TriggerCache<Pair> = TriggerCache::leak();
 }
 
 impl Pair {
@@ -169,7 +169,7 @@ impl Pair {
 /// Returns the new row with its pair in order. A WHEN clause could compare, but would forbid changing the columns' type.
 pub fn sort<'a>(trigger: &'a PgTrigger<'a>) -> Option<PgHeapTuple<'a, AllocatedByPostgres>> {
     let pair = PAIRS.with(|pairs| pairs.get(trigger.trigger().tgoid, || Pair::of(trigger)));
-    let (old, new) = Row::old_and_new(trigger);
+    let (old, new) = TriggerTuple::old_and_new(trigger);
     let mut new = new?;
     // A row that was stored as (a, a) can still be updated.
     if !pair.has_check

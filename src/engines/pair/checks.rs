@@ -2,12 +2,12 @@
 
 use super::spec::{CanonicalPair, MutualChoice};
 use crate::attachment::cause::Cause;
-use crate::attachment::problem::{Check, Level, are_comparable};
+use crate::attachment::problem::{ProblemCollector, ProblemLevel, are_comparable};
 use crate::attachment::table::{Table, TableColumn};
 use crate::error::{self, pair as errors};
 use crate::pg::catalog::constraints::{self, KeyAction};
 use crate::pg::catalog::lookup;
-use crate::pg::catalog::unpinned::Write;
+use crate::pg::catalog::unpinned::TableWrite;
 use crate::pg::catalog::{columns, has_privileges_of, quote_ident};
 use crate::pg::query::{self, Snapshot};
 use pgrx::pg_sys::BOOLOID;
@@ -19,12 +19,12 @@ SELECT true FROM pg_index, LATERAL (SELECT (indkey::int2[])[:indnkeyatts - 1] ||
     SELECT refobjsubid::int2 FROM pg_depend WHERE (classid, objid) = ('pg_class'::regclass, indexrelid) AND indexprs IS NOT NULL)) AS key (columns)
 WHERE indrelid = $1 AND (indisunique OR indisexclusion) AND indisvalid AND (columns @> $2 OR columns <@ $2)";
 
-pub fn pair(check: &mut Check, spec: &CanonicalPair) -> Option<()> {
+pub fn pair(check: &mut ProblemCollector, spec: &CanonicalPair) -> Option<()> {
     let table = check.table;
     let (low, high) = (table.column(&spec.low)?, table.column(&spec.high)?);
     are_two_people(check, &low, &high);
-    check.is_assignable(&low);
-    check.is_assignable(&high);
+    check.expect_assignable(&low);
+    check.expect_assignable(&high);
     has_order_check(check, table, &low, &high);
     if check.wants_warnings {
         stores_pairs_once(check, &low, &high);
@@ -34,7 +34,7 @@ pub fn pair(check: &mut Check, spec: &CanonicalPair) -> Option<()> {
     Some(())
 }
 
-fn stores_pairs_once(check: &mut Check, low: &TableColumn, high: &TableColumn) {
+fn stores_pairs_once(check: &mut ProblemCollector, low: &TableColumn, high: &TableColumn) {
     let table = check.table;
     if !Snapshot::Latest.run(|| {
         query::is_true(
@@ -54,12 +54,12 @@ fn stores_pairs_once(check: &mut Check, low: &TableColumn, high: &TableColumn) {
         further.retain(|name| *name != low && *name != high);
         let further = String::from_iter(further.iter().map(|name| format!(", {name}")));
         let remedy = format!("ALTER TABLE {name} ADD UNIQUE ({low}, {high}{further})");
-        check.add(Cause::Flaw { sentence, remedy }, Level::Warns);
+        check.add(Cause::Flaw { sentence, remedy }, ProblemLevel::Warns);
     }
 }
 
 /// Reports a NOT NULL that makes ON DELETE SET NULL fail.
-fn lets_people_go(check: &mut Check, column: &TableColumn) {
+fn lets_people_go(check: &mut ProblemCollector, column: &TableColumn) {
     let mut keys = constraints::foreign_keys(check.table.oid).into_iter();
     if column.not_null
         && !column.has_default
@@ -68,19 +68,19 @@ fn lets_people_go(check: &mut Check, column: &TableColumn) {
         let (table, name) = (&column.table, quote_ident(&column.name));
         let sentence = format!("deleting a person fails, because it empties {name}");
         let remedy = format!("ALTER TABLE {table} ALTER {name} DROP NOT NULL");
-        check.add(Cause::Flaw { sentence, remedy }, Level::Warns);
+        check.add(Cause::Flaw { sentence, remedy }, ProblemLevel::Warns);
     }
 }
 
 /// Checks all of a mutual choice that does not depend on the columns of the matches.
-pub fn choices(check: &mut Check, spec: &MutualChoice) -> Option<()> {
+pub fn choices(check: &mut ProblemCollector, spec: &MutualChoice) -> Option<()> {
     let choices = check.table;
-    let matches = Table::named(&choices.beside(&spec.schema, &spec.matches))?;
+    let matches = Table::named(&choices.name_in_schema(&spec.schema, &spec.matches))?;
     if !has_privileges_of(choices.owner, matches.owner) {
         let names = [choices, &matches].map(|table| table.name.to_string());
         check.refuse(error::attachment::owners_differ(&names[0], &names[1]));
     }
-    if lookup::is_partitioned(choices.oid) || choices.is_part() || choices.inherits() {
+    if lookup::is_partitioned(choices.oid) || choices.has_parent_table() || choices.inherits() {
         check.refuse(errors::not_one_table(&choices.name.to_string()));
     }
     are_two_people(
@@ -106,32 +106,34 @@ pub fn choices(check: &mut Check, spec: &MutualChoice) -> Option<()> {
             let (table, name) = (&column.table, quote_ident(name));
             let sentence = format!("{name} may still be NULL in old choices, which make no match");
             let remedy = format!("ALTER TABLE {table} ALTER {name} SET NOT NULL");
-            check.add(Cause::Flaw { sentence, remedy }, Level::Warns);
+            check.add(Cause::Flaw { sentence, remedy }, ProblemLevel::Warns);
         }
     }
-    check.are_stored(|name, _| name == spec.choice || spec.choice_key().any(|key| key == name));
+    check.expect_stored_columns(|name, _| {
+        name == spec.choice || spec.choice_key().any(|key| key == name)
+    });
     is_unique(check, choices, spec.choice_key().collect());
     Some(())
 }
 
-pub fn matches(check: &mut Check, spec: &MutualChoice) -> Option<()> {
+pub fn matches(check: &mut ProblemCollector, spec: &MutualChoice) -> Option<()> {
     let choices = check.table;
-    let matches = Table::named(&choices.beside(&spec.schema, &spec.matches))?;
+    let matches = Table::named(&choices.name_in_schema(&spec.schema, &spec.matches))?;
     for (here, there) in spec.choice_key().zip(spec.match_key()) {
         are_ordered_alike(check, &choices.column(here)?, &matches.column(there)?);
     }
     is_unique(check, &matches, spec.match_key().collect());
-    check.can_fill(
+    check.expect_insertable(
         &matches,
         &spec.match_key().map(String::as_str).collect::<Vec<_>>(),
     );
     let (low, high) = (matches.column(&spec.low)?, matches.column(&spec.high)?);
     has_order_check(check, &matches, &low, &high);
-    check.writes(&matches, Write::Insert);
+    check.warn_of_unpinned_triggers(&matches, TableWrite::Insert);
     Some(())
 }
 
-fn is_unique(check: &mut Check, table: &Table, mut key: Vec<&String>) {
+fn is_unique(check: &mut ProblemCollector, table: &Table, mut key: Vec<&String>) {
     if !check.is_unique(table, key.iter().copied()) {
         key.sort_by(Ord::cmp);
         let columns: Vec<_> = key.into_iter().map(|column| quote_ident(column)).collect();
@@ -142,7 +144,7 @@ fn is_unique(check: &mut Check, table: &Table, mut key: Vec<&String>) {
     }
 }
 
-fn are_two_people(check: &mut Check, a: &TableColumn, b: &TableColumn) {
+fn are_two_people(check: &mut ProblemCollector, a: &TableColumn, b: &TableColumn) {
     if a.number == b.number {
         check.refuse(errors::same_column(&a.table, &a.name));
     } else if a.base_type == b.base_type && !are_comparable(a, b) {
@@ -153,7 +155,7 @@ fn are_two_people(check: &mut Check, a: &TableColumn, b: &TableColumn) {
 }
 
 /// The types may differ, as they do while a migration widens one column after the other.
-fn are_ordered_alike(check: &mut Check, a: &TableColumn, b: &TableColumn) {
+fn are_ordered_alike(check: &mut ProblemCollector, a: &TableColumn, b: &TableColumn) {
     if !are_comparable(a, b) || a.collation != b.collation {
         check.refuse(errors::different_types(
             &a.table,
@@ -167,12 +169,17 @@ fn are_ordered_alike(check: &mut Check, a: &TableColumn, b: &TableColumn) {
 }
 
 /// The engine orders its own rows without the CHECK, but other writers could then add a pair twice.
-fn has_order_check(check: &mut Check, table: &Table, low: &TableColumn, high: &TableColumn) {
+fn has_order_check(
+    check: &mut ProblemCollector,
+    table: &Table,
+    low: &TableColumn,
+    high: &TableColumn,
+) {
     if check.wants_warnings && !table.has_check_on(&[low, high]) {
         let [low, high] = [low, high].map(|column| quote_ident(&column.name));
-        check.note(
+        check.add_message(
             format!("{} has no CHECK ({low} < {high})", table.name),
-            Level::Off,
+            ProblemLevel::MissingOrDisabled,
         );
     }
 }

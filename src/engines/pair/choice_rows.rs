@@ -8,14 +8,14 @@ use super::spec::MutualChoice;
 use crate::attachment::table::Table;
 use crate::attachment::{argument, store};
 use crate::error::{self, pair as errors};
-use crate::pg::catalog::trigger_cache::{Registry, Remembered};
+use crate::pg::catalog::trigger_cache::{Cacheable, TriggerCache};
 use crate::pg::catalog::{self, qualified_name, quote_ident};
 use crate::pg::catalog::{lookup, operators};
 use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
 use crate::pg::query::{self, Statement};
 use crate::pg::role_switch::{RoleSwitch, SAFE_PATH};
-use crate::pg::rows::row_set::Changes;
-use crate::pg::transaction::held_rows::{self, HeldKey, Purpose};
+use crate::pg::rows::row_set::RowChanges;
+use crate::pg::transaction::row_buffer::{self, BufferKey, RowBuffer};
 use crate::pg::transaction::{open_statements, table_lock};
 use pgrx::PgRelation;
 use pgrx::prelude::*;
@@ -56,7 +56,7 @@ impl ChoiceNames {
             choices: qualified_name(choices),
             state,
             matches: format!("{}.{}", quote_ident(schema), quote_ident(&choice.matches)),
-            matches_id: lookup::Name::new(schema, &choice.matches).find_table(),
+            matches_id: lookup::RelationName::new(schema, &choice.matches).find_table(),
             choice: quote_ident(&choice.choice),
             match_key: key.clone(),
             key,
@@ -218,21 +218,26 @@ struct Maintenance {
     name: String,
 }
 
-impl Remembered for Maintenance {
+impl Cacheable for Maintenance {
     fn depends_on(&self, table: pg_sys::Oid) -> bool {
         self.tables.contains(&table)
     }
 }
 
 backend_state! {
-    static BY_TRIGGER: &'static Registry<Maintenance> = Registry::leak();
-    static BY_TABLE: &'static Registry<Maintenance> = Registry::leak();
+    static BY_TRIGGER: &'static TriggerCache<Maintenance> = TriggerCache::leak();
+    static BY_TABLE: &'static TriggerCache<Maintenance> = TriggerCache::leak();
 }
 
 /// A yes that a trigger withdraws at once must make no match, so nested statements are applied together.
-static WHOLE_STATEMENTS: Purpose = Purpose {
+static WHOLE_STATEMENTS: RowBuffer = RowBuffer {
     engine: "mutual choice",
-    drain: || WHOLE_STATEMENTS.waiting().into_iter().for_each(apply_held),
+    drain: || {
+        WHOLE_STATEMENTS
+            .pending_keys()
+            .into_iter()
+            .for_each(apply_held)
+    },
 };
 
 impl Maintenance {
@@ -303,7 +308,7 @@ impl Maintenance {
         }
     }
 
-    fn apply(&self, changes: &Changes) {
+    fn apply(&self, changes: &RowChanges) {
         let rows = changes.count();
         if let (Some(single), Some(row), 1) = (&self.single, &changes.new, rows)
             && self.can_match.get()
@@ -324,7 +329,7 @@ impl Maintenance {
             (Some(_), Some(_)) => &[&self.update, &self.forget],
         };
         RoleSwitch::unrestricted(self.owner)
-            .under(SAFE_PATH)
+            .with_settings(SAFE_PATH)
             .run(|| {
                 query::connect(|connection| {
                     changes
@@ -355,10 +360,10 @@ impl Maintenance {
 }
 
 /// Applies the held rows of a table of choices, and those that this writes.
-fn apply_held(key: HeldKey) {
+fn apply_held(key: BufferKey) {
     let table = key.table;
-    for round in (0..).take_while(|_| WHOLE_STATEMENTS.holds(table)) {
-        held_rows::require_progress(round, table);
+    for round in (0..).take_while(|_| WHOLE_STATEMENTS.has_rows(table)) {
+        row_buffer::require_progress(round, table);
         let changes = WHOLE_STATEMENTS.take(key);
         let new = || {
             let choice = store::read(table).unwrap_or_default();
@@ -378,9 +383,9 @@ pub fn maintain(trigger: &PgTrigger) {
         return open_statements::start(engine, choices.oid(), trigger);
     }
     open_statements::end(engine, choices.oid(), trigger);
-    let changes = Changes::of(trigger);
+    let changes = RowChanges::of(trigger);
     let is_truncate = matches!(trigger.op(), Ok(PgTriggerOperation::Truncate));
-    if changes.count() == 0 && !is_truncate && !WHOLE_STATEMENTS.holds(choices.oid()) {
+    if changes.count() == 0 && !is_truncate && !WHOLE_STATEMENTS.has_rows(choices.oid()) {
         return;
     }
     let new = || {
@@ -393,25 +398,25 @@ pub fn maintain(trigger: &PgTrigger) {
     if is_truncate {
         // TRUNCATE also removes the choices that the transaction's snapshot does not show.
         RoleSwitch::unrestricted(maintenance.owner)
-            .under(SAFE_PATH)
+            .with_settings(SAFE_PATH)
             .run(|| query::execute_on_latest(&maintenance.truncate, &[]));
         return;
     }
     let table = choices.oid();
     let (key, is_last) = (
-        HeldKey {
+        BufferKey {
             table,
             target: table,
         },
         !open_statements::is_open(engine, table),
     );
-    if !is_last || WHOLE_STATEMENTS.holds(table) {
-        WHOLE_STATEMENTS.hold(key, &changes, &maintenance.reads);
+    if !is_last || WHOLE_STATEMENTS.has_rows(table) {
+        WHOLE_STATEMENTS.add_rows(key, &changes, &maintenance.reads);
     } else {
         open_statements::during(engine, &[table], || maintenance.apply(&changes));
     }
     if is_last {
         apply_held(key);
     }
-    WHOLE_STATEMENTS.wait_for_commit();
+    WHOLE_STATEMENTS.apply_at_commit();
 }

@@ -3,9 +3,9 @@
 use super::choice_rows::{ChoiceNames, unmatched_pairs, withdrawn_choices};
 use super::spec::MutualChoice;
 use crate::attachment::daily::DailyCheck;
+use crate::attachment::feature::FeatureHooks;
 use crate::attachment::finding::Finding;
 use crate::attachment::fix::Fix;
-use crate::attachment::kind::Hooks;
 use crate::attachment::table::Table;
 use crate::attachment::{check, store};
 use crate::pg::catalog::{self};
@@ -22,7 +22,7 @@ pub static CHECK: DailyCheck = DailyCheck {
             .map(|one| one.table)
             .collect::<Vec<_>>()
     },
-    run: |choices| CHECK.remember(choices, &count(choices).unwrap_or_default()),
+    run: |choices| CHECK.store_finding(choices, &count(choices).unwrap_or_default()),
 };
 
 /// The choices that the triggers have missed.
@@ -39,14 +39,18 @@ fn count(choices: &Table) -> Option<MissedChoices> {
     let relation = catalog::open(choices.oid);
     let attachment = store::attachments::<MutualChoice>(choices.oid).pop()?;
     let choice = attachment.typed::<MutualChoice>()?;
-    if check::damage(&attachment, None)
+    if check::problems_without_warnings(&attachment, None)
         .iter()
         .any(|problem| problem.refuses_migration())
     {
         return None;
     }
     let side = choice.side(choices)?;
-    let tables = [choices.oid, side.oid, choice.partner(choices)?.find()?];
+    let tables = [
+        choices.oid,
+        side.oid,
+        choice.partner_table(choices)?.find()?,
+    ];
     let names = ChoiceNames::new(choice, &relation, side.name);
     let query = format!(
         "SELECT (SELECT count(*) FROM ({}) AS unmatched), (SELECT count(*) FROM ({}) AS withdrawn)",
@@ -59,7 +63,7 @@ fn count(choices: &Table) -> Option<MissedChoices> {
             withdrawn: row.required(2),
         })
     };
-    as_owner(choices.owner, || rewrite::reading(&tables, read)).pop()
+    as_owner(choices.owner, || rewrite::lock_and_read(&tables, read)).pop()
 }
 
 /// Returns each warning with its number of pairs.
@@ -78,7 +82,7 @@ fn finding(choices: &Table, missed: &MissedChoices) -> Option<Finding> {
     let choice = store::read::<MutualChoice>(choices.oid)?;
     let mut sentences = Vec::new();
     if unmatched > 0 {
-        let matches = choice.partner(choices)?;
+        let matches = choice.partner_table(choices)?;
         sentences.push(format!(
             "in {unmatched} pairs both people say yes, but {matches} has no match"
         ));

@@ -5,7 +5,7 @@ mod canonical;
 mod checks;
 mod choice_rows;
 mod existing_rows;
-mod kind;
+mod feature;
 pub mod missing;
 mod mutual_choice;
 mod setup;
@@ -37,7 +37,7 @@ fn create_mutual_choice(
     matches: Option<Regclass>,
 ) {
     let _snapshot = Snapshot::PerQuery.enter();
-    mutual_choice::create(&mutual_choice::Wanted {
+    mutual_choice::create(&mutual_choice::MutualChoiceRequest {
         choices: required(choices, "choices").oid(),
         scope: required(scope, "scope").0,
         chooser: required(chooser, "chooser"),

@@ -4,7 +4,7 @@ use super::choice_rows::{ChoiceNames, insert_matches, set_flags, source, unseen_
 use super::setup::{add_order_check, altering_tables, is_ordered, writing_matches};
 use super::spec::MutualChoice;
 use super::{checks, missing};
-use crate::attachment::kind::ColumnTexts;
+use crate::attachment::feature::ColumnTexts;
 use crate::attachment::locks::SetupLocks;
 use crate::attachment::problem::are_comparable;
 use crate::attachment::table::Table;
@@ -18,7 +18,7 @@ use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::prelude::*;
 use std::collections::BTreeSet;
 
-pub struct Wanted<'a> {
+pub struct MutualChoiceRequest<'a> {
     pub choices: pg_sys::Oid,
     pub scope: Vec<String>,
     pub chooser: &'a str,
@@ -36,7 +36,7 @@ pub enum Matching {
     All,
 }
 
-pub fn create(wanted: &Wanted) {
+pub fn create(wanted: &MutualChoiceRequest) {
     catalog::require_own_table(wanted.choices);
     catalog::require_own_table(wanted.matches);
     lock_for_create(wanted);
@@ -94,7 +94,7 @@ pub fn create(wanted: &Wanted) {
     });
     let table = Table::existing(wanted.choices);
     place_side_table(&table, &mut choice);
-    check::require(wanted.choices, &choice);
+    check::require_valid(wanted.choices, &choice);
     let former_side = former_side(wanted.choices);
     let state = choice.side_name(&table).to_string();
     let names = ChoiceNames::new(&choice, &choices, state);
@@ -126,12 +126,12 @@ fn side_table_locks(choices: pg_sys::Oid) -> SetupLocks {
 fn current_matches(choices: pg_sys::Oid) -> Option<pg_sys::Oid> {
     let choice = store::read::<MutualChoice>(choices)?;
     Table::of(choices)?
-        .beside(&choice.schema, &choice.matches)
+        .name_in_schema(&choice.schema, &choice.matches)
         .find()
 }
 
 /// Blocks the readers of the matches only if [`create`] must restore a dropped CHECK.
-fn lock_for_create(wanted: &Wanted) {
+fn lock_for_create(wanted: &MutualChoiceRequest) {
     let mut locks = side_table_locks(wanted.choices).block_writers([wanted.matches]);
     let matches = Table::existing(wanted.matches);
     if current_matches(wanted.choices) == Some(matches.oid)
@@ -255,7 +255,7 @@ pub fn remove(choices: pg_sys::Oid) -> bool {
 }
 
 /// Finds the columns of a pair in the matches, the lower first.
-fn pair_of_matches(wanted: &Wanted, scope: Vec<String>) -> Option<(String, String)> {
+fn pair_of_matches(wanted: &MutualChoiceRequest, scope: Vec<String>) -> Option<(String, String)> {
     let matches = Table::of(wanted.matches)?;
     let chooser = Table::of(wanted.choices)?.column(wanted.chooser)?;
     let scope = BTreeSet::from_iter(scope);
@@ -312,7 +312,7 @@ const SIDE_COMMENT: &str = "The choices of each pair, while one of the two says 
 /// Only its owner may read the side table: it says who chose whom.
 fn create_side_table(choices: pg_sys::Oid, choice: &MutualChoice, names: &ChoiceNames) {
     let table = Table::existing(choices);
-    missing::CHECK.forget(&table);
+    missing::CHECK.delete_finding(&table);
     // It may have outlived its triggers, which go with the extension. After a restore, only its comment identifies it.
     let is_ours = |side: &SideTable| {
         let comment = "SELECT obj_description($1, 'pg_class')";

@@ -2,7 +2,7 @@
 
 use crate::attachment::table::Table;
 use crate::error::{self, pair as errors};
-use crate::pg::catalog::unpinned::Write;
+use crate::pg::catalog::unpinned::TableWrite;
 use crate::pg::catalog::{lookup, operators, trigger_path};
 use crate::pg::catalog::{qualified_name, quote_ident};
 use crate::pg::context::with_settings;
@@ -25,23 +25,25 @@ pub fn altering_tables<T>(
             &[tables.to_vec().into(), is_deferred.into()],
         )
     };
-    RoleSwitch::restricted(owner).under(SAFE_PATH).run(|| {
-        for names in deferrable(false) {
-            query::execute_ddl(&format!("SET CONSTRAINTS {names} IMMEDIATE"));
-        }
-        let result = work();
-        for names in deferrable(true) {
-            query::execute_ddl(&format!("SET CONSTRAINTS {names} DEFERRED"));
-        }
-        result
-    })
+    RoleSwitch::restricted(owner)
+        .with_settings(SAFE_PATH)
+        .run(|| {
+            for names in deferrable(false) {
+                query::execute_ddl(&format!("SET CONSTRAINTS {names} IMMEDIATE"));
+            }
+            let result = work();
+            for names in deferrable(true) {
+                query::execute_ddl(&format!("SET CONSTRAINTS {names} DEFERRED"));
+            }
+            result
+        })
 }
 
 /// Runs `work` under the search path that the triggers on the matches need. If the table is missing,
 /// the INSERT itself reports that.
 pub fn writing_matches<T>(matches: Option<pg_sys::Oid>, work: impl FnOnce() -> T) -> T {
     match matches {
-        Some(table) => trigger_path::writing(table, Write::Insert, work),
+        Some(table) => trigger_path::writing(table, TableWrite::Insert, work),
         None => work(),
     }
 }

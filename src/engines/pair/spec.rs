@@ -1,7 +1,7 @@
 //! The arguments of the triggers of pairs and choices.
 
 use crate::attachment::table::Table;
-use crate::pg::catalog::lookup::Name;
+use crate::pg::catalog::lookup::RelationName;
 use crate::pg::catalog::side_table::{self, SideTable};
 use serde::{Deserialize, Serialize};
 
@@ -38,14 +38,14 @@ pub struct MutualChoice {
 }
 
 impl MutualChoice {
-    pub fn side_name(&self, choices: &Table) -> Name {
-        choices.beside(&self.side_schema, &self.side_tables[0])
+    pub fn side_name(&self, choices: &Table) -> RelationName {
+        choices.name_in_schema(&self.side_schema, &self.side_tables[0])
     }
 
     pub fn side(&self, choices: &Table) -> Option<SideTable> {
         match self.side_schema {
             None => side_table::find(choices.oid, &self.side_tables[0]),
-            Some(_) => side_table::find_apart(&self.side_name(choices), choices.owner),
+            Some(_) => side_table::find_in_side_schema(&self.side_name(choices), choices.owner),
         }
     }
 

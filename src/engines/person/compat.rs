@@ -6,7 +6,7 @@ use super::map;
 use super::map::case::{LinkCase, Takes};
 use super::map::link::{Link, Withheld};
 use super::spec::Holds;
-use crate::engines::audit::log_copies::Recorded;
+use crate::engines::audit::log_copies::AuditedTable;
 use crate::error::person as errors;
 use crate::pg::catalog::quote_literal;
 use pgrx::PgLogLevel;
@@ -38,7 +38,7 @@ pub fn warn_of_narrower_defaults() {
 
 /// Names the defaults that differ from those of release 0.4.0.
 pub fn warn_of_new_defaults() {
-    let recorded = Recorded::tables();
+    let recorded = AuditedTable::tables();
     for link in map::links() {
         if let Some((change, call)) = change(
             &link,

@@ -52,7 +52,7 @@ pub fn export(person: Option<Uuid>) -> Vec<(String, String)> {
         .map(|link| link.table.oid)
         .chain(accounts)
         .collect();
-    rewrite::reading_consistently(&tables, || {
+    rewrite::lock_and_read_consistently(&tables, || {
         let (mut rows, mut addresses) = (Vec::new(), Vec::new());
         if accounts.is_some() {
             as_modules_owner(|| {
@@ -102,7 +102,7 @@ pub fn export_of(people: Oid, id: &str) -> Vec<(String, String)> {
     }
 
     let tables: Vec<_> = links.iter().map(|link| link.table.oid).collect();
-    rewrite::reading_consistently(&tables, || collect(&links, &person))
+    rewrite::lock_and_read_consistently(&tables, || collect(&links, &person))
 }
 
 fn require_complete_map() {

@@ -11,7 +11,7 @@
 pub mod compat;
 pub mod erasure;
 mod export;
-mod kind;
+mod feature;
 pub mod leftovers;
 pub mod map;
 pub mod questions;
@@ -329,7 +329,7 @@ fn redactor<'a>(
         &contacts,
         kind,
         required(mark, "mark"),
-        limited::require_room,
+        limited::require_free_memory,
     )
 }
 

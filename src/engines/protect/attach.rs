@@ -4,7 +4,7 @@ use super::spec::Protection;
 use crate::attachment::locks::SetupLocks;
 use crate::attachment::{check, module_script, store};
 use crate::error;
-use crate::pg::catalog::lookup::Name;
+use crate::pg::catalog::lookup::RelationName;
 use crate::pg::catalog::{self, quote_literal};
 use crate::state::module_tables;
 use pgrx::PgLogLevel;
@@ -22,7 +22,7 @@ pub fn attach(table: Oid, protection: &Protection) {
     catalog::require_own_table(table);
     SetupLocks::default().for_write(table, protection).acquire();
 
-    check::require(table, protection);
+    check::require_valid(table, protection);
     let mut seen = HashSet::new();
     for name in protection.columns() {
         let is_reset_and_changed_by_function =
@@ -55,7 +55,7 @@ pub fn detach(table: Oid) -> bool {
 
 /// Names the columns of a module that lose a protection. The module's policies rely on them.
 fn warn_of_module_columns(table: Oid, former: &Protection, new: &Protection) {
-    let name = Name::of(table).unwrap_or_default();
+    let name = RelationName::of(table).unwrap_or_default();
     let Some(module) = module_tables::installed_module(&name) else {
         return;
     };

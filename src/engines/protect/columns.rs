@@ -4,10 +4,10 @@ use super::spec::Protection;
 use crate::attachment::argument;
 use crate::error::{self, protect as errors};
 use crate::pg::catalog::constraints;
-use crate::pg::catalog::trigger_cache::{Registry, Remembered};
+use crate::pg::catalog::trigger_cache::{Cacheable, TriggerCache};
 use crate::pg::catalog::{self, lookup};
-use crate::pg::rows::column_default::{ColumnDefault, Evaluator, OwnMemory};
-use crate::pg::rows::row::{Row, Stored, is_same};
+use crate::pg::rows::column_default::{ColumnDefault, DefaultEvaluator, OwnMemory};
+use crate::pg::rows::row::{StoredColumn, TriggerTuple, is_same};
 use crate::pg::rows::upsert::WriteKind;
 use pgrx::prelude::*;
 use pgrx::{AllocatedByPostgres, PgRelation};
@@ -33,19 +33,19 @@ struct Protected {
 
 struct ProtectedColumn {
     name: String,
-    stored: Stored,
+    stored: StoredColumn,
     is_timestamp: bool,
     default: ColumnDefault,
 }
 
-impl Remembered for Protected {
+impl Cacheable for Protected {
     fn depends_on(&self, table: pg_sys::Oid) -> bool {
         self.tables.contains(&table)
     }
 }
 
 backend_state! {
-    static CACHE: &'static Registry<Protected> = Registry::leak();
+    static CACHE: &'static TriggerCache<Protected> = TriggerCache::leak();
 }
 
 pub fn protect<'a>(
@@ -56,7 +56,7 @@ pub fn protect<'a>(
     let protected =
         CACHE.with(|cache| cache.get(identity.oid, || Protected::of(trigger, &identity)));
     let user = catalog::current_user();
-    let (old, new) = Row::old_and_new(trigger);
+    let (old, new) = TriggerTuple::old_and_new(trigger);
     let mut new = new?;
     if catalog::has_privileges_of(user, protected.owner) {
         return Some(new.into_result());
@@ -116,8 +116,8 @@ impl Protected {
         self.maintained.iter().chain(server)
     }
 
-    fn reset_to_defaults(&self, new: &mut Row, is_server: bool) {
-        let evaluator = Evaluator::new();
+    fn reset_to_defaults(&self, new: &mut TriggerTuple, is_server: bool) {
+        let evaluator = DefaultEvaluator::new();
         let changed: Vec<_> = self
             .kept(is_server)
             .map(|column| (column.stored, evaluator.value(&column.default)))
@@ -126,7 +126,13 @@ impl Protected {
         new.replace(&changed);
     }
 
-    fn keep_old_values(&self, old: &Row, new: &mut Row, is_server: bool, kind: WriteKind) {
+    fn keep_old_values(
+        &self,
+        old: &TriggerTuple,
+        new: &mut TriggerTuple,
+        is_server: bool,
+        kind: WriteKind,
+    ) {
         let is_changed = |column: &&ProtectedColumn| {
             !is_same(
                 column.stored,
@@ -166,8 +172,8 @@ impl Protected {
     }
 
     /// Runs after the INSERT: a reset before it would also reset what ON CONFLICT DO UPDATE reads as excluded.
-    fn require_defaults(&self, new: &Row) {
-        let evaluator = Evaluator::new();
+    fn require_defaults(&self, new: &TriggerTuple) {
+        let evaluator = DefaultEvaluator::new();
         let is_reset =
             |column: &&ProtectedColumn| self.server.iter().any(|reset| reset.name == column.name);
         let functions = self.functions.iter().map(|(column, _)| column);
@@ -189,13 +195,13 @@ impl ProtectedColumn {
         column.generated.is_none().then(|| ProtectedColumn {
             is_timestamp: [pg_sys::TIMESTAMPTZOID, pg_sys::TIMESTAMPOID].contains(&base_type),
             default: memory.within(|| ColumnDefault::of(tables, &name)),
-            stored: catalog::stored(&column),
+            stored: catalog::stored_column(&column),
             name,
         })
     }
 
-    fn has_default(&self, row: &Row) -> bool {
-        let evaluator = Evaluator::new();
+    fn has_default(&self, row: &TriggerTuple) -> bool {
+        let evaluator = DefaultEvaluator::new();
         is_same(
             self.stored,
             row.value(self.stored),
@@ -204,8 +210,9 @@ impl ProtectedColumn {
     }
 
     /// Checks whether a client sent the old time as its dates hold it, without the microseconds.
-    fn is_cut_to_milliseconds(&self, old: &Row, new: &Row) -> bool {
-        let microseconds = |row: &Row| row.value(self.stored).map(|value| value.value() as i64);
+    fn is_cut_to_milliseconds(&self, old: &TriggerTuple, new: &TriggerTuple) -> bool {
+        let microseconds =
+            |row: &TriggerTuple| row.value(self.stored).map(|value| value.value() as i64);
         match (microseconds(old), microseconds(new)) {
             (Some(old), Some(new)) => self.is_timestamp && new == old - old.rem_euclid(1000),
             _ => false,

@@ -1,9 +1,9 @@
 //! Finds protected columns that were dropped and added again.
 
 use super::spec::Protection;
+use crate::attachment::feature::FeatureHooks;
 use crate::attachment::finding::Finding;
 use crate::attachment::fix::{Fix, select};
-use crate::attachment::kind::Hooks;
 use crate::attachment::store::{self, Attachment};
 use crate::pg::catalog::{self, lookup};
 

@@ -5,8 +5,8 @@
 
 mod attach;
 mod columns;
+mod feature;
 pub mod findings;
-mod kind;
 pub mod spec;
 
 use crate::error::required;

@@ -1,14 +1,14 @@
 //! Applies a policy to a batch of rows. It locks the oldest rows that are due, and treats them in one statement. If a
 //! row fails, for example because another table refers to it, the batch is split, so that only that row stays.
 
-use super::copies::{Copies, chosen};
+use super::copies::{LogCopies, chosen};
 use super::idle;
 use super::policy::{self, Policy};
 use crate::attachment::table::Table;
 use crate::error::{self, retention as errors};
 use crate::pg::catalog::{self, qualified_name, quote_ident};
 use crate::pg::query::{self, Record, Unpinned};
-use crate::pg::removal::removing;
+use crate::pg::retention_write::as_retention_write;
 use crate::pg::role_switch::RoleSwitch;
 use crate::pg::transaction::deferred::{Stage, finishing};
 use crate::pg::transaction::subtransaction::{attempt, message, sql_error_code};
@@ -32,7 +32,7 @@ pub struct Batch<'a> {
 }
 
 #[derive(Default)]
-pub struct Outcome {
+pub struct BatchOutcome {
     pub treated: i64,
     /// Rows that are due but refused.
     pub stayed: i64,
@@ -98,17 +98,17 @@ impl<'a> Batch<'a> {
         query::values(&sql, &[self.cutoff.into(), after.into(), size.into()])
     }
 
-    fn apply(&self, size: i32, after: Option<&str>) -> Outcome {
+    fn apply(&self, size: i32, after: Option<&str>) -> BatchOutcome {
         let rows = self.choose("", size, after);
-        let mut outcome = Outcome {
+        let mut outcome = BatchOutcome {
             last: rows.last().cloned(),
-            ..Outcome::default()
+            ..BatchOutcome::default()
         };
         if rows.is_empty() {
             return outcome;
         }
 
-        let copies = Copies::of(self.policy);
+        let copies = LogCopies::of(self.policy);
         let table = Table::existing(self.policy.table);
         let path = policy::trigger_path(&table, &self.policy.spec);
 
@@ -256,7 +256,7 @@ pub fn apply(
     now: TimestampWithTimeZone,
     run_id: Uuid,
     after: Option<&str>,
-) -> Outcome {
+) -> BatchOutcome {
     let table = policy::open(table, pg_sys::RowExclusiveLock);
     let policies = policy::all(Some(table.oid()));
     let Some(policy) = policies.iter().find(|policy| policy.spec.name == name) else {
@@ -267,10 +267,10 @@ pub fn apply(
         query::execute_ddl("SET CONSTRAINTS ALL IMMEDIATE");
         let cutoff = policy.cutoff(now);
         let apply = || Batch::of(&table, policy, cutoff).apply(size, after);
-        let outcome = finishing(Stage::Erasure, || attempt(|| removing(table.oid(), apply)));
-        let mut outcome = outcome.unwrap_or_else(|error| Outcome {
+        let outcome = finishing(Stage::Erasure, || attempt(|| as_retention_write(table.oid(), apply)));
+        let mut outcome = outcome.unwrap_or_else(|error| BatchOutcome {
             failure: Some(message(&error)),
-            ..Outcome::default()
+            ..BatchOutcome::default()
         });
         if outcome.stayed > 0 {
             let reason = outcome

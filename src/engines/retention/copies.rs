@@ -2,10 +2,10 @@
 
 use super::policy::Policy;
 use super::spec::Retention;
-use crate::attachment::options::Known;
+use crate::attachment::options::OptionDefinition;
 use crate::attachment::store;
 use crate::attachment::table::Table;
-use crate::engines::audit::log_copies::{Recorded, row_key};
+use crate::engines::audit::log_copies::{AuditedTable, row_key};
 use crate::pg::catalog::columns;
 use crate::pg::catalog::constraints::{self, ForeignKey, KeyAction};
 use crate::pg::catalog::lookup;
@@ -15,7 +15,7 @@ use crate::pg::query;
 use pgrx::pg_sys::Oid;
 use std::collections::HashSet;
 
-pub const ERASE_LOG: Known = Known {
+pub const ERASE_LOG: OptionDefinition = OptionDefinition {
     name: "erase_log",
     accepts: "on or off",
     default: Some("off"),
@@ -86,24 +86,24 @@ impl Cascade {
 
 /// Rows are named as in a batch, by a text that begins with `tableoid` and `ctid`.
 #[derive(Default)]
-pub struct Copies {
+pub struct LogCopies {
     table: Oid,
     /// Empty while the option is off.
     recorded: Vec<Oid>,
     cascades: Vec<Cascade>,
 }
 
-impl Copies {
-    pub fn of(policy: &Policy) -> Copies {
+impl LogCopies {
+    pub fn of(policy: &Policy) -> LogCopies {
         if ERASE_LOG.value(policy.table).as_deref() != Some("on") {
-            return Copies::default();
+            return LogCopies::default();
         }
-        let (recorded, mut cascades) = (Recorded::tables(), Vec::new());
+        let (recorded, mut cascades) = (AuditedTable::tables(), Vec::new());
         if policy.spec.columns.is_empty() || policy.spec.summary.is_some() {
             let owner = Table::existing(policy.table).owner;
             cascades = Cascade::leading_to(&recorded, owner);
         }
-        Copies {
+        LogCopies {
             table: policy.table,
             recorded,
             cascades,
@@ -115,7 +115,7 @@ impl Copies {
         let mut reached = self.reach(rows);
         reached.retain(|(table, _)| self.recorded.contains(table));
         let reached = reached.into_iter().filter_map(|(table, rows)| {
-            let recorded = Recorded::of(table)?;
+            let recorded = AuditedTable::of(table)?;
             Some((keys(&recorded, &rows), recorded, rows))
         });
         let reached: Vec<_> = reached.collect();
@@ -154,7 +154,7 @@ impl Copies {
 }
 
 /// Returns the keys of those rows that are unchanged.
-fn keys(recorded: &Recorded, rows: &[String]) -> Vec<String> {
+fn keys(recorded: &AuditedTable, rows: &[String]) -> Vec<String> {
     let sql = format!(
         "SELECT {} FROM {} t, {}",
         row_key(&recorded.table),

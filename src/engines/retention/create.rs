@@ -9,7 +9,7 @@ use crate::attachment::table::Table;
 use crate::attachment::{check, module_script, side_tables, store};
 use crate::error::{self, retention as errors};
 use crate::pg::catalog::lookup;
-use crate::pg::catalog::lookup::Name;
+use crate::pg::catalog::lookup::RelationName;
 use crate::pg::catalog::side_table;
 use crate::pg::catalog::{self, qualified_name, quote_ident, quote_literal};
 use crate::pg::query;
@@ -52,7 +52,7 @@ pub fn create(
     let work = || {
         let schema = policy.spec.log_schema.as_deref();
         make_log(schema.unwrap_or(relation.namespace()), &policy, owner);
-        check::require(table, &policy.spec);
+        check::require_valid(table, &policy.spec);
         let now = pgrx::datum::datetime_support::now();
         Batch::of(&relation, &policy, policy.cutoff(now)).rehearse();
         // PostgreSQL refuses to alter a table that is open.
@@ -93,7 +93,7 @@ fn lock_for_create(table: &Table, spec: &Retention) {
             locks = locks.for_removal(table.oid, &old.spec);
         }
     }
-    if let Some(log) = Table::named(&table.beside(&spec.log_schema, &spec.log))
+    if let Some(log) = Table::named(&table.name_in_schema(&spec.log_schema, &spec.log))
         && log.owner == table.owner
     {
         locks = locks
@@ -112,7 +112,7 @@ fn log_schema(table: &Table, log: &str) -> Option<String> {
         .map(|spec| spec.log_schema);
     let mut existing = known
         .chain([None])
-        .filter(|schema| table.beside(schema, log).find().is_some());
+        .filter(|schema| table.name_in_schema(schema, log).find().is_some());
     existing.next().unwrap_or_else(|| {
         let schema =
             (log == DEFAULT_LOG).then(|| side_tables::schema_for_log::<Retention>(table, log));
@@ -156,7 +156,7 @@ fn warn(new: &Retention, replaced: &[Policy]) {
 fn warn_of_cascades(table: pg_sys::Oid, name: &str) {
     let tables = catalog::constraints::cascade_targets(table).into_iter();
     let mut reached: Vec<_> = tables
-        .filter_map(Name::of)
+        .filter_map(RelationName::of)
         .map(|name| name.to_string())
         .collect();
     reached.sort_by(Ord::cmp);

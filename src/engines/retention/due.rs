@@ -7,13 +7,13 @@ use crate::attachment::fix::Fix;
 use crate::attachment::guard;
 use crate::pg::catalog::{self, quote_ident};
 use crate::pg::role_switch::RoleSwitch;
-use crate::pg::transaction::subtransaction::rehearse;
+use crate::pg::transaction::subtransaction::run_and_roll_back;
 use crate::pg::trees::unindexed::affordable_percent;
 use pgrx::PgRelation;
 use pgrx::prelude::*;
 
 #[derive(Clone, Copy)]
-pub enum Reading {
+pub enum ScanExtent {
     Whole,
     /// Reads a sample of a large table without an index on its age column.
     Brief,
@@ -29,9 +29,9 @@ pub struct Due {
     pub is_sample: bool,
 }
 
-pub fn all(now: TimestampWithTimeZone, at_most: Option<i64>, reading: Reading) -> Vec<Due> {
+pub fn all(now: TimestampWithTimeZone, at_most: Option<i64>, reading: ScanExtent) -> Vec<Due> {
     // The rollback gives the locks back, so many policies need no more of them than one.
-    let briefly = |policy| rehearse(|| of(policy, now, at_most, reading));
+    let briefly = |policy| run_and_roll_back(|| of(policy, now, at_most, reading));
     policy::all(None).into_iter().map(briefly).collect()
 }
 
@@ -43,14 +43,14 @@ pub fn of(
     policy: Policy,
     now: TimestampWithTimeZone,
     at_most: Option<i64>,
-    reading: Reading,
+    reading: ScanExtent,
 ) -> Due {
     safely(|| {
         let table = open(&policy);
         let (cutoff, column) = (policy.cutoff(now), &policy.spec.age_column);
         let percent = match reading {
-            Reading::Whole => None,
-            Reading::Brief => affordable_percent(policy.table, vec![column.clone()]),
+            ScanExtent::Whole => None,
+            ScanExtent::Brief => affordable_percent(policy.table, vec![column.clone()]),
         };
         let count = || Batch::of(&table, &policy, cutoff).due(at_most, percent);
         let (rows, oldest) = RoleSwitch::restricted(catalog::owner(&table)).run(count);

@@ -6,7 +6,7 @@ use crate::attachment::fix::Fix;
 use crate::attachment::guard;
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::logged_table::LoggedTable;
-use crate::engines::audit::log_copies::{NEW, OLD, Recorded, Source};
+use crate::engines::audit::log_copies::{AuditedTable, NEW, OLD, Source};
 use crate::pg::catalog::{self, lookup, operators, quote_ident, quote_literal};
 use crate::pg::owner_rights::as_owner;
 use crate::pg::query;
@@ -32,7 +32,7 @@ fn reached(policy: &Policy) -> Vec<Oid> {
 
 /// Checks the current user's tables that a policy treats, by itself or by cascade.
 pub fn findings() -> Vec<Finding> {
-    let (erasable, policies) = (Recorded::tables(), policy::all(None));
+    let (erasable, policies) = (AuditedTable::tables(), policy::all(None));
     if erasable.is_empty() {
         return Vec::new();
     }
@@ -61,11 +61,11 @@ fn deletes(policy: &Policy) -> bool {
 }
 
 fn search(table: Oid, policies: &[&Policy]) -> Option<Finding> {
-    let recorded = Recorded::of(table)?;
+    let recorded = AuditedTable::of(table)?;
     let table = &recorded.table;
     let logs = recorded.searchable();
     // The remedy would be refused.
-    if logs.iter().any(LoggedTable::waits) {
+    if logs.iter().any(LoggedTable::defers_erasure) {
         return None;
     }
     logs.iter().find_map(|logged| {

@@ -8,8 +8,8 @@ mod copies;
 mod create;
 pub mod due;
 pub mod expired;
+mod feature;
 mod idle;
-mod kind;
 pub mod policy;
 pub mod spec;
 
@@ -139,7 +139,7 @@ fn retention_due(
 > {
     let _snapshot = Snapshot::Active.enter();
     let now = required(now, "now");
-    let all = due::all(now, at_most, due::Reading::Whole).into_iter();
+    let all = due::all(now, at_most, due::ScanExtent::Whole).into_iter();
     TableIterator::new(all.map(|one| {
         (
             one.table_name,

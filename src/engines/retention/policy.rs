@@ -6,7 +6,7 @@ use crate::attachment::table::Table;
 use crate::attachment::trigger;
 use crate::error::{self, retention as errors};
 use crate::pg::catalog::trigger_path::TriggerPath;
-use crate::pg::catalog::unpinned::Write;
+use crate::pg::catalog::unpinned::TableWrite;
 use crate::pg::catalog::{self, qualified_name};
 use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
 use crate::pg::query;
@@ -33,12 +33,12 @@ pub fn trigger_path(table: &Table, spec: &Retention) -> TriggerPath {
     let columns: Vec<_> = spec.columns.keys().cloned().collect();
     let writes = match spec.summary.as_deref().and_then(Table::parse) {
         Some(summary) => vec![
-            (table.oid, Write::Delete),
-            (summary.oid, Write::Insert),
-            (summary.oid, Write::Update(&columns)),
+            (table.oid, TableWrite::Delete),
+            (summary.oid, TableWrite::Insert),
+            (summary.oid, TableWrite::Update(&columns)),
         ],
-        None if columns.is_empty() => vec![(table.oid, Write::Delete)],
-        None => vec![(table.oid, Write::Update(&columns))],
+        None if columns.is_empty() => vec![(table.oid, TableWrite::Delete)],
+        None => vec![(table.oid, TableWrite::Update(&columns))],
     };
     TriggerPath::derive(table.owner, &writes)
 }

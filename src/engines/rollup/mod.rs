@@ -43,7 +43,7 @@
 //! - Under REPEATABLE READ, child rows are read again with the latest snapshot, and a difference raises 40001.
 //! - Creating or dropping a rollup locks both tables against writers ([`setup::attach`]).
 
-mod kind;
+mod feature;
 mod plan;
 pub mod queries;
 mod registry;

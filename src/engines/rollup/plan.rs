@@ -3,10 +3,10 @@
 use super::registry::{counters_of, is_tracked};
 use super::resolve::{find_table, groups, is_partition};
 use super::spec::Rollups;
-use super::write::target::Target;
+use super::write::target::ParentTarget;
 use crate::attachment::argument;
 use crate::error;
-use crate::pg::catalog::trigger_cache::{Known, Registry, Remembered};
+use crate::pg::catalog::trigger_cache::{Cacheable, Cached, TriggerCache};
 use crate::pg::catalog::{self, qualified_name};
 use crate::pg::role_switch::{RoleSwitch, SAFE_PATH};
 use crate::pg::transaction::open_statements;
@@ -16,35 +16,35 @@ use pgrx::prelude::*;
 use std::rc::Rc;
 
 backend_state! {
-    static BY_TRIGGER: &'static Registry<Plan> = Registry::leak();
-    static BY_CHILD: &'static Registry<Plan> = Registry::leak();
+    static BY_TRIGGER: &'static TriggerCache<ChildPlan> = TriggerCache::leak();
+    static BY_CHILD: &'static TriggerCache<ChildPlan> = TriggerCache::leak();
 }
 
 /// The rollups of one child.
-pub struct Plan {
+pub struct ChildPlan {
     pub child: Oid,
     pub owner: Oid,
     pub is_tracked: bool,
-    pub targets: Vec<Target>,
+    pub targets: Vec<ParentTarget>,
     tables: Vec<Oid>,
 }
 
-impl Remembered for Plan {
+impl Cacheable for ChildPlan {
     fn depends_on(&self, table: Oid) -> bool {
         self.tables.contains(&table)
     }
 }
 
 /// Returns the plan for the transition tables of a trigger.
-pub fn of_trigger(trigger: &PgTrigger) -> Rc<Known<Plan>> {
+pub fn of_trigger(trigger: &PgTrigger) -> Rc<Cached<ChildPlan>> {
     let identity = catalog::trigger_identity(trigger);
-    let new = || Plan::of_trigger(trigger, &identity.relation);
+    let new = || ChildPlan::of_trigger(trigger, &identity.relation);
     BY_TRIGGER.with(|plans| plans.get(identity.oid, new))
 }
 
 /// Returns the plan for held rows. They have the columns of the child itself, also if they were written to a partition.
-pub fn of_child(child: Oid) -> Rc<Known<Plan>> {
-    let new = || Plan::of(&counters_of(child), &catalog::open(child));
+pub fn of_child(child: Oid) -> Rc<Cached<ChildPlan>> {
+    let new = || ChildPlan::of(&counters_of(child), &catalog::open(child));
     BY_CHILD.with(|plans| plans.get(child, new))
 }
 
@@ -58,32 +58,34 @@ fn require_own(trigger: &PgTrigger, table: &str) {
         | (Ok(PgTriggerOperation::Update), true, true)
         | (Ok(PgTriggerOperation::Delete), true, false)
         | (Ok(PgTriggerOperation::Truncate), false, false) => (),
-        _ => error::raise(crate::pg::library::explain(error::misplaced_trigger(table))),
+        _ => error::raise(crate::pg::library::with_version_hint(
+            error::misplaced_trigger(table),
+        )),
     }
 }
 
-impl Plan {
-    fn of_trigger(trigger: &PgTrigger, table: &PgRelation) -> Plan {
+impl ChildPlan {
+    fn of_trigger(trigger: &PgTrigger, table: &PgRelation) -> ChildPlan {
         let spec: Rollups = argument::of(trigger);
         require_own(trigger, &qualified_name(table));
         let mut plan = match spec.partition_of.as_deref().map(find_table) {
-            None => Plan::of(&spec, table),
+            None => ChildPlan::of(&spec, table),
             Some(Some(root)) if is_partition(table.oid(), root) => {
-                Plan::resolve(catalog::owner(table), &spec, &catalog::open(root))
+                ChildPlan::resolve(catalog::owner(table), &spec, &catalog::open(root))
             }
             // A detached partition has no rows of the partitioned table.
-            Some(_) => Plan::of(&Rollups::default(), table),
+            Some(_) => ChildPlan::of(&Rollups::default(), table),
         };
         plan.tables.push(table.oid());
         plan
     }
 
-    fn of(spec: &Rollups, child: &PgRelation) -> Plan {
-        Plan::resolve(catalog::owner(child), spec, child)
+    fn of(spec: &Rollups, child: &PgRelation) -> ChildPlan {
+        ChildPlan::resolve(catalog::owner(child), spec, child)
     }
 
-    fn resolve(owner: Oid, spec: &Rollups, child: &PgRelation) -> Plan {
-        let mut plan = Plan {
+    fn resolve(owner: Oid, spec: &Rollups, child: &PgRelation) -> ChildPlan {
+        let mut plan = ChildPlan {
             child: child.oid(),
             owner,
             is_tracked: is_tracked(child.oid()),
@@ -91,7 +93,7 @@ impl Plan {
             tables: vec![child.oid()],
         };
         for group in RoleSwitch::unrestricted(owner)
-            .under(SAFE_PATH)
+            .with_settings(SAFE_PATH)
             .run(|| groups(spec, child))
         {
             plan.tables.push(group.parent_oid);
@@ -99,7 +101,7 @@ impl Plan {
                 Some(last) if last.place() == (group.parent_oid, group.at_commit) => {
                     last.add(group)
                 }
-                _ => plan.targets.push(Target::new(group)),
+                _ => plan.targets.push(ParentTarget::new(group)),
             }
         }
         plan

@@ -3,14 +3,14 @@
 
 use super::queries::child_query::{Comparison, Siblings};
 use super::queries::figure::{Figure, Method};
-use super::queries::group::{Group, Identity, KeyColumns};
+use super::queries::group::{Group, KeyColumns, ParentIdentityColumn};
 use super::setup::indexes::{self, Indexes};
 use super::spec::{Rollup, RollupKind, Rollups, Sort};
 use super::write::extreme;
 use crate::error::{self, rollup as errors};
 use crate::pg::catalog::column_value::base_type;
 use crate::pg::catalog::defaults;
-use crate::pg::catalog::lookup::{self, Name};
+use crate::pg::catalog::lookup::{self, RelationName};
 use crate::pg::catalog::{self, Column, qualified_name, quote_ident};
 use crate::pg::catalog::{columns, constraints, operators};
 use crate::pg::query::{self, Snapshot};
@@ -99,7 +99,7 @@ pub fn primary_key(table: Oid) -> Vec<String> {
 }
 
 /// The columns of the parent's primary key, or else those of the counter's key.
-fn identity(parent: &PgRelation, keys: &[KeyColumns]) -> Vec<Identity> {
+fn identity(parent: &PgRelation, keys: &[KeyColumns]) -> Vec<ParentIdentityColumn> {
     let mut columns = primary_key(parent.oid());
     if columns.is_empty() {
         let own = keys.iter().map(|key| key.parent_column.name.clone());
@@ -107,7 +107,7 @@ fn identity(parent: &PgRelation, keys: &[KeyColumns]) -> Vec<Identity> {
     }
     let identity = columns.iter().filter_map(|name| {
         let column = catalog::column(parent, name);
-        Some(Identity {
+        Some(ParentIdentityColumn {
             column: quote_ident(name),
             equals: operators::equal(column.type_oid, column.type_oid)?,
             not_null: constraints::has_no_nulls(parent.oid(), &column),
@@ -384,7 +384,7 @@ pub fn start_of(counter: &Rollup, parent: &PgRelation) -> Option<String> {
 
 /// The table with a qualified, quoted name.
 pub fn find_table(name: &str) -> Option<Oid> {
-    Name::parse(name)?.find()
+    RelationName::parse(name)?.find()
 }
 
 /// Returns the parent's index on the key, if a foreign key lets no child be without its parent at the end of a statement.

@@ -69,7 +69,7 @@ fn create_rollup(
 /// Refuses a child that some statements could not write correctly. The released create calls only warn of it.
 fn refuse_partial_child(child: &Table) {
     let name = child.name.to_string();
-    if child.is_part() && !child.inherits() {
+    if child.has_parent_table() && !child.inherits() {
         error::raise(errors::child_is_partition(&name));
     }
     let partitions = lookup::partitions(child.oid).into_iter();
@@ -102,9 +102,9 @@ fn compare_rollup(
         parent, column, aggregate, child, child_key, parent_key, filter,
     );
     let spec = Rollups::of(request.counter());
-    check::require(request.child, &spec);
+    check::require_valid(request.child, &spec);
 
-    let rows = rewrite::reading(&[request.child, request.parent], || {
+    let rows = rewrite::lock_and_read(&[request.child, request.parent], || {
         let child = open(request.child);
         as_owner(catalog::owner(&child), || {
             let differences = groups(&spec, &child)

@@ -36,7 +36,7 @@ enum AutomodKind {
 }
 
 #[derive(Debug, PartialEq)]
-pub struct Rule {
+pub struct AutomodRule {
     kind: AutomodKind,
     /// NULL means every type of content.
     content: Option<Vec<Content>>,
@@ -99,7 +99,7 @@ checked! {
 }
 
 /// Returns the rule that a config says, or where the config departs from what it may say.
-pub fn rule(rule_type: &str, config: &str) -> Result<Rule, String> {
+pub fn rule(rule_type: &str, config: &str) -> Result<AutomodRule, String> {
     let config: Config = parse(config)?;
     let own = (config.count, config.seconds, config.domains, config.minimum);
     let (kind, action, message) = match (rule_type, own) {
@@ -128,7 +128,7 @@ pub fn rule(rule_type: &str, config: &str) -> Result<Rule, String> {
         }
         _ => return Err(format!("$: {FIELDS}")),
     };
-    Ok(Rule {
+    Ok(AutomodRule {
         kind,
         content: config.content,
         action: config.action.unwrap_or(action),
@@ -139,7 +139,7 @@ pub fn rule(rule_type: &str, config: &str) -> Result<Rule, String> {
 }
 
 /// As [`rule`], but remembers the latest rules. Each new text of a space would otherwise parse its whole list of domains.
-pub fn recent_rule(rule_type: &str, config: &str) -> Result<Rc<Rule>, String> {
+pub fn recent_rule(rule_type: &str, config: &str) -> Result<Rc<AutomodRule>, String> {
     backend_state! {
         static RECENT: RefCell<RecentRules> = RefCell::default();
     }
@@ -147,9 +147,13 @@ pub fn recent_rule(rule_type: &str, config: &str) -> Result<Rc<Rule>, String> {
 }
 
 /// Rules with their type and config, the latest first.
-type RecentRules = Vec<([String; 2], Rc<Rule>)>;
+type RecentRules = Vec<([String; 2], Rc<AutomodRule>)>;
 
-fn rule_among(recent: &mut RecentRules, rule_type: &str, config: &str) -> Result<Rc<Rule>, String> {
+fn rule_among(
+    recent: &mut RecentRules,
+    rule_type: &str,
+    config: &str,
+) -> Result<Rc<AutomodRule>, String> {
     const MOST_RULES: usize = 16;
     const MOST_BYTES: usize = 32 * 1024;
     let key = [rule_type, config];
@@ -166,7 +170,7 @@ fn rule_among(recent: &mut RecentRules, rule_type: &str, config: &str) -> Result
 
 const FIELDS: &str = "a rule of type rate_limit has count and seconds, first_post count, banned_domain domains, and trust_score minimum";
 
-impl Rule {
+impl AutomodRule {
     /// Checks whether a text breaks the rule.
     ///
     /// - `content`: `post`, `answer` or `comment`;

@@ -2,18 +2,18 @@
 //! module takes its rules off them. Added columns go only together with the module's data.
 
 use super::dangers::Adoption;
-use super::finding::{Effect, Finding};
+use super::finding::{InstallEffect, InstallFinding};
 use super::table_access::{self, Access};
 use super::usage::TableUsage;
 use super::{addresses, clashes, obstacles};
 use crate::error;
 use crate::installer::apply::statements;
-use crate::installer::compare::describe::{Description, FactKey, Touched};
+use crate::installer::compare::describe::{FactKey, SchemaDescription, Touched};
 use crate::installer::compare::difference::compare;
-use crate::installer::compare::facts::{ColumnDefault, Grant};
+use crate::installer::compare::facts::{DefaultFact, Grant};
 use crate::installer::compare::kind::ObjectKind;
 use crate::installer::compat;
-use crate::installer::registry::{Origin, objects, run};
+use crate::installer::registry::{ObjectOrigin, objects, run};
 use crate::installer::topics::definition::Module;
 use crate::installer::topics::placeholders::in_schema;
 use crate::pg::catalog::{quote_ident, quote_qualified};
@@ -24,7 +24,7 @@ use std::collections::HashSet;
 
 /// The tables of the module in `schema` that were there before it, as they were.
 pub struct Former {
-    pub facts: Description,
+    pub facts: SchemaDescription,
     /// Tables that this installation adopts.
     pub adopted: Vec<String>,
     /// The objects that the registry knew before.
@@ -41,7 +41,7 @@ impl Former {
     /// Returns the tables that were adopted so far.
     pub fn recorded(schema: &str) -> Former {
         Former {
-            facts: objects(schema, Origin::Before),
+            facts: objects(schema, ObjectOrigin::Before),
             adopted: Vec::new(),
             known: HashSet::new(),
             made: HashSet::new(),
@@ -51,12 +51,12 @@ impl Former {
     }
 
     /// Finds the tables to adopt.
-    pub fn of(schema: &str, expected: &Description, found: &Description) -> Former {
+    pub fn of(schema: &str, expected: &SchemaDescription, found: &SchemaDescription) -> Former {
         let (made, kept) = (
-            objects(schema, Origin::Module),
-            objects(schema, Origin::Kept),
+            objects(schema, ObjectOrigin::Module),
+            objects(schema, ObjectOrigin::Kept),
         );
-        let mut facts = objects(schema, Origin::Before);
+        let mut facts = objects(schema, ObjectOrigin::Before);
         let ours: HashSet<FactKey> = [&made, &kept, &facts]
             .into_iter()
             .flat_map(|known| known.facts.iter().map(|(key, _)| key.clone()))
@@ -94,7 +94,12 @@ impl Former {
 
     /// Treats the grants that are withheld only since 0.9.0 as the owner's, so that the upgrade does
     /// not revoke them. An application may rely on `join_space` although `space_members` is closed.
-    fn leave_grants_to_owner(&mut self, schema: &str, expected: &Description, found: &Description) {
+    fn leave_grants_to_owner(
+        &mut self,
+        schema: &str,
+        expected: &SchemaDescription,
+        found: &SchemaDescription,
+    ) {
         let mut grants = &self.withheld & &self.made;
         for usage in table_access::adopted(schema, &self.facts, expected) {
             if !Access::recorded(&self.facts, usage.table).is_some_and(Access::is_open) {
@@ -115,9 +120,9 @@ impl Former {
         module: &Module,
         schema: &str,
         parts: usize,
-        expected: &Description,
-        found: &Description,
-    ) -> Vec<Finding> {
+        expected: &SchemaDescription,
+        found: &SchemaDescription,
+    ) -> Vec<InstallFinding> {
         let mut findings = obstacles::among_objects(schema, expected, found, &self.known);
         // The owner may copy a withheld policy under its name.
         findings.retain(|one| {
@@ -162,8 +167,8 @@ impl Former {
         &self,
         module: &Module,
         usage: TableUsage,
-        found: &Description,
-    ) -> Option<Finding> {
+        found: &SchemaDescription,
+    ) -> Option<InstallFinding> {
         let grants = usage
             .definition
             .of_kind(ObjectKind::Grant)
@@ -180,16 +185,16 @@ impl Former {
         let grantee = reading.map(|grant| grant.role);
         let leak = addresses::leak(module, usage, grantee)?;
         let effect = if grantee.is_some() || self.is_new(usage) {
-            Effect::Stop(PgSqlErrorCode::ERRCODE_INSUFFICIENT_PRIVILEGE)
+            InstallEffect::Stop(PgSqlErrorCode::ERRCODE_INSUFFICIENT_PRIVILEGE)
         } else {
-            Effect::Warn
+            InstallEffect::Warn
         };
         let column = FactKey::of(ObjectKind::Column, usage.table, addresses::COLUMN);
         Some(effect.of(&column, format!("{leak}. {}", addresses::REMEDY)))
     }
 
     /// Says what a new adoption leaves out, what an upgrade takes from a closed table, or what an open table exposes.
-    fn access_warnings(&self, usage: TableUsage) -> Vec<Finding> {
+    fn access_warnings(&self, usage: TableUsage) -> Vec<InstallFinding> {
         match Access::recorded(&self.facts, usage.table) {
             Some(Access::Withheld) if self.is_new(usage) => table_access::omissions(usage),
             Some(Access::Withheld | Access::Off) => {
@@ -202,7 +207,8 @@ impl Former {
                         "{exposure}; close it: {}",
                         table_access::both_choices(usage)
                     );
-                    Effect::Warn.of(&FactKey::of(ObjectKind::Access, usage.table, ""), detail)
+                    InstallEffect::Warn
+                        .of(&FactKey::of(ObjectKind::Access, usage.table, ""), detail)
                 }))
             }
             _ => Vec::new(),
@@ -210,7 +216,7 @@ impl Former {
     }
 
     /// Names the functions that an earlier release granted although the table was closed.
-    fn lost_functions(&self, usage: TableUsage) -> Option<Finding> {
+    fn lost_functions(&self, usage: TableUsage) -> Option<InstallFinding> {
         let mut grants = usage.openings();
         grants.retain(|key| key.kind == ObjectKind::FunctionGrant && self.made.contains(key));
         if grants.is_empty() {
@@ -227,11 +233,11 @@ impl Former {
             table_access::admin_warning(usage),
             table_access::choice(usage, Access::On)
         );
-        Some(Effect::Warn.of(&FactKey::of(ObjectKind::Access, usage.table, ""), detail))
+        Some(InstallEffect::Warn.of(&FactKey::of(ObjectKind::Access, usage.table, ""), detail))
     }
 
     /// Warns that members can still write a closed table, through the grants in `left_to_owner`.
-    fn retained_functions(&self, usage: TableUsage) -> Option<Finding> {
+    fn retained_functions(&self, usage: TableUsage) -> Option<InstallFinding> {
         let mut grants = usage.openings();
         grants.retain(|key| self.left_to_owner.contains(key));
         if grants.is_empty() {
@@ -245,7 +251,7 @@ impl Former {
             functions.join(", "),
             table_access::choice(usage, Access::On)
         );
-        Some(Effect::Warn.of(&FactKey::of(ObjectKind::Access, usage.table, ""), detail))
+        Some(InstallEffect::Warn.of(&FactKey::of(ObjectKind::Access, usage.table, ""), detail))
     }
 
     fn is_new(&self, usage: TableUsage) -> bool {
@@ -254,9 +260,9 @@ impl Former {
 
     /// Drops the withheld objects that the module has made, because one GRANT of a topic file covers several objects.
     /// `found` describes the schema before the files ran. The owner's own grants and policies stay.
-    pub fn withdraw(&self, schema: &str, found: &Description) {
+    pub fn withdraw(&self, schema: &str, found: &SchemaDescription) {
         let names = self.withheld.iter().map(|key| key.bare_name().to_owned());
-        let now = Description::default().refreshed(schema, &Touched::Named(names.collect()));
+        let now = SchemaDescription::default().refreshed(schema, &Touched::Named(names.collect()));
         let is_owners = |key: &FactKey| {
             found.get(key).is_some() && (!self.made.contains(key) || self.facts.get(key).is_some())
         };
@@ -271,7 +277,7 @@ impl Former {
     }
 
     /// Returns `expected` without the withheld objects, an adopted table's own triggers, and the objects that it defines differently.
-    pub fn without_theirs(&self, expected: Description) -> Description {
+    pub fn without_theirs(&self, expected: SchemaDescription) -> SchemaDescription {
         let theirs = self.facts.index();
         let is_theirs = |key: &FactKey, definition: &str| match key.kind {
             ObjectKind::Table
@@ -282,7 +288,7 @@ impl Former {
             _ => self.withheld.contains(key),
         };
         let facts = expected.facts.into_iter();
-        Description {
+        SchemaDescription {
             facts: facts
                 .filter(|(key, definition)| !is_theirs(key, definition))
                 .collect(),
@@ -310,17 +316,17 @@ pub fn require_own_schema(schema: &str) {
 }
 
 /// Gives an adopted table the columns, defaults and keys that later statements need.
-pub fn complete(table: &str, expected: &Description, repairs: &[FactKey]) {
+pub fn complete(table: &str, expected: &SchemaDescription, repairs: &[FactKey]) {
     let missing = repairs.iter().filter(|key| key.relation == table);
     for key in missing.clone().filter(|key| key.kind == ObjectKind::Column) {
         let fact = |kind: ObjectKind| expected.get(&key.as_kind(kind)).unwrap_or_default();
-        let default = match ColumnDefault::decode(fact(ObjectKind::Default)) {
-            ColumnDefault::Expression("") => String::new(),
-            ColumnDefault::Expression(expression) => format!(" DEFAULT {expression}"),
-            ColumnDefault::Generated(expression) => {
+        let default = match DefaultFact::decode(fact(ObjectKind::Default)) {
+            DefaultFact::Expression("") => String::new(),
+            DefaultFact::Expression(expression) => format!(" DEFAULT {expression}"),
+            DefaultFact::Generated(expression) => {
                 format!(" GENERATED ALWAYS AS ({expression}) STORED")
             }
-            ColumnDefault::Identity => " GENERATED ALWAYS AS IDENTITY".to_owned(),
+            DefaultFact::Identity => " GENERATED ALWAYS AS IDENTITY".to_owned(),
         };
         // With a constant default, NOT NULL needs no scan. Otherwise it comes last, when a topic file has filled the column.
         let is_constant = default.starts_with(" DEFAULT") && !default.contains('(');
@@ -372,7 +378,7 @@ pub fn complete(table: &str, expected: &Description, repairs: &[FactKey]) {
 }
 
 /// Checks whether a `parent` entry of the map of personal data needs the constraint.
-fn leads_to_parent(table: &str, constraint: &str, expected: &Description) -> bool {
+fn leads_to_parent(table: &str, constraint: &str, expected: &SchemaDescription) -> bool {
     let rest = constraint.strip_prefix("FOREIGN KEY (");
     let Some((column, _)) = rest.and_then(|rest| rest.split_once(')')) else {
         return false;

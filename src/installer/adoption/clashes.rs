@@ -1,8 +1,8 @@
 //! Finds the application's relations and types that bear a name which the module needs for something else.
 
-use super::finding::{Effect, Finding};
+use super::finding::{InstallEffect, InstallFinding};
 use crate::engines;
-use crate::installer::compare::describe::{Description, FactKey};
+use crate::installer::compare::describe::{FactKey, SchemaDescription};
 use crate::installer::compare::difference::holds;
 use crate::installer::compare::kind::ObjectKind;
 use crate::pg::query;
@@ -36,7 +36,7 @@ struct SchemaObject {
 
 impl SchemaObject {
     /// Checks whether it prevents the creation of an object of the module. Two objects of one kind are compared elsewhere.
-    fn is_in_place_of(&self, key: &FactKey, definition: &str, found: &Description) -> bool {
+    fn is_in_place_of(&self, key: &FactKey, definition: &str, found: &SchemaDescription) -> bool {
         let what = self.what.as_str();
         let keys = ["PRIMARY KEY", "UNIQUE", "EXCLUDE"];
         let is_key = keys.iter().any(|start| definition.starts_with(start));
@@ -84,7 +84,11 @@ pub fn is_vacant(schema: &str) -> bool {
 }
 
 /// Returns the obstacles to a first installation.
-pub fn all(schema: &str, expected: &Description, found: &Description) -> Vec<Finding> {
+pub fn all(
+    schema: &str,
+    expected: &SchemaDescription,
+    found: &SchemaDescription,
+) -> Vec<InstallFinding> {
     let named = named(schema);
     let obstacle = |(key, definition): &(FactKey, String)| {
         if let Some(SchemaObject { what, name, .. }) = named
@@ -92,14 +96,14 @@ pub fn all(schema: &str, expected: &Description, found: &Description) -> Vec<Fin
             .find(|one| one.is_in_place_of(key, definition, found))
         {
             let detail = format!("{what} {name} has the name of the module's {}", key.kind);
-            return Some(Effect::Stop(ERRCODE_DUPLICATE_TABLE).of(key, detail));
+            return Some(InstallEffect::Stop(ERRCODE_DUPLICATE_TABLE).of(key, detail));
         }
         let detail = match key.kind {
             ObjectKind::Table => unfit_for_engine(key, expected, found),
             ObjectKind::EnumType => lacking_labels(key, expected, found),
             _ => None,
         };
-        Some(Effect::Stop(ERRCODE_DUPLICATE_OBJECT).of(key, detail?))
+        Some(InstallEffect::Stop(ERRCODE_DUPLICATE_OBJECT).of(key, detail?))
     };
     expected.facts.iter().filter_map(obstacle).collect()
 }
@@ -107,12 +111,12 @@ pub fn all(schema: &str, expected: &Description, found: &Description) -> Vec<Fin
 /// An engine takes over a table that it has left behind, but completes no other.
 fn unfit_for_engine(
     table: &FactKey,
-    expected: &Description,
-    found: &Description,
+    expected: &SchemaDescription,
+    found: &SchemaDescription,
 ) -> Option<String> {
     found.get(table)?;
     let name = &table.relation;
-    let is_of_engine = |description: &Description| {
+    let is_of_engine = |description: &SchemaDescription| {
         let columns = description
             .of_kind(ObjectKind::Column)
             .filter(|(key, _)| key.relation == *name);
@@ -121,7 +125,7 @@ fn unfit_for_engine(
             &columns.map(|(key, _)| key.name.clone()).collect::<Vec<_>>(),
         )
     };
-    let has_key = |description: &Description| {
+    let has_key = |description: &SchemaDescription| {
         let mut constraints = description.of_kind(ObjectKind::Constraint);
         constraints.any(|(key, text)| key.relation == *name && text.starts_with("PRIMARY KEY"))
     };
@@ -134,8 +138,8 @@ fn unfit_for_engine(
 /// The installation adds missing labels, but PostgreSQL lets no definition use them before the commit.
 fn lacking_labels(
     of_type: &FactKey,
-    expected: &Description,
-    found: &Description,
+    expected: &SchemaDescription,
+    found: &SchemaDescription,
 ) -> Option<String> {
     let (present, name) = (found.get(of_type)?, &of_type.name);
     let is_used = |label: &str| {

@@ -1,10 +1,10 @@
 //! Finds what goes wrong in silence when a module adopts tables: writes that begin to fail, lost values, open rows.
 
-use super::finding::{Effect, Finding};
+use super::finding::{InstallEffect, InstallFinding};
 use super::obstacles::count;
 use super::table_access::own_columns;
 use super::usage::TableUsage;
-use crate::installer::compare::describe::{Description, FactKey};
+use crate::installer::compare::describe::{FactKey, SchemaDescription};
 use crate::installer::compare::difference::Difference;
 use crate::installer::compare::facts::{Grant, admits_app_role};
 use crate::installer::compare::kind::ObjectKind;
@@ -82,14 +82,14 @@ pub struct Adoption<'a> {
     pub schema: &'a str,
     pub tables: &'a [String],
     pub withheld: &'a HashSet<FactKey>,
-    pub expected: &'a Description,
-    pub found: &'a Description,
-    pub before: &'a Description,
+    pub expected: &'a SchemaDescription,
+    pub found: &'a SchemaDescription,
+    pub before: &'a SchemaDescription,
 }
 
 impl Adoption<'_> {
     /// `new` is what the module adds to the tables.
-    pub fn dangers(&self, new: &[Difference]) -> Vec<Finding> {
+    pub fn dangers(&self, new: &[Difference]) -> Vec<InstallFinding> {
         let theirs = self
             .found
             .facts
@@ -102,11 +102,11 @@ impl Adoption<'_> {
                 ObjectKind::Table => self.open_table(key),
                 _ => None,
             };
-            Some(Effect::Warn.of(key, detail?))
+            Some(InstallEffect::Warn.of(key, detail?))
         });
         let rules = new
             .iter()
-            .filter_map(|rule| Some(Effect::Warn.of(&rule.key, self.new_rule(rule)?)));
+            .filter_map(|rule| Some(InstallEffect::Warn.of(&rule.key, self.new_rule(rule)?)));
         theirs
             .chain(rules)
             .chain(self.recounted())
@@ -129,12 +129,12 @@ impl Adoption<'_> {
         }
     }
 
-    fn unpinned_triggers(&self, table: &str) -> Vec<Finding> {
+    fn unpinned_triggers(&self, table: &str) -> Vec<InstallFinding> {
         let oid = catalog::find(self.schema, table).into_iter();
         let triggers =
             oid.flat_map(|oid| self.usage(table).unpinned_triggers(oid, unpinned::find_all));
         let warnings = triggers.map(|found| {
-            Effect::Warn.of(
+            InstallEffect::Warn.of(
                 &FactKey::of(ObjectKind::Trigger, table, &found.trigger),
                 found.to_string(),
             )
@@ -146,7 +146,7 @@ impl Adoption<'_> {
     }
 
     /// Finds the adopted logs that get copies of the table's own columns, and that the application has granted to app roles.
-    fn open_logs(&self, table: &str) -> Vec<Finding> {
+    fn open_logs(&self, table: &str) -> Vec<InstallFinding> {
         let own = own_columns(self.usage(table)).join(", ");
         let logs = self.usage(table).logs().into_iter();
         let open =
@@ -155,7 +155,7 @@ impl Adoption<'_> {
             let detail = format!(
                 "the module copies your columns {own} of table {table} into {log}, where your own policies decide who reads them"
             );
-            Effect::Warn.of(&FactKey::of(ObjectKind::Table, &log, ""), detail)
+            InstallEffect::Warn.of(&FactKey::of(ObjectKind::Table, &log, ""), detail)
         };
         open.map(warn).collect()
     }
@@ -241,14 +241,14 @@ impl Adoption<'_> {
         ))
     }
 
-    fn recounted(&self) -> Vec<Finding> {
+    fn recounted(&self) -> Vec<InstallFinding> {
         let recount = |key: FactKey| {
             let rows = self.rows_with(&key, "<> 0")?;
             let detail = format!(
                 "column {} of table {} becomes a counter, so its values in {rows} rows give way to a recount",
                 key.name, key.relation
             );
-            Some(Effect::Overwrite.of(&key, detail))
+            Some(InstallEffect::Overwrite.of(&key, detail))
         };
         rollup_list::columns(self.expected)
             .into_iter()
@@ -256,7 +256,7 @@ impl Adoption<'_> {
             .collect()
     }
 
-    fn moved(&self) -> Vec<Finding> {
+    fn moved(&self) -> Vec<InstallFinding> {
         let moved = |moved: MovedColumn| {
             let (table, column, secrets) = (moved.table, moved.column, moved.store);
             let mut tables = self.expected.of_kind(ObjectKind::Table);
@@ -266,7 +266,7 @@ impl Adoption<'_> {
             let detail = format!(
                 "the values of column {column} in {rows} rows of table {table} move to table {secrets}"
             );
-            Some(Effect::Overwrite.of(&key, detail))
+            Some(InstallEffect::Overwrite.of(&key, detail))
         };
         MOVED_COLUMNS.into_iter().filter_map(moved).collect()
     }

@@ -5,7 +5,7 @@ use crate::installer::compare::describe::FactKey;
 use pgrx::prelude::*;
 
 #[derive(Clone, Copy, PartialEq)]
-pub enum Effect {
+pub enum InstallEffect {
     /// An obstacle, with its SQLSTATE.
     Stop(PgSqlErrorCode),
     /// The installation passes, but the application may fail or leak afterwards.
@@ -18,20 +18,20 @@ pub enum Effect {
     Add,
 }
 
-impl Effect {
+impl InstallEffect {
     pub fn name(self) -> &'static str {
         match self {
-            Effect::Stop(_) => "stop",
-            Effect::Warn => "warn",
-            Effect::Overwrite => "overwrite",
-            Effect::Omit => "omit",
-            Effect::Replace => "replace",
-            Effect::Add => "add",
+            InstallEffect::Stop(_) => "stop",
+            InstallEffect::Warn => "warn",
+            InstallEffect::Overwrite => "overwrite",
+            InstallEffect::Omit => "omit",
+            InstallEffect::Replace => "replace",
+            InstallEffect::Add => "add",
         }
     }
 
-    pub fn of(self, key: &FactKey, detail: String) -> Finding {
-        Finding {
+    pub fn of(self, key: &FactKey, detail: String) -> InstallFinding {
+        InstallFinding {
             effect: self,
             key: key.clone(),
             detail,
@@ -39,16 +39,16 @@ impl Effect {
     }
 }
 
-pub struct Finding {
-    pub effect: Effect,
+pub struct InstallFinding {
+    pub effect: InstallEffect,
     pub key: FactKey,
     pub detail: String,
 }
 
 /// Raises one error that names all obstacles, if there are any.
-pub fn refuse_obstacles(schema: &str, findings: &[Finding]) {
+pub fn refuse_obstacles(schema: &str, findings: &[InstallFinding]) {
     let obstacles = findings.iter().filter_map(|finding| match finding.effect {
-        Effect::Stop(code) => Some((code, finding.detail.as_str())),
+        InstallEffect::Stop(code) => Some((code, finding.detail.as_str())),
         _ => None,
     });
     let (codes, details): (Vec<_>, Vec<_>) = obstacles.unzip();
@@ -57,9 +57,12 @@ pub fn refuse_obstacles(schema: &str, findings: &[Finding]) {
     }
 }
 
-pub fn warn(findings: &[Finding]) {
+pub fn warn(findings: &[InstallFinding]) {
     for finding in findings {
-        if matches!(finding.effect, Effect::Warn | Effect::Overwrite) {
+        if matches!(
+            finding.effect,
+            InstallEffect::Warn | InstallEffect::Overwrite
+        ) {
             error::module::danger(&finding.detail).report(PgLogLevel::WARNING);
         }
     }

@@ -1,10 +1,10 @@
 //! Finds what prevents an installation: objects in the module's place, a lacking `auth`, and rows that break its rules.
 
-use super::finding::{Effect, Finding};
+use super::finding::{InstallEffect, InstallFinding};
 use crate::attachment::trigger_text::TriggerText;
-use crate::installer::compare::describe::{Description, FactKey};
+use crate::installer::compare::describe::{FactKey, SchemaDescription};
 use crate::installer::compare::difference::Difference;
-use crate::installer::compare::facts::ColumnDefault;
+use crate::installer::compare::facts::DefaultFact;
 use crate::installer::compare::kind::ObjectKind;
 use crate::installer::compare::rollup_list;
 use crate::installer::compare::wording::mentions;
@@ -32,7 +32,7 @@ const FILLED: [(&str, &str); 7] = [
 ];
 
 /// Returns the functions that the module needs and the application's own schema `auth` lacks.
-pub fn in_auth(module: &Module, parts: usize) -> Vec<Finding> {
+pub fn in_auth(module: &Module, parts: usize) -> Vec<InstallFinding> {
     let topics = module.topics(parts).concat();
     let mut functions = vec!["uid", "jwt", "role", "email"];
     functions.retain(|name| topics.contains(&format!("auth.{name}()")));
@@ -44,7 +44,7 @@ pub fn in_auth(module: &Module, parts: usize) -> Vec<Finding> {
     let missing = missing
         .iter()
         .map(|name| FactKey::of(ObjectKind::Function, "", &format!("auth.{name}()")));
-    let stop = Effect::Stop(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE);
+    let stop = InstallEffect::Stop(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE);
     let lack = |key: FactKey| {
         stop.of(
             &key,
@@ -57,10 +57,10 @@ pub fn in_auth(module: &Module, parts: usize) -> Vec<Finding> {
 /// Returns the objects that stand in the place of the module's. `ours` are those that the registry knows.
 pub fn among_objects(
     schema: &str,
-    expected: &Description,
-    found: &Description,
+    expected: &SchemaDescription,
+    found: &SchemaDescription,
     ours: &HashSet<FactKey>,
-) -> Vec<Finding> {
+) -> Vec<InstallFinding> {
     let there = found.index();
     let obstacle = |(key, wanted): &(FactKey, String)| {
         let name = if key.name.is_empty() {
@@ -100,7 +100,7 @@ pub fn among_objects(
             }
             _ => return None,
         };
-        Some(Effect::Stop(code).of(key, detail))
+        Some(InstallEffect::Stop(code).of(key, detail))
     };
     expected.facts.iter().filter_map(obstacle).collect()
 }
@@ -116,10 +116,10 @@ fn is_of_another_role(schema: &str, table: &FactKey) -> bool {
 /// Returns the new rules that stored rows break. It only reads, and leaves out a rule that needs a function of the module.
 pub fn in_rows(
     schema: &str,
-    expected: &Description,
-    found: &Description,
+    expected: &SchemaDescription,
+    found: &SchemaDescription,
     new: &[Difference],
-) -> Vec<Finding> {
+) -> Vec<InstallFinding> {
     let counted = rollup_list::columns(expected);
     let is_rewritten = |table: &str, rule: &str| {
         let counted = counted
@@ -153,13 +153,13 @@ pub fn in_rows(
                 key.name
             ),
         };
-        Some(Effect::Stop(code).of(key, detail))
+        Some(InstallEffect::Stop(code).of(key, detail))
     };
     new.iter().filter_map(obstacle).collect()
 }
 
 /// Tenancy's topic file adds the stored roles to its CHECK. In a table without `organization_id` they are the site's own, and stay an obstacle.
-fn is_widened(rule: &FactKey, found: &Description) -> bool {
+fn is_widened(rule: &FactKey, found: &SchemaDescription) -> bool {
     let organization = FactKey::of(ObjectKind::Column, "profiles", "organization_id");
     rule.name == "profiles_role_check" && found.get(&organization).is_some()
 }
@@ -172,7 +172,7 @@ pub fn count(schema: &str, query: &str) -> Option<i64> {
     count.filter(|count| *count > 0)
 }
 
-fn orders_pairs(expected: &Description, table: &str) -> bool {
+fn orders_pairs(expected: &SchemaDescription, table: &str) -> bool {
     expected
         .of_kind(ObjectKind::Trigger)
         .any(|(key, definition)| {
@@ -186,8 +186,8 @@ fn orders_pairs(expected: &Description, table: &str) -> bool {
 fn breaking_rows(
     key: &FactKey,
     rule: &str,
-    expected: &Description,
-    found: &Description,
+    expected: &SchemaDescription,
+    found: &SchemaDescription,
 ) -> Option<(PgSqlErrorCode, String)> {
     let repeated = |columns: &str, condition: &str| {
         let rows = format!(
@@ -235,8 +235,8 @@ fn breaking_rows(
 fn completed(
     table: &str,
     rule: &str,
-    expected: &Description,
-    found: &Description,
+    expected: &SchemaDescription,
+    found: &SchemaDescription,
 ) -> Option<String> {
     let mut columns = vec!["*".to_owned()];
     for (key, of_type) in expected.of_kind(ObjectKind::Column) {
@@ -244,7 +244,7 @@ fn completed(
             let default = expected
                 .get(&key.as_kind(ObjectKind::Default))
                 .unwrap_or("NULL");
-            let default = ColumnDefault::decode(default).expression()?;
+            let default = DefaultFact::decode(default).expression()?;
             columns.push(format!(
                 "({default})::{of_type} AS {}",
                 quote_ident(&key.name)

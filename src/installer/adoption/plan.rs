@@ -1,7 +1,7 @@
 //! Lists what an installation would do, and changes nothing.
 
 use super::adopt::Former;
-use super::finding::{Effect, Finding};
+use super::finding::{InstallEffect, InstallFinding};
 use super::{obstacles, superseded};
 use crate::installer::apply::install::{
     check_schema_name, defined, prepare, schema_exists, wanted_parts,
@@ -13,24 +13,27 @@ use crate::installer::registry;
 use crate::installer::topics::definition::{IDENTITY_SCHEMA, Module};
 use crate::pg::context::with_settings;
 use crate::pg::owner_rights::as_state_owner;
-use crate::pg::transaction::subtransaction::{attempt, message, rehearse, sql_error_code};
+use crate::pg::transaction::subtransaction::{attempt, message, run_and_roll_back, sql_error_code};
 use pgrx::PgSqlErrorCode::ERRCODE_LOCK_NOT_AVAILABLE;
 
 /// Returns the obstacles first, then the dangers, then the changes.
-pub fn plan(module: &'static Module, schema: &str, part: Option<&str>) -> Vec<Finding> {
+pub fn plan(module: &'static Module, schema: &str, part: Option<&str>) -> Vec<InstallFinding> {
     let wanted = part.map(|part| module.parts_through(part));
     let silently = [(c"client_min_messages", "warning")];
     as_state_owner(|| {
         check_schema_name(module, schema);
-        with_settings(&silently, || rehearse(|| findings(module, schema, wanted)))
+        with_settings(&silently, || {
+            run_and_roll_back(|| findings(module, schema, wanted))
+        })
     })
 }
 
-fn findings(module: &'static Module, schema: &str, wanted: Option<usize>) -> Vec<Finding> {
+fn findings(module: &'static Module, schema: &str, wanted: Option<usize>) -> Vec<InstallFinding> {
     let new_schemas = [IDENTITY_SCHEMA, schema]
         .into_iter()
         .filter(|name| !schema_exists(name));
-    let add = |name| Effect::Add.of(&FactKey::of(ObjectKind::Schema, "", name), String::new());
+    let add =
+        |name| InstallEffect::Add.of(&FactKey::of(ObjectKind::Schema, "", name), String::new());
     let new_schemas: Vec<_> = new_schemas.map(add).collect();
     // Until a subtransaction has an id, its queries do not see its earlier changes.
     registry::run("SELECT", &[]);
@@ -39,13 +42,13 @@ fn findings(module: &'static Module, schema: &str, wanted: Option<usize>) -> Vec
         Err(failure) if sql_error_code(&failure) == ERRCODE_LOCK_NOT_AVAILABLE => failure.rethrow(),
         Err(failure) => {
             let key = FactKey::of(ObjectKind::Schema, "", schema);
-            return vec![Effect::Stop(sql_error_code(&failure)).of(&key, message(&failure))];
+            return vec![InstallEffect::Stop(sql_error_code(&failure)).of(&key, message(&failure))];
         }
     };
     let parts = wanted_parts(module, installed, wanted);
     let expected = defined(module, schema, parts);
     // The inner rollback gives the locks back before rows are read.
-    let (mut superseded, found) = rehearse(|| {
+    let (mut superseded, found) = run_and_roll_back(|| {
         let superseded = installed
             .is_none()
             .then(|| superseded::drop_all(module.name, schema));
@@ -58,7 +61,7 @@ fn findings(module: &'static Module, schema: &str, wanted: Option<usize>) -> Vec
         one.expected.is_some()
             && !findings
                 .iter()
-                .any(|other| other.key == one.key && matches!(other.effect, Effect::Stop(_)))
+                .any(|other| other.key == one.key && matches!(other.effect, InstallEffect::Stop(_)))
     });
     if installed.is_some() {
         let new_rules: Vec<_> = differences
@@ -72,7 +75,7 @@ fn findings(module: &'static Module, schema: &str, wanted: Option<usize>) -> Vec
         );
     }
     let until_removal = |(key, _): &(FactKey, String)| {
-        Effect::Replace.of(key, "until the module is removed".to_owned())
+        InstallEffect::Replace.of(key, "until the module is removed".to_owned())
     };
     superseded
         .facts
@@ -81,9 +84,9 @@ fn findings(module: &'static Module, schema: &str, wanted: Option<usize>) -> Vec
     findings.extend(new_schemas);
     findings.extend(differences.into_iter().map(|difference| {
         let effect = if difference.actual.is_some() {
-            Effect::Replace
+            InstallEffect::Replace
         } else {
-            Effect::Add
+            InstallEffect::Add
         };
         // The body of a function or view would drown the list.
         let definition = difference
@@ -92,9 +95,9 @@ fn findings(module: &'static Module, schema: &str, wanted: Option<usize>) -> Vec
         effect.of(&difference.key, definition.unwrap_or_default())
     }));
     findings.sort_by_key(|finding| match finding.effect {
-        Effect::Stop(_) => 0,
-        Effect::Warn | Effect::Overwrite => 1,
-        Effect::Omit | Effect::Replace | Effect::Add => 2,
+        InstallEffect::Stop(_) => 0,
+        InstallEffect::Warn | InstallEffect::Overwrite => 1,
+        InstallEffect::Omit | InstallEffect::Replace | InstallEffect::Add => 2,
     });
     findings
 }

@@ -1,13 +1,13 @@
 //! Finds adopted tables whose shape an engine or a key of the module would refuse.
 
 use super::dangers::Adoption;
-use super::finding::{Effect, Finding};
+use super::finding::{InstallEffect, InstallFinding};
 use crate::attachment::table::Table;
 use crate::attachment::trigger_text::TriggerText;
 use crate::engines::rollup::spec::{CHILD, PARENT};
 use crate::installer::compare::describe::FactKey;
 use crate::installer::compare::difference::Difference;
-use crate::installer::compare::facts::ColumnDefault;
+use crate::installer::compare::facts::DefaultFact;
 use crate::installer::compare::kind::ObjectKind;
 use crate::installer::compare::rollup_list;
 use crate::installer::compare::wording::mentions;
@@ -26,7 +26,7 @@ LEFT JOIN pg_attribute a ON (a.attrelid, a.attnum) = (p.partrelid, k.number) WHE
 
 impl Adoption<'_> {
     /// `new` is what the module adds to the tables.
-    pub fn unfit_shapes(&self, new: &[Difference]) -> Vec<Finding> {
+    pub fn unfit_shapes(&self, new: &[Difference]) -> Vec<InstallFinding> {
         let mut findings = Vec::new();
         for name in self.tables {
             let Some(table) = catalog::find(self.schema, name).and_then(Table::of) else {
@@ -39,7 +39,7 @@ impl Adoption<'_> {
             ];
             findings.extend(reasons.into_iter().flatten().map(|reason| {
                 let key = FactKey::of(ObjectKind::Table, name, "");
-                Effect::Stop(ERRCODE_INVALID_TABLE_DEFINITION)
+                InstallEffect::Stop(ERRCODE_INVALID_TABLE_DEFINITION)
                     .of(&key, format!("table {name} {reason}"))
             }));
         }
@@ -49,7 +49,7 @@ impl Adoption<'_> {
     }
 
     /// Returns the foreign keys that would change the entries of a log, but for those that `topics` drop.
-    pub fn keys_that_write_logs(&self, topics: &str) -> Vec<Finding> {
+    pub fn keys_that_write_logs(&self, topics: &str) -> Vec<InstallFinding> {
         let is_log = |table: &String| {
             self.expected
                 .of_kind(ObjectKind::Trigger)
@@ -69,7 +69,7 @@ impl Adoption<'_> {
             let (name, table) = (&key.name, &key.relation);
             let detail =
                 format!("foreign key {name} would change or delete entries of the log {table}");
-            Effect::Stop(ERRCODE_INVALID_TABLE_DEFINITION).of(key, detail)
+            InstallEffect::Stop(ERRCODE_INVALID_TABLE_DEFINITION).of(key, detail)
         };
         self.found
             .of_kind(ObjectKind::Constraint)
@@ -91,7 +91,7 @@ impl Adoption<'_> {
         let must_be_one = calls(LOG) || calls(CHOICES);
         let shape = if table.inherits() && (must_be_one || is_counted) {
             "takes part in table inheritance"
-        } else if must_be_one && (table.is_part() || lookup::is_partitioned(table.oid)) {
+        } else if must_be_one && (table.has_parent_table() || lookup::is_partitioned(table.oid)) {
             "is partitioned or a partition"
         } else if !table.survives_a_crash() && (calls(LOG) || self.is_referenced(name, "")) {
             "is unlogged"
@@ -135,11 +135,11 @@ impl Adoption<'_> {
         })
     }
 
-    fn unfit_counter(&self, column: &FactKey) -> Option<Finding> {
+    fn unfit_counter(&self, column: &FactKey) -> Option<InstallFinding> {
         let key = column.as_kind(ObjectKind::Default);
         let found = self.found.get(&key)?;
         let is_other_number = found.parse::<f64>().is_ok_and(|start| start != 0.0);
-        let reason = if ColumnDefault::decode(found).is_generated() {
+        let reason = if DefaultFact::decode(found).is_generated() {
             "is generated"
         } else if is_other_number && self.expected.get(&key) == Some("0") {
             "does not start at 0"
@@ -149,7 +149,7 @@ impl Adoption<'_> {
         let (name, table) = (&column.name, &column.relation);
         let detail = format!("column {name} of table {table} {reason}, and a counter needs it");
         (self.tables.contains(table))
-            .then(|| Effect::Stop(ERRCODE_INVALID_PARAMETER_VALUE).of(&key, detail))
+            .then(|| InstallEffect::Stop(ERRCODE_INVALID_PARAMETER_VALUE).of(&key, detail))
     }
 }
 

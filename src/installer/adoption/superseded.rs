@@ -5,10 +5,10 @@
 
 use super::adopt::KEPT_ACCESS;
 use super::table_access::Access;
-use crate::installer::compare::describe::{Description, FactKey, Touched};
+use crate::installer::compare::describe::{FactKey, SchemaDescription, Touched};
 use crate::installer::compare::facts::{admits_app_role, applies_to_reads};
 use crate::installer::compare::kind::ObjectKind;
-use crate::installer::registry::{Origin, objects, record_objects, run};
+use crate::installer::registry::{ObjectOrigin, objects, record_objects, run};
 use crate::pg::query;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::prelude::*;
@@ -29,27 +29,31 @@ fn policy_table(key: &FactKey) -> Option<&'static str> {
 }
 
 /// Drops the objects that `superseded.sql` lists. Returns the statements that create them again.
-pub fn drop_all(module: &str, schema: &str) -> Description {
+pub fn drop_all(module: &str, schema: &str) -> SchemaDescription {
     drop_matching(module, schema, |_| true)
 }
 
 /// Drops the policies that `table` kept while it was closed.
-pub fn drop_at_opening(module: &str, schema: &str, table: &str) -> Description {
+pub fn drop_at_opening(module: &str, schema: &str, table: &str) -> SchemaDescription {
     drop_matching(module, schema, |key| policy_table(key) == Some(table))
 }
 
-fn drop_matching(module: &str, schema: &str, matches: impl Fn(&FactKey) -> bool) -> Description {
+fn drop_matching(
+    module: &str,
+    schema: &str,
+    matches: impl Fn(&FactKey) -> bool,
+) -> SchemaDescription {
     let query = include_str!("superseded.sql");
     let mut facts = query::rows(query, &[module.into(), schema.into()], FactKey::read);
     facts.retain(|(key, _)| matches(key));
     for (key, _) in &facts {
         run(&format!("DROP {}", key.name), &[]);
     }
-    Description { facts }
+    SchemaDescription { facts }
 }
 
 /// Checks whether the object is a working policy of a table that is closed according to `before`.
-pub fn stays(key: &FactKey, definition: &str, before: &Description) -> bool {
+pub fn stays(key: &FactKey, definition: &str, before: &SchemaDescription) -> bool {
     let access = policy_table(key).and_then(|table| Access::recorded(before, table));
     access.is_some_and(|access| !access.is_open()) && !is_recursive(key, definition)
 }
@@ -72,7 +76,7 @@ fn is_recursive(policy: &FactKey, definition: &str) -> bool {
     (head.ends_with("FOR SELECT") || head.ends_with("FOR ALL")) && readers.iter().any(is_queried)
 }
 
-pub fn announce(module: &str, dropped: &Description, before: &Description) {
+pub fn announce(module: &str, dropped: &SchemaDescription, before: &SchemaDescription) {
     for (key, definition) in dropped.of_kind(ObjectKind::Superseded) {
         if !stays(key, definition, before) {
             notice!("module {module} replaces {} until it is removed", key.name);
@@ -81,7 +85,7 @@ pub fn announce(module: &str, dropped: &Description, before: &Description) {
 }
 
 /// Gives a closed table its policies back, unless the application has written another read policy since.
-pub fn restore_on_closed_table(schema: &str, before: &Description) {
+pub fn restore_on_closed_table(schema: &str, before: &SchemaDescription) {
     let facts: Vec<_> = before
         .of_kind(ObjectKind::Superseded)
         .filter(|(key, definition)| stays(key, definition, before))
@@ -91,7 +95,8 @@ pub fn restore_on_closed_table(schema: &str, before: &Description) {
     let Some(table) = facts.first().and_then(|(key, _)| policy_table(key)) else {
         return;
     };
-    let table = Description::default().refreshed(schema, &Touched::Named(vec![table.to_owned()]));
+    let table =
+        SchemaDescription::default().refreshed(schema, &Touched::Named(vec![table.to_owned()]));
     let has_successor = table
         .without(before)
         .of_kind(ObjectKind::Policy)
@@ -104,14 +109,14 @@ pub fn restore_on_closed_table(schema: &str, before: &Description) {
         for (policy, definition) in &facts {
             restore(policy, definition);
         }
-        let rest = before.clone().without(&Description { facts });
-        record_objects(schema, Origin::Before, &rest);
+        let rest = before.clone().without(&SchemaDescription { facts });
+        record_objects(schema, ObjectOrigin::Before, &rest);
     }
 }
 
 /// Creates all dropped objects again.
 pub fn restore_all(schema: &str) {
-    for (key, definition) in objects(schema, Origin::Before).of_kind(ObjectKind::Superseded) {
+    for (key, definition) in objects(schema, ObjectOrigin::Before).of_kind(ObjectKind::Superseded) {
         restore(key, definition);
     }
 }

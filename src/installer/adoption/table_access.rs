@@ -4,10 +4,10 @@
 //! the table's openings. So the choice outlasts a repair, an upgrade, a dump and `DROP EXTENSION`. A table that the
 //! module created is always open. It has such a fact, without openings, only if the owner has accepted its added columns.
 
-use super::finding::{Effect, Finding};
+use super::finding::{InstallEffect, InstallFinding};
 use super::open_columns;
 use super::usage::TableUsage;
-use crate::installer::compare::describe::{Description, FactKey};
+use crate::installer::compare::describe::{FactKey, SchemaDescription};
 use crate::installer::compare::kind::ObjectKind;
 use crate::pg::catalog::{self, columns, quote_ident, quote_literal, quote_qualified};
 use std::collections::BTreeSet;
@@ -35,7 +35,7 @@ impl Access {
     }
 
     /// Reads the access to a table from the facts of the origin `before`.
-    pub fn recorded(before: &Description, table: &str) -> Option<Access> {
+    pub fn recorded(before: &SchemaDescription, table: &str) -> Option<Access> {
         let (key, _) = before
             .of_kind(ObjectKind::Access)
             .find(|(key, _)| key.relation == table)?;
@@ -73,8 +73,8 @@ pub fn own_columns(usage: TableUsage) -> Vec<String> {
 /// Returns the adopted tables that the definition has. A removed part leaves others in `before`.
 pub fn adopted<'a>(
     schema: &'a str,
-    before: &'a Description,
-    definition: &'a Description,
+    before: &'a SchemaDescription,
+    definition: &'a SchemaDescription,
 ) -> Vec<TableUsage<'a>> {
     let tables = definition.of_kind(ObjectKind::Table);
     let adopted = tables.filter(|(key, _)| !key.is_private && before.get(key).is_some());
@@ -92,9 +92,9 @@ pub fn adopted<'a>(
 /// definition, and `found` describes the schema.
 pub fn decide(
     usage: TableUsage,
-    before: &mut Description,
-    made: &Description,
-    found: &Description,
+    before: &mut SchemaDescription,
+    made: &SchemaDescription,
+    found: &SchemaDescription,
 ) -> Vec<FactKey> {
     let openings = usage.openings();
     let access = Access::recorded(before, usage.table).unwrap_or_else(|| {
@@ -133,7 +133,7 @@ pub fn decide(
 }
 
 /// Returns the adopted tables for which the option makes a difference.
-pub fn with_openings(before: &Description) -> Vec<&str> {
+pub fn with_openings(before: &SchemaDescription) -> Vec<&str> {
     let facts = before
         .of_kind(ObjectKind::Access)
         .filter(|(_, openings)| !openings.is_empty());
@@ -159,7 +159,7 @@ pub fn both_choices(usage: TableUsage) -> String {
 }
 
 /// Describes the application's columns and private rows that the module opens, for a table whose access is [`Access::Given`].
-pub fn exposure(usage: TableUsage, before: &Description) -> Option<String> {
+pub fn exposure(usage: TableUsage, before: &SchemaDescription) -> Option<String> {
     let openings = usage.openings();
     if openings.is_empty() {
         return None;
@@ -194,7 +194,7 @@ pub fn admin_warning(usage: TableUsage) -> &'static str {
 }
 
 /// Returns a warning that says what does not work while the table is closed, and a finding for each object that is left out.
-pub fn omissions(usage: TableUsage) -> Vec<Finding> {
+pub fn omissions(usage: TableUsage) -> Vec<InstallFinding> {
     let (table, openings) = (usage.table, usage.openings());
     if openings.is_empty() {
         return Vec::new();
@@ -227,7 +227,7 @@ pub fn omissions(usage: TableUsage) -> Vec<Finding> {
         "; if they may read and write your columns too, run {}",
         choice(usage, Access::On)
     );
-    let warning = Effect::Warn.of(&FactKey::of(ObjectKind::Table, table, ""), detail);
+    let warning = InstallEffect::Warn.of(&FactKey::of(ObjectKind::Table, table, ""), detail);
     let basic = usage.basic_openings();
     let omit = |key: &&FactKey| {
         let reason = if basic.contains(key) {
@@ -235,7 +235,7 @@ pub fn omissions(usage: TableUsage) -> Vec<Finding> {
         } else {
             format!("it would let app roles write table {table}")
         };
-        Effect::Omit.of(key, reason)
+        InstallEffect::Omit.of(key, reason)
     };
     [warning]
         .into_iter()

@@ -1,13 +1,13 @@
 //! Finds the ways in which a module's definition writes, copies and opens one of its tables.
 
 use crate::attachment::trigger_text::TriggerText;
-use crate::installer::compare::describe::{Description, FactKey};
+use crate::installer::compare::describe::{FactKey, SchemaDescription};
 use crate::installer::compare::facts::{FunctionHead, Grant, admits_app_role};
 use crate::installer::compare::kind::ObjectKind;
 use crate::installer::compare::wording::{called_in, mentions, names_in};
 use crate::installer::topics::definition;
 use crate::pg::catalog::quote_ident;
-use crate::pg::catalog::unpinned::{self, PathWarning, Write};
+use crate::pg::catalog::unpinned::{self, PathWarning, TableWrite};
 use pgrx::pg_sys::Oid;
 use std::collections::BTreeSet;
 
@@ -108,9 +108,9 @@ const WRITING: [Writers; 5] = [
 pub struct TableUsage<'a> {
     pub schema: &'a str,
     pub table: &'a str,
-    pub definition: &'a Description,
+    pub definition: &'a SchemaDescription,
     /// The schema's adopted tables, as they were before the adoption.
-    pub before: &'a Description,
+    pub before: &'a SchemaDescription,
 }
 
 impl<'a> TableUsage<'a> {
@@ -253,14 +253,19 @@ impl<'a> TableUsage<'a> {
     }
 
     /// Returns the application's triggers that `search` finds for the writes of the module's functions.
-    pub fn unpinned_triggers(self, table: Oid, search: unpinned::Search) -> BTreeSet<PathWarning> {
+    pub fn unpinned_triggers(
+        self,
+        table: Oid,
+        search: unpinned::TriggerSearch,
+    ) -> BTreeSet<PathWarning> {
         let columns = self.columns();
         let is_inserted = self.is_target_of("INSERT INTO");
         let writes = [
-            is_inserted.then_some(Write::Insert),
+            is_inserted.then_some(TableWrite::Insert),
             // An INSERT may be an upsert.
-            (is_inserted || self.is_target_of("UPDATE")).then_some(Write::Update(&columns)),
-            self.is_target_of("DELETE FROM").then_some(Write::Delete),
+            (is_inserted || self.is_target_of("UPDATE")).then_some(TableWrite::Update(&columns)),
+            self.is_target_of("DELETE FROM")
+                .then_some(TableWrite::Delete),
         ];
         writes
             .into_iter()

@@ -4,22 +4,22 @@
 use super::statements;
 use crate::error;
 use crate::installer::adoption::adopt::{self, Former};
-use crate::installer::adoption::finding::{self, Finding, refuse_obstacles};
+use crate::installer::adoption::finding::{self, InstallFinding, refuse_obstacles};
 use crate::installer::adoption::superseded;
 use crate::installer::compare::comments::Comments;
-use crate::installer::compare::describe::{Description, FactKey, Touched};
+use crate::installer::compare::describe::{FactKey, SchemaDescription, Touched};
 use crate::installer::compare::difference::Difference;
-use crate::installer::compare::facts::ColumnDefault;
+use crate::installer::compare::facts::DefaultFact;
 use crate::installer::compare::kind::ObjectKind;
 use crate::installer::compat;
-use crate::installer::registry::{self, Origin, objects, record_objects, run};
+use crate::installer::registry::{self, ObjectOrigin, objects, record_objects, run};
 use crate::installer::topics::defaults;
 use crate::installer::topics::definition::Module;
 use crate::installer::topics::existing::Existing;
 use crate::installer::topics::placeholders::in_schema;
-use crate::installer::topics::run_scripts::Run;
+use crate::installer::topics::run_scripts::ScriptRun;
 use crate::installer::topics::script::Script;
-use crate::installer::upgrading::scope::Scope;
+use crate::installer::upgrading::scope::ChangeScope;
 use crate::installer::upgrading::{migration, recount};
 use crate::pg::catalog::quote_ident;
 use crate::pg::transaction::subtransaction::{attempt, message, sql_error_code};
@@ -47,17 +47,17 @@ pub struct Goal<'a> {
     pub module: &'static Module,
     pub schema: &'a str,
     pub parts: usize,
-    pub expected: &'a Description,
-    pub scope: &'a Scope,
+    pub expected: &'a SchemaDescription,
+    pub scope: &'a ChangeScope,
 }
 
 pub struct ModuleChange {
     /// The schema as the plan saw it.
-    pub found: Description,
+    pub found: SchemaDescription,
     pub former: Former,
-    findings: Vec<Finding>,
+    findings: Vec<InstallFinding>,
     /// The definition, without the objects that adopted tables keep.
-    pub ours: Description,
+    pub ours: SchemaDescription,
     /// The objects to drop.
     pub obsolete: Vec<(FactKey, String)>,
     /// The objects to create or replace.
@@ -66,11 +66,11 @@ pub struct ModuleChange {
     pub script: Script,
     comments: Comments,
     /// The definition as the registry is to store it, unless it has it already.
-    record: Option<Description>,
+    record: Option<SchemaDescription>,
 }
 
 impl ModuleChange {
-    pub fn plan(goal: Goal, found: Description) -> ModuleChange {
+    pub fn plan(goal: Goal, found: SchemaDescription) -> ModuleChange {
         let Goal {
             module,
             schema,
@@ -107,7 +107,7 @@ impl ModuleChange {
             script.statements.clear();
         }
         let record = Some(scope.recorded(ours.clone()));
-        let record = record.filter(|new| new.facts != objects(schema, Origin::Module).facts);
+        let record = record.filter(|new| new.facts != objects(schema, ObjectOrigin::Module).facts);
         ModuleChange {
             found,
             former,
@@ -136,7 +136,7 @@ impl ModuleChange {
         migration::queue_catch_up(schema);
         compat::expire_invitations_to_other_roles(module.name, schema);
         registry::record(module, schema, parts, &self.former.adopted);
-        record_objects(schema, Origin::Before, &self.former.facts);
+        record_objects(schema, ObjectOrigin::Before, &self.former.facts);
         adopt::keep_access(schema, &self.former.adopted);
         let look = || self.found.refreshed(schema, touched);
         let has_work =
@@ -148,7 +148,7 @@ impl ModuleChange {
                 repairs: &self.repairs,
                 scope,
             });
-            Run {
+            ScriptRun {
                 schema,
                 existing,
                 is_rehearsal: false,
@@ -179,13 +179,18 @@ impl ModuleChange {
         scope.queue_validations(schema);
         scope.own.warn(module.name, schema);
         if let Some(record) = &self.record {
-            record_objects(schema, Origin::Module, record);
+            record_objects(schema, ObjectOrigin::Module, record);
         }
         defaults::apply(module, schema, &self.found);
-        record_objects(schema, Origin::Kept, &still_kept(goal));
+        record_objects(schema, ObjectOrigin::Kept, &still_kept(goal));
     }
 
-    fn drop_obsolete(&self, schema: &str, kinds: &[ObjectKind], look: impl Fn() -> Description) {
+    fn drop_obsolete(
+        &self,
+        schema: &str,
+        kinds: &[ObjectKind],
+        look: impl Fn() -> SchemaDescription,
+    ) {
         let obsolete: Vec<_> = self
             .obsolete
             .iter()
@@ -195,7 +200,7 @@ impl ModuleChange {
             return;
         }
         let found = look();
-        let kept = found.clone().without(&Description {
+        let kept = found.clone().without(&SchemaDescription {
             facts: self.obsolete.clone(),
         });
         let found = found.index();
@@ -213,8 +218,8 @@ impl ModuleChange {
 }
 
 /// Returns the objects of a removed part that stays removed. The defaults of the other tables are in force again.
-fn still_kept(goal: Goal) -> Description {
-    let mut kept = objects(goal.schema, Origin::Kept).without(goal.expected);
+fn still_kept(goal: Goal) -> SchemaDescription {
+    let mut kept = objects(goal.schema, ObjectOrigin::Kept).without(goal.expected);
     kept.facts.retain(|(key, _)| {
         let table = FactKey::of(ObjectKind::Table, &key.relation, "");
         key.kind != ObjectKind::Trigger || goal.expected.get(&table).is_none()
@@ -225,8 +230,8 @@ fn still_kept(goal: Goal) -> Description {
 /// Returns the objects that the version before defined and this one does not. The application's objects on adopted tables stay.
 fn obsolete(
     goal: Goal,
-    ours: &Description,
-    found: &Description,
+    ours: &SchemaDescription,
+    found: &SchemaDescription,
     former: &Former,
 ) -> Vec<(FactKey, String)> {
     let (wanted, there, theirs) = (ours.index(), found.index(), former.facts.index());
@@ -237,7 +242,7 @@ fn obsolete(
             && !theirs.contains_key(key)
             && match key.kind {
                 ObjectKind::Default => {
-                    ColumnDefault::decode(definition).is_generated() && !has_column(key)
+                    DefaultFact::decode(definition).is_generated() && !has_column(key)
                 }
                 ObjectKind::NotNull => has_column(key),
                 kind => DROPPED_FIRST.contains(&kind) || DROPPED_LAST.contains(&kind),
@@ -247,7 +252,10 @@ fn obsolete(
 }
 
 /// Predicts the schema without the objects that go first. A trigger outside the schema takes its function along.
-fn after_first_drops(found: &Description, obsolete: &[(FactKey, String)]) -> Description {
+fn after_first_drops(
+    found: &SchemaDescription,
+    obsolete: &[(FactKey, String)],
+) -> SchemaDescription {
     let mut facts = found.facts.clone();
     for (gone, definition) in obsolete
         .iter()
@@ -263,7 +271,7 @@ fn after_first_drops(found: &Description, obsolete: &[(FactKey, String)]) -> Des
             key != gone && !function.is_some_and(goes_along)
         });
     }
-    Description { facts }
+    SchemaDescription { facts }
 }
 
 pub fn grant_usage(schema: &str) {
@@ -278,7 +286,12 @@ pub fn grant_usage(schema: &str) {
 
 /// Ends the differences that running the files leaves: on tables that were there, disabled triggers, lost grants.
 /// Raises an error that names every rule that existing rows break.
-fn repair(schema: &str, expected: &Description, scope: &Scope, look: impl Fn() -> Description) {
+fn repair(
+    schema: &str,
+    expected: &SchemaDescription,
+    scope: &ChangeScope,
+    look: impl Fn() -> SchemaDescription,
+) {
     let differences = scope.differences(expected, &look());
     let failures: Vec<_> = differences
         .iter()
@@ -303,7 +316,11 @@ fn repair(schema: &str, expected: &Description, scope: &Scope, look: impl Fn() -
 }
 
 /// Runs the statement that ends a difference. Returns the error if PostgreSQL refuses it.
-fn mend(schema: &str, difference: &Difference, scope: &Scope) -> Option<(PgSqlErrorCode, String)> {
+fn mend(
+    schema: &str,
+    difference: &Difference,
+    scope: &ChangeScope,
+) -> Option<(PgSqlErrorCode, String)> {
     let mut statement = statements::mend(difference)?;
     if scope.is_unvalidated(&difference.key) {
         statement += " NOT VALID";

@@ -6,22 +6,22 @@ use super::change::{Goal, ModuleChange, grant_usage};
 use crate::installer::adoption::finding::refuse_obstacles;
 use crate::installer::adoption::{adopt, clashes, obstacles, superseded, table_access};
 use crate::installer::compare::comments::Comments;
-use crate::installer::compare::describe::{Description, FactKey, Touched, describe};
+use crate::installer::compare::describe::{FactKey, SchemaDescription, Touched, describe};
 use crate::installer::compare::difference::compare;
 use crate::installer::compare::kind::ObjectKind;
-use crate::installer::registry::{self, Origin, objects, record_objects, run};
+use crate::installer::registry::{self, ObjectOrigin, objects, record_objects, run};
 use crate::installer::topics::definition::{self, IDENTITY, IDENTITY_SCHEMA, Module};
 use crate::installer::topics::placeholders::SchemaNames;
-use crate::installer::topics::run_scripts::Run;
+use crate::installer::topics::run_scripts::ScriptRun;
 use crate::installer::topics::script::Script;
 use crate::installer::topics::{defaults, stand_in};
 use crate::installer::upgrading::migration;
-use crate::installer::upgrading::scope::Scope;
+use crate::installer::upgrading::scope::ChangeScope;
 use crate::pg::catalog::quote_ident;
 use crate::pg::owner_rights::as_state_owner;
 use crate::pg::query;
-use crate::pg::transaction::subtransaction::rehearse;
-use crate::state::module_run::{Ending, ModuleRun, RunKind};
+use crate::pg::transaction::subtransaction::run_and_roll_back;
+use crate::state::module_run::{ModuleRun, RunKind, RunOutcome};
 use crate::{error, state};
 
 /// A trigger outside the schema bears the schema's name and its task, in 63 bytes.
@@ -44,7 +44,7 @@ pub fn install(module: &'static Module, schema: &str, part: Option<&str>) {
         };
         bring_about(module, schema, parts);
         if let Some(module_run) = module_run {
-            module_run.end(Ending::Finished);
+            module_run.end(RunOutcome::Finished);
         }
     });
 }
@@ -95,7 +95,7 @@ fn require_usable_auth() {
 
 /// Makes `schema` hold the first `parts` parts of the module.
 pub fn bring_about(module: &'static Module, schema: &str, parts: usize) {
-    let mut was_there = Description::default();
+    let mut was_there = SchemaDescription::default();
     if schema_exists(schema) && registry::installed(schema).is_none_or(|found| found.is_removed) {
         was_there = superseded::drop_all(module.name, schema);
     }
@@ -118,7 +118,7 @@ pub fn bring_about(module: &'static Module, schema: &str, parts: usize) {
         }
         registry::record(module, schema, parts, &[]);
         let (existing, is_rehearsal) = (None, false);
-        Run {
+        ScriptRun {
             schema,
             existing,
             is_rehearsal,
@@ -126,8 +126,8 @@ pub fn bring_about(module: &'static Module, schema: &str, parts: usize) {
         .run(&Script::of(module, parts, schema));
         Comments::default().keep(schema);
         grant_usage(schema);
-        record_objects(schema, Origin::Module, &describe(schema));
-        record_objects(schema, Origin::Before, &was_there);
+        record_objects(schema, ObjectOrigin::Module, &describe(schema));
+        record_objects(schema, ObjectOrigin::Before, &was_there);
         superseded::announce(module.name, &was_there, &was_there);
         defaults::apply(module, schema, &found);
         return;
@@ -138,7 +138,7 @@ pub fn bring_about(module: &'static Module, schema: &str, parts: usize) {
         schema,
         parts,
         expected: &defined(module, schema, parts),
-        scope: &Scope::default(),
+        scope: &ChangeScope::default(),
     };
     let found = migration::migrate(schema, goal.expected, found);
     let mut change = ModuleChange::plan(goal, found);
@@ -148,19 +148,20 @@ pub fn bring_about(module: &'static Module, schema: &str, parts: usize) {
 }
 
 /// Returns what the first `parts` parts define.
-pub fn defined(module: &'static Module, schema: &str, parts: usize) -> Description {
+pub fn defined(module: &'static Module, schema: &str, parts: usize) -> SchemaDescription {
     intact(module, schema, parts).unwrap_or_else(|| rehearsed(module, schema, parts))
 }
 
 /// Returns the recorded definition of an intact schema. It needs no rehearsal.
-pub fn intact(module: &'static Module, schema: &str, parts: usize) -> Option<Description> {
+pub fn intact(module: &'static Module, schema: &str, parts: usize) -> Option<SchemaDescription> {
     // The record lacks the objects that the module withholds from a closed table.
-    let is_complete = table_access::with_openings(&objects(schema, Origin::Before)).is_empty();
+    let is_complete =
+        table_access::with_openings(&objects(schema, ObjectOrigin::Before)).is_empty();
     if is_complete
         && registry::is_of_this_release(module, schema, parts)
         && registry::is_of_this_server(schema)
     {
-        let recorded = objects(schema, Origin::Module);
+        let recorded = objects(schema, ObjectOrigin::Module);
         if !recorded.facts.is_empty() && compare(&recorded, &describe(schema)).is_empty() {
             return Some(recorded);
         }
@@ -170,12 +171,12 @@ pub fn intact(module: &'static Module, schema: &str, parts: usize) -> Option<Des
 
 /// Returns what the first `parts` parts define, found by installing them in a scratch schema and undoing that. Only
 /// PostgreSQL knows how it writes a definition.
-pub fn rehearsed(module: &'static Module, schema: &str, parts: usize) -> Description {
+pub fn rehearsed(module: &'static Module, schema: &str, parts: usize) -> SchemaDescription {
     let scratch = SchemaNames::of(SCRATCH);
-    let description = rehearse(|| {
+    let description = run_and_roll_back(|| {
         run(&format!("CREATE SCHEMA {}", scratch.identifier), &[]);
         stand_in::create();
-        Run {
+        ScriptRun {
             schema: SCRATCH,
             existing: None,
             is_rehearsal: true,

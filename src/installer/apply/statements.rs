@@ -1,8 +1,8 @@
 //! Builds the statements that create or drop the object of a fact. Names resolve in the module's schema.
 
-use crate::installer::compare::describe::{Description, FactKey};
+use crate::installer::compare::describe::{FactKey, SchemaDescription};
 use crate::installer::compare::difference::{Deviation, Difference};
-use crate::installer::compare::facts::{ColumnDefault, Grant};
+use crate::installer::compare::facts::{DefaultFact, Grant};
 use crate::installer::compare::kind::ObjectKind;
 use crate::installer::compare::value_list;
 use crate::pg::catalog::quote_ident;
@@ -57,7 +57,7 @@ pub fn mend(difference: &Difference) -> Option<String> {
 /// Returns None for a generated or identity column.
 pub fn set_default(key: &FactKey, definition: &str) -> Option<String> {
     let (relation, name) = (qualified(&key.relation), quote_ident(&key.name));
-    let expression = ColumnDefault::decode(definition).expression()?;
+    let expression = DefaultFact::decode(definition).expression()?;
     Some(format!(
         "ALTER TABLE {relation} ALTER {name} SET DEFAULT {expression}"
     ))
@@ -81,10 +81,10 @@ pub fn removal(key: &FactKey, definition: &str) -> Option<String> {
         ObjectKind::Constraint => change(&format!("DROP CONSTRAINT IF EXISTS {name}")),
         ObjectKind::Column => change(&format!("DROP COLUMN {name}")),
         ObjectKind::NotNull => change(&format!("ALTER {name} DROP NOT NULL")),
-        ObjectKind::Default => match ColumnDefault::decode(definition) {
-            ColumnDefault::Generated(_) => change(&format!("DROP COLUMN {name}")),
-            ColumnDefault::Identity => return None,
-            ColumnDefault::Expression(_) => change(&format!("ALTER {name} DROP DEFAULT")),
+        ObjectKind::Default => match DefaultFact::decode(definition) {
+            DefaultFact::Generated(_) => change(&format!("DROP COLUMN {name}")),
+            DefaultFact::Identity => return None,
+            DefaultFact::Expression(_) => change(&format!("ALTER {name} DROP DEFAULT")),
         },
         ObjectKind::RowSecurity => change("DISABLE ROW LEVEL SECURITY"),
         ObjectKind::ReplicaIdentity => change("REPLICA IDENTITY DEFAULT"),
@@ -98,7 +98,11 @@ pub fn removal(key: &FactKey, definition: &str) -> Option<String> {
 }
 
 /// As [`removal`], but keeps the grants on single columns that `kept` has. PostgreSQL revokes them with that on the table.
-pub fn removal_keeping(key: &FactKey, definition: &str, kept: &Description) -> Option<String> {
+pub fn removal_keeping(
+    key: &FactKey,
+    definition: &str,
+    kept: &SchemaDescription,
+) -> Option<String> {
     let mut statements = vec![removal(key, definition)?];
     let revoked = Grant::decode(&key.name);
     if key.kind == ObjectKind::Grant && revoked.column.is_none() {

@@ -1,20 +1,20 @@
 //! Compares and restores the comments on a module's objects. An application may replace them, because tools such as
 //! PostGraphile read them.
 
-use super::describe::{Description, FactKey};
+use super::describe::{FactKey, SchemaDescription};
 use super::kind::ObjectKind;
-use crate::installer::registry::{Origin, objects, record_objects, run};
+use crate::installer::registry::{ObjectOrigin, objects, record_objects, run};
 use crate::installer::topics::existing::code;
 use crate::pg::catalog::quote_literal;
 use crate::pg::query;
-use crate::pg::trees::parser::Statement;
+use crate::pg::trees::parser::ParsedStatement;
 use std::collections::HashMap;
 
 /// The comments before the module's statements run.
 #[derive(Default)]
 pub struct Comments {
-    found: Description,
-    recorded: Description,
+    found: SchemaDescription,
+    recorded: SchemaDescription,
 }
 
 /// The texts that the module has set already, by the last part of their object's name.
@@ -24,7 +24,7 @@ impl Comments {
     pub fn of(schema: &str) -> Comments {
         Comments {
             found: comments(schema),
-            recorded: objects(schema, Origin::Comment),
+            recorded: objects(schema, ObjectOrigin::Comment),
         }
     }
 
@@ -67,14 +67,14 @@ impl Comments {
             }
         }
         if now.index() != recorded {
-            record_objects(schema, Origin::Comment, &now);
+            record_objects(schema, ObjectOrigin::Comment, &now);
         }
     }
 }
 
 impl Unchanged<'_> {
     /// Checks whether the statement is a COMMENT that sets the same text again. It would still wait for VACUUM and ANALYZE.
-    pub fn contains(&self, statement: &Statement) -> bool {
+    pub fn contains(&self, statement: &ParsedStatement) -> bool {
         let code = code(statement);
         let Some(object) = object_of(code) else {
             return false;
@@ -109,7 +109,7 @@ fn last_part(name: &str) -> &str {
 }
 
 /// The comments on the schema's relations, columns, routines and types, keyed by the words of COMMENT ON.
-fn comments(schema: &str) -> Description {
+fn comments(schema: &str) -> SchemaDescription {
     let facts = query::rows(
         "SELECT 'comment', CASE WHEN o.type LIKE '% column' THEN 'column' ELSE o.type END || ' ' || o.identity, '', d.description, false
          FROM pg_namespace n JOIN pg_depend m ON m.refclassid = 'pg_namespace'::regclass AND m.refobjid = n.oid
@@ -120,5 +120,5 @@ fn comments(schema: &str) -> Description {
         &[schema.into()],
         FactKey::read,
     );
-    Description { facts }
+    SchemaDescription { facts }
 }

@@ -5,7 +5,7 @@ use crate::error;
 use crate::installer::topics::placeholders::{SchemaNames, search_path};
 use crate::pg::context::with_settings;
 use crate::pg::query::{self, Cursor, Record};
-use crate::text::holes;
+use crate::text::template;
 use pgrx::prelude::*;
 use rustc_hash::FxHashSet;
 use std::collections::HashMap;
@@ -80,7 +80,7 @@ impl FactKey {
 
 /// Facts in the order a person reads them, which is also the order in which they can be repaired.
 #[derive(Clone, Debug, Default)]
-pub struct Description {
+pub struct SchemaDescription {
     pub facts: Vec<(FactKey, String)>,
 }
 
@@ -90,9 +90,9 @@ pub enum Touched {
     Named(Vec<String>),
 }
 
-impl Description {
+impl SchemaDescription {
     /// Describes the touched objects again, and keeps the other facts. That is faster than to describe the whole schema.
-    pub fn refreshed(&self, schema: &str, touched: &Touched) -> Description {
+    pub fn refreshed(&self, schema: &str, touched: &Touched) -> SchemaDescription {
         let names = match touched {
             Touched::All => return describe(schema),
             Touched::Named(names) if names.is_empty() => return self.clone(),
@@ -106,7 +106,7 @@ impl Description {
             .filter(|(key, _)| !is_touched(key))
             .cloned();
         let new = facts(schema, Some(names.clone())).facts.into_iter();
-        Description {
+        SchemaDescription {
             facts: kept.chain(new.filter(|(key, _)| is_touched(key))).collect(),
         }
     }
@@ -128,23 +128,23 @@ impl Description {
     }
 
     /// The facts about what `other` says nothing of.
-    pub fn without(self, other: &Description) -> Description {
+    pub fn without(self, other: &SchemaDescription) -> SchemaDescription {
         let others = other.index();
         let facts = self.facts.into_iter();
-        Description {
+        SchemaDescription {
             facts: facts.filter(|(key, _)| !others.contains_key(key)).collect(),
         }
     }
 
     /// The same facts about a schema of another name. `from` must be a name that needs quotes, so
     /// that the identifier and the bare text, in a trigger's arguments say, can be told apart.
-    pub fn renamed(self, from: &SchemaNames, to: &SchemaNames) -> Description {
+    pub fn renamed(self, from: &SchemaNames, to: &SchemaNames) -> SchemaDescription {
         let in_json = |identifier: &str| identifier.replace('"', "\\\"");
         let [old_private, new_private] = [from, to].map(|names| in_json(&names.private));
         let [old_identifier, new_identifier] = [from, to].map(|names| in_json(&names.identifier));
         let replace = |text: String, name: &str| {
             if text.contains(&from.raw) {
-                holes::substitute(
+                template::substitute(
                     &text,
                     &[
                         (&from.private, &to.private),
@@ -174,7 +174,7 @@ impl Description {
                 (key, definition(text))
             })
             .collect();
-        Description { facts }
+        SchemaDescription { facts }
     }
 }
 
@@ -182,12 +182,12 @@ impl Description {
 ///
 /// PostgreSQL leaves a name's schema out where search_path finds it. The query is planned before search_path
 /// names the schema, so that no operator in the schema can take the place of PostgreSQL's own.
-pub fn describe(schema: &str) -> Description {
+pub fn describe(schema: &str) -> SchemaDescription {
     facts(schema, None)
 }
 
 /// With `names`, it may leave out other relations and functions.
-fn facts(schema: &str, names: Option<Vec<String>>) -> Description {
+fn facts(schema: &str, names: Option<Vec<String>>) -> SchemaDescription {
     let namespaces = query::values::<pg_sys::Oid>(
         "SELECT oid FROM pg_namespace WHERE nspname IN ($1, $1 || '_private') ORDER BY nspname <> $1",
         &[schema.into()],
@@ -205,5 +205,5 @@ fn facts(schema: &str, names: Option<Vec<String>>) -> Description {
     with_settings(&by_name, || {
         cursor.fetch(u32::MAX, |row| facts.push(FactKey::read(row)))
     });
-    Description { facts }
+    SchemaDescription { facts }
 }

@@ -1,7 +1,7 @@
 //! Finds the differences between a module's definition and its schema. Objects that the application added do not
 //! count.
 
-use super::describe::{Description, FactKey};
+use super::describe::{FactKey, SchemaDescription};
 use super::kind::ObjectKind;
 use super::{rollup_list, value_list};
 use std::collections::{HashMap, HashSet};
@@ -49,7 +49,7 @@ const PARTS: &[ObjectKind] = &[
     ObjectKind::Grant,
 ];
 
-pub fn compare(expected: &Description, actual: &Description) -> Vec<Difference> {
+pub fn compare(expected: &SchemaDescription, actual: &SchemaDescription) -> Vec<Difference> {
     let there = actual.index();
     let mut missing: HashSet<(ObjectKind, &str, &str)> = HashSet::new();
     let mut differences = Vec::new();
@@ -100,7 +100,7 @@ pub fn holds(
     key: &FactKey,
     definition: &str,
     there: &HashMap<&FactKey, &str>,
-    actual: &Description,
+    actual: &SchemaDescription,
 ) -> bool {
     match there.get(key) {
         Some(found) => is_satisfied(key, definition, found),
@@ -120,7 +120,7 @@ fn is_satisfied(key: &FactKey, wanted: &str, found: &str) -> bool {
 }
 
 /// A user's own `users_pk` does what `users_pkey` would; an adopted table keeps its names.
-fn is_there_by_another_name(key: &FactKey, definition: &str, actual: &Description) -> bool {
+fn is_there_by_another_name(key: &FactKey, definition: &str, actual: &SchemaDescription) -> bool {
     if key.kind != ObjectKind::Constraint && key.kind != ObjectKind::Index {
         return false;
     }
@@ -138,7 +138,7 @@ fn is_there_by_another_name(key: &FactKey, definition: &str, actual: &Descriptio
 
 /// Additions that can defeat a rule: a rewrite rule, which redirects what is written, and a grant on the private
 /// schema.
-fn extras(expected: &Description, actual: &Description) -> Vec<Difference> {
+fn extras(expected: &SchemaDescription, actual: &SchemaDescription) -> Vec<Difference> {
     let wanted = expected.index();
     let tables: HashSet<&str> = expected
         .of_kind(ObjectKind::Table)
@@ -164,7 +164,7 @@ fn extras(expected: &Description, actual: &Description) -> Vec<Difference> {
 mod comparing {
     use super::*;
 
-    fn description(facts: &[(ObjectKind, &str, &str, &str)]) -> Description {
+    fn description(facts: &[(ObjectKind, &str, &str, &str)]) -> SchemaDescription {
         let facts = facts
             .iter()
             .map(|(kind, relation, name, definition)| {
@@ -177,7 +177,7 @@ mod comparing {
                 (key, (*definition).to_owned())
             })
             .collect();
-        Description { facts }
+        SchemaDescription { facts }
     }
 
     #[test]

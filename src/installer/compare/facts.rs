@@ -2,29 +2,29 @@
 
 /// A fact of the kind `default`.
 #[derive(Clone, Copy)]
-pub enum ColumnDefault<'a> {
+pub enum DefaultFact<'a> {
     Expression(&'a str),
     Generated(&'a str),
     Identity,
 }
 
-impl<'a> ColumnDefault<'a> {
+impl<'a> DefaultFact<'a> {
     pub fn decode(definition: &'a str) -> Self {
         match definition.split_once(' ') {
-            Some(("stored", expression)) => ColumnDefault::Generated(expression),
-            Some(("identity", _)) => ColumnDefault::Identity,
-            _ => ColumnDefault::Expression(definition),
+            Some(("stored", expression)) => DefaultFact::Generated(expression),
+            Some(("identity", _)) => DefaultFact::Identity,
+            _ => DefaultFact::Expression(definition),
         }
     }
 
     pub fn is_generated(self) -> bool {
-        matches!(self, ColumnDefault::Generated(_))
+        matches!(self, DefaultFact::Generated(_))
     }
 
     /// Returns `None` for a generated or identity column.
     pub fn expression(self) -> Option<&'a str> {
         match self {
-            ColumnDefault::Expression(expression) => Some(expression),
+            DefaultFact::Expression(expression) => Some(expression),
             _ => None,
         }
     }

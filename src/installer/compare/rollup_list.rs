@@ -1,6 +1,6 @@
 //! Compares and merges the triggers of counters. All counters of a table share them, so they also list those of the application.
 
-use super::describe::{Description, FactKey};
+use super::describe::{FactKey, SchemaDescription};
 use super::kind::ObjectKind;
 use crate::attachment::trigger_text::TriggerText;
 use crate::engines::rollup::spec::{CHILD, Children, PARENT, Rollup, Rollups};
@@ -28,7 +28,7 @@ fn contains_all<T: PartialEq>(found: &[T], wanted: &[T]) -> bool {
 }
 
 /// Returns the columns that the counters of a description maintain.
-pub fn columns(description: &Description) -> Vec<FactKey> {
+pub fn columns(description: &SchemaDescription) -> Vec<FactKey> {
     let triggers = description.of_kind(ObjectKind::Trigger);
     let mut columns = Vec::new();
     for Rollup { parent, column, .. } in

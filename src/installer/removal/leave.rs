@@ -3,8 +3,8 @@
 use crate::attachment::table::Table;
 use crate::attachment::trigger;
 use crate::installer::apply::statements;
-use crate::installer::compare::describe::{Description, FactKey};
-use crate::installer::compare::facts::ColumnDefault;
+use crate::installer::compare::describe::{FactKey, SchemaDescription};
+use crate::installer::compare::facts::DefaultFact;
 use crate::installer::compare::kind::ObjectKind;
 use crate::installer::compare::wording::called_in;
 use crate::installer::registry::{self, run};
@@ -14,7 +14,7 @@ use rustc_hash::FxHashSet;
 
 /// Drops the defaults, CHECKs and indexes of `ours` that call such a function. Ids get PostgreSQL's own default.
 /// An installation brings everything back.
-pub fn drop_calls(own: &Description, ours: &[&(FactKey, String)]) {
+pub fn drop_calls(own: &SchemaDescription, ours: &[&(FactKey, String)]) {
     let functions = FxHashSet::from_iter(
         own.of_kind(ObjectKind::Function)
             .map(|(key, _)| key.bare_name()),
@@ -27,7 +27,7 @@ pub fn drop_calls(own: &Description, ours: &[&(FactKey, String)]) {
     };
     for (key, definition) in ours {
         let is_expression = match key.kind {
-            ObjectKind::Default => !ColumnDefault::decode(definition).is_generated(),
+            ObjectKind::Default => !DefaultFact::decode(definition).is_generated(),
             ObjectKind::Constraint => definition.starts_with("CHECK"),
             kind => kind == ObjectKind::Index,
         };
@@ -49,7 +49,7 @@ pub fn drop_calls(own: &Description, ours: &[&(FactKey, String)]) {
 }
 
 /// Drops the options of those tables of `own` that have no engine left.
-pub fn drop_options(schema: &str, own: &Description) {
+pub fn drop_options(schema: &str, own: &SchemaDescription) {
     let private = format!("{schema}_private");
     let find = |(key, _): &(FactKey, String)| {
         catalog::find(

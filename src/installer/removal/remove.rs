@@ -5,9 +5,9 @@ use super::leave;
 use crate::installer::adoption::{adopt, dangers, superseded};
 use crate::installer::apply::install::{bring_about, rehearsed, schema_exists};
 use crate::installer::apply::statements;
-use crate::installer::compare::describe::{Description, FactKey, describe};
+use crate::installer::compare::describe::{FactKey, SchemaDescription, describe};
 use crate::installer::compare::kind::ObjectKind;
-use crate::installer::registry::{self, Origin, objects, record_objects, run};
+use crate::installer::registry::{self, ObjectOrigin, objects, record_objects, run};
 use crate::installer::topics::defaults;
 use crate::installer::topics::definition::IDENTITY;
 use crate::installer::topics::placeholders::in_schema;
@@ -47,8 +47,8 @@ pub fn remove(schema: &str, drop_data: bool, part: Option<&str>) {
             ));
         }
         let (made, kept) = (
-            objects(schema, Origin::Module),
-            objects(schema, Origin::Kept),
+            objects(schema, ObjectOrigin::Module),
+            objects(schema, ObjectOrigin::Kept),
         );
         let mut own = made.clone();
         own.facts.extend(kept.clone().facts);
@@ -89,21 +89,21 @@ pub fn remove(schema: &str, drop_data: bool, part: Option<&str>) {
         if !drop_data {
             kept.facts.extend(set_aside);
         }
-        record_objects(schema, Origin::Module, &made.without(&own));
+        record_objects(schema, ObjectOrigin::Module, &made.without(&own));
         if staying == 0 {
             registry::set_removed(schema);
-            record_objects(schema, Origin::Before, &Description::default());
+            record_objects(schema, ObjectOrigin::Before, &SchemaDescription::default());
         } else if !installed.is_removed {
             // Functions get the definition again that they had without the part.
             bring_about(module, schema, staying);
         }
-        record_objects(schema, Origin::Kept, &kept);
+        record_objects(schema, ObjectOrigin::Kept, &kept);
     });
 }
 
 /// Drops what `own` describes and is there. An adopted table loses what the module added to it.
-fn drop_objects(schema: &str, own: &Description, drop_data: bool) {
-    let (found, before) = (describe(schema), objects(schema, Origin::Before));
+fn drop_objects(schema: &str, own: &SchemaDescription, drop_data: bool) {
+    let (found, before) = (describe(schema), objects(schema, ObjectOrigin::Before));
     let (there, former) = (found.index(), before.index());
     let adopted: Vec<&str> = before
         .of_kind(ObjectKind::Table)
@@ -207,7 +207,7 @@ fn drop_together<'a>(kind: &str, relations: impl Iterator<Item = &'a &'a (FactKe
 /// Takes from adopted tables what the module added to them. Columns hold data, and go only with it.
 fn give_back(
     ours: &[&(FactKey, String)],
-    theirs: &Description,
+    theirs: &SchemaDescription,
     is_adopted: &dyn Fn(&FactKey) -> bool,
     drop_data: bool,
 ) {
@@ -281,7 +281,7 @@ fn announce(
 
 /// Drops the schema if the module made it and nothing is left in it.
 fn drop_schema(schema: &str) {
-    let was_there = objects(schema, Origin::Before)
+    let was_there = objects(schema, ObjectOrigin::Before)
         .index()
         .contains_key(&FactKey::schema());
     let private = format!("{schema}_private");

@@ -6,15 +6,15 @@
 
 use super::definition::Module;
 use super::placeholders::in_schema;
-use crate::installer::compare::describe::{Description, FactKey, Touched};
+use crate::installer::compare::describe::{FactKey, SchemaDescription, Touched};
 use crate::installer::compare::kind::ObjectKind;
-use crate::installer::registry::{Origin, objects, run};
+use crate::installer::registry::{ObjectOrigin, objects, run};
 use crate::pg::catalog::{self, quote_ident};
 use crate::sql_files;
 
 /// Applies the defaults of the tables that `before` lacks, and restores those that a removal has set aside.
-pub fn apply(module: &Module, schema: &str, before: &Description) {
-    let kept = objects(schema, Origin::Kept);
+pub fn apply(module: &Module, schema: &str, before: &SchemaDescription) {
+    let kept = objects(schema, ObjectOrigin::Kept);
     for (trigger, script) in defaults(module) {
         if catalog::find(schema, &trigger.relation).is_none() {
             continue;
@@ -22,7 +22,7 @@ pub fn apply(module: &Module, schema: &str, before: &Description) {
         if !has_table(before, &trigger) {
             in_schema(schema, || run(&script, &[]));
         } else if let Some(definition) = kept.index().get(&trigger)
-            && has_table(&objects(schema, Origin::Module), &trigger)
+            && has_table(&objects(schema, ObjectOrigin::Module), &trigger)
         {
             let create = format!(
                 "CREATE OR REPLACE TRIGGER {}{definition}",
@@ -34,10 +34,10 @@ pub fn apply(module: &Module, schema: &str, before: &Description) {
 }
 
 /// Returns the triggers of the defaults that are in force on the tables of `own`. Adopted tables have none.
-pub fn in_force(module: &Module, schema: &str, own: &Description) -> Vec<(FactKey, String)> {
-    let (defaults, adopted) = (defaults(module), objects(schema, Origin::Before));
+pub fn in_force(module: &Module, schema: &str, own: &SchemaDescription) -> Vec<(FactKey, String)> {
+    let (defaults, adopted) = (defaults(module), objects(schema, ObjectOrigin::Before));
     let tables = defaults.iter().map(|(trigger, _)| trigger.relation.clone());
-    let mut facts = Description::default()
+    let mut facts = SchemaDescription::default()
         .refreshed(schema, &Touched::Named(tables.collect()))
         .facts;
     facts.retain(|(key, _)| {
@@ -48,7 +48,7 @@ pub fn in_force(module: &Module, schema: &str, own: &Description) -> Vec<(FactKe
     facts
 }
 
-fn has_table(description: &Description, trigger: &FactKey) -> bool {
+fn has_table(description: &SchemaDescription, trigger: &FactKey) -> bool {
     description
         .of_kind(ObjectKind::Table)
         .any(|(table, _)| table.relation == trigger.relation)

@@ -3,12 +3,12 @@
 use crate::attachment::trigger_text::TriggerText;
 use crate::engines;
 use crate::installer::apply::statements::qualified;
-use crate::installer::compare::describe::{Description, FactKey};
+use crate::installer::compare::describe::{FactKey, SchemaDescription};
 use crate::installer::compare::kind::ObjectKind;
 use crate::installer::compare::wording::{mentions, names_in, stems};
-use crate::installer::upgrading::scope::Scope;
+use crate::installer::upgrading::scope::ChangeScope;
 use crate::pg::catalog::quote_ident;
-use crate::pg::trees::parser::{Statement, StatementKind};
+use crate::pg::trees::parser::{ParsedStatement, StatementKind};
 use rustc_hash::FxHashSet;
 
 /// Starts of the names of the functions that attach an engine. They lock the tables that they name.
@@ -41,10 +41,10 @@ pub const RULES: &[ObjectKind] = &[
 ];
 
 pub struct Existing<'a> {
-    pub expected: &'a Description,
+    pub expected: &'a SchemaDescription,
     /// Facts of `expected` that are missing or changed, and within the scope.
     pub repairs: &'a [FactKey],
-    pub scope: &'a Scope,
+    pub scope: &'a ChangeScope,
 }
 
 impl Existing<'_> {
@@ -62,7 +62,7 @@ impl Existing<'_> {
     }
 
     /// Checks whether a statement has nothing to do.
-    pub fn has(&self, statement: &Statement) -> bool {
+    pub fn has(&self, statement: &ParsedStatement) -> bool {
         let code = code(statement);
         match &statement.kind {
             StatementKind::CreateTable { table, .. } => {
@@ -178,7 +178,7 @@ fn calls(code: &str, function: &str) -> bool {
 }
 
 /// Returns the statement without the comment lines before it.
-pub fn code(statement: &Statement) -> &str {
+pub fn code(statement: &ParsedStatement) -> &str {
     let mut code = statement.text.as_str();
     while code.starts_with("--") {
         code = code

@@ -2,7 +2,7 @@
 
 use crate::pg::catalog::quote_ident;
 use crate::pg::context::with_settings;
-use crate::text::holes;
+use crate::text::template;
 
 /// `text ~ '@visible@'`: a character that can be seen. White space, controls and what Unicode lets a
 /// program leave out (zero-width characters, fillers, marks of direction, tags) are not.
@@ -44,8 +44,8 @@ impl SchemaNames {
     }
 
     pub fn fill(&self, text: &str) -> String {
-        let raise = holes::substitute(RAISE_WITHOUT_ROW, &[("@private@", &self.private)]);
-        holes::substitute(
+        let raise = template::substitute(RAISE_WITHOUT_ROW, &[("@private@", &self.private)]);
+        template::substitute(
             text,
             &[
                 ("@schema@", &self.identifier),

@@ -13,21 +13,21 @@ use crate::pg::catalog::{self, quote_ident};
 use crate::pg::context::with_settings;
 use crate::pg::query;
 use crate::pg::transaction::subtransaction::{attempt, sql_error_code};
-use crate::pg::trees::parser::{Statement, StatementKind};
+use crate::pg::trees::parser::{ParsedStatement, StatementKind};
 use pgrx::prelude::*;
 use std::collections::HashSet;
 
 const APP_ROLES: &str = "anon, authenticated, service_role";
 
 /// A run of the files in one schema.
-pub struct Run<'a> {
+pub struct ScriptRun<'a> {
     pub schema: &'a str,
     /// None where the schema is new.
     pub existing: Option<Existing<'a>>,
     pub is_rehearsal: bool,
 }
 
-impl Run<'_> {
+impl ScriptRun<'_> {
     /// Runs the statements, and then adds the rules of the tables.
     pub fn run(&self, script: &Script) {
         let names = SchemaNames::of(self.schema);
@@ -111,7 +111,7 @@ impl Run<'_> {
         }
     }
 
-    fn run_statement(&self, statement: &Statement, routines: &mut HashSet<String>) {
+    fn run_statement(&self, statement: &ParsedStatement, routines: &mut HashSet<String>) {
         match &statement.kind {
             StatementKind::CreateTable { table, .. } => match &self.existing {
                 Some(existing) if is_there(self.schema, table) => {

@@ -6,10 +6,10 @@ use super::stand_in;
 use crate::pg::catalog::quote_ident;
 use crate::pg::context::with_standard_sql;
 use crate::pg::query;
-use crate::pg::trees::parser::{Statement, StatementKind, split};
+use crate::pg::trees::parser::{ParsedStatement, StatementKind, split};
 
 pub struct Script {
-    pub statements: Vec<Statement>,
+    pub statements: Vec<ParsedStatement>,
     pub tables: Vec<String>,
     pub private_tables: Vec<String>,
     pub has_private_schema: bool,

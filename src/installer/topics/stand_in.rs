@@ -1,6 +1,6 @@
 //! A copy of `auth.users` without rows, for rehearsals. Foreign keys and triggers on the real table would block sign-ins.
 
-use crate::installer::compare::describe::Description;
+use crate::installer::compare::describe::SchemaDescription;
 use crate::installer::compare::kind::ObjectKind;
 use crate::installer::registry::run;
 use crate::pg::catalog;
@@ -28,7 +28,7 @@ pub fn put_into(topic: &str) -> String {
 }
 
 /// Gives the facts of a rehearsal the name of the real table.
-pub fn take_out_of(description: &mut Description) {
+pub fn take_out_of(description: &mut SchemaDescription) {
     let copy = format!("{SCHEMA}.users");
     for (key, definition) in &mut description.facts {
         key.relation = key.relation.replace(&copy, REAL);

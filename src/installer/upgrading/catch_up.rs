@@ -12,8 +12,8 @@ use crate::engines::rollup::spec::recount_step;
 use crate::installer::registry::run;
 use crate::installer::topics::placeholders::in_schema;
 use crate::pg::query::{self, Uncached, Unpinned};
-use crate::pg::transaction::batch::giving_way;
-use crate::state::module_run::{Ending, ModuleRun, RunKind};
+use crate::pg::transaction::batch::run_unless_blocked;
+use crate::state::module_run::{ModuleRun, RunKind, RunOutcome};
 
 /// Begins the statement of a step that recounts a table. That statement is not SQL.
 const RECOUNT: &str = "RECOUNT ";
@@ -40,7 +40,7 @@ pub fn queue_recount(schema: &str, parent: &str) {
 
 /// Returns the names of the steps that `schema` waits for.
 pub fn pending(schema: &str) -> Vec<String> {
-    if !crate::state::has("catch_up") {
+    if !crate::state::has_table("catch_up") {
         return Vec::new();
     }
     let steps = "SELECT step FROM community_state.catch_up WHERE schema = $1";
@@ -49,12 +49,12 @@ pub fn pending(schema: &str) -> Vec<String> {
 
 /// Does one batch of the first step, unless it meets a lock. Returns false if there is no step.
 pub fn run_batch() -> bool {
-    giving_way("catch_up", first_batch).unwrap_or(true)
+    run_unless_blocked("catch_up", first_batch).unwrap_or(true)
 }
 
 fn first_batch() -> bool {
     let Some((schema, ordinal, statement, position)) =
-        crate::state::has("catch_up").then(next).flatten()
+        crate::state::has_table("catch_up").then(next).flatten()
     else {
         return false;
     };
@@ -71,9 +71,9 @@ fn first_batch() -> bool {
         &[schema.as_str().into(), ordinal.into(), position.into()],
     );
     module_run.end(if pending(&schema).is_empty() {
-        Ending::Finished
+        RunOutcome::Finished
     } else {
-        Ending::Paused
+        RunOutcome::Paused
     });
     true
 }

@@ -12,7 +12,7 @@ use crate::installer::compare::wording::{is_or_serves, mentions, names_in};
 use crate::installer::topics::existing::{code, engine_read_by};
 use crate::installer::topics::placeholders::in_schema;
 use crate::pg::query::{self, Unpinned};
-use crate::pg::trees::parser::{Statement, StatementKind};
+use crate::pg::trees::parser::{ParsedStatement, StatementKind};
 use pgrx::pg_sys::{self, LOCKMODE, Oid};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -119,7 +119,7 @@ impl Locks {
         }
     }
 
-    fn add_statement(&mut self, statement: &Statement, change: &ModuleChange) {
+    fn add_statement(&mut self, statement: &ParsedStatement, change: &ModuleChange) {
         let code = code(statement);
         match &statement.kind {
             StatementKind::CreateTable { table, .. } => {

@@ -13,16 +13,16 @@
 use super::catch_up;
 use crate::engines::benchmark::compat::missed_withdrawals;
 use crate::installer::apply::statements::callable;
-use crate::installer::compare::describe::{Description, FactKey, describe};
+use crate::installer::compare::describe::{FactKey, SchemaDescription, describe};
 use crate::installer::compare::kind::ObjectKind;
-use crate::installer::registry::{self, Origin, objects, record_objects, run};
+use crate::installer::registry::{self, ObjectOrigin, objects, record_objects, run};
 use crate::installer::topics::definition::{Module, VERSION};
 use crate::installer::topics::placeholders::{SchemaNames, in_schema};
 use crate::pg::catalog::{self, lookup, quote_ident};
 use crate::pg::context::with_settings;
 use crate::pg::owner_rights::{as_owner, engine_owners};
 use crate::pg::query;
-use crate::pg::transaction::subtransaction::{attempt, rehearse};
+use crate::pg::transaction::subtransaction::{attempt, run_and_roll_back};
 use crate::pg::trees::parser::split;
 use crate::state::module_run::{ModuleRun, RunKind, has_migration_failed};
 use crate::{error, sql_files};
@@ -54,7 +54,7 @@ pub fn locks_of_engines() -> Vec<(Oid, LOCKMODE)> {
         with_settings(&briefly, run_steps_of_engines);
         held()
     };
-    let found = (0..10).find_map(|_| attempt(|| rehearse(find)).ok());
+    let found = (0..10).find_map(|_| attempt(|| run_and_roll_back(find)).ok());
     let mut locks: Vec<(Oid, LOCKMODE)> = found.unwrap_or_default();
     locks.retain(|(relation, _)| lookup::owner(*relation).is_some());
     locks.retain(|lock| !held_before.contains(lock));
@@ -121,16 +121,20 @@ pub fn tables(schema: &str) -> Vec<String> {
 }
 
 /// Checks whether [`migrate`] will change the schema.
-pub fn has_work(schema: &str, expected: &Description, found: &Description) -> bool {
-    let recorded = objects(schema, Origin::Module);
+pub fn has_work(schema: &str, expected: &SchemaDescription, found: &SchemaDescription) -> bool {
+    let recorded = objects(schema, ObjectOrigin::Module);
     !due_steps(schema).is_empty()
         || !moves(&SchemaNames::of(schema), expected, &recorded, found).is_empty()
 }
 
 /// Runs the due steps, and moves objects that lie in the wrong one of the module's two schemas. `found` describes the
 /// schema before; the result describes it afterwards.
-pub fn migrate(schema: &str, expected: &Description, found: Description) -> Description {
-    let mut recorded = objects(schema, Origin::Module);
+pub fn migrate(
+    schema: &str,
+    expected: &SchemaDescription,
+    found: SchemaDescription,
+) -> SchemaDescription {
+    let mut recorded = objects(schema, ObjectOrigin::Module);
     let names = SchemaNames::of(schema);
     let (moves, steps) = (
         moves(&names, expected, &recorded, &found),
@@ -157,15 +161,15 @@ pub fn migrate(schema: &str, expected: &Description, found: Description) -> Desc
     recorded
         .facts
         .extend(new.into_iter().filter(|(key, _)| wanted.contains_key(key)));
-    record_objects(schema, Origin::Module, &recorded);
+    record_objects(schema, ObjectOrigin::Module, &recorded);
     now
 }
 
 fn moves(
     names: &SchemaNames,
-    expected: &Description,
-    recorded: &Description,
-    found: &Description,
+    expected: &SchemaDescription,
+    recorded: &SchemaDescription,
+    found: &SchemaDescription,
 ) -> Vec<String> {
     let (wanted, ours, there) = (expected.index(), recorded.index(), found.index());
     let schema = |key: &FactKey| {
@@ -253,7 +257,7 @@ fn run_step(step: &str) {
 }
 
 /// Copies the grants of a module's obsolete function to the function of that name with further arguments.
-pub fn pass_on_grants(schema: &str, obsolete: &FactKey, expected: &Description) {
+pub fn pass_on_grants(schema: &str, obsolete: &FactKey, expected: &SchemaDescription) {
     let start = obsolete.name.trim_end_matches(')');
     let mut functions = expected.of_kind(ObjectKind::Function);
     if !obsolete.is_private && functions.any(|(key, _)| key.name.starts_with(start)) {

@@ -7,11 +7,11 @@
 use crate::attachment::trigger_text::TriggerText;
 use crate::error;
 use crate::installer::apply::statements;
-use crate::installer::compare::describe::{Description, FactKey};
+use crate::installer::compare::describe::{FactKey, SchemaDescription};
 use crate::installer::compare::difference::{Deviation, Difference, holds};
 use crate::installer::compare::kind::ObjectKind;
 use crate::installer::compare::wording::mentions;
-use crate::installer::registry::{Origin, objects, run};
+use crate::installer::registry::{ObjectOrigin, objects, run};
 use crate::installer::topics::placeholders::{in_schema, without_directive};
 use crate::pg::catalog::quote_ident;
 use pgrx::prelude::*;
@@ -32,12 +32,17 @@ pub struct OwnChanges {
     pub kept: HashSet<FactKey>,
     /// The objects that both the owner and the release have changed, and that are worth a warning.
     contested: Vec<FactKey>,
-    found: Description,
+    found: SchemaDescription,
 }
 
 impl OwnChanges {
-    pub fn find(schema: &str, expected: &Description, found: Description, gap: Gap) -> OwnChanges {
-        let recorded = objects(schema, Origin::Module);
+    pub fn find(
+        schema: &str,
+        expected: &SchemaDescription,
+        found: SchemaDescription,
+        gap: Gap,
+    ) -> OwnChanges {
+        let recorded = objects(schema, ObjectOrigin::Module);
         let (before, there) = (recorded.index(), found.index());
         let is_changed = |key: &FactKey, wanted: &str| {
             let is_same = |old: &&str| without_directive(old) == without_directive(wanted);
@@ -99,7 +104,7 @@ impl OwnChanges {
     }
 
     /// The triggers of one attachment share their argument. A release adds none to an attachment that the owner changed.
-    fn keep_whole_attachments(&mut self, expected: &Description) {
+    fn keep_whole_attachments(&mut self, expected: &SchemaDescription) {
         let calls = expected
             .of_kind(ObjectKind::Trigger)
             .filter_map(|(key, definition)| {
@@ -122,7 +127,12 @@ impl OwnChanges {
     }
 
     /// Undoes what engine calls and replaced triggers have done to the kept objects.
-    pub fn put_back(&self, schema: &str, expected: &Description, look: impl Fn() -> Description) {
+    pub fn put_back(
+        &self,
+        schema: &str,
+        expected: &SchemaDescription,
+        look: impl Fn() -> SchemaDescription,
+    ) {
         let is_at_risk = |key: &&FactKey| {
             matches!(
                 key.kind,
@@ -134,7 +144,7 @@ impl OwnChanges {
             return;
         }
         // An own engine call may have made more triggers than the module's call.
-        let (wanted, recorded) = (expected.index(), objects(schema, Origin::Module));
+        let (wanted, recorded) = (expected.index(), objects(schema, ObjectOrigin::Module));
         let tables: Vec<_> = keys
             .iter()
             .filter(|key| key.kind == ObjectKind::Trigger)

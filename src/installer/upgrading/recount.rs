@@ -2,20 +2,25 @@
 //! itself, and leaves the recount to `catch_up`.
 
 use super::catch_up;
-use super::scope::Scope;
+use super::scope::ChangeScope;
 use crate::attachment::trigger_text::TriggerText;
 use crate::engines::rollup::spec::{CHILD, PARENT};
-use crate::installer::compare::describe::Description;
+use crate::installer::compare::describe::SchemaDescription;
 use crate::installer::compare::kind::ObjectKind;
 use crate::installer::compare::rollup_list;
-use crate::installer::registry::{Origin, objects, run};
+use crate::installer::registry::{ObjectOrigin, objects, run};
 use crate::installer::topics::placeholders::in_schema;
 use crate::pg::catalog::quote_ident;
 use std::collections::BTreeSet;
 
 /// Gives the counters' triggers their present definition. The application's own counters stay in their lists.
-pub fn replace_triggers(schema: &str, expected: &Description, found: &Description, scope: &Scope) {
-    let recorded = std::cell::LazyCell::new(|| objects(schema, Origin::Module));
+pub fn replace_triggers(
+    schema: &str,
+    expected: &SchemaDescription,
+    found: &SchemaDescription,
+    scope: &ChangeScope,
+) {
+    let recorded = std::cell::LazyCell::new(|| objects(schema, ObjectOrigin::Module));
     let mut parents = BTreeSet::new();
     for difference in scope.differences(expected, found) {
         let (key, wanted) = (&difference.key, difference.expected.unwrap_or_default());
@@ -52,7 +57,11 @@ pub fn replace_triggers(schema: &str, expected: &Description, found: &Descriptio
 }
 
 /// Returns one of the table's triggers that call the function. They all have the same argument.
-fn twin<'a>(description: &'a Description, table: &str, function: &str) -> Option<TriggerText<'a>> {
+fn twin<'a>(
+    description: &'a SchemaDescription,
+    table: &str,
+    function: &str,
+) -> Option<TriggerText<'a>> {
     let own = description
         .of_kind(ObjectKind::Trigger)
         .filter(|(key, _)| key.relation == table);

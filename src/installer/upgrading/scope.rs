@@ -2,10 +2,10 @@
 
 use super::catch_up;
 use super::own_changes::OwnChanges;
-use crate::installer::compare::describe::{Description, FactKey};
+use crate::installer::compare::describe::{FactKey, SchemaDescription};
 use crate::installer::compare::difference::{Deviation, Difference, compare};
 use crate::installer::compare::kind::ObjectKind;
-use crate::installer::registry::{Origin, objects};
+use crate::installer::registry::{ObjectOrigin, objects};
 use crate::pg::catalog::quote_ident;
 use crate::pg::query;
 use std::collections::HashSet;
@@ -20,7 +20,7 @@ WHERE (relkind = 'p' OR relkind = 'r' AND pg_relation_size(oid) > 256 * 1024)";
 
 /// The default is that of an installation or repair, which may change everything.
 #[derive(Default)]
-pub struct Scope {
+pub struct ChangeScope {
     pub is_upgrade: bool,
     /// The work must not grow with the data. Steps of releases before 0.4.0 did not keep to that.
     pub is_brief: bool,
@@ -33,17 +33,22 @@ pub struct Scope {
     unvalidated: Vec<FactKey>,
 }
 
-impl Scope {
-    pub fn of_upgrade(own: OwnChanges) -> Scope {
-        Scope {
+impl ChangeScope {
+    pub fn of_upgrade(own: OwnChanges) -> ChangeScope {
+        ChangeScope {
             is_upgrade: true,
             own,
-            ..Scope::default()
+            ..ChangeScope::default()
         }
     }
 
     /// Puts off the work that would read a large table.
-    pub fn make_brief(&mut self, schema: &str, expected: &Description, found: &Description) {
+    pub fn make_brief(
+        &mut self,
+        schema: &str,
+        expected: &SchemaDescription,
+        found: &SchemaDescription,
+    ) {
         self.is_brief = true;
         let mut costly = self.differences(expected, found);
         costly.retain(|difference| {
@@ -71,7 +76,11 @@ impl Scope {
     }
 
     /// Returns the differences that may be ended.
-    pub fn differences(&self, expected: &Description, found: &Description) -> Vec<Difference> {
+    pub fn differences(
+        &self,
+        expected: &SchemaDescription,
+        found: &SchemaDescription,
+    ) -> Vec<Difference> {
         let mut differences = compare(expected, found);
         differences.retain(|Difference { key, what, .. }| {
             !(self.own.kept.contains(key)
@@ -83,8 +92,10 @@ impl Scope {
     }
 
     /// Returns the recorded objects that `expected` lacks. An index stays while its table waits for a new one.
-    pub fn obsolete(&self, schema: &str, expected: &Description) -> Vec<(FactKey, String)> {
-        let mut facts = objects(schema, Origin::Module).without(expected).facts;
+    pub fn obsolete(&self, schema: &str, expected: &SchemaDescription) -> Vec<(FactKey, String)> {
+        let mut facts = objects(schema, ObjectOrigin::Module)
+            .without(expected)
+            .facts;
         facts.retain(|(key, _)| match key.kind {
             ObjectKind::Index => !self.unbuilt.iter().any(|new| new.relation == key.relation),
             kind => kind != ObjectKind::UsefulIndex,
@@ -102,7 +113,7 @@ impl Scope {
     }
 
     /// Returns the definition as the registry stores it.
-    pub fn recorded(&self, mut expected: Description) -> Description {
+    pub fn recorded(&self, mut expected: SchemaDescription) -> SchemaDescription {
         for (key, _) in &mut expected.facts {
             if self.unbuilt.contains(key) {
                 key.kind = ObjectKind::UsefulIndex;

@@ -5,18 +5,18 @@ use super::last_indexes::LastIndexes;
 use super::lock_budget::LockBudget;
 use super::locks::{Locks, stops_requests};
 use super::own_changes::{Gap, OwnChanges};
-use super::scope::Scope;
+use super::scope::ChangeScope;
 use super::{migration, old_sessions};
 use crate::attachment::compat::{add_later_triggers, later_trigger_locks};
-use crate::attachment::{lost, secrets};
+use crate::attachment::{lost_rules, secrets};
 use crate::installer::adoption::adopt::Former;
 use crate::installer::apply::change::{Goal, ModuleChange};
 use crate::installer::apply::install::{defined, prepare};
-use crate::installer::compare::describe::{Description, Touched, describe};
+use crate::installer::compare::describe::{SchemaDescription, Touched, describe};
 use crate::installer::topics::definition::Module;
 use crate::installer::{compat, registry};
 use crate::pg::owner_rights::as_state_owner;
-use crate::state::module_run::Ending;
+use crate::state::module_run::RunOutcome;
 use crate::{engines, state};
 use pgrx::pg_sys::{LOCKMODE, Oid};
 
@@ -25,8 +25,8 @@ pub struct Upgrade {
     module: &'static Module,
     schema: String,
     parts: usize,
-    expected: Description,
-    scope: Scope,
+    expected: SchemaDescription,
+    scope: ChangeScope,
     change: ModuleChange,
     /// Migration steps change the schema first, so the plan only predicts the locks.
     has_steps: bool,
@@ -46,7 +46,8 @@ impl Upgrade {
             is_other_release: !registry::is_of_this_release(module, schema, parts),
             is_other_server: !registry::is_of_this_server(schema),
         };
-        let mut scope = Scope::of_upgrade(OwnChanges::find(schema, &ours, found.clone(), gap));
+        let mut scope =
+            ChangeScope::of_upgrade(OwnChanges::find(schema, &ours, found.clone(), gap));
         if compat::can_be_brief(schema) {
             scope.make_brief(schema, &ours, &found);
         }
@@ -103,7 +104,7 @@ impl Upgrade {
         // Requests wait meanwhile, and a release keeps each column of the one before.
         engines::person::map::migrations::unwatched(|| self.apply());
         if let Some(module_run) = module_run {
-            module_run.end(Ending::Finished);
+            module_run.end(RunOutcome::Finished);
         }
     }
 
@@ -169,7 +170,7 @@ fn put_off_indexes(upgrades: &mut [Upgrade], locks: &[(Oid, LOCKMODE)]) -> Vec<L
 pub fn upgrade() {
     let mut budget = LockBudget::of_caller();
     let is_earlier = compat::are_due();
-    let had_wider_defaults = !state::has("former_link");
+    let had_wider_defaults = !state::has_table("former_link");
     as_state_owner(state::create);
     let mut upgrades = as_state_owner(|| {
         state::follow_modules();
@@ -189,7 +190,7 @@ pub fn upgrade() {
         add_later_triggers(&engines::all());
         is_earlier.then(compat::run);
         had_wider_defaults.then(engines::person::compat::warn_of_narrower_defaults);
-        lost::remember_existing(&engines::all());
+        lost_rules::remember_existing(&engines::all());
     });
     let late_locks = indexes.iter().flat_map(|of_module| &of_module.locks);
     budget.lock(&late_locks.copied().collect::<Vec<_>>());

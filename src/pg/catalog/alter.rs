@@ -12,7 +12,9 @@ use std::ptr::null_mut;
 /// `work` must touch PostgreSQL's catalog only.
 fn as_superuser<T>(work: impl FnOnce() -> T) -> T {
     let superuser = Oid::from(pg_sys::BOOTSTRAP_SUPERUSERID);
-    RoleSwitch::restricted(superuser).under(SAFE_PATH).run(work)
+    RoleSwitch::restricted(superuser)
+        .with_settings(SAFE_PATH)
+        .run(work)
 }
 
 /// Replaces the one argument of a trigger. CREATE OR REPLACE TRIGGER would also enable a disabled trigger.

@@ -1,7 +1,7 @@
 //! Remembers the session's temporary tables with `ON COMMIT DELETE ROWS`. The catalog does not record that clause, so the
 //! event trigger reads it from the statement.
 
-use crate::pg::trees::ddl_command::Event;
+use crate::pg::trees::ddl_command::DdlEvent;
 use pgrx::pg_sys::{self, NodeTag, Oid, OnCommitAction};
 use std::cell::RefCell;
 
@@ -10,7 +10,7 @@ backend_state! {
 }
 
 /// Notes the table that a statement has created, if each commit empties it.
-pub fn note(event: &Event) {
+pub fn note(event: &DdlEvent) {
     let node = event.tree();
     // SAFETY: the tag of a node tells its struct. Both statements name their table, which is temporary with this clause.
     let table = unsafe {

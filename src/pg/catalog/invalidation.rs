@@ -49,7 +49,7 @@ pub fn type_changes() -> u64 {
 }
 
 /// Forwards every change from now on.
-pub fn tell(watcher: &'static dyn Watcher) {
+pub fn subscribe(watcher: &'static dyn Watcher) {
     WATCHERS.with_borrow_mut(|watchers| watchers.push(watcher));
 }
 
@@ -64,7 +64,7 @@ pub fn announce_changed_type() {
 }
 
 /// Tells all backends, at the commit, that their caches of a table are out of date.
-pub fn announce(table: pg_sys::Oid) {
+pub fn invalidate_table(table: pg_sys::Oid) {
     // SAFETY: raises an ordinary ERROR for an OID that is no relation.
     unsafe {
         pg_sys::CacheInvalidateRelcacheByRelid(table);

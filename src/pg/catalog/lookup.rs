@@ -13,23 +13,23 @@ pub fn is_builtin(oid: Oid) -> bool {
 
 /// The name of a relation. It prints as SQL writes it.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
-pub struct Name {
+pub struct RelationName {
     pub schema: String,
     pub relation: String,
 }
 
-impl Name {
-    pub fn new(schema: &str, relation: &str) -> Name {
-        Name {
+impl RelationName {
+    pub fn new(schema: &str, relation: &str) -> RelationName {
+        RelationName {
             schema: schema.to_owned(),
             relation: relation.to_owned(),
         }
     }
 
-    pub fn of(relation: Oid) -> Option<Name> {
+    pub fn of(relation: Oid) -> Option<RelationName> {
         // SAFETY: both look-ups return a NUL-terminated string, or NULL for an unknown OID.
         unsafe {
-            Some(Name {
+            Some(RelationName {
                 relation: text(pg_sys::get_rel_name(relation))?,
                 schema: text(pg_sys::get_namespace_name(pg_sys::get_rel_namespace(
                     relation,
@@ -39,7 +39,7 @@ impl Name {
     }
 
     /// Reads `schema.relation` as SQL does.
-    pub fn parse(qualified: &str) -> Option<Name> {
+    pub fn parse(qualified: &str) -> Option<RelationName> {
         let mut bytes = CString::new(qualified).ok()?.into_bytes_with_nul();
         let mut parts = std::ptr::null_mut();
         // SAFETY: the function splits the NUL-terminated buffer in place. The list points into it.
@@ -50,7 +50,7 @@ impl Name {
             let [schema, relation] = parts[..] else {
                 return None;
             };
-            Some(Name {
+            Some(RelationName {
                 schema: text(schema)?,
                 relation: text(relation)?,
             })
@@ -66,7 +66,7 @@ impl Name {
     }
 }
 
-impl fmt::Display for Name {
+impl fmt::Display for RelationName {
     fn fmt(&self, out: &mut fmt::Formatter) -> fmt::Result {
         out.write_str(&crate::pg::catalog::quote_qualified(
             &self.schema,

@@ -22,7 +22,7 @@ pub use columns::Column;
 
 use crate::error;
 use crate::pg::context::with_standard_sql;
-use crate::pg::rows::row::Stored;
+use crate::pg::rows::row::StoredColumn;
 use pgrx::prelude::*;
 use pgrx::{PgRelation, pg_sys};
 use std::ffi::{CStr, CString};
@@ -161,11 +161,11 @@ pub fn short_type_name(type_oid: pg_sys::Oid, type_mod: i32) -> String {
 }
 
 /// Returns how the column's values are stored.
-pub fn stored(column: &Column) -> Stored {
+pub fn stored_column(column: &Column) -> StoredColumn {
     let (mut length, mut by_value) = (0, false);
     // SAFETY: a look-up in the type cache that raises an ordinary ERROR for an unknown type.
     unsafe { pg_sys::get_typlenbyval(column.type_oid, &mut length, &mut by_value) };
-    Stored {
+    StoredColumn {
         type_oid: column.type_oid,
         number: column.number,
         by_value,
@@ -227,7 +227,7 @@ pub fn trigger_identity(trigger: &PgTrigger) -> TriggerIdentity {
 }
 
 /// Checks whether row security applies to the current user, as `row_security_active` does.
-pub fn is_filtered(table: pg_sys::Oid) -> bool {
+pub fn is_row_security_active(table: pg_sys::Oid) -> bool {
     // SAFETY: check_enable_rls only reads the catalog, and answers RLS_NONE for an unknown relation.
     let state = unsafe { pg_sys::check_enable_rls(table, pg_sys::InvalidOid, true) };
     state == pg_sys::CheckEnableRlsResult::RLS_ENABLED as i32

@@ -129,7 +129,7 @@ pub fn internal_parts(table: Oid) -> Vec<Oid> {
 }
 
 /// Returns the relation on which another one depends internally.
-pub fn whole_of(part: Oid) -> Option<Oid> {
+pub fn owning_relation(part: Oid) -> Option<Oid> {
     bindings(&BY_DEPENDENT, part).pop().map(|[_, whole]| whole)
 }
 

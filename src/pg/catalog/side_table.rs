@@ -4,10 +4,10 @@
 //! An engine calls [`bind`] when it has made the side table, and names it in the argument of one of the
 //! triggers on the table.
 
-use crate::pg::catalog::lookup::{self, Name};
+use crate::pg::catalog::lookup::{self, RelationName};
 use crate::pg::catalog::{alter, scan};
 use crate::pg::query;
-use crate::pg::transaction::advisory_lock::{self, Of};
+use crate::pg::transaction::advisory_lock::{self, LockTarget};
 use pgrx::pg_sys;
 
 /// Makes the side table part of the table. Both must have one owner.
@@ -15,7 +15,7 @@ use pgrx::pg_sys;
 /// Leaves that to another transaction that is binding it, as the first writers after a restore all do. The catalog has no row
 /// locks: the second of two transactions that delete one dependency fails.
 pub fn bind(side: pg_sys::Oid, table: pg_sys::Oid) {
-    if !advisory_lock::try_take(Of::Binding(side), pg_sys::ExclusiveLock) {
+    if !advisory_lock::try_acquire(LockTarget::Binding(side), pg_sys::ExclusiveLock) {
         return;
     }
     // SAFETY: makes the next read of the catalog take a snapshot that shows the work of the lock's last holder.
@@ -86,7 +86,7 @@ impl SideTable {
 /// Returns the side table of that name: one that is bound to the table, also if either has moved to another
 /// schema, or else a table of the same owner beside it.
 pub fn find(table: pg_sys::Oid, name: &str) -> Option<SideTable> {
-    let mut bound = bound_to(table).filter_map(|side| Some((side, Name::of(side)?)));
+    let mut bound = bound_to(table).filter_map(|side| Some((side, RelationName::of(side)?)));
     if let Some((oid, found)) = bound.find(|(_, found)| found.relation == name) {
         return Some(SideTable {
             oid,
@@ -94,13 +94,13 @@ pub fn find(table: pg_sys::Oid, name: &str) -> Option<SideTable> {
             is_bound: true,
         });
     }
-    let beside = Name::new(&Name::of(table)?.schema, name);
-    find_apart(&beside, lookup::owner(table)?).filter(|side| side.oid != table)
+    let beside = RelationName::new(&RelationName::of(table)?.schema, name);
+    find_in_side_schema(&beside, lookup::owner(table)?).filter(|side| side.oid != table)
 }
 
 /// Returns a side table in another schema than its table's. It is never bound: dropping that schema with CASCADE would
 /// then drop the table too.
-pub fn find_apart(name: &Name, owner: pg_sys::Oid) -> Option<SideTable> {
+pub fn find_in_side_schema(name: &RelationName, owner: pg_sys::Oid) -> Option<SideTable> {
     let oid = name.find_table()?;
     (lookup::owner(oid) == Some(owner)).then(|| SideTable {
         oid,

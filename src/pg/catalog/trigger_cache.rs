@@ -10,24 +10,24 @@ use std::ops::Deref;
 use std::rc::Rc;
 
 /// An entry of the cache.
-pub trait Remembered {
+pub trait Cacheable {
     /// Checks whether the entry was made from this table: its columns, indexes, constraints, triggers, owner or rights.
     fn depends_on(&self, table: pg_sys::Oid) -> bool;
 }
 
-pub struct Known<T> {
+pub struct Cached<T> {
     what: T,
     valid: Cell<bool>,
 }
 
-impl<T> Known<T> {
+impl<T> Cached<T> {
     /// Checks whether nothing has changed from which the entry was made.
     fn is_valid(&self) -> bool {
         self.valid.get()
     }
 }
 
-impl<T> Deref for Known<T> {
+impl<T> Deref for Cached<T> {
     type Target = T;
 
     fn deref(&self) -> &T {
@@ -36,18 +36,19 @@ impl<T> Deref for Known<T> {
 }
 
 /// The entries by trigger.
-pub struct Registry<T>(RefCell<FxHashMap<pg_sys::Oid, Rc<Known<T>>>>);
+pub struct TriggerCache<T>(RefCell<FxHashMap<pg_sys::Oid, Rc<Cached<T>>>>);
 
-impl<T: Remembered> Registry<T> {
+impl<T: Cacheable> TriggerCache<T> {
     /// Makes a cache that is never freed: when the process exits, the memory contexts of its entries are gone.
-    pub fn leak() -> &'static Registry<T> {
-        let registry: &'static Registry<T> = Box::leak(Box::new(Registry(RefCell::default())));
-        invalidation::tell(registry);
+    pub fn leak() -> &'static TriggerCache<T> {
+        let registry: &'static TriggerCache<T> =
+            Box::leak(Box::new(TriggerCache(RefCell::default())));
+        invalidation::subscribe(registry);
         registry
     }
 
     /// Returns the trigger's entry, made by `work_out` if there is no valid one.
-    pub fn get(&self, trigger: pg_sys::Oid, work_out: impl FnOnce() -> T) -> Rc<Known<T>> {
+    pub fn get(&self, trigger: pg_sys::Oid, work_out: impl FnOnce() -> T) -> Rc<Cached<T>> {
         let known = self.0.borrow().get(&trigger).cloned();
         if let Some(known) = known.filter(|known| known.is_valid()) {
             return known;
@@ -56,7 +57,7 @@ impl<T: Remembered> Registry<T> {
         // The entry outlives the transaction, whose own snapshot may be older than the last ALTER TABLE.
         let what = Snapshot::Latest.run(work_out);
         // If something changed meanwhile, `work_out` may have read it before. Such an entry is used once.
-        let fresh = Rc::new(Known {
+        let fresh = Rc::new(Cached {
             what,
             valid: Cell::new(CHANGES.get() == before),
         });
@@ -75,7 +76,7 @@ impl<T: Remembered> Registry<T> {
     }
 }
 
-impl<T: Remembered> Watcher for Registry<T> {
+impl<T: Cacheable> Watcher for TriggerCache<T> {
     /// No call to PostgreSQL happens while the registry is borrowed for writing, so it can be read here.
     fn changed(&self, change: Change) {
         CHANGES.set(CHANGES.get().wrapping_add(1));

@@ -11,8 +11,8 @@
 //! omitted if a less privileged role can have code in it. The schemas after it are omitted as well,
 //! because `versions` could otherwise resolve to the wrong table of that name.
 
-use super::trigger_cache::{Registry, Remembered};
-use super::unpinned::{self, PathWarning, PathlessTrigger, Write};
+use super::trigger_cache::{Cacheable, TriggerCache};
+use super::unpinned::{self, PathWarning, PathlessTrigger, TableWrite};
 use super::{current_user, invalidation, lookup, quote_ident, scan, triggers};
 use crate::pg::context::with_settings;
 use crate::pg::query::{self, Record, Snapshot};
@@ -36,7 +36,7 @@ pub struct TriggerPath {
 
 impl TriggerPath {
     /// Derives the path for a statement that `role` runs, and that makes all of these writes.
-    pub fn derive(role: Oid, writes: &[(Oid, Write)]) -> TriggerPath {
+    pub fn derive(role: Oid, writes: &[(Oid, TableWrite)]) -> TriggerPath {
         // A trigger fires even if it is newer than the transaction's snapshot.
         let _snapshot = Snapshot::Latest.enter();
         let mut path = TriggerPath::default();
@@ -106,7 +106,7 @@ impl TriggerPath {
 ///
 /// A DELETE needs [`TriggerPath::derive`], because the cache does not watch the tables to which it
 /// cascades.
-pub fn writing<T>(table: Oid, write: Write, statement: impl FnOnce() -> T) -> T {
+pub fn writing<T>(table: Oid, write: TableWrite, statement: impl FnOnce() -> T) -> T {
     match cached_path(table, write) {
         Some(path) => path.run(statement),
         None => statement(),
@@ -128,17 +128,17 @@ struct CachedPath {
     path: Rc<TriggerPath>,
 }
 
-impl Remembered for TablePaths {
+impl Cacheable for TablePaths {
     fn depends_on(&self, table: Oid) -> bool {
         self.tables.contains(&table)
     }
 }
 
 backend_state! {
-    static BY_TABLE: &'static Registry<TablePaths> = Registry::leak();
+    static BY_TABLE: &'static TriggerCache<TablePaths> = TriggerCache::leak();
 }
 
-fn cached_path(table: Oid, write: Write) -> Option<Rc<TriggerPath>> {
+fn cached_path(table: Oid, write: TableWrite) -> Option<Rc<TriggerPath>> {
     // The statement is about to acquire this lock anyway. If it waited there for a migration that
     // creates a trigger, it would fire that trigger under the outdated path.
     table_lock::lock_for_writing(table);

@@ -10,18 +10,18 @@ use pgrx::PgList;
 use pgrx::pg_sys::{self, Oid};
 
 #[derive(Clone, Copy)]
-pub enum Write<'a> {
+pub enum TableWrite<'a> {
     Insert,
     Delete,
     Update(&'a [String]),
 }
 
-impl Write<'_> {
+impl TableWrite<'_> {
     pub(super) fn event_and_columns(self) -> (i32, Vec<String>) {
         let (event, columns) = match self {
-            Write::Insert => (pg_sys::TRIGGER_TYPE_INSERT, Vec::new()),
-            Write::Delete => (pg_sys::TRIGGER_TYPE_DELETE, Vec::new()),
-            Write::Update(columns) => (pg_sys::TRIGGER_TYPE_UPDATE, columns.to_vec()),
+            TableWrite::Insert => (pg_sys::TRIGGER_TYPE_INSERT, Vec::new()),
+            TableWrite::Delete => (pg_sys::TRIGGER_TYPE_DELETE, Vec::new()),
+            TableWrite::Update(columns) => (pg_sys::TRIGGER_TYPE_UPDATE, columns.to_vec()),
         };
         (event as i32, columns)
     }
@@ -83,8 +83,8 @@ impl PathlessTrigger {
 }
 
 /// Returns the pathless triggers that a write fires, including those of partitions and cascades.
-pub(super) fn fired_by(table: Oid, write: Write) -> Vec<PathlessTrigger> {
-    let can_cascade = matches!(write, Write::Delete);
+pub(super) fn fired_by(table: Oid, write: TableWrite) -> Vec<PathlessTrigger> {
+    let can_cascade = matches!(write, TableWrite::Delete);
     if !can_cascade && !triggers::may_lack_search_path(&scan::with_descendants(table)) {
         return Vec::new();
     }
@@ -105,10 +105,10 @@ pub(super) fn fired_by(table: Oid, write: Write) -> Vec<PathlessTrigger> {
 }
 
 /// [`find`] or [`find_all`].
-pub type Search = fn(Oid, Write) -> Vec<PathWarning>;
+pub type TriggerSearch = fn(Oid, TableWrite) -> Vec<PathWarning>;
 
 /// Reports each trigger of the table whose text shows that it fails under `pg_catalog, pg_temp`.
-pub fn find(table: Oid, write: Write) -> Vec<PathWarning> {
+pub fn find(table: Oid, write: TableWrite) -> Vec<PathWarning> {
     let mut fired = fired_by(table, write);
     fired.retain(|trigger| trigger.table == table);
     unresolved_names(&fired, &[])
@@ -116,7 +116,7 @@ pub fn find(table: Oid, write: Write) -> Vec<PathWarning> {
 
 /// As [`find`], for each pathless trigger that the write fires, whatever its text is. A search of
 /// the text cannot see types and operators.
-pub fn find_all(table: Oid, write: Write) -> Vec<PathWarning> {
+pub fn find_all(table: Oid, write: TableWrite) -> Vec<PathWarning> {
     warn_of_each(&fired_by(table, write), "without a schema", &search_path())
 }
 
@@ -162,7 +162,7 @@ pub fn search_path() -> Vec<String> {
     }
 }
 
-pub fn warn(table: Oid, write: Write) {
+pub fn warn(table: Oid, write: TableWrite) {
     for trigger in find_all(table, write) {
         pgrx::warning!("{trigger}");
     }

@@ -18,7 +18,7 @@ pub struct ReadColumn {
 
 pub fn of(view: Oid) -> Vec<ReadColumn> {
     let rows = Snapshot::Latest
-        .run(|| query::values::<Vec<Oid>>(COLUMNS, &[rewrite::under_view(view).into()]));
+        .run(|| query::values::<Vec<Oid>>(COLUMNS, &[rewrite::relations_of_view(view).into()]));
     let column = |row: Vec<Oid>| ReadColumn {
         relation: row[0],
         number: row[1].to_u32() as i16,

@@ -5,7 +5,7 @@ use crate::error;
 use crate::pg::catalog::{self, lookup};
 use crate::pg::direct::open_table::{self, ColumnLayout, Executor, OpenTable};
 use crate::pg::query::{self, Statement};
-use crate::pg::rows::column_default::{ColumnDefault, Evaluator};
+use crate::pg::rows::column_default::{ColumnDefault, DefaultEvaluator};
 use pgrx::datum::DatumWithOid;
 use pgrx::pg_sys::{self, Oid, TupleTableSlot};
 use std::ptr::null_mut;
@@ -27,7 +27,7 @@ pub fn insert_all<'a, T, const COLUMNS: usize>(
     }
     let insert = BulkInsert::of(table, OpenTable::open(described), names);
     for batch in items.chunks(ROWS_PER_BATCH) {
-        let evaluator = Evaluator::new();
+        let evaluator = DefaultEvaluator::new();
         let rows = batch
             .iter()
             .map(|item| insert.row(&values(item), &evaluator));
@@ -89,7 +89,7 @@ impl BulkInsert {
         }
     }
 
-    fn row(&self, values: &[DatumWithOid], evaluator: &Evaluator) -> NewRow {
+    fn row(&self, values: &[DatumWithOid], evaluator: &DefaultEvaluator) -> NewRow {
         let written = values.iter().zip(&self.layout.written);
         let written = written.map(|(value, &(place, type_oid))| {
             if value.oid() != type_oid {

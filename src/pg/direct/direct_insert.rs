@@ -2,14 +2,14 @@
 //! PostgreSQL plans the statement, with the table's defaults, and the planned row is compiled once.
 
 use crate::pg::catalog;
-use crate::pg::catalog::trigger_cache::Known;
+use crate::pg::catalog::trigger_cache::Cached;
 use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
 use crate::pg::direct::cached_state::CachedState;
 use crate::pg::direct::open_table::{self, Described, OpenTable};
 use crate::pg::direct::plain::{Author, is_plain};
 use crate::pg::query::parameter_list;
-use crate::pg::rows::row::Stored;
-use crate::pg::rows::sent_rows::{Sending, SentRow, send};
+use crate::pg::rows::row::StoredColumn;
+use crate::pg::rows::sent_rows::{SendMethod, SentRow, send};
 use crate::pg::unguarded;
 use crate::pg::utf8;
 use pgrx::datum::DatumWithOid;
@@ -28,7 +28,7 @@ pub struct DirectInsert {
 
 struct Compiled {
     /// The table as it was when the statement was planned.
-    table: Rc<Known<Described>>,
+    table: Rc<Cached<Described>>,
     memory: pg_sys::MemoryContext,
     /// Computes the row, if the statement is plain.
     row: Option<*mut pg_sys::ProjectionInfo>,
@@ -79,7 +79,7 @@ impl DirectInsert {
         })
     }
 
-    fn compile(&self, table: Rc<Known<Described>>) -> Compiled {
+    fn compile(&self, table: Rc<Cached<Described>>) -> Compiled {
         let relation = catalog::open(self.table);
         // SAFETY: the planned row has a value of the right type for each column of the table. It is copied, with the table's
         // description, into the memory in which it is compiled.
@@ -138,8 +138,8 @@ impl Ready<'_> {
     pub fn run(
         self,
         arguments: &[DatumWithOid],
-        replaced: impl Iterator<Item = (Stored, pg_sys::Datum)>,
-        sent: &[(i16, Sending)],
+        replaced: impl Iterator<Item = (StoredColumn, pg_sys::Datum)>,
+        sent: &[(i16, SendMethod)],
         read: impl FnOnce(SentRow),
     ) {
         let table = OpenTable::open(self.compiled.table.clone());

@@ -5,10 +5,10 @@
 use crate::error;
 use crate::pg::context::with_variable;
 use crate::pg::direct::open_table::{self, ColumnLayout, Executor, OpenTable};
-use crate::pg::rows::column_default::{ColumnDefault, Evaluator};
+use crate::pg::rows::column_default::{ColumnDefault, DefaultEvaluator};
 use crate::pg::rows::transition_tables::read_values;
 use crate::pg::rows::varlena_bytes;
-use crate::pg::transaction::advisory_lock::{self, Of};
+use crate::pg::transaction::advisory_lock::{self, LockTarget};
 use crate::pg::{catalog, claims};
 use pgrx::pg_sys::{self, Datum, Oid};
 use pgrx::{IntoDatum, PgRelation};
@@ -30,7 +30,7 @@ pub fn is_plain(table: Oid) -> bool {
 
 /// The value of a column.
 #[derive(Clone, Copy)]
-pub enum Field<'a> {
+pub enum DirectValue<'a> {
     Null,
     /// Is read by the input function of the column's type.
     Text(&'a str),
@@ -43,7 +43,7 @@ pub enum Field<'a> {
 
 /// The place of a row version that this transaction has locked.
 #[derive(Clone, Copy)]
-pub struct Place(pg_sys::ItemPointerData);
+pub struct LockedRow(pg_sys::ItemPointerData);
 
 #[derive(Clone, Copy, PartialEq)]
 pub enum IfBusy {
@@ -52,7 +52,7 @@ pub enum IfBusy {
 }
 
 enum Attempt {
-    Locked(Place),
+    Locked(LockedRow),
     Busy,
     Missing,
     /// Another transaction has ended meanwhile, so the row must be looked up again.
@@ -85,12 +85,12 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
         self.table.close();
     }
 
-    pub fn insert(&self, row: [Field; COLUMNS]) {
+    pub fn insert(&self, row: [DirectValue; COLUMNS]) {
         let Executor {
             target, state, new, ..
         } = self.table.executor;
         // Made here, since `write` resets the memory of the row.
-        let evaluator = (!self.layout.added.is_empty()).then(Evaluator::new);
+        let evaluator = (!self.layout.added.is_empty()).then(DefaultEvaluator::new);
         let default = |_, name: &str| {
             // SAFETY: the relation is open.
             let table = unsafe { PgRelation::from_pg(self.table.relation) };
@@ -110,7 +110,7 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
     }
 
     /// Replaces a locked row, at most once.
-    pub fn update(&self, place: Place, row: [Field; COLUMNS]) {
+    pub fn update(&self, place: LockedRow, row: [DirectValue; COLUMNS]) {
         let Executor {
             target,
             state,
@@ -136,7 +136,7 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
             (*found).tts_tid = place.0;
             let mut recheck = pg_sys::EPQState::default();
             pg_sys::ExecSimpleRelationUpdate(target, state, &mut recheck, found, new);
-            if let Field::Text(key) = row[0] {
+            if let DirectValue::Text(key) = row[0] {
                 self.last_place(key).set(Some((*new).tts_tid));
             }
         });
@@ -145,7 +145,7 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
     /// `added` returns the value of an added column, given its place and name.
     fn write(
         &self,
-        row: [Field; COLUMNS],
+        row: [DirectValue; COLUMNS],
         added: impl Fn(usize, &str) -> Option<Datum>,
         store: impl FnOnce(),
     ) {
@@ -164,17 +164,19 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
         });
     }
 
-    fn datum(&self, field: Field, type_oid: Oid) -> Option<Datum> {
+    fn datum(&self, field: DirectValue, type_oid: Oid) -> Option<Datum> {
         match (field, type_oid) {
-            (Field::Null, _) => None,
-            (Field::Text(text), pg_sys::TEXTOID) => Some(varlena_bytes::datum(text.as_bytes())),
-            (Field::Text(text), pg_sys::INT8OID) if let Ok(number) = text.parse::<i64>() => {
+            (DirectValue::Null, _) => None,
+            (DirectValue::Text(text), pg_sys::TEXTOID) => {
+                Some(varlena_bytes::datum(text.as_bytes()))
+            }
+            (DirectValue::Text(text), pg_sys::INT8OID) if let Ok(number) = text.parse::<i64>() => {
                 number.into_datum()
             }
-            (Field::Text(text), pg_sys::UUIDOID) if let Some(id) = claims::uuid(text) => {
+            (DirectValue::Text(text), pg_sys::UUIDOID) if let Some(id) = claims::uuid(text) => {
                 id.into_datum()
             }
-            (Field::Text(text), _) => {
+            (DirectValue::Text(text), _) => {
                 let text = CString::new(text).unwrap_or_default();
                 let (mut function, mut parameter) = (Oid::INVALID, Oid::INVALID);
                 // SAFETY: an input function reads a NUL-terminated string and returns a value of its type.
@@ -184,11 +186,10 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
                     Some(pg_sys::OidInputFunctionCall(function, text, parameter, -1))
                 }
             }
-            (Field::Jsonb(bytes), pg_sys::JSONBOID) | (Field::Bytes(bytes), pg_sys::BYTEAOID) => {
-                Some(varlena_bytes::datum(bytes))
-            }
-            (Field::Number(number), pg_sys::INT8OID)
-            | (Field::Time(number), pg_sys::TIMESTAMPTZOID) => number.into_datum(),
+            (DirectValue::Jsonb(bytes), pg_sys::JSONBOID)
+            | (DirectValue::Bytes(bytes), pg_sys::BYTEAOID) => Some(varlena_bytes::datum(bytes)),
+            (DirectValue::Number(number), pg_sys::INT8OID)
+            | (DirectValue::Time(number), pg_sys::TIMESTAMPTZOID) => number.into_datum(),
             _ => self.refuse("a column has another type"),
         }
     }
@@ -204,7 +205,12 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
     /// none. Returns `None` if it skips a row that another transaction holds.
     ///
     /// This uses no MVCC snapshot. So it neither fails under REPEATABLE READ, nor takes a predicate lock.
-    pub fn lock(&self, key: &str, if_busy: IfBusy, initial: [Field; COLUMNS]) -> Option<Place> {
+    pub fn lock(
+        &self,
+        key: &str,
+        if_busy: IfBusy,
+        initial: [DirectValue; COLUMNS],
+    ) -> Option<LockedRow> {
         loop {
             pgrx::check_for_interrupts!();
             match self.try_lock(key, if_busy) {
@@ -257,11 +263,11 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
 
     /// Inserts the row unless another transaction does. That one's row is visible to `scan` as soon as it is written, so the
     /// lock is short, and a transaction can insert any number of rows.
-    fn insert_once(&self, key: &str, row: [Field; COLUMNS]) {
+    fn insert_once(&self, key: &str, row: [DirectValue; COLUMNS]) {
         // SAFETY: the relation is open.
         let table = unsafe { (*self.table.relation).rd_id };
-        let turn = Of::Row(table, FxBuildHasher.hash_one(key) as u32);
-        advisory_lock::take(turn, pg_sys::ExclusiveLock);
+        let turn = LockTarget::Row(table, FxBuildHasher.hash_one(key) as u32);
+        advisory_lock::acquire(turn, pg_sys::ExclusiveLock);
         // A scan can miss a row that moves to another page at that moment.
         if (0..3).all(|_| self.scan(key, |_, _| ()).is_none()) {
             self.insert(row);
@@ -306,7 +312,7 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
                     pg_sys::TUPLE_LOCK_FLAG_FIND_LAST_VERSION as u8,
                     &mut pg_sys::TM_FailureData::default(),
                 ) {
-                    pg_sys::TM_Result::TM_Ok => Attempt::Locked(Place((*found).tts_tid)),
+                    pg_sys::TM_Result::TM_Ok => Attempt::Locked(LockedRow((*found).tts_tid)),
                     pg_sys::TM_Result::TM_WouldBlock => Attempt::Busy,
                     pg_sys::TM_Result::TM_Deleted | pg_sys::TM_Result::TM_Updated => Attempt::Stale,
                     _ => self.refuse("a row was written twice in one command"),

@@ -113,7 +113,7 @@ unsafe fn insert_speculatively(table: &OpenTable) -> bool {
     let Executor {
         state, target, new, ..
     } = table.executor;
-    let (relation, transaction) = (table.relation, transaction::current());
+    let (relation, transaction) = (table.relation, transaction::current_subtransaction());
     let mut has_conflict = false;
     // SAFETY: the calls and their order are those of ExecInsert. A table with a primary key has the constraints that
     // ExecConstraints expects. After an ERROR, the abort releases the insertion lock.

@@ -4,7 +4,7 @@
 use crate::error;
 use crate::pg::catalog;
 use crate::pg::catalog::lookup;
-use crate::pg::catalog::trigger_cache::{Known, Registry, Remembered};
+use crate::pg::catalog::trigger_cache::{Cacheable, Cached, TriggerCache};
 use crate::pg::direct::cached_state::CachedState;
 use crate::pg::direct::plain::is_plain_table;
 use crate::pg::owner_rights::as_owner;
@@ -62,20 +62,20 @@ impl Described {
     }
 }
 
-impl Remembered for Described {
+impl Cacheable for Described {
     fn depends_on(&self, table: Oid) -> bool {
         table == self.table
     }
 }
 
 backend_state! {
-    static TABLES: &'static Registry<Described> = Registry::leak();
+    static TABLES: &'static TriggerCache<Described> = TriggerCache::leak();
 }
 
 /// An open table. After an ERROR, the abort releases what [`OpenTable::close`] would.
 pub(in crate::pg) struct OpenTable {
     pub relation: pg_sys::Relation,
-    described: Rc<Known<Described>>,
+    described: Rc<Cached<Described>>,
     pub executor: Executor,
 }
 
@@ -96,7 +96,7 @@ type Addresses = (pg_sys::Relation, pg_sys::TupleDesc);
 
 /// Locks an ordinary table for writing, and describes it. No trigger of a plain table fires: the caller does the work of
 /// those that call the extension's functions `own_triggers`.
-pub(in crate::pg) fn lock(table: Oid, own_triggers: &[&str]) -> Rc<Known<Described>> {
+pub(in crate::pg) fn lock(table: Oid, own_triggers: &[&str]) -> Rc<Cached<Described>> {
     // This also reads the messages about changes to the table.
     table_lock::lock_for_writing(table);
     let describe = || {
@@ -148,7 +148,7 @@ pub(in crate::pg) unsafe fn fill(
 
 impl OpenTable {
     /// Opens a table that [`lock`] has just described.
-    pub fn open(described: Rc<Known<Described>>) -> OpenTable {
+    pub fn open(described: Rc<Cached<Described>>) -> OpenTable {
         // SAFETY: the relation stays open until `close`. An idle executor was made for the table as it is described.
         unsafe {
             let relation = pg_sys::table_open(described.table, pg_sys::NoLock as pg_sys::LOCKMODE);

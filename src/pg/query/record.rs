@@ -1,7 +1,7 @@
 //! Hands the rows of a query to Rust, from SPI's buffer or directly from the executor.
 
 use crate::error;
-use crate::pg::limited::Growth;
+use crate::pg::limited::MemoryGrowth;
 use crate::pg::rows::stored_jsonb::StoredJsonb;
 use crate::pg::rows::{jsonb_format, varlena_bytes};
 use crate::pg::unguarded;
@@ -140,7 +140,7 @@ pub(super) fn read_stored(table: &pg_sys::SPITupleTable, read: &mut dyn FnMut(&R
     let mut values = vec![pg_sys::Datum::null(); types.len()];
     let mut nulls = vec![true; types.len()];
 
-    let mut growth = Growth::default();
+    let mut growth = MemoryGrowth::default();
     for i in 0..table.numvals as usize {
         // SAFETY: the table has `numvals` tuples, and both vectors have an element for each column.
         unsafe {

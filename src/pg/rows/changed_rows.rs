@@ -1,7 +1,7 @@
 //! Reads the rows that a statement changed from its transition tables, compares their values and converts them to `jsonb`.
 
-use crate::pg::rows::jsonb_format::{self, Child};
-use crate::pg::rows::row::{Stored, is_same};
+use crate::pg::rows::jsonb_format::{self, JsonbElement};
+use crate::pg::rows::row::{StoredColumn, is_same};
 use crate::pg::rows::sent_rows::integer;
 use crate::pg::rows::stored_jsonb::StoredJsonb;
 use crate::pg::rows::transition_tables::read_values;
@@ -16,14 +16,14 @@ use std::mem::ManuallyDrop;
 use std::ptr::null_mut;
 
 #[derive(Clone, Copy, PartialEq)]
-pub enum Side {
+pub enum RowSide {
     Old,
     New,
 }
 
 /// One row, before and after its change. Methods name a column by its place in `columns`.
 pub struct ChangedRow<'a> {
-    columns: &'a [Stored],
+    columns: &'a [StoredColumn],
     /// A slot for each side. That of a missing side is NULL.
     slots: [*mut pg_sys::TupleTableSlot; 2],
 }
@@ -32,7 +32,7 @@ pub struct ChangedRow<'a> {
 /// until it returns. Both transition tables of an UPDATE have the rows in the same order.
 pub fn each_changed_row(
     trigger: &PgTrigger,
-    columns: &[Stored],
+    columns: &[StoredColumn],
     mut work: impl FnMut(&ChangedRow),
 ) {
     let data = trigger.trigger_data();
@@ -81,7 +81,7 @@ pub fn each_changed_row(
 }
 
 impl ChangedRow<'_> {
-    fn value(&self, side: Side, place: usize) -> Option<Datum> {
+    fn value(&self, side: RowSide, place: usize) -> Option<Datum> {
         let index = self.columns[place].number as usize - 1;
         // SAFETY: all values of the slot are read, and the column is one of its table's.
         unsafe {
@@ -90,13 +90,13 @@ impl ChangedRow<'_> {
         }
     }
 
-    pub fn argument(&self, side: Side, place: usize) -> DatumWithOid<'_> {
+    pub fn argument(&self, side: RowSide, place: usize) -> DatumWithOid<'_> {
         // SAFETY: the value has its column's type, and lives as long as the row.
         unsafe { DatumWithOid::new(self.value(side, place), self.columns[place].type_oid) }
     }
 
     /// Returns the uncompressed bytes of a value of variable length, without reading it. Other values and NULL have none.
-    pub fn size(&self, side: Side, place: usize) -> Option<usize> {
+    pub fn size(&self, side: RowSide, place: usize) -> Option<usize> {
         let value = self
             .value(side, place)
             .filter(|_| self.columns[place].length == -1)?;
@@ -108,8 +108,8 @@ impl ChangedRow<'_> {
     pub fn is_changed(&self, place: usize) -> bool {
         let (column, old, new) = (
             self.columns[place],
-            self.value(Side::Old, place),
-            self.value(Side::New, place),
+            self.value(RowSide::Old, place),
+            self.value(RowSide::New, place),
         );
         if let (Some(old), Some(new), -1) = (old, new, column.length) {
             // SAFETY: the header of a value of variable length has the size in which it is stored, also of a TOAST pointer.
@@ -117,7 +117,7 @@ impl ChangedRow<'_> {
                 let start = value.cast_mut_ptr::<pg_sys::varlena>();
                 std::slice::from_raw_parts(start.cast::<u8>(), varlena::varsize_any(start))
             });
-            if old == new || self.size(Side::Old, place) != self.size(Side::New, place) {
+            if old == new || self.size(RowSide::Old, place) != self.size(RowSide::New, place) {
                 return old != new;
             }
         }
@@ -128,7 +128,7 @@ impl ChangedRow<'_> {
     /// give a column another value.
     pub fn image(
         &self,
-        side: Side,
+        side: RowSide,
         places: &[usize],
         replace: impl Fn(usize) -> Option<StoredJsonb>,
     ) -> (DatumWithOid<'_>, usize) {
@@ -166,14 +166,14 @@ impl ChangedRow<'_> {
 ///
 /// # Safety
 /// The value has this type. The result points into it, or into the current memory context.
-unsafe fn json_value<'a>(value: Option<Datum>, type_oid: pg_sys::Oid) -> Child<'a> {
+unsafe fn json_value<'a>(value: Option<Datum>, type_oid: pg_sys::Oid) -> JsonbElement<'a> {
     let Some(value) = value else {
-        return Child::Null;
+        return JsonbElement::Null;
     };
     // SAFETY: each arm reads the value as its type stores it. `to_jsonb` takes that type from the call's expression.
     unsafe {
         let number = |number: pg_sys::Numeric| {
-            Child::Number(std::slice::from_raw_parts(
+            JsonbElement::Number(std::slice::from_raw_parts(
                 number.cast(),
                 varlena::varsize_any(number.cast()),
             ))
@@ -185,21 +185,21 @@ unsafe fn json_value<'a>(value: Option<Datum>, type_oid: pg_sys::Oid) -> Child<'
             }
         }
         match type_oid {
-            pg_sys::BOOLOID => Child::Bool(value.value() != 0),
+            pg_sys::BOOLOID => JsonbElement::Bool(value.value() != 0),
             pg_sys::INT2OID | pg_sys::INT4OID | pg_sys::INT8OID => {
                 number(pg_sys::int64_to_numeric(integer(value, type_oid)))
             }
-            pg_sys::TEXTOID | pg_sys::VARCHAROID => Child::Text(varlena_bytes::of(value)),
+            pg_sys::TEXTOID | pg_sys::VARCHAROID => JsonbElement::Text(varlena_bytes::of(value)),
             pg_sys::DATEOID | pg_sys::TIMESTAMPOID | pg_sys::TIMESTAMPTZOID => {
                 let text = pg_sys::JsonEncodeDateTime(null_mut(), value, type_oid, null_mut());
-                Child::Text(CStr::from_ptr(text).to_bytes())
+                JsonbElement::Text(CStr::from_ptr(text).to_bytes())
             }
             pg_sys::UUIDOID => {
                 let text = pg_sys::palloc0(36).cast::<[u8; 36]>();
                 uuid::Uuid::from_bytes(*value.cast_mut_ptr())
                     .hyphenated()
                     .encode_lower(&mut *text);
-                Child::Text(&*text)
+                JsonbElement::Text(&*text)
             }
             pg_sys::JSONBOID => jsonb_format::as_child(varlena_bytes::of(value)),
             _ => {

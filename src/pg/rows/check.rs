@@ -7,16 +7,16 @@ use pgrx::prelude::*;
 use std::cell::OnceCell;
 use std::ffi::CStr;
 
-pub struct Check {
+pub struct CheckConstraint {
     pub name: String,
     /// The text of `pg_constraint.conbin`.
     pub tree: String,
     planned: OnceCell<(*mut pg_sys::Expr, OwnMemory)>,
 }
 
-impl Check {
+impl CheckConstraint {
     /// Returns the constraints that PostgreSQL enforces on a table.
-    pub fn all(table: &PgRelation) -> Vec<Check> {
+    pub fn all(table: &PgRelation) -> Vec<CheckConstraint> {
         // SAFETY: the relation is open, and `CheckConstraintFetch` has filled `num_check` entries of its descriptor with
         // NUL-terminated texts. Nothing here reads the catalog, so no invalidation replaces the descriptor meanwhile.
         let stored = unsafe {
@@ -35,7 +35,7 @@ impl Check {
         };
         stored
             .iter()
-            .map(|[name, tree]| Check {
+            .map(|[name, tree]| CheckConstraint {
                 name: utf8::from_server(name.as_bytes()),
                 tree: utf8::from_server(tree.as_bytes()),
                 planned: OnceCell::new(),

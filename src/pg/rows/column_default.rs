@@ -11,7 +11,7 @@ pub enum ColumnDefault {
 
 impl ColumnDefault {
     /// The planned default of a column in the first of the tables that gives it one. It lies in the current memory context.
-    /// A generated column has none: its expression reads a row, which an [`Evaluator`] lacks.
+    /// A generated column has none: its expression reads a row, which an [`DefaultEvaluator`] lacks.
     pub fn of(tables: &[PgRelation], name: &str) -> ColumnDefault {
         let columns: Vec<_> = tables
             .iter()
@@ -49,12 +49,12 @@ impl ColumnDefault {
 }
 
 /// Evaluates defaults. The values live as long as the evaluator.
-pub struct Evaluator(*mut pg_sys::EState);
+pub struct DefaultEvaluator(*mut pg_sys::EState);
 
-impl Evaluator {
-    pub fn new() -> Evaluator {
+impl DefaultEvaluator {
+    pub fn new() -> DefaultEvaluator {
         // SAFETY: has no preconditions; `drop` frees it.
-        Evaluator(unsafe { pg_sys::CreateExecutorState() })
+        DefaultEvaluator(unsafe { pg_sys::CreateExecutorState() })
     }
 
     pub fn value(&self, default: &ColumnDefault) -> Option<pg_sys::Datum> {
@@ -76,7 +76,7 @@ impl Evaluator {
     }
 }
 
-impl Drop for Evaluator {
+impl Drop for DefaultEvaluator {
     fn drop(&mut self) {
         // SAFETY: made by `new`, freed once.
         unsafe { pg_sys::FreeExecutorState(self.0) }

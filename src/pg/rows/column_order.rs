@@ -2,15 +2,15 @@
 //! do while a migration widens one column after the other.
 
 use crate::pg::catalog::operators;
-use crate::pg::catalog::{Column, stored};
-use crate::pg::rows::row::{Row, Stored};
+use crate::pg::catalog::{Column, stored_column};
+use crate::pg::rows::row::{StoredColumn, TriggerTuple};
 use pgrx::datum::DatumWithOid;
 use pgrx::pg_sys::{self, Datum, Oid};
 use std::cmp::Ordering;
 
 pub struct ColumnOrder {
     /// The lower and the higher column, each with its type modifier.
-    columns: [(Stored, i32); 2],
+    columns: [(StoredColumn, i32); 2],
     /// The function of `high < low`.
     is_reversed: Oid,
     /// The function of `low < high`.
@@ -24,7 +24,7 @@ impl ColumnOrder {
         let less = operators::find(high.type_oid, low.type_oid, pg_sys::BTLessStrategyNumber)?;
         let ordered = operators::find(low.type_oid, high.type_oid, pg_sys::BTLessStrategyNumber)?;
         Some(ColumnOrder {
-            columns: [low, high].map(|column| (stored(column), column.type_mod)),
+            columns: [low, high].map(|column| (stored_column(column), column.type_mod)),
             // SAFETY: a look-up of an operator that exists.
             is_reversed: unsafe { pg_sys::get_opcode(less) },
             // SAFETY: as above.
@@ -34,7 +34,7 @@ impl ColumnOrder {
     }
 
     /// Checks whether the two columns of a row have equal values.
-    pub fn are_equal(&self, row: &Row) -> bool {
+    pub fn are_equal(&self, row: &TriggerTuple) -> bool {
         let values = row.arguments(&self.columns.map(|(column, _)| column));
         matches!(values.as_deref(), Some([a, b]) if self.compare(a, b) == Some(Ordering::Equal))
     }
@@ -57,7 +57,7 @@ impl ColumnOrder {
     }
 
     /// Puts the smaller value into the lower column. The row belongs to the columns' table.
-    pub fn sort(&self, row: &mut Row) {
+    pub fn sort(&self, row: &mut TriggerTuple) {
         let [low, high] = self.columns;
         let (Some(a), Some(b)) = (row.value(low.0), row.value(high.0)) else {
             return;
@@ -78,7 +78,7 @@ impl ColumnOrder {
 ///
 /// # Safety
 /// The value has the type of `from`.
-unsafe fn convert(value: Datum, from: (Stored, i32), to: (Stored, i32)) -> Datum {
+unsafe fn convert(value: Datum, from: (StoredColumn, i32), to: (StoredColumn, i32)) -> Datum {
     if (from.0.type_oid, from.1) == (to.0.type_oid, to.1) {
         return value;
     }

@@ -15,7 +15,7 @@ const SIZE: u32 = 0x0FFF_FFFF;
 const HAS_END: u32 = 0x8000_0000;
 
 #[derive(Clone, Copy, PartialEq)]
-pub enum Child<'a> {
+pub enum JsonbElement<'a> {
     /// A string in the database's encoding.
     Text(&'a [u8]),
     /// A finite `numeric` with its header of four bytes.
@@ -26,18 +26,18 @@ pub enum Child<'a> {
 }
 
 /// Returns the container of an object. The keys must differ, and be ordered by their lengths and then by their bytes.
-pub fn object(members: &[(&[u8], Child)]) -> Vec<u8> {
+pub fn object(members: &[(&[u8], JsonbElement)]) -> Vec<u8> {
     debug_assert!(members.is_sorted_by_key(|(key, _)| (key.len(), *key)));
     let mut writer = ContainerWriter::new(OBJECT | members.len() as u32, 2 * members.len());
     members
         .iter()
-        .for_each(|(key, _)| writer.add(Child::Text(key)));
+        .for_each(|(key, _)| writer.add(JsonbElement::Text(key)));
     members.iter().for_each(|(_, value)| writer.add(*value));
     writer.bytes
 }
 
 /// Returns the container of an array.
-pub fn array<'a>(elements: impl ExactSizeIterator<Item = Child<'a>>) -> Vec<u8> {
+pub fn array<'a>(elements: impl ExactSizeIterator<Item = JsonbElement<'a>>) -> Vec<u8> {
     let mut writer = ContainerWriter::new(ARRAY | elements.len() as u32, elements.len());
     elements.for_each(|element| writer.add(element));
     writer.bytes
@@ -63,13 +63,13 @@ impl ContainerWriter {
         }
     }
 
-    fn add(&mut self, child: Child) {
+    fn add(&mut self, child: JsonbElement) {
         let (kind, alignment, content): (u32, usize, &[u8]) = match child {
-            Child::Text(text) => (0, 1, text),
-            Child::Number(number) => (1, 4, number),
-            Child::Bool(value) => (2 + u32::from(value), 1, &[]),
-            Child::Null => (4, 1, &[]),
-            Child::Container(container) => (5, 4, container),
+            JsonbElement::Text(text) => (0, 1, text),
+            JsonbElement::Number(number) => (1, 4, number),
+            JsonbElement::Bool(value) => (2 + u32::from(value), 1, &[]),
+            JsonbElement::Null => (4, 1, &[]),
+            JsonbElement::Container(container) => (5, 4, container),
         };
         let before = self.bytes.len();
         self.bytes.resize(before.next_multiple_of(alignment), 0);
@@ -87,11 +87,11 @@ impl ContainerWriter {
 }
 
 /// Returns a whole `jsonb` as the child of another. A scalar is stored as an array of one element.
-pub fn as_child(container: &[u8]) -> Child<'_> {
+pub fn as_child(container: &[u8]) -> JsonbElement<'_> {
     let scalar = word(container, 0).filter(|header| header & SCALAR != 0);
     scalar
         .and_then(|_| children(container, 1)?.pop())
-        .unwrap_or(Child::Container(container))
+        .unwrap_or(JsonbElement::Container(container))
 }
 
 /// Returns the number of an object's members. Other documents have none.
@@ -102,14 +102,14 @@ pub fn member_count(container: &[u8]) -> usize {
 }
 
 /// Returns the keys and values of an object, in the order that [`object`] takes.
-pub fn members(container: &[u8]) -> Vec<(&[u8], Child<'_>)> {
+pub fn members(container: &[u8]) -> Vec<(&[u8], JsonbElement<'_>)> {
     let children = children(container, 2 * member_count(container)).unwrap_or_default();
     let (keys, values) = children.split_at(children.len() / 2);
     let members = keys
         .iter()
         .zip(values)
         .filter_map(|(key, value)| match key {
-            Child::Text(key) => Some((*key, *value)),
+            JsonbElement::Text(key) => Some((*key, *value)),
             _ => None,
         });
     members.collect()
@@ -119,7 +119,7 @@ fn word(bytes: &[u8], place: usize) -> Option<u32> {
     Some(u32::from_ne_bytes(*bytes.get(4 * place..)?.first_chunk()?))
 }
 
-fn children(container: &[u8], count: usize) -> Option<Vec<Child<'_>>> {
+fn children(container: &[u8], count: usize) -> Option<Vec<JsonbElement<'_>>> {
     let content = container.get(4 + 4 * count..)?;
     let (mut children, mut start) = (Vec::with_capacity(count), 0_usize);
     for place in 0..count {
@@ -127,11 +127,11 @@ fn children(container: &[u8], count: usize) -> Option<Vec<Child<'_>>> {
         let end = (entry & SIZE) as usize + if entry & HAS_END == 0 { start } else { 0 };
         let aligned = start.next_multiple_of(4);
         children.push(match (entry >> 28) & 7 {
-            0 => Child::Text(content.get(start..end)?),
-            1 => Child::Number(content.get(aligned..end)?),
-            kind @ (2 | 3) => Child::Bool(kind == 3),
-            4 => Child::Null,
-            _ => Child::Container(content.get(aligned..end)?),
+            0 => JsonbElement::Text(content.get(start..end)?),
+            1 => JsonbElement::Number(content.get(aligned..end)?),
+            kind @ (2 | 3) => JsonbElement::Bool(kind == 3),
+            4 => JsonbElement::Null,
+            _ => JsonbElement::Container(content.get(aligned..end)?),
         });
         start = end;
     }
@@ -158,24 +158,24 @@ pub fn print(prefix: &[u8], container: &[u8]) -> Option<Vec<u8>> {
     Some(text)
 }
 
-fn print_scalar(child: Child, text: &mut Vec<u8>) -> Option<()> {
+fn print_scalar(child: JsonbElement, text: &mut Vec<u8>) -> Option<()> {
     // A fold without an early exit compiles to vector instructions.
     let is_escaped =
         |any: bool, byte: &u8| any | (*byte < b' ') | (*byte == b'"') | (*byte == b'\\');
     match child {
-        Child::Text(string) if string.iter().fold(false, is_escaped) => {
+        JsonbElement::Text(string) if string.iter().fold(false, is_escaped) => {
             serde_json::to_writer(text, str::from_utf8(string).ok()?).ok()?
         }
-        Child::Text(string) => {
+        JsonbElement::Text(string) => {
             text.push(b'"');
             text.extend_from_slice(string);
             text.push(b'"');
         }
-        Child::Number(number) => print_number(number, text)?,
-        Child::Bool(true) => text.extend_from_slice(b"true"),
-        Child::Bool(false) => text.extend_from_slice(b"false"),
-        Child::Null => text.extend_from_slice(b"null"),
-        Child::Container(_) => return None,
+        JsonbElement::Number(number) => print_number(number, text)?,
+        JsonbElement::Bool(true) => text.extend_from_slice(b"true"),
+        JsonbElement::Bool(false) => text.extend_from_slice(b"false"),
+        JsonbElement::Null => text.extend_from_slice(b"null"),
+        JsonbElement::Container(_) => return None,
     }
     Some(())
 }

@@ -22,16 +22,16 @@ use std::cell::RefCell;
 use std::hash::{DefaultHasher, Hash, Hasher};
 
 /// A statement of the transaction, and a table that it writes.
-type Write = (CommandId, Oid);
+type StatementWrite = (CommandId, Oid);
 
 /// A failed statement leaves its notes behind. No later statement of the transaction has its number.
 #[derive(Default)]
 struct Notes {
     transaction: Option<TransactionId>,
     /// The statements with an INSERT action, and whether they have a DELETE action too.
-    inserts: FxHashMap<Write, bool>,
+    inserts: FxHashMap<StatementWrite, bool>,
     /// The hashes of the moved rows, by the partition that they have left.
-    moved: FxHashMap<Write, FxHashSet<u64>>,
+    moved: FxHashMap<StatementWrite, FxHashSet<u64>>,
 }
 
 backend_state! {
@@ -67,7 +67,7 @@ pub fn watch(trigger: &PgTrigger) -> bool {
     is(pg_sys::TRIGGER_TYPE_BEFORE | pg_sys::TRIGGER_TYPE_INSERT)
 }
 
-fn with_notes<T>(table: &PgRelation, work: impl FnOnce(&mut Notes, Write) -> T) -> T {
+fn with_notes<T>(table: &PgRelation, work: impl FnOnce(&mut Notes, StatementWrite) -> T) -> T {
     // SAFETY: the triggers of INSERT, UPDATE and DELETE run under the snapshot of their statement. Taking the id early
     // changes nothing for a statement that writes.
     let (transaction, command) = unsafe {

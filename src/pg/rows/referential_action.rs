@@ -3,17 +3,17 @@
 //! PostgreSQL does not tell a trigger that an action fired it. The rows do: the old values refer to a row that is gone.
 
 use crate::pg::catalog::constraints::{self, ForeignKey};
-use crate::pg::catalog::trigger_cache::{Registry, Remembered};
+use crate::pg::catalog::trigger_cache::{Cacheable, TriggerCache};
 use crate::pg::catalog::{self, Column, lookup, operators, quote_ident};
 use crate::pg::owner_rights::as_owner;
 use crate::pg::query::{self, Statement};
-use crate::pg::rows::row::{Row, Stored};
+use crate::pg::rows::row::{StoredColumn, TriggerTuple};
 use pgrx::PgRelation;
 use pgrx::pg_sys::{self, Oid};
 use std::cell::OnceCell;
 
 backend_state! {
-    static ACTIONS: &'static Registry<Actions> = Registry::leak();
+    static ACTIONS: &'static TriggerCache<Actions> = TriggerCache::leak();
 }
 
 /// The foreign keys whose actions update a table.
@@ -24,19 +24,19 @@ struct Actions {
 
 /// The query for a referenced row.
 struct ReferenceQuery {
-    columns: Vec<Stored>,
+    columns: Vec<StoredColumn>,
     owner: Oid,
     statement: Statement,
 }
 
-impl Remembered for Actions {
+impl Cacheable for Actions {
     fn depends_on(&self, table: Oid) -> bool {
         table == self.table || self.keys.iter().any(|(key, _)| key.referenced == table)
     }
 }
 
 /// Checks in a BEFORE UPDATE trigger whether keeping the old value of a column would undo an action.
-pub fn must_change(table: &PgRelation, old: &Row, column: i16) -> bool {
+pub fn must_change(table: &PgRelation, old: &TriggerTuple, column: i16) -> bool {
     // SAFETY: reads a flag of this backend. Each action sets it, and no statement of a client does.
     if !unsafe { pg_sys::InNoForceRLSOperation() } {
         return false;
@@ -86,14 +86,14 @@ impl ReferenceQuery {
             Vec::from_iter(conditions).join(" AND ")
         );
         Some(ReferenceQuery {
-            columns: own.iter().map(catalog::stored).collect(),
+            columns: own.iter().map(catalog::stored_column).collect(),
             owner: catalog::owner(&referenced),
             statement: Statement::new(sql, &own.iter().map(|one| one.type_oid).collect::<Vec<_>>()),
         })
     }
 
     /// Reads the referenced table as its owner, as the foreign key does.
-    fn misses(&self, row: &Row) -> bool {
+    fn misses(&self, row: &TriggerTuple) -> bool {
         row.arguments(&self.columns).is_some_and(|key| {
             let find = || query::execute(&self.statement, &key);
             as_owner(self.owner, find) == 0

@@ -7,32 +7,34 @@ use std::ffi::CStr;
 
 /// A column as its values are stored.
 #[derive(Clone, Copy)]
-pub struct Stored {
+pub struct StoredColumn {
     pub type_oid: pg_sys::Oid,
     pub number: i16,
     pub by_value: bool,
     pub length: i16,
 }
 
-pub struct Row<'a> {
+pub struct TriggerTuple<'a> {
     tuple: pg_sys::HeapTuple,
     relation: &'a pg_sys::RelationData,
 }
 
-impl<'a> Row<'a> {
+impl<'a> TriggerTuple<'a> {
     /// The rows before and after the event. An INSERT has no old row, a DELETE no new one.
-    pub fn old_and_new(trigger: &'a PgTrigger<'a>) -> (Option<Row<'a>>, Option<Row<'a>>) {
+    pub fn old_and_new(
+        trigger: &'a PgTrigger<'a>,
+    ) -> (Option<TriggerTuple<'a>>, Option<TriggerTuple<'a>>) {
         let data = trigger.trigger_data();
         // SAFETY: the relation of a trigger is open while the trigger runs.
         let relation = unsafe { &*data.tg_relation };
-        let row = |tuple: PgHeapTuple<'a, AllocatedByPostgres>| Row {
+        let row = |tuple: PgHeapTuple<'a, AllocatedByPostgres>| TriggerTuple {
             tuple: tuple.into_pg(),
             relation,
         };
         (trigger.old().map(row), trigger.new().map(row))
     }
 
-    pub fn value(&self, column: Stored) -> Option<pg_sys::Datum> {
+    pub fn value(&self, column: StoredColumn) -> Option<pg_sys::Datum> {
         let mut is_null = false;
         // SAFETY: the tuple is a row of the relation, whose descriptor tells where the column lies.
         let value = unsafe {
@@ -47,27 +49,27 @@ impl<'a> Row<'a> {
     }
 
     /// Returns the value of a column as T, unless it is NULL or of another type.
-    pub fn get<T: FromDatum + IntoDatum + 'static>(&self, column: Stored) -> Option<T> {
+    pub fn get<T: FromDatum + IntoDatum + 'static>(&self, column: StoredColumn) -> Option<T> {
         // SAFETY: the value has the column's type, which `try_from_datum` compares with T.
         unsafe { T::try_from_datum(self.value(column)?, false, column.type_oid) }.ok()?
     }
 
     /// Returns the value of a column of any type as text.
-    pub fn text(&self, column: Stored) -> Option<String> {
+    pub fn text(&self, column: StoredColumn) -> Option<String> {
         // SAFETY: the value has the column's type.
         Some(unsafe { crate::pg::query::record::output(self.value(column)?, column.type_oid) })
     }
 
     /// Returns the stored bytes of a value of variable length.
-    pub fn bytes(&self, column: Stored) -> Option<Vec<u8>> {
+    pub fn bytes(&self, column: StoredColumn) -> Option<Vec<u8>> {
         let value = self.value(column).filter(|_| column.length == -1)?;
         // SAFETY: every value of variable length is stored as a bytea is.
         unsafe { Vec::<u8>::from_datum(value, false) }
     }
 
     /// The values of some columns as arguments of a statement, or `None` if one is NULL.
-    pub fn arguments(&self, columns: &[Stored]) -> Option<Vec<DatumWithOid<'_>>> {
-        let argument = |column: &Stored| {
+    pub fn arguments(&self, columns: &[StoredColumn]) -> Option<Vec<DatumWithOid<'_>>> {
+        let argument = |column: &StoredColumn| {
             let value = self.value(*column)?;
             // SAFETY: the value is of the column's type and lives as long as the row.
             Some(unsafe { DatumWithOid::new(value, column.type_oid) })
@@ -76,7 +78,7 @@ impl<'a> Row<'a> {
     }
 
     /// Replaces the values of these columns.
-    pub fn replace(&mut self, columns: &[(Stored, Option<pg_sys::Datum>)]) {
+    pub fn replace(&mut self, columns: &[(StoredColumn, Option<pg_sys::Datum>)]) {
         if columns.is_empty() {
             return;
         }
@@ -111,7 +113,7 @@ impl<'a> Row<'a> {
 
 /// Checks whether two values of a column are stored alike, as `IS NOT DISTINCT FROM` would say of all
 /// types whose equal values have one form.
-pub fn is_same(column: Stored, a: Option<pg_sys::Datum>, b: Option<pg_sys::Datum>) -> bool {
+pub fn is_same(column: StoredColumn, a: Option<pg_sys::Datum>, b: Option<pg_sys::Datum>) -> bool {
     let (a, b) = match (a, b) {
         (Some(a), Some(b)) => (a, b),
         (a, b) => return a.is_none() && b.is_none(),

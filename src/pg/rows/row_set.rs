@@ -2,7 +2,7 @@
 
 use crate::pg::catalog::{self, Column};
 use crate::pg::query::Connection;
-use crate::pg::rows::row::{Stored, is_same};
+use crate::pg::rows::row::{StoredColumn, is_same};
 use pgrx::datum::DatumWithOid;
 use pgrx::{PgRelation, PgTrigger, pg_sys};
 
@@ -15,16 +15,16 @@ pub struct RowSet {
 
 /// The rows that statements removed and added. An UPDATE does both. No set is empty.
 #[derive(Default)]
-pub struct Changes {
+pub struct RowChanges {
     pub old: Option<RowSet>,
     pub new: Option<RowSet>,
     /// Rows of other tables, which an engine keeps with them.
     pub others: Vec<RowSet>,
 }
 
-impl Changes {
+impl RowChanges {
     /// Returns the transition tables of a running trigger.
-    pub fn of(trigger: &PgTrigger) -> Changes {
+    pub fn of(trigger: &PgTrigger) -> RowChanges {
         let data = trigger.trigger_data();
         let set = |store: *mut pg_sys::Tuplestorestate| {
             let set = (!store.is_null()).then(|| RowSet {
@@ -35,7 +35,7 @@ impl Changes {
             });
             set.filter(|set| set.count() > 0)
         };
-        Changes {
+        RowChanges {
             old: set(data.tg_oldtable),
             new: set(data.tg_newtable),
             others: Vec::new(),
@@ -48,7 +48,7 @@ impl Changes {
     }
 
     /// Checks whether these are the rows of an UPDATE that left some columns as they were.
-    pub fn keeps(&self, columns: &[Stored]) -> bool {
+    pub fn leaves_unchanged(&self, columns: &[StoredColumn]) -> bool {
         let (Some(old), Some(new)) = (&self.old, &self.new) else {
             return false;
         };
@@ -57,7 +57,7 @@ impl Changes {
         let compare = |before, after| unsafe {
             let next =
                 |set: &RowSet, slot| pg_sys::tuplestore_gettupleslot(set.store, true, false, slot);
-            let is_kept = |column: &Stored| {
+            let is_kept = |column: &StoredColumn| {
                 let [a, b] = [before, after].map(|slot| attribute(slot, column.number));
                 // Fetching values from a TOAST table for each row would use up memory.
                 let is_packed = |value: pg_sys::Datum| {
@@ -195,7 +195,7 @@ impl Drop for RowSet {
 pub(in crate::pg) struct Copier {
     to: PgRelation,
     /// Each column's number in the source, and the column in the copy.
-    pub columns: Vec<(i16, Stored)>,
+    pub columns: Vec<(i16, StoredColumn)>,
 }
 
 impl Copier {
@@ -207,7 +207,7 @@ impl Copier {
             catalog::open(to)
         };
         let column = |name: &String| {
-            let copy = catalog::stored(&catalog::column(&to, name));
+            let copy = catalog::stored_column(&catalog::column(&to, name));
             (catalog::column(from, name).number, copy)
         };
         let columns = columns.iter().map(column).collect();

@@ -8,7 +8,7 @@ use std::borrow::Cow;
 
 /// The way in which the values of a column become bytes.
 #[derive(Clone, Copy, PartialEq)]
-pub enum Sending {
+pub enum SendMethod {
     /// An integer of any size becomes 8 bytes.
     Integer(pg_sys::Oid),
     /// The stored bytes of a text, in a database whose encoding is UTF8.
@@ -20,17 +20,17 @@ pub enum Sending {
     Function(pg_sys::Oid),
 }
 
-impl Sending {
+impl SendMethod {
     /// Returns the quickest way to the bytes that one of PostgreSQL's own send functions writes.
-    pub fn like(function: pg_sys::Oid) -> Sending {
+    pub fn like(function: pg_sys::Oid) -> SendMethod {
         // SAFETY: reads backend state.
         let is_utf8 = unsafe { pg_sys::GetDatabaseEncoding() } == pg_sys::pg_enc::PG_UTF8 as i32;
         match function.to_u32() {
-            pg_sys::F_TEXTSEND | pg_sys::F_VARCHARSEND if is_utf8 => Sending::Text,
-            pg_sys::F_JSONB_SEND if is_utf8 => Sending::Jsonb,
-            pg_sys::F_UUID_SEND => Sending::Uuid,
-            pg_sys::F_TIMESTAMPTZ_SEND | pg_sys::F_XID8SEND => Sending::Integer(pg_sys::INT8OID),
-            _ => Sending::Function(function),
+            pg_sys::F_TEXTSEND | pg_sys::F_VARCHARSEND if is_utf8 => SendMethod::Text,
+            pg_sys::F_JSONB_SEND if is_utf8 => SendMethod::Jsonb,
+            pg_sys::F_UUID_SEND => SendMethod::Uuid,
+            pg_sys::F_TIMESTAMPTZ_SEND | pg_sys::F_XID8SEND => SendMethod::Integer(pg_sys::INT8OID),
+            _ => SendMethod::Function(function),
         }
     }
 }
@@ -42,7 +42,7 @@ pub type SentRow<'a> = Vec<Option<Cow<'a, [u8]>>>;
 /// table as it is now.
 pub fn each_new_row(
     trigger: &PgTrigger,
-    columns: &[(i16, Sending)],
+    columns: &[(i16, SendMethod)],
     mut read: impl FnMut(SentRow),
 ) {
     let data = trigger.trigger_data();
@@ -73,22 +73,22 @@ pub fn each_new_row(
 /// memory context.
 pub(in crate::pg) unsafe fn send<'a>(
     slot: *mut pg_sys::TupleTableSlot,
-    columns: &[(i16, Sending)],
+    columns: &[(i16, SendMethod)],
 ) -> SentRow<'a> {
     // SAFETY: each function gets a value of its type.
-    let send = |&(number, sending): &(i16, Sending)| unsafe {
+    let send = |&(number, sending): &(i16, SendMethod)| unsafe {
         let place = number as usize - 1;
         let value = *(*slot).tts_values.add(place);
         let sent = |function| {
             varlena_bytes::of(pg_sys::OidSendFunctionCall(function, value).into()).into()
         };
         (!*(*slot).tts_isnull.add(place)).then(|| match sending {
-            Sending::Integer(type_oid) => integer(value, type_oid).to_be_bytes().to_vec().into(),
-            Sending::Text => varlena_bytes::of(value).into(),
-            Sending::Jsonb => jsonb_format::print(&[1], varlena_bytes::of(value))
+            SendMethod::Integer(type_oid) => integer(value, type_oid).to_be_bytes().to_vec().into(),
+            SendMethod::Text => varlena_bytes::of(value).into(),
+            SendMethod::Jsonb => jsonb_format::print(&[1], varlena_bytes::of(value))
                 .map_or_else(|| sent(pg_sys::F_JSONB_SEND.into()), Cow::Owned),
-            Sending::Uuid => std::slice::from_raw_parts(value.cast_mut_ptr::<u8>(), 16).into(),
-            Sending::Function(function) => sent(function),
+            SendMethod::Uuid => std::slice::from_raw_parts(value.cast_mut_ptr::<u8>(), 16).into(),
+            SendMethod::Function(function) => sent(function),
         })
     };
     columns.iter().map(send).collect()

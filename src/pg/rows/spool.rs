@@ -23,7 +23,7 @@ pub fn work_mem() -> usize {
 impl Spool {
     /// Creates a file that outlives the running subtransaction.
     pub fn create() -> Spool {
-        transaction::current();
+        transaction::current_subtransaction();
         // SAFETY: a transaction is running. After an ERROR its abort restores the resource owner.
         let file = unsafe {
             let owner = pg_sys::CurrentResourceOwner;
@@ -42,7 +42,7 @@ impl Spool {
 
     /// Runs `work` with a file that is deleted afterwards, also by the rollback of a subtransaction.
     pub fn scoped<T>(work: impl FnOnce(&mut Spool) -> T) -> T {
-        transaction::current();
+        transaction::current_subtransaction();
         let mut spool = Spool {
             // SAFETY: the current resource owner and memory context outlive `work`.
             file: unsafe { pg_sys::BufFileCreateTemp(false) },

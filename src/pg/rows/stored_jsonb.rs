@@ -1,6 +1,6 @@
 //! A `jsonb` that passes from a query to a function's result without being printed and parsed.
 
-use super::jsonb_format::{self, Child};
+use super::jsonb_format::{self, JsonbElement};
 use pgrx::callconv::{BoxRet, FcInfo};
 use pgrx::datum::Datum;
 use pgrx::pgrx_sql_entity_graph::metadata::{
@@ -39,7 +39,7 @@ impl StoredJsonb {
         }
         let mut members = jsonb_format::members(&self.0);
         members.retain(|(key, value)| {
-            *value != Child::Null || keys.iter().all(|other| other.as_bytes() != *key)
+            *value != JsonbElement::Null || keys.iter().all(|other| other.as_bytes() != *key)
         });
         StoredJsonb(jsonb_format::object(&members))
     }

@@ -2,14 +2,14 @@
 
 use crate::pg::catalog::{self, Column};
 use crate::pg::rows::jsonb_argument::JsonbArgument;
-use crate::pg::rows::row::{Row, Stored, is_same};
+use crate::pg::rows::row::{StoredColumn, TriggerTuple, is_same};
 use crate::pg::utf8::Utf8;
 use pgrx::{FromDatum, pg_sys};
 use std::ffi::{CStr, CString};
 
 /// The families of types that can be measured.
 #[derive(Clone, Copy, PartialEq)]
-pub enum Family {
+pub enum TypeFamily {
     Text,
     Array,
     Jsonb,
@@ -20,14 +20,14 @@ pub enum Family {
 
 /// A column with the family of its type.
 #[derive(Clone, Copy)]
-pub struct Field {
-    pub stored: Stored,
-    family: Family,
+pub struct MeasuredColumn {
+    pub stored: StoredColumn,
+    family: TypeFamily,
     base_type: pg_sys::Oid,
 }
 
-impl Family {
-    pub fn of(base_type: pg_sys::Oid) -> Family {
+impl TypeFamily {
+    pub fn of(base_type: pg_sys::Oid) -> TypeFamily {
         // SAFETY: look-ups in the catalog's cache, for a type that exists.
         let (category, length, element) = unsafe {
             (
@@ -37,36 +37,36 @@ impl Family {
             )
         };
         match (base_type, category as u8) {
-            (pg_sys::JSONBOID, _) => Family::Jsonb,
-            (_, b'N') => Family::Number,
-            (_, b'D') => Family::Time,
-            (_, b'S') if length == -1 => Family::Text,
-            _ if element != pg_sys::InvalidOid => Family::Array,
-            _ => Family::Other,
+            (pg_sys::JSONBOID, _) => TypeFamily::Jsonb,
+            (_, b'N') => TypeFamily::Number,
+            (_, b'D') => TypeFamily::Time,
+            (_, b'S') if length == -1 => TypeFamily::Text,
+            _ if element != pg_sys::InvalidOid => TypeFamily::Array,
+            _ => TypeFamily::Other,
         }
     }
 }
 
-impl Field {
-    pub fn of(column: &Column) -> Field {
+impl MeasuredColumn {
+    pub fn of(column: &Column) -> MeasuredColumn {
         let base_type = catalog::base_type(column.type_oid);
-        Field {
-            stored: catalog::stored(column),
-            family: Family::of(base_type),
+        MeasuredColumn {
+            stored: catalog::stored_column(column),
+            family: TypeFamily::of(base_type),
             base_type,
         }
     }
 
-    pub fn family(self) -> Family {
+    pub fn family(self) -> TypeFamily {
         self.family
     }
 
-    fn value(self, row: &Row, family: Family) -> Option<pg_sys::Datum> {
+    fn value(self, row: &TriggerTuple, family: TypeFamily) -> Option<pg_sys::Datum> {
         row.value(self.stored).filter(|_| self.family == family)
     }
 
     /// Returns the bytes of a value of variable length, uncompressed; 0 for others and for NULL.
-    pub fn size(self, row: &Row) -> usize {
+    pub fn size(self, row: &TriggerTuple) -> usize {
         let value = row.value(self.stored).filter(|_| self.stored.length == -1);
         // SAFETY: the value has a variable length.
         value.map_or(
@@ -76,7 +76,7 @@ impl Field {
     }
 
     /// Compares two rows. A value that the UPDATE did not set is not fetched from its TOAST table.
-    pub fn is_unchanged(self, old: &Row, new: &Row) -> bool {
+    pub fn is_unchanged(self, old: &TriggerTuple, new: &TriggerTuple) -> bool {
         let (before, after) = (old.value(self.stored), new.value(self.stored));
         if let (Some(before), Some(after), -1) = (before, after, self.stored.length) {
             // SAFETY: each value begins with the number of bytes that it has in the row.
@@ -91,23 +91,23 @@ impl Field {
         self.size(old) == self.size(new) && is_same(self.stored, before, after)
     }
 
-    pub fn text(self, row: &Row) -> Option<String> {
+    pub fn text(self, row: &TriggerTuple) -> Option<String> {
         // SAFETY: the types of this family are stored as text is.
-        unsafe { Utf8::from_datum(self.value(row, Family::Text)?, false) }.map(|text| text.0)
+        unsafe { Utf8::from_datum(self.value(row, TypeFamily::Text)?, false) }.map(|text| text.0)
     }
 
     /// Returns the number of an array's elements.
-    pub fn cardinality(self, row: &Row) -> usize {
+    pub fn cardinality(self, row: &TriggerTuple) -> usize {
         // SAFETY: the value is an array, which the function takes.
-        let count = self.value(row, Family::Array).and_then(|array| unsafe {
+        let count = self.value(row, TypeFamily::Array).and_then(|array| unsafe {
             pgrx::direct_function_call::<i32>(pg_sys::array_cardinality, &[Some(array)])
         });
         count.unwrap_or_default() as usize
     }
 
     /// Checks the depth of a document, and the digits of all its numbers: `1e100000` is stored in a few bytes.
-    pub fn is_document_within(self, row: &Row, levels: usize, digits: usize) -> bool {
-        let Some(document) = self.value(row, Family::Jsonb) else {
+    pub fn is_document_within(self, row: &TriggerTuple, levels: usize, digits: usize) -> bool {
+        let Some(document) = self.value(row, TypeFamily::Jsonb) else {
             return true;
         };
         // SAFETY: the value is a jsonb.
@@ -116,7 +116,7 @@ impl Field {
     }
 
     /// Checks whether a number or a time is neither NaN nor infinite. NULL is finite.
-    pub fn is_finite(self, row: &Row) -> bool {
+    pub fn is_finite(self, row: &TriggerTuple) -> bool {
         let Some(value) = row.value(self.stored) else {
             return true;
         };

@@ -4,7 +4,7 @@
 use pgrx::pg_sys;
 
 #[derive(Clone, Copy)]
-pub enum Of {
+pub enum LockTarget {
     /// Some keys of this table that have no row, until the extension has the table for [`super::key_lock`].
     Orphans(pg_sys::Oid, u32),
     /// The queue of the sessions that wait for one row of this table.
@@ -13,11 +13,11 @@ pub enum Of {
     Binding(pg_sys::Oid),
 }
 
-fn tag(of: Of) -> pg_sys::LOCKTAG {
+fn tag(of: LockTarget) -> pg_sys::LOCKTAG {
     let (kind, table, row) = match of {
-        Of::Orphans(table, keys) => (3, table, keys),
-        Of::Row(table, row) => (4, table, row),
-        Of::Binding(table) => (9, table, 0),
+        LockTarget::Orphans(table, keys) => (3, table, keys),
+        LockTarget::Row(table, row) => (4, table, row),
+        LockTarget::Binding(table) => (9, table, 0),
     };
     pg_sys::LOCKTAG {
         // SAFETY: reads a global of this backend.
@@ -30,20 +30,20 @@ fn tag(of: Of) -> pg_sys::LOCKTAG {
     }
 }
 
-pub fn take(of: Of, mode: u32) {
+pub fn acquire(of: LockTarget, mode: u32) {
     // SAFETY: a complete tag; the lock manager copies it.
     unsafe { pg_sys::LockAcquire(&tag(of), mode as i32, false, false) };
 }
 
 /// Takes the lock unless another session has it.
-pub fn try_take(of: Of, mode: u32) -> bool {
+pub fn try_acquire(of: LockTarget, mode: u32) -> bool {
     // SAFETY: as in `take`.
     let result = unsafe { pg_sys::LockAcquire(&tag(of), mode as i32, false, true) };
     result != pg_sys::LockAcquireResult::LOCKACQUIRE_NOT_AVAIL
 }
 
 /// Gives a lock back before the transaction ends.
-pub fn release(of: Of, mode: u32) {
+pub fn release(of: LockTarget, mode: u32) {
     // SAFETY: this transaction holds the lock.
     unsafe { pg_sys::LockRelease(&tag(of), mode as i32, false) };
 }

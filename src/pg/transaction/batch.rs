@@ -38,7 +38,7 @@ pub fn can_commit() -> bool {
 
 /// Runs a batch. Returns `None` if it met a lock, and `procedure` is to commit and call again. Raises 55P03 after a minute
 /// of that, or at once if the caller cannot commit.
-pub fn giving_way<T>(procedure: &str, batch: impl FnOnce() -> T) -> Option<T> {
+pub fn run_unless_blocked<T>(procedure: &str, batch: impl FnOnce() -> T) -> Option<T> {
     if !can_commit() {
         return Some(waiting_at_most(ONLY_WAIT, batch));
     }

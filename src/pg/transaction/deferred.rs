@@ -24,7 +24,7 @@ use std::ptr::null_mut;
 /// The kinds of work, in the order in which they run. Each has one function.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Stage {
-    HeldRows,
+    BufferedRows,
     Migration,
     Erasure,
     BenchmarkQueues,
@@ -48,7 +48,7 @@ const NAME: &CStr = c"deferred_work";
 
 backend_state! {
     static REQUESTS: RefCell<Vec<DeferredWork>> = {
-        rollback::tell(&Forget(forget));
+        rollback::subscribe(&Forget(forget));
         RefCell::default()
     };
     /// The command of the last firing during this commit.
@@ -196,7 +196,7 @@ fn run_deferred_work(call: pg_sys::FunctionCallInfo) {
 /// applied early if a deferred trigger runs SET CONSTRAINTS. A savepoint could bring them back without their request.
 fn only_held_rows_are_due() -> bool {
     const TOP: SubTransactionId = 1;
-    REQUESTS.with_borrow(|all| matches!(&all[..], [one] if one.stage == Stage::HeldRows))
+    REQUESTS.with_borrow(|all| matches!(&all[..], [one] if one.stage == Stage::BufferedRows))
         && rollback::subtransaction() == TOP
         && LAST_FIRING
             .get()
@@ -210,7 +210,7 @@ fn only_held_rows_are_due() -> bool {
 fn suspend_deferred_work() {
     let _snapshot = Snapshot::PerQuery.enter();
     let held_rows = REQUESTS.with_borrow(|all| {
-        let request = all.iter().find(|one| one.stage == Stage::HeldRows);
+        let request = all.iter().find(|one| one.stage == Stage::BufferedRows);
         request.map(|one| one.work)
     });
     held_rows.into_iter().for_each(run);

@@ -5,7 +5,7 @@
 //! the next inserter of that key wait until the first has ended.
 
 use crate::pg::catalog;
-use crate::pg::transaction::advisory_lock::{self, Of};
+use crate::pg::transaction::advisory_lock::{self, LockTarget};
 use crate::pg::transaction::deferred;
 use crate::pg::transaction::rollback::{self, Forget};
 use pgrx::pg_sys::{self, Datum, Oid, SubTransactionId};
@@ -18,7 +18,7 @@ const MOST_KEYS: usize = 1024;
 backend_state! {
     /// Some keys that the transaction has locked. Each further insertion of a key would visit all earlier ones.
     static LOCKED: RefCell<FxHashMap<(Oid, i64), SubTransactionId>> = {
-        rollback::tell(&Forget(forget));
+        rollback::subscribe(&Forget(forget));
         RefCell::default()
     };
 }
@@ -28,7 +28,7 @@ fn forget(first: SubTransactionId) {
 }
 
 /// Locks keys of a table exclusively, in ascending order.
-pub fn take(table: Oid, mut keys: Vec<i64>) {
+pub fn acquire(table: Oid, mut keys: Vec<i64>) {
     LOCKED.with_borrow(|locked| keys.retain(|key| !locked.contains_key(&(table, *key))));
     if keys.is_empty() {
         return;
@@ -44,11 +44,16 @@ pub fn take(table: Oid, mut keys: Vec<i64>) {
     keys.sort_unstable();
     keys.dedup();
     let Some((store, index)) = store else {
-        let lock = |key| advisory_lock::take(Of::Orphans(table, key as u32), pg_sys::ExclusiveLock);
+        let lock = |key| {
+            advisory_lock::acquire(
+                LockTarget::Orphans(table, key as u32),
+                pg_sys::ExclusiveLock,
+            )
+        };
         return keys.into_iter().for_each(lock);
     };
     // On a standby, this raises 25006 in place of the insertion's internal error.
-    super::current();
+    super::current_subtransaction();
     insert_and_delete(store, index, table, &keys);
     let by = rollback::subtransaction();
     LOCKED.with_borrow_mut(|locked| {

@@ -21,7 +21,7 @@ fn tag() -> pg_sys::LOCKTAG {
 }
 
 /// Takes the lock unless another session has it. Raises 25006 on a standby.
-pub fn try_take() -> bool {
+pub fn try_acquire() -> bool {
     // SAFETY: the name is NUL-terminated, and the lock manager copies the tag.
     let result = unsafe {
         pg_sys::PreventCommandIfReadOnly(c"maintain()".as_ptr());

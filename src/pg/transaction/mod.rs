@@ -1,20 +1,20 @@
 //! Reports which subtransactions were rolled back, and runs work right before the transaction commits.
 //!
 //! A commit has two phases. First [`deferred`] runs the work that can fire the application's triggers, such as applying
-//! [`held_rows`]. Then the pre-commit callback runs the work registered with [`before_commit`], which performs final checks
+//! [`row_buffer`]. Then the pre-commit callback runs the work registered with [`before_commit`], which performs final checks
 //! and adds audit entries to their hash chains.
 
 pub mod advisory_lock;
 pub mod batch;
 pub mod deadline;
 pub mod deferred;
-pub mod held_rows;
 pub mod key_lock;
 pub mod lock_waiters;
 pub mod maintenance_lock;
 pub mod open_statements;
 pub mod rewrite;
 pub(super) mod rollback;
+pub mod row_buffer;
 pub mod row_lock;
 pub mod subtransaction;
 pub mod table_lock;
@@ -35,7 +35,7 @@ pub fn require_writable(work: &CStr) {
 }
 
 /// Returns the subtransaction that is writing: the one of the innermost savepoint.
-pub fn current() -> TransactionId {
+pub fn current_subtransaction() -> TransactionId {
     // SAFETY: gives the running transaction an id if it has none.
     unsafe {
         match unguarded::GetCurrentTransactionIdIfAny() {

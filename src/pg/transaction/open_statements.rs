@@ -22,7 +22,7 @@ struct Open {
 
 backend_state! {
     static OPEN: RefCell<Vec<Open>> = {
-        rollback::tell(&Forget(forget));
+        rollback::subscribe(&Forget(forget));
         RefCell::default()
     };
 }
@@ -112,7 +112,7 @@ pub fn start(engine: &'static str, table: Oid, trigger: &PgTrigger) {
 }
 
 /// Checks whether a statement trigger of the application fires after this AFTER trigger. Each fires after a row trigger.
-pub fn is_followed(trigger: &PgTrigger) -> bool {
+pub fn has_later_trigger(trigger: &PgTrigger) -> bool {
     let own = trigger.trigger().tgfoid;
     let is_per_row = trigger.trigger_data().tg_event & pg_sys::TRIGGER_EVENT_ROW != 0;
     let later: Vec<_> = after_triggers(trigger)

@@ -3,7 +3,7 @@
 
 use super::table_lock;
 use crate::error;
-use crate::pg::catalog::lookup::{self, Name};
+use crate::pg::catalog::lookup::{self, RelationName};
 use crate::pg::query::{self, Snapshot, snapshot};
 use pgrx::pg_sys::{self, Oid};
 
@@ -20,7 +20,7 @@ WITH RECURSIVE used (relation) AS (
 SELECT relation FROM used";
 
 /// Returns a view and the relations that it reads, directly or through other views.
-pub fn under_view(view: Oid) -> Vec<Oid> {
+pub fn relations_of_view(view: Oid) -> Vec<Oid> {
     Snapshot::Latest.run(|| query::values(UNDER_VIEW, &[view.into()]))
 }
 
@@ -55,13 +55,13 @@ fn lock(tables: &[Oid]) -> Option<Oid> {
 
 fn raise(table: Oid) -> ! {
     error::raise(error::rewritten_table(
-        &Name::of(table).unwrap_or_default().to_string(),
+        &RelationName::of(table).unwrap_or_default().to_string(),
     ))
 }
 
 /// Locks the tables, then runs `work`, which only reads, under a snapshot that shows their rows. Raises 40001 if that takes
 /// a later snapshot than the isolation level allows.
-pub fn reading<T>(tables: &[Oid], work: impl FnOnce() -> T) -> T {
+pub fn lock_and_read<T>(tables: &[Oid], work: impl FnOnce() -> T) -> T {
     match lock(tables) {
         None => work(),
         Some(table) if snapshot::is_repeatable_read() => raise(table),
@@ -69,9 +69,9 @@ pub fn reading<T>(tables: &[Oid], work: impl FnOnce() -> T) -> T {
     }
 }
 
-/// As [`reading`], but all queries of `work` share one snapshot, which also shows the writes of the
+/// As [`lock_and_read`], but all queries of `work` share one snapshot, which also shows the writes of the
 /// calling statement. Otherwise a row that moves between two tables could appear twice or never.
-pub fn reading_consistently<T>(tables: &[Oid], work: impl FnOnce() -> T) -> T {
+pub fn lock_and_read_consistently<T>(tables: &[Oid], work: impl FnOnce() -> T) -> T {
     let mode = if snapshot::has_written() {
         // The new snapshot must be younger than a migration that these locks wait for.
         lock(tables);
@@ -79,12 +79,12 @@ pub fn reading_consistently<T>(tables: &[Oid], work: impl FnOnce() -> T) -> T {
     } else {
         Snapshot::Active
     };
-    mode.run(|| reading(tables, work))
+    mode.run(|| lock_and_read(tables, work))
 }
 
 /// Locks the tables, and raises 40001 unless the active snapshot shows their rows. It is for a caller that cannot change
 /// its snapshot.
-pub fn refuse(tables: &[Oid]) {
+pub fn require_not_rewritten(tables: &[Oid]) {
     if let Some(table) = lock(tables) {
         raise(table);
     }

@@ -14,7 +14,7 @@ pub fn subtransaction() -> SubTransactionId {
 }
 
 /// Calls `forget` at each rollback of a subtransaction from now on, and with 0 at each end of a transaction.
-pub fn tell(forget: &'static Forget) {
+pub fn subscribe(forget: &'static Forget) {
     let argument = std::ptr::from_ref(forget).cast_mut().cast();
     // SAFETY: the callbacks and their argument live as long as the library, which is never unloaded.
     unsafe {

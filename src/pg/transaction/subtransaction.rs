@@ -59,7 +59,7 @@ pub fn attempt_unless_locked<T>(work: impl FnOnce() -> T) -> Result<T, String> {
 }
 
 /// Runs `work`, undoes its changes to the database, and returns its value. Raises its ERROR.
-pub fn rehearse<T>(work: impl FnOnce() -> T) -> T {
+pub fn run_and_roll_back<T>(work: impl FnOnce() -> T) -> T {
     run(false, work).unwrap_or_else(|error| error.rethrow())
 }
 

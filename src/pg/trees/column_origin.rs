@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use std::ffi::{CStr, c_void};
 
 /// A table's OID and the number of its column.
-pub type Origin = (u32, i16);
+pub type ColumnOrigin = (u32, i16);
 
 #[derive(Default)]
 struct OriginSearch {
@@ -15,11 +15,11 @@ struct OriginSearch {
     queries: Vec<*mut Query>,
     /// The views that are being searched. Views can read each other in a circle.
     views: Vec<Oid>,
-    found: BTreeSet<Origin>,
+    found: BTreeSet<ColumnOrigin>,
 }
 
 /// Follows a column through joins, subqueries, WITH queries and other views. Conditions do not count.
-pub fn of(relation: Oid, column: i16) -> BTreeSet<Origin> {
+pub fn of(relation: Oid, column: i16) -> BTreeSet<ColumnOrigin> {
     let mut search = OriginSearch::default();
     search.relation(relation, column);
     search.found

@@ -7,7 +7,7 @@ use pgrx::{PgList, is_a};
 use std::ptr::null_mut;
 
 /// An object that a statement changes or drops.
-pub enum Target {
+pub enum DdlTarget {
     Relation(Oid),
     Schema(String),
     Type(Oid),
@@ -18,7 +18,7 @@ pub enum Target {
 }
 
 #[derive(Default, PartialEq)]
-pub enum Action {
+pub enum DdlAction {
     /// Adds columns or a primary key, or changes defaults or NOT NULL.
     Adjust,
     #[default]
@@ -38,9 +38,9 @@ pub enum Action {
 }
 
 #[derive(Default)]
-pub struct Command {
-    pub action: Action,
-    pub targets: Vec<Target>,
+pub struct DdlCommand {
+    pub action: DdlAction,
+    pub targets: Vec<DdlTarget>,
     /// The lock that PostgreSQL takes before all others, on the first target.
     pub lock: Option<pg_sys::LOCKMODE>,
     /// Columns that get another type.
@@ -54,16 +54,16 @@ pub struct Command {
 }
 
 /// The call of an event trigger.
-pub struct Event(*mut Node);
+pub struct DdlEvent(*mut Node);
 
-impl Event {
+impl DdlEvent {
     /// Returns `None` outside an event trigger, and during `pg_upgrade`.
-    pub fn of(call: &pg_sys::FunctionCallInfo) -> Option<Event> {
+    pub fn of(call: &pg_sys::FunctionCallInfo) -> Option<DdlEvent> {
         // SAFETY: PostgreSQL passes a valid call, whose context is NULL or a node. The tag of a node tells its struct.
         unsafe {
             let context = (**call).context;
             (is_a(context, NodeTag::T_EventTriggerData) && !pg_sys::IsBinaryUpgrade)
-                .then(|| Event((*context.cast::<pg_sys::EventTriggerData>()).parsetree))
+                .then(|| DdlEvent((*context.cast::<pg_sys::EventTriggerData>()).parsetree))
         }
     }
 
@@ -96,7 +96,7 @@ impl Event {
     }
 
     /// Returns the view of a finished CREATE OR REPLACE VIEW.
-    pub fn replaced_view(&self) -> Option<Target> {
+    pub fn replaced_view(&self) -> Option<DdlTarget> {
         // SAFETY: the tag of a node tells its struct, and the tree lives as long as the statement.
         unsafe {
             if !self.creates_view() {
@@ -122,7 +122,7 @@ impl Event {
 
     /// Resolves the statement's names under the caller's search path, without locks. Returns `None` for statements that
     /// cannot affect an engine.
-    pub fn command(&self) -> Option<Command> {
+    pub fn command(&self) -> Option<DdlCommand> {
         let node = self.0;
         // SAFETY: the tag of a node tells its struct, and the tree lives as long as the statement.
         unsafe {
@@ -131,7 +131,7 @@ impl Event {
                 NodeTag::T_RenameStmt => {
                     let rename = &*node.cast::<pg_sys::RenameStmt>();
                     let mut command = renaming(match rename.renameType {
-                        Object::OBJECT_SCHEMA => Target::Schema(text(rename.subname)?),
+                        Object::OBJECT_SCHEMA => DdlTarget::Schema(text(rename.subname)?),
                         Object::OBJECT_TABCONSTRAINT => return None,
                         kind => {
                             relation(rename.relation).or_else(|| object(kind, rename.object))?
@@ -154,30 +154,30 @@ impl Event {
                 }
                 NodeTag::T_AlterEnumStmt => {
                     let alter = &*node.cast::<pg_sys::AlterEnumStmt>();
-                    let action = Action::RenameLabel(text(alter.oldVal)?);
+                    let action = DdlAction::RenameLabel(text(alter.oldVal)?);
                     command(action, object(Object::OBJECT_TYPE, alter.typeName.cast()))
                 }
                 NodeTag::T_AlterFunctionStmt => {
                     let function = (*node.cast::<pg_sys::AlterFunctionStmt>()).func;
                     command(
-                        Action::Alter,
+                        DdlAction::Alter,
                         object(Object::OBJECT_FUNCTION, function.cast()),
                     )
                 }
-                NodeTag::T_CreateStmt => command(Action::CreateTable, parents(node)),
+                NodeTag::T_CreateStmt => command(DdlAction::CreateTable, parents(node)),
                 // The statements inside it fire no event trigger.
                 NodeTag::T_CreateSchemaStmt => {
                     let parts = items((*node.cast::<pg_sys::CreateSchemaStmt>()).schemaElts);
-                    command(Action::CreateTable, parts.flat_map(|part| parents(part)))
+                    command(DdlAction::CreateTable, parts.flat_map(|part| parents(part)))
                 }
-                NodeTag::T_CreateTableAsStmt => command(Action::CreateTable, None),
+                NodeTag::T_CreateTableAsStmt => command(DdlAction::CreateTable, None),
                 NodeTag::T_DropStmt => dropping(&*node.cast())?,
                 NodeTag::T_DropOwnedStmt => {
                     let roles = items((*node.cast::<pg_sys::DropOwnedStmt>()).roles);
                     let role = |role: *mut pg_sys::RoleSpec| {
-                        Target::Role(pg_sys::get_rolespec_oid(role, true))
+                        DdlTarget::Role(pg_sys::get_rolespec_oid(role, true))
                     };
-                    command(Action::Cascade, roles.map(role))
+                    command(DdlAction::Cascade, roles.map(role))
                 }
                 _ => return None,
             })
@@ -185,24 +185,24 @@ impl Event {
     }
 }
 
-fn command(action: Action, targets: impl IntoIterator<Item = Target>) -> Command {
-    Command {
+fn command(action: DdlAction, targets: impl IntoIterator<Item = DdlTarget>) -> DdlCommand {
+    DdlCommand {
         action,
         targets: Vec::from_iter(targets),
-        ..Command::default()
+        ..DdlCommand::default()
     }
 }
 
 /// Returns the schema that holds an extension's types, functions and operators.
-fn schema_of(extension: &str) -> Option<Target> {
+fn schema_of(extension: &str) -> Option<DdlTarget> {
     let sql = "SELECT nspname::text FROM pg_extension JOIN pg_namespace n ON n.oid = extnamespace WHERE extname = $1::name";
-    query::value(sql, &[extension.into()]).map(Target::Schema)
+    query::value(sql, &[extension.into()]).map(DdlTarget::Schema)
 }
 
-fn renaming(target: Target) -> Command {
-    Command {
+fn renaming(target: DdlTarget) -> DdlCommand {
+    DdlCommand {
         lock: Some(pg_sys::AccessExclusiveLock as pg_sys::LOCKMODE),
-        ..command(Action::Rename, [target])
+        ..command(DdlAction::Rename, [target])
     }
 }
 
@@ -210,7 +210,7 @@ fn renaming(target: Target) -> Command {
 ///
 /// # Safety
 /// `statement` is part of a raw parse tree.
-unsafe fn parents(statement: *mut Node) -> Vec<Target> {
+unsafe fn parents(statement: *mut Node) -> Vec<DdlTarget> {
     // SAFETY: the tag of a node tells its struct.
     unsafe {
         if !is_a(statement, NodeTag::T_CreateStmt) {
@@ -224,10 +224,10 @@ unsafe fn parents(statement: *mut Node) -> Vec<Target> {
 
 /// # Safety
 /// The statement is part of a raw parse tree.
-unsafe fn alter_table(statement: &pg_sys::AlterTableStmt) -> Option<Command> {
+unsafe fn alter_table(statement: &pg_sys::AlterTableStmt) -> Option<DdlCommand> {
     // SAFETY: the grammar gives each kind of subcommand the definition that it is cast to here.
     unsafe {
-        let mut command = command(Action::Adjust, [relation(statement.relation)?]);
+        let mut command = command(DdlAction::Adjust, [relation(statement.relation)?]);
         let mut matters = false;
         for part in items::<pg_sys::AlterTableCmd>(statement.cmds).map(|part| &*part) {
             match part.subtype {
@@ -242,7 +242,7 @@ unsafe fn alter_table(statement: &pg_sys::AlterTableStmt) -> Option<Command> {
                         == pg_sys::ConstrType::CONSTR_PRIMARY => {}
                 Alter::AT_ColumnDefault => command.defaulted.extend(text(part.name)),
                 Alter::AT_DropColumn | Alter::AT_DropConstraint | Alter::AT_ChangeOwner => {
-                    command.action = Action::Alter
+                    command.action = DdlAction::Alter
                 }
                 Alter::AT_AlterColumnType => {
                     let (column, using) = (
@@ -253,17 +253,17 @@ unsafe fn alter_table(statement: &pg_sys::AlterTableStmt) -> Option<Command> {
                         command.rewritten.push(column.clone());
                     }
                     command.retyped.push(column);
-                    command.action = Action::Alter;
+                    command.action = DdlAction::Alter;
                 }
                 #[cfg(not(any(feature = "pg15", feature = "pg16")))]
                 Alter::AT_SetExpression => {
                     command.retyped.extend(text(part.name));
                     command.rewritten.extend(text(part.name));
-                    command.action = Action::Alter;
+                    command.action = DdlAction::Alter;
                 }
                 Alter::AT_AddInherit | Alter::AT_DropInherit => {
                     command.targets.extend(relation(part.def.cast()));
-                    command.action = Action::Alter;
+                    command.action = DdlAction::Alter;
                 }
                 Alter::AT_AttachPartition
                 | Alter::AT_DetachPartition
@@ -271,9 +271,9 @@ unsafe fn alter_table(statement: &pg_sys::AlterTableStmt) -> Option<Command> {
                     let partition = &*part.def.cast::<pg_sys::PartitionCmd>();
                     command.targets.extend(relation(partition.name));
                     command.action = match part.subtype {
-                        Alter::AT_AttachPartition => Action::Attach,
-                        _ if partition.concurrent => Action::DetachConcurrently,
-                        _ => Action::Alter,
+                        Alter::AT_AttachPartition => DdlAction::Attach,
+                        _ if partition.concurrent => DdlAction::DetachConcurrently,
+                        _ => DdlAction::Alter,
                     };
                 }
                 _ => continue,
@@ -300,7 +300,7 @@ unsafe fn is_cast_of(mut node: *mut Node, column: &str) -> bool {
 
 /// # Safety
 /// The statement is part of a raw parse tree.
-unsafe fn dropping(statement: &pg_sys::DropStmt) -> Option<Command> {
+unsafe fn dropping(statement: &pg_sys::DropStmt) -> Option<DdlCommand> {
     let kind = statement.removeType;
     // SAFETY: the statement lists objects of its kind.
     let mut targets: Vec<_> = unsafe {
@@ -310,15 +310,15 @@ unsafe fn dropping(statement: &pg_sys::DropStmt) -> Option<Command> {
     };
     let cascades = statement.behavior == pg_sys::DropBehavior::DROP_CASCADE;
     let action = match (kind, targets.first()?) {
-        (Object::OBJECT_TABLE | Object::OBJECT_SCHEMA, _) if cascades => Action::Cascade,
-        (_, Target::Relation(index)) if statement.concurrent => {
-            Action::DropIndexConcurrently(*index)
+        (Object::OBJECT_TABLE | Object::OBJECT_SCHEMA, _) if cascades => DdlAction::Cascade,
+        (_, DdlTarget::Relation(index)) if statement.concurrent => {
+            DdlAction::DropIndexConcurrently(*index)
         }
-        (Object::OBJECT_TABLE, _) => Action::DropTable,
-        _ => Action::Drop,
+        (Object::OBJECT_TABLE, _) => DdlAction::DropTable,
+        _ => DdlAction::Drop,
     };
     for target in &mut targets {
-        if let (Object::OBJECT_INDEX, Target::Relation(index)) = (kind, target) {
+        if let (Object::OBJECT_INDEX, DdlTarget::Relation(index)) = (kind, target) {
             // SAFETY: a look-up that answers InvalidOid for other relations than indexes.
             *index = unsafe { pg_sys::IndexGetRelation(*index, true) };
         }
@@ -328,7 +328,7 @@ unsafe fn dropping(statement: &pg_sys::DropStmt) -> Option<Command> {
 
 /// # Safety
 /// `name` is the node by which the grammar names an object of this kind, or NULL.
-unsafe fn object(kind: Object::Type, name: *mut Node) -> Option<Target> {
+unsafe fn object(kind: Object::Type, name: *mut Node) -> Option<DdlTarget> {
     if name.is_null() {
         return None;
     }
@@ -340,10 +340,10 @@ unsafe fn object(kind: Object::Type, name: *mut Node) -> Option<Target> {
             | Object::OBJECT_MATVIEW
             | Object::OBJECT_INDEX => relation(pg_sys::makeRangeVarFromNameList(name.cast())),
             Object::OBJECT_SCHEMA => {
-                text((*name.cast::<pg_sys::String>()).sval).map(Target::Schema)
+                text((*name.cast::<pg_sys::String>()).sval).map(DdlTarget::Schema)
             }
             Object::OBJECT_FUNCTION | Object::OBJECT_ROUTINE => {
-                last_name((*name.cast::<pg_sys::ObjectWithArgs>()).objname).map(Target::Function)
+                last_name((*name.cast::<pg_sys::ObjectWithArgs>()).objname).map(DdlTarget::Function)
             }
             Object::OBJECT_TYPE | Object::OBJECT_DOMAIN => {
                 let name = if is_a(name, NodeTag::T_TypeName) {
@@ -352,7 +352,7 @@ unsafe fn object(kind: Object::Type, name: *mut Node) -> Option<Target> {
                     pg_sys::makeTypeNameFromNameList(name.cast())
                 };
                 let oid = pg_sys::LookupTypeNameOid(null_mut(), name, true);
-                (oid != Oid::INVALID).then_some(Target::Type(oid))
+                (oid != Oid::INVALID).then_some(DdlTarget::Type(oid))
             }
             _ => None,
         }
@@ -361,13 +361,13 @@ unsafe fn object(kind: Object::Type, name: *mut Node) -> Option<Target> {
 
 /// # Safety
 /// `name` is valid or NULL.
-unsafe fn relation(name: *mut pg_sys::RangeVar) -> Option<Target> {
+unsafe fn relation(name: *mut pg_sys::RangeVar) -> Option<DdlTarget> {
     let missing_ok = pg_sys::RVROption::RVR_MISSING_OK;
     // SAFETY: as the caller says.
     let oid = unsafe {
         pg_sys::RangeVarGetRelidExtended(name.as_ref()?, 0, missing_ok, None, null_mut())
     };
-    (oid != Oid::INVALID).then_some(Target::Relation(oid))
+    (oid != Oid::INVALID).then_some(DdlTarget::Relation(oid))
 }
 
 /// # Safety

@@ -1,7 +1,7 @@
 //! Lets an expression over a table name that table, as in `comments.deleted_at IS NULL`, although its alias is `t`.
 
 use crate::error;
-use crate::pg::catalog::lookup::{Name, text};
+use crate::pg::catalog::lookup::{RelationName, text};
 use pgrx::pg_sys::{self, ColumnRef, Node, NodeTag, ParseNamespaceItem, ParseState};
 use pgrx::{PgList, is_a, pg_guard};
 use std::ffi::{CStr, c_void};
@@ -52,7 +52,7 @@ unsafe fn column(state: *mut ParseState, reference: &ColumnRef) -> Option<*mut N
             (outermost, levels) = ((*outermost).parentParseState, levels + 1);
         }
         let item = PgList::<ParseNamespaceItem>::from_pg((*outermost).p_namespace).head()?;
-        let table = Name::of((*(*item).p_rte).relid)?;
+        let table = RelationName::of((*(*item).p_rte).relid)?;
         let name = |field: *mut Node| {
             is_a(field, NodeTag::T_String).then(|| (*field.cast::<pg_sys::String>()).sval)
         };

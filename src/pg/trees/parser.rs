@@ -34,13 +34,13 @@ pub enum StatementKind {
     Other,
 }
 
-pub struct Statement {
+pub struct ParsedStatement {
     pub text: String,
     pub kind: StatementKind,
 }
 
 /// Splits `text` into statements. PostgreSQL raises syntax errors itself.
-pub fn split(text: &str) -> Vec<Statement> {
+pub fn split(text: &str) -> Vec<ParsedStatement> {
     let source = CString::new(text).unwrap_or_default();
     // SAFETY: raw_parser reads a NUL-terminated string and returns a list of RawStmt in the current
     // memory context; the tree is only read, and `source` outlives it.
@@ -56,7 +56,7 @@ pub fn split(text: &str) -> Vec<Statement> {
                 } else {
                     start + length
                 };
-                Statement {
+                ParsedStatement {
                     text: text[start..end].trim().to_owned(),
                     kind: kind((*raw).stmt),
                 }

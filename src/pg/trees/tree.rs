@@ -9,23 +9,23 @@ use std::collections::BTreeSet;
 use std::ffi::c_void;
 
 /// An expression without its casts.
-pub enum Term {
+pub enum ExpressionTerm {
     Column,
     Text(String),
     Number(String),
     /// A function or an operator of PostgreSQL, with its arguments.
-    Call(String, Vec<Term>),
+    Call(String, Vec<ExpressionTerm>),
     /// Any other function, without its schema.
-    UserCall(String, Vec<Term>),
+    UserCall(String, Vec<ExpressionTerm>),
     /// `term = ANY (ARRAY[…])`.
-    OneOf(Box<Term>, Vec<Term>),
-    And(Vec<Term>),
+    OneOf(Box<ExpressionTerm>, Vec<ExpressionTerm>),
+    And(Vec<ExpressionTerm>),
     Other,
 }
 
-impl Term {
+impl ExpressionTerm {
     /// Reads a `pg_node_tree` of the catalog.
-    pub fn stored(tree: &str) -> Term {
+    pub fn stored(tree: &str) -> ExpressionTerm {
         // SAFETY: PostgreSQL wrote the tree of an analyzed expression.
         unsafe { term(read(tree)) }
     }
@@ -44,7 +44,7 @@ unsafe fn read(tree: &str) -> *mut Node {
 
 /// # Safety
 /// `node` is an analyzed expression.
-unsafe fn term(node: *mut Node) -> Term {
+unsafe fn term(node: *mut Node) -> ExpressionTerm {
     // SAFETY: the tag of a node tells its struct, and the functions and operators of a stored tree exist.
     unsafe {
         pg_sys::check_stack_depth();
@@ -54,13 +54,15 @@ unsafe fn term(node: *mut Node) -> Term {
                 .map(|one| term(one))
                 .collect::<Vec<_>>()
         };
-        let call = |name, arguments| Term::Call(text(name).unwrap_or_default(), terms(arguments));
+        let call = |name, arguments| {
+            ExpressionTerm::Call(text(name).unwrap_or_default(), terms(arguments))
+        };
         match (*node).type_ {
-            NodeTag::T_Var => Term::Column,
+            NodeTag::T_Var => ExpressionTerm::Column,
             NodeTag::T_Const => constant(&*node.cast()),
             NodeTag::T_RelabelType => term((*node.cast::<pg_sys::RelabelType>()).arg.cast()),
             NodeTag::T_FuncExpr => match &*node.cast::<pg_sys::FuncExpr>() {
-                function if !is_builtin(function.funcid) => Term::UserCall(
+                function if !is_builtin(function.funcid) => ExpressionTerm::UserCall(
                     text(pg_sys::get_func_name(function.funcid)).unwrap_or_default(),
                     terms(function.args),
                 ),
@@ -69,15 +71,15 @@ unsafe fn term(node: *mut Node) -> Term {
                 }
                 // A cast of a column can change its value.
                 cast => match terms(cast.args).into_iter().next() {
-                    Some(number @ Term::Number(_)) => number,
-                    _ => Term::Other,
+                    Some(number @ ExpressionTerm::Number(_)) => number,
+                    _ => ExpressionTerm::Other,
                 },
             },
             NodeTag::T_OpExpr => match &*node.cast::<pg_sys::OpExpr>() {
                 operator if is_builtin(operator.opno) => {
                     call(pg_sys::get_opname(operator.opno), operator.args)
                 }
-                _ => Term::Other,
+                _ => ExpressionTerm::Other,
             },
             NodeTag::T_ScalarArrayOpExpr => {
                 let test = &*node.cast::<pg_sys::ScalarArrayOpExpr>();
@@ -89,33 +91,35 @@ unsafe fn term(node: *mut Node) -> Term {
                 let is_equality = is_builtin(test.opno)
                     && text(pg_sys::get_opname(test.opno)).as_deref() == Some("=");
                 if test.useOr && is_equality && is_a(list, NodeTag::T_ArrayExpr) {
-                    Term::OneOf(
+                    ExpressionTerm::OneOf(
                         Box::new(term(arguments[0])),
                         terms((*list.cast::<pg_sys::ArrayExpr>()).elements),
                     )
                 } else {
-                    Term::Other
+                    ExpressionTerm::Other
                 }
             }
             NodeTag::T_BoolExpr => match &*node.cast::<pg_sys::BoolExpr>() {
-                all if all.boolop == pg_sys::BoolExprType::AND_EXPR => Term::And(terms(all.args)),
-                _ => Term::Other,
+                all if all.boolop == pg_sys::BoolExprType::AND_EXPR => {
+                    ExpressionTerm::And(terms(all.args))
+                }
+                _ => ExpressionTerm::Other,
             },
-            _ => Term::Other,
+            _ => ExpressionTerm::Other,
         }
     }
 }
 
-fn constant(constant: &pg_sys::Const) -> Term {
+fn constant(constant: &pg_sys::Const) -> ExpressionTerm {
     // SAFETY: a constant that is not NULL has a value of its type.
     let value = || unsafe { output(constant.constvalue, constant.consttype) };
     match constant.consttype {
-        _ if constant.constisnull => Term::Other,
-        pg_sys::TEXTOID | pg_sys::VARCHAROID => Term::Text(value()),
+        _ if constant.constisnull => ExpressionTerm::Other,
+        pg_sys::TEXTOID | pg_sys::VARCHAROID => ExpressionTerm::Text(value()),
         pg_sys::INT2OID | pg_sys::INT4OID | pg_sys::INT8OID | pg_sys::NUMERICOID => {
-            Term::Number(value())
+            ExpressionTerm::Number(value())
         }
-        _ => Term::Other,
+        _ => ExpressionTerm::Other,
     }
 }
 
@@ -183,7 +187,7 @@ unsafe fn visit(node: *mut Node, context: *mut c_void) -> bool {
             }
         } else if is_a(node, NodeTag::T_Const) {
             let value = &*node.cast::<pg_sys::Const>();
-            if let Term::Text(text) = constant(value) {
+            if let ExpressionTerm::Text(text) = constant(value) {
                 labels.texts.push(text);
             } else if [pg_sys::TEXTARRAYOID, pg_sys::VARCHARARRAYOID].contains(&value.consttype) {
                 let items = Vec::<Option<String>>::from_datum(value.constvalue, value.constisnull);

@@ -1,11 +1,11 @@
 //! Reads from a parse tree which triggers a statement drops, disables or enables.
 
 use crate::pg::catalog::lookup::text;
-use crate::pg::trees::ddl_command::Event;
+use crate::pg::trees::ddl_command::DdlEvent;
 use pgrx::PgList;
 use pgrx::pg_sys::{self, AlterTableType as Alter, NodeTag, Oid};
 
-pub struct Switch {
+pub struct TriggerSwitch {
     /// `None` stands for all triggers.
     pub trigger: Option<String>,
     /// The trigger fires in ordinary sessions afterwards.
@@ -16,12 +16,12 @@ pub struct TriggerCommand {
     pub table: Oid,
     /// The lock that the statement takes.
     pub lock: pg_sys::LOCKMODE,
-    pub switches: Vec<Switch>,
+    pub switches: Vec<TriggerSwitch>,
 }
 
 impl TriggerCommand {
     /// Resolves the table's name under the caller's search path, without a lock.
-    pub fn of(event: &Event) -> Option<TriggerCommand> {
+    pub fn of(event: &DdlEvent) -> Option<TriggerCommand> {
         let node = event.tree();
         // SAFETY: the tag of a node tells its struct. DROP TRIGGER has one list of names, whose last is the trigger's.
         unsafe {
@@ -51,7 +51,7 @@ impl TriggerCommand {
                     (
                         pg_sys::makeRangeVarFromNameList(table),
                         lock,
-                        vec![Switch {
+                        vec![TriggerSwitch {
                             trigger,
                             is_on: false,
                         }],
@@ -73,7 +73,7 @@ impl TriggerCommand {
 
 /// # Safety
 /// The subcommand is part of a raw parse tree.
-unsafe fn switch(part: &pg_sys::AlterTableCmd) -> Option<Switch> {
+unsafe fn switch(part: &pg_sys::AlterTableCmd) -> Option<TriggerSwitch> {
     let is_on = match part.subtype {
         Alter::AT_EnableTrig
         | Alter::AT_EnableAlwaysTrig
@@ -86,7 +86,7 @@ unsafe fn switch(part: &pg_sys::AlterTableCmd) -> Option<Switch> {
         _ => return None,
     };
     // SAFETY: the name is NULL or NUL-terminated.
-    Some(Switch {
+    Some(TriggerSwitch {
         trigger: unsafe { text(part.name) },
         is_on,
     })

@@ -17,7 +17,7 @@ const VIEW_QUERY: &str = "
 SELECT convert_to(ev_action::text, getdatabaseencoding()) FROM pg_rewrite WHERE ev_class = $1 AND ev_type = '1'";
 
 #[derive(Default)]
-pub struct Inputs {
+pub struct ViewInputs {
     /// The numbers of the columns that are read, by table or view.
     columns: HashMap<Oid, BTreeSet<i16>>,
     /// The query calls a function of the application that may read any table.
@@ -27,14 +27,14 @@ pub struct Inputs {
 /// A view whose WHERE clause ends in `AND EXISTS (SELECT FROM relation WHERE …)`.
 pub struct FilteredView {
     /// The inputs of the view without that test.
-    pub rows: Inputs,
-    pub filter: Inputs,
+    pub rows: ViewInputs,
+    pub filter: ViewInputs,
     pub filter_relation: Oid,
     /// The columns of that relation, in the order in which the test names them.
     pub filter_columns: Vec<i16>,
 }
 
-impl Inputs {
+impl ViewInputs {
     /// Returns the tables and views that are read, the oldest first.
     pub fn relations(&self) -> Vec<Oid> {
         let mut all: Vec<_> = self.columns.keys().copied().collect();
@@ -121,7 +121,7 @@ struct InputSearch {
     used: Vec<HashMap<usize, BTreeSet<i16>>>,
     /// The views that are being searched. On PostgreSQL 15, each view has itself in its range table.
     views: Vec<Oid>,
-    found: Inputs,
+    found: ViewInputs,
 }
 
 impl InputSearch {

@@ -7,7 +7,7 @@ pub mod chains;
 pub mod pages;
 pub mod walk;
 
-use super::outcome::Outcome;
+use super::outcome::TaskOutcome;
 use super::progress;
 use crate::pg::query::Snapshot;
 use serde::de::DeserializeOwned;
@@ -20,7 +20,7 @@ pub const SLICE: i64 = 5_000;
 const DAY_SECONDS: f64 = 86_400.0;
 
 #[derive(Default, Serialize, Deserialize)]
-struct Cursor<Place> {
+struct VerificationCursor<Place> {
     place: Place,
     /// The rows that slices covered since the task last finished.
     done: i64,
@@ -29,7 +29,7 @@ struct Cursor<Place> {
 }
 
 /// Checks up to `limit` new rows and `limit` others. Returns `None` for a table that is to be checked whole.
-pub fn step<W: Walk>(task: &str, walk: &W, limit: i64) -> Option<Outcome> {
+pub fn step<W: Walk>(task: &str, walk: &W, limit: i64) -> Option<TaskOutcome> {
     // The size of the table and its slices must come from one snapshot.
     let _snapshot = Snapshot::Active.enter();
     let rows = walk.rows();
@@ -39,7 +39,7 @@ pub fn step<W: Walk>(task: &str, walk: &W, limit: i64) -> Option<Outcome> {
     }
     let stored = progress::slices(task);
     let mut marks = read(&stored.marks).unwrap_or_else(|| walk.end());
-    let mut cursor: Cursor<W::Place> = read(&stored.place).unwrap_or_default();
+    let mut cursor: VerificationCursor<W::Place> = read(&stored.place).unwrap_or_default();
     let due = if cursor.has_passed {
         share(rows, stored.seconds)
     } else {
@@ -57,14 +57,14 @@ pub fn step<W: Walk>(task: &str, walk: &W, limit: i64) -> Option<Outcome> {
     let result = check();
     let round = stored.seconds * rows as f64 / cursor.done.clamp(1, rows) as f64;
     let (outcome, round) = match result {
-        Ok(true) => (Outcome::HasMore, Some(round as i64)),
+        Ok(true) => (TaskOutcome::HasMore, Some(round as i64)),
         Ok(false) => {
             (cursor.done, cursor.has_passed) = (0, true);
-            (Outcome::Done, Some(round as i64))
+            (TaskOutcome::Done, Some(round as i64))
         }
         Err(walk::Faults(count)) => {
             (cursor.done, cursor.has_passed) = (0, false);
-            (Outcome::faults(count), None)
+            (TaskOutcome::faults(count), None)
         }
     };
     let marks = Some(json!(marks)).filter(|marks| Some(marks) != stored.marks.as_ref());

@@ -19,15 +19,15 @@ WHERE c.relkind = 'r' AND c.oid = ANY ($1 || ARRAY(SELECT relid::oid FROM pg_par
 /// The page and the item of a `ctid`.
 type Tid = (i64, i64);
 
-struct Size {
+struct TableSize {
     pages: i64,
     rows_of_page: f64,
     rows: i64,
 }
 
-impl Size {
+impl TableSize {
     /// Estimates the rows. Statistics can be missing or old, so it also counts one page.
-    fn of(table: &Table) -> Size {
+    fn of(table: &Table) -> TableSize {
         let read = |row: &Record| {
             (
                 row.required(1),
@@ -46,7 +46,7 @@ impl Size {
         let counted = by_ranges(|| query::values::<i64>(&count, &[])).pop();
         let rows_of_page =
             by_statistics.max(counted.unwrap_or(0) as f64 / partitions.max(1) as f64);
-        Size {
+        TableSize {
             pages,
             rows_of_page,
             // The last page of a partition may be almost empty.
@@ -57,7 +57,7 @@ impl Size {
 
 pub struct Pages {
     parent: Table,
-    size: Size,
+    size: TableSize,
     /// The rows of the largest table, be it the parent or a child.
     rows: i64,
 }
@@ -66,11 +66,11 @@ impl Pages {
     /// Returns `None` if the parent is gone.
     pub fn of(parent: &str, children: &[String]) -> Option<Pages> {
         let parent = Table::parse(parent)?;
-        let size = Size::of(&parent);
+        let size = TableSize::of(&parent);
         let children = children.iter().filter_map(|child| Table::parse(child));
         let children = children.filter(|child| child.owner == parent.owner);
         let rows = children
-            .map(|child| Size::of(&child).rows)
+            .map(|child| TableSize::of(&child).rows)
             .fold(size.rows, i64::max);
         Some(Pages { parent, size, rows })
     }

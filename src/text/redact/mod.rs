@@ -27,7 +27,7 @@ pub enum TextKind {
 }
 
 /// Runs before each long step, with the bytes that the step may allocate. It can end the work with an error.
-pub type Guard = fn(usize);
+pub type MemoryGuard = fn(usize);
 
 /// The most memory that one byte of text takes as tokens, their matches and their marks.
 const BYTES_PER_BYTE: usize = 160;
@@ -41,7 +41,7 @@ pub struct Redactor<'a> {
     numbers: Vec<String>,
     kind: TextKind,
     mark: &'a str,
-    guard: Guard,
+    guard: MemoryGuard,
 }
 
 impl<'a> Redactor<'a> {
@@ -51,7 +51,7 @@ impl<'a> Redactor<'a> {
         contacts: &[String],
         kind: TextKind,
         mark: &'a str,
-        guard: Guard,
+        guard: MemoryGuard,
     ) -> Self {
         let is_short = |text: &&String| text.chars().nth(LONGEST_IDENTIFIER).is_none();
         let bytes = names

@@ -1,6 +1,6 @@
 //! The option `accepted` of a log: the columns and readers that its owner has seen and wants so.
 
-use crate::attachment::options::{self, Known};
+use crate::attachment::options::{self, OptionDefinition};
 use crate::attachment::table::Table;
 use crate::engines::audit::log::setup::auditor;
 use crate::engines::audit::log::{Log, table_name};
@@ -16,7 +16,7 @@ const NAME: &str = "accepted";
 const ACCEPTS: &str =
     "existing roles, and columns as schema.table.column, separated by commas and quoted as in SQL";
 
-pub const OPTION: Known = Known {
+pub const OPTION: OptionDefinition = OptionDefinition {
     name: NAME,
     accepts: ACCEPTS,
     default: None,

@@ -45,7 +45,7 @@ fn read_values(table: &Table) {
         })
     });
     all.extend(found.into_iter().flatten());
-    CHECK.remember(table, &with_present_names(table, all));
+    CHECK.store_finding(table, &with_present_names(table, all));
 }
 
 fn with_present_names(log: &Table, all: Sightings) -> Sightings {

@@ -1,10 +1,10 @@
 //! Erases the values of one row from its entries, in the table's log and in those that it used before.
 
-use super::reader::Reader;
-use super::record::Record;
+use super::reader::HistoryReader;
+use super::record::AuditedRow;
 use super::{former_logs, spelling};
 use crate::attachment::table::Table;
-use crate::engines::audit::log::removal::subjects::Subjects;
+use crate::engines::audit::log::removal::subjects::ErasureSubjects;
 use crate::engines::audit::log::removal::{erase::erase_subjects, postponed};
 use crate::engines::audit::log::sealing::seal;
 use crate::engines::audit::log::{Log, personal};
@@ -21,7 +21,7 @@ use std::rc::Rc;
 /// Returns the number of entries that lost their values, and of those that keep them. `log` limits this to one log.
 pub fn erase_record(table: Oid, key: &str, log: Option<Oid>) -> (i64, i64) {
     let readers = match log {
-        Some(_) => vec![Reader::of(table, log)],
+        Some(_) => vec![HistoryReader::of(table, log)],
         None => all_readers(table),
     };
     if let Some(log) = log {
@@ -37,7 +37,7 @@ pub fn erase_record(table: Oid, key: &str, log: Option<Oid>) -> (i64, i64) {
 }
 
 /// As [`erase_record`], for several rows in the logs of the readers. A log that waits is erased after its hold.
-pub fn erase_records(readers: &[Rc<Reader>], keys: &[String]) -> (i64, i64) {
+pub fn erase_records(readers: &[Rc<HistoryReader>], keys: &[String]) -> (i64, i64) {
     let mut sum = (0, 0);
     for reader in readers {
         if reader.is_present {
@@ -46,7 +46,7 @@ pub fn erase_records(readers: &[Rc<Reader>], keys: &[String]) -> (i64, i64) {
             access::warn_of_erasure(reader.log.table);
             continue;
         }
-        let records = keys.iter().map(|key| Record::new(reader.clone(), key));
+        let records = keys.iter().map(|key| AuditedRow::new(reader.clone(), key));
         let records = records
             .map(spelling::as_in_table)
             .flat_map(spelling::as_in_log);
@@ -71,9 +71,9 @@ pub fn erase_records(readers: &[Rc<Reader>], keys: &[String]) -> (i64, i64) {
 }
 
 /// Returns readers for the present log, and for each whose notes say that the table has left it.
-pub fn all_readers(table: Oid) -> Vec<Rc<Reader>> {
+pub fn all_readers(table: Oid) -> Vec<Rc<HistoryReader>> {
     let present = recording::present_log(table);
-    let mut readers = Vec::from_iter(present.map(|_| Reader::of(table, None)));
+    let mut readers = Vec::from_iter(present.map(|_| HistoryReader::of(table, None)));
     let names = readers
         .first()
         .map(|reader| reader.timeline.aliases.clone())
@@ -92,17 +92,17 @@ pub fn all_readers(table: Oid) -> Vec<Rc<Reader>> {
         .into_iter()
         .filter(|log| Some(*log) != present)
         .filter(has_left);
-    readers.extend(former.map(|log| Reader::new(table, Some(log), &names).into()));
+    readers.extend(former.map(|log| HistoryReader::new(table, Some(log), &names).into()));
     if readers.is_empty() {
         // This raises the error that the table is not recorded.
-        vec![Reader::of(table, None)]
+        vec![HistoryReader::of(table, None)]
     } else {
         readers
     }
 }
 
 /// Rows of other tables can have the same key, so an erasure is limited to these entries.
-fn own_entries(record: &Record) -> BTreeSet<String> {
+fn own_entries(record: &AuditedRow) -> BTreeSet<String> {
     record
         .changes()
         .into_iter()
@@ -114,7 +114,7 @@ fn own_entries(record: &Record) -> BTreeSet<String> {
 fn earlier_entries(
     logged: &LoggedTable,
     table: Oid,
-    rows: &[Record],
+    rows: &[AuditedRow],
 ) -> BTreeMap<String, BTreeSet<String>> {
     let keys: Vec<_> = rows.iter().flat_map(|row| row.key.ids.clone()).collect();
     let mut by_key = BTreeMap::<_, BTreeSet<_>>::new();
@@ -129,16 +129,16 @@ fn earlier_entries(
     by_key
 }
 
-fn postpone(record: &Record) {
+fn postpone(record: &AuditedRow) {
     let own = own_entries(record);
     for id in &record.key.ids {
         postponed::add(&record.reader.log, &personal::record(id), Some(&own));
     }
 }
 
-fn erase(reader: &Rc<Reader>, rows: &[Record]) -> (i64, i64) {
+fn erase(reader: &Rc<HistoryReader>, rows: &[AuditedRow]) -> (i64, i64) {
     let log = &reader.log;
-    seal::changing(log, || {
+    seal::with_changes_allowed(log, || {
         let mut records = BTreeMap::new();
         for row in rows {
             let own = own_entries(row);
@@ -149,12 +149,12 @@ fn erase(reader: &Rc<Reader>, rows: &[Record]) -> (i64, i64) {
         let is_of_table = &LoggedTable::of(reader.clone()).is_own;
         let erased = erase_subjects(
             log,
-            &Subjects::Chosen {
+            &ErasureSubjects::Chosen {
                 records,
                 is_of_table,
             },
         );
-        let changes = rows.iter().flat_map(Record::changes);
+        let changes = rows.iter().flat_map(AuditedRow::changes);
         let kept = changes.filter(|change| change.old.is_some() || change.new.is_some());
         (
             erased,

@@ -3,9 +3,9 @@
 
 use crate::attachment::argument;
 use crate::engines::audit::log::find;
-use crate::engines::audit::log::note::{self, Event};
+use crate::engines::audit::log::note::{self, NoteEvent};
 use crate::engines::audit::spec::AuditLog;
-use crate::pg::catalog::trigger_cache::{Registry, Remembered};
+use crate::pg::catalog::trigger_cache::{Cacheable, TriggerCache};
 use crate::pg::catalog::{lookup, side_table};
 use crate::pg::owner_rights::as_owner;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
@@ -15,7 +15,7 @@ struct FormerLogs {
     left: Vec<Oid>,
 }
 
-impl Remembered for FormerLogs {
+impl Cacheable for FormerLogs {
     /// Sealing a note announces a change of its log, and any table can have become a log.
     fn depends_on(&self, _table: Oid) -> bool {
         true
@@ -23,7 +23,7 @@ impl Remembered for FormerLogs {
 }
 
 backend_state! {
-    static KNOWN: &'static Registry<FormerLogs> = Registry::leak();
+    static KNOWN: &'static TriggerCache<FormerLogs> = TriggerCache::leak();
 }
 
 /// Returns the logs with a note that a recording has stopped.
@@ -42,7 +42,7 @@ fn was_left(log: &Oid) -> bool {
         let notes = as_owner(lookup::owner(*log)?, || note::in_table(&seals.name));
         notes
             .into_iter()
-            .find(|note| matches!(note.event, Event::RecordingStopped { .. }))
+            .find(|note| matches!(note.event, NoteEvent::RecordingStopped { .. }))
     };
     attempt_unless_locked(read).is_ok_and(|note| note.is_some())
 }

@@ -1,8 +1,8 @@
 //! Decides which entries count at a time. Those of one transaction count together, from the last of them.
 
-use super::reader::Reader;
+use super::reader::HistoryReader;
 use super::statements;
-use crate::engines::audit::reading::entry::{Entry, timestamp};
+use crate::engines::audit::reading::entry::{LogEntry, timestamp};
 use crate::pg::context::with_settings;
 use crate::pg::query;
 use crate::pg::transaction;
@@ -19,7 +19,7 @@ pub struct Instant {
 
 impl Instant {
     /// Finds all transactions that were open.
-    pub fn of_log(reader: &Reader, time: TimestampWithTimeZone) -> Instant {
+    pub fn of_log(reader: &HistoryReader, time: TimestampWithTimeZone) -> Instant {
         let mut open = BTreeSet::new();
         if reader.layout.has_exact_times() {
             let sql = reader.sql(statements::OPEN, None);
@@ -34,7 +34,11 @@ impl Instant {
     }
 
     /// Finds the transaction that was open among those of one row. The row's lock leaves only the last one in doubt.
-    pub fn of_row(reader: &Reader, time: TimestampWithTimeZone, changes: &[Entry]) -> Instant {
+    pub fn of_row(
+        reader: &HistoryReader,
+        time: TimestampWithTimeZone,
+        changes: &[LogEntry],
+    ) -> Instant {
         let open = BTreeSet::new();
         let mut instant = Instant { time, open };
         if let Some(last) = changes[..instant.count(changes)].last()
@@ -61,8 +65,8 @@ impl Instant {
     }
 
     /// Returns how many of a row's changes had happened.
-    pub fn count(&self, changes: &[Entry]) -> usize {
-        let counts = |change: &&Entry| {
+    pub fn count(&self, changes: &[LogEntry]) -> usize {
+        let counts = |change: &&LogEntry| {
             let start = change.origin.time;
             let is_open = |start| {
                 self.open
@@ -75,7 +79,7 @@ impl Instant {
     }
 
     /// Returns the version that the table's columns had.
-    pub fn version(&self, reader: &Reader) -> usize {
+    pub fn version(&self, reader: &HistoryReader) -> usize {
         let migrations = reader.timeline.columns.0.iter();
         let settled = LazyCell::new(|| settled_notes(reader, self.time));
         migrations
@@ -90,7 +94,7 @@ impl Instant {
 }
 
 /// Returns the time up to which notes count. Like entries, those of a transaction that was still at work do not.
-pub fn settled_notes(reader: &Reader, time: TimestampWithTimeZone) -> i64 {
+pub fn settled_notes(reader: &HistoryReader, time: TimestampWithTimeZone) -> i64 {
     let (notes, moment) = (&reader.timeline.notes, time.into_inner());
     // A note locks its chain until the commit, which leaves only the transaction of the last one in doubt.
     let last = notes.iter().find(|(at, _)| *at <= moment);
@@ -117,7 +121,7 @@ pub fn settled_notes(reader: &Reader, time: TimestampWithTimeZone) -> i64 {
 
 /// Checks whether the transaction with this start and id wrote an entry after the time.
 fn wrote_after(
-    reader: &Reader,
+    reader: &HistoryReader,
     time: TimestampWithTimeZone,
     start: TimestampWithTimeZone,
     id: Option<&str>,

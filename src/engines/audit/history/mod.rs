@@ -1,11 +1,12 @@
 //! Reads the history of an audited table from its log. This file has the SQL functions.
 //!
-//! A cached [`Reader`] has the table's former names and the prepared queries. [`Record`] finds the entries of one row, and
+//! A cached [`HistoryReader`] has the table's former names and the prepared queries. [`AuditedRow`] finds the entries of one row, and
 //! [`order`] sorts them. [`replay`] applies entries to rebuild a [`row`] or a whole [`table`] as of a given time. [`feed`]
 //! lists the changes of many rows, page by page.
 
 mod column_trail;
 pub(super) mod erase;
+mod eulerian_trail;
 mod feed;
 pub(super) mod former_logs;
 mod instant;
@@ -20,7 +21,6 @@ mod row;
 pub(super) mod spelling;
 mod statements;
 mod table;
-mod trail;
 pub(super) mod version;
 
 use super::reading::entry::timestamp;
@@ -35,8 +35,8 @@ use crate::pg::rows::stored_jsonb::StoredJsonb;
 use crate::pg::utf8::Utf8;
 use feed::{Feed, FeedRequest};
 use pgrx::prelude::*;
-use reader::Reader;
-use record::Record;
+use reader::HistoryReader;
+use record::AuditedRow;
 use std::rc::Rc;
 
 #[pg_extern(stable)]
@@ -61,7 +61,7 @@ fn audit_history(
     let _snapshot = Snapshot::showing_own_writes().enter();
     let changes = order::stored_changes(&find(target, key, log));
     materialized::TableIterator::new(changes.into_iter().map(|change| {
-        let word = change.word().to_owned();
+        let word = change.operation_name().to_owned();
         let images = [change.old, change.new];
         let columns = StoredJsonb::differing_keys(&images);
         let [old, new] = images;
@@ -119,7 +119,7 @@ fn audit_feed(
     };
     let feed = Feed::open(required(target, "target").oid(), request);
     TableIterator::new(Snapshot::Active.iterate(feed).map(|line| {
-        let word = line.entry.word().to_owned();
+        let word = line.entry.operation_name().to_owned();
         let origin = Rc::unwrap_or_clone(line.entry.origin);
         (
             line.entry.id,
@@ -188,10 +188,10 @@ fn verify_recording(
     TableIterator::new(Snapshot::Active.iterate(differences))
 }
 
-fn find(target: Option<Regclass>, key: Option<Short>, log: Option<Regclass>) -> Record {
+fn find(target: Option<Regclass>, key: Option<Short>, log: Option<Regclass>) -> AuditedRow {
     let (target, key) = (required(target, "target"), required(key, "key"));
-    spelling::as_in_table(Record::new(
-        Reader::of(target.oid(), log.map(Regclass::oid)),
+    spelling::as_in_table(AuditedRow::new(
+        HistoryReader::of(target.oid(), log.map(Regclass::oid)),
         &key,
     ))
 }

@@ -1,11 +1,11 @@
 //! Puts the changes of a row in order.
 
 use super::column_trail::{ImagePair, column_trail, state_before};
-use super::reader::{Reader, parsed};
-use super::record::Record;
-use super::trail::trail;
+use super::eulerian_trail::find;
+use super::reader::{HistoryReader, parsed};
+use super::record::AuditedRow;
 use crate::engines::audit::log::{KeyType, table_name};
-use crate::engines::audit::reading::entry::Entry;
+use crate::engines::audit::reading::entry::LogEntry;
 use crate::engines::audit::reading::image::{self, Image};
 use crate::engines::audit::recording::operation::Operation;
 use crate::pg::catalog::lookup;
@@ -17,12 +17,12 @@ use std::collections::HashMap;
 use std::rc::Rc;
 
 /// Returns the changes of the row, the oldest first.
-pub fn changes(record: &Record) -> Vec<Entry> {
+pub fn changes(record: &AuditedRow) -> Vec<LogEntry> {
     in_order(record, record.changes())
 }
 
 /// As [`changes`], for a caller that needs the stored images only. Parses them only if their values can decide the order.
-pub fn stored_changes(record: &Record) -> Vec<Entry<StoredJsonb>> {
+pub fn stored_changes(record: &AuditedRow) -> Vec<LogEntry<StoredJsonb>> {
     let mut changes = record.unparsed_changes();
     if record.reader.log.key_type() == KeyType::Integer {
         changes.sort_by_cached_key(|change| change.id.parse::<i64>().ok());
@@ -45,11 +45,11 @@ pub fn stored_changes(record: &Record) -> Vec<Entry<StoredJsonb>> {
     origins.filter_map(|one| stored.remove(&one)).collect()
 }
 
-fn in_order(record: &Record, mut changes: Vec<Entry>) -> Vec<Entry> {
+fn in_order(record: &AuditedRow, mut changes: Vec<LogEntry>) -> Vec<LogEntry> {
     order(&record.reader, &mut changes, None);
-    let (reader, mut listed) = (&record.reader, Vec::<Entry>::new());
+    let (reader, mut listed) = (&record.reader, Vec::<LogEntry>::new());
     for change in changes {
-        let removes = |last: &Entry| {
+        let removes = |last: &LogEntry| {
             let row = last.new.as_ref().map(|new| {
                 let moment = last.moment.unwrap_or(i64::MAX);
                 reader.timeline.columns.translate(new, moment, i64::MAX)
@@ -66,7 +66,7 @@ fn in_order(record: &Record, mut changes: Vec<Entry>) -> Vec<Entry> {
 
 /// Sorts the changes of one row, the oldest first. A transaction that ends with the values that it found has several
 /// possible orders. Earlier changes decide, or else `end`, the row after the last change.
-pub fn order(reader: &Reader, changes: &mut [Entry], end: Option<Option<&Image>>) {
+pub fn order(reader: &HistoryReader, changes: &mut [LogEntry], end: Option<Option<&Image>>) {
     // A sequence numbers an entry while the row is locked. A time can be only the start of a transaction.
     let is_numbered = reader.log.key_type() == KeyType::Integer;
     if is_numbered {
@@ -83,10 +83,10 @@ pub fn order(reader: &Reader, changes: &mut [Entry], end: Option<Option<&Image>>
     }
     let start = end.filter(|_| changes.len() > 1).and_then(|end| {
         let steps = all_images(changes)?;
-        Some(steps[trail(&steps, Some(end))?[0]][0].cloned())
+        Some(steps[find(&steps, Some(end))?[0]][0].cloned())
     });
     let mut state = start.as_ref().map(Option::as_ref);
-    for transaction in changes.chunk_by_mut(Entry::shares_transaction) {
+    for transaction in changes.chunk_by_mut(LogEntry::shares_transaction) {
         link(transaction, state);
         state = transaction
             .last()
@@ -98,7 +98,7 @@ pub fn order(reader: &Reader, changes: &mut [Entry], end: Option<Option<&Image>>
 }
 
 /// Checks whether a change can have followed one of another row or of the whole table.
-pub fn may_follow(reader: &Reader, change: &Entry, other: &Entry) -> bool {
+pub fn may_follow(reader: &HistoryReader, change: &LogEntry, other: &LogEntry) -> bool {
     match reader.log.key_type() {
         KeyType::Integer => change.id.parse::<i64>().ok() > other.id.parse().ok(),
         _ => change.moment >= other.moment,
@@ -106,18 +106,18 @@ pub fn may_follow(reader: &Reader, change: &Entry, other: &Entry) -> bool {
 }
 
 /// Orders the changes so that each starts with the row that the one before has left, if their images allow it.
-fn link(changes: &mut [Entry], start: Option<Option<&Image>>) {
+fn link(changes: &mut [LogEntry], start: Option<Option<&Image>>) {
     if changes.len() < 2 {
         return;
     }
-    if let Some(order) = all_images(changes).and_then(|steps| trail(&steps, start)) {
+    if let Some(order) = all_images(changes).and_then(|steps| find(&steps, start)) {
         rearrange(changes, order);
     }
 }
 
 /// Orders the changes of each transaction so that each replaces the values that the ones before have left.
-pub fn link_columns(changes: &mut [Entry], end: Option<Option<&Image>>) {
-    let transactions = changes.chunk_by(Entry::shares_transaction);
+pub fn link_columns(changes: &mut [LogEntry], end: Option<Option<&Image>>) {
+    let transactions = changes.chunk_by(LogEntry::shares_transaction);
     if transactions
         .clone()
         .all(|transaction| transaction.len() < 2)
@@ -143,12 +143,12 @@ pub fn link_columns(changes: &mut [Entry], end: Option<Option<&Image>>) {
     rearrange(changes, order);
 }
 
-fn all_images(changes: &[Entry]) -> Option<Vec<ImagePair<'_>>> {
+fn all_images(changes: &[LogEntry]) -> Option<Vec<ImagePair<'_>>> {
     changes.iter().map(images).collect()
 }
 
 /// Returns the row before and after a change, unless the entry lacks one of them.
-fn images(change: &Entry) -> Option<ImagePair<'_>> {
+fn images(change: &LogEntry) -> Option<ImagePair<'_>> {
     let old = if change.existed {
         Some(change.old.as_ref()?)
     } else {
@@ -162,7 +162,7 @@ fn images(change: &Entry) -> Option<ImagePair<'_>> {
     Some([old, new])
 }
 
-fn rearrange(changes: &mut [Entry], order: Vec<usize>) {
+fn rearrange(changes: &mut [LogEntry], order: Vec<usize>) {
     if !order.is_sorted() {
         let ordered: Vec<_> = order
             .into_iter()
@@ -173,7 +173,7 @@ fn rearrange(changes: &mut [Entry], order: Vec<usize>) {
 }
 
 /// Checks whether the row lies in `table`, which is the record's table or one of its partitions.
-fn is_in(reader: &Reader, table: pg_sys::Oid, row: Option<&Image>) -> bool {
+fn is_in(reader: &HistoryReader, table: pg_sys::Oid, row: Option<&Image>) -> bool {
     if table == reader.table {
         return true;
     }

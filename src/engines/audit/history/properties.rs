@@ -2,7 +2,7 @@
 
 use super::column_trail::{RowState, column_trail, state_before};
 use crate::engines::audit::log::note::ColumnChange;
-use crate::engines::audit::reading::columns::{ColumnHistory, Migration};
+use crate::engines::audit::reading::columns::{ColumnHistory, ColumnMigration};
 use crate::engines::audit::reading::image::Image;
 use proptest::collection::vec;
 use proptest::prelude::*;
@@ -36,7 +36,7 @@ fn migrate(steps: &[(u8, u8)]) -> (Vec<Image>, ColumnHistory) {
             after: listed(&row),
             fills,
         };
-        history.0.push(Migration {
+        history.0.push(ColumnMigration {
             at: number.into(),
             began: None,
             change,

@@ -7,11 +7,11 @@ use crate::engines::audit::log::note;
 use crate::engines::audit::log::personal::ValueFormat;
 use crate::engines::audit::log::sealing::{seal, stamps};
 use crate::engines::audit::log::{Log, OpenLog, table_name};
-use crate::engines::audit::reading::entry::{Entry, IMAGE_COLUMNS, OWN_COLUMNS};
+use crate::engines::audit::reading::entry::{IMAGE_COLUMNS, LogEntry, OWN_COLUMNS};
 use crate::engines::audit::reading::image;
 use crate::engines::audit::reading::key::KeyReader;
 use crate::engines::audit::reading::layout::EntryLayout;
-use crate::engines::audit::reading::names::Alias;
+use crate::engines::audit::reading::names::TableAlias;
 use crate::engines::audit::reading::timeline::Timeline;
 use crate::engines::audit::recording::entry_sql::BULK_IDS;
 use crate::engines::audit::recording::operation::Operation;
@@ -19,19 +19,19 @@ use crate::engines::audit::recording::{self, mapping};
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::Recording;
 use crate::error;
-use crate::pg::catalog::trigger_cache::{Registry, Remembered};
+use crate::pg::catalog::trigger_cache::{Cacheable, TriggerCache};
 use crate::pg::catalog::{self, quote_literal};
 use crate::pg::query::record::{Record, jsonb_text};
 use crate::pg::query::{Snapshot, Statement};
 use crate::pg::rows::stored_jsonb::StoredJsonb;
-use crate::text::holes;
+use crate::text::template;
 use pgrx::pg_sys::Oid;
 use pgrx::prelude::*;
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
-pub struct Reader {
+pub struct HistoryReader {
     pub table: Oid,
     pub owner: Oid,
     tables: Vec<Oid>,
@@ -63,7 +63,7 @@ pub struct Reader {
     pub is_open: Statement,
 }
 
-impl Remembered for RefCell<Rc<Reader>> {
+impl Cacheable for RefCell<Rc<HistoryReader>> {
     fn depends_on(&self, table: Oid) -> bool {
         let reader = self.borrow();
         table == reader.log.table || reader.tables.contains(&table)
@@ -71,18 +71,18 @@ impl Remembered for RefCell<Rc<Reader>> {
 }
 
 backend_state! {
-    static READERS: &'static Registry<RefCell<Rc<Reader>>> = Registry::leak();
+    static READERS: &'static TriggerCache<RefCell<Rc<HistoryReader>>> = TriggerCache::leak();
 }
 
-impl Reader {
+impl HistoryReader {
     /// `log` is needed where the table is no longer recorded in it.
-    pub fn of(table: Oid, log: Option<Oid>) -> Rc<Reader> {
+    pub fn of(table: Oid, log: Option<Oid>) -> Rc<HistoryReader> {
         // Opening the table takes in the news of its changes.
         drop(catalog::open(table));
         if log.is_some() && log != recording::present_log(table) {
-            return Reader::new(table, log, &[]).into();
+            return HistoryReader::new(table, log, &[]).into();
         }
-        let new = || Rc::new(Reader::new(table, None, &[]));
+        let new = || Rc::new(HistoryReader::new(table, None, &[]));
         let cached = READERS.with(|readers| readers.get(table, || RefCell::new(new())));
         let known = cached.borrow().clone();
         if known.may_be_copy && Snapshot::Latest.run(|| note::last(&known.log)) != known.last_note {
@@ -92,7 +92,7 @@ impl Reader {
     }
 
     /// `former` are names that the table is known to have had.
-    pub fn new(table: Oid, log: Option<Oid>, former: &[Alias]) -> Reader {
+    pub fn new(table: Oid, log: Option<Oid>, former: &[TableAlias]) -> HistoryReader {
         let relation = catalog::open(table);
         let present = recording::present_log(table);
         let Some(log) = log.or(present).map(Log::open) else {
@@ -131,7 +131,7 @@ impl Reader {
         key_names.sort_by_key(|names| names.iter().ne(key.columns.iter().map(|one| &one.name)));
         let unprepared = || Statement::new(String::new(), &[]);
         let recorded = recording.image_columns(table);
-        let mut reader = Reader {
+        let mut reader = HistoryReader {
             columns: recorded.into_iter().map(|column| column.name).collect(),
             virtual_columns: Table::existing(table).virtual_columns(),
             last_note,
@@ -190,7 +190,7 @@ impl Reader {
         self.timeline.columns.names(version, &self.columns)
     }
 
-    pub fn version_of(&self, change: &Entry) -> usize {
+    pub fn version_of(&self, change: &LogEntry) -> usize {
         self.timeline
             .columns
             .version(change.moment.unwrap_or(i64::MAX))
@@ -230,7 +230,7 @@ impl Reader {
     /// Fills the holes of one of the [`statements`].
     pub fn sql(&self, statement: &str, images: Option<&str>) -> String {
         let layout = &self.layout;
-        holes::fill(statement, |hole| {
+        template::fill(statement, |hole| {
             Some(match hole {
                 "id" if self.can_compare(Source::Key) => layout.column(&[Source::Key]),
                 "old_id" if self.can_compare(Source::OldKey) => layout.column(&[Source::OldKey]),
@@ -308,12 +308,12 @@ impl Reader {
     }
 
     /// Reads a row of the statements, unless it is about another table that had the name.
-    pub fn change(&self, row: &Record) -> Option<Entry<StoredJsonb>> {
+    pub fn change(&self, row: &Record) -> Option<LogEntry<StoredJsonb>> {
         let images = IMAGE_COLUMNS.map(|column| {
             let image = row.jsonb(column).filter(StoredJsonb::has_members)?;
             Some(image.without_nulls(&self.virtual_columns))
         });
-        let mut change = Entry::with_images(&self.layout, row, images);
+        let mut change = LogEntry::with_images(&self.layout, row, images);
         let table = self.table_of(&change)?;
         let is_about_row: bool = row.value(OWN_COLUMNS);
         let has_key = [1, 2].map(|offset| row.get(OWN_COLUMNS + offset));
@@ -328,11 +328,11 @@ impl Reader {
     }
 
     /// Returns the table or partition that the entry's statement named.
-    pub fn table_of<I>(&self, change: &Entry<I>) -> Option<Oid> {
+    pub fn table_of<I>(&self, change: &LogEntry<I>) -> Option<Oid> {
         Some(change.origin.among(&self.timeline.aliases)?.table)
     }
 }
 
-pub fn parsed(change: Entry<StoredJsonb>) -> Entry {
+pub fn parsed(change: LogEntry<StoredJsonb>) -> LogEntry {
     change.map(|stored| image::parse(&jsonb_text(&stored)?))
 }

@@ -1,10 +1,10 @@
 //! Finds the entries about one row of a recorded table.
 
-use super::reader::{Reader, parsed};
-use crate::engines::audit::reading::entry::{Entry, KEY_COLUMNS};
+use super::reader::{HistoryReader, parsed};
+use crate::engines::audit::reading::entry::{KEY_COLUMNS, LogEntry};
 use crate::engines::audit::reading::key::RowKey;
 use crate::pg::context::preferring_indexes;
-use crate::pg::query::{self, Record as Row};
+use crate::pg::query::{self, Record};
 use crate::pg::rows::jsonb_text::JsonbText;
 use crate::pg::rows::stored_jsonb::StoredJsonb;
 use crate::pg::transaction::rewrite;
@@ -12,30 +12,30 @@ use pgrx::datum::DatumWithOid;
 use serde_json::{Map, Value};
 use std::rc::Rc;
 
-pub struct Record {
-    pub reader: Rc<Reader>,
+pub struct AuditedRow {
+    pub reader: Rc<HistoryReader>,
     pub key: RowKey,
 }
 
-impl Record {
-    pub fn new(reader: Rc<Reader>, key: &str) -> Record {
-        Record {
+impl AuditedRow {
+    pub fn new(reader: Rc<HistoryReader>, key: &str) -> AuditedRow {
+        AuditedRow {
             key: reader.key.read(key),
             reader,
         }
     }
 
     /// Returns the changes that the current user may read, and each TRUNCATE of the table, in no order.
-    pub fn changes(&self) -> Vec<Entry> {
+    pub fn changes(&self) -> Vec<LogEntry> {
         self.unparsed_changes().into_iter().map(parsed).collect()
     }
 
-    /// As [`Record::changes`], with the stored images only.
-    pub fn unparsed_changes(&self) -> Vec<Entry<StoredJsonb>> {
+    /// As [`AuditedRow::changes`], with the stored images only.
+    pub fn unparsed_changes(&self) -> Vec<LogEntry<StoredJsonb>> {
         let changes = self.read();
         // A log that was rewritten after the snapshot looks empty, so only an empty result is in doubt.
         if changes.is_empty() {
-            rewrite::reading(&[self.reader.log.table], || self.read())
+            rewrite::lock_and_read(&[self.reader.log.table], || self.read())
         } else {
             changes
         }
@@ -74,7 +74,7 @@ impl Record {
             .collect()
     }
 
-    fn read(&self) -> Vec<Entry<StoredJsonb>> {
+    fn read(&self) -> Vec<LogEntry<StoredJsonb>> {
         // A log of few rows can hold huge bulk entries, which the planner does not expect a scan to read.
         let mut changes =
             preferring_indexes(|| self.read_unmoved().unwrap_or_else(|| self.read_by_images()));
@@ -85,7 +85,7 @@ impl Record {
     }
 
     /// Reads the usual history with one query. Returns `None` if an entry has no key, or has changed the key.
-    fn read_unmoved(&self) -> Option<Vec<Entry<StoredJsonb>>> {
+    fn read_unmoved(&self) -> Option<Vec<LogEntry<StoredJsonb>>> {
         let reader = &self.reader;
         if reader.has_seen_unkeyed.get() {
             return None;
@@ -102,11 +102,11 @@ impl Record {
     }
 
     /// Reads any history, by also searching for the key in the images.
-    fn read_by_images(&self) -> Vec<Entry<StoredJsonb>> {
+    fn read_by_images(&self) -> Vec<LogEntry<StoredJsonb>> {
         let reader = &self.reader;
         let arguments = self.arguments();
         let mut changes = Vec::new();
-        let mut add = |row: &Row| changes.extend(reader.change(row));
+        let mut add = |row: &Record| changes.extend(reader.change(row));
         query::for_each(&reader.keyed, &arguments, &mut add);
         if self.has_unkeyed_for(&arguments) {
             query::for_each(&reader.unkeyed, &arguments, &mut add);
@@ -115,9 +115,9 @@ impl Record {
     }
 
     /// Drops the entries that have the same text under a former primary key, unless they show that they are this row's.
-    fn drop_other_row(&self, changes: &mut Vec<Entry<StoredJsonb>>, period: usize) {
-        let Reader { timeline, key, .. } = &*self.reader;
-        let is_older = |change: &Entry<_>| {
+    fn drop_other_row(&self, changes: &mut Vec<LogEntry<StoredJsonb>>, period: usize) {
+        let HistoryReader { timeline, key, .. } = &*self.reader;
+        let is_older = |change: &LogEntry<_>| {
             change.key.is_some() && timeline.key_period(change.moment) == period
         };
         let mut older: Vec<_> = changes

@@ -1,8 +1,8 @@
 //! Checks whether a TRUNCATE, or a partition that left the table, explains that a row is gone.
 
 use super::order;
-use super::reader::Reader;
-use crate::engines::audit::reading::entry::Entry;
+use super::reader::HistoryReader;
+use crate::engines::audit::reading::entry::LogEntry;
 use crate::engines::audit::reading::image::{self, Image};
 use crate::engines::audit::reading::timeline::RemovalExtent;
 use crate::engines::audit::recording::bounds;
@@ -18,14 +18,14 @@ use std::rc::Rc;
 type Area = (RemovalExtent, usize);
 
 pub struct Removals {
-    reader: Rc<Reader>,
+    reader: Rc<HistoryReader>,
     /// The entries of the TRUNCATEs.
-    pub truncations: Vec<Entry>,
+    pub truncations: Vec<LogEntry>,
     tests: HashMap<Area, Statement>,
 }
 
 impl Removals {
-    pub fn new(reader: Rc<Reader>) -> Removals {
+    pub fn new(reader: Rc<HistoryReader>) -> Removals {
         Removals {
             reader,
             truncations: Vec::new(),
@@ -34,7 +34,7 @@ impl Removals {
     }
 
     /// Checks whether the row was removed after the change that left it as `row`.
-    pub fn explain(&mut self, latest: &Entry, row: &Image) -> bool {
+    pub fn explain(&mut self, latest: &LogEntry, row: &Image) -> bool {
         let (reader, columns) = (&self.reader, &self.reader.timeline.columns);
         let truncated = self
             .truncations
@@ -70,7 +70,7 @@ impl Removals {
 }
 
 /// Returns the query that checks whether the key $1 lies in an area.
-fn test(reader: &Reader, (extent, version): &Area) -> Statement {
+fn test(reader: &HistoryReader, (extent, version): &Area) -> Statement {
     let bounds = match extent {
         RemovalExtent::Table(partition) => bounds::of(*partition, reader.table),
         // The log's owner can write any note, and must not borrow the rights of the table's owner.
@@ -99,7 +99,7 @@ fn test(reader: &Reader, (extent, version): &Area) -> Statement {
 }
 
 /// Bounds that can no longer be evaluated, as after the rename of their type, may have held any row.
-fn passes(reader: &Reader, test: &Statement, key: &str) -> bool {
+fn passes(reader: &HistoryReader, test: &Statement, key: &str) -> bool {
     let read = || {
         query::rows(test, &[key.into(), reader.table.into()], |row| {
             row.get::<bool>(1)

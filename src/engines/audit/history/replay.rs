@@ -3,8 +3,8 @@
 //! An image is whole, or has only the columns that an UPDATE changed. The earlier changes are applied in their order. A
 //! column that they leave unknown has the old value of the first later change that holds it, or else that of the live row.
 
-use super::reader::Reader;
-use crate::engines::audit::reading::entry::Entry;
+use super::reader::HistoryReader;
+use crate::engines::audit::reading::entry::LogEntry;
 use crate::engines::audit::reading::image::Image;
 use crate::engines::audit::reading::timeline::ChangeKind;
 use crate::engines::audit::recording::operation::Operation;
@@ -13,7 +13,7 @@ use std::collections::BTreeSet;
 
 /// The known values of a row, under the names of one version of the columns.
 pub struct Replay<'a> {
-    reader: &'a Reader,
+    reader: &'a HistoryReader,
     version: usize,
     pub values: Image,
     /// A whole image is among the sources.
@@ -27,7 +27,7 @@ pub struct Replay<'a> {
 }
 
 impl<'a> Replay<'a> {
-    pub fn new(reader: &'a Reader, version: usize) -> Replay<'a> {
+    pub fn new(reader: &'a HistoryReader, version: usize) -> Replay<'a> {
         Replay {
             reader,
             version,
@@ -41,7 +41,7 @@ impl<'a> Replay<'a> {
 
     /// Applies changes, the oldest first. Returns false if the last one removed the row, or was erased. With
     /// `forgets_at_gaps`, a partial image does not build on what lies before a gap.
-    pub fn apply(&mut self, changes: &[Entry], forgets_at_gaps: bool) -> bool {
+    pub fn apply(&mut self, changes: &[LogEntry], forgets_at_gaps: bool) -> bool {
         let cut = self.reader.timeline.last_cut().map(|cut| cut.at);
         let is_start = |place: &usize| {
             let change = &changes[*place];
@@ -69,7 +69,7 @@ impl<'a> Replay<'a> {
     /// Takes unknown columns from the changes after `since`, and then from the live row. Stops at a gap.
     pub fn undo(
         &mut self,
-        later: &[Entry],
+        later: &[LogEntry],
         mut since: Option<i64>,
         live: impl FnOnce() -> Option<Image>,
     ) {
@@ -109,7 +109,7 @@ impl<'a> Replay<'a> {
     }
 
     /// Takes the unknown columns that were added after a change from the notes of their migrations.
-    pub fn add_columns_since(&mut self, change: &Entry) {
+    pub fn add_columns_since(&mut self, change: &LogEntry) {
         let from = self.reader.version_of(change);
         self.fill(self.reader.timeline.columns.fills(from, self.version));
     }
@@ -131,13 +131,13 @@ impl<'a> Replay<'a> {
         }
     }
 
-    fn convert(&self, image: Image, change: &Entry) -> Image {
+    fn convert(&self, image: Image, change: &LogEntry) -> Image {
         let columns = &self.reader.timeline.columns;
         columns.convert(image, self.reader.version_of(change), self.version)
     }
 
     /// Returns the columns of the replay's version that still existed at a change.
-    fn lasting(&self, change: &Entry) -> Vec<String> {
+    fn lasting(&self, change: &LogEntry) -> Vec<String> {
         let (columns, to) = (
             &self.reader.timeline.columns,
             self.reader.version_of(change),
@@ -147,7 +147,7 @@ impl<'a> Replay<'a> {
         names
     }
 
-    pub fn holds_whole(&self, change: &Entry, image: &Option<Image>) -> bool {
+    pub fn holds_whole(&self, change: &LogEntry, image: &Option<Image>) -> bool {
         let has_all = |image: &Image| {
             let names = self.reader.names(self.reader.version_of(change));
             names.iter().all(|name| image.contains_key(name))
@@ -173,6 +173,6 @@ impl<'a> Replay<'a> {
 }
 
 /// Returns the image with which a change left the row under its key.
-fn left_by(change: &Entry) -> Option<&Image> {
+fn left_by(change: &LogEntry) -> Option<&Image> {
     change.new.as_ref().filter(|_| change.exists)
 }

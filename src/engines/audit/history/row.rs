@@ -1,13 +1,13 @@
 //! Reads one row as it was at a time.
 
 use super::instant::Instant;
-use super::record::Record;
+use super::record::AuditedRow;
 use super::replay::Replay;
 use super::{order, spelling, table, version};
 use crate::engines::audit::compat;
 use crate::engines::audit::log::ENTRY_SETTINGS;
 use crate::engines::audit::log::table_name;
-use crate::engines::audit::reading::entry::Entry;
+use crate::engines::audit::reading::entry::LogEntry;
 use crate::engines::audit::reading::image::{self, Image};
 use crate::engines::audit::reading::timeline::ChangeKind;
 use crate::engines::audit::recording::{self, images};
@@ -19,7 +19,7 @@ use crate::pg::transaction::rewrite;
 use pgrx::prelude::*;
 
 /// Returns the row as it was at `time`, or None if the log knows none.
-pub fn row_at(record: &Record, time: TimestampWithTimeZone) -> Option<Image> {
+pub fn row_at(record: &AuditedRow, time: TimestampWithTimeZone) -> Option<Image> {
     let reader = &record.reader;
     reader.require_time();
     reader.require_new_values();
@@ -35,10 +35,10 @@ pub fn row_at(record: &Record, time: TimestampWithTimeZone) -> Option<Image> {
 }
 
 fn rebuild(
-    record: &Record,
+    record: &AuditedRow,
     instant: &Instant,
-    earlier: &[Entry],
-    later: &[Entry],
+    earlier: &[LogEntry],
+    later: &[LogEntry],
 ) -> Option<Image> {
     let reader = &record.reader;
     let version = instant.version(reader);
@@ -62,7 +62,7 @@ fn rebuild(
     }
     // Earlier releases noted no columns. Where the names of that time are unknown, a whole image has the last word.
     let columns_since = reader.timeline.columns_since;
-    let is_partial = |last: &Entry| !replay.holds_whole(last, &last.new);
+    let is_partial = |last: &LogEntry| !replay.holds_whole(last, &last.new);
     let knows_names = match columns_since {
         Some(known) => known <= instant.microseconds(),
         None => version > 0 || earlier.last().is_some_and(is_partial),
@@ -97,7 +97,7 @@ fn rebuild(
     Some(replay.values)
 }
 
-fn warn_of_breaks(record: &Record, changes: &[Entry], earlier: usize, time: i64) {
+fn warn_of_breaks(record: &AuditedRow, changes: &[LogEntry], earlier: usize, time: i64) {
     let reader = &record.reader;
     let table = || table_name(reader.table);
     let known = changes
@@ -122,7 +122,7 @@ fn warn_of_breaks(record: &Record, changes: &[Entry], earlier: usize, time: i64)
 }
 
 /// Returns the live row if the caller may see all rows and entries, and each change of it has an entry.
-fn live_row(record: &Record) -> Option<Image> {
+fn live_row(record: &AuditedRow) -> Option<Image> {
     let reader = &record.reader;
     let may_see = |table| table::refusal(table).is_none();
     let is_usable = reader.is_present
@@ -132,7 +132,7 @@ fn live_row(record: &Record) -> Option<Image> {
     if !is_usable {
         return None;
     }
-    rewrite::refuse(&[reader.table]);
+    rewrite::require_not_rewritten(&[reader.table]);
     let columns = Snapshot::Latest.run(|| images::columns(reader.table, &reader.recording));
     let sql = format!(
         "SELECT r.\"audit image\"::text FROM {} r WHERE {}",
@@ -140,7 +140,7 @@ fn live_row(record: &Record) -> Option<Image> {
         spelling::has_key(record)
     );
     let found = RoleSwitch::restricted(reader.owner)
-        .under(&ENTRY_SETTINGS)
+        .with_settings(&ENTRY_SETTINGS)
         .run(|| query::values::<String>(&sql, &[]))
         .pop();
     image::parse(&found?)

@@ -1,6 +1,6 @@
 //! Finds the spelling that entries have for a key. Equal keys can differ as text, as `Ada` and `ada` do in `citext`.
 
-use super::record::Record;
+use super::record::AuditedRow;
 use crate::engines::audit::log::{ENTRY_SETTINGS, table_name};
 use crate::engines::audit::source::Source;
 use crate::pg::catalog::operators;
@@ -13,7 +13,7 @@ use pgrx::PgSqlErrorCode;
 use pgrx::pg_sys::{self, Oid};
 
 /// Returns the record under the key of the table's equal row, unless the caller's spelling has entries of its own.
-pub fn as_in_table(record: Record) -> Record {
+pub fn as_in_table(record: AuditedRow) -> AuditedRow {
     let other = key_in_table(&record).map(|key| respelled(&record, &key));
     other
         .filter(|other| other.key.ids != record.key.ids && record.changes().is_empty())
@@ -21,7 +21,7 @@ pub fn as_in_table(record: Record) -> Record {
 }
 
 /// Returns the record under each spelling that the log has, if its own has no entries. Reads the whole log then.
-pub fn as_in_log(record: Record) -> Vec<Record> {
+pub fn as_in_log(record: AuditedRow) -> Vec<AuditedRow> {
     let (reader, log) = (&record.reader, &record.reader.log);
     let id = reader.recording.column_of(&[Source::Key]);
     let ([column], [Some(collate)], [text], Some(id)) = (
@@ -54,11 +54,11 @@ pub fn as_in_log(record: Record) -> Vec<Record> {
     keys.iter().map(|key| respelled(&record, key)).collect()
 }
 
-fn respelled(record: &Record, key: &str) -> Record {
-    Record::new(record.reader.clone(), key)
+fn respelled(record: &AuditedRow, key: &str) -> AuditedRow {
+    AuditedRow::new(record.reader.clone(), key)
 }
 
-fn key_in_table(record: &Record) -> Option<String> {
+fn key_in_table(record: &AuditedRow) -> Option<String> {
     let _snapshot = Snapshot::Active.enter();
     let key = &record.reader.key.columns;
     record.reader.key.loose.iter().flatten().next()?;
@@ -87,7 +87,7 @@ fn key_in_table(record: &Record) -> Option<String> {
 }
 
 /// Returns SQL that checks whether row `r` of the table has the record's key.
-pub fn has_key(record: &Record) -> String {
+pub fn has_key(record: &AuditedRow) -> String {
     let parts = record.reader.key.columns.iter().zip(&record.key.texts);
     let tests = parts.map(|(column, text)| {
         let value = format!("r.{}", quote_ident(&column.name));

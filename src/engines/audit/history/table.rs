@@ -4,13 +4,13 @@
 //! the changes of one key at a time.
 
 use super::instant::{self, Instant};
-use super::reader::{Reader, parsed};
+use super::reader::{HistoryReader, parsed};
 use super::removals::Removals;
 use super::replay::Replay;
 use super::{order, statements};
 use crate::engines::audit::log::sealing::lane;
 use crate::engines::audit::log::{self, ENTRY_SETTINGS, table_name};
-use crate::engines::audit::reading::entry::{Entry, OWN_COLUMNS};
+use crate::engines::audit::reading::entry::{LogEntry, OWN_COLUMNS};
 use crate::engines::audit::reading::image::{self, Image};
 use crate::engines::audit::reading::timeline::ChangeKind;
 use crate::engines::audit::recording::operation::Operation;
@@ -29,7 +29,7 @@ use std::rc::Rc;
 const PORTION: u32 = 200;
 
 /// Entries without a key have none, and come first.
-type SortKey = Option<Vec<u8>>;
+type EntrySortKey = Option<Vec<u8>>;
 
 struct LiveRow {
     values: Image,
@@ -39,17 +39,17 @@ struct LiveRow {
 
 /// One key, with its live row and its changes, the oldest first.
 struct Keyed {
-    key: SortKey,
+    key: EntrySortKey,
     live: Option<LiveRow>,
-    changes: Vec<Entry>,
+    changes: Vec<LogEntry>,
 }
 
 struct Merge {
-    reader: Rc<Reader>,
+    reader: Rc<HistoryReader>,
     live_cursor: Cursor,
-    live: VecDeque<(SortKey, Option<LiveRow>)>,
+    live: VecDeque<(EntrySortKey, Option<LiveRow>)>,
     changes_cursor: Cursor,
-    changes: VecDeque<(SortKey, Entry)>,
+    changes: VecDeque<(EntrySortKey, LogEntry)>,
     /// The earlier changes are not read, so the live row helps to order the later ones.
     lacks_start: bool,
 }
@@ -57,7 +57,7 @@ struct Merge {
 impl Merge {
     /// Reads the changes after a time, and those of the transactions that began at `starts`.
     fn open(
-        reader: Rc<Reader>,
+        reader: Rc<HistoryReader>,
         after: Option<TimestampWithTimeZone>,
         starts: Vec<TimestampWithTimeZone>,
     ) -> Merge {
@@ -75,10 +75,10 @@ impl Merge {
         let changes = reader.sql(statements::BY_KEY, None);
         Merge {
             live_cursor: RoleSwitch::restricted(reader.owner)
-                .under(&ENTRY_SETTINGS)
+                .with_settings(&ENTRY_SETTINGS)
                 .run(|| Cursor::open(&live, &[after.is_none().into()])),
             changes_cursor: RoleSwitch::restricted(reader.log.owner)
-                .under(&ENTRY_SETTINGS)
+                .with_settings(&ENTRY_SETTINGS)
                 .run(|| Cursor::open(&changes, &[after.into(), starts.into()])),
             live: VecDeque::new(),
             changes: VecDeque::new(),
@@ -96,7 +96,7 @@ impl Merge {
         } = self;
         if live.is_empty() && !self.live_cursor.is_over() {
             RoleSwitch::restricted(reader.owner)
-                .under(&ENTRY_SETTINGS)
+                .with_settings(&ENTRY_SETTINGS)
                 .run(|| {
                     self.live_cursor.fetch(PORTION, |row| {
                         let image = |column| row.text(column).as_deref().and_then(image::parse);
@@ -110,7 +110,7 @@ impl Merge {
         }
         while changes.is_empty() && !self.changes_cursor.is_over() {
             RoleSwitch::restricted(reader.log.owner)
-                .under(&ENTRY_SETTINGS)
+                .with_settings(&ENTRY_SETTINGS)
                 .run(|| {
                     self.changes_cursor.fetch(PORTION, |row| {
                         let key = row.get(OWN_COLUMNS + 3);
@@ -163,14 +163,14 @@ pub fn refusal(table: Oid) -> Option<ErrorReport> {
 }
 
 /// Locks a table and its log, whose rows the caller must see, and runs `work` under one snapshot that shows both.
-fn open<T>(table: Oid, work: impl FnOnce(Rc<Reader>) -> T) -> T {
+fn open<T>(table: Oid, work: impl FnOnce(Rc<HistoryReader>) -> T) -> T {
     let require = |table| refusal(table).map(|refusal| error::raise(refusal));
     require(table);
-    let log = Reader::of(table, None).log.table;
+    let log = HistoryReader::of(table, None).log.table;
     require(log);
-    rewrite::reading(&[table, log], || {
+    rewrite::lock_and_read(&[table, log], || {
         // The locks may have brought the news of a migration.
-        Snapshot::Active.run(|| work(Reader::of(table, None)))
+        Snapshot::Active.run(|| work(HistoryReader::of(table, None)))
     })
 }
 
@@ -222,7 +222,7 @@ pub fn rows_at(table: Oid, at: TimestampWithTimeZone) -> impl Iterator<Item = Im
 }
 
 /// Returns the columns of a version that the table still records, and warns of the others.
-fn lasting_columns(reader: &Reader, version: usize) -> Vec<String> {
+fn lasting_columns(reader: &HistoryReader, version: usize) -> Vec<String> {
     let columns = &reader.timeline.columns;
     let lasts = |name: &String| {
         columns
@@ -237,7 +237,7 @@ fn lasting_columns(reader: &Reader, version: usize) -> Vec<String> {
 }
 
 /// Returns the reason why the entries do not lead back to a time.
-fn obstacle(reader: &Reader, at: TimestampWithTimeZone) -> Option<String> {
+fn obstacle(reader: &HistoryReader, at: TimestampWithTimeZone) -> Option<String> {
     let (breaks, settled) = (&reader.timeline.breaks, instant::settled_notes(reader, at));
     if let Some(later) = breaks
         .iter()
@@ -281,7 +281,7 @@ fn obstacle(reader: &Reader, at: TimestampWithTimeZone) -> Option<String> {
 }
 
 /// Checks by an index whether the table had an entry at a time, if the log has a chain for each table.
-fn has_earlier_chain(reader: &Reader, at: TimestampWithTimeZone) -> bool {
+fn has_earlier_chain(reader: &HistoryReader, at: TimestampWithTimeZone) -> bool {
     let column = reader.recording.column_of(&[Source::Table]);
     let aliases = reader.timeline.aliases.iter();
     let chains: Vec<_> = aliases
@@ -345,7 +345,7 @@ pub fn differences(table: Oid) -> impl Iterator<Item = (String, String, Vec<Stri
 }
 
 /// Entries from before another primary key, or with an erased one, cannot be paired with the row's later ones.
-fn has_key(reader: &Reader, logged: &Image) -> bool {
+fn has_key(reader: &HistoryReader, logged: &Image) -> bool {
     reader.key.columns.iter().all(|column| {
         let value = logged.get(&column.name);
         value.is_some_and(|value| value != "null" && !order::has_pseudonym(value))

@@ -1,20 +1,20 @@
 //! Reads one row as an entry found it or left it, under the present names of its columns.
 
 use super::order;
-use super::reader::Reader;
-use super::record::Record;
+use super::reader::HistoryReader;
+use super::record::AuditedRow;
 use super::replay::Replay;
-use crate::engines::audit::log::note::Cause;
+use crate::engines::audit::log::note::GapCause;
 use crate::engines::audit::log::table_name;
-use crate::engines::audit::reading::columns::Replacement;
-use crate::engines::audit::reading::entry::Entry;
+use crate::engines::audit::reading::columns::ColumnReplacement;
+use crate::engines::audit::reading::entry::LogEntry;
 use crate::engines::audit::reading::image::Image;
-use crate::engines::audit::reading::timeline::{Break, ChangeKind};
+use crate::engines::audit::reading::timeline::{ChangeKind, HistoryBreak};
 use crate::engines::audit::recording;
 use crate::engines::audit::recording::operation::Operation;
 use crate::error::{self, undo as errors};
 use crate::pg::catalog;
-use crate::pg::rows::changed_rows::Side;
+use crate::pg::rows::changed_rows::RowSide;
 use pgrx::PgLogLevel;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -32,11 +32,16 @@ pub struct RowVersion {
     /// The columns that were converted since, each with its conversion. Their `values` no longer fit.
     pub conversions: BTreeMap<String, String>,
     /// Those of the conversions in which another column took the name.
-    pub replacements: Vec<Replacement>,
+    pub replacements: Vec<ColumnReplacement>,
 }
 
 /// An entry that removed the row has only the old side. Refuses an erased version, and one from before a gap.
-pub fn at_entry(record: &Record, entry: &str, side: Side, live: Option<Image>) -> RowVersion {
+pub fn at_entry(
+    record: &AuditedRow,
+    entry: &str,
+    side: RowSide,
+    live: Option<Image>,
+) -> RowVersion {
     let reader = &record.reader;
     reader.require_new_values();
     let row = format!("row {} of {}", record.key.ids[0], table_name(reader.table));
@@ -44,15 +49,15 @@ pub fn at_entry(record: &Record, entry: &str, side: Side, live: Option<Image>) -
     // A bulk entry that swaps keys has two changes for one of them.
     let own = (0..changes.len()).filter(|place| changes[*place].id == entry);
     let has_side = |place: &usize| match side {
-        Side::Old => changes[*place].existed,
-        Side::New => changes[*place].exists,
+        RowSide::Old => changes[*place].existed,
+        RowSide::New => changes[*place].exists,
     };
     let Some(place) = own.max_by_key(has_side) else {
         error::raise(errors::no_version(&row, entry))
     };
     require_all_visible(record, &changes);
     let change = &changes[place];
-    let is_before = side == Side::Old || !change.exists;
+    let is_before = side == RowSide::Old || !change.exists;
     if is_before && !change.existed {
         error::raise(errors::no_earlier_version(&row, entry));
     }
@@ -75,7 +80,7 @@ pub fn at_entry(record: &Record, entry: &str, side: Side, live: Option<Image>) -
     let mut earlier = earlier.to_vec();
     if is_before && change.operation != Operation::Truncate {
         // The entry's own old values outrank those that earlier entries left.
-        earlier.push(Entry {
+        earlier.push(LogEntry {
             new: change.old.clone(),
             exists: true,
             ..change.clone()
@@ -106,18 +111,20 @@ pub fn at_entry(record: &Record, entry: &str, side: Side, live: Option<Image>) -
 }
 
 /// Checks whether a break only switched triggers, which fire again. Once all are dropped, migrations leave no notes.
-fn is_pause(reader: &Reader, gap: &Break) -> bool {
+fn is_pause(reader: &HistoryReader, gap: &HistoryBreak) -> bool {
     let mut later = reader.timeline.breaks_since(Some(gap.at));
-    matches!(gap.cause, Some(Cause::TriggersOff | Cause::TriggersOn))
-        && later.all(|one| one.kind != ChangeKind::Start)
+    matches!(
+        gap.cause,
+        Some(GapCause::TriggersOff | GapCause::TriggersOn)
+    ) && later.all(|one| one.kind != ChangeKind::Start)
         && recording::is_on(reader.table)
 }
 
 /// Raises 42501 if row security shows the caller only some of a row's changes. Those would add up to a wrong row.
-pub fn require_all_visible(record: &Record, visible: &[Entry]) {
+pub fn require_all_visible(record: &AuditedRow, visible: &[LogEntry]) {
     let log = &record.reader.log;
     if !visible.is_empty()
-        && catalog::is_filtered(log.table)
+        && catalog::is_row_security_active(log.table)
         && log.owner_switch().run(|| order::changes(record).len()) > visible.len()
     {
         error::raise(errors::hidden_entries(&log.name(), "row"));
@@ -125,7 +132,11 @@ pub fn require_all_visible(record: &Record, visible: &[Entry]) {
 }
 
 /// Returns the present names of the columns that an entry's transaction wrote in some of the row's changes.
-fn changed_with(reader: &Reader, entry: &Entry, changes: &[Entry]) -> BTreeSet<String> {
+fn changed_with(
+    reader: &HistoryReader,
+    entry: &LogEntry,
+    changes: &[LogEntry],
+) -> BTreeSet<String> {
     let columns = &reader.timeline.columns;
     let mut names = BTreeSet::new();
     let is_known = entry.origin.transaction.is_some() || entry.origin.time.is_some();

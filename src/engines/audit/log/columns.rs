@@ -4,11 +4,11 @@ use super::personal::{PersonalColumn, ValueFormat};
 use crate::pg::catalog::lookup::is_builtin;
 use crate::pg::catalog::types::{self, PgFunction, PgType};
 use crate::pg::catalog::{self, Column, columns, quote_ident, quote_qualified};
-use crate::pg::rows::sent_rows::Sending;
+use crate::pg::rows::sent_rows::SendMethod;
 use pgrx::pg_sys::{self, Oid};
 
 /// The way in which the values of a column become the bytes that are hashed.
-pub enum Bytes {
+pub enum HashEncoding {
     /// 8 bytes for an integer of this type.
     Integer(Oid),
     /// The value's text, for a type without a send function, or with one that writes OIDs, which differ after a restore.
@@ -17,12 +17,12 @@ pub enum Bytes {
     Sent(Oid, String),
 }
 
-impl Bytes {
-    fn of(type_oid: Oid) -> Bytes {
+impl HashEncoding {
+    fn of(type_oid: Oid) -> HashEncoding {
         if let base @ (pg_sys::INT2OID | pg_sys::INT4OID | pg_sys::INT8OID) =
             catalog::base_type(type_oid)
         {
-            return Bytes::Integer(base);
+            return HashEncoding::Integer(base);
         }
         let PgType {
             send: Some(send),
@@ -31,7 +31,7 @@ impl Bytes {
             ..
         } = PgType::of(type_oid)
         else {
-            return Bytes::Text;
+            return HashEncoding::Text;
         };
         let PgFunction {
             schema,
@@ -47,9 +47,9 @@ impl Bytes {
                 && first_argument
                     .is_some_and(|taken| PgType::of(taken).kind == pg_sys::TYPTYPE_PSEUDO);
         if writes_oids || cannot_send {
-            Bytes::Text
+            HashEncoding::Text
         } else {
-            Bytes::Sent(send, quote_qualified(&schema, &name))
+            HashEncoding::Sent(send, quote_qualified(&schema, &name))
         }
     }
 
@@ -57,24 +57,26 @@ impl Bytes {
     pub fn sql(&self, column: &str) -> String {
         let column = quote_ident(column);
         match self {
-            Bytes::Integer(_) => format!("pg_catalog.int8send(l.{column}::pg_catalog.int8)"),
-            Bytes::Text => format!("pg_catalog.textsend(l.{column}::pg_catalog.text)"),
-            Bytes::Sent(_, function) => format!("{function}(l.{column})"),
+            HashEncoding::Integer(_) => format!("pg_catalog.int8send(l.{column}::pg_catalog.int8)"),
+            HashEncoding::Text => format!("pg_catalog.textsend(l.{column}::pg_catalog.text)"),
+            HashEncoding::Sent(_, function) => format!("{function}(l.{column})"),
         }
     }
 
     /// Returns the way to get the bytes without SQL, if that runs no code of the owner.
-    pub fn direct(&self) -> Option<Sending> {
+    pub fn direct(&self) -> Option<SendMethod> {
         match self {
-            Bytes::Integer(type_oid) => Some(Sending::Integer(*type_oid)),
-            Bytes::Sent(function, _) if is_builtin(*function) => Some(Sending::like(*function)),
+            HashEncoding::Integer(type_oid) => Some(SendMethod::Integer(*type_oid)),
+            HashEncoding::Sent(function, _) if is_builtin(*function) => {
+                Some(SendMethod::like(*function))
+            }
             _ => None,
         }
     }
 }
 
 /// Returns the columns in the order of their names.
-pub fn of(table: Oid) -> Vec<(PersonalColumn, Bytes)> {
+pub fn of(table: Oid) -> Vec<(PersonalColumn, HashEncoding)> {
     let mut all = columns::all(table);
     all.retain(|column| !column.is_virtual());
     all.sort_by(|one, other| one.name.cmp(&other.name));
@@ -99,7 +101,7 @@ pub fn of(table: Oid) -> Vec<(PersonalColumn, Bytes)> {
                 type_name: sealed_type(type_oid),
                 kind,
             },
-            Bytes::of(type_oid),
+            HashEncoding::of(type_oid),
         )
     };
     all.into_iter().map(described).collect()

@@ -3,7 +3,7 @@
 use crate::attachment::table::Table;
 use crate::attachment::{store, trigger};
 use crate::engines::audit::spec::Recording;
-use crate::pg::catalog::lookup::{self, Name};
+use crate::pg::catalog::lookup::{self, RelationName};
 use crate::pg::catalog::{self, scan, side_table};
 use pgrx::pg_sys::Oid;
 
@@ -15,10 +15,10 @@ const OWN: [&str; 2] = ["audit_append", "audit_append_only"];
 /// Returns the log of a side table. A side table depends on its log, or after a restore is only named after it.
 fn log_of(side: Oid) -> Option<Oid> {
     let named = || {
-        let name = Name::of(side)?;
+        let name = RelationName::of(side)?;
         catalog::find(&name.schema, name.relation.strip_suffix("_seal")?)
     };
-    let log = scan::whole_of(side).or_else(named)?;
+    let log = scan::owning_relation(side).or_else(named)?;
     (lookup::is_table(log) && !lookup::is_partitioned(log)).then_some(log)
 }
 
@@ -30,7 +30,7 @@ pub fn argument_of(table: Oid) -> Option<String> {
             .find(|one| functions.contains(&one.function.as_str()))
     };
     let of_side = || {
-        let name = Name::of(table)?;
+        let name = RelationName::of(table)?;
         let named = catalog::find(&name.schema, &format!("{}_seal", name.relation));
         let sides = side_table::bound_to(table).chain(named);
         sides
@@ -58,7 +58,7 @@ pub fn of_recorded(table: Oid) -> Option<String> {
     let recording = store::read::<Recording>(table)?;
     Some(
         Table::of(table)?
-            .beside(&recording.schema, &recording.log)
+            .name_in_schema(&recording.schema, &recording.log)
             .to_string(),
     )
 }

@@ -7,9 +7,9 @@
 //! This file reads a log's definition from its triggers and the catalog, and caches it as a [`Log`].
 
 pub mod columns;
+mod feature;
 pub mod find;
 pub mod hash;
-mod kind;
 pub mod note;
 pub mod options;
 pub mod personal;
@@ -27,20 +27,20 @@ use crate::attachment::options as stored_options;
 use crate::attachment::table::Table;
 use crate::error;
 use crate::pg::catalog::constraints;
-use crate::pg::catalog::lookup::Name;
+use crate::pg::catalog::lookup::RelationName;
 use crate::pg::catalog::side_table;
-use crate::pg::catalog::trigger_cache::{Known, Registry, Remembered};
+use crate::pg::catalog::trigger_cache::{Cacheable, Cached, TriggerCache};
 use crate::pg::catalog::{self, quote_ident, quote_qualified};
 use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
 use crate::pg::query::{self, Record, Snapshot, Statement};
 use crate::pg::role_switch::RoleSwitch;
-use crate::pg::rows::row::Stored;
-use crate::pg::rows::sent_rows::Sending;
+use crate::pg::rows::row::StoredColumn;
+use crate::pg::rows::sent_rows::SendMethod;
 use crate::pg::utf8;
-use crate::text::holes;
-use columns::Bytes;
+use crate::text::template;
+use columns::HashEncoding;
 use hash::{Hash, typed};
-use personal::{Erasable, PersonalColumn, Secret, ValueFormat, Values};
+use personal::{ColumnBytes, ErasableColumns, PersonalColumn, Secret, ValueFormat};
 use pgrx::pg_sys::{Oid, REGCLASSOID, TEXTARRAYOID};
 use removal::pack;
 use sealing::lane;
@@ -73,14 +73,14 @@ pub struct Log {
     /// New digests cover the types. They do once the extension's SQL can seal a change of the shape.
     pub is_typed: bool,
     /// The erasable parts of an entry that no recording writes.
-    pub erasable: Erasable,
+    pub erasable: ErasableColumns,
     /// SQL for the bytes of each column of row `l`.
     pub sent: Vec<String>,
     /// The number of each column and the way to get its bytes without SQL, if all have one.
-    pub direct: Option<Vec<(i16, Sending)>>,
+    pub direct: Option<Vec<(i16, SendMethod)>>,
     settings: Vec<(&'static CStr, &'static str)>,
     /// The columns that the engine fills, once an entry was written.
-    stamps: OnceCell<Vec<(Stored, Stamp)>>,
+    stamps: OnceCell<Vec<(StoredColumn, Stamp)>>,
     /// `attach_side_tables` ran in this session.
     pub is_attached: Cell<bool>,
     /// Reads the rows that a statement inserted.
@@ -126,7 +126,7 @@ enum Stamp {
 
 /// A log as it is remembered.
 #[derive(Clone)]
-pub struct OpenLog(Rc<Known<Found>>);
+pub struct OpenLog(Rc<Cached<Found>>);
 
 impl Deref for OpenLog {
     type Target = Log;
@@ -140,10 +140,10 @@ impl Deref for OpenLog {
 }
 
 /// A row of a log.
-pub struct Row<'a> {
+pub struct LogRow<'a> {
     pub key: String,
     pub chain: String,
-    pub values: Values<'a>,
+    pub values: ColumnBytes<'a>,
 }
 
 /// The names of the options that a [`Log`] caches.
@@ -175,7 +175,7 @@ pub const TEXT_SETTINGS: [(&CStr, &str); 5] = [
 pub static ENTRY_SETTINGS: LazyLock<Vec<(&CStr, &str)>> =
     LazyLock::new(|| [&DATE_SETTINGS[..], &TEXT_SETTINGS, &[SAFE_SEARCH_PATH]].concat());
 
-impl Remembered for Found {
+impl Cacheable for Found {
     fn depends_on(&self, table: Oid) -> bool {
         table == self.table
             || self
@@ -186,7 +186,7 @@ impl Remembered for Found {
 }
 
 backend_state! {
-    static LOGS: &'static Registry<Found> = Registry::leak();
+    static LOGS: &'static TriggerCache<Found> = TriggerCache::leak();
 }
 
 impl Log {
@@ -215,7 +215,7 @@ impl Log {
 
     fn read(table: Oid) -> Result<Log, String> {
         let Some(Table {
-            name: Name { schema, relation },
+            name: RelationName { schema, relation },
             owner,
             ..
         }) = Table::of(table)
@@ -249,7 +249,10 @@ impl Log {
             is_naming(&spec.key) && spec.chain_by.iter().all(is_naming) && !utf8::needs_conversion()
         });
         let mut settings = vec![SAFE_SEARCH_PATH, UTF8_CLIENT];
-        if bytes.iter().any(|bytes| matches!(bytes, Bytes::Text)) {
+        if bytes
+            .iter()
+            .any(|bytes| matches!(bytes, HashEncoding::Text))
+        {
             settings.extend(DATE_SETTINGS.iter().chain(&TEXT_SETTINGS));
         }
         let found = spec
@@ -266,9 +269,9 @@ impl Log {
         let mut log = Log {
             types: personal::types(&names, &[]),
             is_typed: catalog::types::has_own_function(c"seal_audit_shape", &[REGCLASSOID]),
-            erasable: Erasable {
+            erasable: ErasableColumns {
                 personal: spec.erasable.clone(),
-                ..Erasable::default()
+                ..ErasableColumns::default()
             },
             seal,
             head,
@@ -299,7 +302,7 @@ impl Log {
 
     /// Fills the holes of one of the [`statements`].
     pub fn sql(&self, statement: &str) -> String {
-        holes::fill(statement, |hole| {
+        template::fill(statement, |hole| {
             Some(match hole {
                 "log" => self.name(),
                 "oid" => self.table.to_u32().to_string(),
@@ -372,7 +375,7 @@ impl Log {
     }
 
     /// Returns the digest of an entry that is written now.
-    pub fn digest(&self, values: &Values, secrets: &[Secret]) -> Hash {
+    pub fn digest(&self, values: &ColumnBytes, secrets: &[Secret]) -> Hash {
         let plain = personal::digest(&self.columns, values, secrets, &[]);
         if self.is_typed {
             typed(&plain, &self.types)
@@ -438,7 +441,7 @@ impl Log {
     }
 
     /// Reads the bytes of each column, which a query has selected from column `first` on.
-    pub fn values<'a>(&self, row: &'a Record, first: usize) -> Values<'a> {
+    pub fn values<'a>(&self, row: &'a Record, first: usize) -> ColumnBytes<'a> {
         let columns = first..first + self.columns.len();
         columns
             .map(|column| row.bytes(column).map(Into::into))
@@ -458,13 +461,13 @@ impl Log {
     /// Returns the switch to the log's owner, with settings under which the same value always has the same
     /// bytes.
     pub fn owner_switch(&self) -> RoleSwitch<'_> {
-        RoleSwitch::restricted(self.owner).under(&self.settings)
+        RoleSwitch::restricted(self.owner).with_settings(&self.settings)
     }
 }
 
-impl<'a> Row<'a> {
+impl<'a> LogRow<'a> {
     /// Makes a row of the values that [`Log::direct`] describes.
-    pub fn of(log: &Log, values: Values<'a>) -> Row<'a> {
+    pub fn of(log: &Log, values: ColumnBytes<'a>) -> LogRow<'a> {
         let text = |name: &String| {
             let id = log
                 .place(name)
@@ -472,7 +475,7 @@ impl<'a> Row<'a> {
             id.unwrap_or_default()
         };
         let parts = log.spec.chain_by.iter().map(text);
-        Row {
+        LogRow {
             key: text(&log.spec.key),
             chain: parts
                 .reduce(|all, part| all + "/" + &part)
@@ -482,8 +485,8 @@ impl<'a> Row<'a> {
     }
 
     /// Reads key, chain and values, from column `first` on.
-    pub fn read(log: &Log, row: &'a Record, first: usize) -> Row<'a> {
-        Row {
+    pub fn read(log: &Log, row: &'a Record, first: usize) -> LogRow<'a> {
+        LogRow {
             key: row.value(first),
             chain: row.required(first + 1),
             values: log.values(row, first + 2),
@@ -493,5 +496,5 @@ impl<'a> Row<'a> {
 
 /// Returns the qualified name of a table, without locking it.
 pub fn table_name(table: Oid) -> String {
-    Name::of(table).map_or_else(String::new, |name| name.to_string())
+    RelationName::of(table).map_or_else(String::new, |name| name.to_string())
 }

@@ -15,7 +15,7 @@ pub const CHAIN: &str = "~notes";
 #[derive(Serialize, Deserialize)]
 pub struct Note {
     #[serde(flatten)]
-    pub event: Event,
+    pub event: NoteEvent,
     /// The name that the log had then.
     pub log: String,
     pub by: String,
@@ -31,7 +31,7 @@ pub struct Note {
 
 #[derive(Serialize, Deserialize)]
 #[serde(tag = "note", rename_all = "snake_case")]
-pub enum Event {
+pub enum NoteEvent {
     /// The type of each column, and the values that older entries got in new ones. The first note on a column counts.
     Shape {
         columns: BTreeMap<String, String>,
@@ -45,13 +45,13 @@ pub enum Event {
     },
     LogContinued,
     TableRenamed {
-        former: Identity,
-        table: Identity,
+        former: TableIdentity,
+        table: TableIdentity,
     },
     /// The partition was dropped or detached. Its entries stay part of the table's history.
     PartitionLeft {
-        partition: Identity,
-        table: Identity,
+        partition: TableIdentity,
+        table: TableIdentity,
         /// The condition that its rows met, as SQL. Release 0.4.0 sealed none.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         bounds: Option<String>,
@@ -61,18 +61,18 @@ pub enum Event {
     },
     /// A default partition of the table was truncated. Each new partition narrows its bounds, so the entry is not enough.
     DefaultTruncated {
-        table: Identity,
+        table: TableIdentity,
         bounds: String,
     },
     /// Stands for an entry that the log's constraints refuse.
     TableTruncated {
-        table: Identity,
+        table: TableIdentity,
     },
     RecordingStarted {
-        table: Identity,
+        table: TableIdentity,
     },
     RecordingStopped {
-        table: Identity,
+        table: TableIdentity,
         /// Lets a later erasure find the entries. Release 0.3.0 sealed none.
         #[serde(default)]
         mapping: Option<Mapping>,
@@ -84,20 +84,20 @@ pub enum Event {
     },
     /// Later entries name their rows by another primary key. `table` has the former columns.
     KeyEnded {
-        table: Identity,
+        table: TableIdentity,
         /// The statement computed one of them anew.
         is_rewritten: bool,
         changes_only: bool,
     },
     /// The option `record` was changed.
     RecordSwitched {
-        table: Identity,
+        table: TableIdentity,
         changes_only: bool,
     },
     /// The entries do not show all that happened to the table.
     Gap {
-        table: Identity,
-        cause: Cause,
+        table: TableIdentity,
+        cause: GapCause,
         detail: String,
         /// With these, a change of the columns alone does not end the past. Release 0.4.0 sealed none.
         #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -132,7 +132,7 @@ pub enum Event {
 
 #[derive(Clone, Copy, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Cause {
+pub enum GapCause {
     TriggersOff,
     TriggersOn,
     ValuesRewritten,
@@ -141,35 +141,34 @@ pub enum Cause {
     TableDropped,
     MappingChanged,
     InheritanceChanged,
-    /// Releases up to 0.6.0 sealed this in the place of [`Event::KeyEnded`].
+    /// Releases up to 0.6.0 sealed this in the place of [`NoteEvent::KeyEnded`].
     KeyChanged,
 }
 
-impl Event {
+impl NoteEvent {
     /// Returns the tables that the note mentions, with the names that they had at its time.
-    pub fn tables(&self) -> Vec<&Identity> {
+    pub fn tables(&self) -> Vec<&TableIdentity> {
         match self {
-            Event::TableRenamed { former, table } => vec![former, table],
-            Event::PartitionLeft {
+            NoteEvent::TableRenamed { former, table } => vec![former, table],
+            NoteEvent::PartitionLeft {
                 partition, table, ..
             } => vec![partition, table],
-            Event::DefaultTruncated { table, .. }
-            | Event::TableTruncated { table }
-            | Event::RecordingStarted { table }
-            | Event::RecordingStopped { table, .. }
-            | Event::KeyEnded { table, .. }
-            | Event::RecordSwitched { table, .. }
-            | Event::Gap { table, .. } => vec![table],
+            NoteEvent::DefaultTruncated { table, .. }
+            | NoteEvent::TableTruncated { table }
+            | NoteEvent::RecordingStarted { table }
+            | NoteEvent::RecordingStopped { table, .. }
+            | NoteEvent::KeyEnded { table, .. }
+            | NoteEvent::RecordSwitched { table, .. }
+            | NoteEvent::Gap { table, .. } => vec![table],
             _ => Vec::new(),
         }
     }
 
     /// Returns the table and the choices of a recording that ended or lost a trigger.
-    pub fn privacy(&self) -> Option<(&Identity, &Privacy)> {
+    pub fn privacy(&self) -> Option<(&TableIdentity, &Privacy)> {
         match self {
-            Event::RecordingStopped { table, privacy, .. } | Event::Gap { table, privacy, .. } => {
-                Some((table, privacy.as_ref()?))
-            }
+            NoteEvent::RecordingStopped { table, privacy, .. }
+            | NoteEvent::Gap { table, privacy, .. } => Some((table, privacy.as_ref()?)),
             _ => None,
         }
     }
@@ -200,20 +199,20 @@ pub struct Terms {
 
 /// The names by which entries refer to a table and its rows.
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
-pub struct Identity {
+pub struct TableIdentity {
     pub schema: String,
     pub name: String,
     /// The columns of the primary key.
     pub key: Vec<String>,
 }
 
-impl Identity {
-    pub fn has_name_of(&self, other: &Identity) -> bool {
+impl TableIdentity {
+    pub fn has_name_of(&self, other: &TableIdentity) -> bool {
         (&self.schema, &self.name) == (&other.schema, &other.name)
     }
 
-    pub fn of(table: &PgRelation) -> Identity {
-        Identity {
+    pub fn of(table: &PgRelation) -> TableIdentity {
+        TableIdentity {
             schema: table.namespace().to_owned(),
             name: table.name().to_owned(),
             key: key_columns(table.oid()),
@@ -232,7 +231,7 @@ pub enum Fill {
 }
 
 impl Note {
-    pub fn new(log: &Log, event: Event) -> Note {
+    pub fn new(log: &Log, event: NoteEvent) -> Note {
         Note {
             event,
             log: log.name(),
@@ -259,13 +258,13 @@ pub fn all(log: &Log) -> Vec<Note> {
 pub fn terms(log: &Log) -> Option<Terms> {
     let mut notes = Snapshot::Latest.run(|| all(log)).into_iter().rev();
     notes.find_map(|note| match note.event {
-        Event::Terms(terms) => Some(terms),
+        NoteEvent::Terms(terms) => Some(terms),
         _ => None,
     })
 }
 
 /// Checks whether the log is on hold. The stored option counts only without a note, because a logical copy lacks it.
-pub fn is_held(log: &Log) -> bool {
+pub fn is_on_hold(log: &Log) -> bool {
     let stored = || options::stored(log.table, "hold");
     terms(log).map_or_else(stored, |terms| terms.hold).is_some()
 }
@@ -317,7 +316,7 @@ pub fn former_names(log: &Log) -> Vec<String> {
     let mut names = Vec::new();
     for note in all(log).into_iter().rev() {
         names.push(note.log);
-        if let Event::LogRenamed { former } = note.event {
+        if let NoteEvent::LogRenamed { former } = note.event {
             names.push(former);
         }
     }

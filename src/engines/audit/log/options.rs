@@ -1,18 +1,18 @@
 //! The options of a log.
 
-use super::note::{self, Event, Terms};
+use super::note::{self, NoteEvent, Terms};
 use super::proof::cut_notes::Cuts;
 use super::sealing::{lane, seal};
 use super::setup::auditor;
 use super::{LANES, Log};
 use crate::attachment::module_script;
-use crate::attachment::options::{self, Known};
+use crate::attachment::options::{self, OptionDefinition};
 use crate::engines::audit::exposure::accepted;
 use crate::error;
 use crate::pg::context::with_settings;
 use crate::pg::library;
 use crate::pg::query::{self, Snapshot};
-use crate::pg::transaction::subtransaction::{attempt, attempt_unless_locked, rehearse};
+use crate::pg::transaction::subtransaction::{attempt, attempt_unless_locked, run_and_roll_back};
 use pgrx::pg_sys::Oid;
 use pgrx::pg_sys::panic::ErrorReport;
 use std::cmp::Ordering;
@@ -20,7 +20,7 @@ use std::cmp::Ordering;
 const KEEP: &str = "keep";
 const HOLD: &str = "hold";
 
-pub const ON_HOLD: Known = Known {
+pub const ON_HOLD: OptionDefinition = OptionDefinition {
     name: "on_hold",
     accepts: "erase or wait",
     default: Some("erase"),
@@ -30,7 +30,7 @@ pub const ON_HOLD: Known = Known {
     changed: |_, _| (),
 };
 
-pub const COMPACT_SEALS: Known = Known {
+pub const COMPACT_SEALS: OptionDefinition = OptionDefinition {
     name: super::COMPACT_SEALS,
     accepts: "on or off",
     default: Some("off"),
@@ -57,8 +57,8 @@ pub fn refusal_of_compact_seals() -> Option<ErrorReport> {
         .then(|| error::audit::compact_seals_with_old_sessions(&sessions.join(", ")))
 }
 
-pub const OPTIONS: [Known; 7] = [
-    Known {
+pub const OPTIONS: [OptionDefinition; 7] = [
+    OptionDefinition {
         name: LANES,
         accepts: "a whole number from 1 to 64",
         default: Some("1"),
@@ -75,7 +75,7 @@ pub const OPTIONS: [Known; 7] = [
         },
         changed: |_, _| (),
     },
-    Known {
+    OptionDefinition {
         name: KEEP,
         accepts: "a positive interval with its unit, at most 1000 years, such as 7 years or 6 months",
         default: None,
@@ -84,7 +84,7 @@ pub const OPTIONS: [Known; 7] = [
         parse: parse_keep,
         changed: change_terms,
     },
-    Known {
+    OptionDefinition {
         name: HOLD,
         accepts: "a reason of 1 to 1000 bytes",
         default: None,
@@ -94,7 +94,7 @@ pub const OPTIONS: [Known; 7] = [
         changed: change_terms,
     },
     ON_HOLD,
-    Known {
+    OptionDefinition {
         name: auditor::OPTION,
         accepts: "the name of a role",
         default: None,
@@ -144,9 +144,9 @@ pub fn sealed(table: Oid) -> Vec<(&'static str, Option<String>)> {
 /// `wait` destroys nothing if it is the wrong choice. A module's log keeps its default unless it is on hold.
 pub fn replace_lost_on_hold(log: &Log) {
     if options::stored(log.table, ON_HOLD.name).is_none()
-        && (note::is_held(log) || !log.spec.erasable.is_empty() && !module_script::is_running())
+        && (note::is_on_hold(log) || !log.spec.erasable.is_empty() && !module_script::is_running())
     {
-        options::adopt(log.table, ON_HOLD.name, Some("wait".to_owned()));
+        options::store_without_hook(log.table, ON_HOLD.name, Some("wait".to_owned()));
         error::audit::lost_on_hold(&log.name()).report(pgrx::PgLogLevel::WARNING);
     }
 }
@@ -161,7 +161,7 @@ pub fn seal_terms(log: &Log) {
         hold: options::stored(log.table, HOLD),
     };
     if terms != Cuts::of(&Snapshot::Latest.run(|| note::all(log))).terms {
-        seal::note(log, Event::Terms(terms));
+        seal::write_note(log, NoteEvent::Terms(terms));
     }
 }
 
@@ -169,7 +169,7 @@ pub fn seal_terms(log: &Log) {
 pub fn is_due_for_cuts(table: Oid) -> bool {
     // A locked log is left to the stored options, and the cut itself goes by the notes.
     // The rollback gives the locks back, so many logs need no more of them than one.
-    let sealed = attempt(|| rehearse(|| sealed(table))).unwrap_or_default();
+    let sealed = attempt(|| run_and_roll_back(|| sealed(table))).unwrap_or_default();
     let has = |option| match sealed.iter().find(|(name, _)| *name == option) {
         Some((_, value)) => value.is_some(),
         None => options::stored(table, option).is_some(),

@@ -7,7 +7,7 @@
 
 use super::hash::{Hash, ListHasher, hash_of};
 use crate::pg::claims::uuid;
-use crate::pg::rows::jsonb_format::{self, Child};
+use crate::pg::rows::jsonb_format::{self, JsonbElement};
 use pgrx::Uuid;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
@@ -78,7 +78,7 @@ pub fn record(key: &str) -> String {
 
 /// The parts of an entry that can be erased.
 #[derive(Default)]
-pub struct Erasable {
+pub struct ErasableColumns {
     /// Columns, and `column.key` for the ids under this key of a document.
     pub personal: Vec<String>,
     /// The columns that name a record, and those that hold its values.
@@ -87,7 +87,7 @@ pub struct Erasable {
 }
 
 /// The bytes that the send function of each column's type writes. NULL is None.
-pub type Values<'a> = Vec<Option<Cow<'a, [u8]>>>;
+pub type ColumnBytes<'a> = Vec<Option<Cow<'a, [u8]>>>;
 
 /// Is stored as 32 hex digits. If another length were readable, bytes could move between a salt and its value unnoticed.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -138,14 +138,14 @@ impl Secret {
 
     /// Returns the secret as a `jsonb` object.
     pub fn object(&self) -> Vec<u8> {
-        fn text(value: &Option<String>) -> Option<Child<'_>> {
-            Some(Child::Text(value.as_ref()?.as_bytes()))
+        fn text(value: &Option<String>) -> Option<JsonbElement<'_>> {
+            Some(JsonbElement::Text(value.as_ref()?.as_bytes()))
         }
         let salt = self.salt.map(String::from);
         let values = [
             ("salt", text(&salt)),
-            ("column", Some(Child::Text(self.column.as_bytes()))),
-            ("inside", self.inside.then_some(Child::Bool(true))),
+            ("column", Some(JsonbElement::Text(self.column.as_bytes()))),
+            ("inside", self.inside.then_some(JsonbElement::Bool(true))),
             ("person", text(&self.person)),
             ("commitment", text(&self.commitment)),
         ];
@@ -179,7 +179,11 @@ impl Secret {
 }
 
 /// Finds the erasable values of an entry, without salts. If a column has several secrets as a whole, the first one is hashed.
-pub fn secrets(columns: &[PersonalColumn], values: &Values, erasable: &Erasable) -> Vec<Secret> {
+pub fn secrets(
+    columns: &[PersonalColumn],
+    values: &ColumnBytes,
+    erasable: &ErasableColumns,
+) -> Vec<Secret> {
     let mut secrets = personal_secrets(columns, values, &erasable.personal);
     if erasable.record_keys.is_empty() {
         return secrets;
@@ -197,7 +201,7 @@ pub fn secrets(columns: &[PersonalColumn], values: &Values, erasable: &Erasable)
 
 fn personal_secrets(
     columns: &[PersonalColumn],
-    values: &Values,
+    values: &ColumnBytes,
     erasable: &[String],
 ) -> Vec<Secret> {
     let mut secrets: Vec<Secret> = Vec::new();
@@ -272,7 +276,7 @@ pub fn types(columns: &[PersonalColumn], absent: &[usize]) -> Hash {
 /// Returns the hash of an entry's values. `absent` are the places of the columns that the log did not have yet.
 pub fn digest(
     columns: &[PersonalColumn],
-    values: &Values,
+    values: &ColumnBytes,
     secrets: &[Secret],
     absent: &[usize],
 ) -> Hash {
@@ -304,7 +308,7 @@ pub fn digest(
 /// Erases what belongs to `person`. Returns the new text of each column that changes.
 pub fn erase(
     columns: &[PersonalColumn],
-    values: &Values,
+    values: &ColumnBytes,
     secrets: &mut [Secret],
     person: &str,
 ) -> BTreeMap<String, Option<String>> {

@@ -5,8 +5,8 @@
 
 use super::Log;
 use super::hash::{Hash, from_bytes, typed};
-use super::note::{self, Event, Fill, Note};
-use super::personal::{Secret, Values, digest, types};
+use super::note::{self, Fill, Note, NoteEvent};
+use super::personal::{ColumnBytes, Secret, digest, types};
 use super::proof::cut_notes::Cuts;
 use super::statements;
 use super::stored_secrets;
@@ -18,7 +18,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 #[derive(Clone, Default)]
-pub struct Shape {
+pub struct LogShape {
     /// The places of the columns, the latest first.
     pub latest: Vec<usize>,
     /// The fill of each column, by its place.
@@ -36,17 +36,17 @@ pub struct Shape {
     types: Vec<Hash>,
 }
 
-impl Shape {
-    pub fn of(log: &Log) -> Shape {
+impl LogShape {
+    pub fn of(log: &Log) -> LogShape {
         let mut latest = Vec::from_iter(0..log.columns.len());
         latest.sort_by_key(|place| Reverse(log.columns[*place].number));
-        let mut shape = Shape {
+        let mut shape = LogShape {
             types: (0..=latest.len())
                 .map(|count| types(&log.columns, &latest[..count]))
                 .collect(),
             fills: vec![None; latest.len()],
             latest,
-            ..Shape::default()
+            ..LogShape::default()
         };
         let notes = note::all(log);
         shape.cuts = Cuts::of(&notes);
@@ -58,8 +58,8 @@ impl Shape {
     fn read_notes(&mut self, log: &Log, notes: Vec<Note>) {
         for note in notes {
             let (columns, mut fills) = match note.event {
-                Event::Shape { columns, fills } => (columns, fills),
-                Event::Cut { fills, .. } => {
+                NoteEvent::Shape { columns, fills } => (columns, fills),
+                NoteEvent::Cut { fills, .. } => {
                     self.follow_cut(log, fills);
                     continue;
                 }
@@ -152,7 +152,7 @@ impl Shape {
     pub fn younger_columns(
         &self,
         log: &Log,
-        values: &Values,
+        values: &ColumnBytes,
         secrets: &[Secret],
         sealed: &Hash,
     ) -> Option<&[usize]> {
@@ -169,7 +169,7 @@ impl Shape {
     fn find(
         &self,
         log: &Log,
-        values: &Values,
+        values: &ColumnBytes,
         secrets: &[Secret],
         sealed: &Hash,
         may_lack: impl Fn(usize) -> bool,

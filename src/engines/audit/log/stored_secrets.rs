@@ -10,7 +10,7 @@
 //! The seed yields every salt of its entry. An erasure must therefore replace this form with the long one.
 
 use super::personal::{Salt, Secret};
-use crate::pg::rows::jsonb_format::{self, Child};
+use crate::pg::rows::jsonb_format::{self, JsonbElement};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD_NO_PAD;
 use serde_json::{Value, json};
@@ -35,7 +35,7 @@ pub fn write(seed: Option<&SaltSeed>, secrets: &[Secret]) -> Vec<u8> {
         return compact;
     }
     let objects: Vec<_> = secrets.iter().map(Secret::object).collect();
-    jsonb_format::array(objects.iter().map(|object| Child::Container(object)))
+    jsonb_format::array(objects.iter().map(|object| JsonbElement::Container(object)))
 }
 
 /// Returns the long form of a stored text, with its keys in the order of `jsonb`. An export never contains a seed.
@@ -85,13 +85,13 @@ fn write_compact(seed: &SaltSeed, secrets: &[Secret]) -> Option<Vec<u8>> {
     }
     let owners: Vec<_> = owners
         .iter()
-        .map(|owner| jsonb_format::object(&[(b"person", Child::Text(owner.as_bytes()))]))
+        .map(|owner| jsonb_format::object(&[(b"person", JsonbElement::Text(owner.as_bytes()))]))
         .collect();
     let mut elements = Vec::with_capacity(owners.len() + 1);
-    elements.extend(owners.iter().map(|owner| Child::Container(owner)));
-    elements.push(Child::Text(codes.as_bytes()));
+    elements.extend(owners.iter().map(|owner| JsonbElement::Container(owner)));
+    elements.push(JsonbElement::Text(codes.as_bytes()));
     for name in &columns[DEFAULT_COLUMNS.len()..] {
-        elements.push(Child::Text(name.as_bytes()));
+        elements.push(JsonbElement::Text(name.as_bytes()));
     }
     Some(jsonb_format::array(elements.into_iter()))
 }

@@ -4,7 +4,7 @@
 use super::logged_table::{LoggedTable, NOW};
 use super::{entries, live};
 use crate::attachment::table::Table;
-use crate::engines::audit::reading::entry::Entry;
+use crate::engines::audit::reading::entry::LogEntry;
 use crate::engines::audit::reading::image::Image;
 use crate::engines::audit::reading::key;
 use crate::engines::audit::reading::timeline::{FormerKey, Timeline};
@@ -16,7 +16,7 @@ struct FollowedRow {
     /// The period in which it had this key.
     period: usize,
     /// The oldest first.
-    entries: Vec<Entry>,
+    entries: Vec<LogEntry>,
     live: Option<Image>,
     /// Its entries of a later period could not be found, and these may have changed any column.
     has_gap: bool,
@@ -43,7 +43,7 @@ impl FollowedRow {
 }
 
 /// The entries that the first row of a key had before a period, by that period. The oldest come first.
-pub type EarlierEntries = BTreeMap<usize, Vec<Entry>>;
+pub type EarlierEntries = BTreeMap<usize, Vec<LogEntry>>;
 
 /// Follows the rows of the present period, and those that were deleted in a former one.
 pub fn entries(
@@ -119,7 +119,8 @@ fn first_rows(logged: &LoggedTable, table: &Table, keys: &[String]) -> Vec<Follo
             let entries: Vec<_> = all
                 .extract_if(.., |entry| timeline.key_period(entry.moment) == period)
                 .collect();
-            let is_last = |entry: &Entry| !entry.exists || !timeline.has_former_key(entry.moment);
+            let is_last =
+                |entry: &LogEntry| !entry.exists || !timeline.has_former_key(entry.moment);
             if live.is_some() || entries.iter().any(is_last) {
                 rows.push(FollowedRow {
                     key: key.clone(),

@@ -7,13 +7,13 @@ use crate::engines::audit::history::order;
 use crate::engines::audit::log::KeyType;
 use crate::engines::audit::log::personal;
 use crate::engines::audit::log::removal::erase::erase_subjects;
-use crate::engines::audit::log::removal::subjects::Subjects;
-use crate::engines::audit::reading::entry::Entry;
+use crate::engines::audit::log::removal::subjects::ErasureSubjects;
+use crate::engines::audit::reading::entry::LogEntry;
 use crate::engines::audit::reading::image::{self, Image};
 use crate::engines::audit::source::Source;
 use crate::pg::catalog;
 use crate::pg::context::preferring_indexes;
-use crate::pg::limited::Growth;
+use crate::pg::limited::MemoryGrowth;
 use crate::pg::owner_rights::as_owner;
 use crate::pg::query::{self, Record};
 use std::collections::{BTreeMap, BTreeSet, HashMap};
@@ -29,7 +29,7 @@ pub type LoggedValue = Option<Option<String>>;
 pub struct LastValues(Image);
 
 impl LastValues {
-    pub fn add(&mut self, logged: &LoggedTable, entry: &Entry) {
+    pub fn add(&mut self, logged: &LoggedTable, entry: &LogEntry) {
         for mut image in entry.old.iter().chain(&entry.new).cloned() {
             image.retain(|_, value| value != "null");
             let renamed =
@@ -81,7 +81,7 @@ impl KeyColumn {
     }
 }
 
-impl Entry {
+impl LogEntry {
     /// Returns a column's value before and after the change.
     pub fn values(&self, logged: &LoggedTable, key: &KeyColumn) -> [LoggedValue; 2] {
         let column = &key.column;
@@ -109,8 +109,8 @@ fn text(json: &str) -> Option<String> {
 
 /// Returns the entries of each key, the oldest first. An entry that changes the key appears under both keys. Bulk entries
 /// name no key, and are left out.
-pub fn read(logged: &LoggedTable, keys: &[String]) -> HashMap<String, Vec<Entry>> {
-    let mut found = HashMap::<String, Vec<Entry>>::new();
+pub fn read(logged: &LoggedTable, keys: &[String]) -> HashMap<String, Vec<LogEntry>> {
+    let mut found = HashMap::<String, Vec<LogEntry>>::new();
     let layout = &logged.layout;
     let select = layout.sql("SELECT <facts>, <old>, <new> FROM ONLY <log> l");
     let [has_key, had_key] = [Source::Key, Source::OldKey].map(|key| layout.is_among(key));
@@ -120,16 +120,16 @@ pub fn read(logged: &LoggedTable, keys: &[String]) -> HashMap<String, Vec<Entry>
         "{select} WHERE {has_key} AND {is_own}
          UNION ALL {select} WHERE {had_key} AND CASE WHEN {has_key} THEN false ELSE {is_own} END"
     );
-    let mut growth = Growth::default();
+    let mut growth = MemoryGrowth::default();
     let add = |row: &Record| {
-        let entry = Entry::read(layout, row, image::parse);
+        let entry = LogEntry::read(layout, row, image::parse);
         let values = entry.old.iter().chain(&entry.new).flat_map(Image::values);
         growth.add(BYTES_PER_ENTRY + values.map(|value| 128 + value.len()).sum::<usize>());
         let Some(key) = entry.key.clone() else {
             return;
         };
         if let Some(former) = entry.former_key.clone() {
-            found.entry(former).or_default().push(Entry {
+            found.entry(former).or_default().push(LogEntry {
                 existed: true,
                 exists: false,
                 ..entry.clone()
@@ -182,7 +182,7 @@ pub fn erase(logged: &LoggedTable, rows: &BTreeMap<String, BTreeSet<String>>) ->
         let records = rows
             .iter()
             .map(|(key, entries)| (personal::record(key), entries.clone()));
-        let chosen = Subjects::Chosen {
+        let chosen = ErasureSubjects::Chosen {
             records: BTreeMap::from_iter(records),
             is_of_table: &logged.is_own,
         };

@@ -3,11 +3,11 @@
 use super::live;
 use super::logged_table::LoggedTable;
 use crate::attachment::table::Table;
-use crate::engines::audit::log::removal::subjects::Subjects;
+use crate::engines::audit::log::removal::subjects::ErasureSubjects;
 use crate::engines::audit::log::{ENTRY_SETTINGS, note, personal};
 use crate::engines::audit::spec::key_columns;
 use crate::pg::context::preferring_indexes;
-use crate::pg::limited::{MB, in_scratch_memory, require_room};
+use crate::pg::limited::{MB, in_scratch_memory, require_free_memory};
 use crate::pg::owner_rights::as_owner;
 use crate::pg::query::{self, Cursor, Record};
 use crate::pg::role_switch::RoleSwitch;
@@ -123,7 +123,7 @@ impl LogScan<'_> {
             return Vec::new();
         }
         let is_of_table = &format!("{} = {index}", self.table_index());
-        let subjects = Subjects::Chosen {
+        let subjects = ErasureSubjects::Chosen {
             records,
             is_of_table,
         };
@@ -157,8 +157,8 @@ pub fn each_live_portion(table: &Table, mut visit: impl FnMut(&[String])) {
 }
 
 fn fetch(cursor: &mut Cursor, role: Oid, read: impl FnMut(&Record)) {
-    require_room(24 * MB);
+    require_free_memory(24 * MB);
     RoleSwitch::restricted(role)
-        .under(&ENTRY_SETTINGS)
+        .with_settings(&ENTRY_SETTINGS)
         .run(|| cursor.fetch(PORTION, read));
 }

@@ -2,13 +2,13 @@
 
 use crate::attachment::table::Table;
 use crate::engines::audit::access;
-use crate::engines::audit::history::reader::Reader;
+use crate::engines::audit::history::reader::HistoryReader;
 use crate::engines::audit::log::Log;
-use crate::engines::audit::log::note::{self, Identity};
+use crate::engines::audit::log::note::{self, TableIdentity};
 use crate::engines::audit::log::personal::ValueFormat;
 use crate::engines::audit::log::removal::postponed;
 use crate::engines::audit::reading::layout::{EntryLayout, of_log};
-use crate::engines::audit::reading::names::Alias;
+use crate::engines::audit::reading::names::TableAlias;
 use crate::engines::audit::reading::notes;
 use crate::engines::audit::reading::timeline::{ChangeKind, Timeline};
 use crate::engines::audit::recording;
@@ -48,7 +48,7 @@ pub struct DatedColumn {
 pub struct EntryNames {
     mapping: Mapping,
     /// The names of the table and its partitions, each with its end.
-    names: Vec<(Identity, i64)>,
+    names: Vec<(TableIdentity, i64)>,
 }
 
 impl EntryNames {
@@ -71,7 +71,7 @@ impl Timeline {
 
 #[derive(Clone)]
 enum KnownBy {
-    Recording(Rc<Reader>),
+    Recording(Rc<HistoryReader>),
     Names(Rc<Timeline>),
 }
 
@@ -100,12 +100,12 @@ impl LoggedTable {
         logged
     }
 
-    pub fn of(reader: Rc<Reader>) -> LoggedTable {
+    pub fn of(reader: Rc<HistoryReader>) -> LoggedTable {
         LoggedTable::new(reader.layout.clone(), KnownBy::Recording(reader), NOW)
     }
 
     pub(super) fn by_name(table: &Table, spec: &Recording) -> Option<LoggedTable> {
-        let log = Log::look_up(table.beside(&spec.schema, &spec.log).find()?).ok()?;
+        let log = Log::look_up(table.name_in_schema(&spec.schema, &spec.log).find()?).ok()?;
         let timeline = Timeline::read(&log, &recording::with_partitions(table.oid), &[]);
         let layout = EntryLayout::new(log, vec![spec.mapping.clone()]);
         let known_by = KnownBy::Names(timeline.into());
@@ -125,11 +125,11 @@ impl LoggedTable {
     }
 
     /// Finds the entries that had these names at a time. Returns `None` if the table is no longer a log.
-    pub fn remembered(log: Oid, names: &EntryNames, until: i64) -> Option<LoggedTable> {
+    pub fn from_stored_names(log: Oid, names: &EntryNames, until: i64) -> Option<LoggedTable> {
         let log = Log::look_up(log).ok()?;
         let notes = notes::of(&log);
         let earlier = &notes[..notes.partition_point(|note| note.at <= until)];
-        let alias = |(identity, end): &(Identity, i64)| Alias {
+        let alias = |(identity, end): &(TableIdentity, i64)| TableAlias {
             table: Oid::INVALID,
             identity: identity.clone(),
             until: until.min(*end),
@@ -140,7 +140,7 @@ impl LoggedTable {
         Some(LoggedTable::new(layout, known_by, until))
     }
 
-    pub(super) fn reader(&self) -> Option<&Reader> {
+    pub(super) fn reader(&self) -> Option<&HistoryReader> {
         match &self.known_by {
             KnownBy::Recording(reader) => Some(reader),
             KnownBy::Names(_) => None,
@@ -158,12 +158,12 @@ impl LoggedTable {
         Table::existing(self.layout.log.table)
     }
 
-    pub fn is_held(&self) -> bool {
-        note::is_held(&self.layout.log)
+    pub fn is_on_hold(&self) -> bool {
+        note::is_on_hold(&self.layout.log)
     }
 
     /// Checks whether erasures wait for the end of the log's hold.
-    pub fn waits(&self) -> bool {
+    pub fn defers_erasure(&self) -> bool {
         postponed::must_wait(&self.layout.log)
     }
 
@@ -308,7 +308,7 @@ impl LoggedTable {
 
     fn test_of_names(&self) -> String {
         let mut groups = BTreeMap::<_, BTreeSet<String>>::new();
-        for Alias {
+        for TableAlias {
             identity, until, ..
         } in &self.timeline().aliases
         {

@@ -14,14 +14,14 @@ pub mod search;
 pub mod stopped;
 
 pub use super::log::removal::postponed;
-pub use super::reading::entry::Entry;
+pub use super::reading::entry::LogEntry;
 pub use super::reading::layout::{NEW, OLD};
 pub use super::source::Source;
 pub use super::spec::key_columns;
 
 use self::logged_table::LoggedTable;
 use super::history::erase;
-use super::history::reader::Reader;
+use super::history::reader::HistoryReader;
 use super::spec::{AuditLog, Recording};
 use crate::attachment::literal::{document, text_array};
 use crate::attachment::table::Table;
@@ -57,14 +57,14 @@ pub fn logs() -> Vec<Table> {
 
 /// A recorded table. The methods run with the current user's rights.
 #[derive(Clone)]
-pub struct Recorded {
+pub struct AuditedTable {
     pub table: Table,
     spec: Recording,
     /// The readers of this log and of the former ones, found once for all rows.
-    readers: OnceCell<Vec<Rc<Reader>>>,
+    readers: OnceCell<Vec<Rc<HistoryReader>>>,
 }
 
-impl Recorded {
+impl AuditedTable {
     /// Returns the tables with an erasable recording, and their partitions.
     pub fn tables() -> Vec<Oid> {
         let recorded = trigger::tables_calling(&[FUNCTION]);
@@ -79,21 +79,23 @@ impl Recorded {
     }
 
     /// Returns `None` unless the table has an erasable recording.
-    pub fn erasable(table: Oid) -> Option<Recorded> {
-        Recorded::of(table).filter(|one| one.spec.erasable)
+    pub fn erasable(table: Oid) -> Option<AuditedTable> {
+        AuditedTable::of(table).filter(|one| one.spec.erasable)
     }
 
     /// Returns all recorded tables, erasable or not, without their partitions.
-    pub fn all() -> Vec<Recorded> {
+    pub fn all() -> Vec<AuditedTable> {
         let recorded = trigger::tables_calling(&[FUNCTION])
             .into_iter()
-            .filter_map(Recorded::of);
-        recorded.filter(|one| !one.table.is_part()).collect()
+            .filter_map(AuditedTable::of);
+        recorded
+            .filter(|one| !one.table.has_parent_table())
+            .collect()
     }
 
     /// Returns `None` unless the table is recorded.
-    pub fn of(table: Oid) -> Option<Recorded> {
-        Some(Recorded {
+    pub fn of(table: Oid) -> Option<AuditedTable> {
+        Some(AuditedTable {
             spec: store::read(table)?,
             table: Table::of(table)?,
             readers: OnceCell::new(),
@@ -107,7 +109,7 @@ impl Recorded {
 
     /// Returns the present log, unless it was dropped.
     pub fn log(&self) -> Option<Table> {
-        Table::named(&self.table.beside(&self.spec.schema, &self.spec.log))
+        Table::named(&self.table.name_in_schema(&self.spec.schema, &self.spec.log))
     }
 
     /// Returns the call that ends the exclusion of a column, if it is excluded.
@@ -127,7 +129,7 @@ impl Recorded {
         let arguments = if others.is_empty() {
             format!(
                 "{}, mapping => {}",
-                quote_literal(&self.table.beside(schema, log).to_string()),
+                quote_literal(&self.table.name_in_schema(schema, log).to_string()),
                 document(mapping)
             )
         } else {
@@ -149,13 +151,13 @@ impl Recorded {
             .collect()
     }
 
-    /// As [`Recorded::in_each_log`], but finds by names what no erasure can read, such as the entries of a table without a key.
+    /// As [`AuditedTable::in_each_log`], but finds by names what no erasure can read, such as the entries of a table without a key.
     pub fn searchable(&self) -> Vec<LoggedTable> {
         attempt_unless_locked(|| self.in_each_log())
             .unwrap_or_else(|_| Vec::from_iter(LoggedTable::by_name(&self.table, &self.spec)))
     }
 
-    fn readers(&self) -> &[Rc<Reader>] {
+    fn readers(&self) -> &[Rc<HistoryReader>] {
         self.readers
             .get_or_init(|| erase::all_readers(self.table.oid))
     }

@@ -40,7 +40,7 @@ pub fn keys(wanted: &[EntrySearch], since: Option<TimestampWithTimeZone>) -> Vec
         for logged in one.logs {
             if snapshot::is_repeatable_read() {
                 let table = logged.reader().map(|reader| reader.table);
-                rewrite::refuse(
+                rewrite::require_not_rewritten(
                     &table
                         .into_iter()
                         .chain([logged.layout.log.table])

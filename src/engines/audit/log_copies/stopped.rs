@@ -5,7 +5,7 @@ use crate::attachment::store;
 use crate::attachment::table::Table;
 use crate::engines::audit::history::former_logs;
 use crate::engines::audit::log::Log;
-use crate::engines::audit::log::note::Event;
+use crate::engines::audit::log::note::NoteEvent;
 use crate::engines::audit::reading::timeline::Timeline;
 use crate::engines::audit::reading::{names, notes};
 use crate::engines::audit::recording;
@@ -38,7 +38,7 @@ fn in_log(table: &Table, log: Oid) -> Option<StoppedRecording> {
     let log = Log::look_up(log).ok()?;
     let notes = notes::of(&log);
     let note = names::last_switch(&notes, table)?;
-    let Event::RecordingStopped {
+    let NoteEvent::RecordingStopped {
         mapping,
         changes_only,
         privacy,

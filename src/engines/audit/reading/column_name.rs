@@ -2,7 +2,7 @@
 
 use super::notes;
 use crate::engines::audit::log::Log;
-use crate::engines::audit::log::note::{Event, Identity};
+use crate::engines::audit::log::note::{NoteEvent, TableIdentity};
 use crate::pg::catalog::{self, lookup};
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::pg_sys::Oid;
@@ -40,11 +40,11 @@ impl ColumnName {
         let notes = attempt_unless_locked(|| notes::of(&Log::open(log))).ok()?;
         for note in notes.iter() {
             match &note.event {
-                Event::TableRenamed { former, table } if self.is_in(former) => {
+                NoteEvent::TableRenamed { former, table } if self.is_in(former) => {
                     self.schema.clone_from(&table.schema);
                     self.table.clone_from(&table.name);
                 }
-                Event::Gap {
+                NoteEvent::Gap {
                     table,
                     columns: Some(change),
                     ..
@@ -58,7 +58,7 @@ impl ColumnName {
         self.find().map(|_| self)
     }
 
-    fn is_in(&self, table: &Identity) -> bool {
+    fn is_in(&self, table: &TableIdentity) -> bool {
         self.schema == table.schema && self.table == table.name
     }
 }

@@ -6,7 +6,7 @@ use super::image::Image;
 use crate::engines::audit::log::note::ColumnChange;
 use std::collections::{BTreeMap, BTreeSet};
 
-pub struct Migration {
+pub struct ColumnMigration {
     pub at: i64,
     /// The start of its transaction.
     pub began: Option<i64>,
@@ -14,7 +14,7 @@ pub struct Migration {
 }
 
 /// A logged column whose name a migration gave to another column, such as a copy with a wider type.
-pub struct Replacement {
+pub struct ColumnReplacement {
     /// The name of the original column in the entry.
     pub logged: String,
     /// The present name of the column that replaced it.
@@ -24,7 +24,7 @@ pub struct Replacement {
 
 /// The migrations of a table, the oldest first.
 #[derive(Default)]
-pub struct ColumnHistory(pub Vec<Migration>);
+pub struct ColumnHistory(pub Vec<ColumnMigration>);
 
 impl ColumnHistory {
     /// Returns the version that an entry of this time has.
@@ -54,11 +54,11 @@ impl ColumnHistory {
     pub fn name(&self, name: String, from: usize, to: usize) -> Option<String> {
         let mut changes = self.0[from.min(to)..from.max(to)].iter();
         if from < to {
-            changes.try_fold(name, |name, Migration { change, .. }| {
+            changes.try_fold(name, |name, ColumnMigration { change, .. }| {
                 follow(name, &change.before, &change.after)
             })
         } else {
-            changes.try_rfold(name, |name, Migration { change, .. }| {
+            changes.try_rfold(name, |name, ColumnMigration { change, .. }| {
                 follow(name, &change.after, &change.before)
             })
         }
@@ -87,12 +87,12 @@ impl ColumnHistory {
     }
 
     /// Returns the columns of an entry of this time that were replaced since, whether the original was dropped or renamed.
-    pub fn replacements(&self, moment: i64) -> Vec<Replacement> {
+    pub fn replacements(&self, moment: i64) -> Vec<ColumnReplacement> {
         let from = self.version(moment);
         // For each name that a logged column has lost: the column's last number, and its name in the entry.
         let mut vacated = BTreeMap::new();
         let mut found = Vec::new();
-        for (version, Migration { at, change, .. }) in self.0.iter().enumerate().skip(from) {
+        for (version, ColumnMigration { at, change, .. }) in self.0.iter().enumerate().skip(from) {
             let ColumnChange { before, after, .. } = change;
             for (number, name) in before.iter().filter(|one| !after.contains(one)) {
                 if let Some(logged) = self.name(name.clone(), version, from) {
@@ -111,7 +111,7 @@ impl ColumnHistory {
                     && let Some(present) = self.name(name.clone(), version + 1, self.present())
                     && original.is_none_or(|original| original != present && original != *name)
                 {
-                    found.push(Replacement {
+                    found.push(ColumnReplacement {
                         logged: logged.clone(),
                         present,
                         at: *at,

@@ -2,7 +2,7 @@
 
 use super::image::Image;
 use super::layout::EntryLayout;
-use super::names::Alias;
+use super::names::TableAlias;
 use crate::engines::audit::recording::operation::Operation;
 use crate::pg::query::Record;
 use pgrx::datum::TimestampWithTimeZone;
@@ -31,7 +31,7 @@ pub struct EntryOrigin {
 
 impl EntryOrigin {
     /// Returns the first of a table's aliases that has the entry's name, and that ended after the entry.
-    pub fn among<'a>(&self, aliases: &'a [Alias]) -> Option<&'a Alias> {
+    pub fn among<'a>(&self, aliases: &'a [TableAlias]) -> Option<&'a TableAlias> {
         aliases.iter().find(|alias| {
             let known = &alias.identity;
             self.table.iter().all(|name| *name == known.name)
@@ -43,7 +43,7 @@ impl EntryOrigin {
 
 /// An entry, or one row's part of a bulk entry. `I` is the form in which a reader keeps images.
 #[derive(Clone)]
-pub struct Entry<I = Image> {
+pub struct LogEntry<I = Image> {
     pub id: String,
     pub origin: Rc<EntryOrigin>,
     /// The time at which it was written. It is never before the time of its origin.
@@ -59,14 +59,18 @@ pub struct Entry<I = Image> {
     pub exists: bool,
 }
 
-impl<I> Entry<I> {
+impl<I> LogEntry<I> {
     /// Reads a row of a statement, whose images `parse` gets as text.
-    pub fn read(layout: &EntryLayout, row: &Record, parse: fn(&str) -> Option<I>) -> Entry<I> {
+    pub fn read(layout: &EntryLayout, row: &Record, parse: fn(&str) -> Option<I>) -> LogEntry<I> {
         let images = IMAGE_COLUMNS.map(|column| parse(&row.text(column)?));
-        Entry::with_images(layout, row, images)
+        LogEntry::with_images(layout, row, images)
     }
 
-    pub fn with_images(layout: &EntryLayout, row: &Record, [old, new]: [Option<I>; 2]) -> Entry<I> {
+    pub fn with_images(
+        layout: &EntryLayout,
+        row: &Record,
+        [old, new]: [Option<I>; 2],
+    ) -> LogEntry<I> {
         let time = microseconds(row, 2);
         let origin = EntryOrigin {
             time,
@@ -85,7 +89,7 @@ impl<I> Entry<I> {
             None if key.is_none() && old.is_none() && new.is_none() => Operation::Truncate,
             None => Operation::between(old.as_ref(), new.as_ref()),
         };
-        Entry {
+        LogEntry {
             id: row.text(1).unwrap_or_default(),
             origin: origin.into(),
             moment: time.max(microseconds(row, 3)),
@@ -100,8 +104,8 @@ impl<I> Entry<I> {
     }
 
     /// Returns the entry with its images in another form.
-    pub fn map<J>(self, convert: impl Fn(I) -> Option<J>) -> Entry<J> {
-        Entry {
+    pub fn map<J>(self, convert: impl Fn(I) -> Option<J>) -> LogEntry<J> {
+        LogEntry {
             old: self.old.and_then(&convert),
             new: self.new.and_then(&convert),
             id: self.id,
@@ -116,7 +120,7 @@ impl<I> Entry<I> {
     }
 
     /// Returns the operation as a reader shows it.
-    pub fn word(&self) -> &str {
+    pub fn operation_name(&self) -> &str {
         self.origin.word.as_deref().unwrap_or(self.operation.name())
     }
 
@@ -125,7 +129,7 @@ impl<I> Entry<I> {
     }
 
     /// Checks whether one transaction wrote both entries. Without its id, only equal times can tell.
-    pub fn shares_transaction(&self, other: &Entry<I>) -> bool {
+    pub fn shares_transaction(&self, other: &LogEntry<I>) -> bool {
         let [own, other] = [&self.origin, &other.origin];
         match (&own.transaction, &other.transaction) {
             (Some(id), Some(other_id)) => id == other_id && own.start == other.start,

@@ -2,7 +2,7 @@
 
 use super::image;
 use crate::engines::audit::log::ENTRY_SETTINGS;
-use crate::engines::audit::log::note::Identity;
+use crate::engines::audit::log::note::TableIdentity;
 use crate::engines::audit::recording::entry_sql::{HASH_LENGTH, hashed_if};
 use crate::error;
 use crate::pg::catalog::{self, Column};
@@ -50,7 +50,7 @@ impl KeyReader {
     /// Raises 22023 for a table without a primary key.
     pub fn of(table: &PgRelation) -> KeyReader {
         let name = catalog::qualified_name(table);
-        let columns: Vec<_> = Identity::of(table)
+        let columns: Vec<_> = TableIdentity::of(table)
             .key
             .iter()
             .map(|column| catalog::column(table, column))

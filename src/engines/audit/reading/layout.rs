@@ -1,7 +1,7 @@
 //! Writes SQL for the columns of entry `l`, from the mappings that fill its log. It qualifies every name, because readers run
 //! under the caller's search path, which the log's policies may need.
 
-use super::names::Alias;
+use super::names::TableAlias;
 use crate::engines::audit::log::personal::ValueFormat;
 use crate::engines::audit::log::{HAPPENED_AT, KeyType, OpenLog, STARTS};
 use crate::engines::audit::recording::mapping;
@@ -9,14 +9,14 @@ use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::{self, Mapping};
 use crate::pg::catalog::{self, columns, defaults, quote_ident, quote_literal, triggers};
 use crate::pg::claims;
-use crate::text::holes;
+use crate::text::template;
 use std::collections::BTreeSet;
 
 pub const IS: &str = "OPERATOR(pg_catalog.=)";
 pub const OLD: [Source; 2] = [Source::Old, Source::OldChanged];
 pub const NEW: [Source; 2] = [Source::New, Source::NewChanged];
 
-/// The columns that [`super::entry::Entry`] reads before the images.
+/// The columns that [`super::entry::LogEntry`] reads before the images.
 const FACTS: &str = "
 <entry_id>, <time>, <happened_at>, <actor>, <operation>, <transaction>, <context>, <table>, <schema>, <key>, <old_key>";
 
@@ -173,7 +173,7 @@ impl EntryLayout {
 
     /// Fills the holes of a statement.
     pub fn sql(&self, statement: &str) -> String {
-        holes::fill(statement, |hole| self.hole(hole))
+        template::fill(statement, |hole| self.hole(hole))
     }
 
     /// Returns the text of a hole, for a reader that has further ones.
@@ -206,7 +206,7 @@ impl EntryLayout {
     }
 
     /// Returns SQL that is true for each entry under one of the aliases, and possibly for others.
-    pub fn is_named(&self, aliases: &[Alias]) -> String {
+    pub fn is_named(&self, aliases: &[TableAlias]) -> String {
         if self.format_of(Source::Table) != Some(ValueFormat::Text) {
             return "true".to_owned();
         }

@@ -1,27 +1,27 @@
 //! Follows a table's names back through the notes of a log. Entries and notes have the name that the table had at their time.
 
 use crate::attachment::table::Table;
-use crate::engines::audit::log::note::{Cause, Event, Identity, Note};
+use crate::engines::audit::log::note::{GapCause, Note, NoteEvent, TableIdentity};
 use crate::engines::audit::spec::key_columns;
-use crate::pg::catalog::lookup::Name;
+use crate::pg::catalog::lookup::RelationName;
 use pgrx::pg_sys::Oid;
 use std::collections::BTreeSet;
 
 /// A name that entries have for the table or one of its partitions.
 #[derive(Clone)]
-pub struct Alias {
+pub struct TableAlias {
     /// Invalid for a former partition, whose bounds are unknown.
     pub table: Oid,
-    pub identity: Identity,
+    pub identity: TableIdentity,
     /// The time of the migration that ended it.
     pub until: i64,
 }
 
-impl Alias {
-    pub fn present(table: &Table) -> Alias {
-        Alias {
+impl TableAlias {
+    pub fn present(table: &Table) -> TableAlias {
+        TableAlias {
             table: table.oid,
-            identity: Identity {
+            identity: TableIdentity {
                 schema: table.name.schema.clone(),
                 name: table.name.relation.clone(),
                 key: key_columns(table.oid),
@@ -34,12 +34,12 @@ impl Alias {
 /// The names of a table and its partitions, during a walk from the latest note to the first.
 pub struct NameTrail {
     /// The names at the time of the next note. The first is the table's own.
-    pub earliest: Vec<Alias>,
-    later: Vec<Alias>,
+    pub earliest: Vec<TableAlias>,
+    later: Vec<TableAlias>,
 }
 
 impl NameTrail {
-    pub fn new(known: Vec<Alias>) -> NameTrail {
+    pub fn new(known: Vec<TableAlias>) -> NameTrail {
         NameTrail {
             earliest: known,
             later: Vec::new(),
@@ -47,7 +47,7 @@ impl NameTrail {
     }
 
     /// Checks whether the next note means the table or one of its partitions by this name.
-    pub fn has(&self, name: &Identity) -> bool {
+    pub fn has(&self, name: &TableIdentity) -> bool {
         self.earliest
             .iter()
             .any(|alias| alias.identity.has_name_of(name))
@@ -55,13 +55,13 @@ impl NameTrail {
 
     /// Steps back to the time before a note. Returns whether the note is about a name of the table.
     pub fn pass(&mut self, note: &Note) -> bool {
-        let ended = |table, name: &Identity| Alias {
+        let ended = |table, name: &TableIdentity| TableAlias {
             table,
             identity: name.clone(),
             until: note.at,
         };
         match &note.event {
-            Event::TableRenamed { former, table } if self.has(table) => {
+            NoteEvent::TableRenamed { former, table } if self.has(table) => {
                 for alias in self
                     .earliest
                     .iter_mut()
@@ -71,7 +71,7 @@ impl NameTrail {
                     self.later.push(std::mem::replace(alias, earlier));
                 }
             }
-            Event::PartitionLeft {
+            NoteEvent::PartitionLeft {
                 partition, table, ..
             } if self.has(table) => self.earliest.push(ended(Oid::INVALID, partition)),
             _ => return false,
@@ -80,7 +80,7 @@ impl NameTrail {
     }
 
     /// Returns all names, in the order of their ends.
-    pub fn into_aliases(mut self) -> Vec<Alias> {
+    pub fn into_aliases(mut self) -> Vec<TableAlias> {
         self.later.extend(self.earliest);
         self.later.sort_by_key(|alias| alias.until);
         self.later
@@ -88,7 +88,7 @@ impl NameTrail {
 }
 
 /// Returns the present and former names of a table and its partitions, in the order of their ends.
-pub fn aliases(notes: &[Note], known: Vec<Alias>) -> Vec<Alias> {
+pub fn aliases(notes: &[Note], known: Vec<TableAlias>) -> Vec<TableAlias> {
     let mut trail = NameTrail::new(known);
     for note in notes.iter().rev() {
         trail.pass(note);
@@ -99,27 +99,27 @@ pub fn aliases(notes: &[Note], known: Vec<Alias>) -> Vec<Alias> {
 /// Returns the latest note that starts, interrupts or stops the recording of a table. Notes about an earlier table of its
 /// name do not count.
 pub fn last_switch<'n>(notes: &'n [Note], table: &Table) -> Option<&'n Note> {
-    let mut trail = NameTrail::new(vec![Alias::present(table)]);
+    let mut trail = NameTrail::new(vec![TableAlias::present(table)]);
     for note in notes.iter().rev() {
         if trail.pass(note) {
             continue;
         }
         let is_own = |name| trail.earliest[0].identity.has_name_of(name);
         match &note.event {
-            Event::RecordingStarted { table, .. }
-            | Event::RecordingStopped { table, .. }
-            | Event::Gap {
+            NoteEvent::RecordingStarted { table, .. }
+            | NoteEvent::RecordingStopped { table, .. }
+            | NoteEvent::Gap {
                 table,
-                cause: Cause::TriggersOff,
+                cause: GapCause::TriggersOff,
                 ..
             } if is_own(table) => return Some(note),
-            Event::TableRenamed { former: table, .. }
-            | Event::PartitionLeft {
+            NoteEvent::TableRenamed { former: table, .. }
+            | NoteEvent::PartitionLeft {
                 partition: table, ..
             }
-            | Event::Gap {
+            | NoteEvent::Gap {
                 table,
-                cause: Cause::TableDropped,
+                cause: GapCause::TableDropped,
                 ..
             } if is_own(table) => return None,
             _ => (),
@@ -131,14 +131,14 @@ pub fn last_switch<'n>(notes: &'n [Note], table: &Table) -> Option<&'n Note> {
 /// Returns the existing tables whose present names occur in notes on recordings.
 pub fn noted_tables(notes: &[Note]) -> Vec<Table> {
     let names = notes.iter().filter_map(|note| match &note.event {
-        Event::RecordingStarted { table, .. }
-        | Event::RecordingStopped { table, .. }
-        | Event::TableRenamed { table, .. }
-        | Event::Gap { table, .. } => Some((&table.schema, &table.name)),
+        NoteEvent::RecordingStarted { table, .. }
+        | NoteEvent::RecordingStopped { table, .. }
+        | NoteEvent::TableRenamed { table, .. }
+        | NoteEvent::Gap { table, .. } => Some((&table.schema, &table.name)),
         _ => None,
     });
     let names = BTreeSet::from_iter(names).into_iter();
     names
-        .filter_map(|(schema, name)| Table::of(Name::new(schema, name).find_table()?))
+        .filter_map(|(schema, name)| Table::of(RelationName::new(schema, name).find_table()?))
         .collect()
 }

@@ -1,9 +1,9 @@
 //! Per-backend cache of the notes of each log.
 
 use crate::engines::audit::log::Log;
-use crate::engines::audit::log::note::{self, Event, Note};
+use crate::engines::audit::log::note::{self, Note, NoteEvent};
 use crate::engines::audit::spec::Mapping;
-use crate::pg::catalog::trigger_cache::{Registry, Remembered};
+use crate::pg::catalog::trigger_cache::{Cacheable, TriggerCache};
 use pgrx::pg_sys::Oid;
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -13,14 +13,14 @@ struct KnownNotes {
     notes: RefCell<Rc<[Note]>>,
 }
 
-impl Remembered for KnownNotes {
+impl Cacheable for KnownNotes {
     fn depends_on(&self, table: Oid) -> bool {
         self.tables.contains(&table)
     }
 }
 
 backend_state! {
-    static KNOWN: &'static Registry<KnownNotes> = Registry::leak();
+    static KNOWN: &'static TriggerCache<KnownNotes> = TriggerCache::leak();
 }
 
 /// Returns the notes that the caller's snapshot shows, the oldest first.
@@ -40,7 +40,7 @@ pub fn of(log: &Log) -> Rc<[Note]> {
 /// Returns the mappings of the stopped recordings, the oldest first.
 pub fn former_mappings(notes: &[Note]) -> impl Iterator<Item = Mapping> {
     notes.iter().filter_map(|note| match &note.event {
-        Event::RecordingStopped { mapping, .. } => mapping.clone(),
+        NoteEvent::RecordingStopped { mapping, .. } => mapping.clone(),
         _ => None,
     })
 }

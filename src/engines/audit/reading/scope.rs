@@ -2,7 +2,7 @@
 
 use super::entry::EntryOrigin;
 use super::layout::EntryLayout;
-use super::names::{self, Alias};
+use super::names::{self, TableAlias};
 use super::notes;
 use super::timeline::Timeline;
 use crate::attachment::store;
@@ -13,7 +13,7 @@ use crate::engines::audit::recording;
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::Recording;
 use crate::error::{self, audit as errors};
-use crate::pg::catalog::trigger_cache::{Registry, Remembered};
+use crate::pg::catalog::trigger_cache::{Cacheable, TriggerCache};
 use crate::pg::catalog::{self, lookup};
 use crate::pg::query::Snapshot;
 use pgrx::pg_sys::Oid;
@@ -25,13 +25,13 @@ pub struct ListedTable {
     pub oid: Oid,
     /// The present name, as SQL writes it.
     pub name: String,
-    pub aliases: Vec<Alias>,
+    pub aliases: Vec<TableAlias>,
     /// `None` if the table has left the log.
     pub recording: Option<Recording>,
     /// Earlier releases sealed null for these.
     pub virtual_columns: Vec<String>,
     /// The present names of the table and its partitions.
-    family: Vec<Alias>,
+    family: Vec<TableAlias>,
     notes: Rc<[Note]>,
     timeline: OnceCell<Timeline>,
 }
@@ -41,7 +41,7 @@ impl ListedTable {
         let members = recording::with_partitions(table.oid).into_iter();
         let family: Vec<_> = members
             .filter_map(Table::of)
-            .map(|one| Alias::present(&one))
+            .map(|one| TableAlias::present(&one))
             .collect();
         Rc::new(ListedTable {
             oid: table.oid,
@@ -67,7 +67,7 @@ impl ListedTable {
 }
 
 /// Returns the index of the table that had an entry's name at the entry's time.
-pub fn bearer(tables: &[Rc<ListedTable>], origin: &EntryOrigin) -> Option<usize> {
+pub fn table_index_of_entry(tables: &[Rc<ListedTable>], origin: &EntryOrigin) -> Option<usize> {
     let indexed = tables.iter().enumerate();
     let ends = indexed.filter_map(|(index, one)| Some((origin.among(&one.aliases)?.until, index)));
     ends.min().map(|(_, index)| index)
@@ -82,7 +82,7 @@ pub struct LogScope {
     last_note: i64,
 }
 
-impl Remembered for RefCell<Rc<LogScope>> {
+impl Cacheable for RefCell<Rc<LogScope>> {
     fn depends_on(&self, table: Oid) -> bool {
         let scope = self.borrow();
         table == scope.layout.log.table || scope.tables.iter().any(|one| one.includes(table))
@@ -90,7 +90,7 @@ impl Remembered for RefCell<Rc<LogScope>> {
 }
 
 backend_state! {
-    static SCOPES: &'static Registry<RefCell<Rc<LogScope>>> = Registry::leak();
+    static SCOPES: &'static TriggerCache<RefCell<Rc<LogScope>>> = TriggerCache::leak();
 }
 
 impl LogScope {
@@ -143,7 +143,7 @@ impl LogScope {
     /// Returns the table of an entry, unless that was dropped or is not listed.
     pub fn table_of(&self, origin: &EntryOrigin) -> Option<&ListedTable> {
         let is_alone = || self.tables.len() == 1 && self.layout.names(&[Source::Table]).is_empty();
-        let index = bearer(&self.tables, origin)?;
+        let index = table_index_of_entry(&self.tables, origin)?;
         (origin.table.is_some() || is_alone()).then(|| &*self.tables[index])
     }
 }

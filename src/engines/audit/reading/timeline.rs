@@ -1,13 +1,13 @@
 //! Reads from a log's notes which names a table had, and when its entries stopped showing all that happened to it.
 
-use super::columns::{ColumnHistory, Migration};
-use super::entry::Entry;
+use super::columns::{ColumnHistory, ColumnMigration};
+use super::entry::LogEntry;
 use super::key;
-use super::names::{Alias, NameTrail};
+use super::names::{NameTrail, TableAlias};
 use super::notes;
 use crate::attachment::table::Table;
 use crate::engines::audit::log::Log;
-use crate::engines::audit::log::note::{self, Cause, Event, Identity, Note};
+use crate::engines::audit::log::note::{self, GapCause, Note, NoteEvent, TableIdentity};
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::Mapping;
 use crate::error;
@@ -26,16 +26,16 @@ pub enum ChangeKind {
 }
 
 /// An event across which the past cannot be read.
-pub struct Break {
+pub struct HistoryBreak {
     pub at: i64,
     pub kind: ChangeKind,
-    pub cause: Option<Cause>,
+    pub cause: Option<GapCause>,
     /// The columns that it converted, under their names of that time. If it lists any, it left all others alone.
     pub converted: Vec<String>,
     what: String,
 }
 
-impl Break {
+impl HistoryBreak {
     pub fn reason(&self) -> String {
         format!("{} at {}", self.what, note::moment(self.at))
     }
@@ -67,8 +67,8 @@ pub struct FormerKey {
 #[derive(Default)]
 pub struct Timeline {
     /// An entry belongs to the first alias that has its name, and that ended after it.
-    pub aliases: Vec<Alias>,
-    pub breaks: Vec<Break>,
+    pub aliases: Vec<TableAlias>,
+    pub breaks: Vec<HistoryBreak>,
     pub columns: ColumnHistory,
     /// The oldest first.
     pub former_keys: Vec<FormerKey>,
@@ -95,7 +95,7 @@ impl Timeline {
     }
 
     /// Checks whether a row's entries of one period show that the present `columns` got its key of that time, as a copy does.
-    pub fn kept_key(&self, entries: &[Entry], columns: &[String]) -> bool {
+    pub fn kept_key(&self, entries: &[LogEntry], columns: &[String]) -> bool {
         for entry in entries.iter().rev() {
             let (Some(values), Some(moment)) =
                 (entry.new.as_ref().or(entry.old.as_ref()), entry.moment)
@@ -118,13 +118,13 @@ impl Timeline {
     }
 
     /// Returns the cut that reaches furthest. Of the entries before its time, any may be gone.
-    pub fn last_cut(&self) -> Option<&Break> {
+    pub fn last_cut(&self) -> Option<&HistoryBreak> {
         let cuts = self.breaks.iter().filter(|one| one.kind == ChangeKind::Cut);
         cuts.max_by_key(|cut| cut.at)
     }
 
     /// Returns the breaks after a time that concern whole rows, the latest first.
-    pub fn breaks_since(&self, moment: Option<i64>) -> impl Iterator<Item = &Break> {
+    pub fn breaks_since(&self, moment: Option<i64>) -> impl Iterator<Item = &HistoryBreak> {
         let whole = self.breaks.iter().filter(|one| one.converted.is_empty());
         whole.filter(move |one| Some(one.at) > moment)
     }
@@ -158,15 +158,16 @@ impl Timeline {
     }
 
     /// Reads the timeline of a table and its partitions. `former` are names that they had when they were in another log.
-    pub fn read(log: &Log, tables: &[Oid], former: &[Alias]) -> Timeline {
-        let present = |&table: &Oid| Alias::present(&Table::existing(catalog::open(table).oid()));
+    pub fn read(log: &Log, tables: &[Oid], former: &[TableAlias]) -> Timeline {
+        let present =
+            |&table: &Oid| TableAlias::present(&Table::existing(catalog::open(table).oid()));
         let former = former.iter().filter(|alias| alias.until < i64::MAX);
         let known = tables.iter().map(present).chain(former.cloned()).collect();
         Timeline::of(&notes::of(log), known)
     }
 
     /// Follows the notes back from the names that the table and its partitions are `known` by.
-    pub fn of(notes: &[Note], known: Vec<Alias>) -> Timeline {
+    pub fn of(notes: &[Note], known: Vec<TableAlias>) -> Timeline {
         let mut trail = NameTrail::new(known);
         let mut timeline = Timeline::default();
         let mut started_key = None;
@@ -176,9 +177,9 @@ impl Timeline {
                 .former_keys
                 .extend(ended_key(note, &trail, &mut started_key));
             let earliest = &trail.earliest;
-            let is_own = |table: &Identity| trail.has(table);
+            let is_own = |table: &TableIdentity| trail.has(table);
             timeline.notes.push((note.at, note.began));
-            let mut remove = |table: &Identity, bounds: Option<String>| {
+            let mut remove = |table: &TableIdentity, bounds: Option<String>| {
                 let place = earliest
                     .iter()
                     .rposition(|alias| alias.identity.has_name_of(table));
@@ -200,18 +201,18 @@ impl Timeline {
                 });
             };
             let (at, kind, what) = match &note.event {
-                Event::TableRenamed { former, .. } => {
+                NoteEvent::TableRenamed { former, .. } => {
                     // Another table had this name, and took its rows along.
                     if !changes_own_names {
                         remove(former, None);
                     }
                     continue;
                 }
-                Event::DefaultTruncated { table, bounds } => {
+                NoteEvent::DefaultTruncated { table, bounds } => {
                     remove(table, Some(bounds.clone()));
                     continue;
                 }
-                Event::PartitionLeft {
+                NoteEvent::PartitionLeft {
                     partition,
                     table,
                     bounds,
@@ -224,19 +225,19 @@ impl Timeline {
                     let what = format!("partition {} left the table", partition.name);
                     (note.at, ChangeKind::Gap, what)
                 }
-                Event::RecordingStarted { table } if is_own(table) => (
+                NoteEvent::RecordingStarted { table } if is_own(table) => (
                     note.at,
                     ChangeKind::Start,
                     "the recording started".to_owned(),
                 ),
-                Event::RecordSwitched {
+                NoteEvent::RecordSwitched {
                     table,
                     changes_only: false,
                 } if is_own(table) => {
                     timeline.partial_until.get_or_insert(note.at);
                     continue;
                 }
-                Event::RecordingStopped {
+                NoteEvent::RecordingStopped {
                     table,
                     mapping,
                     changes_only,
@@ -254,7 +255,7 @@ impl Timeline {
                     )
                 }
                 // Entries with only the changed columns lack the columns of a later key.
-                Event::KeyEnded {
+                NoteEvent::KeyEnded {
                     table,
                     changes_only: true,
                     ..
@@ -263,7 +264,7 @@ impl Timeline {
                     ChangeKind::Gap,
                     "the primary key was changed".to_owned(),
                 ),
-                Event::TableTruncated { table } if is_own(table) => {
+                NoteEvent::TableTruncated { table } if is_own(table) => {
                     remove(table, None);
                     (
                         note.at,
@@ -271,7 +272,7 @@ impl Timeline {
                         "the table was truncated".to_owned(),
                     )
                 }
-                Event::Gap {
+                NoteEvent::Gap {
                     table,
                     cause,
                     detail,
@@ -279,30 +280,31 @@ impl Timeline {
                     ..
                 } if is_own(table) => {
                     let (at, began, is_followed) = (note.at, note.began, columns.is_some());
-                    let migration = columns
-                        .clone()
-                        .map(|change| Migration { at, began, change });
+                    let migration =
+                        columns
+                            .clone()
+                            .map(|change| ColumnMigration { at, began, change });
                     timeline.columns.0.extend(migration);
-                    if !is_followed && matches!(cause, Cause::ColumnsChanged) {
+                    if !is_followed && matches!(cause, GapCause::ColumnsChanged) {
                         timeline.columns_since.get_or_insert(at);
                     }
                     match cause {
-                        Cause::ColumnsChanged if is_followed => continue,
-                        Cause::ColumnsChanged | Cause::PartitionAttached => {
+                        GapCause::ColumnsChanged if is_followed => continue,
+                        GapCause::ColumnsChanged | GapCause::PartitionAttached => {
                             (at, ChangeKind::Border, detail.clone())
                         }
-                        Cause::MappingChanged => {
+                        GapCause::MappingChanged => {
                             timeline.partial_until.get_or_insert(at);
                             (at, ChangeKind::Gap, detail.clone())
                         }
-                        Cause::TableDropped => {
+                        GapCause::TableDropped => {
                             remove(table, None);
                             (at, ChangeKind::Gap, detail.clone())
                         }
                         _ => (at, ChangeKind::Gap, detail.clone()),
                     }
                 }
-                Event::Cut { before, .. } => (
+                NoteEvent::Cut { before, .. } => (
                     *before,
                     ChangeKind::Cut,
                     "the cut part of the log ends".to_owned(),
@@ -310,12 +312,12 @@ impl Timeline {
                 _ => continue,
             };
             let (cause, converted) = match &note.event {
-                Event::Gap {
+                NoteEvent::Gap {
                     cause, converted, ..
                 } => (Some(*cause), converted.clone()),
                 _ => (None, Vec::new()),
             };
-            timeline.breaks.push(Break {
+            timeline.breaks.push(HistoryBreak {
                 at,
                 kind,
                 cause,
@@ -337,21 +339,21 @@ fn ended_key(
     started_key: &mut Option<Vec<String>>,
 ) -> Option<FormerKey> {
     let (table, is_rewritten) = match &note.event {
-        Event::KeyEnded {
+        NoteEvent::KeyEnded {
             table,
             is_rewritten,
             ..
         } => (table, *is_rewritten),
-        Event::Gap {
+        NoteEvent::Gap {
             table,
-            cause: Cause::KeyChanged,
+            cause: GapCause::KeyChanged,
             ..
         } => (table, false),
-        Event::RecordingStarted { table } if trail.has(table) => {
+        NoteEvent::RecordingStarted { table } if trail.has(table) => {
             *started_key = Some(table.key.clone());
             return None;
         }
-        Event::RecordingStopped { table, .. } if trail.has(table) => {
+        NoteEvent::RecordingStopped { table, .. } if trail.has(table) => {
             let own = &trail.earliest[0];
             let next = started_key.as_ref().unwrap_or(&own.identity.key);
             // No note tells of the migrations during a stop. A column whose name is gone counts as renamed.

@@ -4,12 +4,12 @@ use super::gap;
 use crate::attachment::store;
 use crate::attachment::table::Table;
 use crate::engines::audit::log::ENTRY_SETTINGS;
-use crate::engines::audit::log::note::Event;
+use crate::engines::audit::log::note::NoteEvent;
 use crate::engines::audit::spec::Recording;
 use crate::pg::catalog::lookup;
 use crate::pg::context::with_settings;
 use crate::pg::query::{self, Snapshot};
-use crate::pg::transaction::subtransaction::rehearse;
+use crate::pg::transaction::subtransaction::run_and_roll_back;
 use pgrx::pg_sys::Oid;
 
 /// A restore changes the OID by which a hash partition names its table.
@@ -26,7 +26,7 @@ pub fn of(partition: Oid, table: Oid) -> String {
         Snapshot::Latest.run(|| query::values::<String>(BOUNDS, &[partition.into(), table.into()]))
     };
     // The rollback releases the locks, which a DROP would otherwise have to upgrade.
-    rehearse(|| with_settings(&ENTRY_SETTINGS, read)).concat()
+    run_and_roll_back(|| with_settings(&ENTRY_SETTINGS, read)).concat()
 }
 
 /// Seals the bounds of a truncated table, if it is a default partition or lies in one.
@@ -40,7 +40,7 @@ pub fn note_truncation(partition: Oid) {
         .rev()
         .find_map(recorded)
     {
-        let event = Event::DefaultTruncated {
+        let event = NoteEvent::DefaultTruncated {
             table: gap::identity(&table),
             bounds: of(partition, table.oid),
         };

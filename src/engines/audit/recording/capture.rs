@@ -7,8 +7,8 @@ use super::operation::Operation;
 use super::person_columns::PersonColumns;
 use super::row_inputs::RowInputs;
 use crate::attachment::argument;
-use crate::engines::audit::log::note::{Event, Identity};
-use crate::engines::audit::log::personal::{Erasable, ValueFormat};
+use crate::engines::audit::log::note::{NoteEvent, TableIdentity};
+use crate::engines::audit::log::personal::{ErasableColumns, ValueFormat};
 use crate::engines::audit::log::sealing::append::DirectEntry;
 use crate::engines::audit::log::sealing::seal;
 use crate::engines::audit::log::setup::key_sequence;
@@ -16,7 +16,7 @@ use crate::engines::audit::log::{DATE_SETTINGS, ENTRY_SETTINGS, Log};
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::{Recording, key_columns};
 use crate::error;
-use crate::pg::catalog::trigger_cache::{Registry, Remembered};
+use crate::pg::catalog::trigger_cache::{Cacheable, TriggerCache};
 use crate::pg::catalog::{self, columns};
 use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
 use crate::pg::query::{self, Statement};
@@ -24,7 +24,7 @@ use crate::pg::role_switch::RoleSwitch;
 use crate::pg::rows::argument_rows::with_argument_rows;
 use crate::pg::rows::transition_tables::count_rows;
 use crate::pg::transaction::subtransaction::{attempt, is_about_values};
-use crate::pg::{claims, removal};
+use crate::pg::{claims, retention_write};
 use pgrx::PgRelation;
 use pgrx::pg_sys::Oid;
 use pgrx::prelude::*;
@@ -48,25 +48,25 @@ struct Recorder {
     inputs: RowInputs,
     has_other_actors: bool,
     /// The erasable parts of this table's entries. Overrides the log's own list.
-    erasable: Rc<Erasable>,
+    erasable: Rc<ErasableColumns>,
 }
 
-impl Remembered for Recorder {
+impl Cacheable for Recorder {
     fn depends_on(&self, table: Oid) -> bool {
         table == self.table || table == self.log
     }
 }
 
 backend_state! {
-    static RECORDERS: &'static Registry<Recorder> = Registry::leak();
+    static RECORDERS: &'static TriggerCache<Recorder> = TriggerCache::leak();
     /// The session has had its warning about malformed claims.
     static IS_WARNED: Cell<bool> = const { Cell::new(false) };
     /// The log that a recorder is currently writing to, and that recorder's `erasable` list.
-    static WRITING: RefCell<Option<(Oid, Rc<Erasable>)>> = const { RefCell::new(None) };
+    static WRITING: RefCell<Option<(Oid, Rc<ErasableColumns>)>> = const { RefCell::new(None) };
 }
 
 /// Returns the `erasable` list of the recorder that is currently writing to this log, if there is one.
-pub fn erasable_of(log: Oid) -> Option<Rc<Erasable>> {
+pub fn erasable_of(log: Oid) -> Option<Rc<ErasableColumns>> {
     WRITING.with_borrow(|writing| {
         let (table, erasable) = writing.as_ref()?;
         (*table == log).then(|| erasable.clone())
@@ -97,7 +97,7 @@ pub fn record(trigger: &PgTrigger, table: &PgRelation, operation: Operation) {
     let _restore = scopeguard::guard(before, |before| WRITING.set(before));
     let write = || {
         RoleSwitch::unrestricted(recorder.owner)
-            .under(&recorder.settings)
+            .with_settings(&recorder.settings)
             .run(|| recorder.write(trigger, operation, rows, user))
     };
     if operation != Operation::Truncate {
@@ -108,10 +108,10 @@ pub fn record(trigger: &PgTrigger, table: &PgRelation, operation: Operation) {
     match attempt(write) {
         Ok(()) => (),
         Err(failure) if is_about_values(&failure) => {
-            seal::note(
+            seal::write_note(
                 &Log::open(recorder.log),
-                Event::TableTruncated {
-                    table: Identity::of(table),
+                NoteEvent::TableTruncated {
+                    table: TableIdentity::of(table),
                 },
             );
         }
@@ -129,7 +129,7 @@ impl Recorder {
     ) {
         let entries = &self.inputs.entries;
         // Rows that a policy deletes by a cascade are removed, too.
-        let is_removal = removal::table().is_some_and(|table| {
+        let is_removal = retention_write::table().is_some_and(|table| {
             operation == Operation::Delete || operation == Operation::Update && table == self.table
         });
         if !is_removal && rows == images_of_row(operation) {
@@ -271,10 +271,10 @@ fn settings(table: &PgRelation) -> Vec<(&'static CStr, &'static str)> {
     }
 }
 
-fn erasable(recording: &Recording, people: &PersonColumns, log: &Log) -> Erasable {
-    let mut erasable = Erasable {
+fn erasable(recording: &Recording, people: &PersonColumns, log: &Log) -> ErasableColumns {
+    let mut erasable = ErasableColumns {
         personal: personal(recording, people, log),
-        ..Erasable::default()
+        ..ErasableColumns::default()
     };
     if !recording.erasable {
         return erasable;

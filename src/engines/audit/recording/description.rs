@@ -4,7 +4,7 @@ use super::gap;
 use crate::attachment::store;
 use crate::attachment::table::Table;
 use crate::engines::audit::log::ENTRY_SETTINGS;
-use crate::engines::audit::log::note::{Cause, ColumnChange, Event};
+use crate::engines::audit::log::note::{ColumnChange, GapCause, NoteEvent};
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::{Mapping, Recording, key_columns};
 use crate::pg::catalog::defaults;
@@ -15,7 +15,7 @@ use crate::pg::query::Snapshot;
 use pgrx::pg_sys::{self, Oid};
 use std::collections::{BTreeMap, BTreeSet};
 
-pub struct Description {
+pub struct TableDescription {
     /// The recorded columns.
     columns: Vec<Column>,
     /// The labels and fields of the types within each column, by its number.
@@ -34,15 +34,15 @@ pub struct Description {
 /// Runs `work`, which changes the argument of a table's recording, and seals a note of what that changes in its entries.
 pub fn noting(table: Oid, work: impl FnOnce()) {
     let read = || store::read::<Recording>(table);
-    let before = read().map(|recording| Description::of(table, &recording));
+    let before = read().map(|recording| TableDescription::of(table, &recording));
     gap::quietly(work);
     if let (Some(before), Some(recording)) = (before, read()) {
-        Description::of(table, &recording).note(table, &recording, &before, &[]);
+        TableDescription::of(table, &recording).note(table, &recording, &before, &[]);
     }
 }
 
-impl Description {
-    pub fn of(table: Oid, recording: &Recording) -> Description {
+impl TableDescription {
+    pub fn of(table: Oid, recording: &Recording) -> TableDescription {
         // The lock keeps a migration away.
         let _open = catalog::open(table);
         let numbered = |(field, source): (&String, &Source)| match source {
@@ -59,7 +59,7 @@ impl Description {
             let facts = types::nested_facts(column.type_oid, |field| field.name.clone());
             facts.into_iter().map(move |fact| (number, fact))
         };
-        Snapshot::Latest.run(|| Description {
+        Snapshot::Latest.run(|| TableDescription {
             columns: recording.image_columns(table),
             nested: all.iter().flat_map(facts).collect(),
             numbers: all.iter().map(|column| column.number).collect(),
@@ -80,7 +80,7 @@ impl Description {
         if !before.key.is_empty() && !self.has_key_of(before, rewritten) {
             let mut table = gap::identity(&target);
             table.key = before.key.iter().map(|(_, name)| name.clone()).collect();
-            let event = Event::KeyEnded {
+            let event = NoteEvent::KeyEnded {
                 is_rewritten: table.key.iter().any(|name| rewritten.contains(name)),
                 changes_only: before.changes_only,
                 table,
@@ -88,7 +88,7 @@ impl Description {
             gap::try_to_seal(&target, recording, event, "the primary key was changed");
         }
         if self.changes_only != before.changes_only {
-            let event = Event::RecordSwitched {
+            let event = NoteEvent::RecordSwitched {
                 table: gap::identity(&target),
                 changes_only: self.changes_only,
             };
@@ -116,9 +116,9 @@ impl Description {
         let details = gaps.into_iter().map(|(_, detail)| detail).chain(renames);
         let detail = details.collect::<Vec<_>>().join(", ");
         if !detail.is_empty() {
-            let event = Event::Gap {
+            let event = NoteEvent::Gap {
                 table: gap::identity(&target),
-                cause: cause.unwrap_or(Cause::ColumnsChanged),
+                cause: cause.unwrap_or(GapCause::ColumnsChanged),
                 detail: detail.clone(),
                 columns,
                 converted,
@@ -144,16 +144,19 @@ impl Description {
     }
 
     /// Returns the changes after which earlier entries no longer lead to the rows.
-    fn gaps(&self, before: &Self, rewritten: &[String]) -> Vec<(Cause, String)> {
+    fn gaps(&self, before: &Self, rewritten: &[String]) -> Vec<(GapCause, String)> {
         let mut gaps = Vec::new();
         if self.mapping != before.mapping {
-            gaps.push((Cause::MappingChanged, "the mapping was changed".to_owned()));
+            gaps.push((
+                GapCause::MappingChanged,
+                "the mapping was changed".to_owned(),
+            ));
         }
         let conversions = self.conversions(before, rewritten).into_values();
-        gaps.extend(conversions.map(|detail| (Cause::ValuesRewritten, detail)));
+        gaps.extend(conversions.map(|detail| (GapCause::ValuesRewritten, detail)));
         if self.relatives != before.relatives {
             let detail = "the table's inheritance was changed";
-            gaps.push((Cause::InheritanceChanged, detail.to_owned()));
+            gaps.push((GapCause::InheritanceChanged, detail.to_owned()));
         }
         gaps
     }

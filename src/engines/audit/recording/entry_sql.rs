@@ -1,15 +1,15 @@
 //! Builds the INSERT that writes audit entries from the inputs of each changed row.
 
 use super::images::{self, ImageColumn};
-use super::mapping::{self, Field};
+use super::mapping::{self, InsertColumn};
 use super::operation::Operation;
 use crate::engines::audit::log::Log;
-use crate::engines::audit::log::note::Identity;
+use crate::engines::audit::log::note::TableIdentity;
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::Recording;
 use crate::pg::catalog::{lookup, quote_ident, quote_literal};
 use crate::pg::claims;
-use crate::pg::rows::changed_rows::Side;
+use crate::pg::rows::changed_rows::RowSide;
 use crate::pg::writer::{self, ServerText};
 use crate::settings;
 use pgrx::datum::DatumWithOid;
@@ -40,8 +40,8 @@ pub struct Variant {
 #[derive(PartialEq)]
 pub enum Input {
     /// A column, by its place among the recorded ones.
-    Value(Side, usize),
-    Image(Side, Source),
+    Value(RowSide, usize),
+    Image(RowSide, Source),
 }
 
 pub struct Entries {
@@ -49,11 +49,11 @@ pub struct Entries {
     log: String,
     chain_by: Vec<String>,
     /// The columns of the log that the entries fill, each with its source.
-    fields: Vec<(Field, Source)>,
+    fields: Vec<(InsertColumn, Source)>,
     /// [`BULK_IDS`] as the type of its elements, if the log has it.
-    bulk_ids: Option<Field>,
+    bulk_ids: Option<InsertColumn>,
     pub operation: Operation,
-    pub table: Identity,
+    pub table: TableIdentity,
     pub inputs: Vec<Input>,
     /// The recorded columns of the table.
     pub columns: Vec<ImageColumn>,
@@ -98,26 +98,29 @@ impl Entries {
         log: &Log,
         operation: Operation,
     ) -> Entries {
-        let mapped = |field: Field| {
+        let mapped = |field: InsertColumn| {
             let source = recording.mapping.get(&field.name)?.clone();
             (!(matches!(source, Source::Default(_)) && field.has_default))
                 .then_some((field, source))
         };
         let fields = mapping::fields(log);
-        let is_bulk_ids = |field: &&Field| {
+        let is_bulk_ids = |field: &&InsertColumn| {
             field.name == BULK_IDS
                 && field.base_type == pg_sys::TEXTARRAYOID
                 && !recording.mapping.contains_key(BULK_IDS)
         };
         let columns = images::columns(table.oid(), recording);
-        let mut identity = Identity::of(table);
+        let mut identity = TableIdentity::of(table);
         // A partition can get the next key before its table does.
         if !recording.dropped_key.is_empty() && lookup::is_partition(table.oid()) {
             identity.key.clone_from(&recording.dropped_key);
         }
         Entries {
             inputs: inputs(recording, &identity.key, &columns, operation),
-            bulk_ids: fields.iter().find(is_bulk_ids).map(Field::of_elements),
+            bulk_ids: fields
+                .iter()
+                .find(is_bulk_ids)
+                .map(InsertColumn::of_elements),
             log: log.name(),
             chain_by: log.spec.chain_by.clone(),
             fields: fields.into_iter().filter_map(mapped).collect(),
@@ -167,11 +170,11 @@ impl Entries {
     /// Checks whether one entry can cover many rows. Erasure needs one entry per row. So does a log that stores no whole
     /// image, stores changed columns, or requires the row's key.
     pub fn can_combine(&self) -> bool {
-        let tells_apart = |(field, source): &(Field, Source)| {
+        let tells_apart = |(field, source): &(InsertColumn, Source)| {
             matches!(source, Source::OldChanged | Source::NewChanged)
                 || *source == Source::Key && !field.is_nullable
         };
-        let has_image = |(field, source): &(Field, Source)| {
+        let has_image = |(field, source): &(InsertColumn, Source)| {
             source.is_image() && self.value(field, source, Variant::default()) != NULL
         };
         self.owners.is_empty()
@@ -230,7 +233,7 @@ impl Entries {
         (keys[0] != NULL).then_some(keys)
     }
 
-    fn value(&self, field: &Field, source: &Source, variant: Variant) -> String {
+    fn value(&self, field: &InsertColumn, source: &Source, variant: Variant) -> String {
         let row = if self.operation == Operation::Delete {
             "o"
         } else {
@@ -280,7 +283,7 @@ impl Entries {
     }
 
     /// Returns SQL for a column of a row. An integer that is too large for the nullable field `into` is NULL.
-    fn column(&self, row: &str, name: &str, into: &Field) -> Option<String> {
+    fn column(&self, row: &str, name: &str, into: &InsertColumn) -> Option<String> {
         let column = self.columns.iter().find(|column| column.name == name)?;
         let value = format!("{row}.{}", column.quoted);
         let most = into.greatest_number().filter(|_| into.is_nullable);
@@ -296,7 +299,7 @@ impl Entries {
     }
 
     /// Returns SQL for the primary key of a row. A key of several columns is a JSON array.
-    fn key(&self, field: &Field, row: &str) -> String {
+    fn key(&self, field: &InsertColumn, row: &str) -> String {
         let columns: Option<Vec<String>> = self
             .table
             .key
@@ -329,7 +332,7 @@ impl Entries {
 
     /// Returns the FROM clause for the changed rows, with the aliases `o` (old) and `n` (new).
     fn from(&self, variant: Variant) -> String {
-        let [old, new] = [Side::Old, Side::New].map(|side| {
+        let [old, new] = [RowSide::Old, RowSide::New].map(|side| {
             let inputs = (1..).zip(&self.inputs).filter_map(|(number, input)| {
                 let name = match input {
                     Input::Value(own, place) if *own == side => self.columns[*place].quoted.clone(),
@@ -390,27 +393,27 @@ pub fn hashed_if(is_long: &str, key: &str) -> String {
     )
 }
 
-fn alias(side: Side) -> &'static str {
+fn alias(side: RowSide) -> &'static str {
     match side {
-        Side::Old => "o",
-        Side::New => "n",
+        RowSide::Old => "o",
+        RowSide::New => "n",
     }
 }
 
-fn sides(operation: Operation) -> &'static [Side] {
+fn sides(operation: Operation) -> &'static [RowSide] {
     match operation {
-        Operation::Insert => &[Side::New],
-        Operation::Update => &[Side::Old, Side::New],
-        Operation::Delete => &[Side::Old],
+        Operation::Insert => &[RowSide::New],
+        Operation::Update => &[RowSide::Old, RowSide::New],
+        Operation::Delete => &[RowSide::Old],
         Operation::Truncate => &[],
     }
 }
 
 /// Returns the side whose image a source is, if the operation has that side.
-fn side_of(source: &Source, operation: Operation) -> Option<Side> {
+fn side_of(source: &Source, operation: Operation) -> Option<RowSide> {
     let side = match source {
-        Source::Old | Source::OldChanged => Side::Old,
-        Source::New | Source::NewChanged => Side::New,
+        Source::Old | Source::OldChanged => RowSide::Old,
+        Source::New | Source::NewChanged => RowSide::New,
         _ => return None,
     };
     sides(operation).contains(&side).then_some(side)

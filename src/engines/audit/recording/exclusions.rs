@@ -1,10 +1,10 @@
 //! Finds the exclusions that a table takes over from an earlier recording, or from a table that it copies.
 
 use crate::attachment::table::Table;
-use crate::attachment::{remembered, store};
+use crate::attachment::{store, stored_rules};
 use crate::engines::audit::log::OpenLog;
-use crate::engines::audit::log::note::{Event, Note};
-use crate::engines::audit::reading::names::{self, Alias};
+use crate::engines::audit::log::note::{Note, NoteEvent};
+use crate::engines::audit::reading::names::{self, TableAlias};
 use crate::engines::audit::spec::{Privacy, Recording};
 use crate::pg::catalog::{Column, columns, lookup};
 use std::cell::OnceCell;
@@ -24,7 +24,7 @@ impl Precedents {
         }
     }
 
-    pub fn last_switch(&self, table: &Table) -> Option<&Event> {
+    pub fn last_switch(&self, table: &Table) -> Option<&NoteEvent> {
         let logs = self.logs.iter();
         let switches = logs.filter_map(|notes| names::last_switch(notes, table));
         Some(&switches.max_by_key(|note| note.at)?.event)
@@ -33,7 +33,7 @@ impl Precedents {
     /// Returns the choices with which the recording of a table starts.
     pub fn inherited(&self, table: &Table) -> Privacy {
         let mut all = under_name(self.logs.iter().map(Vec::as_slice), table);
-        if let Some((_, own)) = self.last_switch(table).and_then(Event::privacy) {
+        if let Some((_, own)) = self.last_switch(table).and_then(NoteEvent::privacy) {
             all.add(own);
             return all;
         }
@@ -69,7 +69,7 @@ impl Precedents {
 /// Returns the choices of the remembered recordings whose table has had this name, and of the last such one that ended.
 pub fn under_name<'n>(logs: impl IntoIterator<Item = &'n [Note]>, table: &Table) -> Privacy {
     let mut all = Privacy::default();
-    let rules = remembered::definitions::<Recording>(&table.name);
+    let rules = stored_rules::definitions::<Recording>(&table.name);
     let ends = logs.into_iter().filter_map(|notes| last_end(notes, table));
     if let Some((_, ended)) = ends.max_by_key(|(at, _)| *at) {
         all.add(ended);
@@ -82,15 +82,15 @@ pub fn under_name<'n>(logs: impl IntoIterator<Item = &'n [Note]>, table: &Table)
 
 /// Returns the time and the choices of the last recording that ended, and whose table has had this name.
 pub fn last_end<'n>(notes: &'n [Note], table: &Table) -> Option<(i64, &'n Privacy)> {
-    let wanted = Alias::present(table);
+    let wanted = TableAlias::present(table);
     notes.iter().enumerate().rev().find_map(|(index, note)| {
         let (identity, privacy) = note.event.privacy()?;
-        let ended = Alias {
+        let ended = TableAlias {
             identity: identity.clone(),
             ..wanted
         };
         let aliases = names::aliases(&notes[..index], vec![ended]);
-        let had_name = |alias: &Alias| alias.identity.has_name_of(&wanted.identity);
+        let had_name = |alias: &TableAlias| alias.identity.has_name_of(&wanted.identity);
         aliases.iter().any(had_name).then_some((note.at, privacy))
     })
 }

@@ -1,22 +1,22 @@
 //! Follows DDL on a recorded table: seals its former names and the gaps in its entries, or refuses a change after which it
 //! could not be recorded.
 
-use super::description::Description;
+use super::description::TableDescription;
 use super::{bounds, gap, key, leaks, mapping, setup};
-use crate::attachment::kind::Step;
+use crate::attachment::feature::DdlChange;
 use crate::attachment::partitions::is_empty;
 use crate::attachment::store;
 use crate::attachment::table::Table;
-use crate::engines::audit::log::note::{Cause, Event, Identity};
+use crate::engines::audit::log::note::{GapCause, NoteEvent, TableIdentity};
 use crate::engines::audit::log::sealing::seal;
 use crate::engines::audit::log::{Log, OpenLog};
 use crate::engines::audit::spec::Recording;
 use crate::error;
 use crate::pg::catalog;
-use crate::pg::catalog::lookup::{self, Name};
+use crate::pg::catalog::lookup::{self, RelationName};
 use crate::pg::context::message_start;
 use crate::pg::query::Snapshot;
-use crate::pg::trees::ddl_command::{Action, Command, Target};
+use crate::pg::trees::ddl_command::{DdlAction, DdlCommand, DdlTarget};
 use pgrx::PgRelation;
 use pgrx::pg_sys::{self, Oid};
 use std::cell::RefCell;
@@ -24,11 +24,11 @@ use std::collections::HashMap;
 
 struct FormerRecording {
     message: pg_sys::TimestampTz,
-    description: Description,
+    description: TableDescription,
     /// The columns whose values the statement computes anew.
     rewritten: Vec<String>,
-    identity: Identity,
-    partitions: Vec<(Oid, Name)>,
+    identity: TableIdentity,
+    partitions: Vec<(Oid, RelationName)>,
     /// The bounds of the partitions that the statement may remove.
     bounds: HashMap<Oid, String>,
     types: Vec<Oid>,
@@ -46,9 +46,9 @@ pub fn before(table: Oid) {
     let relation = catalog::open(table);
     let before = Snapshot::Latest.run(|| FormerRecording {
         message: message_start(),
-        description: Description::of(table, &found),
+        description: TableDescription::of(table, &found),
         rewritten: Vec::new(),
-        identity: Identity::of(&relation),
+        identity: TableIdentity::of(&relation),
         partitions: partitions(table),
         bounds: HashMap::new(),
         types: types(&relation),
@@ -60,23 +60,23 @@ pub fn before(table: Oid) {
 }
 
 /// Remembers the bounds of the partitions that a statement names. Those below one leave with it, and get its bounds.
-pub fn remember_bounds(table: Oid, command: &Command) {
+pub fn remember_bounds(table: Oid, command: &DdlCommand) {
     if !matches!(
         command.action,
-        Action::Alter | Action::Drop | Action::DropTable | Action::Cascade
+        DdlAction::Alter | DdlAction::Drop | DdlAction::DropTable | DdlAction::Cascade
     ) {
         return;
     }
     // ALTER TABLE names the table that stays first.
-    let stays = usize::from(command.action == Action::Alter);
-    let is_named = |(partition, name): &(Oid, Name)| {
+    let stays = usize::from(command.action == DdlAction::Alter);
+    let is_named = |(partition, name): &(Oid, RelationName)| {
         command
             .targets
             .iter()
             .skip(stays)
             .any(|target| match target {
-                Target::Relation(relation) => relation == partition,
-                Target::Schema(schema) => *schema == name.schema,
+                DdlTarget::Relation(relation) => relation == partition,
+                DdlTarget::Schema(schema) => *schema == name.schema,
                 _ => false,
             })
     };
@@ -96,17 +96,17 @@ pub fn remember_bounds(table: Oid, command: &Command) {
 }
 
 /// Seals the gaps that only the statement itself shows.
-pub fn step(recording: &Recording, step: &Step) {
+pub fn step(recording: &Recording, step: &DdlChange) {
     if !step.relations.contains(&step.table.oid) {
         return;
     }
     match &step.command.action {
-        Action::Attach if matches!(step.command.targets[..], [_, Target::Relation(new)] if is_empty(new)) =>
+        DdlAction::Attach if matches!(step.command.targets[..], [_, DdlTarget::Relation(new)] if is_empty(new)) =>
             {}
-        Action::Attach => gap::seal(
+        DdlAction::Attach => gap::seal(
             step.table,
             recording,
-            Cause::PartitionAttached,
+            GapCause::PartitionAttached,
             "a partition was attached",
         ),
         _ => BEFORE.with_borrow_mut(|all| {
@@ -131,7 +131,7 @@ pub fn after(table: Oid) {
         require_casts(&relation);
         require_room_for_strings(&relation, &before.types);
     }
-    let now = Description::of(table, &found);
+    let now = TableDescription::of(table, &found);
     if found.erasable && had_key && !now.has_key_of(&before.description, &before.rewritten) {
         key::require_erasable(&relation, &found);
         require_casts(&relation);
@@ -155,15 +155,15 @@ fn follow_recording(
     relation: &PgRelation,
     found: &Recording,
     before: &FormerRecording,
-    now: &Description,
+    now: &TableDescription,
 ) {
     let used_log = || {
         let log = Log::look_up(super::log_of(relation, found)?).ok()?;
         log.has_entries().then_some(log)
     };
-    let table = Snapshot::Latest.run(|| Identity::of(relation));
+    let table = Snapshot::Latest.run(|| TableIdentity::of(relation));
     let former = before.identity.clone();
-    let identity = |name: &Name| Identity {
+    let identity = |name: &RelationName| TableIdentity {
         schema: name.schema.clone(),
         name: name.relation.clone(),
         key: former.key.clone(),
@@ -173,11 +173,11 @@ fn follow_recording(
     for (partition, name) in &before.partitions {
         match present.get(partition) {
             Some(now) if now == name => (),
-            Some(now) => events.push(Event::TableRenamed {
+            Some(now) => events.push(NoteEvent::TableRenamed {
                 former: identity(name),
                 table: identity(now),
             }),
-            None => events.push(Event::PartitionLeft {
+            None => events.push(NoteEvent::PartitionLeft {
                 partition: identity(name),
                 table: former.clone(),
                 bounds: before.bounds.get(partition).cloned(),
@@ -190,10 +190,10 @@ fn follow_recording(
     }
     let is_renamed = now.has_key_of(&before.description, &[]) && former.key != table.key
         || !former.has_name_of(&table);
-    events.extend(is_renamed.then_some(Event::TableRenamed { former, table }));
+    events.extend(is_renamed.then_some(NoteEvent::TableRenamed { former, table }));
     for event in events {
         match event {
-            Event::PartitionLeft { .. } => gap::try_to_seal(
+            NoteEvent::PartitionLeft { .. } => gap::try_to_seal(
                 &Table::existing(relation.oid()),
                 found,
                 event,
@@ -209,15 +209,15 @@ fn follow_recording(
                         gap::may_note(log, catalog::owner(relation), &before.identity, found)
                     })
                 {
-                    seal::note(&log, event);
+                    seal::write_note(&log, event);
                 }
             }
         }
     }
 }
 
-fn partitions(table: Oid) -> Vec<(Oid, Name)> {
-    let named = |partition| Some((partition, Name::of(partition)?));
+fn partitions(table: Oid) -> Vec<(Oid, RelationName)> {
+    let named = |partition| Some((partition, RelationName::of(partition)?));
     lookup::partitions(table)
         .into_iter()
         .filter_map(named)

@@ -2,9 +2,9 @@
 
 use crate::attachment::table::Table;
 use crate::engines::audit::log::Log;
-use crate::engines::audit::log::note::{self, Cause, Event, Identity};
+use crate::engines::audit::log::note::{self, GapCause, NoteEvent, TableIdentity};
 use crate::engines::audit::log::sealing::{seal, unsealed};
-use crate::engines::audit::reading::names::{self, Alias};
+use crate::engines::audit::reading::names::{self, TableAlias};
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::Recording;
 use crate::error;
@@ -28,22 +28,22 @@ pub fn quietly(work: impl FnOnce()) {
 }
 
 /// Returns the name under which a note is about the table, which may be dropped already.
-pub fn identity(table: &Table) -> Identity {
-    Identity {
+pub fn identity(table: &Table) -> TableIdentity {
+    TableIdentity {
         schema: table.name.schema.clone(),
         name: table.name.relation.clone(),
         key: Vec::new(),
     }
 }
 
-pub fn seal(table: &Table, recording: &Recording, cause: Cause, detail: &str) {
-    let event = Event::Gap {
+pub fn seal(table: &Table, recording: &Recording, cause: GapCause, detail: &str) {
+    let event = NoteEvent::Gap {
         table: identity(table),
         cause,
         detail: detail.to_owned(),
         columns: None,
         converted: Vec::new(),
-        privacy: matches!(cause, Cause::TriggersOff | Cause::TableDropped)
+        privacy: matches!(cause, GapCause::TriggersOff | GapCause::TableDropped)
             .then(|| recording.privacy()),
     };
     try_to_seal(table, recording, event, detail);
@@ -53,20 +53,22 @@ pub fn seal(table: &Table, recording: &Recording, cause: Cause, detail: &str) {
 ///
 /// A lock error fails the command. So does any other failure to seal a note without which the past would be read wrongly.
 /// A log that lacks a side table, as in the middle of a restore, only causes a warning.
-pub fn try_to_seal(table: &Table, recording: &Recording, event: Event, detail: &str) {
+pub fn try_to_seal(table: &Table, recording: &Recording, event: NoteEvent, detail: &str) {
     if IS_QUIET.get() {
         return;
     }
     let log = attempt_unless_locked(|| {
-        let log = table.beside(&recording.schema, &recording.log).find()?;
+        let log = table
+            .name_in_schema(&recording.schema, &recording.log)
+            .find()?;
         Log::look_up(log).ok()
     });
     let is_optional = matches!(
         event,
-        Event::Gap {
-            cause: Cause::ColumnsChanged | Cause::TableDropped,
+        NoteEvent::Gap {
+            cause: GapCause::ColumnsChanged | GapCause::TableDropped,
             ..
-        } | Event::DefaultTruncated { .. }
+        } | NoteEvent::DefaultTruncated { .. }
     );
     let note = |log: &Log| {
         if seal::is_in_use(log) || !unsealed::wanted(log.table).is_empty() {
@@ -76,7 +78,7 @@ pub fn try_to_seal(table: &Table, recording: &Recording, event: Event, detail: &
                     &log.name(),
                 ));
             }
-            seal::note(log, event);
+            seal::write_note(log, event);
         }
     };
     let sealed = log.and_then(|log| match log {
@@ -100,7 +102,7 @@ SELECT true FROM pg_class c, pg_roles r WHERE c.oid = $1 AND (r.oid = $2 OR r.ro
 
 /// Checks whether a log takes notes about a table. A trigger that was written by hand can name any log, so a table that the
 /// log has never recorded needs a role that may write it. A table that it knows needs no privilege.
-pub fn may_note(log: &Log, owner: Oid, table: &Identity, recording: &Recording) -> bool {
+pub fn may_note(log: &Log, owner: Oid, table: &TableIdentity, recording: &Recording) -> bool {
     let roles = [log.table.into(), owner.into(), note::role().into()];
     if Snapshot::Latest.run(|| query::is_true(MAY_WRITE, &roles)) {
         return true;
@@ -115,17 +117,17 @@ pub fn may_note(log: &Log, owner: Oid, table: &Identity, recording: &Recording) 
         .run(|| names.any(|name| has_note(log, &name) || has_entry(log, &name, recording)))
 }
 
-fn has_note(log: &Log, name: &Identity) -> bool {
+fn has_note(log: &Log, name: &TableIdentity) -> bool {
     note::all(log).iter().any(|note| match &note.event {
-        Event::RecordingStarted { table }
-        | Event::TableRenamed { table, .. }
-        | Event::Gap { table, .. } => table.has_name_of(name),
+        NoteEvent::RecordingStarted { table }
+        | NoteEvent::TableRenamed { table, .. }
+        | NoteEvent::Gap { table, .. } => table.has_name_of(name),
         _ => false,
     })
 }
 
 /// The mappings of all recordings say where entries have the name, so one trigger cannot leave a column out.
-fn has_entry(log: &Log, name: &Identity, recording: &Recording) -> bool {
+fn has_entry(log: &Log, name: &TableIdentity, recording: &Recording) -> bool {
     let others = super::tables_of(log.table);
     let recordings = others.iter().map(|(_, other)| other).chain([recording]);
     let fields = recordings
@@ -149,7 +151,7 @@ fn has_entry(log: &Log, name: &Identity, recording: &Recording) -> bool {
 }
 
 /// Checks whether the log may have the entry of a TRUNCATE of a table, under its present name or a former one.
-pub fn may_have_truncation(log: &Log, table: &Identity, recording: &Recording) -> bool {
+pub fn may_have_truncation(log: &Log, table: &TableIdentity, recording: &Recording) -> bool {
     let [id, operation, name] = [Source::Key, Source::Operation, Source::Table].map(|source| {
         recording
             .column_of(&[source])
@@ -160,7 +162,7 @@ pub fn may_have_truncation(log: &Log, table: &Identity, recording: &Recording) -
         log.name()
     );
     Snapshot::Latest.run(|| {
-        let known = Alias {
+        let known = TableAlias {
             table: Oid::INVALID,
             identity: table.clone(),
             until: i64::MAX,

@@ -1,18 +1,18 @@
 //! Tells the owner of excluded columns whose values are in the log: a late exclusion, or a copy that was recorded.
 
 use super::{OwnRecording, exclusions};
+use crate::attachment::feature::{DerivedData, Engine, FeatureSpec};
 use crate::attachment::finding::Finding;
 use crate::attachment::fix::Fix;
-use crate::attachment::kind::{Derived, Engine, Kind};
 use crate::attachment::literal::text_array;
 use crate::attachment::table::Table;
 use crate::attachment::{module_script, partitions, store, trigger};
-use crate::engines::audit::log::note::{self, Event, Note};
+use crate::engines::audit::log::note::{self, Note, NoteEvent};
 use crate::engines::audit::log::sealing::lane;
 use crate::engines::audit::log::{KeyType, Log, statements};
 use crate::engines::audit::reading::column_name::counterpart;
 use crate::engines::audit::reading::layout::EntryLayout;
-use crate::engines::audit::reading::names::{self, Alias, NameTrail};
+use crate::engines::audit::reading::names::{self, NameTrail, TableAlias};
 use crate::engines::audit::reading::notes;
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::Recording;
@@ -37,7 +37,10 @@ SELECT CASE WHEN EXISTS (
 
 /// Checks whether the log may have values of a column, or any entry of the table. A damaged log may.
 pub fn may_be_logged(table: &Table, recording: &Recording, column: Option<&str>) -> bool {
-    let Some(log) = table.beside(&recording.schema, &recording.log).find() else {
+    let Some(log) = table
+        .name_in_schema(&recording.schema, &recording.log)
+        .find()
+    else {
         return false;
     };
     let layout = || EntryLayout::new(Log::open(log), vec![recording.mapping.clone()]);
@@ -49,7 +52,7 @@ fn search(layout: &EntryLayout, table: &Table, column: Option<&str>) -> bool {
     let log = &layout.log;
     let notes = notes::of(log);
     let family = super::with_partitions(table.oid).into_iter();
-    let family = family.filter_map(|one| Some(Alias::present(&Table::of(one)?)));
+    let family = family.filter_map(|one| Some(TableAlias::present(&Table::of(one)?)));
     let aliases = names::aliases(&notes, family.collect());
     let tables: Vec<_> = aliases
         .iter()
@@ -89,10 +92,10 @@ fn search(layout: &EntryLayout, table: &Table, column: Option<&str>) -> bool {
 /// Returns the names under which a column was recorded, the first one first, and the start of the migration that added it.
 fn origin(notes: &[Note], table: &Table, column: &str) -> (Vec<String>, Option<i64>) {
     let mut names = vec![column.to_owned()];
-    let mut trail = NameTrail::new(vec![Alias::present(table)]);
+    let mut trail = NameTrail::new(vec![TableAlias::present(table)]);
     for note in notes.iter().rev() {
         trail.pass(note);
-        if let Event::Gap {
+        if let NoteEvent::Gap {
             table,
             columns: Some(change),
             ..
@@ -126,10 +129,10 @@ pub fn rollup_test(engines: &[&'static Engine]) -> impl Fn(&Table, &str) -> bool
     let derived = LazyCell::new(|| {
         let all = store::on(engines, &trigger::tables());
         all.iter()
-            .flat_map(|one| one.spec.derives(&one.table))
+            .flat_map(|one| one.spec.derived_data(&one.table))
             .collect::<Vec<_>>()
     });
-    move |table, column| derived.contains(&Derived::Column(table.oid, column.to_owned()))
+    move |table, column| derived.contains(&DerivedData::Column(table.oid, column.to_owned()))
 }
 
 /// Warns if a create call has excluded further columns of a table with entries.
@@ -151,12 +154,12 @@ pub fn warn_of_late_exclusions(table: &Table, before: Option<Recording>, is_roll
 }
 
 /// Marks each column that was `recorded` before a statement, and has taken an excluded name by its own rename or its table's.
-pub fn follow(table: &Table, former_table: &note::Identity, recorded: &[(i16, String)]) {
+pub fn follow(table: &Table, former_table: &note::TableIdentity, recorded: &[(i16, String)]) {
     let Some(mut recording) = store::read::<Recording>(table.oid) else {
         return;
     };
     let mut wanted = recording.privacy();
-    if !former_table.has_name_of(&Alias::present(table).identity) {
+    if !former_table.has_name_of(&TableAlias::present(table).identity) {
         wanted.add(&exclusions::under_name([&*notes_of(table)], table));
     }
     for (number, former) in recorded {

@@ -2,7 +2,7 @@
 
 use super::operation::Operation;
 use crate::engines::audit::log::Log;
-use crate::engines::audit::log::note::Identity;
+use crate::engines::audit::log::note::TableIdentity;
 use crate::engines::audit::log::personal::ValueFormat;
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::{Mapping, Recording};
@@ -19,7 +19,7 @@ use std::collections::BTreeMap;
 
 /// A column of the log, as an INSERT sees it.
 #[derive(Clone)]
-pub struct Field {
+pub struct InsertColumn {
     pub name: String,
     pub type_name: String,
     pub base_type: Oid,
@@ -33,14 +33,14 @@ pub struct Field {
     may_be_set: bool,
 }
 
-impl Field {
+impl InsertColumn {
     pub fn is_required(&self) -> bool {
         !self.is_nullable && !self.has_default && !self.may_be_set
     }
 
     /// Describes the elements of an indexed `text[]`.
-    pub fn of_elements(&self) -> Field {
-        Field {
+    pub fn of_elements(&self) -> InsertColumn {
+        InsertColumn {
             base_type: pg_sys::TEXTOID,
             is_text: true,
             is_indexed: true,
@@ -90,18 +90,18 @@ pub fn greatest_number(base_type: Oid) -> Option<i64> {
     }
 }
 
-pub fn fields(log: &Log) -> Vec<Field> {
+pub fn fields(log: &Log) -> Vec<InsertColumn> {
     fields_of(log.table, &log.spec.times)
 }
 
 /// Takes no lock. The log itself fills the columns `times`.
-pub fn fields_of(log: Oid, times: &[String]) -> Vec<Field> {
+pub fn fields_of(log: Oid, times: &[String]) -> Vec<InsertColumn> {
     let indexed = columns::indexed(log);
     let has_trigger = triggers::may_fill_new_rows(&[log]);
     let field = |column: Column| {
         let of_type = PgType::of(column.type_oid);
         let is_limited = column.type_oid == pg_sys::VARCHAROID && column.type_mod > 0;
-        Field {
+        InsertColumn {
             type_name: catalog::short_type_name(column.type_oid, column.type_mod),
             base_type: catalog::base_type(column.type_oid),
             is_text: of_type.category == pg_sys::TYPCATEGORY_STRING,
@@ -117,7 +117,7 @@ pub fn fields_of(log: Oid, times: &[String]) -> Vec<Field> {
 }
 
 /// Returns the default of a log's column as SQL.
-pub fn default_of(log: Oid, field: &Field) -> Option<String> {
+pub fn default_of(log: Oid, field: &InsertColumn) -> Option<String> {
     defaults::own(log, &columns::named(log, &field.name)?)
 }
 
@@ -144,7 +144,7 @@ pub fn parse(mapping: Option<Value>) -> Option<Mapping> {
 
 /// Fills the columns of the log that have usual names.
 pub fn usual(table: &PgRelation, log: &Log, exclude: &[String]) -> Mapping {
-    let source = |field: Field| {
+    let source = |field: InsertColumn| {
         let name = &field.name;
         let is_recorded = catalog::has_column(table, name)
             && !catalog::column(table, name).is_virtual()
@@ -182,7 +182,7 @@ pub fn check(table: &PgRelation, log: &Log, recording: &Recording) {
     if recording.mapping.is_empty() {
         invalid("it fills no column of the log");
     }
-    let (fields, mut key) = (fields(log), Identity::of(table).key);
+    let (fields, mut key) = (fields(log), TableIdentity::of(table).key);
     if key.iter().any(|column| recording.exclude.contains(column)) {
         key.clear();
     }
@@ -224,8 +224,8 @@ pub fn unfit_for_string(
     log: &Log,
     recording: &Recording,
     column: &str,
-) -> Option<Field> {
-    let is_key = Identity::of(table).key == [column];
+) -> Option<InsertColumn> {
+    let is_key = TableIdentity::of(table).key == [column];
     fields(log).into_iter().find(|field| {
         let copies = |source: &Source| match source {
             Source::Key | Source::OldKey => is_key && !field.is_json(),
@@ -239,7 +239,7 @@ fn check_source(
     table: &PgRelation,
     recording: &Recording,
     key: &[String],
-    field: &Field,
+    field: &InsertColumn,
     source: &Source,
 ) {
     let takes = |column: &str| field.is_text || !is_string(catalog::column(table, column).type_oid);
@@ -266,7 +266,7 @@ fn check_source(
 
 /// Says whether the column's type holds the source, and whether the source can be NULL. Sources whose type depends on
 /// the recorded table pass.
-pub fn fit_of_own(field: &Field, source: &Source) -> (bool, bool) {
+pub fn fit_of_own(field: &InsertColumn, source: &Source) -> (bool, bool) {
     let takes_json = field.is_text || field.is_json();
     match source {
         Source::User => (
@@ -295,7 +295,7 @@ pub fn fit_of_own(field: &Field, source: &Source) -> (bool, bool) {
 
 /// Returns the reason why a column of the log cannot take a source.
 pub fn misfit(
-    field: &Field,
+    field: &InsertColumn,
     source: &Source,
     (fits, is_null_at_times): (bool, bool),
 ) -> Option<String> {
@@ -311,7 +311,7 @@ pub fn misfit(
 
 /// Raises 22023 for a column that is known to cut a key, a uuid or the table's name. What the recording has `kept` passes.
 pub fn check_lengths(table: &PgRelation, log: &Log, recording: &Recording, kept: &Mapping) {
-    let key = Identity::of(table).key;
+    let key = TableIdentity::of(table).key;
     let uuid = |column: &str| {
         (catalog::base_type(catalog::column(table, column).type_oid) == pg_sys::UUIDOID)
             .then_some(36)
@@ -362,7 +362,7 @@ fn length(table: Oid, column: &str) -> Option<usize> {
 }
 
 /// Tries a value that every entry of an operation has against the CHECK constraints of its column.
-fn check_constant(log: &Log, field: &Field, value: &str) {
+fn check_constant(log: &Log, field: &InsertColumn, value: &str) {
     let checks = "SELECT pg_get_expr(conbin, conrelid) FROM pg_constraint WHERE conrelid = $1 AND contype = 'c' AND conkey = ARRAY[$2]";
     let number = lookup::column_number(log.table, &field.name);
     let (name, value) = (quote_ident(&field.name), quote_literal(value));

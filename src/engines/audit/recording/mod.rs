@@ -11,12 +11,12 @@ pub mod capture;
 pub mod description;
 pub mod entry_sql;
 pub mod exclusions;
+mod feature;
 pub mod follow;
 pub mod gap;
 pub mod geometry;
 pub mod images;
 pub mod key;
-mod kind;
 pub mod leaks;
 pub mod mapping;
 pub mod operation;
@@ -30,7 +30,7 @@ pub mod unfit_json;
 use super::log::Log;
 use super::source::Source;
 use super::spec::Recording;
-use crate::attachment::kind::Kind;
+use crate::attachment::feature::FeatureSpec;
 use crate::attachment::table::Table;
 use crate::attachment::{argument, store, trigger};
 use crate::error;
@@ -49,10 +49,10 @@ pub fn of_caller() -> Vec<OwnRecording> {
     let all = store::all::<Recording>().into_iter().filter_map(|one| {
         let spec = one.typed::<Recording>()?.clone();
         let table = one.table;
-        let log = table.beside(&spec.schema, &spec.log).find()?;
+        let log = table.name_in_schema(&spec.schema, &spec.log).find()?;
         Some(OwnRecording { table, spec, log })
     });
-    all.filter(|one| one.table.is_callers()).collect()
+    all.filter(|one| one.table.is_owned_by_caller()).collect()
 }
 
 /// Returns the table that has the name of the recording's log.
@@ -77,7 +77,7 @@ pub fn tables_of(log: Oid) -> Vec<(Oid, Recording)> {
             let recording = found.typed::<Recording>()?;
             let named = found
                 .table
-                .beside(&recording.schema, &recording.log)
+                .name_in_schema(&recording.schema, &recording.log)
                 .find()?;
             (named == log).then(|| (found.table.oid, recording.clone()))
         });

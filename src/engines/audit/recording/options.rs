@@ -1,8 +1,8 @@
 //! The option of a recording. The arguments of its triggers repeat the value, so that partitions and readers have it.
 
 use super::description;
-use crate::attachment::kind::Kind;
-use crate::attachment::options::{self, Known};
+use crate::attachment::feature::FeatureSpec;
+use crate::attachment::options::{self, OptionDefinition};
 use crate::attachment::store;
 use crate::engines::audit::log::table_name;
 use crate::engines::audit::spec::Recording;
@@ -11,7 +11,7 @@ use pgrx::pg_sys::Oid;
 
 const RECORD: &str = "record";
 
-pub const OPTIONS: [Known; 1] = [Known {
+pub const OPTIONS: [OptionDefinition; 1] = [OptionDefinition {
     name: RECORD,
     accepts: "rows or changes",
     default: Some("rows"),
@@ -29,7 +29,7 @@ pub fn changes_only(table: Oid) -> bool {
 
 /// Sets the option for a recording that is about to start, which spares it the note of a switch.
 pub fn preset_changes_only(table: Oid) {
-    options::adopt(table, RECORD, Some("changes".to_owned()));
+    options::store_without_hook(table, RECORD, Some("changes".to_owned()));
 }
 
 fn switch(table: Oid) {

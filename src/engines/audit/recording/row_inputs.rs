@@ -3,15 +3,15 @@
 use super::entry_sql::{Entries, Input};
 use super::images::LARGE;
 use super::operation::Operation;
-use super::unfit_json::{self, Probe};
+use super::unfit_json::{self, JsonProbe};
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::Recording;
 use crate::error;
 use crate::pg::catalog;
 use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
 use crate::pg::query::{self, Statement};
-use crate::pg::rows::changed_rows::{ChangedRow, Side, each_changed_row};
-use crate::pg::rows::row::Stored;
+use crate::pg::rows::changed_rows::{ChangedRow, RowSide, each_changed_row};
+use crate::pg::rows::row::StoredColumn;
 use crate::pg::rows::stored_jsonb::StoredJsonb;
 use crate::pg::rows::transition_tables::count_rows;
 use pgrx::datum::DatumWithOid;
@@ -23,12 +23,12 @@ pub struct RowInputs {
     /// The type of each input.
     pub types: Vec<pg_sys::Oid>,
     /// For each recorded column: its storage, whether it is in the key, and whether it names the row's person.
-    stored: Vec<Stored>,
+    stored: Vec<StoredColumn>,
     is_key: Vec<bool>,
     is_owner: Vec<bool>,
     /// Converts a value that is large, that jsonb cannot hold, or that is a geometry.
     shorten: Vec<Option<Statement>>,
-    probes: Vec<Probe>,
+    probes: Vec<JsonProbe>,
     changes_only: bool,
     /// The column of a dropped key that no erasure could find if it were NULL.
     required: Option<usize>,
@@ -39,7 +39,7 @@ impl RowInputs {
         let columns = &entries.columns;
         let stored: Vec<_> = columns
             .iter()
-            .map(|column| catalog::stored(&catalog::column(table, &column.name)))
+            .map(|column| catalog::stored_column(&catalog::column(table, &column.name)))
             .collect();
         let are_among = |names: &[String]| {
             columns
@@ -124,8 +124,8 @@ impl RowInputs {
 
     fn require_value(&self, row: &ChangedRow, index: usize) {
         let side = match self.entries.operation {
-            Operation::Delete => Side::Old,
-            _ => Side::New,
+            Operation::Delete => RowSide::Old,
+            _ => RowSide::New,
         };
         if row.argument(side, index).datum().is_none() {
             let Entries { table, columns, .. } = &self.entries;
@@ -155,7 +155,7 @@ impl RowInputs {
     fn shortened<'a>(
         &self,
         row: &ChangedRow,
-        side: Side,
+        side: RowSide,
         place: usize,
         unfit: impl Fn() -> &'a Vec<String>,
     ) -> Option<StoredJsonb> {

@@ -49,7 +49,9 @@ pub fn ambiguous(table: &Table, recording: &Recording) -> Vec<String> {
 
 /// Checks whether a create call or the log's option has accepted a column.
 pub fn is_accepted(table: &Table, recording: &Recording, column: &String) -> bool {
-    let log = table.beside(&recording.schema, &recording.log).find();
+    let log = table
+        .name_in_schema(&recording.schema, &recording.log)
+        .find();
     recording.accepted.contains(column)
         || log.is_some_and(|log| accepted::columns(log, table).contains(column))
 }

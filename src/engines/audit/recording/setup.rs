@@ -7,7 +7,7 @@ use crate::attachment::locks::SetupLocks;
 use crate::attachment::table::Table;
 use crate::attachment::{module_script, side_tables, store};
 use crate::engines::audit::log::Log;
-use crate::engines::audit::log::note::{Cause, Event, Identity};
+use crate::engines::audit::log::note::{GapCause, NoteEvent, TableIdentity};
 use crate::engines::audit::log::sealing::seal;
 use crate::engines::audit::log::setup::create;
 use crate::engines::audit::source::Source;
@@ -15,7 +15,7 @@ use crate::engines::audit::spec::{Privacy, Recording};
 use crate::error;
 use crate::pg::catalog::invalidation;
 use crate::pg::catalog::quote_qualified;
-use crate::pg::catalog::unpinned::{self, Write};
+use crate::pg::catalog::unpinned::{self, TableWrite};
 use crate::pg::catalog::{self, qualified_name};
 use crate::pg::owner_rights;
 use crate::pg::query::{self, Snapshot};
@@ -23,8 +23,8 @@ use crate::pg::transaction::subtransaction::{
     attempt, attempt_unless_locked, is_about_values, message,
 };
 use crate::settings;
-use crate::text::holes;
 use crate::text::secret::looks_secret;
+use crate::text::template;
 use pgrx::PgRelation;
 use pgrx::pg_sys::Oid;
 use pgrx::prelude::*;
@@ -137,7 +137,7 @@ pub fn attach(table: Oid, request: RecordingRequest, is_rollup: &leaks::RollupTe
     mapping::check(&relation, &log, &recording);
     mapping::check_lengths(&relation, &log, &recording, &kept.unwrap_or_default());
     plan_inserts(&relation, &log, &recording).unwrap_or_else(|reason| mapping::invalid(&reason));
-    unpinned::warn(log.table, Write::Insert);
+    unpinned::warn(log.table, TableWrite::Insert);
     recording.accepted =
         super::secrets::to_accept(&Table::existing(table), &recording, before.as_ref());
     let is_continued = log_before == Some(log.table);
@@ -151,7 +151,7 @@ pub fn attach(table: Oid, request: RecordingRequest, is_rollup: &leaks::RollupTe
         gap::seal(
             &Table::existing(table),
             &recording,
-            Cause::TriggersOn,
+            GapCause::TriggersOn,
             detail,
         );
     }
@@ -186,29 +186,34 @@ fn note_start(table: &PgRelation, log: &Log) {
             .run(|| owner_rights::as_owner(owner, || query::values::<bool>(&any_row, &[])))
     };
     if seal::is_in_use(log) || attempt_unless_locked(read).is_ok_and(|rows| !rows.is_empty()) {
-        seal::note(
+        seal::write_note(
             log,
-            Event::RecordingStarted {
-                table: Identity::of(table),
+            NoteEvent::RecordingStarted {
+                table: TableIdentity::of(table),
             },
         );
     }
     // Readers of the log's other tables check whether they are still alone in it.
-    invalidation::announce(log.table);
+    invalidation::invalidate_table(log.table);
 }
 
 /// Seals into its log that a recording ends.
 pub fn note_stop(table: &PgRelation, recording: &Recording, privacy: Option<Privacy>) {
     if let Some(Ok(log)) = super::log_of(table, recording).map(Log::look_up)
-        && gap::may_note(&log, catalog::owner(table), &Identity::of(table), recording)
+        && gap::may_note(
+            &log,
+            catalog::owner(table),
+            &TableIdentity::of(table),
+            recording,
+        )
     {
-        let event = Event::RecordingStopped {
-            table: Identity::of(table),
+        let event = NoteEvent::RecordingStopped {
+            table: TableIdentity::of(table),
             mapping: Some(recording.mapping.clone()),
             changes_only: recording.changes_only,
             privacy,
         };
-        seal::note(&log, event);
+        seal::write_note(&log, event);
     }
 }
 
@@ -248,9 +253,10 @@ fn ready_made_log(table: &PgRelation) -> Oid {
 /// Creates the ready-made log. Only its owner may read it.
 pub fn create_ready_made(schema: &str, owner: Oid) -> Oid {
     let name = quote_qualified(schema, READY_MADE);
-    query::execute_ddl(&holes::fill(include_str!("ready_made_log.sql"), |hole| {
-        (hole == "log").then(|| name.clone())
-    }));
+    query::execute_ddl(&template::fill(
+        include_str!("ready_made_log.sql"),
+        |hole| (hole == "log").then(|| name.clone()),
+    ));
     create::revoke_all(&name);
     let log = catalog::find(schema, READY_MADE).unwrap_or(Oid::INVALID);
     let erasable = ["actor_id", "context", "old_data", "new_data"].map(str::to_owned);

@@ -7,14 +7,14 @@ use crate::pg::transaction::subtransaction::{attempt, is_about_values};
 use pgrx::prelude::*;
 
 /// The statements for one column. They only read, so their subtransactions take no transaction ids.
-pub struct Probe {
+pub struct JsonProbe {
     convert_all: Statement,
     texts: Statement,
     convert_one: Statement,
 }
 
 /// Returns a probe for each recorded column whose type contains `json`.
-pub fn probes(entries: &Entries) -> Vec<Probe> {
+pub fn probes(entries: &Entries) -> Vec<JsonProbe> {
     let probes = entries.columns.iter().filter_map(|column| {
         let (name, type_name) = (&column.quoted, column.json_type.as_ref()?);
         let rows = format!(
@@ -22,7 +22,7 @@ pub fn probes(entries: &Entries) -> Vec<Probe> {
             entries.all_rows(),
             column.is_large()
         );
-        Some(Probe {
+        Some(JsonProbe {
             convert_all: Statement::new(format!("SELECT count(to_jsonb(r.{name})) {rows}"), &[]),
             texts: Statement::new(format!("SELECT r.{name}::text {rows}"), &[]),
             convert_one: Statement::new(
@@ -34,7 +34,7 @@ pub fn probes(entries: &Entries) -> Vec<Probe> {
     probes.collect()
 }
 
-impl Probe {
+impl JsonProbe {
     /// Returns the texts of the values that cannot be converted.
     pub fn unfit(&self, trigger: &PgTrigger, rows: i64) -> Vec<String> {
         let mut unfit = Vec::new();

@@ -17,10 +17,10 @@ use super::log::{Log, find};
 use super::recording::setup::{self, RecordingRequest};
 use super::recording::{self, mapping};
 use super::spec::{Privacy, Recording};
-use crate::attachment::kind::Engine;
+use crate::attachment::feature::Engine;
 use crate::attachment::locks::SetupLocks;
 use crate::attachment::table::Table;
-use crate::attachment::{remembered, store};
+use crate::attachment::{store, stored_rules};
 use crate::engines::audit::log::setup::create::accounts_without_trigger;
 use crate::error;
 use crate::pg::catalog::{self, constraints};
@@ -114,9 +114,9 @@ fn carry_out(table: &Table, step: &TableStep, planner: &Planner) {
                 ..Recording::default()
             };
             // The table may have lost a recording, whose exclusions the note keeps from now on.
-            let lost = remembered::definitions::<Recording>(&table.name);
+            let lost = stored_rules::definitions::<Recording>(&table.name);
             setup::note_stop(&relation, &unstarted, lost.first().map(Recording::privacy));
-            remembered::forget(table, &unstarted);
+            stored_rules::forget(table, &unstarted);
         }
         (TableStep::NoteStop | TableStep::Leave(_), _) => (),
     }
@@ -141,7 +141,7 @@ fn report(
     if let Some(recording) =
         store::read::<Recording>(table.oid).filter(|_| reason.is_none_or(SkipReason::is_foreign))
     {
-        let log = table.beside(&recording.schema, &recording.log);
+        let log = table.name_in_schema(&recording.schema, &recording.log);
         if wanted_log.is_some() && wanted_log != log.find() {
             notes.push("keeps the log that it had".to_owned());
         }
@@ -182,7 +182,11 @@ fn limits(table: &Table, recording: &Recording, planner: &Planner) -> Vec<String
     }
     let linked = constraints::linked_tables(table.oid).into_iter();
     let mut logs: BTreeSet<_> = linked.filter_map(find::of_recorded).collect();
-    logs.remove(&table.beside(&recording.schema, &recording.log).to_string());
+    logs.remove(
+        &table
+            .name_in_schema(&recording.schema, &recording.log)
+            .to_string(),
+    );
     for log in logs {
         limits.push(format!(
             "a foreign key joins it to a table recorded in {log}, and an undo covers one log"

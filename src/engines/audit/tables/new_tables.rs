@@ -2,12 +2,12 @@
 
 use super::skip::SkipReason;
 use super::{primary_key, shared_log};
+use crate::attachment::feature::Engine;
 use crate::attachment::finding::Finding;
 use crate::attachment::fix::{Fix, select};
-use crate::attachment::kind::Engine;
 use crate::attachment::literal::text_array;
 use crate::attachment::table::Table;
-use crate::attachment::{remembered, secrets, store};
+use crate::attachment::{secrets, store, stored_rules};
 use crate::engines::audit::log::table_name;
 use crate::engines::audit::recording::OwnRecording;
 use crate::engines::audit::recording::exclusions::Precedents;
@@ -41,7 +41,7 @@ pub fn findings(recordings: &[OwnRecording], engines: &[&Engine]) -> Vec<Finding
             ) && !secrets::table_looks_secret(&table)
                 && shared_log::takes(log, &table)
                 && precedents.last_switch(&table).is_none()
-                && remembered::definitions::<Recording>(&table.name).is_empty()
+                && stored_rules::definitions::<Recording>(&table.name).is_empty()
             {
                 tables.push(table);
             }

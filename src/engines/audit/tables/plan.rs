@@ -3,12 +3,12 @@
 use super::selection::{NamedIn, Selected, Selection};
 use super::shared_log;
 use super::skip::SkipReason;
-use crate::attachment::kind::Engine;
+use crate::attachment::feature::Engine;
 use crate::attachment::locks::SetupLocks;
 use crate::attachment::table::Table;
 use crate::attachment::{secrets, store};
 use crate::engines::audit::findings;
-use crate::engines::audit::log::note::Event;
+use crate::engines::audit::log::note::NoteEvent;
 use crate::engines::audit::recording::exclusions::Precedents;
 use crate::engines::audit::recording::{self, leaks};
 use crate::engines::audit::spec::{Privacy, Recording, add_missing};
@@ -142,7 +142,7 @@ impl<'a> Planner<'a> {
         let table = &one.table;
         let is_named = one.named_in == Some(NamedIn::Tables);
         let last = self.precedents().last_switch(table);
-        if !is_named && matches!(last, Some(Event::RecordingStopped { .. })) {
+        if !is_named && matches!(last, Some(NoteEvent::RecordingStopped { .. })) {
             return TableStep::Leave(Some(SkipReason::Stopped));
         }
         match one.named_in {

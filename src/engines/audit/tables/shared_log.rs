@@ -1,6 +1,6 @@
 //! Chooses or creates the log for the new recordings of `audit_tables`.
 
-use crate::attachment::kind::Kind;
+use crate::attachment::feature::FeatureSpec;
 use crate::attachment::table::Table;
 use crate::attachment::{side_tables, store};
 use crate::engines::audit::log::options::{
@@ -40,12 +40,14 @@ pub fn in_use(schema: &str) -> Vec<Oid> {
         &[Recording::engine()],
         &lookup::members_of(schema, "pg_class"),
     );
-    recordings.retain(|one| one.table.is_callers() && !module_tables::has(&one.table.name));
+    recordings.retain(|one| one.table.is_owned_by_caller() && !module_tables::has(&one.table.name));
     let mut logs: Vec<_> = recordings
         .iter()
         .filter_map(|one| {
             let recording = one.typed::<Recording>()?;
-            one.table.beside(&recording.schema, &recording.log).find()
+            one.table
+                .name_in_schema(&recording.schema, &recording.log)
+                .find()
         })
         .collect();
     logs.sort_by_key(|log| log.to_u32());

@@ -1,6 +1,6 @@
 //! The reasons why `audit_tables` does not record a table.
 
-use crate::attachment::kind::Engine;
+use crate::attachment::feature::Engine;
 use crate::attachment::table::Table;
 use crate::attachment::{secrets, store};
 use crate::engines::audit::spec::AuditLog;
@@ -78,9 +78,9 @@ impl SkipReason {
             || shapes.any(|shape| shape.fits(name, &columns))
         {
             SkipReason::Engine
-        } else if !table.is_callers() {
+        } else if !table.is_owned_by_caller() {
             SkipReason::OtherOwner
-        } else if table.is_part() {
+        } else if table.has_parent_table() {
             SkipReason::Heir
         } else if !table.survives_a_crash() {
             SkipReason::Unlogged

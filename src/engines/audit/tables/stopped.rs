@@ -4,9 +4,9 @@ use super::shared_log;
 use crate::attachment::store;
 use crate::attachment::table::Table;
 use crate::engines::audit::log::Log;
-use crate::engines::audit::log::note::{self, Event};
+use crate::engines::audit::log::note::{self, NoteEvent};
 use crate::engines::audit::log::sealing::seal;
-use crate::engines::audit::reading::names::{self, Alias};
+use crate::engines::audit::reading::names::{self, TableAlias};
 use crate::engines::audit::spec::Recording;
 use crate::pg::query::Snapshot;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
@@ -43,11 +43,12 @@ pub fn follow_renames(mut renamed: Vec<[Table; 2]>) {
             attempt_unless_locked(|| Snapshot::Latest.run(|| note::all(&log))).unwrap_or_default();
         for [former, now] in &renamed {
             let last = names::last_switch(&notes, former).map(|note| &note.event);
-            if matches!(last, Some(Event::RecordingStopped { .. }))
+            if matches!(last, Some(NoteEvent::RecordingStopped { .. }))
                 && shared_log::takes(log.table, now)
             {
-                let [former, table] = [former, now].map(|table| Alias::present(table).identity);
-                seal::note(&log, Event::TableRenamed { former, table });
+                let [former, table] =
+                    [former, now].map(|table| TableAlias::present(table).identity);
+                seal::write_note(&log, NoteEvent::TableRenamed { former, table });
             }
         }
     }

@@ -9,9 +9,9 @@ use crate::engines::audit::log::Log;
 use crate::engines::audit::reading::entry::EntryOrigin;
 use crate::engines::audit::reading::layout::EntryLayout;
 use crate::engines::audit::reading::notes;
-use crate::engines::audit::reading::scope::{ListedTable, LogScope, bearer};
+use crate::engines::audit::reading::scope::{ListedTable, LogScope, table_index_of_entry};
 use crate::error::{self, undo as errors};
-use crate::pg::catalog::lookup::{self, Name};
+use crate::pg::catalog::lookup::{self, RelationName};
 use pgrx::pg_sys::Oid;
 use std::collections::HashSet;
 use std::rc::Rc;
@@ -41,10 +41,10 @@ pub struct UndoRequest<'a> {
 /// The names of a request, resolved.
 pub struct UndoArguments {
     pub log: Oid,
-    pub keep_later: Vec<(Name, String)>,
+    pub keep_later: Vec<(RelationName, String)>,
     /// The tables that `keep_later` specifies without a column.
-    pub keep_deleted: Vec<Name>,
-    pub skip: Vec<Name>,
+    pub keep_deleted: Vec<RelationName>,
+    pub skip: Vec<RelationName>,
     target: Oid,
 }
 
@@ -91,11 +91,16 @@ impl UndoArguments {
     }
 
     /// Finds a table that no note mentions, such as a partition that was dropped with its parent.
-    fn find_in_entries(&self, layout: &EntryLayout, named: &[String], item: &str) -> Option<Name> {
+    fn find_in_entries(
+        &self,
+        layout: &EntryLayout,
+        named: &[String],
+        item: &str,
+    ) -> Option<RelationName> {
         let scope = LogScope::of(self.log);
         let ids = named.iter().filter(|id| layout.is_entry_id(id));
         ids.flat_map(|id| entries::of_transaction(layout, id))
-            .filter(|entry| bearer(&scope.tables, &entry.origin).is_none())
+            .filter(|entry| table_index_of_entry(&scope.tables, &entry.origin).is_none())
             .filter_map(|entry| self.table_of(&scope.tables, &entry.origin))
             .find(|table| table.relation == item || qualified(table) == item)
     }
@@ -103,14 +108,17 @@ impl UndoArguments {
     pub fn table_names(&self) -> LogTableNames {
         let scope = LogScope::of(self.log);
         let tables = &scope.tables;
-        let mut all: HashSet<_> = tables.iter().filter_map(|one| Name::of(one.oid)).collect();
+        let mut all: HashSet<_> = tables
+            .iter()
+            .filter_map(|one| RelationName::of(one.oid))
+            .collect();
         // Only the notes have the name of a dropped table.
         for note in notes::of(&Log::open(self.log)).iter() {
             for table in note.event.tables() {
                 let mut aliases = tables.iter().flat_map(|one| &one.aliases);
                 if !aliases.any(|alias| alias.identity.has_name_of(table) && note.at <= alias.until)
                 {
-                    all.insert(Name::new(&table.schema, &table.name));
+                    all.insert(RelationName::new(&table.schema, &table.name));
                 }
             }
         }
@@ -121,29 +129,33 @@ impl UndoArguments {
     }
 
     /// Returns the present name of an entry's table, or the logged name of a dropped one.
-    pub fn table_of(&self, tables: &[Rc<ListedTable>], origin: &EntryOrigin) -> Option<Name> {
-        if let Some(place) = bearer(tables, origin) {
-            return Name::of(tables[place].oid);
+    pub fn table_of(
+        &self,
+        tables: &[Rc<ListedTable>],
+        origin: &EntryOrigin,
+    ) -> Option<RelationName> {
+        if let Some(place) = table_index_of_entry(tables, origin) {
+            return RelationName::of(tables[place].oid);
         }
         let schema = origin
             .schema
             .clone()
-            .or_else(|| Some(Name::of(self.target)?.schema))?;
-        Some(Name::new(&schema, origin.table.as_ref()?))
+            .or_else(|| Some(RelationName::of(self.target)?.schema))?;
+        Some(RelationName::new(&schema, origin.table.as_ref()?))
     }
 }
 
 /// The tables that a log records or has recorded.
 pub struct LogTableNames {
-    all: HashSet<Name>,
+    all: HashSet<RelationName>,
     /// The schema of the call's target.
     schema: String,
 }
 
 impl LogTableNames {
     /// Returns the text by which an argument specifies a table.
-    pub fn spell(&self, table: &Name) -> String {
-        let is_namesake = |other: &Name| other != table && other.relation == table.relation;
+    pub fn spell(&self, table: &RelationName) -> String {
+        let is_namesake = |other: &RelationName| other != table && other.relation == table.relation;
         if table.schema != self.schema && self.all.iter().any(is_namesake) {
             qualified(table)
         } else {
@@ -151,12 +163,16 @@ impl LogTableNames {
         }
     }
 
-    fn find(&self, item: &str) -> Option<Name> {
-        let is_meant =
-            |one: &&Name| one.relation == item && self.spell(one) == item || qualified(one) == item;
+    fn find(&self, item: &str) -> Option<RelationName> {
+        let is_meant = |one: &&RelationName| {
+            one.relation == item && self.spell(one) == item || qualified(one) == item
+        };
         self.all.iter().find(is_meant).cloned().or_else(|| {
             // An application may pass the same list as to `audit_tables`, with tables that were never recorded.
-            let mut others = self.all.iter().map(|one| Name::new(&one.schema, item));
+            let mut others = self
+                .all
+                .iter()
+                .map(|one| RelationName::new(&one.schema, item));
             others.find(|one| {
                 !self.all.contains(one)
                     && one
@@ -181,6 +197,6 @@ impl LogTableNames {
     }
 }
 
-fn qualified(table: &Name) -> String {
+fn qualified(table: &RelationName) -> String {
     format!("{}.{}", table.schema, table.relation)
 }

@@ -10,7 +10,7 @@ use crate::pg::catalog::quote_ident;
 use crate::pg::context::with_settings;
 use crate::pg::owner_rights;
 use crate::pg::query;
-use crate::pg::transaction::subtransaction::{attempt_unless_locked, rehearse};
+use crate::pg::transaction::subtransaction::{attempt_unless_locked, run_and_roll_back};
 use pgrx::pg_sys;
 use std::collections::BTreeMap;
 
@@ -92,5 +92,5 @@ pub fn probe(
         }]);
         is_set_by_trigger(target, rows, name)
     };
-    attempt_unless_locked(|| rehearse(write)).unwrap_or_else(|_| vec![false; rows.len()])
+    attempt_unless_locked(|| run_and_roll_back(write)).unwrap_or_else(|_| vec![false; rows.len()])
 }

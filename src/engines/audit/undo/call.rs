@@ -9,7 +9,7 @@ use super::packed_row::PackedRow;
 use super::write::UndoWrite;
 use super::writer::{self, UndoWriter};
 use super::{GroupedEntries, Undo, entries, erased, guards, log_tables, orphans, repeat};
-use crate::attachment::kind::Engine;
+use crate::attachment::feature::Engine;
 use crate::engines::audit::reading::layout::EntryLayout;
 use crate::engines::audit::source::Source;
 use crate::error::{self, undo as errors};

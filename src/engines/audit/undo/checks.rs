@@ -7,7 +7,7 @@ use super::column::Bookkeeping;
 use super::conflicts::{Conflicts, Resolution};
 use super::constraints::TargetLink;
 use super::packed_row::PackedRow;
-use super::target::{Purpose, UndoTarget, equal};
+use super::target::{UndoTarget, WritePurpose, equal};
 use super::write::{UndoWrite, by_table};
 use crate::attachment::table::Table;
 use crate::attachment::{secrets, store};
@@ -369,7 +369,7 @@ pub fn find_new_children(
         .collect();
     let mut referred = None;
     RoleSwitch::restricted(child.owner)
-        .under(&ENTRY_SETTINGS)
+        .with_settings(&ENTRY_SETTINGS)
         .run(|| {
             query::for_each(&sql, &[values.into()], |row| {
                 if !row
@@ -461,7 +461,8 @@ pub fn read_back(target: &UndoTarget, writes: &[UndoWrite], conflicts: &mut Conf
         for (name, value) in write.wanted.iter() {
             let column = &target.columns[name];
             // Asking the table takes a query. Of the bookkeeping values, only an override can have another spelling.
-            let is_exact = column.bookkeeping.is_some() && matches!(target.purpose, Purpose::Undo);
+            let is_exact =
+                column.bookkeeping.is_some() && matches!(target.purpose, WritePurpose::Undo);
             let differs = row.get(name) != Some(value)
                 && !column.is_computed()
                 && (is_exact || !target.has_value(&row, name, value));

@@ -9,7 +9,7 @@ use super::target::UndoTarget;
 use crate::attachment::{literal::text_array, store};
 use crate::engines::audit::spec::Recording;
 use crate::error::{self, undo as errors};
-use crate::pg::catalog::{constraints, lookup::Name};
+use crate::pg::catalog::{constraints, lookup::RelationName};
 use pgrx::pg_sys::panic::ErrorReport;
 use std::collections::BTreeSet;
 
@@ -28,7 +28,7 @@ pub enum Resolution {
 }
 
 struct Conflict {
-    table: Name,
+    table: RelationName,
     reason: String,
     resolution: Resolution,
     keys: Vec<String>,
@@ -64,25 +64,30 @@ impl Conflicts {
         }
     }
 
-    pub fn add_unrecorded(&mut self, table: &Name, logged_name: &str) {
+    pub fn add_unrecorded(&mut self, table: &RelationName, logged_name: &str) {
         self.first
             .get_or_insert_with(|| errors::refused_table(logged_name, errors::UNRECORDED));
         self.keys(table, errors::UNRECORDED, Resolution::Skip);
     }
 
     /// Checks whether a further row with this conflict would add nothing to the error.
-    pub fn is_full(&self, table: &Name, reason: &str, resolution: &Resolution) -> bool {
+    pub fn is_full(&self, table: &RelationName, reason: &str, resolution: &Resolution) -> bool {
         self.find(table, reason, resolution)
             .is_some_and(|place| self.all[place].keys.len() > LISTED_ROWS)
     }
 
-    fn find(&self, table: &Name, reason: &str, resolution: &Resolution) -> Option<usize> {
+    fn find(&self, table: &RelationName, reason: &str, resolution: &Resolution) -> Option<usize> {
         self.all.iter().position(|one| {
             one.table == *table && one.reason == reason && one.resolution == *resolution
         })
     }
 
-    fn keys(&mut self, table: &Name, reason: &str, resolution: Resolution) -> &mut Vec<String> {
+    fn keys(
+        &mut self,
+        table: &RelationName,
+        reason: &str,
+        resolution: Resolution,
+    ) -> &mut Vec<String> {
         let place = self.find(table, reason, &resolution).unwrap_or_else(|| {
             self.all.push(Conflict {
                 table: table.clone(),
@@ -123,7 +128,8 @@ impl Conflicts {
     /// Returns the values of `keep_later` and `skip` that resolve the conflicts, including those of the present call.
     fn resolution(&self, arguments: &UndoArguments) -> [BTreeSet<String>; 2] {
         let names = arguments.table_names();
-        let spell = |table: &Name, column: &String| format!("{}.{column}", names.spell(table));
+        let spell =
+            |table: &RelationName, column: &String| format!("{}.{column}", names.spell(table));
         let kept = arguments.keep_later.iter();
         let mut keep_later: BTreeSet<_> =
             kept.map(|(table, column)| spell(table, column)).collect();
@@ -146,7 +152,7 @@ impl Conflicts {
         [keep_later, skip]
     }
 
-    fn tables_to_skip(&self) -> Vec<&Name> {
+    fn tables_to_skip(&self) -> Vec<&RelationName> {
         let conflicts = self.all.iter().filter(|one| match one.resolution {
             Resolution::Skip | Resolution::SkipForUnauditedChild => true,
             Resolution::KeepLater(_) | Resolution::KeepDeleted => false,
@@ -169,7 +175,7 @@ impl Conflicts {
                 .filter(|key| {
                     Some(key.referenced) == parent_id && store::has::<Recording>(key.table)
                 })
-                .filter_map(|key| Name::of(key.table))
+                .filter_map(|key| RelationName::of(key.table))
                 .filter(|child| !to_skip.contains(&child) && !arguments.skip.contains(child))
                 .map(|child| child.to_string())
                 .collect();

@@ -191,7 +191,7 @@ impl UniqueIndex {
             after.collect::<Vec<_>>().into(),
         ];
         RoleSwitch::restricted(target.table.owner)
-            .under(&ENTRY_SETTINGS)
+            .with_settings(&ENTRY_SETTINGS)
             .run(|| {
                 query::for_each(&sql, &arguments, |row| {
                     let [first, then] = [(&freeing, 1), (&taking, 2)]

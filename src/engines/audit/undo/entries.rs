@@ -2,7 +2,7 @@
 
 use super::packed_row::PackedRow;
 use crate::engines::audit::log::{KeyType, OpenLog};
-use crate::engines::audit::reading::entry::{Entry, EntryOrigin, timestamp};
+use crate::engines::audit::reading::entry::{EntryOrigin, LogEntry, timestamp};
 use crate::engines::audit::reading::layout::{EntryLayout, IS, NEW, OLD, of_log};
 use crate::engines::audit::reading::scope::ListedTable;
 use crate::engines::audit::recording::operation::Operation;
@@ -11,14 +11,14 @@ use crate::engines::audit::spec::Recording;
 use crate::error::{self, undo as errors};
 use crate::pg::catalog;
 use crate::pg::context::with_standard_sql;
-use crate::pg::limited::{MB, require_room};
+use crate::pg::limited::{MB, require_free_memory};
 use crate::pg::query::{self, Unpinned};
 use crate::pg::utf8::Utf8;
-use crate::text::holes;
+use crate::text::template;
 use pgrx::datum::DatumWithOid;
 use std::collections::{HashMap, HashSet};
 
-pub type UndoEntry = Entry<PackedRow>;
+pub type UndoEntry = LogEntry<PackedRow>;
 
 /// A restored log meets its transaction ids again, so the start is part of a transaction's name.
 #[derive(Clone, PartialEq, Eq, Hash)]
@@ -130,7 +130,7 @@ pub fn named(layout: &EntryLayout, id: &str) -> Option<UndoEntry> {
 
 /// Checks whether the entry's id is also the key of a row that its transaction left alone, and a later one changed.
 pub fn may_be_meant_as_key(layout: &EntryLayout, named: &UndoEntry, all: &[UndoEntry]) -> bool {
-    let Entry { id, origin, .. } = named;
+    let LogEntry { id, origin, .. } = named;
     let may_touch = |one: &UndoEntry| {
         one.origin.schema == origin.schema
             && one.origin.table == origin.table
@@ -178,7 +178,7 @@ pub fn of_context(layout: &EntryLayout, context: &str) -> Vec<String> {
     let mut latest = HashMap::new();
     let mut position = 0_usize;
     query::for_each(Unpinned(&sql(layout, &query)), &arguments, |row| {
-        let entry = Entry::read(layout, row, PackedRow::parse);
+        let entry = LogEntry::read(layout, row, PackedRow::parse);
         position += 1;
         if is_change(&entry) {
             latest.insert(TransactionName::of(&entry.origin), (position, entry.id));
@@ -197,7 +197,7 @@ pub fn of_context(layout: &EntryLayout, context: &str) -> Vec<String> {
 /// Raises 42501 if the caller counts fewer entries than the log's owner.
 fn require_visible(layout: &EntryLayout, count: &str, arguments: &[DatumWithOid], subject: &str) {
     let log = &layout.log;
-    if catalog::is_filtered(log.table) {
+    if catalog::is_row_security_active(log.table) {
         let count = sql(layout, count);
         let mut visible = 0;
         query::for_each(Unpinned(&count), arguments, |row| visible = row.value(1));
@@ -221,7 +221,7 @@ fn require_memory(layout: &EntryLayout, entry: &str) {
         let [needed, limit] = [bytes, MOST_BYTES].map(|bytes| bytes / MB as i64);
         error::raise(errors::too_large(entry, rows, needed, limit));
     }
-    require_room(bytes as usize);
+    require_free_memory(bytes as usize);
 }
 
 /// Returns the DELETE entries of all tables that have one of these keys, the oldest first.
@@ -240,7 +240,7 @@ pub fn each_without_key(
     let arguments = [timestamp(since).into(), operation.name().into()];
     layout.log.owner_switch().run(|| {
         query::for_each(&layout.sql(WITHOUT_KEY), &arguments, |row| {
-            take(Entry::read(layout, row, PackedRow::parse))
+            take(LogEntry::read(layout, row, PackedRow::parse))
         })
     });
 }
@@ -266,7 +266,7 @@ pub fn each_of_rows(
     let keys: Vec<_> = keys.iter().cloned().collect();
     layout.log.owner_switch().run(|| {
         query::for_each(&sql, &[keys.into(), timestamp(since).into()], |row| {
-            let entry = Entry::read(layout, row, PackedRow::parse);
+            let entry = LogEntry::read(layout, row, PackedRow::parse);
             if entry.origin.among(&table.aliases).is_some() {
                 take(entry);
             }
@@ -283,7 +283,7 @@ pub fn has_transaction(layout: &EntryLayout, name: &TransactionName) -> bool {
 fn read(layout: &EntryLayout, statement: &str, arguments: &[DatumWithOid]) -> Vec<UndoEntry> {
     let mut entries = Vec::<UndoEntry>::new();
     query::for_each(Unpinned(&sql(layout, statement)), arguments, |row| {
-        let mut entry = Entry::read(layout, row, PackedRow::parse);
+        let mut entry = LogEntry::read(layout, row, PackedRow::parse);
         // A million entries of one statement keep one copy of their origin.
         if let Some(last) = entries.last().filter(|last| last.origin == entry.origin) {
             entry.origin = last.origin.clone();
@@ -303,7 +303,7 @@ fn sql(layout: &EntryLayout, statement: &str) -> String {
     if layout.is_dated_by_start {
         tests.extend(layout.time_column().map(|name| is_shared(of_log(name))));
     }
-    holes::fill(statement, |hole| match hole {
+    template::fill(statement, |hole| match hole {
         "is_named" => Some(is_named.clone()),
         "is_of_transaction" => Some(tests.join(" AND ")),
         "order" if layout.log.key_type() == KeyType::Integer => Some(layout.log.key()),

@@ -12,7 +12,7 @@ use super::write::{UndoWrite, by_table};
 use super::writer::UndoWriter;
 use crate::engines::audit::history::order::has_pseudonym;
 use crate::engines::audit::reading::layout::EntryLayout;
-use crate::engines::audit::reading::scope::{ListedTable, bearer};
+use crate::engines::audit::reading::scope::{ListedTable, table_index_of_entry};
 use crate::engines::audit::recording::operation::Operation;
 use crate::error::{self, undo as errors};
 use crate::pg::catalog::constraints::KeyAction;
@@ -203,7 +203,7 @@ fn look_up(
     }
     if let Some(place) = place.filter(|_| !gone.is_empty()) {
         for entry in entries::deletions(layout, gone.keys().cloned().collect()) {
-            if bearer(tables, &entry.origin) == Some(place)
+            if table_index_of_entry(tables, &entry.origin) == Some(place)
                 && !tables[place].timeline().has_former_key(entry.moment)
                 && let Some(one) = entry.key.and_then(|id| gone.get_mut(&id))
             {

@@ -48,7 +48,7 @@ pub fn has_people(attachments: &[store::Attachment], table: Oid) -> bool {
 }
 
 pub fn refuse_module(table: Oid) {
-    let name = lookup::Name::of(table).unwrap_or_default();
+    let name = lookup::RelationName::of(table).unwrap_or_default();
     if let Some(module) = module_tables::installed_module(&name) {
         error::raise(errors::of_module(&name.to_string(), &module));
     }

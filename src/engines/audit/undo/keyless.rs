@@ -53,7 +53,7 @@ pub fn count(
         );
     }
     let found = RoleSwitch::restricted(target.table.owner)
-        .under(&ENTRY_SETTINGS)
+        .with_settings(&ENTRY_SETTINGS)
         .run(|| query::values::<i64>(&sql, &[Vec::from_iter(rows).into()]));
     found.iter().sum::<i64>() as usize
 }

@@ -45,11 +45,11 @@ mod writer;
 
 use super::log::table_name;
 use super::reading::layout::EntryLayout;
-use super::reading::scope::{ListedTable, LogScope, bearer};
+use super::reading::scope::{ListedTable, LogScope, table_index_of_entry};
 use super::recording::operation::Operation;
-use crate::attachment::kind::Derived;
+use crate::attachment::feature::DerivedData;
 use crate::error::{self, undo as errors};
-use crate::pg::catalog::lookup::Name;
+use crate::pg::catalog::lookup::RelationName;
 use crate::pg::query::{self, Snapshot};
 use crate::pg::transaction::{key_lock, table_lock};
 use arguments::{UndoArguments, UndoRequest, UndoSelection};
@@ -109,12 +109,13 @@ impl<'a> Undo<'a> {
             .as_ref()
             .is_some_and(|name| repeat::is_undone(log.table, name));
         // A query can pass each of a million entries. Those that have the table's present name need no reading of the notes.
-        if is_undone && origin?.table == Name::of(table).map(|name| name.relation) {
+        if is_undone && origin?.table == RelationName::of(table).map(|name| name.relation) {
             return None;
         }
         let tables = log_tables::all(log);
         let own = tables.iter().position(|one| one.includes(table));
-        let is_own = origin.is_some_and(|one| one.table.is_none() || bearer(&tables, one) == own);
+        let is_own = origin
+            .is_some_and(|one| one.table.is_none() || table_index_of_entry(&tables, one) == own);
         let named = match (named, own.and_then(|own| tables[own].timeline().last_cut())) {
             (Some(named), _) if is_own || !is_callers_entry => named,
             (None, Some(cut)) => error::raise(errors::cut(entry, &cut.reason())),
@@ -126,7 +127,7 @@ impl<'a> Undo<'a> {
         let transaction =
             transaction.unwrap_or_else(|| error::raise(errors::no_transaction(&log.name(), entry)));
         // Another session's undo of the same transaction waits, and then finds the first one's rows.
-        key_lock::take(
+        key_lock::acquire(
             log.table,
             vec![FxBuildHasher.hash_one(&transaction.id) as i64],
         );
@@ -193,7 +194,7 @@ impl<'a> Undo<'a> {
     ) -> Vec<PlannedTable> {
         let mut sources = Vec::new();
         for one in &writer.derived {
-            if let Derived::Rows { table, source } = *one
+            if let DerivedData::Rows { table, source } = *one
                 && entries
                     .keys()
                     .any(|place| self.tables[*place].oid == source)
@@ -206,7 +207,7 @@ impl<'a> Undo<'a> {
         let mut planned_tables = Vec::new();
         for (place, mut entries) in entries {
             let table = &self.tables[place];
-            if writer.derived.contains(&Derived::SideTable(table.oid)) {
+            if writer.derived.contains(&DerivedData::SideTable(table.oid)) {
                 continue;
             }
             guards::refuse_module(table.oid);
@@ -299,7 +300,7 @@ impl<'a> Undo<'a> {
     fn latest_without_key(&self, operation: Operation) -> HashMap<usize, Option<i64>> {
         let mut latest = HashMap::new();
         entries::each_without_key(self.layout, operation, self.time, &mut |entry| {
-            if let Some(place) = bearer(&self.tables, &entry.origin) {
+            if let Some(place) = table_index_of_entry(&self.tables, &entry.origin) {
                 let known = latest.entry(place).or_default();
                 *known = entry.moment.max(*known);
             }
@@ -334,7 +335,7 @@ impl<'a> Undo<'a> {
                 };
                 child == log
                     || writer.derived_tables.contains(&child)
-                    || writer.derived.contains(&Derived::SideTable(child))
+                    || writer.derived.contains(&DerivedData::SideTable(child))
                     || self.tables.iter().any(is_whole)
             },
         );
@@ -355,7 +356,7 @@ fn remove_skipped(
         *known.entry(origin.clone()).or_insert_with(|| {
             match (arguments.table_of(&scope.tables, origin), &origin.table) {
                 (Some(table), _) if arguments.skip.contains(&table) => false,
-                (Some(table), Some(logged)) if bearer(recorded, origin).is_none() => {
+                (Some(table), Some(logged)) if table_index_of_entry(recorded, origin).is_none() => {
                     conflicts.add_unrecorded(&table, logged);
                     false
                 }
@@ -370,7 +371,7 @@ fn places(tables: &[Rc<ListedTable>], entries: &[UndoEntry]) -> Vec<usize> {
     let mut known = HashMap::new();
     let places = entries.iter().map(|UndoEntry { origin, .. }| {
         *known.entry(origin).or_insert_with(|| {
-            bearer(tables, origin).unwrap_or_else(|| {
+            table_index_of_entry(tables, origin).unwrap_or_else(|| {
                 let name = origin.table.as_deref().unwrap_or("without a name");
                 error::raise(errors::refused_table(name, errors::UNRECORDED))
             })

@@ -19,7 +19,7 @@ pub struct NetChange {
 }
 
 #[derive(Default)]
-struct Tally {
+struct RowTally {
     key: PackedRow,
     /// The old images with the sign 1, and the new ones with -1. Those of an UPDATE lack its unchanged columns.
     images: Vec<(PackedRow, i32)>,
@@ -35,7 +35,7 @@ pub struct Tallies {
     is_deferrable: bool,
     /// The rows that took each key, the latest last. Several rows can have a deferrable key at once.
     holders: HashMap<PackedRow, Vec<usize>>,
-    rows: Vec<Tally>,
+    rows: Vec<RowTally>,
 }
 
 impl Tallies {
@@ -67,7 +67,7 @@ impl Tallies {
         let place = match holders.iter().rposition(fits) {
             Some(found) => holders.remove(found),
             None => {
-                self.rows.push(Tally::default());
+                self.rows.push(RowTally::default());
                 self.rows.len() - 1
             }
         };
@@ -105,7 +105,7 @@ impl Tallies {
     }
 }
 
-impl Tally {
+impl RowTally {
     fn finish(&self) -> Result<Option<NetChange>, PackedRow> {
         let mut counts = BTreeMap::<(&str, &str), i32>::new();
         let mut passed = BTreeMap::new();

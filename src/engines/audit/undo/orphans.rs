@@ -116,7 +116,7 @@ fn optional_columns(key: &TargetLink, target: &UndoTarget, write: &UndoWrite) ->
 /// deferred erasures. A row that returned without its reference to the person would escape them.
 fn awaits_erasure(log: Oid) -> bool {
     let sql = "SELECT true FROM community_state.erasure WHERE searched_at = '-infinity' LIMIT 1";
-    note::is_held(&Log::open(log))
+    note::is_on_hold(&Log::open(log))
         || state::as_owner_of("erasure", || query::is_true(sql, &[])) == Some(true)
         || postponed::due().contains(&log)
 }

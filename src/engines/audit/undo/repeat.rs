@@ -25,7 +25,7 @@ pub fn is_undone(log: Oid, name: &TransactionName) -> bool {
 }
 
 pub fn remember(log: Oid, name: TransactionName) {
-    let by = transaction::current();
+    let by = transaction::current_subtransaction();
     // The lower half of an xid8 is the transaction's id.
     let id = name
         .id

@@ -4,14 +4,14 @@ use super::bookkeeping::{self, next_stamps};
 use super::column::Bookkeeping;
 use super::conflicts::Conflicts;
 use super::packed_row::PackedRow;
-use super::target::{Purpose, UndoTarget};
+use super::target::{UndoTarget, WritePurpose};
 use super::write::{self, UndoWrite};
 use super::writer::{self, UndoWriter};
 use super::{checks, guards, warnings};
-use crate::attachment::kind::{Derived, Engine};
+use crate::attachment::feature::{DerivedData, Engine};
 use crate::engines::audit::history::order::has_pseudonym;
-use crate::engines::audit::history::reader::Reader;
-use crate::engines::audit::history::record::Record;
+use crate::engines::audit::history::reader::HistoryReader;
+use crate::engines::audit::history::record::AuditedRow;
 use crate::engines::audit::history::spelling;
 use crate::engines::audit::history::version::{self, RowVersion};
 use crate::engines::audit::log::{ENTRY_SETTINGS, table_name};
@@ -20,7 +20,7 @@ use crate::error::{self, undo as errors};
 use crate::pg::catalog;
 use crate::pg::query;
 use crate::pg::role_switch::RoleSwitch;
-use crate::pg::rows::changed_rows::Side;
+use crate::pg::rows::changed_rows::RowSide;
 use crate::pg::transaction::table_lock;
 use pgrx::PgLogLevel;
 use pgrx::pg_sys::Oid;
@@ -32,7 +32,7 @@ pub struct RestoreRequest<'a> {
     /// The text of a `jsonb`.
     pub overrides: &'a str,
     /// Chooses the row as the entry found it, or as the entry left it.
-    pub side: Side,
+    pub side: RowSide,
 }
 
 /// Returns the row as a JSON object.
@@ -42,18 +42,24 @@ pub fn restore(request: &RestoreRequest, engines: &[&'static Engine]) -> String 
         error::raise(errors::unwritable_table(&table_name(request.table)));
     }
     table_lock::lock_for_writing(request.table);
-    let record = spelling::as_in_table(Record::new(Reader::of(request.table, None), request.key));
+    let record = spelling::as_in_table(AuditedRow::new(
+        HistoryReader::of(request.table, None),
+        request.key,
+    ));
     let mut writer = UndoWriter::default();
     writer.begin(engines, &[request.table]);
     let mut target = UndoTarget::of(request.table, &record.reader.recording, &writer.derived);
-    target.purpose = Purpose::Restore;
+    target.purpose = WritePurpose::Restore;
     let key = PackedRow::from_iter(
         target
             .key
             .iter()
             .zip(record.key.values.iter().map(ToString::to_string)),
     );
-    if writer.derived.contains(&Derived::SideTable(request.table)) {
+    if writer
+        .derived
+        .contains(&DerivedData::SideTable(request.table))
+    {
         target.refuse(
             errors::beyond_repair,
             &key,
@@ -257,7 +263,7 @@ fn readable_row(target: &UndoTarget, key: &PackedRow) -> String {
     if target.visible(&[key]) == [true] {
         let image = target.image(&columns, ImageColumn::whole);
         RoleSwitch::restricted(target.table.owner)
-            .under(&ENTRY_SETTINGS)
+            .with_settings(&ENTRY_SETTINGS)
             .run(|| target.select(&[key], &image, "", &mut |_, row| found = row.text(2)));
     }
     found.unwrap_or_else(|| "{}".to_owned())

@@ -2,7 +2,7 @@
 
 use super::column::{Bookkeeping, TargetColumn, is_hash};
 use super::packed_row::PackedRow;
-use crate::attachment::kind::Derived;
+use crate::attachment::feature::DerivedData;
 use crate::attachment::table::Table;
 use crate::engines::audit::log::ENTRY_SETTINGS;
 use crate::engines::audit::reading::{image, key};
@@ -22,7 +22,7 @@ use serde_json::{Map, Value};
 use std::collections::BTreeMap;
 
 /// The call that writes a table, which its errors name.
-pub enum Purpose {
+pub enum WritePurpose {
     Undo,
     Restore,
 }
@@ -36,7 +36,7 @@ pub struct UndoTarget {
     pub key: Vec<String>,
     /// All columns but the virtual ones.
     pub columns: BTreeMap<String, TargetColumn>,
-    pub purpose: Purpose,
+    pub purpose: WritePurpose,
     /// The columns whose logged values no longer fit, each with its conversion.
     pub conversions: BTreeMap<String, String>,
     /// The columns that the caller has specified in `keep_later`.
@@ -46,7 +46,7 @@ pub struct UndoTarget {
 }
 
 impl UndoTarget {
-    pub fn of(oid: Oid, recording: &Recording, derived: &[Derived]) -> UndoTarget {
+    pub fn of(oid: Oid, recording: &Recording, derived: &[DerivedData]) -> UndoTarget {
         let table = Table::existing(oid);
         let key = table.primary_key();
         if key.is_empty() && !recording.dropped_key.is_empty() {
@@ -60,7 +60,7 @@ impl UndoTarget {
                 .find(|one| one.name == image.name && !one.is_virtual())?;
             let name = &column.name;
             let (base_type, modifier) = column_value::base_type(column.type_oid, column.type_mod);
-            let is_own = |one: &Derived| matches!(one, Derived::Column(table, own) if relatives.contains(table) && own == name);
+            let is_own = |one: &DerivedData| matches!(one, DerivedData::Column(table, own) if relatives.contains(table) && own == name);
             let described = TargetColumn {
                 base_type,
                 modifier,
@@ -80,7 +80,7 @@ impl UndoTarget {
         UndoTarget {
             columns: images.into_iter().filter_map(describe).collect(),
             name: table.name.to_string(),
-            purpose: Purpose::Undo,
+            purpose: WritePurpose::Undo,
             conversions: BTreeMap::new(),
             keep_later: Vec::new(),
             keeps_deletions: false,
@@ -108,7 +108,7 @@ impl UndoTarget {
     }
 
     /// Ignores the columns that the database computes.
-    pub fn set_keep_later(&mut self, named: &[(lookup::Name, String)]) {
+    pub fn set_keep_later(&mut self, named: &[(lookup::RelationName, String)]) {
         for (name, column) in &self.columns {
             if !column.is_computed()
                 && named
@@ -149,11 +149,11 @@ impl UndoTarget {
     pub fn action(&self, row: &PackedRow) -> String {
         let (key, name) = (self.key_text(row), &self.name);
         match self.purpose {
-            Purpose::Undo if self.key_of(row).is_empty() => {
+            WritePurpose::Undo if self.key_of(row).is_empty() => {
                 format!("undo the change of a row of {name}")
             }
-            Purpose::Undo => format!("undo the change of row {key} of {name}"),
-            Purpose::Restore => format!("restore row {key} of {name}"),
+            WritePurpose::Undo => format!("undo the change of row {key} of {name}"),
+            WritePurpose::Restore => format!("restore row {key} of {name}"),
         }
     }
 
@@ -281,7 +281,7 @@ impl UndoTarget {
         };
         let image = self.image(columns, ImageColumn::logged);
         RoleSwitch::restricted(self.table.owner)
-            .under(&ENTRY_SETTINGS)
+            .with_settings(&ENTRY_SETTINGS)
             .run(|| {
                 self.select(keys, &image, &order, &mut |place, row| {
                     read(
@@ -324,7 +324,7 @@ impl UndoTarget {
             } else {
                 image.geojson()
             };
-            let switch = RoleSwitch::restricted(self.table.owner).under(&ENTRY_SETTINGS);
+            let switch = RoleSwitch::restricted(self.table.owner).with_settings(&ENTRY_SETTINGS);
             form.is_some_and(|form| {
                 switch.run(|| holds(&format!("{form} = {}", quote_literal(value))))
             })
@@ -344,7 +344,7 @@ impl UndoTarget {
 
     /// Checks whether row security applies to the caller.
     pub fn is_filtered(&self) -> bool {
-        catalog::is_filtered(self.table.oid)
+        catalog::is_row_security_active(self.table.oid)
     }
 }
 

@@ -16,7 +16,7 @@ use crate::error::undo as errors;
 use crate::pg::catalog::constraints::KeyAction;
 use crate::pg::owner_rights;
 use crate::pg::query::{self, Snapshot};
-use crate::pg::transaction::subtransaction::{attempt_unless_locked, rehearse};
+use crate::pg::transaction::subtransaction::{attempt_unless_locked, run_and_roll_back};
 use pgrx::PgLogLevel;
 use pgrx::pg_sys::{Oid, panic::ErrorReport};
 use std::cell::RefCell;
@@ -152,7 +152,7 @@ pub fn of_other_logs(
         if let Some(recording) = attachment.typed::<Recording>()
             && let Some(log) = attachment
                 .table
-                .beside(&recording.schema, &recording.log)
+                .name_in_schema(&recording.schema, &recording.log)
                 .find()
             && !seen.contains(&log)
             && !repeat::is_undone(log, transaction)
@@ -163,7 +163,7 @@ pub fn of_other_logs(
                 entries::has_transaction(&layout, transaction)
             };
             // The rollback releases the locks, and a damaged log does not stop the undo in another.
-            if attempt_unless_locked(|| rehearse(has_entries)) == Ok(true) {
+            if attempt_unless_locked(|| run_and_roll_back(has_entries)) == Ok(true) {
                 sent.warn_once(errors::other_log(&table_name(log)));
             }
         }

@@ -7,7 +7,7 @@ use super::target::UndoTarget;
 use super::warnings::SentWarnings;
 use super::write::{UndoWrite, by_table};
 use super::{checks, consent, keyless, statements, warnings};
-use crate::attachment::kind::{Derived, Engine};
+use crate::attachment::feature::{DerivedData, Engine};
 use crate::attachment::store::{self, Attachment};
 use crate::attachment::trigger;
 use crate::engines::audit::log::TEXT_SETTINGS;
@@ -23,7 +23,7 @@ use std::collections::{HashMap, HashSet};
 pub struct UndoWriter {
     /// All attachments of the database, and all that they derive.
     pub attachments: Vec<Attachment>,
-    pub derived: Vec<Derived>,
+    pub derived: Vec<DerivedData>,
     pub targets: Vec<UndoTarget>,
     /// Ordered by their targets.
     pub writes: Vec<UndoWrite>,
@@ -68,7 +68,7 @@ impl UndoWriter {
             self.attachments = store::on(engines, &trigger::tables());
             let attachments = self.attachments.iter();
             self.derived = attachments
-                .flat_map(|one| one.spec.derives(&one.table))
+                .flat_map(|one| one.spec.derived_data(&one.table))
                 .collect();
             self.keys = Snapshot::Latest.run(constraints::foreign_keys);
         }
@@ -131,7 +131,7 @@ impl UndoWriter {
             // A rollup such as `max(id)` finds another row by itself.
             let is_derived = |name: &String| {
                 self.derived
-                    .contains(&Derived::Column(key.constraint.table, name.clone()))
+                    .contains(&DerivedData::Column(key.constraint.table, name.clone()))
             };
             let is_rollup = key.constraint.on_delete != KeyAction::Cascade
                 && key.child_columns.iter().all(is_derived);

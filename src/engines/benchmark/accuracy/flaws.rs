@@ -6,7 +6,7 @@ use crate::engines::benchmark::changes::hidden;
 use crate::engines::benchmark::name::{BenchmarkName, with_part};
 use crate::engines::benchmark::options;
 use crate::engines::benchmark::reading::figures::Histogram;
-use crate::engines::benchmark::reading::read::Benchmark;
+use crate::engines::benchmark::reading::read::PublishedBenchmark;
 use crate::error::benchmark as errors;
 use crate::pg::query::{self, Record};
 use pgrx::pg_sys::panic::ErrorReport;
@@ -58,7 +58,7 @@ impl Flaw {
     }
 }
 
-pub fn find(benchmark: &Benchmark, published: &Published, truths: &Truths) -> Vec<Flaw> {
+pub fn find(benchmark: &PublishedBenchmark, published: &Published, truths: &Truths) -> Vec<Flaw> {
     let mut flaws = Vec::new();
     let enough = 10 * benchmark.rules.k;
     if published.is_empty()
@@ -81,7 +81,11 @@ pub fn find(benchmark: &Benchmark, published: &Published, truths: &Truths) -> Ve
 }
 
 /// Returns the blocks in which one large change would move an average by more than `tolerance`.
-fn distorting_blocks(benchmark: &Benchmark, published: &Published, tolerance: f64) -> Vec<i32> {
+fn distorting_blocks(
+    benchmark: &PublishedBenchmark,
+    published: &Published,
+    tolerance: f64,
+) -> Vec<i32> {
     let name = &benchmark.name;
     let query = hidden::expand(name, &with_part(LARGE_CHANGES, "threefold", THREEFOLD));
     let read = |row: &Record| (row.value(1), row.numbers::<i32>(2), row.numbers::<f64>(3));
@@ -105,7 +109,7 @@ fn distorting_blocks(benchmark: &Benchmark, published: &Published, tolerance: f6
 }
 
 /// Includes hidden totals, because a group is hidden if all its values are rounded to one.
-fn is_too_coarse(benchmark: &Benchmark, truths: &Truths) -> bool {
+fn is_too_coarse(benchmark: &PublishedBenchmark, truths: &Truths) -> bool {
     let step = |values: &Histogram| benchmark.rules.step.unwrap_or(values.two_digit_step());
     // The `truths` of a large benchmark are rounded, so they can only rule the flaw out.
     let exact = LazyCell::new(|| truth::exact_totals(benchmark));

@@ -11,7 +11,7 @@ mod truth;
 
 use super::name::BenchmarkName;
 use super::options;
-use super::reading::read::{self, Benchmark};
+use super::reading::read::{self, PublishedBenchmark};
 use super::setup::triggers;
 use crate::attachment::finding::{Finding, Severity};
 use crate::attachment::fix::Fix;
@@ -25,7 +25,7 @@ use totals::ErrorCause;
 
 /// Where the true values come from.
 #[derive(Clone, Copy, PartialEq)]
-pub enum Basis {
+pub enum TruthSource {
     Source,
     LastRefresh,
 }
@@ -53,16 +53,17 @@ pub struct Accuracy {
 }
 
 impl Accuracy {
-    pub fn of(name: &BenchmarkName, basis: Basis) -> Accuracy {
+    pub fn of(name: &BenchmarkName, basis: TruthSource) -> Accuracy {
         name.require_owner();
-        let mut found = Benchmark::open(name, |benchmark| vec![compare(&benchmark, basis)]);
+        let mut found =
+            PublishedBenchmark::open(name, |benchmark| vec![compare(&benchmark, basis)]);
         found.pop().unwrap_or_default()
     }
 }
 
 /// Warns the caller of a full refresh of wrong totals and of flaws. The message calls the benchmark `shown`.
 pub fn warn(name: &BenchmarkName, shown: &BenchmarkName) {
-    let Accuracy { causes, flaws, .. } = Accuracy::of(name, Basis::LastRefresh);
+    let Accuracy { causes, flaws, .. } = Accuracy::of(name, TruthSource::LastRefresh);
     for cause in causes.iter().collect::<BTreeSet<_>>() {
         error::benchmark::wrong_total(&shown.view(), cause.text(), cause.remedy())
             .report(PgLogLevel::WARNING);
@@ -85,7 +86,7 @@ pub fn findings() -> Vec<Finding> {
 fn finding(name: &BenchmarkName) -> Option<Finding> {
     let (view, _, category, _, refreshed_at) = read::listed(name)?;
     let (accuracy, literal) = (
-        Accuracy::of(name, Basis::LastRefresh),
+        Accuracy::of(name, TruthSource::LastRefresh),
         catalog::quote_literal(&view),
     );
     let groups = &accuracy.groups;
@@ -153,15 +154,15 @@ fn finding(name: &BenchmarkName) -> Option<Finding> {
     )
 }
 
-fn compare(benchmark: &Benchmark, basis: Basis) -> Accuracy {
+fn compare(benchmark: &PublishedBenchmark, basis: TruthSource) -> Accuracy {
     let (rules, max_error) = (benchmark.rules, options::max_error(&benchmark.name));
     let published = totals::published(benchmark);
     let truths = match basis {
-        Basis::Source => truth::from_source(benchmark),
-        Basis::LastRefresh => truth::at_last_refresh(benchmark),
+        TruthSource::Source => truth::from_source(benchmark),
+        TruthSource::LastRefresh => truth::at_last_refresh(benchmark),
     };
     let mut wrong_totals = totals::judge(benchmark, &published, &truths);
-    if basis == Basis::LastRefresh {
+    if basis == TruthSource::LastRefresh {
         totals::apply_verdicts(&benchmark.name, &mut wrong_totals);
     }
     let flaws = flaws::find(benchmark, &published, &truths);

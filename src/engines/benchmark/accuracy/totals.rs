@@ -11,7 +11,7 @@ use crate::engines::benchmark::name::BenchmarkName;
 use crate::engines::benchmark::options;
 use crate::engines::benchmark::publish::scan::OutsideRange;
 use crate::engines::benchmark::reading::figures::round;
-use crate::engines::benchmark::reading::read::{Benchmark, Figures, Label};
+use crate::engines::benchmark::reading::read::{Figures, LabelTexts, PublishedBenchmark};
 use crate::error;
 use crate::pg::query;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
@@ -75,18 +75,22 @@ pub struct WrongTotal {
     permille: u32,
 }
 
-pub type WrongTotals = BTreeMap<Label, WrongTotal>;
-pub type Published = BTreeMap<Label, Figures>;
+pub type WrongTotals = BTreeMap<LabelTexts, WrongTotal>;
+pub type Published = BTreeMap<LabelTexts, Figures>;
 /// `None` means that the total is correct.
-type Verdicts = Vec<(Label, Option<WrongTotal>)>;
+type Verdicts = Vec<(LabelTexts, Option<WrongTotal>)>;
 
-pub fn published(benchmark: &Benchmark) -> Published {
+pub fn published(benchmark: &PublishedBenchmark) -> Published {
     let figures = benchmark.figures().into_iter();
     figures.map(|group| (group.label.clone(), group)).collect()
 }
 
 /// Returns the totals that exceed `max_error`, and those that are missing while k values are outside the range.
-pub fn judge(benchmark: &Benchmark, published: &Published, truths: &Truths) -> WrongTotals {
+pub fn judge(
+    benchmark: &PublishedBenchmark,
+    published: &Published,
+    truths: &Truths,
+) -> WrongTotals {
     let (rules, max_error) = (benchmark.rules, options::max_error(&benchmark.name));
     let of_published = LazyCell::new(|| {
         let mut averages = BTreeMap::<Option<String>, f64>::new();
@@ -147,10 +151,11 @@ pub fn apply_verdicts(name: &BenchmarkName, wrong: &mut WrongTotals) {
 
 /// Runs at the end of a full refresh. A source that fails only for rows outside the range does not stop the refresh.
 pub fn store_verdicts(name: &BenchmarkName, outside: OutsideRange) {
-    let found =
-        attempt_unless_locked(|| Benchmark::open(name, |benchmark| verdicts(benchmark, outside)));
+    let found = attempt_unless_locked(|| {
+        PublishedBenchmark::open(name, |benchmark| verdicts(benchmark, outside))
+    });
     match (found, view(name)) {
-        (Ok(found), Some(view)) if found != stored(name) => VERDICTS.remember(&view, &found),
+        (Ok(found), Some(view)) if found != stored(name) => VERDICTS.store_finding(&view, &found),
         (Ok(_), _) => (),
         (Err(reason), _) => {
             error::benchmark::unchecked_totals(&name.view(), &reason).report(PgLogLevel::WARNING);
@@ -158,7 +163,7 @@ pub fn store_verdicts(name: &BenchmarkName, outside: OutsideRange) {
     }
 }
 
-fn verdicts(benchmark: Benchmark, outside: OutsideRange) -> Verdicts {
+fn verdicts(benchmark: PublishedBenchmark, outside: OutsideRange) -> Verdicts {
     let truths = match outside {
         // `status()` sees every exact value, so there is nothing to correct.
         OutsideRange::Absent if truth::is_small(&benchmark) => return Verdicts::new(),

@@ -2,9 +2,9 @@
 
 use crate::engines::benchmark::name::{SOURCE, collect_rows};
 use crate::engines::benchmark::reading::figures::Histogram;
-use crate::engines::benchmark::reading::read::{Benchmark, Label};
+use crate::engines::benchmark::reading::read::{LabelTexts, PublishedBenchmark};
 use crate::engines::benchmark::setup::{anonymous, views};
-use crate::pg::limited::{Growth, require_room};
+use crate::pg::limited::{MemoryGrowth, require_free_memory};
 use crate::pg::query::{self, Record};
 use crate::pg::transaction::rewrite;
 use std::collections::BTreeMap;
@@ -37,7 +37,7 @@ const MOST_EXACT_PEOPLE: i64 = 20_000;
 /// The memory for one distinct value of a group, including the copies that a comparison makes.
 const BYTES_PER_BIN: usize = 80;
 
-pub type Truths = BTreeMap<Label, Truth>;
+pub type Truths = BTreeMap<LabelTexts, Truth>;
 
 /// The values of one group.
 #[derive(Default)]
@@ -60,20 +60,20 @@ impl Truth {
 }
 
 /// Reads the whole source.
-pub fn from_source(benchmark: &Benchmark) -> Truths {
+pub fn from_source(benchmark: &PublishedBenchmark) -> Truths {
     let name = &benchmark.name;
     let bins = format!(
         "SELECT dimensions, value, count(*) FROM ({LATEST} ORDER BY <key>, <latest_first>) AS latest GROUP BY 1, 2"
     );
     let query = by_combination(&anonymous::leave_out(name, &bins));
-    rewrite::reading(&rewrite::under_view(name.required(SOURCE)), || {
+    rewrite::lock_and_read(&rewrite::relations_of_view(name.required(SOURCE)), || {
         let truths = by_group(benchmark, name.rows(&query, &[], combination));
         with_outside(benchmark, truths)
     })
 }
 
 /// Gives the exact values of each total at the last refresh, without those outside the range.
-pub fn exact_totals(benchmark: &Benchmark) -> Truths {
+pub fn exact_totals(benchmark: &PublishedBenchmark) -> Truths {
     let query = by_combination(EXACT_BY_SERIES);
     let mut combinations = benchmark.name.rows(&query, &[], combination);
     for (label, _) in &mut combinations {
@@ -83,13 +83,13 @@ pub fn exact_totals(benchmark: &Benchmark) -> Truths {
 }
 
 /// Checks whether [`at_last_refresh`] returns exact values.
-pub fn is_small(benchmark: &Benchmark) -> bool {
+pub fn is_small(benchmark: &PublishedBenchmark) -> bool {
     let is_large = benchmark.name.sql("SELECT sum(people) > $1 FROM <groups>");
     !query::is_true(&is_large, &[MOST_EXACT_PEOPLE.into()])
 }
 
 /// Reads no source, and so lacks the values outside the range. The values of a large benchmark are rounded.
-pub fn at_last_refresh(benchmark: &Benchmark) -> Truths {
+pub fn at_last_refresh(benchmark: &PublishedBenchmark) -> Truths {
     let name = &benchmark.name;
     let combinations = if is_small(benchmark) {
         name.rows(&by_combination(EXACT), &[], combination)
@@ -100,7 +100,7 @@ pub fn at_last_refresh(benchmark: &Benchmark) -> Truths {
 }
 
 /// Adds the people whose latest value is outside the range.
-pub fn with_outside(benchmark: &Benchmark, mut truths: Truths) -> Truths {
+pub fn with_outside(benchmark: &PublishedBenchmark, mut truths: Truths) -> Truths {
     let name = &benchmark.name;
     if benchmark.rules.step.is_none() {
         return truths;
@@ -131,7 +131,7 @@ pub fn with_outside(benchmark: &Benchmark, mut truths: Truths) -> Truths {
 }
 
 /// A combination of dimensions, with the number of its people per value.
-type Combination = (Label, Vec<(f64, i64)>);
+type CombinationCounts = (LabelTexts, Vec<(f64, i64)>);
 
 fn by_combination(bins: &str) -> String {
     format!(
@@ -139,14 +139,14 @@ fn by_combination(bins: &str) -> String {
     )
 }
 
-fn combination(row: &Record) -> Combination {
-    require_room(BYTES_PER_BIN * row.value::<i64>(4) as usize);
+fn combination(row: &Record) -> CombinationCounts {
+    require_free_memory(BYTES_PER_BIN * row.value::<i64>(4) as usize);
     (row.value(1), zip(row.numbers(2), row.numbers(3)).collect())
 }
 
-fn by_group(benchmark: &Benchmark, combinations: Vec<Combination>) -> Truths {
-    let mut groups: BTreeMap<Label, Vec<_>> = BTreeMap::new();
-    let mut growth = Growth::default();
+fn by_group(benchmark: &PublishedBenchmark, combinations: Vec<CombinationCounts>) -> Truths {
+    let mut groups: BTreeMap<LabelTexts, Vec<_>> = BTreeMap::new();
+    let mut growth = MemoryGrowth::default();
     for (label, bins) in combinations {
         for group in benchmark.groups_of(&label) {
             growth.add(BYTES_PER_BIN * bins.len());

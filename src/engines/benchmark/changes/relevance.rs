@@ -3,25 +3,25 @@
 use crate::engines::benchmark::consent::{Columns, ConsentRelation};
 use crate::engines::benchmark::spec::{Benchmark, Holds};
 use crate::pg::catalog::{self, columns, lookup};
-use crate::pg::rows::row::{Row, Stored, is_same};
+use crate::pg::rows::row::{StoredColumn, TriggerTuple, is_same};
 use crate::pg::trees::column_origin;
 use pgrx::{PgRelation, pg_sys::Oid};
 use std::collections::BTreeSet;
 
 pub struct Relevance {
     /// The table is the consent table, and its rows show the answer.
-    pub answers: Option<Answers>,
+    pub answers: Option<ConsentReader>,
     /// The columns whose change takes a query. `None` if no write does.
-    asked: Option<Vec<Stored>>,
+    asked: Option<Vec<StoredColumn>>,
     /// The columns that can take a value out of the source by becoming NULL. `None` if not even a deleted row can.
-    supplying: Option<Vec<Stored>>,
+    supplying: Option<Vec<StoredColumn>>,
     /// A new row can end a consent, or move a person to another group.
     asks_at_insert: bool,
 }
 
 /// The effect of a write on the people whom its row names.
 #[derive(Clone, Copy, PartialEq)]
-pub enum Effect {
+pub enum WriteEffect {
     Nothing,
     /// The row can only add a value, so the next refresh is early enough.
     Addition,
@@ -32,23 +32,23 @@ pub enum Effect {
 }
 
 /// Reads the rows of a consent table.
-pub struct Answers {
-    enabled: Stored,
-    category: Stored,
+pub struct ConsentReader {
+    enabled: StoredColumn,
+    category: StoredColumn,
     wanted: String,
     /// A key allows one row per person and category, so a no never stands beside a yes.
     is_keyed: bool,
 }
 
-impl Answers {
+impl ConsentReader {
     /// Returns `None` if a trigger cannot see the answer.
-    fn of(table: &PgRelation, spec: &Benchmark, is_keyed: bool) -> Option<Answers> {
+    fn of(table: &PgRelation, spec: &Benchmark, is_keyed: bool) -> Option<ConsentReader> {
         let names = Columns::of(table, Some(spec));
         let stored = |name: &str| {
             let column = catalog::column(table, name);
-            (!column.is_virtual()).then(|| catalog::stored(&column))
+            (!column.is_virtual()).then(|| catalog::stored_column(&column))
         };
-        Some(Answers {
+        Some(ConsentReader {
             enabled: stored(&names.enabled)?,
             category: stored(&names.category)?,
             wanted: spec.category.trim_end().to_owned(),
@@ -57,7 +57,7 @@ impl Answers {
     }
 
     /// Returns the row's yes or no, if it counts.
-    pub fn read(&self, row: &Row) -> Option<bool> {
+    pub fn read(&self, row: &TriggerTuple) -> Option<bool> {
         let answer = row.get(self.enabled).filter(|yes| *yes || !self.is_keyed)?;
         (row.text(self.category)?.trim_end() == self.wanted).then_some(answer)
     }
@@ -97,7 +97,7 @@ impl Relevance {
         }
         let is_keyed = || consent.is_some_and(ConsentRelation::is_keyed);
         let answers = is_consent_table
-            .then(|| Answers::of(table, spec, is_keyed()))
+            .then(|| ConsentReader::of(table, spec, is_keyed()))
             .flatten();
         let asked = of_consent.filter(|_| answers.is_none()).into_iter();
         let asked = asked.chain(of_source.clone()).reduce(|a, b| &a | &b);
@@ -106,7 +106,7 @@ impl Relevance {
         let stored = |names: BTreeSet<String>| {
             names
                 .iter()
-                .map(|name| catalog::stored(&catalog::column(table, name)))
+                .map(|name| catalog::stored_column(&catalog::column(table, name)))
                 .collect::<Vec<_>>()
         };
         Relevance {
@@ -119,27 +119,31 @@ impl Relevance {
     }
 
     /// A WHEN clause could compare the rows, but PostgreSQL parses it for each statement.
-    pub fn effect(&self, rows: &(Option<Row>, Option<Row>), is_same_person: bool) -> Effect {
+    pub fn effect(
+        &self,
+        rows: &(Option<TriggerTuple>, Option<TriggerTuple>),
+        is_same_person: bool,
+    ) -> WriteEffect {
         let Some(asked) = &self.asked else {
-            return Effect::Nothing;
+            return WriteEffect::Nothing;
         };
         match rows {
-            (None, _) if self.asks_at_insert => Effect::Change,
-            (None, _) => Effect::Addition,
+            (None, _) if self.asks_at_insert => WriteEffect::Change,
+            (None, _) => WriteEffect::Addition,
             (Some(old), Some(new)) if is_same_person => {
-                let is_kept = |one: &Stored| is_same(*one, old.value(*one), new.value(*one));
+                let is_kept = |one: &StoredColumn| is_same(*one, old.value(*one), new.value(*one));
                 let is_emptied =
-                    |one: &Stored| old.value(*one).is_some() && new.value(*one).is_none();
+                    |one: &StoredColumn| old.value(*one).is_some() && new.value(*one).is_none();
                 if asked.iter().all(is_kept) {
-                    Effect::Nothing
+                    WriteEffect::Nothing
                 } else if self.supplying.iter().flatten().any(is_emptied) {
-                    Effect::Deletion
+                    WriteEffect::Deletion
                 } else {
-                    Effect::Change
+                    WriteEffect::Change
                 }
             }
-            _ if self.supplying.is_some() => Effect::Deletion,
-            _ => Effect::Change,
+            _ if self.supplying.is_some() => WriteEffect::Deletion,
+            _ => WriteEffect::Change,
         }
     }
 }

@@ -2,16 +2,16 @@
 //! people who withdrew. It only inserts into tables without keys: writers wait neither for each other nor for a refresh.
 
 use super::hidden;
-use super::relevance::{Effect, Relevance};
+use super::relevance::{Relevance, WriteEffect};
 use crate::attachment::argument;
 use crate::engines::benchmark::name::{BenchmarkName, SOURCE, with_settings};
 use crate::engines::benchmark::spec;
-use crate::engines::benchmark::subject::{IdType, Subject};
+use crate::engines::benchmark::subject::{IdType, PersonId};
 use crate::pg::catalog;
-use crate::pg::catalog::trigger_cache::{Registry, Remembered};
+use crate::pg::catalog::trigger_cache::{Cacheable, TriggerCache};
 use crate::pg::query::{self, Statement, Unpinned};
 use crate::pg::role_switch::RoleSwitch;
-use crate::pg::rows::row::{Row, Stored};
+use crate::pg::rows::row::{StoredColumn, TriggerTuple};
 use crate::pg::transaction;
 use crate::pg::transaction::deferred::{self, Stage};
 use pgrx::prelude::*;
@@ -33,7 +33,7 @@ struct Reporter {
     id_type: IdType,
     owner: pg_sys::Oid,
     /// The column with the person's id.
-    subject: Stored,
+    subject: StoredColumn,
     relevance: Relevance,
     hide: Statement,
     hide_if_outdated: Statement,
@@ -69,7 +69,7 @@ const HIDE: &str = "INSERT INTO <withdrawn> VALUES ($1, '{}'<seen>)";
 pub const SUSPEND: &str = "
 INSERT INTO <withdrawn> SELECT NULL WHERE NOT EXISTS (SELECT FROM <withdrawn> WHERE subject IS NULL)";
 
-impl Remembered for CachedTrigger {
+impl Cacheable for CachedTrigger {
     fn depends_on(&self, table: pg_sys::Oid) -> bool {
         match self {
             CachedTrigger::Complete(reporter) => reporter.relations.contains(&table),
@@ -79,14 +79,14 @@ impl Remembered for CachedTrigger {
 }
 
 /// A transaction and the people whom it has yet to put into queues, by the owner of the changed table and the benchmark.
-type Noted = (
+type UnqueuedPeople = (
     Option<pg_sys::TransactionId>,
-    FxHashMap<(pg_sys::Oid, BenchmarkName, IdType), Vec<Subject>>,
+    FxHashMap<(pg_sys::Oid, BenchmarkName, IdType), Vec<PersonId>>,
 );
 
 backend_state! {
-    static ATTACHMENTS: &'static Registry<CachedTrigger> = Registry::leak();
-    static NOTED: RefCell<Noted> = RefCell::default();
+    static ATTACHMENTS: &'static TriggerCache<CachedTrigger> = TriggerCache::leak();
+    static NOTED: RefCell<UnqueuedPeople> = RefCell::default();
 }
 
 /// Reports the row that fired the trigger.
@@ -105,7 +105,7 @@ pub fn report(trigger: &PgTrigger) {
 }
 
 fn report_row(reporter: &Reporter, trigger: &PgTrigger) {
-    let rows = Row::old_and_new(trigger);
+    let rows = TriggerTuple::old_and_new(trigger);
     RoleSwitch::restricted(reporter.owner).run(|| {
         if matches!(trigger.op(), Ok(PgTriggerOperation::Truncate)) {
             return reporter.hide(None);
@@ -113,17 +113,17 @@ fn report_row(reporter: &Reporter, trigger: &PgTrigger) {
         let [old, new] = [&rows.0, &rows.1].map(|row| reporter.person(row.as_ref()?));
         let (old, new) = (old.as_ref(), new.as_ref());
         if let Some(answers) = &reporter.relevance.answers {
-            let answer = |row: &Option<Row>| answers.read(row.as_ref()?);
+            let answer = |row: &Option<TriggerTuple>| answers.read(row.as_ref()?);
             reporter.report_answer(old.zip(answer(&rows.0)), new.zip(answer(&rows.1)));
         }
         let effect = reporter.relevance.effect(&rows, old == new);
         for person in old.into_iter().chain(new.filter(|_| new != old)) {
             match effect {
-                Effect::Nothing => (),
-                Effect::Addition => reporter.note(person),
+                WriteEffect::Nothing => (),
+                WriteEffect::Addition => reporter.note(person),
                 // A deleted value must not stay published. A changed one may, until the block is released again.
-                Effect::Change => reporter.hide_if_outdated(person, false),
-                Effect::Deletion => reporter.hide_if_outdated(person, old == Some(person)),
+                WriteEffect::Change => reporter.hide_if_outdated(person, false),
+                WriteEffect::Deletion => reporter.hide_if_outdated(person, old == Some(person)),
             }
         }
     });
@@ -141,7 +141,7 @@ pub fn enqueue_noted() {
             RoleSwitch::restricted(owner).run(|| query::execute(Unpinned(&statement), &[people]));
         }
     }
-    if transaction::id() == Some(transaction::current()) {
+    if transaction::id() == Some(transaction::current_subtransaction()) {
         NOTED.take();
     }
 }
@@ -179,7 +179,7 @@ impl Reporter {
             relations.extend(consent.inputs.relations());
             relations.extend(consent.source_inputs.relations());
         }
-        let subject = catalog::stored(&catalog::column(table, &spec.subject));
+        let subject = catalog::stored_column(&catalog::column(table, &spec.subject));
         let id_type = IdType::of(subject.type_oid).filter(|found| *found == benchmark.id_type())?;
         let sql = |statement| benchmark.sql(&hidden::stamp(benchmark, statement));
         Some(Reporter {
@@ -209,7 +209,7 @@ impl Reporter {
 
     /// Reports a row of the consent table. A lost yes or a new no hides without a query: asking again would cost three times
     /// as much, and miss two concurrent deletions.
-    fn report_answer(&self, old: Option<(&Subject, bool)>, new: Option<(&Subject, bool)>) {
+    fn report_answer(&self, old: Option<(&PersonId, bool)>, new: Option<(&PersonId, bool)>) {
         if old == new {
             return;
         }
@@ -226,11 +226,11 @@ impl Reporter {
     }
 
     /// Hides the block of a person, or all blocks.
-    fn hide(&self, person: Option<&Subject>) {
+    fn hide(&self, person: Option<&PersonId>) {
         query::connect(|connection| connection.execute(&self.hide, &[self.id_type.one(person)]));
     }
 
-    fn hide_if_outdated(&self, person: &Subject, is_deletion: bool) {
+    fn hide_if_outdated(&self, person: &PersonId, is_deletion: bool) {
         let arguments = [self.id_type.one(Some(person)), is_deletion.into()];
         let run = || query::execute(&self.hide_if_outdated, &arguments);
         if with_settings(run) == 0 {
@@ -239,7 +239,7 @@ impl Reporter {
     }
 
     /// Notes a person for the queue. One INSERT before the commit costs less than one per row.
-    fn note(&self, person: &Subject) {
+    fn note(&self, person: &PersonId) {
         NOTED.with_borrow_mut(|(noted_by, noted)| {
             if *noted_by != transaction::id() {
                 (*noted_by, *noted) = (transaction::id(), FxHashMap::default());
@@ -250,7 +250,7 @@ impl Reporter {
         deferred::at_commit(Stage::BenchmarkQueues, enqueue_noted);
     }
 
-    fn person(&self, row: &Row) -> Option<Subject> {
+    fn person(&self, row: &TriggerTuple) -> Option<PersonId> {
         self.id_type.read_stored(row, self.subject)
     }
 }

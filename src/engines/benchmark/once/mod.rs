@@ -18,11 +18,11 @@ use crate::error;
 use crate::pg::limited::{self, MB};
 use crate::pg::query;
 use crate::pg::trees::parser;
-use partition::{Partition, Person, Unanimous};
+use partition::{Partition, Respondent, Unanimous};
 use pgrx::prelude::*;
 use pgrx::{JsonB, check_for_interrupts};
 use rustc_hash::FxHashMap;
-use source::Names;
+use source::NameDictionary;
 use std::iter::zip;
 
 /// The notice lists at most this many hidden groups.
@@ -39,7 +39,7 @@ struct PublishedGroup {
 
 struct Publication {
     dimensions: Vec<String>,
-    names: Names,
+    names: NameDictionary,
     rules: Rules,
     unanimous: Unanimous,
     published: Vec<PublishedGroup>,
@@ -97,11 +97,11 @@ pub fn publish(
 }
 
 impl Publication {
-    fn add_series(&mut self, series: u32, mut people: Vec<Person>) {
+    fn add_series(&mut self, series: u32, mut people: Vec<Respondent>) {
         // The rotation makes the sign the last criterion. A fixed order keeps the sums independent of who gave which value.
         people.sort_unstable_by_key(|person| person.value.to_bits().rotate_left(1));
         let working_memory = WORKING_BYTES * people.len() + MB;
-        limited::require_room(working_memory);
+        limited::require_free_memory(working_memory);
         let mut partition = Partition::new(&people, self.rules, self.unanimous);
         let mut masks: Vec<u32> = (0..1 << self.dimensions.len()).collect();
         masks.sort_by_key(|mask| mask.count_ones());
@@ -111,7 +111,7 @@ impl Publication {
             if self.published.try_reserve(most).is_err() {
                 error::raise(error::out_of_memory(most * size_of::<PublishedGroup>()));
             }
-            limited::require_room(working_memory);
+            limited::require_free_memory(working_memory);
             for (label, members) in groups {
                 check_for_interrupts!();
                 match partition.publish(&members) {
@@ -131,11 +131,11 @@ impl Publication {
     }
 
     /// Groups the people by the dimensions whose bits are set in `mask`. The largest group comes first.
-    fn groups(&self, people: &[Person], mask: u32) -> Vec<(Label, Vec<u32>)> {
+    fn groups(&self, people: &[Respondent], mask: u32) -> Vec<(Label, Vec<u32>)> {
         let mut groups = FxHashMap::<Label, Vec<u32>>::default();
         for (index, person) in zip(0.., people) {
             if groups.len() == groups.capacity() {
-                limited::require_room(256 * groups.len() + 16 * people.len() + MB);
+                limited::require_free_memory(256 * groups.len() + 16 * people.len() + MB);
             }
             let label: Label = std::array::from_fn(|i| person.label[i] * (mask >> i & 1));
             // A person with NULL in one of these dimensions is only in wider groups.
@@ -167,7 +167,7 @@ impl Publication {
         for (key, number) in [(series::COLUMN, series)].into_iter().chain(dimensions) {
             if let Some(text) = self.names.text(number) {
                 // Printing JSON copies the text, and escapes a byte with up to six.
-                limited::require_room(16 * text.len());
+                limited::require_free_memory(16 * text.len());
                 object.insert(key.to_owned(), text.into());
             }
         }
@@ -196,8 +196,8 @@ impl Publication {
 }
 
 /// Checks whether the rounding of the quantiles conceals how the values of a series differ.
-fn is_too_coarse(people: &[Person], rules: Rules) -> bool {
-    limited::require_room(WORKING_BYTES * people.len());
+fn is_too_coarse(people: &[Respondent], rules: Rules) -> bool {
+    limited::require_free_memory(WORKING_BYTES * people.len());
     let values = Histogram::new(people.iter().map(|person| (person.value, 1)).collect());
     let step = values.two_digit_step().min(rules.step.unwrap_or(f64::MAX));
     values.people() >= rules.k && values.is_blurred_by(step)

@@ -11,7 +11,7 @@ use crate::engines::benchmark::publish::labels::Label;
 use crate::engines::benchmark::reading::figures::{Histogram, Rules};
 use rustc_hash::FxHashMap;
 
-pub struct Person {
+pub struct Respondent {
     pub value: f64,
     /// The rounded value.
     pub bucket: f64,
@@ -58,7 +58,7 @@ struct Block {
 }
 
 impl Block {
-    fn new(people: &[Person], members: Vec<u32>) -> Block {
+    fn new(people: &[Respondent], members: Vec<u32>) -> Block {
         let person = |index: &u32| &people[*index as usize];
         let runs = members.chunk_by(|a, b| person(a).bucket == person(b).bucket);
         let bins = runs.map(|run| (person(&run[0]).bucket, run.len() as i64));
@@ -73,7 +73,7 @@ impl Block {
 
 /// The cells and blocks of one series.
 pub struct Partition<'a> {
-    people: &'a [Person],
+    people: &'a [Respondent],
     rules: Rules,
     unanimous: Unanimous,
     /// The bucket of more than half of the people.
@@ -86,7 +86,7 @@ pub struct Partition<'a> {
 
 impl<'a> Partition<'a> {
     /// `people` are sorted by their absolute values, and k is at least 3.
-    pub fn new(people: &'a [Person], rules: Rules, unanimous: Unanimous) -> Partition<'a> {
+    pub fn new(people: &'a [Respondent], rules: Rules, unanimous: Unanimous) -> Partition<'a> {
         let everybody = Block::new(people, (0..people.len() as u32).collect());
         let mut bins = everybody.buckets.bins();
         let usual = bins.find(|(_, count)| 2 * count > everybody.count);

@@ -1,6 +1,6 @@
 //! Runs the source of `benchmark_once`, and keeps the answers of the people who consent.
 
-use super::partition::Person;
+use super::partition::Respondent;
 use crate::engines::benchmark::publish::labels::Label;
 use crate::engines::benchmark::reading::figures::round_finely;
 use crate::engines::benchmark::series;
@@ -8,7 +8,7 @@ use crate::engines::benchmark::setup::measure::{self, Measure};
 use crate::engines::benchmark::setup::source::SourceColumns;
 use crate::error::{self, benchmark as errors};
 use crate::pg::catalog::quote_ident;
-use crate::pg::limited::Growth;
+use crate::pg::limited::MemoryGrowth;
 use crate::pg::query::{self, Record, Unpinned};
 use crate::pg::utf8;
 use rustc_hash::FxHashMap;
@@ -19,23 +19,23 @@ pub const COLUMNS: [&str; 3] = ["subject", "consent", "value"];
 #[derive(Default)]
 pub struct Answers {
     /// The people of each series, by the number of its name. A source without series has only the number 0.
-    pub series: BTreeMap<u32, Vec<Person>>,
-    pub names: Names,
+    pub series: BTreeMap<u32, Vec<Respondent>>,
+    pub names: NameDictionary,
 }
 
 /// Numbers the names of groups and series from 1. The number 0 stands for NULL.
 #[derive(Default)]
-pub struct Names {
+pub struct NameDictionary {
     numbers: FxHashMap<Vec<u8>, u32>,
     texts: Vec<String>,
 }
 
-impl Names {
+impl NameDictionary {
     pub fn text(&self, number: u32) -> Option<&str> {
         Some(&self.texts[number.checked_sub(1)? as usize])
     }
 
-    fn number(&mut self, name: Option<&[u8]>, memory: &mut Growth) -> u32 {
+    fn number(&mut self, name: Option<&[u8]>, memory: &mut MemoryGrowth) -> u32 {
         let Some(name) = name else {
             return 0;
         };
@@ -57,11 +57,11 @@ struct AnswerReader<'a> {
     dimensions: usize,
     has_series: bool,
     answers: Answers,
-    memory: Growth,
+    memory: MemoryGrowth,
     subject: i64,
     refuses: bool,
     /// The subject's rows so far, each with its series.
-    rows: Vec<(u32, Person)>,
+    rows: Vec<(u32, Respondent)>,
 }
 
 /// Reads the source as the caller. PostgreSQL sorts and numbers the subjects, so their type decides which ids are equal.
@@ -89,7 +89,7 @@ pub fn read(
         dimensions: dimensions.len(),
         has_series,
         answers: Answers::default(),
-        memory: Growth::default(),
+        memory: MemoryGrowth::default(),
         subject: 0,
         refuses: false,
         rows: Vec::new(),
@@ -114,14 +114,14 @@ impl AnswerReader<'_> {
         if row.value(2) {
             error::raise(errors::null_in_source("subject"));
         }
-        self.memory.add(size_of::<(u32, Person)>());
+        self.memory.add(size_of::<(u32, Respondent)>());
         let names = &mut self.answers.names;
         let series = names.number(row.bytes(5), &mut self.memory);
         let mut label = Label::default();
         for (place, number) in label.iter_mut().enumerate().take(self.dimensions) {
             *number = names.number(row.bytes(6 + place), &mut self.memory);
         }
-        let person = Person {
+        let person = Respondent {
             value,
             bucket: round_finely(value, self.step, 2),
             label,

@@ -1,6 +1,6 @@
 //! The blocks of a benchmark during a refresh: judges their values, and keeps the groups' sums equal to theirs.
 
-use super::deal::{self, Value};
+use super::deal::{self, BucketedValue};
 use super::statements as sql;
 use crate::engines::benchmark::name::BenchmarkName;
 use crate::engines::benchmark::subject::IdType;
@@ -41,13 +41,13 @@ impl Blocks<'_> {
     }
 
     /// Checks whether a block with these values may be published.
-    pub fn is_fit(&self, series: &Series, values: &[Value]) -> bool {
+    pub fn is_fit(&self, series: &Series, values: &[BucketedValue]) -> bool {
         (self.is_bounded || deal::is_balanced(values.iter().map(|value| value.exact)))
             && !self.are_too_equal(series, values)
     }
 
     /// Checks whether all values, or all but one, are equal and not the usual answer, and the options forbid that.
-    pub fn are_too_equal(&self, series: &Series, values: &[Value]) -> bool {
+    pub fn are_too_equal(&self, series: &Series, values: &[BucketedValue]) -> bool {
         let find_usual = || {
             let read = |row: &Record| (row.text(1), row.value(2));
             FxHashMap::from_iter(self.name.indexed_rows(sql::USUAL, &[], read))
@@ -90,18 +90,18 @@ impl Blocks<'_> {
 }
 
 /// Reads an array of exact values in `column`, and their buckets in the next one.
-pub fn values(row: &Record, column: usize) -> Vec<Value> {
+pub fn values(row: &Record, column: usize) -> Vec<BucketedValue> {
     let pairs = zip(
         row.value::<Vec<f64>>(column),
         row.value::<Vec<f64>>(column + 1),
     );
     pairs
-        .map(|(exact, bucket)| Value { exact, bucket })
+        .map(|(exact, bucket)| BucketedValue { exact, bucket })
         .collect()
 }
 
 /// Reads an array of buckets.
-pub fn buckets(row: &Record, column: usize) -> Vec<Value> {
+pub fn buckets(row: &Record, column: usize) -> Vec<BucketedValue> {
     let buckets = row.value::<Vec<f64>>(column).into_iter();
-    buckets.map(Value::rounded).collect()
+    buckets.map(BucketedValue::rounded).collect()
 }

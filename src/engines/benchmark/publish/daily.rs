@@ -11,7 +11,7 @@ pub static CHECK: DailyCheck = DailyCheck {
     subjects: views,
     run: |view| {
         if refresh(&view.name.to_string(), true) {
-            CHECK.remember(view, &());
+            CHECK.store_finding(view, &());
         }
     },
 };

@@ -3,16 +3,16 @@
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher, Hash};
 
 #[derive(Clone, Copy)]
-pub struct Value {
+pub struct BucketedValue {
     pub exact: f64,
     /// The value as the histograms round it.
     pub bucket: f64,
 }
 
-impl Value {
+impl BucketedValue {
     /// Returns a value of which only the bucket is known.
-    pub fn rounded(bucket: f64) -> Value {
-        Value {
+    pub fn rounded(bucket: f64) -> BucketedValue {
+        BucketedValue {
             exact: bucket,
             bucket,
         }
@@ -26,10 +26,10 @@ pub fn lot(seed: u64, item: impl Hash) -> u64 {
 
 /// Returns the most blocks of at least `k` that are all fit, as indexes of `values`. All values enter, or none.
 pub fn evenly(
-    values: &[Value],
+    values: &[BucketedValue],
     k: usize,
     seed: u64,
-    is_fit: impl Fn(&[Value]) -> bool,
+    is_fit: impl Fn(&[BucketedValue]) -> bool,
 ) -> Vec<Vec<usize>> {
     let mut order = Vec::from_iter(0..values.len());
     order.sort_by(|a, b| values[*b].exact.total_cmp(&values[*a].exact));
@@ -59,7 +59,7 @@ fn spread(mut order: Vec<usize>, count: usize, seed: u64) -> Vec<Vec<usize>> {
 }
 
 /// Returns the bucket of more than half of the values, and the number of values in other buckets.
-pub fn majority(values: &[Value]) -> Option<(f64, usize)> {
+pub fn majority(values: &[BucketedValue]) -> Option<(f64, usize)> {
     let mut buckets: Vec<_> = values.iter().map(|value| value.bucket).collect();
     let middle = buckets.len().checked_sub(1)? / 2;
     let median = *buckets.select_nth_unstable_by(middle, f64::total_cmp).1;
@@ -68,7 +68,7 @@ pub fn majority(values: &[Value]) -> Option<(f64, usize)> {
 }
 
 /// Returns the bucket that all members share, or all but one. That one could learn the bucket of every other member.
-pub fn shared_bucket(values: &[Value]) -> Option<f64> {
+pub fn shared_bucket(values: &[BucketedValue]) -> Option<f64> {
     majority(values).and_then(|(bucket, others)| (others <= 1).then_some(bucket))
 }
 
@@ -94,7 +94,7 @@ mod tests {
     fn all_people_enter_the_most_blocks_that_are_fit_or_none_do() {
         for rare in 0..=50 {
             let answers = (0..100).map(|person| f64::from(person < rare));
-            let values: Vec<_> = answers.map(Value::rounded).collect();
+            let values: Vec<_> = answers.map(BucketedValue::rounded).collect();
             let blocks = evenly(&values, 5, 7, |block| shared_bucket(block).is_none());
             assert_eq!(blocks.len(), (rare / 2).min(20), "{rare} rare answers");
             let mut dealt = blocks.concat();

@@ -4,7 +4,7 @@ use super::blocks::Blocks;
 use super::deal;
 use super::form::{Candidate, Dealer, array};
 use super::scan::SourceScan;
-use crate::engines::benchmark::subject::Subject;
+use crate::engines::benchmark::subject::PersonId;
 use crate::pg::direct::bulk_insert::insert_all;
 use crate::pg::rows::typed_datum;
 use rustc_hash::FxHashMap;
@@ -28,11 +28,11 @@ const PERSON_COLUMNS: &[&str; 6] = &[
 ];
 
 /// A combination as an array literal, with its people.
-type Combination = (String, Vec<Candidate>);
+type CombinationPeople = (String, Vec<Candidate>);
 
 /// Fills a benchmark that has no series, no people and no cooldowns. Returns the people with several
 /// latest rows. Returns None, and writes nothing, if a person is in several groups.
-pub fn fill(blocks: &Blocks, scan: SourceScan) -> Option<Vec<Subject>> {
+pub fn fill(blocks: &Blocks, scan: SourceScan) -> Option<Vec<PersonId>> {
     let (mut combinations, tied) = by_combination(scan)?;
     blocks.usual.get_or_init(|| {
         let people = combinations.iter().flat_map(|(_, people)| people);
@@ -76,7 +76,7 @@ pub fn fill(blocks: &Blocks, scan: SourceScan) -> Option<Vec<Subject>> {
     Some(tied)
 }
 
-fn insert_groups(blocks: &Blocks, combinations: &[Combination]) {
+fn insert_groups(blocks: &Blocks, combinations: &[CombinationPeople]) {
     let mut bins = Vec::new();
     let mut slices = Vec::new();
     for (_, candidates) in combinations {
@@ -104,9 +104,10 @@ fn insert_groups(blocks: &Blocks, combinations: &[Combination]) {
 
 /// Returns each combination with the latest values of its people, and the people with several latest rows. Returns None if
 /// a person has several combinations.
-fn by_combination(scan: SourceScan) -> Option<(Vec<Combination>, Vec<Subject>)> {
+fn by_combination(scan: SourceScan) -> Option<(Vec<CombinationPeople>, Vec<PersonId>)> {
     let labels = scan.combinations.into_iter();
-    let mut combinations: Vec<Combination> = labels.map(|label| (label, Vec::new())).collect();
+    let mut combinations: Vec<CombinationPeople> =
+        labels.map(|label| (label, Vec::new())).collect();
     let mut tied = Vec::new();
     for ((subject, _), latest) in scan.people {
         if latest.has_several_groups {

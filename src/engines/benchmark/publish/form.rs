@@ -1,9 +1,9 @@
 //! Makes blocks of the people whom a deal has given one label, and remembers the deals that fail.
 
 use super::blocks::{Blocks, Series};
-use super::deal::{self, Value};
+use super::deal::{self, BucketedValue};
 use crate::engines::benchmark::compat::Layout;
-use crate::engines::benchmark::subject::Subject;
+use crate::engines::benchmark::subject::PersonId;
 use crate::pg::direct::bulk_insert::insert_all;
 use crate::pg::query::Record;
 use crate::pg::rows::{self, typed_datum};
@@ -33,8 +33,8 @@ flagged AS (UPDATE <groups> SET has_failed_deal = $3 WHERE dimensions = (TABLE d
 UPDATE <people> SET tried = CASE WHEN $3 THEN bucket END FROM deal WHERE subject = ANY ($2) <in_series>";
 
 pub struct Candidate {
-    pub subject: Subject,
-    pub value: Value,
+    pub subject: PersonId,
+    pub value: BucketedValue,
     /// The person's bucket at the last failed deal.
     pub tried: Option<f64>,
     pub block: Option<i32>,
@@ -99,7 +99,7 @@ impl<'a> Dealer<'a> {
     ) -> bool {
         let blocks = self.blocks;
         let values: Vec<_> = share.iter().map(|one| people[*one].value).collect();
-        let is_fit = |block: &[Value]| blocks.is_fit(series, block);
+        let is_fit = |block: &[BucketedValue]| blocks.is_fit(series, block);
         let dealt = deal::evenly(&values, blocks.k as usize, self.seed, is_fit);
         if dealt.is_empty() {
             return false;

@@ -12,7 +12,7 @@ use crate::engines::benchmark::compat::Layout;
 use crate::engines::benchmark::name::{BenchmarkName, collect_rows, with_part};
 use crate::engines::benchmark::options;
 use crate::engines::benchmark::setup::{anonymous, checks, definition, unwatched};
-use crate::engines::benchmark::subject::{IdType, Subject};
+use crate::engines::benchmark::subject::{IdType, PersonId};
 use crate::error;
 use crate::pg::query::{self, Record};
 use pgrx::prelude::*;
@@ -36,7 +36,7 @@ struct Refresh<'a> {
 #[derive(Default)]
 struct Reports {
     /// None means all people.
-    changed: Option<Vec<Subject>>,
+    changed: Option<Vec<PersonId>>,
     hidden: Vec<i32>,
     /// All figures are hidden, because any value may have been deleted.
     is_suspended: bool,
@@ -141,7 +141,7 @@ impl Refresh<'_> {
     }
 
     /// Notes which of the changed people are ambiguous, and tells the caller how many such people there are.
-    fn count_ambiguous(&self, changed: Option<&Vec<Subject>>, found: &[Subject]) {
+    fn count_ambiguous(&self, changed: Option<&Vec<PersonId>>, found: &[PersonId]) {
         let (name, id_type) = (self.name, self.blocks.id_type);
         if name.layout() < Layout::V0_4 || (found.is_empty() && checks::ambiguous_people(name) == 0)
         {
@@ -171,7 +171,7 @@ impl Refresh<'_> {
                 is_suspended |= row.value::<bool>(3);
             }
         });
-        let changed: Option<Vec<Subject>> = changed.into_iter().collect();
+        let changed: Option<Vec<PersonId>> = changed.into_iter().collect();
         Reports {
             changed: changed.filter(|_| self.is_incremental && !full),
             hidden,
@@ -208,7 +208,7 @@ impl Refresh<'_> {
     }
 
     /// Reads the values of `people`, and retires or renews blocks. `None` means all people.
-    fn apply(&self, reports: &Reports, people: Option<&Vec<Subject>>) {
+    fn apply(&self, reports: &Reports, people: Option<&Vec<PersonId>>) {
         let (blocks, id_type) = (&self.blocks, self.blocks.id_type);
         let is_full = reports.changed.is_none();
         let changed = || id_type.array(people);

@@ -5,7 +5,7 @@
 //! day, at a time that follows from the label.
 
 use super::blocks::{Blocks, Series, buckets, values};
-use super::deal::{self, Value};
+use super::deal::{self, BucketedValue};
 use crate::engines::benchmark::compat::{Layout, NONE_DUE};
 use crate::engines::benchmark::name::with_part;
 use crate::pg::query::Record;
@@ -101,7 +101,7 @@ struct Outdated {
     series: Series,
     /// The block is settled, and its label is due.
     is_reviewed: bool,
-    values: Vec<Value>,
+    values: Vec<BucketedValue>,
     /// The present bucket less the published one, where they differ.
     differences: Vec<f64>,
     /// The members with a bucket that the block did not show for them in the last 30 days.

@@ -4,12 +4,12 @@
 //! `<name>_people`, and processes only the people who differ. Unlike DISTINCT ON, this needs no sort.
 
 use super::blocks::{Blocks, Series};
-use super::deal::Value;
+use super::deal::BucketedValue;
 use crate::engines::benchmark::name::{BYTES_PER_PERSON, with_part};
 use crate::engines::benchmark::setup::{anonymous, views};
-use crate::engines::benchmark::subject::Subject;
+use crate::engines::benchmark::subject::PersonId;
 use crate::pg::context::with_settings;
-use crate::pg::limited::Growth;
+use crate::pg::limited::MemoryGrowth;
 use crate::pg::query::{self, Record};
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::prelude::*;
@@ -44,7 +44,7 @@ pub enum OutsideRange {
 #[derive(Clone, Copy)]
 pub struct Observation {
     at: i64,
-    pub value: Value,
+    pub value: BucketedValue,
     /// An index into [`SourceScan::combinations`].
     pub combination: u32,
     /// Another row of the person has the same time.
@@ -54,7 +54,7 @@ pub struct Observation {
 }
 
 /// A person, and the number of a series.
-type PersonKey = (Subject, u32);
+type PersonKey = (PersonId, u32);
 
 #[derive(Default)]
 pub struct SourceScan {
@@ -95,7 +95,7 @@ impl SourceScan {
     fn of_query(blocks: &Blocks, query: &String) -> SourceScan {
         let mut scan = SourceScan::default();
         let mut batch = Vec::new();
-        let mut growth = Growth::default();
+        let mut growth = MemoryGrowth::default();
         query::for_each(query, &[], |row| {
             if row.value(7) {
                 scan.outside = OutsideRange::Possible;
@@ -113,7 +113,7 @@ impl SourceScan {
             let at = row.get(4);
             let observation = Observation {
                 at: at.map_or(i64::MIN, TimestampWithTimeZone::into_inner),
-                value: Value {
+                value: BucketedValue {
                     exact: row.value(2),
                     bucket: row.value(3),
                 },
@@ -165,7 +165,7 @@ impl SourceScan {
     /// people are always included, because the refresh must choose their row and count them.
     ///
     /// Returns `None`, which means everybody, if a lookup of each would be slower than another scan.
-    pub fn differing_people(mut self, blocks: &Blocks) -> Option<Vec<Subject>> {
+    pub fn differing_people(mut self, blocks: &Blocks) -> Option<Vec<PersonId>> {
         let most = self.people.len() / 4;
         let mut differing = Vec::new();
         query::for_each(&blocks.name.sql(STORED), &[], |row| {

@@ -2,7 +2,7 @@
 //! [`super::labels`] chooses. Each series is dealt as if it were another benchmark.
 
 use super::blocks::{Blocks, Series};
-use super::deal::{self, Value};
+use super::deal::{self, BucketedValue};
 use super::form::{Candidate, Dealer, array};
 use super::labels::{Census, Label, Waiting};
 use crate::engines::benchmark::name::collect_rows;
@@ -142,7 +142,7 @@ fn read_queues(
         });
         let candidate = blocks.id_type.read(row).map(|subject| Candidate {
             subject,
-            value: Value {
+            value: BucketedValue {
                 exact: row.value(2),
                 bucket: row.value(3),
             },

@@ -16,7 +16,7 @@ use std::cell::Cell;
 type Observed = (Option<TimestampWithTimeZone>, AnyNumeric);
 
 #[derive(Default)]
-struct People {
+struct AggregateState {
     k: usize,
     fraction: Option<f64>,
     observed: FxHashMap<Uuid, Observed>,
@@ -29,7 +29,7 @@ fn require_room_for_next_rows() {
         static ADDED: Cell<usize> = const { Cell::new(0) };
     }
     if ADDED.replace(ADDED.get() + 1).is_multiple_of(ROWS) {
-        limited::require_room(48 * MB);
+        limited::require_free_memory(48 * MB);
     }
 }
 
@@ -45,7 +45,7 @@ fn add(
     if k < settings::min_k() {
         error::raise(error::benchmark::below_min_k(k, settings::min_k()));
     }
-    with_state(people, call, |people: &mut People| {
+    with_state(people, call, |people: &mut AggregateState| {
         people.k = people.k.max(k as usize);
         let value = value.filter(|value| !value.is_nan());
         let (Some(subject), Some(value)) = (subject, value) else {
@@ -66,8 +66,8 @@ fn add(
     })
 }
 
-fn values(people: &People) -> Option<Vec<&AnyNumeric>> {
-    limited::require_room(2 * size_of::<usize>() * people.observed.len());
+fn values(people: &AggregateState) -> Option<Vec<&AnyNumeric>> {
+    limited::require_free_memory(2 * size_of::<usize>() * people.observed.len());
     let values = people.observed.values().map(|(_, value)| value);
     (people.observed.len() >= people.k).then(|| values.collect())
 }
@@ -75,7 +75,7 @@ fn values(people: &People) -> Option<Vec<&AnyNumeric>> {
 fn mean(values: &[&AnyNumeric]) -> AnyNumeric {
     let sum = values
         .iter()
-        .inspect(|_| limited::require_room(0))
+        .inspect(|_| limited::require_free_memory(0))
         .map(|value| (*value).clone())
         .fold(AnyNumeric::default(), |sum, value| sum + value);
     sum / values.len() as i64
@@ -138,7 +138,7 @@ fn k_anonymous_percentile_latest_step(
 ) -> Internal {
     let fraction = required(fraction, "fraction");
     let people = add(people, call, k, subject, value, observed_at);
-    with_state(people, call, |people: &mut People| {
+    with_state(people, call, |people: &mut AggregateState| {
         let is_same = *people.fraction.get_or_insert(fraction) == fraction;
         if !is_same || !(0.0..=1.0).contains(&fraction) {
             error::raise(error::benchmark::changing_fraction());
@@ -159,7 +159,7 @@ fn k_anonymous_avg_result(people: Internal) -> Option<AnyNumeric> {
 /// The mean of the k values around the percentile, NULL if fewer than k people lie beyond it or outside the median's window.
 #[pg_extern(immutable, parallel_safe)]
 fn k_anonymous_percentile_result(people: Internal) -> Option<AnyNumeric> {
-    let people: &People = state(&people)?;
+    let people: &AggregateState = state(&people)?;
     let mut values = values(people)?;
     values.sort_unstable_by(|a, b| {
         pgrx::check_for_interrupts!();

@@ -1,7 +1,7 @@
 //! Tells why a group has no figure, and which share of a group its figure contains.
 
-use super::read::{Benchmark, Figures, Hidden, Label, as_reader};
-use crate::engines::benchmark::publish::deal::{self, Value};
+use super::read::{Figures, Hidden, LabelTexts, PublishedBenchmark, as_reader};
+use crate::engines::benchmark::publish::deal::{self, BucketedValue};
 use crate::engines::benchmark::publish::labels::least_for_total;
 use crate::pg::catalog;
 use crate::pg::query;
@@ -45,7 +45,7 @@ struct CoveredGroup {
     waiting: i64,
     back_on: Option<Date>,
     /// The values of those whose deal has failed.
-    tried: Vec<Value>,
+    tried: Vec<BucketedValue>,
 }
 
 /// Returns which groups are published. Only the owner gets the numbers, and rows for groups that are neither published
@@ -80,13 +80,16 @@ pub fn coverage(name: &str) -> Vec<Coverage> {
     })
 }
 
-fn groups(benchmark: &Benchmark, with_unanimous: bool) -> BTreeMap<Label, CoveredGroup> {
-    let mut groups: BTreeMap<Label, CoveredGroup> = BTreeMap::new();
+fn groups(
+    benchmark: &PublishedBenchmark,
+    with_unanimous: bool,
+) -> BTreeMap<LabelTexts, CoveredGroup> {
+    let mut groups: BTreeMap<LabelTexts, CoveredGroup> = BTreeMap::new();
     query::for_each(&benchmark.sql(PEOPLE), &[with_unanimous.into()], |row| {
         let tried: Vec<_> = row
             .value::<Vec<f64>>(5)
             .into_iter()
-            .map(Value::rounded)
+            .map(BucketedValue::rounded)
             .collect();
         for group in benchmark.groups_of(&row.value(1)) {
             let group = groups.entry(group).or_default();
@@ -103,7 +106,12 @@ fn groups(benchmark: &Benchmark, with_unanimous: bool) -> BTreeMap<Label, Covere
 
 impl CoveredGroup {
     /// Returns the owner's reason for a missing figure.
-    fn reason(&self, benchmark: &Benchmark, label: &Label, hidden: Option<Hidden>) -> &'static str {
+    fn reason(
+        &self,
+        benchmark: &PublishedBenchmark,
+        label: &LabelTexts,
+        hidden: Option<Hidden>,
+    ) -> &'static str {
         let k = benchmark.rules.k;
         let is_small_total = label.iter().all(Option::is_none)
             && self.people < least_for_total(k, benchmark.has_series);

@@ -1,7 +1,7 @@
 //! Tells members their own place among the published figures.
 
 use super::figures::round;
-use super::read::{Figures, Label, as_reader};
+use super::read::{Figures, LabelTexts, as_reader};
 use crate::pg::query::Record;
 use pgrx::JsonB;
 use std::cell::LazyCell;
@@ -19,7 +19,7 @@ SELECT dimensions, bucket, released, count(*) FROM <people> WHERE bucket <> rele
 
 /// People with the same dimensions, present value and published value.
 struct Standing {
-    label: Label,
+    label: LabelTexts,
     present: f64,
     released: Option<f64>,
 }

@@ -16,9 +16,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::{cmp::Reverse, iter::zip};
 
 /// The series, if the benchmark has them, and the value of each dimension, or None where it can be any.
-pub type Label = Vec<Option<String>>;
+pub type LabelTexts = Vec<Option<String>>;
 
-pub struct Benchmark {
+pub struct PublishedBenchmark {
     pub name: BenchmarkName,
     /// The names of a label's elements.
     pub columns: Vec<String>,
@@ -57,7 +57,7 @@ pub enum Hidden {
 
 #[derive(Default)]
 pub struct Figures {
-    pub label: Label,
+    pub label: LabelTexts,
     pub people: i64,
     /// The sum of the published values before rounding, which readers must not see.
     pub sum: f64,
@@ -89,9 +89,12 @@ LEFT JOIN (SELECT block, array_agg(writer) AS writers FROM hit GROUP BY block) A
 
 const SIZES: &str = "SELECT dimensions, people FROM <groups> WHERE people > 0";
 
-impl Benchmark {
+impl PublishedBenchmark {
     /// Runs `work` as the owner. A benchmark without a source, or with emptied tables, gives no rows.
-    pub fn open<T>(name: &BenchmarkName, work: impl FnOnce(Benchmark) -> Vec<T>) -> Vec<T> {
+    pub fn open<T>(
+        name: &BenchmarkName,
+        work: impl FnOnce(PublishedBenchmark) -> Vec<T>,
+    ) -> Vec<T> {
         if !name.is_complete() {
             return Vec::new();
         }
@@ -100,7 +103,7 @@ impl Benchmark {
             let (has_series, shows_unanimous) = (name.has_series(), options::shows_unanimous(name));
             let min_coverage = options::min_coverage(name);
             let series = has_series.then(|| series::COLUMN.to_owned());
-            let mut found = name.rows(definition, &[], |row| Benchmark {
+            let mut found = name.rows(definition, &[], |row| PublishedBenchmark {
                 name: name.clone(),
                 columns: series
                     .iter()
@@ -125,11 +128,11 @@ impl Benchmark {
     }
 
     /// Returns what the blocks of each group add up to. Every group is the sum of whole blocks.
-    fn groups(&self, sums: &str) -> BTreeMap<Label, Sum> {
+    fn groups(&self, sums: &str) -> BTreeMap<LabelTexts, Sum> {
         // The owner and the service can read the values themselves, unless they act for a person.
         let is_member =
             !owner_rights::is_service(catalog::current_user()) || IdType::Text.caller().is_some();
-        let mut groups: BTreeMap<Label, Sum> = BTreeMap::new();
+        let mut groups: BTreeMap<LabelTexts, Sum> = BTreeMap::new();
         query::for_each(&self.sql(sums), &[], |row| {
             let bins = Vec::from_iter(zip(row.numbers::<f64>(2), row.numbers::<i64>(3)));
             let mut writers = row.value::<Vec<i64>>(6).into_iter();
@@ -155,7 +158,7 @@ impl Benchmark {
     }
 
     /// Returns the groups with k people in their blocks, those with the most dimensions first.
-    pub fn all_figures(&self, counts_missing: bool) -> Vec<(Label, Result<Figures, Hidden>)> {
+    pub fn all_figures(&self, counts_missing: bool) -> Vec<(LabelTexts, Result<Figures, Hidden>)> {
         let Rules { k, band, step } = self.rules;
         let mut groups = self.groups(SUMS);
         if groups.is_empty() {
@@ -197,7 +200,7 @@ impl Benchmark {
     }
 
     /// Counts the people of each group at the last refresh.
-    fn sizes(&self) -> BTreeMap<Label, i64> {
+    fn sizes(&self) -> BTreeMap<LabelTexts, i64> {
         let mut sizes = BTreeMap::new();
         query::for_each(&self.name.sql(SIZES), &[], |row| {
             for group in self.groups_of(&row.value(1)) {
@@ -208,19 +211,19 @@ impl Benchmark {
     }
 
     /// Returns the series and the dimensions that a group names, as a JSON object.
-    pub fn object(&self, label: &Label) -> JsonB {
+    pub fn object(&self, label: &LabelTexts) -> JsonB {
         let named = self.columns.iter().zip(label);
         let named = named.filter_map(|(name, value)| Some((name.clone(), value.clone()?.into())));
         JsonB(serde_json::Value::Object(named.collect()))
     }
 
     /// Returns the number of dimensions that a group specifies, which is 0 for a total.
-    pub fn depth(&self, label: &Label) -> usize {
+    pub fn depth(&self, label: &LabelTexts) -> usize {
         label.iter().skip(self.has_series.into()).flatten().count()
     }
 
     /// Returns the groups that a block with this label counts in. No group spans two series.
-    pub fn groups_of(&self, label: &Label) -> BTreeSet<Label> {
+    pub fn groups_of(&self, label: &LabelTexts) -> BTreeSet<LabelTexts> {
         let kept = (0..1u32 << label.len()).filter(|kept| !self.has_series || kept & 1 == 1);
         let group = |kept: u32| {
             let values = label.iter().enumerate();
@@ -233,7 +236,7 @@ impl Benchmark {
 }
 
 /// Runs `work` as the owner, for a role that may SELECT from the view.
-pub fn as_reader<T>(name: &str, work: impl FnOnce(Benchmark) -> Vec<T>) -> Vec<T> {
+pub fn as_reader<T>(name: &str, work: impl FnOnce(PublishedBenchmark) -> Vec<T>) -> Vec<T> {
     let name = BenchmarkName::find(name);
     if !name.oid("").is_some_and(catalog::may_select) {
         error::raise(error::benchmark::may_not_read(&name.view()));
@@ -241,7 +244,7 @@ pub fn as_reader<T>(name: &str, work: impl FnOnce(Benchmark) -> Vec<T>) -> Vec<T
     if settings::is_anonymous_guest() {
         return Vec::new();
     }
-    Benchmark::open(&name, work)
+    PublishedBenchmark::open(&name, work)
 }
 
 pub fn groups(name: &str) -> Vec<(JsonB, Figures)> {
@@ -254,7 +257,7 @@ pub fn groups(name: &str) -> Vec<(JsonB, Figures)> {
 }
 
 /// The name, k, the category, the dimensions and the time of the last refresh.
-pub type Listed = (
+pub type ListedBenchmark = (
     String,
     i64,
     String,
@@ -263,7 +266,7 @@ pub type Listed = (
 );
 
 /// Returns the benchmarks that the caller may read.
-pub fn benchmarks() -> Vec<Listed> {
+pub fn benchmarks() -> Vec<ListedBenchmark> {
     let names = triggers::benchmarks().into_iter();
     let names: BTreeSet<BenchmarkName> = names
         .filter(|name| {
@@ -273,7 +276,7 @@ pub fn benchmarks() -> Vec<Listed> {
     names.iter().filter_map(listed).collect()
 }
 
-pub fn listed(name: &BenchmarkName) -> Option<Listed> {
+pub fn listed(name: &BenchmarkName) -> Option<ListedBenchmark> {
     let statement = name.sql("SELECT <k>, category, dimensions, refreshed_at");
     let read = |r: &Record| (name.view(), r.value(1), r.value(2), r.value(3), r.get(4));
     let from = |relation: &str| {

@@ -7,7 +7,7 @@ use crate::attachment::guard;
 use crate::engines::benchmark::compat::Layout;
 use crate::engines::benchmark::name::{BenchmarkName, SOURCE};
 use crate::pg::catalog;
-use crate::pg::trees::column_origin::{self, Origin};
+use crate::pg::trees::column_origin::{self, ColumnOrigin};
 use crate::{error, pg::catalog::lookup};
 use pgrx::pg_sys::panic::ErrorReport;
 use pgrx::prelude::*;
@@ -69,7 +69,7 @@ fn of_consent(name: &BenchmarkName) -> Option<Finding> {
 }
 
 /// Returns the current user's benchmarks in which all people rest, as after `note_lost_commits`.
-pub fn resting() -> Vec<Finding> {
+pub fn in_cooldown() -> Vec<Finding> {
     let end = "SELECT to_char(rests_until AT TIME ZONE 'UTC', 'YYYY-MM-DD HH24:MI \"UTC\"') FROM <memory> WHERE person = <everybody>";
     let finding = |name: BenchmarkName| {
         name.oid("memory")
@@ -122,7 +122,7 @@ fn own(names: Vec<BenchmarkName>) -> BTreeSet<BenchmarkName> {
 }
 
 /// Returns the columns from which a benchmark reads its value.
-fn value_origins(name: &BenchmarkName) -> Option<BTreeSet<Origin>> {
+fn value_origins(name: &BenchmarkName) -> Option<BTreeSet<ColumnOrigin>> {
     let source = name.oid(SOURCE)?;
     Some(column_origin::of(
         source,
@@ -130,7 +130,7 @@ fn value_origins(name: &BenchmarkName) -> Option<BTreeSet<Origin>> {
     ))
 }
 
-fn own_origins(names: Vec<BenchmarkName>) -> BTreeMap<BenchmarkName, BTreeSet<Origin>> {
+fn own_origins(names: Vec<BenchmarkName>) -> BTreeMap<BenchmarkName, BTreeSet<ColumnOrigin>> {
     let with_origins = |name| value_origins(&name).map(|origins| (name, origins));
     own(names).into_iter().filter_map(with_origins).collect()
 }
@@ -138,7 +138,7 @@ fn own_origins(names: Vec<BenchmarkName>) -> BTreeMap<BenchmarkName, BTreeSet<Or
 /// Returns the number of other benchmarks that publish the same column, and the warning.
 fn overlap(
     name: &BenchmarkName,
-    origins: &BTreeMap<BenchmarkName, BTreeSet<Origin>>,
+    origins: &BTreeMap<BenchmarkName, BTreeSet<ColumnOrigin>>,
 ) -> Option<(i64, ErrorReport)> {
     let own = origins.get(name)?;
     let others = origins.iter();

@@ -4,11 +4,11 @@ use super::triggers;
 use crate::engines::benchmark::consent::ConsentRelation;
 use crate::engines::benchmark::name::BenchmarkName;
 use crate::error::benchmark as errors;
-use crate::pg::catalog::lookup::{self, Name};
+use crate::pg::catalog::lookup::{self, RelationName};
 use crate::pg::catalog::{columns, constraints, quote_ident};
 use crate::pg::query;
 use crate::pg::transaction::subtransaction::attempt;
-use crate::pg::trees::column_origin::Origin;
+use crate::pg::trees::column_origin::ColumnOrigin;
 use pgrx::pg_sys::{self, Oid, panic::ErrorReport};
 use std::collections::BTreeSet;
 
@@ -44,7 +44,7 @@ pub fn contradictions(
 /// Returns the statement for a view of each person's latest answer. Among equally late ones, a no comes first.
 pub fn latest_answers(consent: &ConsentRelation) -> String {
     let table = &consent.relation;
-    let view = Name::new(
+    let view = RelationName::new(
         &table.name.schema,
         &format!("latest_{}", table.name.relation),
     );
@@ -95,7 +95,7 @@ pub fn unwatched_table(name: &BenchmarkName, consent: &ConsentRelation) -> Optio
             .find(|id| read.contains(id))?;
         Some(errors::unwatched_consent(
             &name.view(),
-            &Name::of(table)?.to_string(),
+            &RelationName::of(table)?.to_string(),
             &column,
         ))
     })
@@ -106,7 +106,7 @@ pub fn unwatched_table(name: &BenchmarkName, consent: &ConsentRelation) -> Optio
 pub fn nobody_consents(
     name: &BenchmarkName,
     consent: &ConsentRelation,
-    values: &BTreeSet<Origin>,
+    values: &BTreeSet<ColumnOrigin>,
 ) -> Option<ErrorReport> {
     let names = [name.schema.as_str().into(), name.table.as_str().into()];
     let (category, k): (String, i64) = name
@@ -114,7 +114,7 @@ pub fn nobody_consents(
         .pop()?;
     // The owner may have no right to read the registry, or a table behind a view.
     let holds = |find: &dyn Fn() -> Vec<bool>| attempt(find).is_ok_and(|found| found == [true]);
-    let has_rows = |table: Name| {
+    let has_rows = |table: RelationName| {
         holds(&|| {
             query::values(
                 &format!("SELECT true FROM {table} OFFSET {} LIMIT 1", k - 1),
@@ -124,7 +124,7 @@ pub fn nobody_consents(
     };
     let mut tables = values
         .iter()
-        .filter_map(|(table, _)| Name::of((*table).into()));
+        .filter_map(|(table, _)| RelationName::of((*table).into()));
     (!holds(&|| query::values(IS_OF_MODULE, &names)) && tables.any(has_rows)).then(|| {
         errors::nobody_consents(&name.view(), &consent.relation.name.to_string(), &category)
     })

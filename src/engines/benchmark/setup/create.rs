@@ -1,11 +1,11 @@
 //! Creates a benchmark: its tables, its definition, its triggers, and the view that readers use.
 
-use super::definition::Definition;
+use super::definition::BenchmarkDefinition;
 use super::source::{FIXED, SourceColumns};
-use super::triggers::{self, Purpose, Watched};
+use super::triggers::{self, CreatePurpose, Watched};
 use super::{checks, search_path, tenant, views};
 use crate::attachment::locks::SetupLocks;
-use crate::attachment::{check, remembered, side_tables, table::Table};
+use crate::attachment::{check, side_tables, stored_rules, table::Table};
 use crate::engines::benchmark::accuracy::totals;
 use crate::engines::benchmark::changes::report;
 use crate::engines::benchmark::compat::{Layout, MIGRATIONS};
@@ -23,7 +23,7 @@ use crate::{error, settings};
 use pgrx::PgRelation;
 use pgrx::prelude::*;
 
-pub fn create(definition: &Definition) {
+pub fn create(definition: &BenchmarkDefinition) {
     check(definition);
     let (schema, table) = BenchmarkName::parse(definition.name);
     let consent = definition.consent.unwrap_or_else(|| {
@@ -53,7 +53,7 @@ pub fn create(definition: &Definition) {
         table,
     };
     require_available(&name);
-    if definition.purpose == Purpose::Publish {
+    if definition.purpose == CreatePurpose::Publish {
         let watched: Vec<_> = tables.iter().map(|table| table.oid).collect();
         locks(&name, &watched).acquire();
     }
@@ -61,7 +61,7 @@ pub fn create(definition: &Definition) {
     RoleSwitch::restricted(catalog::owner(&consent)).run(|| {
         columns.require_category(&consent, definition.category);
         let source = SourceColumns::of(definition.source, FIXED);
-        let definition = &Definition {
+        let definition = &BenchmarkDefinition {
             has_series: source.has_series(&definition.dimensions),
             ..definition.clone()
         };
@@ -123,7 +123,7 @@ pub fn create(definition: &Definition) {
                 // People may have withdrawn while a trigger was missing.
                 query::execute_ddl(&name.sql(report::SUSPEND));
             }
-            if definition.purpose == Purpose::Publish {
+            if definition.purpose == CreatePurpose::Publish {
                 checks::warn_at_creation(&name, tables.iter().map(|table| table.oid));
             }
         });
@@ -186,7 +186,7 @@ pub fn refuse(argument: &str, value: &dyn ToString, wanted: &str) -> ! {
     error::raise(error::benchmark::bad_argument(argument, &value, wanted))
 }
 
-fn check(definition: &Definition) {
+fn check(definition: &BenchmarkDefinition) {
     check_grouping(&definition.dimensions, definition.k);
     if definition.band < 1 {
         refuse("band", &definition.band, "1 or more");
@@ -246,7 +246,7 @@ fn require_one_spelling(relation: pg_sys::Oid, column: &str) {
 
 /// Returns the consent table, and then the other watched tables.
 fn tables_beside(
-    definition: &Definition,
+    definition: &BenchmarkDefinition,
     consent: &PgRelation,
     subject: &str,
     id_type: IdType,
@@ -258,9 +258,13 @@ fn tables_beside(
 }
 
 /// Checks a consent view. Returns the watched tables, first those that the view reads.
-fn tables_under_view(definition: &Definition, view: &PgRelation, id_type: IdType) -> Vec<Watched> {
+fn tables_under_view(
+    definition: &BenchmarkDefinition,
+    view: &PgRelation,
+    id_type: IdType,
+) -> Vec<Watched> {
     check::require_that(view.oid(), |check| consent::check_view(check, check.table));
-    let read = rewrite::under_view(view.oid());
+    let read = rewrite::relations_of_view(view.oid());
     let mut tables = watched(definition, view, id_type);
     tables.sort_by_key(|table| !read.contains(&table.oid));
     if !tables.iter().any(|table| read.contains(&table.oid)) {
@@ -283,7 +287,11 @@ fn find_watched(name: &str) -> Option<pg_sys::Oid> {
 }
 
 /// Returns the tables that `watch` names.
-fn watched(definition: &Definition, consent: &PgRelation, id_type: IdType) -> Vec<Watched> {
+fn watched(
+    definition: &BenchmarkDefinition,
+    consent: &PgRelation,
+    id_type: IdType,
+) -> Vec<Watched> {
     let mut tables = Vec::new();
     for (name, subject) in definition.watch.iter().flatten() {
         let missing = || error::raise(error::benchmark::no_such_table(name));
@@ -344,7 +352,7 @@ pub fn drop(name: &str) {
     name.owner_switch().run(|| {
         triggers::drop_all(&name, |_| true);
         let definition = format!("{}_benchmark", name.table);
-        remembered::forget_partner(&lookup::Name::new(&name.schema, &definition));
+        stored_rules::forget_partner(&lookup::RelationName::new(&name.schema, &definition));
         let view = name.oid("").and_then(Table::of);
         query::execute_ddl(&name.sql("DROP VIEW IF EXISTS <view>, <source>"));
         if name.own_consent_view().is_some() {
@@ -352,7 +360,7 @@ pub fn drop(name: &str) {
         }
         query::execute_ddl(&name.sql(&format!("DROP TABLE IF EXISTS <{}>", TABLES.join(">, <"))));
         if let Some(view) = view {
-            totals::VERDICTS.forget(&view);
+            totals::VERDICTS.delete_finding(&view);
         }
     });
 }

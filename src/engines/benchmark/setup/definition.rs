@@ -1,7 +1,7 @@
 //! The definition of a benchmark. It is the one row of `<name>_benchmark`, and also that table's column defaults, which
 //! outlast TRUNCATE and a schema-only dump.
 
-use super::triggers::Purpose;
+use super::triggers::CreatePurpose;
 use crate::engines::benchmark::changes::rest;
 use crate::engines::benchmark::name::{BenchmarkName, with_part};
 use crate::engines::benchmark::reading::figures;
@@ -17,7 +17,7 @@ use std::collections::BTreeMap;
 
 /// The arguments of `create_benchmark`.
 #[derive(Clone)]
-pub struct Definition<'a> {
+pub struct BenchmarkDefinition<'a> {
     pub name: &'a str,
     pub source: &'a str,
     pub dimensions: Vec<String>,
@@ -31,7 +31,7 @@ pub struct Definition<'a> {
     pub band: i32,
     /// The source has the column `series`.
     pub has_series: bool,
-    pub purpose: Purpose,
+    pub purpose: CreatePurpose,
 }
 
 const IS_OTHER: &str = "
@@ -51,7 +51,7 @@ ALTER TABLE <blocks> ALTER members TYPE <id>[] USING members::text[]::<id>[];
 ALTER TABLE <queue> ALTER subject TYPE <id> USING subject::text::<id>;
 ALTER TABLE <withdrawn> ALTER subject TYPE <id> USING subject::text::<id>";
 
-impl Definition<'_> {
+impl BenchmarkDefinition<'_> {
     /// Returns to what the values of a bounded measure are rounded.
     pub fn step(&self) -> Option<f64> {
         Some(figures::step(self.minimum?, self.maximum?))

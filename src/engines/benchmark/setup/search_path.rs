@@ -25,7 +25,7 @@ SELECT (SELECT answer FROM <answers> AS answer LIMIT 1), (SELECT source FROM <so
 pub fn check_replaced(name: &BenchmarkName, view: Oid) {
     if name
         .oid(SOURCE)
-        .is_some_and(|source| source != view && rewrite::under_view(source).contains(&view))
+        .is_some_and(|source| source != view && rewrite::relations_of_view(source).contains(&view))
     {
         name.owner_switch().run(|| require_none(name));
     }
@@ -35,7 +35,7 @@ pub fn check_replaced(name: &BenchmarkName, view: Oid) {
 pub fn require_none(name: &BenchmarkName) {
     let views = name
         .oid(SOURCE)
-        .map(rewrite::under_view)
+        .map(rewrite::relations_of_view)
         .unwrap_or_default();
     let remedies = Snapshot::Latest.run(|| query::values::<String>(REMEDIES, &[views.into()]));
     if remedies.is_empty() {

@@ -2,7 +2,7 @@
 
 use crate::engines::benchmark::series;
 use crate::error::{self, benchmark as errors};
-use crate::pg::catalog::{lookup::Name, quote_ident, types::PgType};
+use crate::pg::catalog::{lookup::RelationName, quote_ident, types::PgType};
 use crate::pg::query::{self, Unpinned};
 use crate::pg::transaction::subtransaction::{attempt, sql_error_code};
 use pgrx::pg_sys::panic::ErrorReport;
@@ -23,8 +23,8 @@ impl SourceColumns {
     pub fn of(source: &str, fixed: [&'static str; 3]) -> SourceColumns {
         let statement = format!("SELECT * FROM (\n{source}\n) AS source LIMIT 0");
         let describe = || query::columns(Unpinned(&statement));
-        let is_name = Name::parse(source)
-            .or(Name::parse(&format!("schema.{source}")))
+        let is_name = RelationName::parse(source)
+            .or(RelationName::parse(&format!("schema.{source}")))
             .is_some();
         let is_syntax = |failure| sql_error_code(&failure) == PgSqlErrorCode::ERRCODE_SYNTAX_ERROR;
         if is_name && attempt(describe).is_err_and(is_syntax) {

@@ -37,7 +37,7 @@ pub fn require_same(view: &str, former: &BTreeSet<String>, present: &BTreeSet<St
 /// in its place a schema with tables of the same names.
 pub fn require_own(view: &str, source: Option<Oid>, path: &[String]) {
     let read = query::values(READ, &[source.into()]).into_iter();
-    let read: Vec<_> = read.filter_map(lookup::Name::of).collect();
+    let read: Vec<_> = read.filter_map(lookup::RelationName::of).collect();
     let schemas: BTreeSet<_> = read.iter().map(|table| &table.schema).collect();
     for theirs in schemas.iter().filter(|schema| !path.contains(schema)) {
         let replaces = |own: &&String| {

@@ -11,7 +11,7 @@ use pgrx::{PgRelation, pg_sys};
 
 /// Why a benchmark is created.
 #[derive(Clone, Copy, PartialEq)]
-pub enum Purpose {
+pub enum CreatePurpose {
     Publish,
     /// The caller rolls the benchmark back. It gets no triggers, because creating them would block writers.
     DryRun,
@@ -45,7 +45,7 @@ impl Watched {
 /// Returns the benchmark that an attachment reports to.
 fn benchmark_of(attachment: &Attachment) -> Option<(BenchmarkName, &Benchmark)> {
     let spec = attachment.typed::<Benchmark>()?;
-    let view = attachment.table.beside(&spec.schema, &spec.name);
+    let view = attachment.table.name_in_schema(&spec.schema, &spec.name);
     let (schema, table) = (view.schema, view.relation);
     Some((BenchmarkName { schema, table }, spec))
 }
@@ -93,7 +93,7 @@ pub fn consent_columns(table: &PgRelation) -> consent::Columns {
 /// was missing, disabled or about another column. The first table is the consent table, or one behind the consent view.
 pub fn create(
     category: &str,
-    purpose: Purpose,
+    purpose: CreatePurpose,
     consent: &consent::Columns,
     name: &BenchmarkName,
     tables: &[Watched],
@@ -122,8 +122,8 @@ pub fn create(
             enabled_column: renamed(&consent.enabled, "enabled"),
         };
         has_missed |= !has_reported(watched, name);
-        check::require(watched.oid, &spec);
-        if purpose == Purpose::Publish {
+        check::require_valid(watched.oid, &spec);
+        if purpose == CreatePurpose::Publish {
             store::write(watched.oid, &spec);
         }
     }

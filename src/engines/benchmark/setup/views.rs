@@ -1,7 +1,7 @@
 //! Creates the two views of a benchmark: its source, and the published figures.
 
-use super::definition::Definition;
-use crate::attachment::options::{self, Known};
+use super::definition::BenchmarkDefinition;
+use crate::attachment::options::{self, OptionDefinition};
 use crate::engines::benchmark::consent;
 use crate::engines::benchmark::name::{BenchmarkName, SOURCE};
 use crate::engines::benchmark::options::OPTIONS;
@@ -22,7 +22,7 @@ WHERE c.oid = $1 AND acl.privilege_type = 'SELECT' AND acl.grantee <> c.relowner
 /// operator once, follows renames and dumps it. `types` are those of the subject, the time and the value. Returns true
 /// if the view is new or has changed.
 pub fn create_source(
-    definition: &Definition,
+    definition: &BenchmarkDefinition,
     name: &BenchmarkName,
     (consent, columns): (&str, &consent::Columns),
     types: &[pg_sys::Oid],
@@ -137,7 +137,11 @@ fn view_text(view: pg_sys::Oid) -> Option<String> {
 
 /// Creates the view that is read. It calls a function, so that neither EXPLAIN nor a condition of a reader's own sees
 /// the tables, and so that it goes when the extension goes. Its readers and options stay. Default privileges admit no guests.
-pub fn create_published(name: &BenchmarkName, definition: &Definition, types: &[pg_sys::Oid]) {
+pub fn create_published(
+    name: &BenchmarkName,
+    definition: &BenchmarkDefinition,
+    types: &[pg_sys::Oid],
+) {
     let label = definition.label_columns();
     let columns = label.iter().zip(types).map(|(name, type_oid)| {
         let (key, column) = (quote_literal(name), quote_ident(name));
@@ -158,7 +162,7 @@ pub fn create_published(name: &BenchmarkName, definition: &Definition, types: &[
     };
     let former = name.oid("");
     let former_readers = former.map(|_| readers(true));
-    let stored = |option: &Known| options::stored(former?, option.name);
+    let stored = |option: &OptionDefinition| options::stored(former?, option.name);
     let former_options = OPTIONS.each_ref().map(stored);
     replace(&name.view(), &query);
     if let Some(view) = name.oid("").filter(|view| Some(*view) != former) {

@@ -5,14 +5,14 @@ use super::discovery::Discovery;
 use super::found;
 use super::logged_rows::LoggedRows;
 use super::notes::ErasureNote;
-use super::row_history::{RowHistory, RowVersion, history_at};
+use super::row_history::{HistoryVersion, RowHistory, history_at};
 use super::unique_values::{self, ValuePeriod};
 use crate::attachment::argument;
 use crate::engines::audit::log_copies::logged_table::NOW;
 use crate::engines::person::map::case::Takes;
 use crate::engines::person::map::foreign_keys::{ColumnRef, ForeignKeys};
 use crate::engines::person::map::link::Link;
-use crate::engines::person::map::search::{self, Person, Value, Values};
+use crate::engines::person::map::search::{self, LinkValue, Person, ValuesByLink};
 use crate::engines::person::spec::{Holds, Id};
 use crate::pg::catalog::quote_ident;
 use crate::pg::owner_rights::as_owner;
@@ -33,27 +33,27 @@ pub enum Holder {
 enum ParentState {
     Known(Holder),
     /// It had these values in these links.
-    Refers(Vec<(usize, Value)>),
+    Refers(Vec<(usize, LinkValue)>),
 }
 
 pub struct Attribution<'a> {
     discovery: &'a Discovery<'a>,
-    values: &'a Values,
+    values: &'a ValuesByLink,
     /// The key of the table of people.
     people: &'a ColumnRef,
     existing: RefCell<HashMap<String, bool>>,
     /// For each link to owned rows, the values to which another person's row refers too.
-    shared: Vec<OnceCell<HashSet<Value>>>,
+    shared: Vec<OnceCell<HashSet<LinkValue>>>,
     /// For each link, the parent rows that have had its values.
-    periods: Vec<OnceCell<HashMap<Value, Vec<ValuePeriod>>>>,
+    periods: Vec<OnceCell<HashMap<LinkValue, Vec<ValuePeriod>>>>,
     /// The time at which each value of a link was noted, if the erasure runs later than the deletion.
-    noted_at: HashMap<(usize, &'a Value), i64>,
+    noted_at: HashMap<(usize, &'a LinkValue), i64>,
 }
 
 impl<'a> Attribution<'a> {
     pub fn new(
         discovery: &'a Discovery<'a>,
-        values: &'a Values,
+        values: &'a ValuesByLink,
         people: &'a ColumnRef,
         notes: &[&'a ErasureNote],
     ) -> Attribution<'a> {
@@ -90,7 +90,7 @@ impl<'a> Attribution<'a> {
         link_index: usize,
         rows: &LoggedRows,
         history: &'l RowHistory,
-    ) -> Vec<&'l RowVersion> {
+    ) -> Vec<&'l HistoryVersion> {
         let link = &self.discovery.links[link_index];
         let last = history
             .values(&rows.column_indexes(&link.columns()))
@@ -108,7 +108,7 @@ impl<'a> Attribution<'a> {
             return history.versions.iter().collect();
         }
         // While a new column was still empty, the column that it replaced said whose the row was.
-        let replaced = |version: &RowVersion| {
+        let replaced = |version: &HistoryVersion| {
             let former = self
                 .links_of(rows)
                 .filter(|(_, one)| one.ended.is_some() && rows.applies(one, version.moment));
@@ -116,7 +116,7 @@ impl<'a> Attribution<'a> {
                 .map(|(other, _)| self.holder_of(other, rows, version))
                 .max()
         };
-        let is_taken = |version: &&RowVersion| match self.holder_of(link_index, rows, version) {
+        let is_taken = |version: &&HistoryVersion| match self.holder_of(link_index, rows, version) {
             Holder::Nobody => match replaced(version) {
                 Some(holder) => holder != Holder::Other,
                 None => rows.applies(link, version.moment),
@@ -132,7 +132,12 @@ impl<'a> Attribution<'a> {
     }
 
     /// Returns the one whom a link names before or after a change. So the entry that hands a row to the person is the person's.
-    pub fn holder_of(&self, link_index: usize, rows: &LoggedRows, version: &RowVersion) -> Holder {
+    pub fn holder_of(
+        &self,
+        link_index: usize,
+        rows: &LoggedRows,
+        version: &HistoryVersion,
+    ) -> Holder {
         let indexes = rows.column_indexes(&self.discovery.links[link_index].columns());
         let mut values: Vec<_> = version.values(&indexes).into_iter().flatten().collect();
         values.dedup();
@@ -157,7 +162,7 @@ impl<'a> Attribution<'a> {
         })
     }
 
-    fn names_other(&self, link_index: usize, value: &Value) -> bool {
+    fn names_other(&self, link_index: usize, value: &LinkValue) -> bool {
         !self.is_found(link_index, value)
             && self.stranger(&self.discovery.links[link_index], value) == Holder::Other
     }
@@ -169,13 +174,13 @@ impl<'a> Attribution<'a> {
         })
     }
 
-    fn is_found(&self, link_index: usize, value: &Value) -> bool {
+    fn is_found(&self, link_index: usize, value: &LinkValue) -> bool {
         self.values[link_index].contains(value)
             || self.discovery.found[link_index].spellings.contains(value)
     }
 
     /// Follows a value up through its parents, as they were at a time.
-    fn holder(&self, link_index: usize, value: Value, moment: i64) -> Holder {
+    fn holder(&self, link_index: usize, value: LinkValue, moment: i64) -> Holder {
         let mut holder = Holder::Nobody;
         let mut seen = HashSet::new();
         let mut open = vec![(link_index, value)];
@@ -206,7 +211,7 @@ impl<'a> Attribution<'a> {
     }
 
     /// Checks whether a new primary key of the parent or the people may have given the value to another row since a time.
-    fn meant_another_row(&self, link: &Link, value: &Value, moment: i64) -> bool {
+    fn meant_another_row(&self, link: &Link, value: &LinkValue, moment: i64) -> bool {
         let rows = self.discovery.rows_above(link, self.people.table);
         rows.filter(|rows| rows.has_new_key_since(moment))
             .is_some_and(|rows| {
@@ -215,7 +220,7 @@ impl<'a> Attribution<'a> {
     }
 
     /// Judges a value that does not lead to the person.
-    fn stranger(&self, link: &Link, value: &Value) -> Holder {
+    fn stranger(&self, link: &Link, value: &LinkValue) -> Holder {
         let exists = || {
             let mut known = self.existing.borrow_mut();
             *known
@@ -230,7 +235,7 @@ impl<'a> Attribution<'a> {
     }
 
     /// Returns `None` if the logs say nothing of the parent at that time. It then counts as its last person's.
-    fn parent_at(&self, link_index: usize, value: &Value, moment: i64) -> Option<ParentState> {
+    fn parent_at(&self, link_index: usize, value: &LinkValue, moment: i64) -> Option<ParentState> {
         let link = &self.discovery.links[link_index];
         link.parent.as_ref()?;
         let mut unlogged = self.discovery.unlogged.values();
@@ -306,14 +311,14 @@ impl<'a> Attribution<'a> {
         }
     }
 
-    fn is_shared(&self, link_index: usize, value: &Value) -> bool {
+    fn is_shared(&self, link_index: usize, value: &LinkValue) -> bool {
         self.shared[link_index]
             .get_or_init(|| self.read_shared(link_index))
             .contains(value)
     }
 
     /// Returns the keys of the owned rows to which a live row of another person refers.
-    fn read_shared(&self, link_index: usize) -> HashSet<Value> {
+    fn read_shared(&self, link_index: usize) -> HashSet<LinkValue> {
         let links = self.discovery.links;
         let owned = &links[link_index];
         let condition = |link: &Link, link_index: usize| {
@@ -351,7 +356,7 @@ impl<'a> Attribution<'a> {
                     search::any_of(own.map(|(link_index, link)| condition(link, link_index))),
                 );
             shared.extend(as_owner(first.table.owner, || {
-                query::values::<Value>(&sql, &[])
+                query::values::<LinkValue>(&sql, &[])
             }));
         }
         shared
@@ -359,7 +364,7 @@ impl<'a> Attribution<'a> {
 }
 
 /// Returns the key that the entries of the person or the parent have, if the link refers to the primary key.
-pub fn key_of(rows: &LoggedRows, link: &Link, value: &Value) -> Option<String> {
+pub fn key_of(rows: &LoggedRows, link: &Link, value: &LinkValue) -> Option<String> {
     let Some(parent) = &link.parent else {
         return Some(value.concat());
     };

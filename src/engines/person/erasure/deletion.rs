@@ -58,7 +58,7 @@ backend_state! {
 
 /// Notes a person whose row was just deleted. `old` returns a column of that row.
 pub fn note(source: DeletedFrom, old: impl Fn(&str) -> Option<String>) {
-    let by = transaction::current();
+    let by = transaction::current_subtransaction();
     if NOTED.with_borrow(|noted| noted.transaction != transaction::id()) {
         NOTED.set(DeletedPeople {
             transaction: transaction::id(),
@@ -172,7 +172,7 @@ fn erase(source: &DeletedFrom, mut deleted: Vec<Deleted>) {
     deleted.retain(|one| !present.contains(&one.id));
     let links = job::links(source.people);
     let mut job = Job::new(&links, people, Reason::Deletion);
-    if let Some(log) = job.log_that(LoggedTable::waits) {
+    if let Some(log) = job.log_that(LoggedTable::defers_erasure) {
         if !notes::exists() {
             crate::error::raise(errors::erasure_waits(&log));
         }

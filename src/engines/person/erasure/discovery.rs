@@ -9,8 +9,10 @@ use crate::engines::audit::log_copies::row_key;
 use crate::engines::audit::log_copies::search::{self as log_search, EntrySearch};
 use crate::engines::person::map::case::Takes;
 use crate::engines::person::map::link::Link;
-use crate::engines::person::map::search::{self, Person, Referenced, Value, Values, Visit};
-use crate::pg::catalog::lookup::Name;
+use crate::engines::person::map::search::{
+    self, LinkValue, Person, Referenced, ValuesByLink, Visit,
+};
+use crate::pg::catalog::lookup::RelationName;
 use crate::pg::owner_rights::as_owner;
 use crate::pg::query;
 use crate::pg::transaction::subtransaction::{attempt, message, sql_error_code};
@@ -75,16 +77,16 @@ pub struct LinkRows {
     /// The rows that go with the person, each with the index of that history.
     pub going: BTreeSet<(String, usize)>,
     /// The last values of these, as entries spell them. They can differ as text from the equal ones of the search.
-    pub spellings: BTreeSet<Value>,
+    pub spellings: BTreeSet<LinkValue>,
 }
 
 pub struct Discovery<'a> {
     pub links: &'a [Link],
     pub reason: Reason,
     /// The tables of the links that have entries.
-    pub tables: HashMap<Name, LoggedRows>,
+    pub tables: HashMap<RelationName, LoggedRows>,
     /// The other tables, of which only the live rows are known.
-    pub unlogged: HashMap<Name, LoggedRows>,
+    pub unlogged: HashMap<RelationName, LoggedRows>,
     /// For each link, its rows.
     pub found: Vec<LinkRows>,
 }
@@ -131,7 +133,7 @@ impl<'a> Discovery<'a> {
     }
 
     /// Completes the values of the `parent` links from the logs.
-    pub fn descend(&mut self, values: &mut Values) {
+    pub fn descend(&mut self, values: &mut ValuesByLink) {
         search::descend_by_level(self.links, values, |visits| self.read_logs(visits));
     }
 
@@ -234,7 +236,7 @@ impl<'a> Discovery<'a> {
 }
 
 /// The entry of an UPDATE may lack the column, so the table says which live rows lead to the person.
-pub fn live_keys(link: &Link, values: &[Value], rows: &LoggedRows) -> BTreeSet<String> {
+pub fn live_keys(link: &Link, values: &[LinkValue], rows: &LoggedRows) -> BTreeSet<String> {
     let condition = search::condition(link, values, &Person::default());
     let sql = format!(
         "SELECT {} FROM {} t WHERE {condition}",
@@ -260,7 +262,12 @@ pub fn meets(link: &Link, history: &RowHistory, condition: &str) -> bool {
 }
 
 /// Checks whether a row's last value is one of `wanted`, and the row meets the link's condition.
-fn is_wanted(link: &Link, wanted: &BTreeSet<Value>, last: &Value, history: &RowHistory) -> bool {
+fn is_wanted(
+    link: &Link,
+    wanted: &BTreeSet<LinkValue>,
+    last: &LinkValue,
+    history: &RowHistory,
+) -> bool {
     let meets = |condition: &String| meets(link, history, condition);
     // A time in a key of several columns has another text in an entry than in its table.
     let is_equal = || {
@@ -276,7 +283,12 @@ fn is_wanted(link: &Link, wanted: &BTreeSet<Value>, last: &Value, history: &RowH
 }
 
 /// Returns the values by which a child refers to the row. `own` are the indexes of the columns that lead to the person.
-fn values_for(child: &Link, rows: &LoggedRows, history: &RowHistory, own: &[usize]) -> Vec<Value> {
+fn values_for(
+    child: &Link,
+    rows: &LoggedRows,
+    history: &RowHistory,
+    own: &[usize],
+) -> Vec<LinkValue> {
     let indexes = rows.column_indexes(&logged_rows::referenced(child));
     let last = |indexes| history.values(indexes).next_back().map(|(value, _)| value);
     if !child.is_owned() {

@@ -3,7 +3,7 @@
 
 use crate::attachment::table::Table;
 use crate::engines::person::map::link::Link;
-use crate::engines::person::map::search::{Value, Values};
+use crate::engines::person::map::search::{LinkValue, ValuesByLink};
 use pgrx::pg_sys::Oid;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeSet, HashMap};
@@ -22,11 +22,11 @@ pub enum KeyOrigin {
 
 /// The keys of a person's rows, by table.
 #[derive(Clone, Default)]
-pub struct FoundKeys(pub HashMap<(Oid, KeyOrigin), BTreeSet<Value>>);
+pub struct FoundKeys(pub HashMap<(Oid, KeyOrigin), BTreeSet<LinkValue>>);
 
 impl FoundKeys {
     /// Takes the values of the `parent` links.
-    pub fn of(links: &[Link], values: Values) -> FoundKeys {
+    pub fn of(links: &[Link], values: ValuesByLink) -> FoundKeys {
         let mut found = FoundKeys::default();
         for (link, values) in links.iter().zip(values) {
             if !values.is_empty()
@@ -38,7 +38,7 @@ impl FoundKeys {
         found
     }
 
-    pub fn add(&mut self, origin: (Oid, KeyOrigin), values: impl IntoIterator<Item = Value>) {
+    pub fn add(&mut self, origin: (Oid, KeyOrigin), values: impl IntoIterator<Item = LinkValue>) {
         self.0.entry(origin).or_default().extend(values);
     }
 
@@ -71,7 +71,7 @@ impl FoundKeys {
     }
 
     /// Adds the keys to the values of the links that refer to them.
-    pub fn pass_to(&self, links: &[Link], values: &mut Values) {
+    pub fn pass_to(&self, links: &[Link], values: &mut ValuesByLink) {
         for (link, values) in links.iter().zip(values) {
             let found = origin(link).and_then(|origin| self.0.get(&origin));
             values.extend(found.into_iter().flatten().cloned());

@@ -2,7 +2,7 @@
 
 use super::job;
 use super::logged_rows::{self, LoggedRows};
-use crate::engines::audit::log_copies::Recorded;
+use crate::engines::audit::log_copies::AuditedTable;
 use crate::engines::person::map::defaults;
 use crate::pg::query;
 use std::collections::{BTreeMap, BTreeSet};
@@ -30,7 +30,7 @@ pub fn missing_indexes() -> BTreeMap<String, BTreeSet<String>> {
                 .collect();
             columns.retain(|column| !link.table.primary_key().contains(&column.name));
             columns.push(link.columns().remove(0));
-            let recorded = Recorded::erasable(link.table.oid).map(|one| one.searchable());
+            let recorded = AuditedTable::erasable(link.table.oid).map(|one| one.searchable());
             for logged in LoggedRows::new(&link.table, recorded.unwrap_or_default(), &links).logs {
                 let log = logged.log();
                 if query::is_true(IS_LARGE, &[log.oid.into()]) {

@@ -6,11 +6,11 @@ use super::discovery::{Discovery, Reason};
 use super::found::{FoundKeys, KeyOrigin};
 use super::logged_rows::LoggedRows;
 use super::notes::ErasureNote;
-use super::row_history::{RowStatus, RowVersion};
+use super::row_history::{HistoryVersion, RowStatus};
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::logged_table::LoggedTable;
 use crate::engines::audit::log_copies::search::{self as log_search, EntrySearch};
-use crate::engines::audit::log_copies::{Recorded, entries, warn_of_kept};
+use crate::engines::audit::log_copies::{AuditedTable, entries, warn_of_kept};
 use crate::engines::person::map;
 use crate::engines::person::map::case::Takes;
 use crate::engines::person::map::foreign_keys::{ColumnRef, ForeignKeys};
@@ -41,7 +41,7 @@ pub fn follows(link: &Link, people: Option<Oid>) -> bool {
 /// Returns the links that lead to a recorded table, and of which an erasure takes rows.
 pub fn links(people: Option<Oid>) -> Vec<Link> {
     let remembered = former::read();
-    if remembered.is_empty() && !Recorded::any_is_erasable() {
+    if remembered.is_empty() && !AuditedTable::any_is_erasable() {
         return Vec::new();
     }
     let mut links = former::merge(map::links(), &remembered, people, |link| {
@@ -49,7 +49,7 @@ pub fn links(people: Option<Oid>) -> Vec<Link> {
     });
     links.retain(|link| link.takes() != Takes::Nothing);
     let has_entries =
-        |link: &&Link| link.ended.is_some() || Recorded::erasable(link.table.oid).is_some();
+        |link: &&Link| link.ended.is_some() || AuditedTable::erasable(link.table.oid).is_some();
     let mut needed =
         HashSet::<Oid>::from_iter(links.iter().filter(has_entries).map(|link| link.table.oid));
     // Another person's row in any table keeps the entries of an owned row that it refers to.
@@ -68,7 +68,7 @@ pub fn links(people: Option<Oid>) -> Vec<Link> {
     // `verify_erasure` needs the keys that lead to entries and rows which the erasure leaves.
     if people.is_some() && !needed.is_empty() {
         let can_stay =
-            |link: &&Link| link.action.is_none() || Recorded::of(link.table.oid).is_some();
+            |link: &&Link| link.action.is_none() || AuditedTable::of(link.table.oid).is_some();
         let children = links.iter().filter(|link| link.parent.is_some());
         needed.extend(children.filter(can_stay).map(|link| link.table.oid));
     }
@@ -91,14 +91,14 @@ pub fn links(people: Option<Oid>) -> Vec<Link> {
 
 /// Returns the logs of a table's erasable recording, which its owner reads.
 pub fn erasable_logs(table: &Table, reason: Reason) -> Vec<LoggedTable> {
-    let read = |recorded: Recorded| {
+    let read = |recorded: AuditedTable| {
         recorded
             .in_each_log()
             .into_iter()
             .filter(LoggedTable::is_in_reach)
             .collect::<Vec<_>>()
     };
-    let recorded = Recorded::erasable(table.oid);
+    let recorded = AuditedTable::erasable(table.oid);
     recorded.map_or_else(Vec::new, |recorded| {
         reason.guard(table, || as_owner(table.owner, || read(recorded)))
     })
@@ -109,7 +109,7 @@ pub fn erasable_logs(table: &Table, reason: Reason) -> Vec<LoggedTable> {
 struct ChosenEntries(BTreeMap<usize, BTreeMap<String, BTreeSet<String>>>);
 
 impl ChosenEntries {
-    fn add<'a>(&mut self, key: &str, versions: impl IntoIterator<Item = &'a RowVersion>) {
+    fn add<'a>(&mut self, key: &str, versions: impl IntoIterator<Item = &'a HistoryVersion>) {
         for version in versions {
             let Some((log, id)) = &version.entry else {
                 continue;
@@ -124,8 +124,8 @@ impl ChosenEntries {
     }
 
     /// Counts the versions that keep their values.
-    fn left_out(&self, key: &str, versions: &[RowVersion]) -> i64 {
-        let is_chosen = |version: &RowVersion| {
+    fn left_out(&self, key: &str, versions: &[HistoryVersion]) -> i64 {
+        let is_chosen = |version: &HistoryVersion| {
             let (log, id) = version.entry.as_ref()?;
             self.0.get(log)?.get(version.key_or(key))?.get(id)
         };

@@ -1,14 +1,14 @@
 //! Groups the entries of a key into the histories of its rows, and works out the values that each entry's row had in the columns
 //! of the map. An INSERT begins a history, even under a key that an earlier row had.
 
-use super::row_history::{RowHistory, RowStatus, RowVersion};
+use super::row_history::{HistoryVersion, RowHistory, RowStatus};
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::entries::{self, BYTES_PER_ENTRY, KeyColumn, LoggedValue};
 use crate::engines::audit::log_copies::logged_table::{DatedColumn, LoggedTable, NOW};
-use crate::engines::audit::log_copies::{Entry, earlier};
+use crate::engines::audit::log_copies::{LogEntry, earlier};
 use crate::engines::person::map::link::Link;
-use crate::engines::person::map::search::Value;
-use crate::pg::limited::Growth;
+use crate::engines::person::map::search::LinkValue;
+use crate::pg::limited::MemoryGrowth;
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::rc::Rc;
@@ -24,7 +24,7 @@ pub struct LoggedRows {
     columns: Vec<KeyColumn>,
     needs_last_values: bool,
     histories: RefCell<HashMap<String, Rc<[RowHistory]>>>,
-    growth: RefCell<Growth>,
+    growth: RefCell<MemoryGrowth>,
 }
 
 /// Returns the columns of its parent to which a link refers.
@@ -77,7 +77,7 @@ impl LoggedRows {
         }
     }
 
-    /// Returns the indexes that columns have in each [`RowVersion`].
+    /// Returns the indexes that columns have in each [`HistoryVersion`].
     pub fn column_indexes(&self, columns: &[DatedColumn]) -> Vec<usize> {
         columns
             .iter()
@@ -147,10 +147,10 @@ impl LoggedRows {
         &self,
         keys: &[String],
         columns: &[DatedColumn],
-    ) -> HashMap<Value, Vec<String>> {
+    ) -> HashMap<LinkValue, Vec<String>> {
         self.read(keys);
         let indexes = self.column_indexes(columns);
-        let mut found = HashMap::<Value, Vec<String>>::new();
+        let mut found = HashMap::<LinkValue, Vec<String>>::new();
         for key in keys {
             for (value, _) in self
                 .histories(key)
@@ -272,7 +272,7 @@ impl LoggedRows {
     /// Keeps the periods of the table's primary keys apart. Each begins with its first row's `earlier` entries.
     fn split_periods(
         &self,
-        entries_by_log: Vec<(usize, Vec<Entry>)>,
+        entries_by_log: Vec<(usize, Vec<LogEntry>)>,
         earlier: earlier::EarlierEntries,
         live: Option<Vec<LoggedValue>>,
     ) -> Vec<RowHistory> {
@@ -314,7 +314,7 @@ impl LoggedRows {
     fn was_replaced(
         &self,
         history: &RowHistory,
-        later: &[(usize, Entry)],
+        later: &[(usize, LogEntry)],
         live: Option<&[LoggedValue]>,
     ) -> bool {
         let next = later.first().and_then(|(_, entry)| entry.moment);
@@ -348,7 +348,7 @@ impl LoggedRows {
     /// A last history that neither an entry ends nor the live row continues gets the status `open`.
     fn split(
         &self,
-        entries: Vec<(usize, Entry)>,
+        entries: Vec<(usize, LogEntry)>,
         live: Option<Vec<LoggedValue>>,
         open: RowStatus,
     ) -> Vec<RowHistory> {
@@ -372,7 +372,7 @@ impl LoggedRows {
             if self.needs_last_values {
                 history.last.add(logged, &entry);
             }
-            history.versions.push(RowVersion {
+            history.versions.push(HistoryVersion {
                 earlier_key: entry.key.as_ref().filter(|_| is_earlier).cloned(),
                 moment: entry.moment.unwrap_or(i64::MIN),
                 is_erased: !entry.has_values(),
@@ -400,7 +400,7 @@ impl LoggedRows {
                 .into_iter()
                 .map(|value| [value.clone(), value])
                 .collect();
-            history.versions.push(RowVersion {
+            history.versions.push(HistoryVersion {
                 entry: None,
                 earlier_key: None,
                 moment: NOW,

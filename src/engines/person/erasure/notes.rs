@@ -3,9 +3,9 @@
 use super::found::{FoundKeys, KeyOrigin};
 use crate::attachment::argument;
 use crate::engines::person::map::as_modules_owner;
-use crate::engines::person::map::search::Value;
-use crate::pg::catalog::lookup::Name;
-use crate::pg::limited::Growth;
+use crate::engines::person::map::search::LinkValue;
+use crate::pg::catalog::lookup::RelationName;
+use crate::pg::limited::MemoryGrowth;
 use crate::pg::query::{self, Uncached};
 use crate::pg::transaction;
 use pgrx::datum::TimestampWithTimeZone;
@@ -51,7 +51,7 @@ pub struct NoteStamp {
 #[derive(Serialize, Deserialize)]
 struct StoredKeys {
     origin: KeyOrigin,
-    values: BTreeSet<Value>,
+    values: BTreeSet<LinkValue>,
     is_shared: bool,
     /// An element with a stamp has no values.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -88,7 +88,7 @@ AND NOT EXISTS (SELECT FROM community_state.erasure WHERE (people, id) = ($3::re
 
 /// The table is missing before ALTER EXTENSION UPDATE, and in a restored dump of an earlier release.
 pub fn exists() -> bool {
-    crate::state::has("erasure")
+    crate::state::has_table("erasure")
 }
 
 pub fn is_due() -> bool {
@@ -104,7 +104,7 @@ pub fn write(people: Oid, id: &str, parents: FoundKeys, kind: NoteKind) {
             origin: KeyOrigin::Outliving,
             values: BTreeSet::new(),
             is_shared: false,
-            stamp: Name::of(people).map(|name| NoteStamp {
+            stamp: RelationName::of(people).map(|name| NoteStamp {
                 table: name.to_string(),
                 at: transaction::clock(),
             }),
@@ -152,7 +152,7 @@ pub fn read(person: Option<(Oid, &str)>) -> Vec<ErasureNote> {
         return Vec::new();
     }
     let (people, id) = person.unzip();
-    let mut growth = Growth::default();
+    let mut growth = MemoryGrowth::default();
     as_modules_owner(|| {
         query::rows(READ, &[people.into(), id.into()], |row| {
             let (mut parents, mut shared) = (FoundKeys::default(), FoundKeys::default());

@@ -6,7 +6,7 @@ use crate::attachment::finding::Finding;
 use crate::attachment::fix::{self, Fix};
 use crate::attachment::table::Table;
 use crate::attachment::trigger;
-use crate::engines::audit::log_copies::Recorded;
+use crate::engines::audit::log_copies::AuditedTable;
 use crate::engines::person::map::case::{LinkCase, Takes};
 use crate::engines::person::map::link::Link;
 use crate::engines::person::map::{self, defaults};
@@ -38,10 +38,10 @@ pub fn findings() -> Vec<Finding> {
 
 fn finding(link: &Link, people: &Table) -> Option<Finding> {
     let table = &link.table;
-    let log = Recorded::erasable(table.oid)?.log()?;
+    let log = AuditedTable::erasable(table.oid)?.log()?;
     let owns_log = catalog::has_privileges_of(table.owner, log.owner);
     if owns_log && job::follows(link, Some(people.oid))
-        || !table.is_callers() && !people.is_callers()
+        || !table.is_owned_by_caller() && !people.is_owned_by_caller()
     {
         return None;
     }

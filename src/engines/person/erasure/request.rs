@@ -5,7 +5,7 @@ use super::found::FoundKeys;
 use super::job::{self, Job};
 use super::notes::{self, ErasureNote, NoteKind};
 use crate::attachment::table::Table;
-use crate::attachment::{remembered, store};
+use crate::attachment::{store, stored_rules};
 use crate::engines::audit::log_copies::logged_table::LoggedTable;
 use crate::engines::person::export;
 use crate::engines::person::map::defaults;
@@ -13,7 +13,7 @@ use crate::engines::person::map::foreign_keys::ColumnRef;
 use crate::engines::person::map::search::{self, Person};
 use crate::engines::person::spec::People;
 use crate::error::{self, person as errors};
-use crate::pg::catalog::lookup::Name;
+use crate::pg::catalog::lookup::RelationName;
 use crate::pg::{catalog, transaction};
 use pgrx::pg_sys::Oid;
 
@@ -23,7 +23,7 @@ pub fn erase_person(people: Oid, id: &str) -> Vec<(String, i64, i64)> {
     let key = defaults::key_of(people).unwrap_or_default();
     let links = job::links(Some(people));
     let mut job = Job::new(&links, key.clone(), Reason::Request);
-    if let Some(log) = job.log_that(LoggedTable::is_held) {
+    if let Some(log) = job.log_that(LoggedTable::is_on_hold) {
         error::raise(errors::held(&log));
     }
     let id = person.ids.concat();
@@ -80,8 +80,8 @@ fn follow_table_name(note: &ErasureNote) {
     let noted_name = note
         .stamp
         .as_ref()
-        .and_then(|stamp| Name::parse(&stamp.table));
-    for name in Name::of(note.people).into_iter().chain(noted_name) {
+        .and_then(|stamp| RelationName::parse(&stamp.table));
+    for name in RelationName::of(note.people).into_iter().chain(noted_name) {
         let table = name.find_table();
         if let Some(successor) = table.filter(|table| store::has::<People>(*table)) {
             // A live row with this id in the new table may be another person.
@@ -92,7 +92,8 @@ fn follow_table_name(note: &ErasureNote) {
         }
         // `status()` reports `rule_lost`, or will do so if the table is created again.
         let is_recent = note.erased_at.into_inner() > transaction::start() - THIRTY_DAYS;
-        if (table.is_some() || is_recent) && !remembered::definitions::<People>(&name).is_empty() {
+        if (table.is_some() || is_recent) && !stored_rules::definitions::<People>(&name).is_empty()
+        {
             return;
         }
     }
@@ -125,7 +126,7 @@ fn search_table(noted: &[ErasureNote]) {
     let links = job::links(declared);
     let mut job = Job::new(&links, key, reason);
     job.notes = &noted;
-    if job.log_that(LoggedTable::is_held).is_some() {
+    if job.log_that(LoggedTable::is_on_hold).is_some() {
         return;
     }
     let person = Person {

@@ -2,10 +2,10 @@
 
 use crate::engines::audit::log_copies::entries::{KeyColumn, LastValues, LoggedValue};
 use crate::engines::audit::log_copies::logged_table::NOW;
-use crate::engines::person::map::search::Value;
+use crate::engines::person::map::search::LinkValue;
 
 /// One entry of a row, or the live row after its last entry.
-pub struct RowVersion {
+pub struct HistoryVersion {
     /// The index of the entry's log among those of the table, and the entry's id.
     pub entry: Option<(usize, String)>,
     /// The key that the entry has, if that is one of a former primary key.
@@ -16,9 +16,9 @@ pub struct RowVersion {
     pub(super) columns: Vec<[LoggedValue; 2]>,
 }
 
-impl RowVersion {
+impl HistoryVersion {
     /// Returns the value of some columns before and after the change, where all are known and none is NULL.
-    pub fn values(&self, indexes: &[usize]) -> [Option<Value>; 2] {
+    pub fn values(&self, indexes: &[usize]) -> [Option<LinkValue>; 2] {
         [0, 1].map(|side| {
             indexes
                 .iter()
@@ -59,7 +59,7 @@ pub enum RowStatus {
 /// The versions of one row, for the time in which it had one key.
 #[derive(Default)]
 pub struct RowHistory {
-    pub versions: Vec<RowVersion>,
+    pub versions: Vec<HistoryVersion>,
     pub status: RowStatus,
     /// The first entry inserted the row, or gave it this key.
     pub has_logged_start: bool,
@@ -90,7 +90,7 @@ impl RowHistory {
     }
 
     /// Returns the values that some columns have had, the oldest first, each with the time of its version.
-    pub fn values(&self, indexes: &[usize]) -> impl DoubleEndedIterator<Item = (Value, i64)> {
+    pub fn values(&self, indexes: &[usize]) -> impl DoubleEndedIterator<Item = (LinkValue, i64)> {
         self.versions.iter().flat_map(|version| {
             version
                 .values(indexes)
@@ -101,7 +101,7 @@ impl RowHistory {
     }
 
     /// Returns the values that the versions just before and after a time show. They differ only across a gap of the recording.
-    pub fn values_at(&self, indexes: &[usize], moment: i64) -> Vec<Value> {
+    pub fn values_at(&self, indexes: &[usize], moment: i64) -> Vec<LinkValue> {
         let next = self
             .versions
             .iter()

@@ -6,7 +6,7 @@ use super::logged_rows::{self, LoggedRows};
 use crate::engines::audit::log_copies::search::{self as log_search, EntrySearch};
 use crate::engines::person::map::foreign_keys::ForeignKeys;
 use crate::engines::person::map::link::Link;
-use crate::engines::person::map::search::{self, Value};
+use crate::engines::person::map::search::{self, LinkValue};
 use crate::engines::person::spec::Holds;
 use std::collections::{BTreeSet, HashMap, HashSet};
 
@@ -24,7 +24,7 @@ pub fn periods(
     rows: &LoggedRows,
     link: &Link,
     keys: &[String],
-) -> HashMap<Value, Vec<ValuePeriod>> {
+) -> HashMap<LinkValue, Vec<ValuePeriod>> {
     rows.read(keys);
     let indexes = rows.column_indexes(&logged_rows::referenced(link));
     let mut all = HashMap::<_, Vec<ValuePeriod>>::new();
@@ -67,7 +67,7 @@ pub fn period_at(
 }
 
 /// Returns the keys of the parent `rows` that have one of a link's values, in their table or in an entry.
-pub fn keys_with(rows: &LoggedRows, link: &Link, values: &[Value]) -> Vec<String> {
+pub fn keys_with(rows: &LoggedRows, link: &Link, values: &[LinkValue]) -> Vec<String> {
     let wanted = EntrySearch {
         logs: &rows.logs,
         column: logged_rows::referenced(link).into_iter().next(),
@@ -80,7 +80,7 @@ pub fn keys_with(rows: &LoggedRows, link: &Link, values: &[Value]) -> Vec<String
         .collect()
 }
 
-fn live_keys(rows: &LoggedRows, link: &Link, values: &[Value]) -> BTreeSet<String> {
+fn live_keys(rows: &LoggedRows, link: &Link, values: &[LinkValue]) -> BTreeSet<String> {
     let columns = logged_rows::referenced(link);
     let Some(column) = columns.first().and_then(|one| rows.table.column(&one.name)) else {
         return BTreeSet::new();
@@ -112,7 +112,7 @@ pub fn taken_since(
     link: &Link,
     children: &LoggedRows,
     keys: &[String],
-) -> HashSet<Value> {
+) -> HashSet<LinkValue> {
     if !is_referenced(parent, link) {
         return HashSet::new();
     }

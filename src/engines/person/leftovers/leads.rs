@@ -9,12 +9,12 @@ use crate::engines::audit::log_copies::search::{self as log_search, EntrySearch}
 use crate::engines::person::erasure::attribution::key_of;
 use crate::engines::person::erasure::discovery::{self, Discovery, Reason};
 use crate::engines::person::erasure::logged_rows::{self, LoggedRows};
-use crate::engines::person::erasure::row_history::{RowHistory, RowVersion, history_at};
+use crate::engines::person::erasure::row_history::{HistoryVersion, RowHistory, history_at};
 use crate::engines::person::erasure::{job, notes, unique_values};
 use crate::engines::person::map::defaults;
 use crate::engines::person::map::foreign_keys::ColumnRef;
 use crate::engines::person::map::link::Link;
-use crate::engines::person::map::search::{self, Person, Value};
+use crate::engines::person::map::search::{self, LinkValue, Person};
 use crate::engines::person::spec::Id;
 use crate::pg::catalog;
 use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
@@ -44,7 +44,7 @@ impl Lead {
 }
 
 /// The index of a link, and a row's value in it.
-type Reference = (usize, Value);
+type LinkReference = (usize, LinkValue);
 
 /// The erasing links of all tables of people.
 pub struct Trails<'a> {
@@ -52,7 +52,7 @@ pub struct Trails<'a> {
     /// For each link, the key of its people.
     pub people: Vec<ColumnRef>,
     /// The time of the last search for each value of a noted person.
-    searched: FxHashMap<Reference, i64>,
+    searched: FxHashMap<LinkReference, i64>,
     /// The time at which the recording of a table of people last ended.
     stopped: FxHashMap<Oid, i64>,
 }
@@ -87,7 +87,7 @@ pub fn with_trails<T>(work: impl FnOnce(&Trails) -> T) -> T {
     })
 }
 
-fn searched_values(links: &[Link], people: &[ColumnRef]) -> FxHashMap<Reference, i64> {
+fn searched_values(links: &[Link], people: &[ColumnRef]) -> FxHashMap<LinkReference, i64> {
     let mut searched = FxHashMap::default();
     for note in notes::read(None) {
         let mut values = search::start(
@@ -181,9 +181,9 @@ impl Trails<'_> {
     fn find_gone(
         &self,
         index: usize,
-        values: Vec<Value>,
-        reused: &HashSet<Value>,
-    ) -> Vec<(Value, Vec<String>)> {
+        values: Vec<LinkValue>,
+        reused: &HashSet<LinkValue>,
+    ) -> Vec<(LinkValue, Vec<String>)> {
         let link = &self.discovery.links[index];
         let (table, columns) = match &link.parent {
             Some(parent) => (parent.table, parent.referenced.clone()),
@@ -239,7 +239,7 @@ impl Trails<'_> {
 
 /// The values by which a parent row is followed.
 #[derive(Clone, Copy)]
-enum Basis {
+enum ParentValues {
     Last,
     /// Those at the time of the child's entry.
     Contemporary,
@@ -248,7 +248,7 @@ enum Basis {
 pub struct GoneParents<'a> {
     trails: &'a Trails<'a>,
     /// The references that no live row answers, with the keys of their rows in the logs.
-    gone: FxHashMap<Reference, Vec<String>>,
+    gone: FxHashMap<LinkReference, Vec<String>>,
 }
 
 impl GoneParents<'_> {
@@ -257,11 +257,11 @@ impl GoneParents<'_> {
         &self,
         rows: &LoggedRows,
         history: &'h RowHistory,
-    ) -> Vec<(&'h RowVersion, Lead)> {
+    ) -> Vec<(&'h HistoryVersion, Lead)> {
         let mut leads = Vec::new();
         for (index, link) in self.trails.links_of(rows) {
             let lead = match self.last_value(rows, history, link, NOW) {
-                Ok(value) => self.follow(vec![(index, value)], history.end(), Basis::Last),
+                Ok(value) => self.follow(vec![(index, value)], history.end(), ParentValues::Last),
                 Err(lead) => lead,
             };
             leads.push((lead, index));
@@ -291,7 +291,7 @@ impl GoneParents<'_> {
                 match self.follow(
                     values.map(|value| (index, value)).collect(),
                     version.moment,
-                    Basis::Contemporary,
+                    ParentValues::Contemporary,
                 ) {
                     Lead::Living => (),
                     Lead::Unknown => leftovers.push((version, Lead::Unknown)),
@@ -303,7 +303,7 @@ impl GoneParents<'_> {
     }
 
     /// Judges a version from before a foreign key moved to another parent, by the links of that time.
-    fn before_move(&self, rows: &LoggedRows, version: &RowVersion) -> Option<Lead> {
+    fn before_move(&self, rows: &LoggedRows, version: &HistoryVersion) -> Option<Lead> {
         let mut references = Vec::new();
         for (index, link) in self.trails.links_of(rows) {
             if rows.applies(link, version.moment) {
@@ -311,7 +311,7 @@ impl GoneParents<'_> {
                 references.extend(values.into_iter().flatten().map(|value| (index, value)));
             }
         }
-        let lead = self.follow(references, version.moment, Basis::Contemporary);
+        let lead = self.follow(references, version.moment, ParentValues::Contemporary);
         lead.is_leftover().then_some(lead)
     }
 
@@ -322,7 +322,7 @@ impl GoneParents<'_> {
         history: &RowHistory,
         link: &Link,
         moment: i64,
-    ) -> Result<Value, Lead> {
+    ) -> Result<LinkValue, Lead> {
         let indexes = rows.column_indexes(&link.columns());
         let last = history
             .versions
@@ -349,7 +349,7 @@ impl GoneParents<'_> {
     }
 
     /// Follows the references of an entry to any depth, and around any circle.
-    fn follow(&self, mut open: Vec<Reference>, moment: i64, basis: Basis) -> Lead {
+    fn follow(&self, mut open: Vec<LinkReference>, moment: i64, basis: ParentValues) -> Lead {
         let mut lead = Lead::Untold;
         let mut seen = FxHashSet::default();
         while let Some(reference) = open.pop() {
@@ -365,10 +365,10 @@ impl GoneParents<'_> {
     /// Judges one reference, and adds those of a parent that is gone to `open`.
     fn step(
         &self,
-        reference: &Reference,
+        reference: &LinkReference,
         moment: i64,
-        basis: Basis,
-        open: &mut Vec<Reference>,
+        basis: ParentValues,
+        open: &mut Vec<LinkReference>,
     ) -> Lead {
         let (index, value) = reference;
         let link = &self.trails.discovery.links[*index];
@@ -426,8 +426,8 @@ impl GoneParents<'_> {
                     continue;
                 }
                 let then = match basis {
-                    Basis::Last => Vec::new(),
-                    Basis::Contemporary => {
+                    ParentValues::Last => Vec::new(),
+                    ParentValues::Contemporary => {
                         history.values_at(&rows.column_indexes(&link.columns()), moment)
                     }
                 };

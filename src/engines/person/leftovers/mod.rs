@@ -20,10 +20,10 @@ use crate::attachment::fix::Fix;
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::{self, entries};
 use crate::error::{self, person as errors};
-use crate::pg::catalog::lookup::Name;
+use crate::pg::catalog::lookup::RelationName;
 use crate::pg::catalog::{self, quote_ident, quote_literal, unpinned};
 use crate::pg::context::with_settings;
-use crate::pg::limited::{Growth, in_scratch_memory};
+use crate::pg::limited::{MemoryGrowth, in_scratch_memory};
 use crate::pg::query::{self, Uncached};
 use crate::pg::rows::spool::{Extent, Spool};
 use crate::pg::transaction::lock_waiters;
@@ -89,16 +89,22 @@ fn count(log: &Table) {
     let mut counts = BTreeMap::new();
     leads::with_trails(|trails| {
         search::with_tables_locked(trails, log, || {
-            let add = |table: &Name, leftovers: Vec<_>| add_counts(&mut counts, table, &leftovers);
+            let add = |table: &RelationName, leftovers: Vec<_>| {
+                add_counts(&mut counts, table, &leftovers)
+            };
             if lock_waiters::unless_blocking(|| search::each_portion(trails, log, add)).is_none() {
                 error::raise(error::batch::search_blocked_session(&log.name.to_string()));
             }
         })
     });
-    CHECK.remember(log, &counts);
+    CHECK.store_finding(log, &counts);
 }
 
-fn add_counts(counts: &mut BTreeMap<String, LeftoverCounts>, table: &Name, leftovers: &[Leftover]) {
+fn add_counts(
+    counts: &mut BTreeMap<String, LeftoverCounts>,
+    table: &RelationName,
+    leftovers: &[Leftover],
+) {
     if !leftovers.is_empty() {
         let departed = leftovers.iter().filter(|one| one.is_departed).count() as i64;
         let sum = counts.entry(table.to_string()).or_default();
@@ -154,7 +160,7 @@ pub fn settle(table_name: &str, settlement: Settlement) -> i64 {
     names.push(table_name.to_owned());
     leads::with_trails(|trails| {
         let tables = &trails.discovery.tables;
-        let mut names = names.iter().filter_map(|name| Name::parse(name));
+        let mut names = names.iter().filter_map(|name| RelationName::parse(name));
         let name = names.find(|name| tables.contains_key(name) || name.find().is_some());
         let Some(rows) = name.and_then(|name| tables.get(&name)) else {
             error::raise(errors::no_mapped_entries(table_name))
@@ -176,7 +182,7 @@ fn settle_in(
     let logged = &rows.logs[log_index];
     let log = logged.log();
     catalog::require_own_table(log.oid);
-    if settlement != Settlement::AcceptUnknown && logged.is_held() {
+    if settlement != Settlement::AcceptUnknown && logged.is_on_hold() {
         error::raise(errors::held(&log.name.to_string()));
     }
     let mut counts = BTreeMap::new();
@@ -197,7 +203,7 @@ fn settle_in(
             other_departed.extend(save(others));
         })
     });
-    CHECK.remember(&log, &counts);
+    CHECK.store_finding(&log, &counts);
     let mut settled = 0;
     if settlement == Settlement::AcceptUnknown {
         each_saved(spool, &chosen, |portion| {
@@ -210,7 +216,7 @@ fn settle_in(
             write_marks(MARK, &log, &portion, settlement)
         });
         // The erasure records stay in memory until the commit seals them.
-        let mut growth = Growth::default();
+        let mut growth = MemoryGrowth::default();
         each_saved(spool, &chosen, |portion| {
             growth.add(portion.len() * BYTES_PER_ERASURE);
             write_marks(UNMARK, &log, &portion, settlement);

@@ -6,8 +6,8 @@ use crate::engines::audit::log_copies::gone::{self, LogScan};
 use crate::engines::audit::log_copies::postponed;
 use crate::engines::person::erasure::logged_rows::LoggedRows;
 use crate::engines::person::erasure::row_history::RowStatus;
-use crate::pg::catalog::lookup::Name;
-use crate::pg::limited::{Growth, in_scratch_memory};
+use crate::pg::catalog::lookup::RelationName;
+use crate::pg::limited::{MemoryGrowth, in_scratch_memory};
 use crate::pg::query::{self, Snapshot, Uncached};
 use crate::pg::transaction::rewrite;
 use crate::state;
@@ -43,7 +43,7 @@ struct TableSearch<'a> {
     /// Entries under a former primary key. They count only if no row turns out to continue them.
     unpaired: Leftovers,
     continued: HashSet<(usize, String)>,
-    growth: Growth,
+    growth: MemoryGrowth,
 }
 
 /// Locks the tables that the search of a log reads, and runs `work` under one snapshot. Does nothing if no mapped table has
@@ -56,12 +56,16 @@ pub fn with_tables_locked(trails: &Trails, log: &Table, work: impl FnOnce()) {
         tables.extend(trails.people.iter().map(|key| key.table));
         tables.remove(&Oid::INVALID);
         let tables: Vec<_> = tables.into_iter().collect();
-        Snapshot::Latest.run(|| rewrite::reading(&tables, work));
+        Snapshot::Latest.run(|| rewrite::lock_and_read(&tables, work));
     }
 }
 
 /// Passes a table's name to `visit`, with some of its leftovers. Call this within [`with_tables_locked`].
-pub fn each_portion(trails: &Trails, log: &Table, mut visit: impl FnMut(&Name, Vec<Leftover>)) {
+pub fn each_portion(
+    trails: &Trails,
+    log: &Table,
+    mut visit: impl FnMut(&RelationName, Vec<Leftover>),
+) {
     let mut scan = LogScan(Vec::new());
     let mut searches = Vec::new();
     for rows in trails.discovery.tables.values() {
@@ -73,7 +77,7 @@ pub fn each_portion(trails: &Trails, log: &Table, mut visit: impl FnMut(&Name, V
                 shared: HashMap::new(),
                 unpaired: HashMap::new(),
                 continued: HashSet::new(),
-                growth: Growth::default(),
+                growth: MemoryGrowth::default(),
             });
         }
     }

@@ -2,7 +2,7 @@
 
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::logged_table::{LoggedTable, NOW};
-use crate::engines::audit::log_copies::{Recorded, key_columns};
+use crate::engines::audit::log_copies::{AuditedTable, key_columns};
 use crate::engines::person::map::foreign_keys::ForeignKeys;
 use crate::engines::person::map::link::Link;
 use crate::pg::owner_rights::as_owner;
@@ -10,7 +10,7 @@ use crate::pg::owner_rights::as_owner;
 /// Returns the logs of a table, for their owners to read. Without the columns of its key, all rows would seem to be gone.
 pub fn logs_of(table: &Table) -> Vec<LoggedTable> {
     let Some(recorded) =
-        Recorded::erasable(table.oid).filter(|_| !key_columns(table.oid).is_empty())
+        AuditedTable::erasable(table.oid).filter(|_| !key_columns(table.oid).is_empty())
     else {
         return Vec::new();
     };

@@ -22,7 +22,7 @@ impl ColumnRef {
 }
 
 /// One column of a foreign key.
-pub struct Reference {
+pub struct ForeignKeyColumn {
     constraint: Oid,
     pub child: ColumnRef,
     pub parent: ColumnRef,
@@ -52,7 +52,7 @@ pub fn sentence(on_delete: KeyAction) -> String {
 }
 
 #[derive(Default)]
-pub struct ForeignKeys(Vec<Reference>);
+pub struct ForeignKeys(Vec<ForeignKeyColumn>);
 
 impl ForeignKeys {
     pub fn read() -> ForeignKeys {
@@ -68,7 +68,7 @@ impl ForeignKeys {
         for key in constraints::declared_foreign_keys(table) {
             let pairs = key.column_names().into_iter().zip(key.referenced_names());
             let pairs = pairs.take(key.columns.len() - usize::from(key.is_temporal));
-            references.extend(pairs.map(|(own, referenced)| Reference {
+            references.extend(pairs.map(|(own, referenced)| ForeignKeyColumn {
                 constraint: key.oid,
                 child: ColumnRef::new(key.table, &own),
                 parent: ColumnRef::new(key.referenced, &referenced),
@@ -80,7 +80,7 @@ impl ForeignKeys {
         ForeignKeys(references)
     }
 
-    pub fn iter(&self) -> impl Iterator<Item = &Reference> {
+    pub fn iter(&self) -> impl Iterator<Item = &ForeignKeyColumn> {
         self.0.iter()
     }
 
@@ -121,8 +121,8 @@ impl ForeignKeys {
 
     /// Checks whether the column stands for its foreign key on the map. That is the column which refers to `id`, or else
     /// the first that the fewest other keys share, as they share a tenant's id.
-    pub fn leads(&self, column: &Reference) -> bool {
-        let rank = |one: &&Reference| {
+    pub fn leads(&self, column: &ForeignKeyColumn) -> bool {
+        let rank = |one: &&ForeignKeyColumn| {
             let sharing = self.iter().filter(|other| other.child == one.child);
             (one.parent.name != "id", sharing.count())
         };
@@ -131,7 +131,7 @@ impl ForeignKeys {
                 .is_some_and(|one| one.child == column.child)
     }
 
-    fn columns_of(&self, key: &Reference) -> impl Iterator<Item = &Reference> {
+    fn columns_of(&self, key: &ForeignKeyColumn) -> impl Iterator<Item = &ForeignKeyColumn> {
         let constraint = key.constraint;
         self.iter().filter(move |one| one.constraint == constraint)
     }

@@ -9,7 +9,7 @@ use crate::attachment::argument;
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::logged_table::{DatedColumn, EntryNames, LoggedTable, NOW};
 use crate::engines::person::spec::{Entry, Holds, Role};
-use crate::pg::catalog::lookup::{self, Name};
+use crate::pg::catalog::lookup::{self, RelationName};
 use crate::pg::catalog::{self};
 use crate::pg::query::{self, Uncached};
 use crate::state;
@@ -39,17 +39,17 @@ UPDATE community_state.former_link SET link = jsonb_set(link, '{is_forgotten}', 
 struct TableNames(Vec<String>);
 
 impl TableNames {
-    fn of(name: &Name) -> TableNames {
+    fn of(name: &RelationName) -> TableNames {
         TableNames(vec![name.to_string()])
     }
 
     fn tables(&self) -> impl DoubleEndedIterator<Item = Table> {
         self.0
             .iter()
-            .filter_map(|name| Table::of(Name::parse(name)?.find_table()?))
+            .filter_map(|name| Table::of(RelationName::parse(name)?.find_table()?))
     }
 
-    fn has(&self, name: &Name) -> bool {
+    fn has(&self, name: &RelationName) -> bool {
         // Quoting a name is slow, and most names differ.
         let start = name.relation.split('"').next().unwrap_or_default();
         self.0
@@ -57,8 +57,8 @@ impl TableNames {
             .any(|own| own.contains(start) && *own == name.to_string())
     }
 
-    fn latest(&self) -> Option<Name> {
-        Name::parse(self.0.last()?)
+    fn latest(&self) -> Option<RelationName> {
+        RelationName::parse(self.0.last()?)
     }
 
     /// A table that has taken the first name continues the history. Without any table, the result has an invalid OID.
@@ -93,7 +93,7 @@ pub struct FormerLink {
 impl FormerLink {
     /// Describes a link of the present map, still without its logs.
     pub fn of(link: &Link, people: Option<Oid>) -> FormerLink {
-        let names = |table| Some(TableNames::of(&Name::of(table)?));
+        let names = |table| Some(TableNames::of(&RelationName::of(table)?));
         // Without its table, nothing can evaluate the condition that says which rows are meant.
         let needs_condition = link.action.is_none() && link.entry.condition.is_some();
         FormerLink {
@@ -124,7 +124,9 @@ impl FormerLink {
     pub fn store(mut self, logs: &[(Oid, EntryNames)], ended_at: TimestampWithTimeZone) {
         self.logs = logs
             .iter()
-            .filter_map(|(log, names)| Some((TableNames::of(&Name::of(*log)?), names.clone())))
+            .filter_map(|(log, names)| {
+                Some((TableNames::of(&RelationName::of(*log)?), names.clone()))
+            })
             .collect();
         if !self.logs.is_empty() {
             state::as_owner_of(TABLE, || {
@@ -156,7 +158,8 @@ impl FormerLink {
                 .chain(&people)
                 .any(|one| self.serves(Some(*one))),
             (Some((names, referenced)), Some(parent)) => {
-                let name = Name::of(parent.table).or_else(|| link.ended.as_ref()?.parent.clone());
+                let name =
+                    RelationName::of(parent.table).or_else(|| link.ended.as_ref()?.parent.clone());
                 // A referenced column whose name is gone counts as renamed.
                 let has_other_column = referenced.first().is_some_and(|column| {
                     !parent.referenced.contains(column)
@@ -190,7 +193,7 @@ impl FormerLink {
                 .tables()
                 .next_back()
                 .filter(|log| catalog::has_privileges_of(owner, log.owner))?;
-            let mut logged = LoggedTable::remembered(log.oid, names, at)?;
+            let mut logged = LoggedTable::from_stored_names(log.oid, names, at)?;
             logged.role = log.owner;
             Some(logged)
         });
@@ -378,7 +381,7 @@ fn forget_if(is_meant: impl Fn(&FormerLink) -> bool) -> bool {
 }
 
 /// Adds the new names of renamed tables, given as pairs of the former name and the new one.
-pub fn follow_renames(renamed: &[(Name, Name)]) {
+pub fn follow_renames(renamed: &[(RelationName, RelationName)]) {
     for StoredLink { id, mut link, .. } in read() {
         let before = argument::write(&link);
         for names in link.all_names() {

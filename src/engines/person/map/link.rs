@@ -8,7 +8,7 @@ use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::logged_table::{DatedColumn, LoggedTable, NOW};
 use crate::engines::person::spec::{Entry, Holds, Id, Role};
 use crate::pg::catalog::constraints::KeyAction;
-use crate::pg::catalog::lookup::Name;
+use crate::pg::catalog::lookup::RelationName;
 use crate::pg::catalog::quote_literal;
 use pgrx::pg_sys::Oid;
 use std::collections::BTreeMap;
@@ -40,7 +40,7 @@ impl Withheld {
 pub struct Ended {
     pub at: i64,
     pub takes: Takes,
-    pub parent: Option<Name>,
+    pub parent: Option<RelationName>,
     pub logs: Vec<LoggedTable>,
 }
 

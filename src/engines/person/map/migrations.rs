@@ -9,7 +9,7 @@ use super::link::Link;
 use crate::attachment::module_script;
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::logged_table::EntryNames;
-use crate::engines::audit::log_copies::{self, Recorded, stopped};
+use crate::engines::audit::log_copies::{self, AuditedTable, stopped};
 use crate::engines::person::erasure::{deletion, job};
 use crate::engines::person::map;
 use crate::engines::person::spec::Holds;
@@ -20,7 +20,7 @@ use crate::pg::context::{is_extension_script, message_start};
 use crate::pg::owner_rights::as_owner;
 use crate::pg::query::Snapshot;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
-use crate::pg::trees::ddl_command::{Action, Command, Event, Target};
+use crate::pg::trees::ddl_command::{DdlAction, DdlCommand, DdlEvent, DdlTarget};
 use crate::pg::trees::trigger_command::TriggerCommand;
 use crate::{attachment, settings, state};
 use pgrx::PgLogLevel;
@@ -58,14 +58,14 @@ pub fn unwatched(work: impl FnOnce()) {
     work();
 }
 
-pub fn before_statement(event: &Event) {
+pub fn before_statement(event: &DdlEvent) {
     let id = (message_start(), event.id());
     RUNNING.with_borrow_mut(|all| all.retain(|other, _| other.0 == id.0 && *other != id));
     if !settings::follows_ddl()
         || !IS_WATCHING.get()
         || module_script::is_running()
         || is_extension_script()
-        || !state::has(former::TABLE)
+        || !state::has_table(former::TABLE)
     {
         return;
     }
@@ -85,11 +85,11 @@ pub fn before_statement(event: &Event) {
     }
 }
 
-pub fn after_statement(event: &Event) {
+pub fn after_statement(event: &DdlEvent) {
     deletion::forget_links();
     if let Some(Before { links, logs, at }) =
         RUNNING.with_borrow_mut(|all| all.remove(&(message_start(), event.id())))
-        && state::has(former::TABLE)
+        && state::has_table(former::TABLE)
     {
         guarded(|| {
             let end = clock_timestamp();
@@ -120,7 +120,7 @@ pub fn after_statement(event: &Event) {
 
 /// Each element has a table before and after its rename.
 pub fn follow_renames(renamed: &[[Table; 2]]) {
-    if !module_script::is_running() && state::has(former::TABLE) {
+    if !module_script::is_running() && state::has_table(former::TABLE) {
         let names = renamed
             .iter()
             .map(|[former, now]| (former.name.clone(), now.name.clone()));
@@ -132,14 +132,14 @@ fn ends_recording(command: &TriggerCommand) -> bool {
     let mut switches = command.switches.iter();
     switches.any(|one| !one.is_on && one.trigger.as_deref() == Some(log_copies::TRIGGER))
         && !lookup::is_partition(command.table)
-        && Recorded::erasable(command.table).is_some()
+        && AuditedTable::erasable(command.table).is_some()
 }
 
-fn look_ahead(command: &Command) -> Option<Before> {
+fn look_ahead(command: &DdlCommand) -> Option<Before> {
     let tables = || {
         let relations = command.targets.iter().flat_map(|target| match target {
-            Target::Relation(relation) => vec![*relation],
-            Target::Schema(schema) => lookup::members_of(schema, "pg_class"),
+            DdlTarget::Relation(relation) => vec![*relation],
+            DdlTarget::Schema(schema) => lookup::members_of(schema, "pg_class"),
             _ => Vec::new(),
         });
         relations.filter(|relation| lookup::is_table(*relation))
@@ -150,13 +150,13 @@ fn look_ahead(command: &Command) -> Option<Before> {
                 || !constraints::linked_tables(table).is_empty())
     };
     match command.action {
-        Action::Alter | Action::Drop | Action::DropTable | Action::Cascade
+        DdlAction::Alter | DdlAction::Drop | DdlAction::DropTable | DdlAction::Cascade
             if tables().any(may_have_links) =>
         {
             guarded(|| {
                 let links = recorded_links();
                 let dropped = tables().filter(|table| {
-                    command.action != Action::Alter
+                    command.action != DdlAction::Alter
                         && links.iter().any(|one| one.link.table.oid == *table)
                 });
                 let logs = dropped.map(|table| (table, logs_of(table))).collect();
@@ -200,10 +200,10 @@ fn recorded_links() -> Vec<RecordedLink> {
     let recorded = if all_people.is_empty() {
         Vec::new()
     } else {
-        Recorded::tables()
+        AuditedTable::tables()
     };
     // Reading the map is slow. Without declared people, only an erasable recording needs its links remembered.
-    let has_use = |table: &Oid| all_people != [None] || Recorded::erasable(*table).is_some();
+    let has_use = |table: &Oid| all_people != [None] || AuditedTable::erasable(*table).is_some();
     if !recorded.iter().any(has_use) {
         return Vec::new();
     }
@@ -226,7 +226,7 @@ fn recorded_links() -> Vec<RecordedLink> {
 
 /// Returns the logs from which the table's owner can erase its entries.
 fn logs_of(table: Oid) -> Vec<(Oid, EntryNames)> {
-    let Some(recorded) = Recorded::of(table) else {
+    let Some(recorded) = AuditedTable::of(table) else {
         return Vec::new();
     };
     let owner = recorded.table.owner;

@@ -89,7 +89,7 @@ pub fn open_own(table: pg_sys::Oid) -> PgRelation {
 pub fn store(table: pg_sys::Oid, mut entry: Entry) {
     let key = entry.key();
     entry.trigger = declared(table, &key).map_or_else(|| free_name(table, &key), |old| old.trigger);
-    check::require(table, &entry);
+    check::require_valid(table, &entry);
     store::write(table, &entry);
 }
 

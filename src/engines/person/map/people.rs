@@ -3,7 +3,7 @@
 use super::foreign_keys::ColumnRef;
 use super::link::{Link, Withheld};
 use super::{former, migrations};
-use crate::attachment::kind::Engine;
+use crate::attachment::feature::Engine;
 use crate::attachment::locks::SetupLocks;
 use crate::attachment::table::Table;
 use crate::attachment::{argument, check, store};
@@ -14,7 +14,7 @@ use crate::engines::person::spec::People;
 use crate::error::{self, person as errors};
 use crate::pg::catalog::lookup;
 use crate::pg::catalog::{self, qualified_name};
-use crate::pg::rows::row::Row;
+use crate::pg::rows::row::TriggerTuple;
 use pgrx::pg_sys::Oid;
 use pgrx::{PgLogLevel, PgTrigger};
 
@@ -25,7 +25,7 @@ pub fn declare(table: Oid, engines: &[&'static Engine]) -> Vec<Link> {
         error::raise(errors::no_key_of_people(&name))
     };
     let people = People { key };
-    check::require(table, &people);
+    check::require_valid(table, &people);
     store::write(table, &people);
     let mut links = map::links();
     links.retain(|link| link.serves(Some(table)));
@@ -70,7 +70,7 @@ pub fn note_deletion(trigger: &PgTrigger) {
     let relation = catalog::trigger_identity(trigger).relation;
     let table = lookup::ancestors(relation.oid()).pop();
     let table = table.unwrap_or(relation.oid());
-    let Some(old) = Row::old_and_new(trigger).0 else {
+    let Some(old) = TriggerTuple::old_and_new(trigger).0 else {
         return;
     };
     let source = DeletedFrom {
@@ -78,7 +78,7 @@ pub fn note_deletion(trigger: &PgTrigger) {
         people: Some(table),
     };
     deletion::note(source, |column| {
-        old.text(catalog::stored(&catalog::columns::named(
+        old.text(catalog::stored_column(&catalog::columns::named(
             relation.oid(),
             column,
         )?))

@@ -21,13 +21,13 @@ pub struct Person {
 }
 
 /// The text of a link's key column in one row, and those of the other columns of its foreign key.
-pub type Value = Vec<String>;
+pub type LinkValue = Vec<String>;
 
 /// For each link, its values in the person's rows.
-pub type Values = Vec<BTreeSet<Value>>;
+pub type ValuesByLink = Vec<BTreeSet<LinkValue>>;
 
 /// Returns the values of the links that name the person directly.
-pub fn start(links: &[Link], person: &Person) -> Values {
+pub fn start(links: &[Link], person: &Person) -> ValuesByLink {
     let ids = |link: &Link| match link.entry.holds {
         Holds::Person => person.ids.iter().map(|id| vec![id.clone()]).collect(),
         _ => BTreeSet::new(),
@@ -39,17 +39,21 @@ pub fn start(links: &[Link], person: &Person) -> Values {
 pub struct Visit<'a> {
     pub link_index: usize,
     pub link: &'a Link,
-    pub values: Vec<Value>,
+    pub values: Vec<LinkValue>,
     /// The key to which each of its children refers.
     pub keys: Vec<&'a [String]>,
     pub children: Vec<usize>,
 }
 
 /// For each key of a [`Visit`], its values in the link's rows.
-pub type Referenced = Vec<Vec<Value>>;
+pub type Referenced = Vec<Vec<LinkValue>>;
 
 /// Completes the values of the `parent` links, one link at a time.
-pub fn descend(links: &[Link], values: &mut Values, mut read: impl FnMut(&Visit) -> Referenced) {
+pub fn descend(
+    links: &[Link],
+    values: &mut ValuesByLink,
+    mut read: impl FnMut(&Visit) -> Referenced,
+) {
     descend_by_level(links, values, |visits| {
         visits.iter().map(&mut read).collect()
     });
@@ -58,7 +62,7 @@ pub fn descend(links: &[Link], values: &mut Values, mut read: impl FnMut(&Visit)
 /// As [`descend`], but `read` gets all links with new values together.
 pub fn descend_by_level(
     links: &[Link],
-    values: &mut Values,
+    values: &mut ValuesByLink,
     mut read: impl FnMut(&[Visit]) -> Vec<Referenced>,
 ) {
     let mut open: BTreeMap<_, _> = values
@@ -100,7 +104,7 @@ pub fn descend_by_level(
 }
 
 /// Returns the values of all links that the person's present rows have.
-pub fn in_tables(links: &[Link], person: &Person) -> Values {
+pub fn in_tables(links: &[Link], person: &Person) -> ValuesByLink {
     let mut values = start(links, person);
     descend(links, &mut values, |visit| read_table(visit, person));
     values
@@ -134,7 +138,7 @@ pub fn read_table(visit: &Visit, person: &Person) -> Referenced {
 }
 
 /// Returns SQL that is true for the rows `t` that the link finds by these values.
-pub fn condition(link: &Link, values: &[Value], person: &Person) -> String {
+pub fn condition(link: &Link, values: &[LinkValue], person: &Person) -> String {
     let key = ComparedColumn::of(&link.table, &link.column.name);
     let kind = Id::of(key.base);
     let mut ids = texts(values, 0);
@@ -158,7 +162,7 @@ pub fn condition(link: &Link, values: &[Value], person: &Person) -> String {
 }
 
 /// Returns SQL that compares all columns of a foreign key with the values, or `None` if the key has one column.
-pub fn has_whole_key(link: &Link, values: &[Value]) -> Option<String> {
+pub fn has_whole_key(link: &Link, values: &[LinkValue]) -> Option<String> {
     let parent = link.parent.as_ref().filter(|parent| parent.own.len() > 1)?;
     let (mut lists, mut names, mut tests) = (Vec::new(), Vec::new(), Vec::new());
     for (index, name) in parent.own.iter().enumerate() {
@@ -177,7 +181,7 @@ pub fn has_whole_key(link: &Link, values: &[Value]) -> Option<String> {
 }
 
 /// Returns the text that each value has for one column.
-pub fn texts(values: &[Value], index: usize) -> Vec<String> {
+pub fn texts(values: &[LinkValue], index: usize) -> Vec<String> {
     let texts = values.iter().filter_map(|value| value.get(index));
     texts.cloned().collect()
 }

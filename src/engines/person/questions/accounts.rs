@@ -5,9 +5,9 @@ use super::wording::{
     IS_CHILD, OTHERWISE, Question, about, dismissal, exports_plainly, leads_primary_key,
 };
 use super::{form, mentions, paths};
-use crate::attachment::kind::Engine;
+use crate::attachment::feature::Engine;
 use crate::attachment::table::Table;
-use crate::engines::audit::log_copies::Recorded;
+use crate::engines::audit::log_copies::AuditedTable;
 use crate::engines::person::erasure::job;
 use crate::engines::person::map::case::{LinkCase, Takes};
 use crate::engines::person::map::defaults;
@@ -98,7 +98,7 @@ pub fn questions(
 /// Returns the recorded tables, and those whose rows a recorded row cannot outlive.
 fn recorded_with_ancestors(keys: &ForeignKeys) -> HashSet<Oid> {
     let mut found = HashSet::new();
-    let mut open = Recorded::tables();
+    let mut open = AuditedTable::tables();
     while let Some(table) = open.pop() {
         if found.insert(table) {
             let own = keys

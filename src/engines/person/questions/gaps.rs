@@ -5,16 +5,16 @@ use super::wording::{
     type_column,
 };
 use super::{accounts, form, mentions, paths};
-use crate::attachment::kind::Engine;
+use crate::attachment::feature::Engine;
 use crate::attachment::table::Table;
 use crate::attachment::{store, trigger};
-use crate::engines::audit::log_copies::Recorded;
+use crate::engines::audit::log_copies::AuditedTable;
 use crate::engines::person::map::case::Takes;
 use crate::engines::person::map::column_names::{
     has_role_of_person, is_named_after, names_a_doer, refers_to,
 };
 use crate::engines::person::map::defaults::{self, Declared};
-use crate::engines::person::map::foreign_keys::{ColumnRef, ForeignKeys, Reference};
+use crate::engines::person::map::foreign_keys::{ColumnRef, ForeignKeyColumn, ForeignKeys};
 use crate::engines::person::map::link::{Link, Withheld};
 use crate::engines::person::map::{self, as_modules_owner, former};
 use crate::engines::person::spec::{Holds, Id};
@@ -41,7 +41,7 @@ WHERE attrelid = ANY ($1) AND attnum > 0 AND NOT attisdropped
 ORDER BY attrelid::regclass::text, attnum";
 
 /// The things that the owner of a table of people has yet to decide.
-pub struct Gaps {
+pub struct OpenQuestions {
     pub people: String,
     pub questions: Vec<Question>,
     /// Sentences on the tables that the defaults leave out, and that need no answer.
@@ -111,7 +111,7 @@ pub fn is_look_alike(column: &ColumnRef) -> bool {
 }
 
 /// Returns the gaps of each table of people that the caller owns, and those of the caller's tables behind the accounts.
-pub fn all(engines: &[&'static Engine]) -> Vec<Gaps> {
+pub fn all(engines: &[&'static Engine]) -> Vec<OpenQuestions> {
     let mut declared = defaults::declared();
     declared
         .retain(|people| catalog::has_privileges_of(catalog::current_user(), people.table.owner));
@@ -146,7 +146,7 @@ pub fn all(engines: &[&'static Engine]) -> Vec<Gaps> {
         let questions = accounts::questions(&accounts, tables, &links, &keys, engines);
         match all.iter_mut().find(|gaps| gaps.people == people) {
             Some(gaps) => gaps.questions.extend(questions),
-            None => all.push(Gaps {
+            None => all.push(OpenQuestions {
                 people,
                 questions,
                 left_out: Vec::new(),
@@ -158,9 +158,9 @@ pub fn all(engines: &[&'static Engine]) -> Vec<Gaps> {
 
 /// Checks whether a table of the application has an erasable recording, without the slow reading of the map.
 fn records_own_table() -> bool {
-    let recorded = Recorded::tables();
+    let recorded = AuditedTable::tables();
     // Before ALTER EXTENSION UPDATE, the registry may lack columns that `tables` reads.
-    crate::state::has("rule") && tables(&[]).iter().any(|table| recorded.contains(table))
+    crate::state::has_table("rule") && tables(&[]).iter().any(|table| recorded.contains(table))
 }
 
 fn side_tables(engines: &[&'static Engine]) -> HashSet<Oid> {
@@ -169,7 +169,7 @@ fn side_tables(engines: &[&'static Engine]) -> HashSet<Oid> {
         found.extend(
             spec.side_tables()
                 .iter()
-                .filter_map(|name| table.beside(&None, name).find()),
+                .filter_map(|name| table.name_in_schema(&None, name).find()),
         );
         found.extend(spec.owned_relations(&table));
     }
@@ -189,7 +189,7 @@ struct MapSurvey<'a> {
 }
 
 impl MapSurvey<'_> {
-    fn gaps(&self) -> Gaps {
+    fn gaps(&self) -> OpenQuestions {
         let mut alike = look_alikes(self.people, self.links);
         alike.retain(|link| self.own(link.table.oid).is_some());
         let mut questions: Vec<_> = alike
@@ -234,7 +234,7 @@ impl MapSurvey<'_> {
                 .iter()
                 .filter_map(|key| self.key_to_surviving_row(key)),
         );
-        let recorded = Recorded::tables();
+        let recorded = AuditedTable::tables();
         // An acting key says nothing on whose the rows are.
         let reaching = self
             .links
@@ -261,7 +261,7 @@ impl MapSurvey<'_> {
                 None => left_out.push(text),
             }
         }
-        Gaps {
+        OpenQuestions {
             people: self.people.table.name.to_string(),
             questions,
             left_out,
@@ -291,7 +291,7 @@ impl MapSurvey<'_> {
     }
 
     /// Asks about a key to a person's row that no default follows: it is temporal, or its table names a person itself.
-    fn unmapped_key(&self, key: &Reference) -> Option<Question> {
+    fn unmapped_key(&self, key: &ForeignKeyColumn) -> Option<Question> {
         let parent = self
             .owning(key.parent.table)
             .find(|link| link.takes_children() && !link.is_owned())?;
@@ -338,7 +338,7 @@ impl MapSurvey<'_> {
     }
 
     /// Describes a key to a row that is a person's and outlives them. No default follows it.
-    fn key_to_surviving_row(&self, key: &Reference) -> Option<String> {
+    fn key_to_surviving_row(&self, key: &ForeignKeyColumn) -> Option<String> {
         let parent = &self
             .owning(key.parent.table)
             .find(|link| link.entry.exported && !link.is_owned())?
@@ -365,7 +365,7 @@ impl MapSurvey<'_> {
         let is_unsure = link.frees_table()
             && link.entry.known_keys.is_none()
             && link.table.owner == self.people.table.owner;
-        let is_to_people = |key: &Reference| {
+        let is_to_people = |key: &ForeignKeyColumn| {
             key.child.table == link.table.oid && key.parent.table == self.people.table.oid
         };
         if !is_unsure || !self.keys.iter().any(is_to_people) {
@@ -419,7 +419,7 @@ impl MapSurvey<'_> {
         let keys = owners
             .iter()
             .filter(|key| self.keys.leads(key) && !key.is_temporal);
-        let call = |key: &&Reference| {
+        let call = |key: &&ForeignKeyColumn| {
             Some(holds_call(
                 self.own(key.child.table)?,
                 &key.child.name,

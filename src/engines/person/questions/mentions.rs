@@ -2,14 +2,14 @@
 //! entries, including any copy of the person's name.
 
 use super::form::from_values;
-use crate::attachment::fix::{Action, Fix};
+use crate::attachment::fix::{Fix, FixStatement};
 use crate::attachment::literal::text_array;
-use crate::engines::audit::log_copies::Recorded;
+use crate::engines::audit::log_copies::AuditedTable;
 use crate::engines::person::map::case::LinkCase;
 use crate::engines::person::map::link::Link;
 use crate::engines::person::spec::Holds;
 use crate::pg::catalog::constraints::KeyAction;
-use crate::pg::catalog::lookup::Name;
+use crate::pg::catalog::lookup::RelationName;
 use crate::pg::catalog::{columns, quote_literal};
 use crate::text::secret::words;
 use pgrx::pg_sys::Oid;
@@ -85,14 +85,14 @@ fn is_named_like_copy(column: &str, key: &str) -> bool {
 }
 
 /// The audited columns that seem to copy values of the person whom a key references.
-pub struct Copies {
-    table: Name,
+pub struct CopiedColumns {
+    table: RelationName,
     columns: Vec<String>,
 }
 
-impl Copies {
+impl CopiedColumns {
     /// Finds columns such as `last_poster_name` beside `last_poster_id`.
-    pub fn beside(link: &Link) -> Option<Copies> {
+    pub fn beside(link: &Link) -> Option<CopiedColumns> {
         if link.action == Some(KeyAction::Cascade) {
             return None;
         }
@@ -104,18 +104,20 @@ impl Copies {
                 is_named_like_copy(name, &link.column.name)
                     && !link.table.primary_key().contains(name)
             })
-            .filter(|name| Recorded::of(link.table.oid).is_some_and(|table| table.records(name)))
+            .filter(|name| {
+                AuditedTable::of(link.table.oid).is_some_and(|table| table.records(name))
+            })
             .collect();
-        (!columns.is_empty()).then(|| Copies {
+        (!columns.is_empty()).then(|| CopiedColumns {
             table: link.table.name.clone(),
             columns,
         })
     }
 
-    pub fn exclusion(&self) -> Action {
+    pub fn exclusion(&self) -> FixStatement {
         let qualified = |column| format!("{}.{column}", self.table.relation);
         let columns: Vec<_> = self.columns.iter().map(qualified).collect();
-        Action::new(
+        FixStatement::new(
             "if the rows only mention the user, a copied name outlives an erasure. \
              Do not accept this for the user's own rows, which are erased anyway. \
              To keep the copy out of the log (an undo then cannot restore it)",
@@ -130,12 +132,12 @@ impl Copies {
 }
 
 /// Offers to exclude the copies beside several keys, with one statement for each schema.
-pub fn exclusions(all: &[&Copies]) -> Vec<Fix> {
+pub fn exclusions(all: &[&CopiedColumns]) -> Vec<Fix> {
     if let [only] = all {
         return vec![Fix::Choice(only.exclusion())];
     }
     let mut by_schema = BTreeMap::<_, Vec<_>>::new();
-    for Copies { table, columns } in all {
+    for CopiedColumns { table, columns } in all {
         let rows = columns
             .iter()
             .map(|column| [table.relation.clone(), column.clone()]);

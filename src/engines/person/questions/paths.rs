@@ -2,7 +2,7 @@
 
 use super::wording::{IS_CHILD, OTHERWISE, Question, about, dismissal};
 use crate::attachment::table::Table;
-use crate::engines::audit::log_copies::{Recorded, is_unerasable_by_default};
+use crate::engines::audit::log_copies::{AuditedTable, is_unerasable_by_default};
 use crate::engines::person::map::case::{LinkCase, Takes};
 use crate::engines::person::map::foreign_keys::{ColumnRef, ForeignKeys};
 use crate::engines::person::map::link::Link;
@@ -13,7 +13,7 @@ use pgrx::pg_sys::Oid;
 
 /// Asks about each recorded child of an unrecorded parent. Once such a parent is deleted, nothing says whose the child was.
 pub fn unrecorded_parents(links: &[&Link], people: Oid) -> Vec<Question> {
-    let recorded = Recorded::tables();
+    let recorded = AuditedTable::tables();
     let mut erasing = links.to_vec();
     erasing.retain(|link| link.takes() != Takes::Nothing && !link.is_acting());
     let mut questions = Vec::new();
@@ -33,7 +33,7 @@ pub fn unrecorded_parents(links: &[&Link], people: Oid) -> Vec<Question> {
             continue;
         }
         let parent = &parent.table;
-        let record = match Recorded::of(parent.oid) {
+        let record = match AuditedTable::of(parent.oid) {
             Some(_) => (
                 "to erase them, add your former arguments to this call",
                 format!("audit_changes({}, erasable => true)", parent.literal()),
@@ -65,7 +65,7 @@ pub fn excluded_link(link: &Link, people: Oid) -> Option<Question> {
     if link.takes() == Takes::Nothing || link.is_acting() {
         return None;
     }
-    Recorded::erasable(link.table.oid)?;
+    AuditedTable::erasable(link.table.oid)?;
     let mut ends: Vec<_> = link
         .columns()
         .into_iter()
@@ -76,7 +76,7 @@ pub fn excluded_link(link: &Link, people: Oid) -> Option<Question> {
         ends.extend(key.referenced.iter().map(|name| (key.table, name.clone())));
     }
     ends.iter().find_map(|(table, column)| {
-        let recorded = Recorded::of(*table)?;
+        let recorded = AuditedTable::of(*table)?;
         let calls = vec![
             ("if the column is no secret", recorded.call_that_records(column)?),
             ("if the entries may stay", dismissal_of(link)?),

@@ -4,7 +4,7 @@ use super::form::Form;
 use super::mentions;
 use super::wording::Question;
 use crate::attachment::finding::Finding;
-use crate::attachment::fix::{Action, Fix, select};
+use crate::attachment::fix::{Fix, FixStatement, select};
 
 /// Returns the questions about direct keys to people, or else the others, which depend on those answers.
 pub fn next_round(questions: &[Question]) -> Vec<Finding> {
@@ -59,7 +59,7 @@ fn with_own_calls(question: &Question) -> Finding {
     let confirmation = question
         .harmless
         .iter()
-        .map(|call| Action::new("to confirm that", select(call)));
+        .map(|call| FixStatement::new("to confirm that", select(call)));
     Finding::warning("", "")
         .with_explanation(format!("Choose one answer, because {}.", question.text))
         .with_fixes(confirmation.chain(question.answers()).map(Fix::Choice))

@@ -3,9 +3,9 @@
 //! A hint is valid SQL. Run unchanged, it changes no export and no erasure: every call that would stands in a comment.
 
 use super::form::{self, Form};
-use super::mentions::Copies;
-use crate::attachment::fix::{Action, Fix, select};
-use crate::attachment::kind::Engine;
+use super::mentions::CopiedColumns;
+use crate::attachment::feature::Engine;
+use crate::attachment::fix::{Fix, FixStatement, select};
 use crate::attachment::table::Table;
 use crate::attachment::{store, trigger};
 use crate::engines::person::map::case::{LinkCase, Takes};
@@ -39,7 +39,7 @@ pub struct Question {
     pub(super) is_direct: bool,
     /// The statement that can answer the question together with others, and the table and column for it.
     pub(super) form: Option<(&'static Form, [String; 2])>,
-    pub(super) copies: Option<Copies>,
+    pub(super) copies: Option<CopiedColumns>,
 }
 
 impl Question {
@@ -63,7 +63,7 @@ impl Question {
 
     fn direct(mut self, link: &Link, form: Option<&'static Form>) -> Question {
         self.is_direct = true;
-        self.copies = Copies::beside(link);
+        self.copies = CopiedColumns::beside(link);
         let form = match link.entry.holds {
             Holds::Person => form,
             _ if form == Some(&form::OWNER) => Some(&form::INDIRECT_OWNER),
@@ -72,10 +72,10 @@ impl Question {
         self.in_form(form, &link.table, &link.column.name)
     }
 
-    pub(super) fn answers(&self) -> impl Iterator<Item = Action> {
+    pub(super) fn answers(&self) -> impl Iterator<Item = FixStatement> {
         self.choices
             .iter()
-            .map(|(case, call)| Action::new(case, select(call)))
+            .map(|(case, call)| FixStatement::new(case, select(call)))
     }
 
     /// Returns the question about an acting key. As a table's only key to people, it may well say whose the rows are.
@@ -240,7 +240,7 @@ pub fn fixes(questions: &[Question]) -> Vec<Fix> {
         if let Some(call) = &question.harmless {
             fixes.push(Fix::repair("to confirm the default", select(call)));
         }
-        let exclusion = question.copies.as_ref().map(Copies::exclusion);
+        let exclusion = question.copies.as_ref().map(CopiedColumns::exclusion);
         let answers: Vec<_> = question.answers().chain(exclusion).collect();
         if !answers.is_empty() {
             fixes.push(Fix::Question(question.text.clone(), answers));

@@ -3,7 +3,7 @@
 
 use crate::engines::audit::log_copies::Source;
 use crate::engines::audit::log_copies::logged_table::LoggedTable;
-use crate::pg::catalog::lookup::Name;
+use crate::pg::catalog::lookup::RelationName;
 use crate::pg::catalog::quote_literal;
 use crate::pg::query;
 use pgrx::datum::TimestampWithTimeZone;
@@ -24,7 +24,10 @@ pub fn time_of_deletion(people: &LoggedTable, id: &str) -> Option<TimestampWithT
 }
 
 /// Returns the tables of one log that keep values of rows which a transaction with one of these starts has deleted.
-pub fn tables(recorded: &[&(Name, LoggedTable)], starts: &[TimestampWithTimeZone]) -> Vec<String> {
+pub fn tables(
+    recorded: &[&(RelationName, LoggedTable)],
+    starts: &[TimestampWithTimeZone],
+) -> Vec<String> {
     let mut found = Vec::new();
     for alike in
         recorded.chunk_by(|(_, one), (_, other)| one.layout.mappings == other.layout.mappings)

@@ -4,7 +4,7 @@
 use super::deleted_together;
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::logged_table::LoggedTable;
-use crate::engines::audit::log_copies::{Recorded, Source};
+use crate::engines::audit::log_copies::{AuditedTable, Source};
 use crate::engines::person::erasure::attribution::{Attribution, Holder};
 use crate::engines::person::erasure::discovery::{Discovery, Reason};
 use crate::engines::person::erasure::found::{FoundKeys, KeyOrigin};
@@ -13,10 +13,10 @@ use crate::engines::person::erasure::row_history::{RowHistory, RowStatus};
 use crate::engines::person::map::column_names::refers_to;
 use crate::engines::person::map::defaults;
 use crate::engines::person::map::link::Link;
-use crate::engines::person::map::search::{self, Values};
+use crate::engines::person::map::search::{self, ValuesByLink};
 use crate::engines::person::spec::{Holds, Id};
 use crate::error::person as errors;
-use crate::pg::catalog::lookup::Name;
+use crate::pg::catalog::lookup::RelationName;
 use crate::pg::catalog::{self, quote_ident, quote_literal};
 use crate::pg::owner_rights::as_owner;
 use crate::pg::query;
@@ -24,7 +24,7 @@ use pgrx::pg_sys::Oid;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
 /// The table, the column, the kind of place, and the number of rows.
-pub type Finding = (String, String, String, i64);
+pub type RemainsRow = (String, String, String, i64);
 
 /// A log that the caller may read.
 pub struct SearchedLog {
@@ -44,7 +44,10 @@ impl SearchedLog {
     }
 
     /// Returns those of the recordings that have entries in this log.
-    fn own<'a>(&self, recorded: &'a [(Name, LoggedTable)]) -> Vec<&'a (Name, LoggedTable)> {
+    fn own<'a>(
+        &self,
+        recorded: &'a [(RelationName, LoggedTable)],
+    ) -> Vec<&'a (RelationName, LoggedTable)> {
         let all = recorded.iter();
         all.filter(|(_, logged)| logged.log().oid == self.table.oid)
             .collect()
@@ -62,12 +65,12 @@ pub struct LogSearch<'a> {
 
 /// The number of entries for each table, column and kind of place.
 #[derive(Default)]
-struct Tally {
+struct EntryCounts {
     counts: BTreeMap<[String; 3], i64>,
     seen: HashSet<(Oid, String)>,
 }
 
-impl Tally {
+impl EntryCounts {
     /// An entry that several columns lead to counts for the first.
     fn add_entry(&mut self, log: Oid, entry: &str, table: &str, column: &str) {
         if self.seen.insert((log, entry.to_owned())) {
@@ -81,9 +84,9 @@ impl Tally {
 
 impl LogSearch<'_> {
     /// Also adds the keys of the deleted parents that the logs still have to `values`.
-    pub fn findings(&self, values: &mut Values) -> Vec<Finding> {
+    pub fn findings(&self, values: &mut ValuesByLink) -> Vec<RemainsRow> {
         let mut recorded = Vec::new();
-        for one in Recorded::all() {
+        for one in AuditedTable::all() {
             recorded.extend(
                 one.searchable()
                     .into_iter()
@@ -118,7 +121,7 @@ impl LogSearch<'_> {
         discovery.descend(values);
         warn_of_unknown_owners(&discovery);
         self.warn_of_deleted_together(&recorded);
-        let mut tally = Tally::default();
+        let mut tally = EntryCounts::default();
         self.count_rows(&discovery, values, &mut tally);
         for log in self.logs {
             let own = log.own(&recorded);
@@ -134,7 +137,7 @@ impl LogSearch<'_> {
             .collect()
     }
 
-    fn warn_of_deleted_together(&self, recorded: &[(Name, LoggedTable)]) {
+    fn warn_of_deleted_together(&self, recorded: &[(RelationName, LoggedTable)]) {
         // An erasure that waits for the end of a hold has left all values on purpose.
         if self.note.iter().any(|note| !note.since.is_finite()) {
             return;
@@ -161,7 +164,7 @@ impl LogSearch<'_> {
     }
 
     /// Counts the entries with values of each row that ever named the person.
-    fn count_rows(&self, discovery: &Discovery, values: &Values, tally: &mut Tally) {
+    fn count_rows(&self, discovery: &Discovery, values: &ValuesByLink, tally: &mut EntryCounts) {
         let people = defaults::key_of(self.people.oid).unwrap_or_default();
         let attribution = Attribution::new(discovery, values, &people, &[]);
         for (link_index, link, rows) in discovery.logged_links() {
@@ -206,9 +209,9 @@ impl LogSearch<'_> {
     fn count_single_entries(
         &self,
         log: &SearchedLog,
-        recorded: &[&(Name, LoggedTable)],
-        values: &Values,
-        tally: &mut Tally,
+        recorded: &[&(RelationName, LoggedTable)],
+        values: &ValuesByLink,
+        tally: &mut EntryCounts,
     ) {
         let label = |column: &str, kind: &str, test: &str| {
             format!(
@@ -222,7 +225,7 @@ impl LogSearch<'_> {
             .iter()
             .map(|(column, test)| label(column, "log", test))
             .collect();
-        let mut actors = BTreeSet::from_iter(Recorded::actor_columns(&log.table));
+        let mut actors = BTreeSet::from_iter(AuditedTable::actor_columns(&log.table));
         let mut table = String::new();
         for (name, logged) in recorded {
             let is_own = &logged.is_own;
@@ -301,8 +304,8 @@ impl LogSearch<'_> {
     fn count_by_column_names(
         &self,
         log: &SearchedLog,
-        recorded: &[&(Name, LoggedTable)],
-        tally: &mut Tally,
+        recorded: &[&(RelationName, LoggedTable)],
+        tally: &mut EntryCounts,
     ) {
         let any = recorded.first().map(|(_, logged)| logged.clone());
         let Some(any) = any.or_else(|| LoggedTable::of_unknown_table(log.table.oid)) else {
@@ -350,7 +353,7 @@ impl LogSearch<'_> {
                     }
                     name.clone()
                 }
-                (None, Some(table)) => Name::new(
+                (None, Some(table)) => RelationName::new(
                     &row.get::<String>(4)
                         .unwrap_or(log.table.name.schema.clone()),
                     &table,
@@ -370,7 +373,7 @@ impl LogSearch<'_> {
 /// Warns of entries whose person only the table knew, before it was dropped or its recording stopped.
 fn warn_of_unknown_owners(discovery: &Discovery) {
     for (_, link, rows) in discovery.logged_links() {
-        if link.ended.is_some() && link.leads_on() && Recorded::of(link.table.oid).is_none() {
+        if link.ended.is_some() && link.leads_on() && AuditedTable::of(link.table.oid).is_none() {
             let count = rows
                 .logs
                 .iter()

@@ -3,11 +3,11 @@
 mod deleted_together;
 mod logs;
 
-use self::logs::{Finding, LogSearch, SearchedLog};
+use self::logs::{LogSearch, RemainsRow, SearchedLog};
 use super::erasure::found::FoundKeys;
 use super::erasure::notes;
 use super::map::link::Link;
-use super::map::search::{self, Person, Values};
+use super::map::search::{self, Person, ValuesByLink};
 use super::map::{defaults, former};
 use super::questions::gaps;
 use super::spec::Holds;
@@ -56,12 +56,12 @@ struct RemainsSearch {
     person: Person,
     /// The columns that can name the person, and for each the values that do.
     links: Vec<Link>,
-    values: Values,
+    values: ValuesByLink,
     /// A regular expression for the texts.
     pattern: Option<String>,
 }
 
-pub fn verify(people: Oid, id: &str, texts: &[String]) -> Vec<Finding> {
+pub fn verify(people: Oid, id: &str, texts: &[String]) -> Vec<RemainsRow> {
     let person = export::person_of(people, id);
     let pattern = pattern(texts);
     let (logs, tables) = readable_tables();
@@ -91,9 +91,9 @@ pub fn verify(people: Oid, id: &str, texts: &[String]) -> Vec<Finding> {
         logs: &logs,
     };
     let locked: Vec<_> = logs.iter().map(|log| log.table.oid).collect();
-    let mut findings = rewrite::reading(&locked, || in_logs.findings(&mut search.values));
+    let mut findings = rewrite::lock_and_read(&locked, || in_logs.findings(&mut search.values));
     for table in tables {
-        findings.extend(rewrite::reading(&[table.oid], || {
+        findings.extend(rewrite::lock_and_read(&[table.oid], || {
             if is_callers(&table) {
                 as_owner(table.owner, || search.in_table(&table))
             } else {
@@ -143,7 +143,7 @@ fn readable_tables() -> (Vec<Table>, Vec<Table>) {
 }
 
 /// Returns every present and former column of the map, whatever an erasure does with it, and the look-alikes.
-fn columns(people: Oid, person: &Person, noted: Option<&FoundKeys>) -> (Vec<Link>, Values) {
+fn columns(people: Oid, person: &Person, noted: Option<&FoundKeys>) -> (Vec<Link>, ValuesByLink) {
     let links = map::links();
     let declared = defaults::declared()
         .into_iter()
@@ -250,7 +250,7 @@ format!("concat({column}) COLLATE \"C\" ~ {pattern}")};
         tests.collect()
     }
 
-    fn in_table(&self, table: &Table) -> Vec<Finding> {
+    fn in_table(&self, table: &Table) -> Vec<RemainsRow> {
         let mut tests = self.text_tests(table, "t");
         for (link, values) in self.links.iter().zip(&self.values) {
             if link.table.oid != table.oid || link.ended.is_some() || values.is_empty() {

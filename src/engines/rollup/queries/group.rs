@@ -8,7 +8,7 @@ use super::figure::{Figure, Method};
 use crate::engines::rollup::write::extreme::Extreme;
 use crate::pg::catalog::constraints;
 use crate::pg::catalog::trigger_path;
-use crate::pg::catalog::unpinned::Write;
+use crate::pg::catalog::unpinned::TableWrite;
 use crate::pg::catalog::{Column, quote_literal};
 use crate::pg::query::{Connection, Query, Statement};
 use pgrx::datum::DatumWithOid;
@@ -34,7 +34,7 @@ pub struct KeyColumns {
 }
 
 /// A column that tells the parent's rows apart, as SQL.
-pub struct Identity {
+pub struct ParentIdentityColumn {
     pub column: String,
     pub equals: String,
     pub not_null: bool,
@@ -55,7 +55,7 @@ pub struct Group {
     /// Each figure has an index that begins with the whole key.
     pub key_index: OnceCell<bool>,
     /// Parents are locked in the order of these columns.
-    pub identity: Vec<Identity>,
+    pub identity: Vec<ParentIdentityColumn>,
     pub keys: Vec<KeyColumns>,
     pub figures: Vec<Figure>,
     pub extremes: Vec<Extreme>,
@@ -119,7 +119,7 @@ impl Group {
         arguments: &[DatumWithOid],
     ) -> usize {
         let execute = || connection.execute(update, arguments);
-        trigger_path::writing(self.parent_oid, Write::Update(&self.writes), execute)
+        trigger_path::writing(self.parent_oid, TableWrite::Update(&self.writes), execute)
     }
 
     pub fn keys(&self, one: impl Fn(usize, &KeyColumns) -> String) -> String {

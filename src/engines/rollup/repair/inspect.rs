@@ -2,7 +2,7 @@
 
 use super::recount::{self, require_latest};
 use crate::attachment::check;
-use crate::attachment::kind::Kind;
+use crate::attachment::feature::FeatureSpec;
 use crate::attachment::store::{self, Attachment};
 use crate::attachment::table::Table;
 use crate::engines::rollup::queries::group::Group;
@@ -11,7 +11,7 @@ use crate::engines::rollup::resolve::{find_table, groups};
 use crate::engines::rollup::spec::{Rollup, Rollups, recount_step};
 use crate::engines::rollup::write::child_triggers;
 use crate::engines::rollup::write::levels;
-use crate::pg::catalog::lookup::{self, Name};
+use crate::pg::catalog::lookup::{self, RelationName};
 use crate::pg::catalog::{self, open};
 use crate::pg::owner_rights::as_owner;
 use crate::pg::query::{self, Snapshot};
@@ -128,7 +128,7 @@ pub fn each_counted_if(
         |group| {
             if !awaits_recount(&group.parent) {
                 let tables = [Some(group.child_oid), find_table(&group.parent)];
-                rewrite::reading(&tables.into_iter().flatten().collect::<Vec<_>>(), || {
+                rewrite::lock_and_read(&tables.into_iter().flatten().collect::<Vec<_>>(), || {
                     work(group)
                 });
             }
@@ -180,7 +180,7 @@ pub struct Attached {
 }
 
 pub fn attached(parent: Option<pg_sys::Oid>) -> Vec<Attached> {
-    let parent_name = parent.map(|parent| Name::of(parent).unwrap_or_default().to_string());
+    let parent_name = parent.map(|parent| RelationName::of(parent).unwrap_or_default().to_string());
     let children = parent.map_or_else(children, registry::children_of);
     let all = store::on(&[Rollups::engine()], &children);
     let describe = |part: Attachment| {
@@ -190,12 +190,12 @@ pub fn attached(parent: Option<pg_sys::Oid>) -> Vec<Attached> {
             .is_none_or(|parent| *parent == counter.parent);
         is_wanted.then(|| Attached {
             child: part.table.name.to_string(),
-            problem: check::report(&part),
+            problem: check::describe_problems(&part),
             counter,
         })
     };
     all.iter()
-        .flat_map(Attachment::parts)
+        .flat_map(Attachment::detachable_parts)
         .filter_map(describe)
         .collect()
 }

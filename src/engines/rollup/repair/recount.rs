@@ -12,10 +12,10 @@ use pgrx::prelude::*;
 use std::cell::RefCell;
 
 /// A child and a timing, with the start of the period in which they were recounted.
-type Mark = (pg_sys::Oid, bool, pg_sys::TimestampTz);
+type RecountMark = (pg_sys::Oid, bool, pg_sys::TimestampTz);
 
 backend_state! {
-    static COUNTED: RefCell<Vec<Mark>> = RefCell::default();
+    static COUNTED: RefCell<Vec<RecountMark>> = RefCell::default();
 }
 
 /// Changes are applied within the client's message, or else within the transaction.

@@ -4,7 +4,7 @@
 //! the rollups that an upgrade has changed.
 
 use super::{inspect, recount};
-use crate::attachment::kind::Argument;
+use crate::attachment::feature::TriggerArgument;
 use crate::attachment::table::Table;
 use crate::attachment::{partitions, store};
 use crate::engines::rollup::queries::group::{Group, each};
@@ -38,15 +38,15 @@ pub struct ValidationStep {
 }
 
 /// Rollups that wait for their validation and have the same child, parent, key and timing.
-pub struct Pending {
+pub struct PendingRollups {
     child: Table,
     /// Never empty.
     spec: Rollups,
 }
 
-impl Pending {
+impl PendingRollups {
     /// Finds the first ones of `parent`, or of any parent of the caller's, and locks their tables for reading.
-    pub fn next(parent: Option<Oid>) -> Option<Pending> {
+    pub fn next(parent: Option<Oid>) -> Option<PendingRollups> {
         let mut children = inspect::of_caller(parent).into_iter();
         children.find_map(|(child, mut spec)| {
             let first = spec.counters.iter().find(|one| one.pending)?.clone();
@@ -55,7 +55,7 @@ impl Pending {
                     && (&one.parent, &one.key, one.at_commit)
                         == (&first.parent, &first.key, first.at_commit)
             });
-            inspect::lock(&child, &spec).then_some(Pending { child, spec })
+            inspect::lock(&child, &spec).then_some(PendingRollups { child, spec })
         })
     }
 
@@ -65,7 +65,7 @@ impl Pending {
 
     /// Takes the step after a place. A place that belongs to other rollups means the beginning.
     pub fn step(&self, after: &[String]) -> ValidationStep {
-        let Pending { child, spec } = self;
+        let PendingRollups { child, spec } = self;
         let mut step = ValidationStep {
             title: spec
                 .counters

@@ -8,7 +8,7 @@ use crate::engines::rollup::resolve::{INTEGERS, find_table};
 use crate::engines::rollup::spec::{Rollup, RollupKind};
 use crate::error::rollup as errors;
 use crate::pg::catalog::constraints::{self, KeyAction};
-use crate::pg::catalog::lookup::Name;
+use crate::pg::catalog::lookup::RelationName;
 use crate::pg::catalog::{self, open, qualified_name, quote_ident};
 use crate::pg::query;
 use pgrx::PgLogLevel;
@@ -73,7 +73,9 @@ pub fn warn_of_constraints(counter: &Rollup, parent: Oid) {
     );
     for key in constraints::declared_foreign_keys(Some(parent)) {
         if key.on_delete != KeyAction::Reset && key.column_names().contains(&counter.column) {
-            let table = Name::of(key.referenced).unwrap_or_default().to_string();
+            let table = RelationName::of(key.referenced)
+                .unwrap_or_default()
+                .to_string();
             errors::blocking_foreign_key(&quote_ident(&key.name()), &title, &table)
                 .report(PgLogLevel::WARNING);
         }
@@ -121,7 +123,7 @@ pub fn warn_of_lock_order(counter: &Rollup, child: Oid, parent: Oid) {
     if child != parent
         && let Some(path) = path(parent, child, &mut Vec::new())
     {
-        let tables = [child].into_iter().chain(path).filter_map(Name::of);
+        let tables = [child].into_iter().chain(path).filter_map(RelationName::of);
         let tables: Vec<_> = tables.map(|name| name.to_string()).collect();
         errors::circle(&title, &tables.join(" -> ")).report(PgLogLevel::WARNING);
     }

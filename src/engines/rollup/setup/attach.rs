@@ -55,7 +55,7 @@ pub fn create(child: pg_sys::Oid, parent: pg_sys::Oid, counters: Vec<Rollup>, ca
         counters,
         partition_of: None,
     };
-    check::require(child, &new);
+    check::require_valid(child, &new);
     as_owner(owner, || {
         for counter in &new.counters {
             require_zero_default(counter, child, parent, call);

@@ -1,14 +1,14 @@
 //! Finds the problems of a counter.
 
-use crate::attachment::names::parse;
-use crate::attachment::problem::{Check, are_comparable};
+use crate::attachment::names::parse_expression;
+use crate::attachment::problem::{ProblemCollector, are_comparable};
 use crate::attachment::table::{Table, TableColumn};
 use crate::engines::rollup::spec::{PARENT, PROTECT, Rollup, RollupKind};
 use crate::error::rollup as errors;
 use crate::pg::catalog::columns;
 use crate::pg::catalog::constraints;
 use crate::pg::catalog::defaults;
-use crate::pg::catalog::unpinned::Write;
+use crate::pg::catalog::unpinned::TableWrite;
 use crate::pg::catalog::{self, emptied_tables, lookup, operators};
 use crate::pg::query::{self, Snapshot};
 use crate::pg::trees::expression::Expression;
@@ -22,7 +22,7 @@ const EXACT: [Oid; 4] = [
 ];
 const FLOATING: [Oid; 2] = [pg_sys::FLOAT4OID, pg_sys::FLOAT8OID];
 
-pub fn counter(check: &mut Check, counter: &Rollup) -> Option<()> {
+pub fn counter(check: &mut ProblemCollector, counter: &Rollup) -> Option<()> {
     let (child, parent) = (check.table, Table::parse(&counter.parent)?);
     for table in [child, &parent]
         .into_iter()
@@ -33,29 +33,29 @@ pub fn counter(check: &mut Check, counter: &Rollup) -> Option<()> {
     for table in [child, &parent] {
         refuse_emptied(check, table);
     }
-    check.stands_alone();
+    check.expect_no_parent_table();
     // The triggers of the child write the parent as the child's owner.
-    check.same_owner(&parent);
-    check.are_stored(|name, _| {
+    check.expect_same_owner(&parent);
+    check.expect_stored_columns(|name, _| {
         let references = counter.key.iter().map(|(reference, _)| reference);
         references.chain(&counter.value).any(|read| read == name)
     });
     figure(check, counter, &parent)?;
     key(check, counter, &parent)?;
     filter(check, counter, &parent);
-    check.has_trigger(&parent, PARENT);
+    check.expect_trigger(&parent, PARENT);
     if counter.protect {
-        check.has_trigger(&parent, PROTECT);
+        check.expect_trigger(&parent, PROTECT);
     }
-    check.writes(
+    check.warn_of_unpinned_triggers(
         &parent,
-        Write::Update(std::slice::from_ref(&counter.column)),
+        TableWrite::Update(std::slice::from_ref(&counter.column)),
     );
     Some(())
 }
 
 /// Refuses a table that loses its rows at each commit, which fires no trigger.
-fn refuse_emptied(check: &mut Check, table: &Table) {
+fn refuse_emptied(check: &mut ProblemCollector, table: &Table) {
     for emptied in emptied_tables::all().into_iter().filter_map(Table::of) {
         if emptied.oid == table.oid || lookup::ancestors(emptied.oid).contains(&table.oid) {
             check.refuse(errors::emptied_at_commit(&emptied.name.to_string()));
@@ -66,7 +66,7 @@ fn refuse_emptied(check: &mut Check, table: &Table) {
 /// Finds the kind of a type, such as numbers or times.
 const CATEGORY: &str = "SELECT typcategory::text FROM pg_type WHERE oid = $1";
 
-fn figure(check: &mut Check, counter: &Rollup, parent: &Table) -> Option<()> {
+fn figure(check: &mut ProblemCollector, counter: &Rollup, parent: &Table) -> Option<()> {
     let (name, column) = (&counter.column, parent.column(&counter.column)?);
     let is_average = counter.kind == RollupKind::Average;
     let fits = counter.kind.picks()
@@ -96,10 +96,11 @@ fn has_start(parent: &Table, column: &TableColumn) -> bool {
             .and_then(|one| defaults::effective(parent.oid, &one))
             .unwrap_or_default()
     };
-    column.has_default && parse(parent, default).is_ok_and(|default| default.is_immutable)
+    column.has_default
+        && parse_expression(parent, default).is_ok_and(|default| default.is_immutable)
 }
 
-fn argument(check: &mut Check, counter: &Rollup, column: &TableColumn) -> Option<()> {
+fn argument(check: &mut ProblemCollector, counter: &Rollup, column: &TableColumn) -> Option<()> {
     let Some(sql) = counter.argument() else {
         return Some(());
     };
@@ -139,7 +140,7 @@ fn argument(check: &mut Check, counter: &Rollup, column: &TableColumn) -> Option
         };
         let cast = || format!("({sql})::{}", catalog::type_name(column.base_type, -1));
         if ![category(base), "S".to_owned()].contains(&category(column.base_type))
-            || !parse(check.table, cast).is_ok_and(|cast| cast.is_immutable)
+            || !parse_expression(check.table, cast).is_ok_and(|cast| cast.is_immutable)
         {
             let figure = (&column.name, &column.table, &column.type_name);
             check.refuse(errors::value_does_not_fit(
@@ -151,17 +152,17 @@ fn argument(check: &mut Check, counter: &Rollup, column: &TableColumn) -> Option
 }
 
 /// Checks that triggers can compute an expression, and always get the same result.
-fn expression(check: &mut Check, sql: &str) -> Option<Expression> {
-    let parsed = parse(check.table, || sql.to_owned()).ok()?;
+fn expression(check: &mut ProblemCollector, sql: &str) -> Option<Expression> {
+    let parsed = parse_expression(check.table, || sql.to_owned()).ok()?;
     if !parsed.is_immutable {
         check.refuse(errors::filter_not_immutable(sql));
     }
-    check.are_stored(|_, number| parsed.columns.contains(&number));
+    check.expect_stored_columns(|_, number| parsed.columns.contains(&number));
     Some(parsed)
 }
 
 /// Checks that the parent's key is unique at the end of each row.
-fn key(check: &mut Check, counter: &Rollup, parent: &Table) -> Option<()> {
+fn key(check: &mut ProblemCollector, counter: &Rollup, parent: &Table) -> Option<()> {
     let key: Vec<_> = counter.key.iter().map(|(_, key)| key.clone()).collect();
     let mut foreign_keys = constraints::foreign_keys(check.table.oid).into_iter();
     if let Some(temporal) = foreign_keys.find(|one| {
@@ -188,7 +189,7 @@ fn key(check: &mut Check, counter: &Rollup, parent: &Table) -> Option<()> {
     Some(())
 }
 
-fn filter(check: &mut Check, counter: &Rollup, parent: &Table) {
+fn filter(check: &mut ProblemCollector, counter: &Rollup, parent: &Table) {
     let Some(sql) = &counter.filter else { return };
     let Some(filter) = expression(check, sql) else {
         return;

@@ -1,19 +1,19 @@
 //! The work of the child's triggers: they decide when the written rows are applied to the parents.
 //!
 //! Rows are applied when the last open statement on the child ends, together with those of its cascades, or at the commit.
-//! Until then [`crate::pg::transaction::held_rows`] keeps them, together with the parents that need a recount.
+//! Until then [`crate::pg::transaction::row_buffer`] keeps them, together with the parents that need a recount.
 
 use super::levels::{self, AT_COMMIT, AT_ONCE, ChildRows, ENGINE, HeldExtent, purpose};
-use super::target::Target;
-use crate::engines::rollup::plan::{self, Plan};
+use super::target::ParentTarget;
+use crate::engines::rollup::plan::{self, ChildPlan};
 use crate::engines::rollup::queries::group::Group;
 use crate::engines::rollup::registry::is_tracked;
 use crate::engines::rollup::repair::recount::{self, counted, require_latest};
 use crate::pg::query;
 use crate::pg::role_switch::{RoleSwitch, SAFE_PATH};
 use crate::pg::rollup_write::as_rollup_write;
-use crate::pg::rows::row_set::Changes;
-use crate::pg::transaction::held_rows;
+use crate::pg::rows::row_set::RowChanges;
+use crate::pg::transaction::row_buffer;
 use crate::pg::transaction::{deferred, open_statements};
 use pgrx::pg_sys::Oid;
 use pgrx::prelude::*;
@@ -36,8 +36,8 @@ pub fn child_changed(trigger: &PgTrigger) {
     }
 }
 
-fn after_statement(plan: &Plan, trigger: &PgTrigger) {
-    let changes = &Changes::of(trigger);
+fn after_statement(plan: &ChildPlan, trigger: &PgTrigger) {
+    let changes = &RowChanges::of(trigger);
     let targets = plan
         .targets
         .iter()
@@ -50,7 +50,7 @@ fn after_statement(plan: &Plan, trigger: &PgTrigger) {
             changes,
         })
         .collect();
-    if steps.is_empty() && held_rows::is_unused() && !levels::is_running() {
+    if steps.is_empty() && row_buffer::is_unused() && !levels::is_running() {
         return;
     }
     if levels::adopts(plan.child) {
@@ -61,7 +61,7 @@ fn after_statement(plan: &Plan, trigger: &PgTrigger) {
     if open_statements::query_goes_on(ENGINE)
         && !levels::is_running()
         && deferred::is_possible()
-        && !open_statements::is_followed(trigger)
+        && !open_statements::has_later_trigger(trigger)
     {
         steps.iter().for_each(ChildRows::hold);
         return levels::wait_for_commit();
@@ -75,8 +75,8 @@ fn after_statement(plan: &Plan, trigger: &PgTrigger) {
 
 /// Checks whether a parent's trigger has written the child, and can read the new figure at once. That is so where
 /// changes add up in any order. A tree waits instead, so that its depth does not use up the stack.
-fn applies_within_a_parents_trigger(plan: &Plan) -> bool {
-    let adds = |target: &Target| {
+fn applies_within_a_parents_trigger(plan: &ChildPlan) -> bool {
+    let adds = |target: &ParentTarget| {
         target.first().parent_oid != plan.child && target.groups.iter().all(Group::only_adds)
     };
     let mut at_once = plan.targets.iter().filter(|one| !one.first().at_commit);
@@ -85,7 +85,7 @@ fn applies_within_a_parents_trigger(plan: &Plan) -> bool {
 
 /// Checks whether children may have left a parent, and that change has yet to be applied.
 pub fn may_subtract(child: Oid, at_commit: bool) -> bool {
-    open_statements::may_remove_rows(ENGINE, child) || purpose(at_commit).holds_old_rows(child)
+    open_statements::may_remove_rows(ENGINE, child) || purpose(at_commit).has_old_rows(child)
 }
 
 /// Makes sure that no change to the child is added to a figure that a recount is about to compute.
@@ -98,11 +98,11 @@ pub fn before_recount(child: Oid) {
 }
 
 /// Recounts all parents after TRUNCATE, which also removes rows that the transaction does not see.
-fn recount_all(plan: &Plan) {
+fn recount_all(plan: &ChildPlan) {
     for group in plan.targets.iter().flat_map(|target| &target.groups) {
         before_recount(plan.child);
         RoleSwitch::unrestricted(plan.owner)
-            .under(SAFE_PATH)
+            .with_settings(SAFE_PATH)
             .run(|| {
                 query::connect(|connection| {
                     as_rollup_write(|| recount::correct(connection, group, "true", None));

@@ -4,20 +4,20 @@
 //! among equals. So each table comes after those that feed it. The changes that a visit causes are held until their own
 //! parents' turn, and each visit locks its rows in one order.
 
-use super::target::Target;
-use crate::engines::rollup::plan::{self, Plan};
+use super::target::ParentTarget;
+use crate::engines::rollup::plan::{self, ChildPlan};
 use crate::engines::rollup::queries::changes::{new_parents_name, row_names};
 use crate::engines::rollup::registry::counters_of;
 use crate::engines::rollup::repair::recount::{counted, was_counted};
 use crate::engines::rollup::resolve::find_table;
-use crate::pg::catalog::lookup::{self, Name};
-use crate::pg::catalog::trigger_cache::{Registry, Remembered};
+use crate::pg::catalog::lookup::{self, RelationName};
+use crate::pg::catalog::trigger_cache::{Cacheable, TriggerCache};
 use crate::pg::context::as_origin;
 use crate::pg::query::{self, Snapshot};
 use crate::pg::role_switch::{RoleSwitch, SAFE_PATH};
 use crate::pg::rollup_write::{as_rollup_write, is_rollup_write};
-use crate::pg::rows::row_set::Changes;
-use crate::pg::transaction::held_rows::{self, HeldKey, Purpose};
+use crate::pg::rows::row_set::RowChanges;
+use crate::pg::transaction::row_buffer::{self, BufferKey, RowBuffer};
 use crate::pg::transaction::{deferred, open_statements};
 use pgrx::pg_sys::Oid;
 use std::cell::RefCell;
@@ -25,12 +25,12 @@ use std::cmp::Reverse;
 
 pub const ENGINE: &str = "counter";
 
-pub static AT_ONCE: Purpose = Purpose {
+pub static AT_ONCE: RowBuffer = RowBuffer {
     engine: ENGINE,
     drain: || apply(HeldExtent::Everything, Vec::new()),
 };
 
-pub static AT_COMMIT: Purpose = Purpose {
+pub static AT_COMMIT: RowBuffer = RowBuffer {
     engine: ENGINE,
     drain: || apply(HeldExtent::Everything, Vec::new()),
 };
@@ -48,9 +48,9 @@ pub enum HeldExtent {
 /// The rows of one child for one table of parents.
 #[derive(Clone, Copy)]
 pub struct ChildRows<'a> {
-    pub plan: &'a Plan,
-    pub target: &'a Target,
-    pub changes: &'a Changes,
+    pub plan: &'a ChildPlan,
+    pub target: &'a ParentTarget,
+    pub changes: &'a RowChanges,
 }
 
 /// A table's place in the order of visits.
@@ -61,12 +61,12 @@ struct TableLevel {
 }
 
 backend_state! {
-    static LEVELS: &'static Registry<TableLevel> = Registry::leak();
+    static LEVELS: &'static TriggerCache<TableLevel> = TriggerCache::leak();
     /// The children that the innermost call of [`apply`] is responsible for.
     static CHILDREN: RefCell<Option<Vec<Oid>>> = const { RefCell::new(None) };
 }
 
-pub fn purpose(at_commit: bool) -> &'static Purpose {
+pub fn purpose(at_commit: bool) -> &'static RowBuffer {
     if at_commit { &AT_COMMIT } else { &AT_ONCE }
 }
 
@@ -105,7 +105,7 @@ pub fn apply(extent: HeldExtent, mut steps: Vec<ChildRows>) {
         let Some(parent) = first(parents.chain(steps.iter().map(ChildRows::parent))) else {
             break;
         };
-        held_rows::require_progress(round, parent);
+        row_buffer::require_progress(round, parent);
         let own: Vec<_> = steps
             .extract_if(.., |step| step.parent() == parent)
             .collect();
@@ -128,7 +128,7 @@ pub fn apply(extent: HeldExtent, mut steps: Vec<ChildRows>) {
 
 /// Applies the held rows that wait neither for an open statement nor for the commit.
 pub fn apply_due() {
-    if let Some(key) = AT_ONCE.waiting().first() {
+    if let Some(key) = AT_ONCE.pending_keys().first() {
         apply(HeldExtent::Due(key.table), Vec::new());
     }
 }
@@ -137,13 +137,16 @@ pub fn apply_due() {
 pub fn flush_all() {
     // A restricted context would refuse the deferred triggers of unrelated tables.
     if deferred::is_possible() {
-        AT_COMMIT.waiting().iter().for_each(|key| flush(key.table));
+        AT_COMMIT
+            .pending_keys()
+            .iter()
+            .for_each(|key| flush(key.table));
     }
 }
 
 /// Applies all held rows of a child now.
 pub fn flush(child: Oid) {
-    if AT_ONCE.holds(child) || AT_COMMIT.holds(child) {
+    if AT_ONCE.has_rows(child) || AT_COMMIT.has_rows(child) {
         note_open_statements(child);
         as_origin(|| apply(HeldExtent::Child(child), Vec::new()));
     }
@@ -159,18 +162,18 @@ pub fn note_open_statements(child: Oid) {
 
 /// Has the rows that are still held applied at the commit.
 pub fn wait_for_commit() {
-    AT_ONCE.wait_for_commit();
-    AT_COMMIT.wait_for_commit();
+    AT_ONCE.apply_at_commit();
+    AT_COMMIT.apply_at_commit();
 }
 
 /// Returns the held rows that can be applied, each with whether it would wait for the commit. A call from a trigger of the
 /// application leaves the rows of the call around it alone.
-fn due(extent: HeldExtent, is_nested: bool) -> Vec<(bool, HeldKey)> {
-    if held_rows::is_unused() {
+fn due(extent: HeldExtent, is_nested: bool) -> Vec<(bool, BufferKey)> {
+    if row_buffer::is_unused() {
         return Vec::new();
     }
     let is_own = |child| CHILDREN.with_borrow(|all| all.iter().flatten().any(|one| *one == child));
-    let is_due = |(at_commit, HeldKey { table, .. }): &(bool, HeldKey)| match extent {
+    let is_due = |(at_commit, BufferKey { table, .. }): &(bool, BufferKey)| match extent {
         HeldExtent::Everything => true,
         HeldExtent::Child(child) if child == *table => true,
         _ if open_statements::is_open(ENGINE, *table) => false,
@@ -180,7 +183,7 @@ fn due(extent: HeldExtent, is_nested: bool) -> Vec<(bool, HeldKey)> {
     };
     let waiting = |at_commit| {
         purpose(at_commit)
-            .waiting()
+            .pending_keys()
             .into_iter()
             .map(move |key| (at_commit, key))
     };
@@ -199,7 +202,7 @@ fn first(tables: impl Iterator<Item = Oid>) -> Option<Oid> {
     })
 }
 
-fn visit_with_held(own: Vec<ChildRows>, held: &[(bool, HeldKey)]) {
+fn visit_with_held(own: Vec<ChildRows>, held: &[(bool, BufferKey)]) {
     let mut taken = Vec::new();
     for (at_commit, key) in held {
         let changes = purpose(*at_commit).take(*key);
@@ -236,9 +239,9 @@ fn visit(steps: &[ChildRows]) {
         }
         for same in steps.chunk_by(|a, b| a.plan.owner == b.plan.owner) {
             RoleSwitch::unrestricted(same[0].plan.owner)
-                .under(SAFE_PATH)
+                .with_settings(SAFE_PATH)
                 .run(|| {
-                    Target::lock_together(
+                    ParentTarget::lock_together(
                         connection,
                         same.iter().map(|step| (step.target, step.changes)),
                     );
@@ -267,8 +270,8 @@ impl ChildRows<'_> {
         self.target.first().parent_oid
     }
 
-    fn key(&self) -> HeldKey {
-        HeldKey {
+    fn key(&self) -> BufferKey {
+        BufferKey {
             table: self.plan.child,
             target: self.parent(),
         }
@@ -276,12 +279,16 @@ impl ChildRows<'_> {
 
     fn is_held(&self) -> bool {
         purpose(self.target.first().at_commit)
-            .waiting()
+            .pending_keys()
             .contains(&self.key())
     }
 
     pub fn hold(&self) {
-        purpose(self.target.first().at_commit).hold(self.key(), self.changes, &self.target.reads);
+        purpose(self.target.first().at_commit).add_rows(
+            self.key(),
+            self.changes,
+            &self.target.reads,
+        );
     }
 }
 
@@ -295,7 +302,7 @@ impl TableLevel {
             }
             done += 1;
         }
-        let name = Name::of(table).unwrap_or_default().to_string();
+        let name = RelationName::of(table).unwrap_or_default().to_string();
         TableLevel { name, tables }
     }
 
@@ -304,7 +311,7 @@ impl TableLevel {
     }
 }
 
-impl Remembered for TableLevel {
+impl Cacheable for TableLevel {
     fn depends_on(&self, table: Oid) -> bool {
         self.tables.contains(&table)
     }

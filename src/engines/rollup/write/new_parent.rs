@@ -7,15 +7,15 @@ use crate::engines::rollup::registry::{children_of, counters_of};
 use crate::engines::rollup::resolve::{find_table, is_partition, referenced_index, start_of};
 use crate::engines::rollup::spec::Rollup;
 use crate::pg::catalog::column_value;
-use crate::pg::catalog::trigger_cache::{Registry, Remembered};
-use crate::pg::catalog::{self, stored};
+use crate::pg::catalog::trigger_cache::{Cacheable, TriggerCache};
+use crate::pg::catalog::{self, stored_column};
 use crate::pg::query;
 use crate::pg::role_switch::{RoleSwitch, SAFE_PATH};
 use crate::pg::rollup_write::is_rollup_write;
 use crate::pg::rows::column_default::OwnMemory;
-use crate::pg::rows::row::{Row, Stored, is_same};
+use crate::pg::rows::row::{StoredColumn, TriggerTuple, is_same};
 use crate::pg::rows::{referential_action, reused_key};
-use crate::pg::transaction::held_rows::HeldKey;
+use crate::pg::transaction::row_buffer::BufferKey;
 use crate::pg::transaction::{self, deferred, open_statements};
 use pgrx::pg_sys::{Datum, Oid};
 use pgrx::prelude::*;
@@ -24,7 +24,7 @@ use std::cell::Cell;
 use std::collections::BTreeSet;
 
 backend_state! {
-    static PLANS: &'static Registry<ParentRollups> = Registry::leak();
+    static PLANS: &'static TriggerCache<ParentRollups> = TriggerCache::leak();
 }
 
 /// The rollups of the trigger's table. Columns are those of that table, which may be a partition.
@@ -43,7 +43,7 @@ struct ChildRollups {
     /// The parent's indexes that the foreign keys use. It is `None` if a child can come before its parent.
     indexes: Option<Vec<Oid>>,
     /// The columns of all keys.
-    key: Vec<Stored>,
+    key: Vec<StoredColumn>,
     key_names: Vec<String>,
     figures: Vec<InitialFigure>,
     /// The query that last brought a parent to recount.
@@ -51,13 +51,13 @@ struct ChildRollups {
 }
 
 struct InitialFigure {
-    column: Stored,
+    column: StoredColumn,
     /// The figure of a parent without children.
     start: Option<Datum>,
     is_protected: bool,
 }
 
-impl Remembered for ParentRollups {
+impl Cacheable for ParentRollups {
     fn depends_on(&self, table: Oid) -> bool {
         self.tables.contains(&table)
     }
@@ -70,11 +70,11 @@ pub fn parent_changed<'a>(
     let table = &identity.relation;
     let new_plan = || {
         RoleSwitch::unrestricted(catalog::owner(table))
-            .under(SAFE_PATH)
+            .with_settings(SAFE_PATH)
             .run(|| ParentRollups::of(table))
     };
     let plan = PLANS.with(|plans| plans.get(identity.oid, new_plan));
-    let (old, new) = Row::old_and_new(trigger);
+    let (old, new) = TriggerTuple::old_and_new(trigger);
     let mut new = new?;
     if identity.is_before {
         if !is_rollup_write() {
@@ -122,7 +122,7 @@ impl ParentRollups {
                     let link = || ChildRollups::of(child, &parent, same, table, &memory);
                     links.push(
                         RoleSwitch::unrestricted(catalog::owner(&parent))
-                            .under(SAFE_PATH)
+                            .with_settings(SAFE_PATH)
                             .run(link),
                     );
                 }
@@ -137,7 +137,7 @@ impl ParentRollups {
 
     /// Gives a new parent the figures of one without children, and an updated one those that it had. The action
     /// of a foreign key passes, because the old figure refers to a row that is gone.
-    fn protect(&self, table: &PgRelation, old: Option<&Row>, new: &mut Row) {
+    fn protect(&self, table: &PgRelation, old: Option<&TriggerTuple>, new: &mut TriggerTuple) {
         let figures = self.links.iter().flat_map(|link| &link.figures);
         let kept = figures.filter(|figure| figure.is_protected).map(|figure| {
             (
@@ -184,7 +184,7 @@ impl ChildRollups {
                 query::value::<String>(&text, &[])
             });
             InitialFigure {
-                column: stored(&column),
+                column: stored_column(&column),
                 start: start.map(|text| column_value::parse(&text, &column, memory)),
                 is_protected: counter.protect,
             }
@@ -199,7 +199,7 @@ impl ChildRollups {
                 .collect(),
             key: key_names
                 .iter()
-                .map(|name| stored(&catalog::column(table, name)))
+                .map(|name| stored_column(&catalog::column(table, name)))
                 .collect(),
             key_names,
             last_query: Cell::default(),
@@ -209,11 +209,11 @@ impl ChildRollups {
 
     /// Has the trigger's new row recounted, as soon as all changes to the child are known.
     fn hold_for_recount(&self, trigger: &PgTrigger) {
-        levels::purpose(self.at_commit).hold_target(self.held_key(), trigger, &self.key_names);
+        levels::purpose(self.at_commit).add_target_row(self.held_key(), trigger, &self.key_names);
     }
 
-    fn held_key(&self) -> HeldKey {
-        HeldKey {
+    fn held_key(&self) -> BufferKey {
+        BufferKey {
             table: self.child,
             target: self.parent,
         }
@@ -222,19 +222,22 @@ impl ChildRollups {
     /// Lets the parents of one query be recounted together, unless the application's statement trigger may read their
     /// figures. The first is recounted at once, because most queries have no second.
     fn waits_for_other_rows(&self, trigger: &PgTrigger) -> bool {
-        let query = Some((transaction::current(), open_statements::command()));
+        let query = Some((
+            transaction::current_subtransaction(),
+            open_statements::command(),
+        ));
         if self.last_query.replace(query) != query || levels::is_running() {
             return false;
         }
-        let can_wait = || !self.at_commit && !open_statements::is_followed(trigger);
+        let can_wait = || !self.at_commit && !open_statements::has_later_trigger(trigger);
         // A parent that is held already has arranged for the recount.
-        levels::purpose(self.at_commit).holds_target(self.held_key())
+        levels::purpose(self.at_commit).has_target_rows(self.held_key())
             || can_wait() && deferred::after_query(trigger, levels::apply_due)
     }
 
     /// Checks whether a foreign key's action has changed a figure while the child's deletion waits for the commit. If the
     /// child comes back, the two changes cancel out.
-    fn is_cleared_early(&self, old: Option<&Row>, new: &Row) -> bool {
+    fn is_cleared_early(&self, old: Option<&TriggerTuple>, new: &TriggerTuple) -> bool {
         let has_passed = |figure: &InitialFigure| {
             let (column, value) = (figure.column, new.value(figure.column));
             figure.is_protected && old.is_some_and(|old| !is_same(column, value, old.value(column)))
@@ -246,8 +249,13 @@ impl ChildRollups {
 
     /// Checks whether a parent can have wrong figures. A new one that children cannot have come before is right if it
     /// starts without any, unless a former parent of its key has left children, or changes that have yet to be applied.
-    fn needs_recount(&self, trigger: &PgTrigger, old: Option<&Row>, new: &Row) -> bool {
-        let differs = |column: Stored, value| !is_same(column, new.value(column), value);
+    fn needs_recount(
+        &self,
+        trigger: &PgTrigger,
+        old: Option<&TriggerTuple>,
+        new: &TriggerTuple,
+    ) -> bool {
+        let differs = |column: StoredColumn, value| !is_same(column, new.value(column), value);
         match old {
             Some(old) => self.key.iter().any(|key| differs(*key, old.value(*key))),
             None => {

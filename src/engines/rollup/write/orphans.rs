@@ -15,6 +15,6 @@ pub fn lock(connection: &Connection, parent: Oid, hashes: &[&Statement], rows: i
         connection.for_each(one.sized(rows), &[], |row| keys.extend(row.get::<i64>(1)))
     };
     let found = hashes.iter().map(read).collect();
-    key_lock::take(parent, keys);
+    key_lock::acquire(parent, keys);
     found
 }

@@ -6,7 +6,7 @@
 use crate::engines::rollup::queries::group::Group;
 use crate::pg::catalog::{Column, operators};
 use crate::pg::query::snapshot;
-use crate::pg::transaction::advisory_lock::{self, Of};
+use crate::pg::transaction::advisory_lock::{self, LockTarget};
 use crate::pg::transaction::{self, table_lock};
 use pgrx::datum::DatumWithOid;
 use pgrx::pg_sys::{ExclusiveLock, INT8OID, TransactionId};
@@ -31,7 +31,7 @@ fn hash((value, column): (&DatumWithOid, &Column)) -> u32 {
 }
 
 pub struct ParentQueue<'a> {
-    lock: Of,
+    lock: LockTarget,
     key: &'a [Column],
 }
 
@@ -47,21 +47,21 @@ impl<'a> ParentQueue<'a> {
             .chain(values)
             .fold(0_u32, |all, one| all.rotate_left(5) ^ one);
         ParentQueue {
-            lock: Of::Row(group.parent_oid, hash),
+            lock: LockTarget::Row(group.parent_oid, hash),
             key,
         }
     }
 
     /// Runs `update` if the queue is empty. It returns whether it has updated the parent.
     pub fn if_empty(&self, update: impl FnOnce() -> bool) -> Option<bool> {
-        let is_updated = advisory_lock::try_take(self.lock, ExclusiveLock).then(update)?;
+        let is_updated = advisory_lock::try_acquire(self.lock, ExclusiveLock).then(update)?;
         advisory_lock::release(self.lock, ExclusiveLock);
         Some(is_updated)
     }
 
     /// Runs `update` after the earlier writers. The turn then lasts as long as the row's lock.
     pub fn in_turn(&self, update: impl FnOnce() -> bool) -> bool {
-        advisory_lock::take(self.lock, ExclusiveLock);
+        advisory_lock::acquire(self.lock, ExclusiveLock);
         let is_updated = update();
         if !is_updated || LAST_TO_KEEP.replace(transaction::id()) == transaction::id() {
             advisory_lock::release(self.lock, ExclusiveLock);

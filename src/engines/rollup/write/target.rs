@@ -10,32 +10,32 @@ use crate::error::{self, rollup as errors};
 use crate::pg::catalog;
 use crate::pg::context::with_settings;
 use crate::pg::query::{Connection, Statement, snapshot};
-use crate::pg::rows::row::Stored;
-use crate::pg::rows::row_set::{Changes, RowSet};
+use crate::pg::rows::row::StoredColumn;
+use crate::pg::rows::row_set::{RowChanges, RowSet};
 use pgrx::pg_sys::Oid;
 use rustc_hash::FxHashMap;
 use std::cell::{Cell, OnceCell, RefCell};
 use std::rc::Rc;
 
 /// The groups of one child that have the same parent and timing.
-pub struct Target {
+pub struct ParentTarget {
     pub groups: Vec<Group>,
     /// The columns of the child that the groups read.
     pub reads: Vec<String>,
     /// The same columns in the table of the plan's trigger, which may be a partition.
-    stored: OnceCell<Vec<Stored>>,
+    stored: OnceCell<Vec<StoredColumn>>,
     /// No other target of this backend has this number.
     id: u64,
     /// For one deleted child, and for one inserted child.
     singles: [OnceCell<Option<Single>>; 2],
     work: RefCell<FxHashMap<Sets, Rc<SetStatements>>>,
     /// The statements that lock the parents of this target and of others.
-    joint_locks: RefCell<FxHashMap<Combination, Rc<Statement>>>,
+    joint_locks: RefCell<FxHashMap<TargetSets, Rc<Statement>>>,
     renewals: OnceCell<Vec<Renewal>>,
 }
 
 /// The numbers of some targets, each with the sets that it has.
-type Combination = Vec<(u64, Sets)>;
+type TargetSets = Vec<(u64, Sets)>;
 
 /// A statement about so many rows is planned for each run, so the planner can weigh a join against a look for each parent.
 const MANY_PARENTS: i64 = 1000;
@@ -89,10 +89,10 @@ pub fn lock_all(connection: &Connection, lock: &Statement, rows: i64, parent: &s
     error::raise(errors::parent_is_newer(parent))
 }
 
-impl Target {
-    pub fn new(group: Group) -> Target {
+impl ParentTarget {
+    pub fn new(group: Group) -> ParentTarget {
         LAST_ID.set(LAST_ID.get() + 1);
-        let mut target = Target {
+        let mut target = ParentTarget {
             groups: Vec::new(),
             reads: Vec::new(),
             stored: OnceCell::new(),
@@ -119,19 +119,19 @@ impl Target {
     }
 
     /// Checks whether the rows of a trigger can change a figure. Most edits of a child change no column that a rollup reads.
-    pub fn is_affected(&self, changes: &Changes) -> bool {
+    pub fn is_affected(&self, changes: &RowChanges) -> bool {
         let (Some(rows), Some(_)) = (&changes.old, &changes.new) else {
             return changes.count() > 0;
         };
-        let column = |name: &String| catalog::stored(&catalog::column(&rows.table, name));
-        !changes.keeps(
+        let column = |name: &String| catalog::stored_column(&catalog::column(&rows.table, name));
+        !changes.leaves_unchanged(
             self.stored
                 .get_or_init(|| self.reads.iter().map(column).collect()),
         )
     }
 
     /// Checks whether the rows of a trigger are one child without this parent, such as a vote on a post for the answers.
-    pub fn is_bypassed(&self, changes: &Changes) -> bool {
+    pub fn is_bypassed(&self, changes: &RowChanges) -> bool {
         let rows = changes.new.as_ref().or(changes.old.as_ref());
         let single = self.singles[usize::from(changes.new.is_some())].get();
         matches!((single, rows), (Some(Some(single)), Some(rows)) if changes.count() == 1 && single.lacks_key(rows))
@@ -140,7 +140,7 @@ impl Target {
     /// Locks the parents of several children, all of one table, in one order.
     pub fn lock_together<'a>(
         connection: &Connection,
-        all: impl Iterator<Item = (&'a Target, &'a Changes)>,
+        all: impl Iterator<Item = (&'a ParentTarget, &'a RowChanges)>,
     ) {
         let all: Vec<_> = all.filter(|(_, changes)| changes.count() > 0).collect();
         let [(first, _), _, ..] = all[..] else {
@@ -166,12 +166,12 @@ impl Target {
         &self.groups[0]
     }
 
-    fn new_parents<'a>(&self, changes: &'a Changes) -> Option<&'a RowSet> {
+    fn new_parents<'a>(&self, changes: &'a RowChanges) -> Option<&'a RowSet> {
         let mut others = changes.others.iter();
         others.find(|rows| rows.table.oid() == self.first().parent_oid)
     }
 
-    fn sets(&self, changes: &Changes) -> Sets {
+    fn sets(&self, changes: &RowChanges) -> Sets {
         Sets {
             has_old: changes.old.is_some(),
             has_new: changes.new.is_some(),
@@ -179,7 +179,7 @@ impl Target {
         }
     }
 
-    fn deltas(&self, changes: &Changes) -> Vec<Delta<'_>> {
+    fn deltas(&self, changes: &RowChanges) -> Vec<Delta<'_>> {
         let groups = self.groups.iter().filter(|_| changes.count() > 0);
         groups
             .map(|group| Delta(group, self.sets(changes)))
@@ -187,7 +187,7 @@ impl Target {
     }
 
     /// Checks whether applying the changes can compute a figure from the children that later changes add to.
-    pub fn recounts(&self, changes: &Changes) -> bool {
+    pub fn recounts(&self, changes: &RowChanges) -> bool {
         self.new_parents(changes).is_some() || self.counts_distinct()
     }
 
@@ -202,7 +202,7 @@ impl Target {
     }
 
     /// The changes are registered with `client`. Without `can_add`, the changed parents are recounted.
-    pub fn apply(&self, connection: &Connection, changes: &Changes, can_add: bool) {
+    pub fn apply(&self, connection: &Connection, changes: &RowChanges, can_add: bool) {
         if let Some(rows) = changes.new.as_ref().or(changes.old.as_ref()) {
             let apply = || self.apply_children(connection, changes, rows, can_add);
             if self.groups.iter().all(Group::only_adds) {
@@ -224,7 +224,7 @@ impl Target {
     fn apply_children(
         &self,
         connection: &Connection,
-        changes: &Changes,
+        changes: &RowChanges,
         some: &RowSet,
         can_add: bool,
     ) {

@@ -5,12 +5,12 @@
 
 mod query;
 
-use super::reader::Reader;
-use super::record::Record;
+use super::reader::HistoryReader;
+use super::record::AuditedRow;
 use super::spelling;
-use crate::attachment::kind::Kind;
+use crate::attachment::feature::FeatureSpec;
 use crate::engines::audit::log::Log;
-use crate::engines::audit::reading::entry::Entry;
+use crate::engines::audit::reading::entry::LogEntry;
 use crate::engines::audit::reading::image::{self, Image};
 use crate::engines::audit::reading::key;
 use crate::engines::audit::reading::scope::{ListedTable, LogScope};
@@ -44,7 +44,7 @@ pub struct FeedRequest<'a> {
 
 /// The change of one row.
 pub struct FeedLine {
-    pub entry: Entry,
+    pub entry: LogEntry,
     pub version_at: Option<i64>,
     pub table: Option<String>,
     /// An object with the old and the new value of each changed column, as JSON text.
@@ -92,7 +92,8 @@ impl Feed {
                 error::raise(errors::key_without_table(&scope.layout.log.name()));
             }
             warn_if_empty("key", key);
-            let record = spelling::as_in_table(Record::new(Reader::of(target, None), key));
+            let record =
+                spelling::as_in_table(AuditedRow::new(HistoryReader::of(target, None), key));
             preferring_indexes(|| query.require_row(&record));
             let values = record.key.values.iter().map(ToString::to_string);
             key::text_of(&values.collect::<Vec<_>>())
@@ -113,7 +114,7 @@ impl Feed {
 
     /// Runs the query for one portion, after any rewrite of the log has finished.
     fn reading<T>(&self, read: impl FnOnce() -> T) -> T {
-        rewrite::reading(&[self.query.scope.layout.log.table], || {
+        rewrite::lock_and_read(&[self.query.scope.layout.log.table], || {
             preferring_indexes(read)
         })
     }

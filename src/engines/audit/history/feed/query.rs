@@ -2,9 +2,9 @@
 //! caller's search path, which the log's policies may need. Each is planned for its values, which decide about the index.
 
 use crate::engines::audit::history::order;
-use crate::engines::audit::history::record::Record;
+use crate::engines::audit::history::record::AuditedRow;
 use crate::engines::audit::log::KeyType;
-use crate::engines::audit::reading::entry::{Entry, OWN_COLUMNS, microseconds, timestamp};
+use crate::engines::audit::reading::entry::{LogEntry, OWN_COLUMNS, microseconds, timestamp};
 use crate::engines::audit::reading::image;
 use crate::engines::audit::reading::key;
 use crate::engines::audit::reading::layout::{EntryLayout, IS, of_log};
@@ -14,7 +14,7 @@ use crate::error::{self, audit as errors};
 use crate::pg::catalog::{lookup, quote_ident, quote_literal};
 use crate::pg::claims;
 use crate::pg::context::{Setting, with_settings};
-use crate::pg::query::{self, Record as Row, Snapshot, Unpinned};
+use crate::pg::query::{self, Record, Snapshot, Unpinned};
 use crate::pg::utf8::Utf8;
 use pgrx::datum::{DatumWithOid, TimestampWithTimeZone};
 use std::collections::{BTreeMap, BTreeSet};
@@ -52,7 +52,7 @@ SELECT t.start, t.id, (
 FROM unnest($1, $2) t (start, id)";
 
 pub struct FeedItem {
-    pub entry: Entry,
+    pub entry: LogEntry,
     /// The time of the last entry of its transaction.
     pub version_at: Option<i64>,
     pub is_bulk: bool,
@@ -143,7 +143,7 @@ impl FeedQuery {
     }
 
     /// Keeps the entries that `audit_history` lists for a row.
-    pub fn require_row(&mut self, record: &Record) {
+    pub fn require_row(&mut self, record: &AuditedRow) {
         self.branches.clear();
         // The index on the key finds few entries, but they need a sort.
         self.planner_settings = &[];
@@ -190,7 +190,7 @@ impl FeedQuery {
         )
     }
 
-    fn run(&self, sql: &str, entry: Option<&str>, read: impl FnMut(&Row)) {
+    fn run(&self, sql: &str, entry: Option<&str>, read: impl FnMut(&Record)) {
         let text = |text: &str| Utf8(text.to_owned());
         let mut arguments: Vec<DatumWithOid> = vec![self.since.into(), entry.map(text).into()];
         arguments.extend(self.texts.iter().map(|one| DatumWithOid::from(text(one))));
@@ -217,7 +217,7 @@ impl FeedQuery {
     pub fn entries(&self, before: Option<&str>, count: usize) -> Vec<FeedItem> {
         let mut entries = Vec::new();
         self.run(&self.portion(before, count), before, |row| {
-            let entry = Entry::read(&self.scope.layout, row, image::parse);
+            let entry = LogEntry::read(&self.scope.layout, row, image::parse);
             entries.push(FeedItem {
                 version_at: entry.moment,
                 is_bulk: row.value(OWN_COLUMNS),
@@ -261,12 +261,12 @@ impl FeedQuery {
     }
 
     /// Reads the rows of a bulk entry.
-    pub fn bulk_rows(&self, entry: &str) -> Vec<Entry> {
+    pub fn bulk_rows(&self, entry: &str) -> Vec<LogEntry> {
         let layout = &self.scope.layout;
         let sql = layout.sql(&format!("{BULK_ROWS} {ONE_ENTRY}"));
         let mut rows = Vec::new();
         self.run(&sql, Some(entry), |row| {
-            rows.push(Entry::read(layout, row, image::parse))
+            rows.push(LogEntry::read(layout, row, image::parse))
         });
         rows
     }

@@ -1,6 +1,6 @@
 //! Checks the seals of one chain in their order. Contains no calls to PostgreSQL.
 
-use super::fault::{FaultKind, Finding};
+use super::fault::{ChainFault, FaultKind};
 use crate::engines::audit::log::hash::{Hash, START, link};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
@@ -41,7 +41,7 @@ pub struct Chain {
     suspects: Vec<(Seal, Option<String>)>,
     /// Values that are gone, until an order accounts for them.
     erased: BTreeMap<(i64, String), Option<String>>,
-    findings: Vec<Finding>,
+    findings: Vec<ChainFault>,
 }
 
 impl Chain {
@@ -119,7 +119,7 @@ impl Chain {
     }
 
     /// As [`Chain::finish`], for a range that ends before the chain does.
-    pub fn finish_at(mut self, until: i64) -> Vec<Finding> {
+    pub fn finish_at(mut self, until: i64) -> Vec<ChainFault> {
         if self.size < until {
             let detail = format!("the seals from {} to {until} are gone", self.size + 1);
             self.find(self.size + 1, None, FaultKind::MissingSeal, &detail);
@@ -129,7 +129,7 @@ impl Chain {
     }
 
     /// Returns what is wrong, when the last seal was taken. `head` is the stored size and hash of the chain.
-    pub fn finish(mut self, head: Option<(i64, Hash)>) -> Vec<Finding> {
+    pub fn finish(mut self, head: Option<(i64, Hash)>) -> Vec<ChainFault> {
         for (place, (suspect, entry)) in self.suspects.iter().enumerate() {
             // The seal before may have been moved away. Comparing each with each is for the few of one tampering.
             let others = self
@@ -141,7 +141,7 @@ impl Chain {
                 .take(1000)
                 .any(|(_, (other, _))| self.link(&other.hash, suspect) == suspect.hash);
             if !is_right {
-                self.findings.push(Finding {
+                self.findings.push(ChainFault {
                     sequence: Some(suspect.sequence),
                     entry: entry.clone(),
                     fault: FaultKind::BrokenLink,
@@ -204,7 +204,7 @@ impl Chain {
     }
 
     pub fn find(&mut self, sequence: i64, entry: Option<String>, fault: FaultKind, detail: &str) {
-        self.findings.push(Finding {
+        self.findings.push(ChainFault {
             sequence: Some(sequence),
             entry,
             fault,

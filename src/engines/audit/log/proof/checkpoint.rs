@@ -2,10 +2,10 @@
 
 use super::cut_notes::{self, Cut, Cuts};
 use super::fault::{Fault, FaultKind};
-use super::scope::{Range, Scope};
+use super::scope::{ProofScope, Range};
 use crate::engines::audit::compat;
 use crate::engines::audit::log::hash::START;
-use crate::engines::audit::log::note::{self, Event, Note, Terms};
+use crate::engines::audit::log::note::{self, Note, NoteEvent, Terms};
 use crate::engines::audit::log::{Log, find, table_name};
 use crate::error;
 use crate::pg::query::Snapshot;
@@ -78,7 +78,7 @@ impl Checkpoint {
 
     /// Compares one log with the lines of its present and former names. Ignores the lines of other logs.
     pub fn compare_one(&self, table: Oid, chain: Option<&str>) -> Vec<Fault> {
-        let (mut own, scope) = (self.names_of(table), Scope::of_chain(chain));
+        let (mut own, scope) = (self.names_of(table), ProofScope::of_chain(chain));
         // After a rename without a note, the hashes alone decide.
         if let ([], [(name, marks)]) = (&own[..], &Vec::from_iter(&self.0)[..])
             && marks
@@ -149,7 +149,7 @@ pub fn is_taken(name: &str) -> bool {
 /// continues none.
 fn broken(table: Oid, marks: &[Mark], chain: Option<&str>) -> Vec<Fault> {
     let _snapshot = Snapshot::Active.enter();
-    let scope = Scope::of_chain(chain);
+    let scope = ProofScope::of_chain(chain);
     let wanted = marks.iter().filter(|mark| scope.has_whole(&mark.chain));
     let fault = |mark: &Mark, notes: &[Note]| {
         let detail = format!(
@@ -217,7 +217,7 @@ fn later_cuts(marks: &[Mark], notes: &[Note]) -> Vec<Cut> {
 /// Quotes the latest note of `seal_audit_note`, unless it is older than the line.
 fn remark(mark: &Mark, notes: &[Note]) -> String {
     let quoted = notes.iter().rev().find_map(|note| match &note.event {
-        Event::Remark { text } => Some((note::day(note.at), &note.by, text)),
+        NoteEvent::Remark { text } => Some((note::day(note.at), &note.by, text)),
         _ => None,
     });
     match quoted {
@@ -244,7 +244,7 @@ pub fn take(table: Oid) -> Vec<Mark> {
 
 /// An empty log has one line of size 0, so that the checkpoint names it.
 fn ends(log: &Log) -> Vec<Mark> {
-    let mut ends = Scope::Whole.ends(log);
+    let mut ends = ProofScope::Whole.ends(log);
     ends.retain(|_, (size, _)| *size > 0);
     if ends.is_empty() {
         ends.insert(String::new(), (0, START));

@@ -2,7 +2,7 @@
 
 use super::fault::{Fault, FaultKind};
 use super::scope::{self, Range};
-use crate::engines::audit::log::note::{Event, Note, Terms};
+use crate::engines::audit::log::note::{Note, NoteEvent, Terms};
 use crate::engines::audit::log::removal::pack;
 use crate::engines::audit::log::{Log, statements};
 use crate::pg::query;
@@ -35,8 +35,8 @@ impl Cuts {
         let mut cuts = Cuts::default();
         for note in notes {
             match &note.event {
-                Event::Terms(terms) => cuts.terms = terms.clone(),
-                Event::Cut { chains, .. } => {
+                NoteEvent::Terms(terms) => cuts.terms = terms.clone(),
+                NoteEvent::Cut { chains, .. } => {
                     for (chain, &until) in chains {
                         let after = cuts.end(chain);
                         if until > after {

@@ -1,12 +1,12 @@
 //! Compares the entries of a log with their seals.
 
 use super::fault::{Fault, FaultKind};
-use super::scope::Scope;
+use super::scope::ProofScope;
 use crate::engines::audit::log::Log;
 use crate::engines::audit::log::hash::{Hash, from_bytes};
 use crate::engines::audit::log::note::Fill;
 use crate::engines::audit::log::sealing::unsealed;
-use crate::engines::audit::log::shape::Shape;
+use crate::engines::audit::log::shape::LogShape;
 use crate::engines::audit::log::statements;
 use crate::engines::audit::log::stored_secrets;
 use crate::pg::context::with_settings;
@@ -61,7 +61,7 @@ impl Matched {
 }
 
 /// Compares each entry with its seal, or with the digest that waits to be sealed.
-pub fn compare(log: &Log, shape: &Shape, scope: &Scope) -> Compared {
+pub fn compare(log: &Log, shape: &LogShape, scope: &ProofScope) -> Compared {
     let (sql, arguments) = scope.query(log, statements::ENTRIES, statements::ENTRIES_OF_RANGES);
     let waiting = unsealed::entries(log.table);
     let mut compared = Compared::default();
@@ -126,7 +126,7 @@ pub fn compare(log: &Log, shape: &Shape, scope: &Scope) -> Compared {
     compared
 }
 
-fn compare_varying_fills(log: &Log, shape: &Shape, scope: &Scope, compared: &mut Compared) {
+fn compare_varying_fills(log: &Log, shape: &LogShape, scope: &ProofScope, compared: &mut Compared) {
     for (place, fill) in shape.fills.iter().enumerate() {
         let Some(Fill::Each(sealed)) = fill else {
             continue;

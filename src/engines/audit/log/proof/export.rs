@@ -1,13 +1,13 @@
 //! Exports a log as JSON Lines, for review outside the database. Each line contains what was hashed.
 
 use super::checkpoint;
-use super::scope::Scope;
+use super::scope::ProofScope;
 use crate::engines::audit::log::hash::START;
 use crate::engines::audit::log::note::{self, CHAIN as NOTES};
 use crate::engines::audit::log::removal::pack;
 use crate::engines::audit::log::sealing::{lane, unsealed};
 use crate::engines::audit::log::setup::protection;
-use crate::engines::audit::log::shape::Shape;
+use crate::engines::audit::log::shape::LogShape;
 use crate::engines::audit::log::{Log, statements, stored_secrets};
 use crate::error;
 use crate::pg::query::{self, Record};
@@ -37,8 +37,8 @@ pub struct Export {
 impl Export {
     pub fn new(table: Oid, only: Option<&str>, since: Since) -> Export {
         // All portions are read under the snapshot of the calling statement.
-        rewrite::refuse(&Log::open(table).tables());
-        let (log, scope) = (Log::open(table), Scope::of_chain(only));
+        rewrite::require_not_rewritten(&Log::open(table).tables());
+        let (log, scope) = (Log::open(table), ProofScope::of_chain(only));
         let ends = scope.ends(&log);
         if matches!(since, Since::Number(1..))
             && let Some(name) = ends
@@ -140,7 +140,7 @@ fn values(log: &Log, row: &Record) -> Map<String, Value> {
 }
 
 fn header(log: &Log, only: Option<&str>) -> Value {
-    let shape = Shape::of(log);
+    let shape = LogShape::of(log);
     let fills = shape
         .latest
         .iter()

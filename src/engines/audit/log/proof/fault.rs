@@ -45,7 +45,7 @@ impl FaultKind {
 }
 
 #[derive(Debug, PartialEq, Eq)]
-pub struct Finding {
+pub struct ChainFault {
     pub sequence: Option<i64>,
     pub entry: Option<String>,
     pub fault: FaultKind,
@@ -55,7 +55,7 @@ pub struct Finding {
 pub struct Fault {
     pub log: String,
     pub chain: Option<String>,
-    pub finding: Finding,
+    pub finding: ChainFault,
 }
 
 /// The columns log, chain, sequence, entry, fault and detail.
@@ -70,7 +70,7 @@ pub type FaultRow = (
 
 impl Fault {
     pub fn of_log(log: String, fault: FaultKind, detail: &str) -> Fault {
-        let finding = Finding {
+        let finding = ChainFault {
             sequence: None,
             entry: None,
             fault,
@@ -94,7 +94,7 @@ impl Fault {
     }
 
     pub fn into_row(self) -> FaultRow {
-        let Finding {
+        let ChainFault {
             sequence,
             entry,
             fault,

@@ -16,7 +16,7 @@ pub struct Range {
     pub until: i64,
 }
 
-pub enum Scope {
+pub enum ProofScope {
     Whole,
     /// Whole chains with their lanes, and the notes.
     Chains(Vec<String>),
@@ -27,27 +27,29 @@ pub enum Scope {
 /// The size and last hash of each chain and lane.
 pub type Ends = BTreeMap<String, (i64, Hash)>;
 
-impl Scope {
-    pub fn of_chain(chain: Option<&str>) -> Scope {
-        chain.map_or(Scope::Whole, |chain| {
-            Scope::Chains([lane::with_lanes(chain), vec![NOTES.to_owned()]].concat())
+impl ProofScope {
+    pub fn of_chain(chain: Option<&str>) -> ProofScope {
+        chain.map_or(ProofScope::Whole, |chain| {
+            ProofScope::Chains([lane::with_lanes(chain), vec![NOTES.to_owned()]].concat())
         })
     }
 
     /// Returns the names of the chains and lanes, unless the scope has all.
     pub fn names(&self) -> Option<Vec<String>> {
         match self {
-            Scope::Whole => None,
-            Scope::Chains(names) => Some(names.clone()),
-            Scope::Ranges(ranges) => Some(ranges.iter().map(|range| range.chain.clone()).collect()),
+            ProofScope::Whole => None,
+            ProofScope::Chains(names) => Some(names.clone()),
+            ProofScope::Ranges(ranges) => {
+                Some(ranges.iter().map(|range| range.chain.clone()).collect())
+            }
         }
     }
 
     pub fn has_whole(&self, chain: &str) -> bool {
         match self {
-            Scope::Whole => true,
-            Scope::Chains(names) => names.iter().any(|name| name == chain),
-            Scope::Ranges(_) => false,
+            ProofScope::Whole => true,
+            ProofScope::Chains(names) => names.iter().any(|name| name == chain),
+            ProofScope::Ranges(_) => false,
         }
     }
 
@@ -59,7 +61,7 @@ impl Scope {
         of_ranges: &str,
     ) -> (String, Vec<DatumWithOid<'static>>) {
         match self {
-            Scope::Ranges(ranges) => (log.sql(of_ranges), arguments(ranges).into()),
+            ProofScope::Ranges(ranges) => (log.sql(of_ranges), arguments(ranges).into()),
             _ => (log.sql(of_chains), vec![self.names().into()]),
         }
     }

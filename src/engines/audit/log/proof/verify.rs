@@ -6,14 +6,14 @@ use super::checkpoint::Checkpoint;
 use super::cut_notes::{self, Cuts};
 use super::entries::{self, Matched};
 use super::fault::{Fault, FaultKind};
-use super::scope::{Range, Scope};
+use super::scope::{ProofScope, Range};
 use crate::attachment::cause::Cause;
 use crate::engines::audit::log::hash::from_bytes;
 use crate::engines::audit::log::note::CHAIN as NOTES;
 use crate::engines::audit::log::removal::pack;
 use crate::engines::audit::log::sealing::{lane, unsealed};
 use crate::engines::audit::log::setup::protection;
-use crate::engines::audit::log::shape::Shape;
+use crate::engines::audit::log::shape::LogShape;
 use crate::engines::audit::log::stored_secrets;
 use crate::engines::audit::log::{Log, statements, table_name};
 use crate::pg::catalog;
@@ -31,7 +31,7 @@ pub fn verify(
     chain: Option<&str>,
     checkpoint: Option<Checkpoint>,
 ) -> Vec<Fault> {
-    let of_log = |table: &Oid| verify_log(*table, |_| Scope::of_chain(chain));
+    let of_log = |table: &Oid| verify_log(*table, |_| ProofScope::of_chain(chain));
     let mut faults: Vec<_> = logs.iter().flat_map(of_log).collect();
     let chosen = logs.first().copied().filter(|_| is_chosen);
     if let Some(chain) = chain
@@ -91,7 +91,7 @@ pub fn verify_ranges(
     choose: impl FnOnce(BTreeMap<String, i64>) -> Vec<Range>,
 ) -> Vec<Fault> {
     verify_log(table, |log| {
-        let sizes = Scope::Whole
+        let sizes = ProofScope::Whole
             .ends(log)
             .into_iter()
             .map(|(chain, (size, _))| (chain, size));
@@ -101,7 +101,7 @@ pub fn verify_ranges(
             .owner_switch()
             .run(|| query::values::<String>(&sealed, &[]));
         let sealed = sealed.into_iter().map(|chain| (chain, 0));
-        Scope::Ranges(choose(sealed.chain(sizes).collect::<BTreeMap<_, _>>()))
+        ProofScope::Ranges(choose(sealed.chain(sizes).collect::<BTreeMap<_, _>>()))
     })
 }
 
@@ -117,7 +117,7 @@ fn has_chain(log: &Log, chain: &str) -> bool {
 }
 
 /// Returns the faults of a log. One that cannot be read has a single fault that says why.
-fn verify_log(table: Oid, scope: impl FnOnce(&Log) -> Scope) -> Vec<Fault> {
+fn verify_log(table: Oid, scope: impl FnOnce(&Log) -> ProofScope) -> Vec<Fault> {
     // Entries, seals and heads are read by separate queries. A commit between two of them would
     // look like tampering.
     let _snapshot = Snapshot::Active.enter();
@@ -125,9 +125,9 @@ fn verify_log(table: Oid, scope: impl FnOnce(&Log) -> Scope) -> Vec<Fault> {
         // The lock takes in the news of a migration that the verifier has waited for.
         let _locked = catalog::open(table);
         let log = Log::open(table);
-        rewrite::reading(&log.tables(), || {
-            let (shape, scope) = (Shape::of(&log), scope(&log));
-            if !shape.cuts.all.is_empty() && !matches!(scope, Scope::Ranges(_)) {
+        rewrite::lock_and_read(&log.tables(), || {
+            let (shape, scope) = (LogShape::of(&log), scope(&log));
+            if !shape.cuts.all.is_empty() && !matches!(scope, ProofScope::Ranges(_)) {
                 let seals: i64 = shape.cuts.ends.values().sum();
                 notice!(
                     "audit log {} was cut: its {seals} oldest seals have no entries",
@@ -149,7 +149,7 @@ fn verify_log(table: Oid, scope: impl FnOnce(&Log) -> Scope) -> Vec<Fault> {
     })
 }
 
-pub fn faults(log: &Log, shape: &Shape, scope: &Scope) -> Vec<Fault> {
+pub fn faults(log: &Log, shape: &LogShape, scope: &ProofScope) -> Vec<Fault> {
     let mut faults = Vec::new();
     for (kind, details) in [
         (FaultKind::Protection, &protection::faults(log)),
@@ -178,9 +178,9 @@ pub fn faults(log: &Log, shape: &Shape, scope: &Scope) -> Vec<Fault> {
     faults
 }
 
-fn ranges_by_chain(scope: &Scope) -> BTreeMap<&str, &Range> {
+fn ranges_by_chain(scope: &ProofScope) -> BTreeMap<&str, &Range> {
     match scope {
-        Scope::Ranges(ranges) => ranges
+        ProofScope::Ranges(ranges) => ranges
             .iter()
             .map(|range| (range.chain.as_str(), range))
             .collect::<BTreeMap<_, _>>(),
@@ -189,7 +189,7 @@ fn ranges_by_chain(scope: &Scope) -> BTreeMap<&str, &Range> {
 }
 
 /// Follows each chain from seal to seal, and finds the seals whose entry is gone.
-fn links(log: &Log, scope: &Scope, cuts: &Cuts, matched: &mut Matched) -> Vec<Fault> {
+fn links(log: &Log, scope: &ProofScope, cuts: &Cuts, matched: &mut Matched) -> Vec<Fault> {
     let (mut heads, ranges) = (scope.ends(log), ranges_by_chain(scope));
     let start = |name: String| {
         let after = ranges.get(name.as_str()).map_or(0, |range| range.after);
@@ -298,10 +298,10 @@ pub fn summary(table: Oid) -> (String, Option<i64>, Option<i64>, Option<String>)
     let _snapshot = Snapshot::Active.enter();
     let read = attempt(|| {
         let log = Log::open(table);
-        let mut ends = Scope::Whole.ends(&log);
+        let mut ends = ProofScope::Whole.ends(&log);
         ends.retain(|chain, (size, _)| *size > 0 && chain != NOTES);
         let chains: BTreeSet<_> = ends.keys().map(|name| lane::split(name).0).collect();
-        let shape = Shape::of(&log);
+        let shape = LogShape::of(&log);
         let entries = ends
             .iter()
             .map(|(chain, (size, _))| size - shape.cuts.end(chain))
@@ -327,7 +327,7 @@ pub fn weaknesses(table: Oid) -> Vec<Cause> {
     let read = attempt(|| {
         let log = Log::open(table);
         let mut causes = protection::causes(&log);
-        causes.extend(Shape::of(&log).faults.into_iter().map(Cause::Other));
+        causes.extend(LogShape::of(&log).faults.into_iter().map(Cause::Other));
         causes
     });
     read.unwrap_or_default()

@@ -1,13 +1,13 @@
 //! Cuts a log: deletes the oldest entries of each chain, packs their seals, and seals a note of it.
 
 use super::pack;
-use crate::engines::audit::log::note::{Event, Fill};
+use crate::engines::audit::log::note::{Fill, NoteEvent};
 use crate::engines::audit::log::proof::entries::{self, Compared};
 use crate::engines::audit::log::proof::fault::FaultKind;
-use crate::engines::audit::log::proof::scope::{Range, Scope};
+use crate::engines::audit::log::proof::scope::{ProofScope, Range};
 use crate::engines::audit::log::proof::verify;
 use crate::engines::audit::log::sealing::seal;
-use crate::engines::audit::log::shape::Shape;
+use crate::engines::audit::log::shape::LogShape;
 use crate::engines::audit::log::{Log, statements};
 use crate::error;
 use crate::pg::context::with_settings;
@@ -36,14 +36,14 @@ pub fn cut_batch(table: Oid, before: Option<TimestampWithTimeZone>) -> (i64, boo
     table_lock::lock_all(&[(table, pg_sys::RowExclusiveLock as pg_sys::LOCKMODE)]);
     let log = Log::open(table);
     seal::lock_notes(&log);
-    let shape = Shape::of(&log);
+    let shape = LogShape::of(&log);
     let before = allowed(&log, &shape, before);
     let ranges = log.owner_switch().run(|| due_ranges(&log, &shape, before));
     if ranges.is_empty() {
         return (0, false);
     }
     // With a snapshot for each query, an erasure that commits meanwhile would seem to lack its order.
-    let scope = Scope::Ranges(ranges.clone());
+    let scope = ProofScope::Ranges(ranges.clone());
     let faults = Snapshot::Latest.run(|| verify::faults(&log, &shape, &scope));
     let varying = varying_fills(&log, &shape, &ranges).map(|compared| compared.faults);
     let is_harmless = |kind| kind == FaultKind::Unsealed;
@@ -58,7 +58,7 @@ pub fn cut_batch(table: Oid, before: Option<TimestampWithTimeZone>) -> (i64, boo
             &fault.finding.detail,
         ));
     }
-    let (entries, latest) = seal::changing(&log, || delete(&log, &ranges));
+    let (entries, latest) = seal::with_changes_allowed(&log, || delete(&log, &ranges));
     let hashes = varying_fills(&log, &shape, &ranges).map(|compared| compared.hashes);
     let of_ranges = |mut hashes: BTreeMap<String, String>| {
         ranges
@@ -70,7 +70,7 @@ pub fn cut_batch(table: Oid, before: Option<TimestampWithTimeZone>) -> (i64, boo
         .into_iter()
         .flatten()
         .map(|(place, hashes)| (log.columns[place].name.clone(), of_ranges(hashes)));
-    let event = Event::Cut {
+    let event = NoteEvent::Cut {
         before: before.into_inner().max(latest.unwrap_or(i64::MIN)),
         entries,
         fills: BTreeMap::from_iter(fills),
@@ -79,7 +79,7 @@ pub fn cut_batch(table: Oid, before: Option<TimestampWithTimeZone>) -> (i64, boo
             .map(|range| (range.chain.clone(), range.until))
             .collect(),
     };
-    seal::note(&log, event);
+    seal::write_note(&log, event);
     (
         entries,
         ranges
@@ -93,7 +93,7 @@ pub fn cut_batch(table: Oid, before: Option<TimestampWithTimeZone>) -> (i64, boo
 /// Returns the time before which entries go, or raises an error if the sealed terms forbid the cut.
 fn allowed(
     log: &Log,
-    shape: &Shape,
+    shape: &LogShape,
     before: Option<TimestampWithTimeZone>,
 ) -> TimestampWithTimeZone {
     let terms = &shape.cuts.terms;
@@ -121,7 +121,7 @@ fn allowed(
 }
 
 /// Returns the entries of each chain up to its first younger one, as far as they fit into the batch.
-fn due_ranges(log: &Log, shape: &Shape, before: TimestampWithTimeZone) -> Vec<Range> {
+fn due_ranges(log: &Log, shape: &LogShape, before: TimestampWithTimeZone) -> Vec<Range> {
     let [chains, ends] = shape.cuts.arguments();
     let mut due = Vec::<(String, i64)>::new();
     query::for_each(
@@ -154,7 +154,7 @@ fn due_ranges(log: &Log, shape: &Shape, before: TimestampWithTimeZone) -> Vec<Ra
 }
 
 /// Compares the whole chains of the ranges if they have a volatile fill, whose hash covers all of their older entries.
-fn varying_fills(log: &Log, shape: &Shape, ranges: &[Range]) -> Option<Compared> {
+fn varying_fills(log: &Log, shape: &LogShape, ranges: &[Range]) -> Option<Compared> {
     let is_varying = |range: &&Range| {
         shape.fills.iter().any(
             |fill| matches!(fill, Some(Fill::Each(hashes)) if hashes.contains_key(&range.chain)),
@@ -165,7 +165,7 @@ fn varying_fills(log: &Log, shape: &Shape, ranges: &[Range]) -> Option<Compared>
     Some(entries::compare(
         log,
         shape,
-        &Scope::Chains(chains.collect()),
+        &ProofScope::Chains(chains.collect()),
     ))
 }
 

@@ -3,9 +3,9 @@
 //!
 //! Each statement serves a portion of entries. Only the seals of these entries are locked.
 
-use super::subjects::{FoundSeal, Subjects};
+use super::subjects::{ErasureSubjects, FoundSeal};
 use crate::attachment::argument;
-use crate::engines::audit::log::personal::{self, Secret, Values};
+use crate::engines::audit::log::personal::{self, ColumnBytes, Secret};
 use crate::engines::audit::log::proof::chain::Order;
 use crate::engines::audit::log::sealing::seal;
 use crate::engines::audit::log::sealing::unsealed::{self, Item, PORTION};
@@ -38,7 +38,7 @@ struct ErasedEntry {
 }
 
 impl ErasedEntry {
-    fn of(subjects: &Subjects, id: &str, secrets: &[Secret]) -> Option<ErasedEntry> {
+    fn of(subjects: &ErasureSubjects, id: &str, secrets: &[Secret]) -> Option<ErasedEntry> {
         Some(ErasedEntry {
             subject: subjects.of_entry(id, secrets)?,
             id: id.to_owned(),
@@ -48,9 +48,9 @@ impl ErasedEntry {
 }
 
 /// Erases the subjects from sealed and unsealed entries, and returns the number of these.
-pub fn erase_subjects(log: &Log, subjects: &Subjects) -> i64 {
+pub fn erase_subjects(log: &Log, subjects: &ErasureSubjects) -> i64 {
     transaction::require_writable(c"an erasure");
-    seal::changing(log, || {
+    seal::with_changes_allowed(log, || {
         with_settings(&BY_INDEX, || {
             erase_sealed(log, subjects) + erase_unsealed(log, subjects)
         })
@@ -58,7 +58,7 @@ pub fn erase_subjects(log: &Log, subjects: &Subjects) -> i64 {
 }
 
 /// Erases the subjects from the entries that are sealed, and has the orders sealed.
-fn erase_sealed(log: &Log, subjects: &Subjects) -> i64 {
+fn erase_sealed(log: &Log, subjects: &ErasureSubjects) -> i64 {
     let visible = subjects.seals(log);
     let mut chosen = Vec::from_iter(&visible);
     chosen.retain(|seal| subjects.includes(&seal.subject, &seal.entry));
@@ -82,7 +82,7 @@ fn erase_sealed(log: &Log, subjects: &Subjects) -> i64 {
 /// Locks the seals, erases their entries, and adds the commitments to the order of each lane.
 fn erase_portion<'a>(
     log: &Log,
-    subjects: &Subjects,
+    subjects: &ErasureSubjects,
     seals: &[&'a FoundSeal],
     orders: &mut BTreeMap<&'a str, Order>,
 ) {
@@ -105,7 +105,7 @@ fn erase_portion<'a>(
     });
     if let Some(first) = unreadable.first() {
         let warning = error::audit::unreadable_seals(&log.name(), unreadable.len(), first);
-        library::explain(warning).report(PgLogLevel::WARNING);
+        library::with_version_hint(warning).report(PgLogLevel::WARNING);
     }
     erase_values(log, &mut entries);
     let mut texts = vec![None; seals.len()];
@@ -131,7 +131,7 @@ fn warn_of_hold(log: &Log) {
         static CHECKED: Cell<Option<(TimestampTz, Oid)>> = const { Cell::new(None) };
     }
     let now = Some((message_start(), log.table));
-    if CHECKED.replace(now) != now && note::is_held(log) {
+    if CHECKED.replace(now) != now && note::is_on_hold(log) {
         warning!(
             "audit log {} is on hold, and this erasure removes values from it",
             log.name()
@@ -140,7 +140,7 @@ fn warn_of_hold(log: &Log) {
 }
 
 /// Erases the subjects from the entries that this transaction wrote. Nothing of these was sealed, so they need no order.
-pub fn erase_unsealed(log: &Log, subjects: &Subjects) -> i64 {
+pub fn erase_unsealed(log: &Log, subjects: &ErasureSubjects) -> i64 {
     let mut count = 0;
     for items in unsealed::portions_naming(log.table, &subjects.names()) {
         for portion in items.chunks(PORTION) {
@@ -150,7 +150,7 @@ pub fn erase_unsealed(log: &Log, subjects: &Subjects) -> i64 {
     count
 }
 
-fn erase_items(log: &Log, subjects: &Subjects, candidates: &[Rc<Item>]) -> i64 {
+fn erase_items(log: &Log, subjects: &ErasureSubjects, candidates: &[Rc<Item>]) -> i64 {
     let mut items = Vec::new();
     let mut entries = Vec::new();
     for item in candidates {
@@ -202,7 +202,7 @@ fn erase_values(log: &Log, entries: &mut [ErasedEntry]) {
 fn each_entry(
     log: &Log,
     entries: &mut [ErasedEntry],
-    mut read: impl FnMut(usize, &mut ErasedEntry, &Values),
+    mut read: impl FnMut(usize, &mut ErasedEntry, &ColumnBytes),
 ) {
     let ids: Vec<_> = entries.iter().map(|entry| entry.id.clone()).collect();
     query::for_each(&log.by_keys, &[ids.into()], |row| {

@@ -2,7 +2,7 @@
 
 use super::erase::erase_subjects;
 use super::postponed;
-use super::subjects::Subjects;
+use super::subjects::ErasureSubjects;
 use crate::engines::audit::log::sealing::seal;
 use crate::engines::audit::log::{Log, table_name};
 use crate::pg::query;
@@ -23,7 +23,7 @@ pub fn erase_from(logs: Vec<Oid>, person: &str) -> Vec<(String, i64)> {
             let entries = if log.spec.erasable.is_empty() {
                 0
             } else {
-                erase_subjects(&log, &Subjects::Everywhere(person))
+                erase_subjects(&log, &ErasureSubjects::Everywhere(person))
             };
             (log.name(), entries)
         });

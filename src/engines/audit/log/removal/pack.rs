@@ -28,7 +28,7 @@ DELETE FROM <seal> WHERE chain = $1 AND sequence = ANY (ARRAY(SELECT sequence FR
 
 /// The part of a seal that its chain's hashes cover.
 #[derive(Clone, Copy)]
-pub struct Link {
+pub struct ChainLink {
     pub sequence: i64,
     pub written_at: Option<i64>,
     pub digest: Hash,
@@ -37,13 +37,13 @@ pub struct Link {
 
 /// Returns the seals of a row that begins with `sequence`, `written_at`, `digest` and `hash`. The row's other columns belong to
 /// the first of them.
-pub fn unpack(chain: &str, row: &Record) -> impl Iterator<Item = Link> + use<> {
+pub fn unpack(chain: &str, row: &Record) -> impl Iterator<Item = ChainLink> + use<> {
     let bytes = row.bytes(3).unwrap_or_default();
     let (digest, rest) = match bytes.len() % 40 {
         32 => bytes.split_at(32),
         _ => (bytes, &[][..]),
     };
-    let first = Link {
+    let first = ChainLink {
         sequence: row.required(1),
         written_at: row.get(2).map(TimestampWithTimeZone::into_inner),
         digest: from_bytes(Some(digest)),

@@ -1,7 +1,7 @@
 //! Keeps the erasures that a log with `on_hold = wait` puts off, and carries them out after its hold.
 
 use super::erase::erase_subjects;
-use super::subjects::Subjects;
+use super::subjects::ErasureSubjects;
 use crate::engines::audit::access;
 use crate::engines::audit::log::options::ON_HOLD;
 use crate::engines::audit::log::{Log, note, personal};
@@ -27,7 +27,7 @@ const DONE: &str =
     "DELETE FROM community_state.postponed_erasure WHERE log::oid = $1 AND subject = ANY ($2)";
 
 pub fn must_wait(log: &Log) -> bool {
-    ON_HOLD.value(log.table).as_deref() == Some("wait") && note::is_held(log)
+    ON_HOLD.value(log.table).as_deref() == Some("wait") && note::is_on_hold(log)
 }
 
 pub fn refuse(log: &Log) -> ! {
@@ -94,14 +94,14 @@ fn erase_all(log: &Log, postponed: Vec<(String, Option<Vec<String>>)>) {
         if let Some(entries) = entries {
             records.insert(subject, BTreeSet::from_iter(entries));
         } else {
-            erase_subjects(log, &Subjects::Everywhere(&subject));
+            erase_subjects(log, &ErasureSubjects::Everywhere(&subject));
         }
     }
     // These entries were chosen during the hold, so no newer one belongs to them.
     let is_of_table = "false";
     erase_subjects(
         log,
-        &Subjects::Chosen {
+        &ErasureSubjects::Chosen {
             records,
             is_of_table,
         },

@@ -53,5 +53,5 @@ fn analyze(log: &Table) {
             return;
         }
     }
-    CHECK.remember(log, &());
+    CHECK.store_finding(log, &());
 }

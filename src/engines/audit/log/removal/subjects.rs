@@ -28,7 +28,7 @@ WHERE i.indrelid = $1 AND i.indisvalid AND m.amname = 'gin' AND i.indexprs IS NO
 const FEW_PROBES: usize = 50;
 
 /// A subject is a person or a record, under the name that its secrets have.
-pub enum Subjects<'a> {
+pub enum ErasureSubjects<'a> {
     /// One subject, in all entries.
     Everywhere(&'a str),
     /// Each record with the ids of its entries. Rows of other tables can have the same key.
@@ -48,18 +48,18 @@ pub struct FoundSeal {
     pub subject: String,
 }
 
-impl Subjects<'_> {
+impl ErasureSubjects<'_> {
     pub fn names(&self) -> Vec<&str> {
         match self {
-            Subjects::Everywhere(subject) => vec![subject],
-            Subjects::Chosen { records, .. } => records.keys().map(String::as_str).collect(),
+            ErasureSubjects::Everywhere(subject) => vec![subject],
+            ErasureSubjects::Chosen { records, .. } => records.keys().map(String::as_str).collect(),
         }
     }
 
     pub fn includes(&self, subject: &str, entry: &str) -> bool {
         match self {
-            Subjects::Everywhere(own) => *own == subject,
-            Subjects::Chosen { records, .. } => {
+            ErasureSubjects::Everywhere(own) => *own == subject,
+            ErasureSubjects::Chosen { records, .. } => {
                 records.get(subject).is_some_and(|ids| ids.contains(entry))
             }
         }
@@ -99,7 +99,7 @@ impl Subjects<'_> {
                 .difference(visible)
                 .map(|seal| seal.entry.as_str())
                 .collect();
-            let Subjects::Chosen { is_of_table, .. } = self else {
+            let ErasureSubjects::Chosen { is_of_table, .. } = self else {
                 return !newer.is_empty();
             };
             let entries =

@@ -2,10 +2,10 @@
 
 use super::{seal, stamps, unsealed};
 use crate::attachment::trigger;
-use crate::engines::audit::log::personal::Erasable;
+use crate::engines::audit::log::personal::ErasableColumns;
 use crate::engines::audit::log::removal::erase;
-use crate::engines::audit::log::removal::subjects::Subjects;
-use crate::engines::audit::log::{Log, Row, UTF8_CLIENT};
+use crate::engines::audit::log::removal::subjects::ErasureSubjects;
+use crate::engines::audit::log::{Log, LogRow, UTF8_CLIENT};
 use crate::pg::context::with_settings;
 use crate::pg::direct::direct_insert::DirectInsert;
 use pgrx::datum::DatumWithOid;
@@ -13,7 +13,11 @@ use pgrx::pg_sys::Oid;
 use std::collections::BTreeSet;
 
 /// Has the rows sealed before the transaction commits. `each_row` passes them on, and leaves them visible to later commands.
-pub fn seal_rows(log: &Log, erasable: &Erasable, each_row: impl FnOnce(&mut dyn FnMut(Row))) {
+pub fn seal_rows(
+    log: &Log,
+    erasable: &ErasableColumns,
+    each_row: impl FnOnce(&mut dyn FnMut(LogRow)),
+) {
     // The transaction may write about a person whom it has erased already.
     let (erased, mut named) = (unsealed::erased(log.table), BTreeSet::new());
     let mut items = Vec::new();
@@ -31,8 +35,8 @@ pub fn seal_rows(log: &Log, erasable: &Erasable, each_row: impl FnOnce(&mut dyn 
     });
     seal::later(log, items);
     for person in named {
-        seal::changing(log, || {
-            erase::erase_unsealed(log, &Subjects::Everywhere(person))
+        seal::with_changes_allowed(log, || {
+            erase::erase_unsealed(log, &ErasureSubjects::Everywhere(person))
         });
     }
 }
@@ -55,7 +59,7 @@ impl DirectEntry {
     }
 
     /// Writes the entry. Returns false if the statement must run as SQL.
-    pub fn write(&self, erasable: &Erasable, arguments: &[DatumWithOid]) -> bool {
+    pub fn write(&self, erasable: &ErasableColumns, arguments: &[DatumWithOid]) -> bool {
         let Some(insert) = self.insert.ready() else {
             return false;
         };
@@ -67,7 +71,7 @@ impl DirectEntry {
         seal_rows(&log, erasable, |add| {
             with_settings(&[UTF8_CLIENT], || {
                 insert.run(arguments, stamps::values(&log), columns, |row| {
-                    add(Row::of(&log, row))
+                    add(LogRow::of(&log, row))
                 })
             })
         });

@@ -4,12 +4,12 @@
 //! chains have no gaps and no forks, and writers of several chains do not deadlock.
 
 use super::lane;
-use super::unsealed::{Item, Wanted};
+use super::unsealed::{Item, LanesByChain};
 use crate::engines::audit::log::Log;
 use crate::engines::audit::log::hash::{self, Hash, START};
 use crate::engines::audit::log::note::CHAIN as NOTES;
 use crate::engines::audit::log::stored_secrets;
-use crate::pg::direct::direct_table::{DirectTable, Field, IfBusy, Place};
+use crate::pg::direct::direct_table::{DirectTable, DirectValue, IfBusy, LockedRow};
 use pgrx::pg_sys::TimestampTz;
 use rustc_hash::FxBuildHasher;
 use std::cell::Cell;
@@ -19,7 +19,7 @@ use std::hash::BuildHasher;
 struct Head {
     lane: u8,
     name: String,
-    place: Place,
+    place: LockedRow,
     size: i64,
     hash: Hash,
     is_changed: bool,
@@ -64,7 +64,7 @@ impl Heads {
     }
 
     /// Locks the lanes that orders need, or else one lane, of each chain.
-    pub fn lock(&mut self, log: &Log, wanted: Wanted) {
+    pub fn lock(&mut self, log: &Log, wanted: LanesByChain) {
         for (chain, needed) in wanted {
             let wait = |lane| self.lock_lane(&chain, lane, IfBusy::Wait);
             let mut lanes: Vec<_> = needed.into_iter().filter_map(wait).collect();
@@ -113,7 +113,11 @@ impl Heads {
 
     fn lock_lane(&self, chain: &str, lane: u8, if_busy: IfBusy) -> Option<Head> {
         let name = lane::name(chain, lane);
-        let empty = [Field::Text(&name), Field::Number(0), Field::Bytes(&START)];
+        let empty = [
+            DirectValue::Text(&name),
+            DirectValue::Number(0),
+            DirectValue::Bytes(&START),
+        ];
         let place = self.heads.lock(&name, if_busy, empty)?;
         Some(Head {
             lane,
@@ -143,14 +147,20 @@ impl Heads {
         let secrets = (!item.secrets.is_empty())
             .then(|| stored_secrets::write(item.seed.as_ref(), &item.secrets));
         self.seals.insert([
-            Field::Text(&head.name),
-            Field::Number(head.size),
-            item.entry.as_deref().map_or(Field::Null, Field::Text),
-            written_at.map_or(Field::Null, Field::Time),
-            Field::Bytes(&item.digest),
-            Field::Bytes(&head.hash),
-            secrets.as_deref().map_or(Field::Null, Field::Jsonb),
-            item.order.as_deref().map_or(Field::Null, Field::Text),
+            DirectValue::Text(&head.name),
+            DirectValue::Number(head.size),
+            item.entry
+                .as_deref()
+                .map_or(DirectValue::Null, DirectValue::Text),
+            written_at.map_or(DirectValue::Null, DirectValue::Time),
+            DirectValue::Bytes(&item.digest),
+            DirectValue::Bytes(&head.hash),
+            secrets
+                .as_deref()
+                .map_or(DirectValue::Null, DirectValue::Jsonb),
+            item.order
+                .as_deref()
+                .map_or(DirectValue::Null, DirectValue::Text),
         ]);
     }
 
@@ -163,9 +173,9 @@ impl Heads {
             .filter(|head| head.is_changed)
         {
             let row = [
-                Field::Text(&head.name),
-                Field::Number(head.size),
-                Field::Bytes(&head.hash),
+                DirectValue::Text(&head.name),
+                DirectValue::Number(head.size),
+                DirectValue::Bytes(&head.hash),
             ];
             self.heads.update(head.place, row);
         }

@@ -5,12 +5,12 @@
 
 use super::heads::Heads;
 use super::lane;
-use super::unsealed::{self, Item, Wanted};
+use super::unsealed::{self, Item, LanesByChain};
 use crate::attachment::argument;
-use crate::engines::audit::log::note::{self, Event, Note};
-use crate::engines::audit::log::personal::{Erasable, Salt, secrets};
+use crate::engines::audit::log::note::{self, Note, NoteEvent};
+use crate::engines::audit::log::personal::{ErasableColumns, Salt, secrets};
 use crate::engines::audit::log::proof::chain::order_digest;
-use crate::engines::audit::log::{Log, Row, statements, stored_secrets};
+use crate::engines::audit::log::{Log, LogRow, statements, stored_secrets};
 use crate::pg::catalog::invalidation;
 use crate::pg::direct::direct_table;
 use crate::pg::owner_rights::as_owner;
@@ -33,10 +33,10 @@ pub fn is_changing(table: &str) -> bool {
 }
 
 /// Runs `work` with the rights of the log's owner. It may change what the triggers of the log protect.
-pub fn changing<T>(log: &Log, work: impl FnOnce() -> T) -> T {
+pub fn with_changes_allowed<T>(log: &Log, work: impl FnOnce() -> T) -> T {
     // Under READ COMMITTED, each statement that writes takes its snapshot after its locks.
     if snapshot::is_repeatable_read() {
-        rewrite::refuse(&log.tables());
+        rewrite::require_not_rewritten(&log.tables());
     }
     attach(log);
     let tables = vec![log.name(), log.seal.clone(), log.head.clone()];
@@ -51,7 +51,7 @@ fn attach(log: &Log) {
 }
 
 /// Makes an item of a row of the log.
-pub fn item(log: &Log, row: Row, erasable: &Erasable) -> Item {
+pub fn item(log: &Log, row: LogRow, erasable: &ErasableColumns) -> Item {
     let mut secrets = secrets(&log.columns, &row.values, erasable);
     let seed = (log.has_compact_seals && !secrets.is_empty()).then(random::bytes);
     if let Some(seed) = &seed {
@@ -101,18 +101,18 @@ pub fn is_in_use(log: &Log) -> bool {
 }
 
 /// Seals a note now, unless the log is a replica.
-pub fn note(log: &Log, event: Event) {
+pub fn write_note(log: &Log, event: NoteEvent) {
     if !is_replica(log) {
         let item = text_item(log, note::CHAIN, argument::write(&Note::new(log, event)));
         seal(log, &[item], Some(transaction::start()));
         // Readers of the past keep the notes in their caches.
-        invalidation::announce(log.table);
+        invalidation::invalidate_table(log.table);
     }
 }
 
 /// Keeps other transactions from sealing notes until this one ends.
 pub fn lock_notes(log: &Log) {
-    let wanted = Wanted::from([(note::CHAIN.to_owned(), [1].into())]);
+    let wanted = LanesByChain::from([(note::CHAIN.to_owned(), [1].into())]);
     if is_in_use(log) && !is_replica(log) {
         sealing(log, wanted, |_| ());
     }
@@ -180,14 +180,14 @@ fn seal_noted() {
 
 /// Seals the items now. `written_at` is None for entries that no transaction of now wrote.
 pub fn seal(log: &Log, items: &[Item], written_at: Option<TimestampTz>) {
-    let mut wanted = Wanted::new();
+    let mut wanted = LanesByChain::new();
     items.iter().for_each(|item| item.add_to(&mut wanted));
     sealing(log, wanted, |heads| {
         items.iter().for_each(|item| heads.append(item, written_at))
     });
 }
 
-fn sealing(log: &Log, wanted: Wanted, work: impl FnOnce(&mut Heads)) {
+fn sealing(log: &Log, wanted: LanesByChain, work: impl FnOnce(&mut Heads)) {
     if wanted.is_empty() {
         return;
     }

@@ -2,18 +2,19 @@
 
 use super::seal;
 use crate::engines::audit::log::Log;
-use crate::engines::audit::log::note::{Event, Fill};
+use crate::engines::audit::log::note::{Fill, NoteEvent};
 use crate::engines::audit::log::proof::entries;
-use crate::engines::audit::log::proof::scope::Scope;
-use crate::engines::audit::log::shape::Shape;
+use crate::engines::audit::log::proof::scope::ProofScope;
+use crate::engines::audit::log::shape::LogShape;
 use crate::pg::query::Snapshot;
 use std::collections::BTreeMap;
 
 /// Seals what neither the digests nor earlier notes cover, and returns the shape. `added` has the fills of the columns
 /// that the running statement has added, by their places.
-pub fn seal(log: &Log, added: BTreeMap<usize, Option<Fill>>) -> Shape {
-    let mut shape = Snapshot::Latest.run(|| Shape::of(log));
-    let is_new = |shape: &Shape, place: usize| !shape.sealed.contains_key(&log.columns[place].name);
+pub fn seal(log: &Log, added: BTreeMap<usize, Option<Fill>>) -> LogShape {
+    let mut shape = Snapshot::Latest.run(|| LogShape::of(log));
+    let is_new =
+        |shape: &LogShape, place: usize| !shape.sealed.contains_key(&log.columns[place].name);
     let needs_note = !added.is_empty() || !shape.unsealed.is_empty() || shape.has_untyped_entries;
     if !log.is_typed || !needs_note || !shape.latest.iter().any(|place| is_new(&shape, *place)) {
         return shape;
@@ -31,8 +32,9 @@ pub fn seal(log: &Log, added: BTreeMap<usize, Option<Fill>>) -> Shape {
     for (place, value) in &shape.unsealed {
         guess.fills[*place] = value.clone();
     }
-    let compare =
-        |shape: &Shape| Snapshot::Latest.run(|| entries::compare(log, shape, &Scope::Whole));
+    let compare = |shape: &LogShape| {
+        Snapshot::Latest.run(|| entries::compare(log, shape, &ProofScope::Whole))
+    };
     if guess.fills != shape.fills && !compare(&guess).has_changes() {
         shape = guess;
     }
@@ -51,9 +53,9 @@ pub fn seal(log: &Log, added: BTreeMap<usize, Option<Fill>>) -> Shape {
             shape.fills[*place].clone()?,
         ))
     });
-    seal::note(
+    seal::write_note(
         log,
-        Event::Shape {
+        NoteEvent::Shape {
             columns: log.column_types(),
             fills: BTreeMap::from_iter(fills),
         },

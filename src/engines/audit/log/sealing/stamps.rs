@@ -3,7 +3,7 @@
 use crate::engines::audit::log::{HAPPENED_AT, Log, Stamp};
 use crate::error;
 use crate::pg::catalog;
-use crate::pg::rows::row::Stored;
+use crate::pg::rows::row::StoredColumn;
 use crate::pg::transaction;
 use crate::pg::writer;
 use pgrx::IntoDatum;
@@ -22,7 +22,7 @@ const READY_MADE: [&str; 8] = [
 ];
 
 /// Returns each such column with its value for an entry that is written now.
-pub fn values(log: &Log) -> impl Iterator<Item = (Stored, Datum)> {
+pub fn values(log: &Log) -> impl Iterator<Item = (StoredColumn, Datum)> {
     let stamps = log.stamps.get_or_init(|| find(log)).iter();
     stamps.filter_map(|(column, stamp)| {
         let value = match stamp {
@@ -35,11 +35,11 @@ pub fn values(log: &Log) -> impl Iterator<Item = (Stored, Datum)> {
 }
 
 /// A log of the application keeps the `happened_at` and `login` that the application writes.
-fn find(log: &Log) -> Vec<(Stored, Stamp)> {
+fn find(log: &Log) -> Vec<(StoredColumn, Stamp)> {
     let table = catalog::open(log.table);
     let typed = |name: &str, type_oid| {
         let column = catalog::has_column(&table, name).then(|| catalog::column(&table, name))?;
-        (column.type_oid == type_oid).then(|| catalog::stored(&column))
+        (column.type_oid == type_oid).then(|| catalog::stored_column(&column))
     };
     let start = |name: &String| match typed(name, pg_sys::TIMESTAMPTZOID) {
         Some(column) => (column, Stamp::Start),

@@ -36,10 +36,10 @@ pub struct Item {
 }
 
 /// Chains, each with the lanes that its orders need, in their order.
-pub type Wanted = BTreeMap<String, Vec<u8>>;
+pub type LanesByChain = BTreeMap<String, Vec<u8>>;
 
 impl Item {
-    pub fn add_to(&self, wanted: &mut Wanted) {
+    pub fn add_to(&self, wanted: &mut LanesByChain) {
         match wanted.get_mut(&self.chain) {
             Some(lanes) => self
                 .lane
@@ -66,7 +66,7 @@ struct Spilled {
 }
 
 #[derive(Default)]
-struct Noted {
+struct UnsealedItems {
     transaction: Option<TransactionId>,
     logs: Vec<u32>,
     spool: Option<Spool>,
@@ -80,22 +80,22 @@ struct Noted {
     /// People who were erased from a log in this transaction. Entries that follow may still name them.
     erased: Vec<(TransactionId, (Oid, String))>,
     /// The chains of the spilled items, by log.
-    chains: FxHashMap<Oid, Wanted>,
+    chains: FxHashMap<Oid, LanesByChain>,
 }
 
 backend_state! {
-    static NOTED: RefCell<Noted> = RefCell::default();
+    static NOTED: RefCell<UnsealedItems> = RefCell::default();
 }
 
 /// Starts the list of the running transaction. Returns false if it has one.
 pub fn begin() -> bool {
-    transaction::current();
+    transaction::current_subtransaction();
     NOTED.with_borrow_mut(|noted| {
         let is_first = noted.transaction != transaction::id();
         if is_first {
-            *noted = Noted {
+            *noted = UnsealedItems {
                 transaction: transaction::id(),
-                ..Noted::default()
+                ..UnsealedItems::default()
             };
         }
         is_first
@@ -138,7 +138,7 @@ pub fn note_sealed(log: Oid) {
     });
 }
 
-impl Noted {
+impl UnsealedItems {
     fn spill(&mut self) {
         let spool = self.spool.get_or_insert_with(Spool::create);
         while let Some(portion) = self.items.get(..PORTION) {
@@ -241,9 +241,10 @@ pub fn portions_naming(log: Oid, subjects: &[&str]) -> impl Iterator<Item = Vec<
 }
 
 /// Returns the chains of the log's items.
-pub fn wanted(log: Oid) -> Wanted {
+pub fn wanted(log: Oid) -> LanesByChain {
     read(|noted| {
-        let is_waiting = |_: &&Wanted| noted.sealed_length(log) < noted.spilled.len() * PORTION;
+        let is_waiting =
+            |_: &&LanesByChain| noted.sealed_length(log) < noted.spilled.len() * PORTION;
         let mut chains = noted
             .chains
             .get(&log)
@@ -290,13 +291,13 @@ fn standing<T>(all: &[(TransactionId, T)]) -> impl Iterator<Item = &T> {
         .map(|(_, noted)| noted)
 }
 
-fn write(write: impl FnOnce(&mut Noted, TransactionId)) {
-    let by = transaction::current();
+fn write(write: impl FnOnce(&mut UnsealedItems, TransactionId)) {
+    let by = transaction::current_subtransaction();
     NOTED.with_borrow_mut(|noted| write(noted, by));
 }
 
 /// Reads the notes of the running transaction; one that was rolled back may have left others.
-fn read<T: Default>(read: impl FnOnce(&Noted) -> T) -> T {
+fn read<T: Default>(read: impl FnOnce(&UnsealedItems) -> T) -> T {
     NOTED.with_borrow(|noted| {
         let is_current = noted.transaction.is_some() && noted.transaction == transaction::id();
         if is_current {

@@ -4,13 +4,13 @@
 use super::key_sequence;
 use super::protection;
 use crate::attachment::locks::SetupLocks;
-use crate::engines::audit::log::note::{self, Event};
+use crate::engines::audit::log::note::{self, NoteEvent};
 use crate::engines::audit::log::proof::fault::FaultKind;
 use crate::engines::audit::log::proof::verify;
 use crate::engines::audit::log::sealing::seal;
 use crate::engines::audit::log::sealing::seal_shape;
 use crate::engines::audit::log::sealing::unsealed;
-use crate::engines::audit::log::{Log, Row, STARTS};
+use crate::engines::audit::log::{Log, LogRow, STARTS};
 use crate::engines::audit::log::{find, options, statements};
 use crate::engines::audit::spec::AuditLog;
 use crate::error;
@@ -110,7 +110,7 @@ pub fn create(table: Oid, chain_by: Option<Vec<String>>, erasable: Option<Vec<St
         return;
     }
     if dropped.is_some() {
-        seal::note(&log, Event::LogContinued);
+        seal::write_note(&log, NoteEvent::LogContinued);
     } else if before.is_none() {
         options::replace_lost_on_hold(&log);
     }
@@ -168,7 +168,7 @@ pub fn dropped_definition(table: &PgRelation) -> Option<AuditLog> {
             let last =
                 owner_rights::as_owner(catalog::owner(table), || note::in_table(&seal)).pop()?;
             match last.event {
-                Event::LogDropped { definition } if is_bound || last.log == name => {
+                NoteEvent::LogDropped { definition } if is_bound || last.log == name => {
                     Some(definition)
                 }
                 _ => None,
@@ -419,7 +419,7 @@ pub fn seal_all(log: &Log) -> i64 {
     log.owner_switch().run(|| {
         query::connect(|connection| {
             connection.for_each(&Statement::new(unsealed, &[]), &[], |row| {
-                let row = Row::read(log, row, 1);
+                let row = LogRow::read(log, row, 1);
                 if !waiting.contains_key(&row.key) {
                     items.push(seal::item(log, row, &log.erasable));
                     count += 1;

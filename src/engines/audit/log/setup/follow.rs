@@ -1,10 +1,10 @@
 //! Follows DDL on a log: seals what has changed, or refuses a change that would alter entries.
 
 use super::create;
-use crate::engines::audit::log::note::{Event, Fill};
+use crate::engines::audit::log::note::{Fill, NoteEvent};
 use crate::engines::audit::log::personal::PersonalColumn;
 use crate::engines::audit::log::proof::entries;
-use crate::engines::audit::log::proof::scope::Scope;
+use crate::engines::audit::log::proof::scope::ProofScope;
 use crate::engines::audit::log::sealing::{seal, seal_shape};
 use crate::engines::audit::log::shape::constant_defaults;
 use crate::engines::audit::log::{KeyType, Log};
@@ -84,7 +84,7 @@ pub fn after(table: Oid) {
 
 fn describe(log: &Log) -> LogDescription {
     let fields = mapping::fields(log);
-    let names = |wanted: fn(&&mapping::Field) -> bool| {
+    let names = |wanted: fn(&&mapping::InsertColumn) -> bool| {
         fields
             .iter()
             .filter(wanted)
@@ -173,9 +173,9 @@ fn follow_log(log: &Log, before: &LogDescription) {
         keep_recordings_working(log, column, before.defaults.get(column));
     }
     if now.name != before.name {
-        seal::note(
+        seal::write_note(
             log,
-            Event::LogRenamed {
+            NoteEvent::LogRenamed {
                 former: before.name.clone(),
             },
         );
@@ -223,7 +223,7 @@ fn follow_columns(log: &Log, before: &[PersonalColumn], may_differ: bool) {
     }
     let shape = seal_shape::seal(log, added);
     if may_differ
-        && Snapshot::Latest.run(|| entries::compare(log, &shape, &Scope::Whole).has_changes())
+        && Snapshot::Latest.run(|| entries::compare(log, &shape, &ProofScope::Whole).has_changes())
     {
         refuse(log, "entries would differ from their seals");
     }

@@ -3,7 +3,7 @@
 use crate::engines::audit::log::Log;
 use crate::pg::catalog::{lookup, scan};
 use crate::pg::query::{self, Snapshot};
-use crate::pg::transaction::advisory_lock::{self, Of};
+use crate::pg::transaction::advisory_lock::{self, LockTarget};
 use pgrx::pg_sys::{self, Oid};
 
 /// Checks whether log $1 has pages. $3 also asks that its sequence $2 was never used.
@@ -41,8 +41,8 @@ fn advance_if(log: &Log, is_unused: bool) {
     log.owner_switch().run(|| {
         for sequence in sequences.filter(may_lag) {
             // Without the lock, a second session could set the sequence back after the first has used it.
-            let turn = Of::Row(sequence, 0);
-            advisory_lock::take(turn, pg_sys::ExclusiveLock);
+            let turn = LockTarget::Row(sequence, 0);
+            advisory_lock::acquire(turn, pg_sys::ExclusiveLock);
             Snapshot::Latest.run(|| query::values::<i64>(&log.sql(ADVANCE), &[sequence.into()]));
             advisory_lock::release(turn, pg_sys::ExclusiveLock);
         }

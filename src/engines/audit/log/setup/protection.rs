@@ -2,17 +2,17 @@
 //! refuse changes, and have each entry sealed.
 
 use crate::attachment::cause::{Cause, TriggerName};
-use crate::attachment::trigger::{self, Definition};
+use crate::attachment::trigger::{self, TriggerDefinition};
 use crate::attachment::{argument, store};
 use crate::engines::audit::log::Log;
 use crate::engines::audit::log::find::PROTECT;
 use crate::pg::catalog;
-use crate::pg::catalog::lookup::Name;
+use crate::pg::catalog::lookup::RelationName;
 use crate::pg::query;
 use pgrx::pg_sys::Oid;
 
 /// A trigger, as `pg_get_triggerdef` shows it.
-struct Guard {
+struct GuardTrigger {
     name: &'static str,
     table: String,
     definition: String,
@@ -31,9 +31,9 @@ pub fn install(log: &Log) {
     always(&log.name(), "audit_append_only");
     for side in [&log.seal, &log.head]
         .into_iter()
-        .filter_map(|side| Name::parse(side))
+        .filter_map(|side| RelationName::parse(side))
     {
-        Definition::per_statement(PROTECT, CHANGES, PROTECT)
+        TriggerDefinition::per_statement(PROTECT, CHANGES, PROTECT)
             .create(&side, &argument::write(&log.spec));
         always(&side.to_string(), PROTECT);
     }
@@ -44,17 +44,17 @@ pub fn remove(log: &Log) {
     store::remove(log.table, &log.spec);
     for side in [&log.seal, &log.head]
         .into_iter()
-        .filter_map(|side| Name::parse(side))
+        .filter_map(|side| RelationName::parse(side))
     {
         trigger::drop(&side, PROTECT);
     }
 }
 
 /// Returns the triggers that the log must have.
-fn guards(log: &Log) -> Vec<Guard> {
+fn guards(log: &Log) -> Vec<GuardTrigger> {
     // Unlike quote_literal, pg_get_triggerdef does not escape backslashes.
     let argument = argument::write(&log.spec).replace('\'', "''");
-    let guard = |name: &'static str, event: &str, table: String, level: &str| Guard {
+    let guard = |name: &'static str, event: &str, table: String, level: &str| GuardTrigger {
         definition: format!(
             "CREATE TRIGGER {name} {event} ON {table} {level} EXECUTE FUNCTION community_core.{name}('{argument}')"
         ),
@@ -105,7 +105,7 @@ fn find_faults(log: &Log) -> Vec<Cause> {
                 (row.get::<String>(1), row.get::<bool>(2), row.get::<bool>(3))
             });
             let trigger = || TriggerName {
-                table: catalog::lookup::Name::of(*oid).unwrap_or_default(),
+                table: catalog::lookup::RelationName::of(*oid).unwrap_or_default(),
                 name: guard.name.to_owned(),
             };
             let other = |problem: &str| {

@@ -3,21 +3,22 @@
 use super::mutual_choice::Matching;
 use super::spec::{CanonicalPair, MutualChoice};
 use super::{canonical, checks, mutual_choice};
-use crate::attachment::kind::{
-    Advice, ColumnTexts, Consent, Derived, Engine, Hooks, Kind, Loss, Shape, Unseen,
+use crate::attachment::feature::{
+    CascadeAction, ColumnTexts, Consent, DerivedData, Engine, FeatureHooks, FeatureSpec,
+    LostRuleAdvice, RelationPattern, UnseenChange,
 };
 use crate::attachment::literal::text_array;
-use crate::attachment::names::Names;
-use crate::attachment::problem::Check;
+use crate::attachment::names::NameResolver;
+use crate::attachment::problem::ProblemCollector;
 use crate::attachment::table::Table;
-use crate::attachment::trigger::Definition;
-use crate::pg::catalog::lookup::Name;
+use crate::attachment::trigger::TriggerDefinition;
+use crate::pg::catalog::lookup::RelationName;
 use crate::pg::catalog::quote_literal;
 use crate::pg::owner_rights::as_owner;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::pg_sys::Oid;
 
-impl Kind for CanonicalPair {
+impl FeatureSpec for CanonicalPair {
     fn engine() -> &'static Engine {
         static ENGINE: Engine =
             Engine::of::<CanonicalPair>("canonical pair", &["canonicalize_pair"]);
@@ -25,21 +26,21 @@ impl Kind for CanonicalPair {
     }
 
     /// Row triggers fire in the order of their names. This one comes last, so that no other changes the pair after it.
-    fn triggers(&self) -> Vec<Definition> {
+    fn triggers(&self) -> Vec<TriggerDefinition> {
         let events = "BEFORE INSERT OR UPDATE";
-        vec![Definition::per_row(
+        vec![TriggerDefinition::per_row(
             "zz_canonicalize_pair",
             events,
             "canonicalize_pair",
         )]
     }
 
-    fn names(&mut self, names: &mut Names) {
+    fn resolve_names(&mut self, names: &mut NameResolver) {
         names.own_column(&mut self.low);
         names.own_column(&mut self.high);
     }
 
-    fn problems(&self, check: &mut Check) -> Option<()> {
+    fn find_problems(&self, check: &mut ProblemCollector) -> Option<()> {
         checks::pair(check, self)
     }
 
@@ -48,7 +49,7 @@ impl Kind for CanonicalPair {
     }
 }
 
-impl Hooks for CanonicalPair {
+impl FeatureHooks for CanonicalPair {
     fn create_call(&self, table: &Table) -> Option<String> {
         let [low, high] = [&self.low, &self.high].map(|column| quote_literal(column));
         Some(format!(
@@ -58,7 +59,7 @@ impl Hooks for CanonicalPair {
     }
 
     /// The CHECK and NOT NULL belong to the former columns, and the rows may be out of order.
-    fn adopt_columns(&self, table: &Table, former: &[(Oid, i16)]) -> Result<(), String> {
+    fn accept_replaced_columns(&self, table: &Table, former: &[(Oid, i16)]) -> Result<(), String> {
         let former: Vec<_> = former.iter().map(|(_, number)| *number).collect();
         let order = || {
             canonical::drop_check(table.oid, former);
@@ -68,22 +69,22 @@ impl Hooks for CanonicalPair {
     }
 }
 
-impl Kind for MutualChoice {
+impl FeatureSpec for MutualChoice {
     fn engine() -> &'static Engine {
         static ENGINE: Engine = Engine {
-            names_bare_tables: true,
-            creates: &[Shape("", &["low_yes", "high_yes"])],
+            uses_tables_without_triggers: true,
+            creates: &[RelationPattern("", &["low_yes", "high_yes"])],
             ..Engine::of::<MutualChoice>("mutual choice", &["maintain_mutual_choice"])
         };
         &ENGINE
     }
 
-    fn triggers(&self) -> Vec<Definition> {
-        Definition::around_all_writes("maintain_mutual_choice")
+    fn triggers(&self) -> Vec<TriggerDefinition> {
+        TriggerDefinition::around_all_writes("maintain_mutual_choice")
     }
 
-    fn names(&mut self, names: &mut Names) {
-        let matches = names.beside(&mut self.schema, &mut self.matches);
+    fn resolve_names(&mut self, names: &mut NameResolver) {
+        let matches = names.table_in_schema(&mut self.schema, &mut self.matches);
         let mut match_scope = self.match_scope.take().unwrap_or(self.scope.clone());
         let own = [&mut self.chooser, &mut self.target, &mut self.choice];
         for column in own.into_iter().chain(&mut self.scope) {
@@ -100,12 +101,12 @@ impl Kind for MutualChoice {
             None => names.side_tables(&self.side_tables),
             Some(_) if names.is_creating => (),
             Some(_) => {
-                names.beside(&mut self.side_schema, &mut self.side_tables[0]);
+                names.table_in_schema(&mut self.side_schema, &mut self.side_tables[0]);
             }
         }
     }
 
-    fn problems(&self, check: &mut Check) -> Option<()> {
+    fn find_problems(&self, check: &mut ProblemCollector) -> Option<()> {
         checks::choices(check, self)?;
         checks::matches(check, self)
     }
@@ -115,12 +116,12 @@ impl Kind for MutualChoice {
     }
 }
 
-impl Hooks for MutualChoice {
-    fn partner(&self, table: &Table) -> Option<Name> {
-        Some(table.beside(&self.schema, &self.matches))
+impl FeatureHooks for MutualChoice {
+    fn partner_table(&self, table: &Table) -> Option<RelationName> {
+        Some(table.name_in_schema(&self.schema, &self.matches))
     }
 
-    fn set_partner(&mut self, partner: &Name) {
+    fn set_partner_table(&mut self, partner: &RelationName) {
         self.schema = Some(partner.schema.clone());
         self.matches.clone_from(&partner.relation);
     }
@@ -141,19 +142,23 @@ impl Hooks for MutualChoice {
     }
 
     fn label(&self, table: &Table) -> Option<String> {
-        Some(table.beside(&self.schema, &self.matches).to_string())
+        Some(
+            table
+                .name_in_schema(&self.schema, &self.matches)
+                .to_string(),
+        )
     }
 
-    fn advise_on_loss(&self, _table: &Table, _former: Option<&Table>) -> Advice {
+    fn advise_on_loss(&self, _table: &Table, _former: Option<&Table>) -> LostRuleAdvice {
         let caution =
             "its create call matches all pairs with two yeses, also those whose match has ended";
         let schema = self.side_schema.as_deref().map(quote_literal);
-        Advice {
+        LostRuleAdvice {
             caution: Some(caution.to_owned()),
             preparation: schema.map(|schema| {
                 format!("SELECT set_config('community_core.side_schema', {schema}, false)")
             }),
-            ..Advice::default()
+            ..LostRuleAdvice::default()
         }
     }
 
@@ -168,12 +173,17 @@ impl Hooks for MutualChoice {
         self.target == column
     }
 
-    fn derives(&self, choices: &Table) -> Vec<Derived> {
-        let (source, matches) = (choices.oid, choices.beside(&self.schema, &self.matches));
+    fn derived_data(&self, choices: &Table) -> Vec<DerivedData> {
+        let (source, matches) = (
+            choices.oid,
+            choices.name_in_schema(&self.schema, &self.matches),
+        );
         let matches = matches
             .find_table()
-            .map(|table| Derived::Rows { table, source });
-        let side = self.side(choices).map(|side| Derived::SideTable(side.oid));
+            .map(|table| DerivedData::Rows { table, source });
+        let side = self
+            .side(choices)
+            .map(|side| DerivedData::SideTable(side.oid));
         matches.into_iter().chain(side).collect()
     }
 
@@ -183,12 +193,15 @@ impl Hooks for MutualChoice {
     }
 
     /// Nothing binds a side table in another schema. People's choices must not stop making matches unnoticed.
-    fn on_loss(&self, table: &Table) -> Loss {
-        let has_matches = table.beside(&self.schema, &self.matches).find().is_some();
+    fn on_cascade(&self, table: &Table) -> CascadeAction {
+        let has_matches = table
+            .name_in_schema(&self.schema, &self.matches)
+            .find()
+            .is_some();
         if has_matches && self.side(table).is_none() {
-            Loss::Suspend
+            CascadeAction::Suspend
         } else {
-            Loss::Detach
+            CascadeAction::Detach
         }
     }
 
@@ -198,9 +211,14 @@ impl Hooks for MutualChoice {
         }
     }
 
-    fn catch_up(&self, table: &Table, unseen: Unseen, _done: &mut Vec<Name>) {
+    fn apply_unseen_change(
+        &self,
+        table: &Table,
+        unseen: UnseenChange,
+        _done: &mut Vec<RelationName>,
+    ) {
         let matching = match unseen {
-            Unseen::Values => Matching::New,
+            UnseenChange::Values => Matching::New,
             _ => Matching::Nothing,
         };
         as_owner(table.owner, || mutual_choice::rebuild(table.oid, matching));

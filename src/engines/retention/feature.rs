@@ -3,15 +3,17 @@
 use super::copies::ERASE_LOG;
 use super::policy::trigger_path;
 use super::spec::{LOGGED, Retention, TRIGGER};
-use crate::attachment::kind::{Engine, Hooks, Kind, Loss, Shape};
+use crate::attachment::feature::{
+    CascadeAction, Engine, FeatureHooks, FeatureSpec, RelationPattern,
+};
 use crate::attachment::literal::{document, nullable};
-use crate::attachment::names::Names;
-use crate::attachment::names::parse;
-use crate::attachment::problem::{Check, Level, accepts};
+use crate::attachment::names::NameResolver;
+use crate::attachment::names::parse_expression;
+use crate::attachment::problem::{ProblemCollector, ProblemLevel, accepts_type};
 use crate::attachment::table::Table;
-use crate::attachment::trigger::Definition;
+use crate::attachment::trigger::TriggerDefinition;
 use crate::error::retention as errors;
-use crate::pg::catalog::lookup::Name;
+use crate::pg::catalog::lookup::RelationName;
 use crate::pg::catalog::{self, quote_literal};
 use crate::pg::owner_rights::as_owner;
 use crate::pg::query;
@@ -20,49 +22,49 @@ use pgrx::pg_sys::{DATEOID, TIMESTAMPOID, TIMESTAMPTZOID};
 
 const FUNCTION: &str = "retention_policy";
 
-impl Kind for Retention {
+impl FeatureSpec for Retention {
     fn engine() -> &'static Engine {
         static ENGINE: Engine = Engine {
-            is_labelled: true,
-            names_bare_tables: true,
+            allows_several_per_table: true,
+            uses_tables_without_triggers: true,
             options: &[ERASE_LOG],
-            creates: &[Shape("", &LOGGED)],
+            creates: &[RelationPattern("", &LOGGED)],
             ..Engine::of::<Retention>("retention policy", &[FUNCTION])
         };
         &ENGINE
     }
 
-    fn triggers(&self) -> Vec<Definition> {
+    fn triggers(&self) -> Vec<TriggerDefinition> {
         let name = format!("{TRIGGER}{}", self.name);
-        vec![Definition::per_statement(
+        vec![TriggerDefinition::per_statement(
             &name,
             "BEFORE TRUNCATE",
             FUNCTION,
         )]
     }
 
-    fn names(&mut self, names: &mut Names) {
+    fn resolve_names(&mut self, names: &mut NameResolver) {
         names.own_column(&mut self.age_column);
-        names.beside(&mut self.log_schema, &mut self.log);
+        names.table_in_schema(&mut self.log_schema, &mut self.log);
         let written = match &mut self.summary {
             None => Some(names.now.oid),
-            Some(summary) => names.qualified(summary),
+            Some(summary) => names.qualified_table(summary),
         };
-        names.keys(written, &mut self.columns);
+        names.column_keys(written, &mut self.columns);
         for sql in self.columns.values_mut().chain(&mut self.condition) {
             names.expression(sql);
         }
     }
 
-    fn problems(&self, check: &mut Check) -> Option<()> {
+    fn find_problems(&self, check: &mut ProblemCollector) -> Option<()> {
         let table = check.table;
         let age = table.column(&self.age_column)?;
         if ![TIMESTAMPTZOID, TIMESTAMPOID, DATEOID].contains(&age.base_type) {
             check.refuse(errors::not_an_age(&age.table, &age.name, &age.type_name));
         }
-        let log = Table::named(&table.beside(&self.log_schema, &self.log))?;
-        check.may_insert(&log);
-        check.can_fill(&log, &LOGGED);
+        let log = Table::named(&table.name_in_schema(&self.log_schema, &self.log))?;
+        check.expect_insert_privilege(&log);
+        check.expect_insertable(&log, &LOGGED);
         match &self.summary {
             Some(summary) => self.check_summary(check, &Table::parse(summary)?),
             None if self.columns.is_empty() => (),
@@ -81,16 +83,16 @@ impl Kind for Retention {
     }
 }
 
-impl Hooks for Retention {
+impl FeatureHooks for Retention {
     fn rule_name(&self) -> String {
         self.name.clone()
     }
 
-    fn partner(&self, _table: &Table) -> Option<Name> {
-        Name::parse(self.summary.as_ref()?)
+    fn partner_table(&self, _table: &Table) -> Option<RelationName> {
+        RelationName::parse(self.summary.as_ref()?)
     }
 
-    fn set_partner(&mut self, partner: &Name) {
+    fn set_partner_table(&mut self, partner: &RelationName) {
         self.summary = Some(partner.to_string());
     }
 
@@ -114,7 +116,7 @@ impl Hooks for Retention {
         Some(format!("create_retention_policy({})", arguments.join(", ")))
     }
 
-    fn read_name(&mut self, trigger: &str) {
+    fn read_trigger_name(&mut self, trigger: &str) {
         let name = trigger.strip_prefix(TRIGGER).unwrap_or(trigger);
         name.clone_into(&mut self.name);
     }
@@ -124,26 +126,27 @@ impl Hooks for Retention {
     }
 
     /// A schema tool drops a log that it does not know. The data must not stay for ever because of that, unnoticed.
-    fn on_loss(&self, table: &Table) -> Loss {
-        match table.beside(&self.log_schema, &self.log).find() {
-            None => Loss::Suspend,
-            Some(_) => Loss::Detach,
+    fn on_cascade(&self, table: &Table) -> CascadeAction {
+        match table.name_in_schema(&self.log_schema, &self.log).find() {
+            None => CascadeAction::Suspend,
+            Some(_) => CascadeAction::Detach,
         }
     }
 }
 
 impl Retention {
-    fn check_summary(&self, check: &mut Check, summary: &Table) {
-        check.may_insert(summary);
-        check.can_fill(
+    fn check_summary(&self, check: &mut ProblemCollector, summary: &Table) {
+        check.expect_insert_privilege(summary);
+        check.expect_insertable(
             summary,
             &self.columns.keys().map(String::as_str).collect::<Vec<_>>(),
         );
         let mut key = Vec::new();
         for (name, sql) in &self.columns {
-            let (Ok(value), Some(column)) =
-                (parse(check.table, || sql.clone()), summary.column(name))
-            else {
+            let (Ok(value), Some(column)) = (
+                parse_expression(check.table, || sql.clone()),
+                summary.column(name),
+            ) else {
                 continue;
             };
             let is_added = matches!(value.aggregate.as_deref(), Some("count" | "sum"));
@@ -153,8 +156,8 @@ impl Retention {
                     catalog::type_name(column.base_type, -1)
                 )
             };
-            if !accepts(&column, value.type_oid)
-                || is_added && parse(check.table, addition).is_err()
+            if !accepts_type(&column, value.type_oid)
+                || is_added && parse_expression(check.table, addition).is_err()
             {
                 let reason = format!("it has type {}", column.type_name);
                 check.refuse(errors::unfit_value(&column.table, name, sql, &reason));
@@ -167,15 +170,15 @@ impl Retention {
                 key.join(", "),
                 summary.name
             );
-            check.note(text, Level::Tolerated);
+            check.add_message(text, ProblemLevel::RefusesMigration);
         }
     }
 
-    fn check_updates(&self, check: &mut Check) -> Option<()> {
+    fn check_updates(&self, check: &mut ProblemCollector) -> Option<()> {
         let table = check.table;
         for (name, sql) in &self.columns {
             let column = table.column(name)?;
-            check.is_assignable(&column);
+            check.expect_assignable(&column);
             if self.action == "null" {
                 if column.not_null {
                     check.refuse(errors::not_nullable(&column.table, name));
@@ -190,7 +193,7 @@ impl Retention {
 
 /// Checks that an expression can be cast to a type. A text casts to any type, so a constant is also evaluated.
 fn try_cast(table: &Table, sql: &str, type_name: &str) -> Result<(), String> {
-    let cast = parse(table, || format!("CAST(({sql}) AS {type_name})"))?;
+    let cast = parse_expression(table, || format!("CAST(({sql}) AS {type_name})"))?;
     if !cast.is_immutable || !cast.columns.is_empty() {
         return Ok(());
     }

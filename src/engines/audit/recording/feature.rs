@@ -1,31 +1,33 @@
 //! Describes a recording.
 
 use super::{follow, gap, mapping};
-use crate::attachment::kind::{Engine, Hooks, Kind, Loss, Step, Unseen};
+use crate::attachment::feature::{
+    CascadeAction, DdlChange, Engine, FeatureHooks, FeatureSpec, UnseenChange,
+};
 use crate::attachment::literal::{document, text_array};
-use crate::attachment::names::Names;
-use crate::attachment::problem::{Check, are_comparable};
+use crate::attachment::names::NameResolver;
+use crate::attachment::problem::{ProblemCollector, are_comparable};
 use crate::attachment::secrets::{self, NameLists};
 use crate::attachment::table::Table;
-use crate::attachment::trigger::Definition;
-use crate::engines::audit::log::note::Cause;
+use crate::attachment::trigger::TriggerDefinition;
+use crate::engines::audit::log::note::GapCause;
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::Recording;
 use crate::error::audit as errors;
-use crate::pg::catalog::lookup::Name;
+use crate::pg::catalog::lookup::RelationName;
 use crate::pg::catalog::quote_literal;
-use crate::pg::catalog::unpinned::Write;
+use crate::pg::catalog::unpinned::TableWrite;
 use crate::pg::query::{self, Snapshot};
-use crate::pg::trees::ddl_command::Command;
+use crate::pg::trees::ddl_command::DdlCommand;
 
 const HAS_CAST: &str = "
 SELECT true FROM pg_cast WHERE (castsource, casttarget) = ($1, $2)
 UNION ALL SELECT true FROM pg_type WHERE oid IN ($1, $2) AND (typcategory IN ('S', 'A') OR typname LIKE 'json%')";
 
-impl Kind for Recording {
+impl FeatureSpec for Recording {
     fn engine() -> &'static Engine {
         static ENGINE: Engine = Engine {
-            is_copied: true,
+            is_copied_to_partitions: true,
             acts_as_owner: true,
             options: &super::options::OPTIONS,
             ..Engine::of::<Recording>("recording", &["audit_record"])
@@ -33,13 +35,13 @@ impl Kind for Recording {
         &ENGINE
     }
 
-    fn triggers(&self) -> Vec<Definition> {
-        Definition::for_all_writes("audit_record")
+    fn triggers(&self) -> Vec<TriggerDefinition> {
+        TriggerDefinition::for_all_writes("audit_record")
     }
 
-    fn names(&mut self, names: &mut Names) {
-        let log = names.beside(&mut self.schema, &mut self.log);
-        names.keys(log, &mut self.mapping);
+    fn resolve_names(&mut self, names: &mut NameResolver) {
+        let log = names.table_in_schema(&mut self.schema, &mut self.log);
+        names.column_keys(log, &mut self.mapping);
         for source in self.mapping.values_mut() {
             if let Source::Row(column) = source {
                 names.own_column(column);
@@ -56,7 +58,7 @@ impl Kind for Recording {
         let all = [&self.exclude[..], &self.absent].concat();
         let returned = self.absent.iter().filter(|name| names.has_known(name));
         self.exclude.extend(returned.cloned());
-        names.marked(&mut self.exclude);
+        names.marked_columns(&mut self.exclude);
         names.uses.dropped.clear();
         self.absent = all
             .into_iter()
@@ -64,13 +66,13 @@ impl Kind for Recording {
             .collect();
     }
 
-    fn problems(&self, check: &mut Check) -> Option<()> {
+    fn find_problems(&self, check: &mut ProblemCollector) -> Option<()> {
         let table = check.table;
-        let log = Table::named(&table.beside(&self.schema, &self.log))?;
-        check.stands_alone();
-        check.may_insert(&log);
-        check.has_trigger(&log, "audit_append");
-        check.are_stored(|name, _| self.copies(name));
+        let log = Table::named(&table.name_in_schema(&self.schema, &self.log))?;
+        check.expect_no_parent_table();
+        check.expect_insert_privilege(&log);
+        check.expect_trigger(&log, "audit_append");
+        check.expect_stored_columns(|name, _| self.copies(name));
         for field in mapping::fields_of(log.oid, &[]) {
             let misfit =
                 |source| mapping::misfit(&field, source, mapping::fit_of_own(&field, source));
@@ -80,7 +82,7 @@ impl Kind for Recording {
         }
         for (column, source) in &self.mapping {
             let column = log.column(column)?;
-            check.is_assignable(&column);
+            check.expect_assignable(&column);
             let Some(source) = source.column() else {
                 continue;
             };
@@ -101,7 +103,7 @@ impl Kind for Recording {
                 )));
             }
         }
-        check.writes_log(&log, Write::Insert);
+        check.writes_log(&log, TableWrite::Insert);
         // The check `audit_secret` reports the other names.
         secrets::report(
             check,
@@ -117,7 +119,7 @@ impl Kind for Recording {
     }
 }
 
-impl Hooks for Recording {
+impl FeatureHooks for Recording {
     fn create_call(&self, table: &Table) -> Option<String> {
         let target = table.literal();
         let log = quote_literal(&self.label(table)?);
@@ -151,11 +153,11 @@ impl Hooks for Recording {
     }
 
     fn label(&self, table: &Table) -> Option<String> {
-        Some(table.beside(&self.schema, &self.log).to_string())
+        Some(table.name_in_schema(&self.schema, &self.log).to_string())
     }
 
-    fn adapt_to_partition(&mut self, table: &Table, partition: &Name) {
-        let schema = table.beside(&self.schema, &self.log).schema;
+    fn adapt_to_partition(&mut self, table: &Table, partition: &RelationName) {
+        let schema = table.name_in_schema(&self.schema, &self.log).schema;
         self.schema = (schema != partition.schema).then_some(schema);
     }
 
@@ -163,7 +165,7 @@ impl Hooks for Recording {
         follow::before(table.oid);
     }
 
-    fn before_command(&self, table: &Table, command: &Command) {
+    fn before_command(&self, table: &Table, command: &DdlCommand) {
         follow::remember_bounds(table.oid, command);
     }
 
@@ -178,11 +180,11 @@ impl Hooks for Recording {
         self.accepted = secrets::to_accept(table, suspects);
     }
 
-    fn before_switch(&self, table: &Table, triggers: &[&str], is_on: bool) {
+    fn before_trigger_switch(&self, table: &Table, triggers: &[&str], is_on: bool) {
         let (cause, state) = if is_on {
-            (Cause::TriggersOn, "on")
+            (GapCause::TriggersOn, "on")
         } else {
-            (Cause::TriggersOff, "off")
+            (GapCause::TriggersOff, "off")
         };
         gap::seal(
             table,
@@ -195,17 +197,17 @@ impl Hooks for Recording {
         );
     }
 
-    fn follow(&self, step: &Step) -> Unseen {
+    fn follow_ddl(&self, step: &DdlChange) -> UnseenChange {
         follow::step(self, step);
-        Unseen::Nothing
+        UnseenChange::Nothing
     }
 
     fn clean_up(&self, table: &Table) {
-        gap::seal(table, self, Cause::TableDropped, "the table was dropped");
+        gap::seal(table, self, GapCause::TableDropped, "the table was dropped");
     }
 
     /// A schema tool drops a log that it does not know. The recording must not end unnoticed because of that.
-    fn on_loss(&self, _table: &Table) -> Loss {
-        Loss::Suspend
+    fn on_cascade(&self, _table: &Table) -> CascadeAction {
+        CascadeAction::Suspend
     }
 }

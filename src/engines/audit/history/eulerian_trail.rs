@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, VecDeque};
 
 /// Returns the places of the steps in such an order, if there is one. Prefers the given order, and begins a round trip
 /// at `start`.
-pub fn trail<S: Ord + Copy>(steps: &[[S; 2]], start: Option<S>) -> Option<Vec<usize>> {
+pub fn find<S: Ord + Copy>(steps: &[[S; 2]], start: Option<S>) -> Option<Vec<usize>> {
     let mut leaving = BTreeMap::<S, VecDeque<usize>>::new();
     let mut surplus = BTreeMap::<S, i64>::new();
     for (place, [from, to]) in steps.iter().enumerate() {
@@ -38,25 +38,25 @@ pub fn trail<S: Ord + Copy>(steps: &[[S; 2]], start: Option<S>) -> Option<Vec<us
 
 #[cfg(test)]
 mod trails {
-    use super::trail;
+    use super::find;
 
     #[test]
     fn a_detour_comes_before_the_last_step() {
         assert_eq!(
-            trail(&[[1, 3], [2, 1], [1, 2], [0, 1]], None),
+            find(&[[1, 3], [2, 1], [1, 2], [0, 1]], None),
             Some(vec![3, 2, 1, 0])
         );
     }
 
     #[test]
     fn a_round_trip_begins_at_the_known_state_or_else_keeps_its_order() {
-        assert_eq!(trail(&[[2, 1], [1, 2]], Some(1)), Some(vec![1, 0]));
-        assert_eq!(trail(&[[2, 1], [1, 2]], None), Some(vec![0, 1]));
+        assert_eq!(find(&[[2, 1], [1, 2]], Some(1)), Some(vec![1, 0]));
+        assert_eq!(find(&[[2, 1], [1, 2]], None), Some(vec![0, 1]));
     }
 
     #[test]
     fn steps_with_a_gap_or_a_fork_have_no_order() {
-        assert_eq!(trail(&[[0, 1], [2, 3]], None), None);
-        assert_eq!(trail(&[[0, 1], [0, 2]], None), None);
+        assert_eq!(find(&[[0, 1], [2, 3]], None), None);
+        assert_eq!(find(&[[0, 1], [0, 2]], None), None);
     }
 }

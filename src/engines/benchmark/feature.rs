@@ -6,20 +6,21 @@ use super::options::OPTIONS;
 use super::publish::refresh;
 use super::setup::search_path;
 use super::spec::{Benchmark, Holds};
-use crate::attachment::kind::{
-    ColumnTexts, Consent, Engine, Hooks, Kind, Loss, Shape, Step, Unseen,
+use crate::attachment::feature::{
+    CascadeAction, ColumnTexts, Consent, DdlChange, Engine, FeatureHooks, FeatureSpec,
+    RelationPattern, UnseenChange,
 };
-use crate::attachment::names::Names;
-use crate::attachment::problem::{Check, Level};
+use crate::attachment::names::NameResolver;
+use crate::attachment::problem::{ProblemCollector, ProblemLevel};
 use crate::attachment::table::Table;
-use crate::attachment::trigger::Definition;
+use crate::attachment::trigger::TriggerDefinition;
 use crate::pg::catalog::columns;
-use crate::pg::catalog::lookup::{self, Name};
+use crate::pg::catalog::lookup::{self, RelationName};
 use crate::pg::catalog::quote_literal;
 use crate::pg::catalog::side_table;
 use crate::pg::owner_rights::as_owner;
 use crate::pg::query::{self, Snapshot};
-use crate::pg::trees::ddl_command::{Action, Target};
+use crate::pg::trees::ddl_command::{DdlAction, DdlTarget};
 use pgrx::pg_sys::Oid;
 
 const FUNCTION: &str = "benchmark_changed";
@@ -39,25 +40,25 @@ SELECT format('CREATE OR REPLACE VIEW %s %s AS %s', oid::regclass, 'WITH (' || a
               replace(pg_get_viewdef(oid), $2, $3))
 FROM pg_class WHERE oid = $1 AND strpos(pg_get_viewdef(oid), $2) > 0";
 
-impl Kind for Benchmark {
+impl FeatureSpec for Benchmark {
     fn engine() -> &'static Engine {
         static ENGINE: Engine = Engine {
-            is_labelled: true,
-            is_copied: true,
+            allows_several_per_table: true,
+            is_copied_to_partitions: true,
             acts_as_owner: true,
-            names_bare_tables: true,
+            uses_tables_without_triggers: true,
             options: &OPTIONS,
             creates: &[
-                Shape("", &["contributors", "average", "p90", "released_at"]),
-                Shape("_source", &["subject", "value", "dimensions"]),
-                Shape("_consents", &["user_id", "enabled", CONSENTS_MARK]),
-                Shape("_benchmark", &["dimensions", "k", "salt"]),
-                Shape("_people", &["subject", "bucket", "rests_until"]),
-                Shape("_blocks", &["block", "members", "buckets"]),
-                Shape("_groups", &["dimensions", "people", "buckets"]),
-                Shape("_memory", &["person", "rests_until"]),
-                Shape("_queue", &["subject"]),
-                Shape("_withdrawn", &["subject", "kept"]),
+                RelationPattern("", &["contributors", "average", "p90", "released_at"]),
+                RelationPattern("_source", &["subject", "value", "dimensions"]),
+                RelationPattern("_consents", &["user_id", "enabled", CONSENTS_MARK]),
+                RelationPattern("_benchmark", &["dimensions", "k", "salt"]),
+                RelationPattern("_people", &["subject", "bucket", "rests_until"]),
+                RelationPattern("_blocks", &["block", "members", "buckets"]),
+                RelationPattern("_groups", &["dimensions", "people", "buckets"]),
+                RelationPattern("_memory", &["person", "rests_until"]),
+                RelationPattern("_queue", &["subject"]),
+                RelationPattern("_withdrawn", &["subject", "kept"]),
             ],
             cost_of_detaching: Some(
                 "Dropping the benchmark forgets who was published in the last 30 days, so a new one within that time can reveal their values.",
@@ -67,24 +68,24 @@ impl Kind for Benchmark {
         &ENGINE
     }
 
-    fn triggers(&self) -> Vec<Definition> {
+    fn triggers(&self) -> Vec<TriggerDefinition> {
         let name = |event| format!("benchmark_{}_{event}", self.name);
         vec![
-            Definition::per_row(&name("insert"), "AFTER INSERT", FUNCTION),
-            Definition::per_row(&name("update"), "AFTER UPDATE", FUNCTION),
-            Definition::per_row(&name("delete"), "AFTER DELETE", FUNCTION),
-            Definition::per_statement(&name("truncate"), "AFTER TRUNCATE", FUNCTION),
+            TriggerDefinition::per_row(&name("insert"), "AFTER INSERT", FUNCTION),
+            TriggerDefinition::per_row(&name("update"), "AFTER UPDATE", FUNCTION),
+            TriggerDefinition::per_row(&name("delete"), "AFTER DELETE", FUNCTION),
+            TriggerDefinition::per_statement(&name("truncate"), "AFTER TRUNCATE", FUNCTION),
         ]
     }
 
     /// A benchmark stays in its schema when one of its tables moves.
-    fn names(&mut self, names: &mut Names) {
+    fn resolve_names(&mut self, names: &mut NameResolver) {
         let mut view = self.view(names.then);
         if let Some(queue) = names.optional_table(&part(&view, "queue")) {
             view.schema = queue.name.schema;
         }
         for relation in [view.clone()].into_iter().chain(parts(&view)) {
-            names.fixed(&relation, relation.find());
+            names.fixed_relation(&relation, relation.find());
         }
         let is_elsewhere = view.schema != names.now.name.schema;
         if is_elsewhere {
@@ -106,10 +107,10 @@ impl Kind for Benchmark {
         }
     }
 
-    fn problems(&self, check: &mut Check) -> Option<()> {
+    fn find_problems(&self, check: &mut ProblemCollector) -> Option<()> {
         let table = check.table;
         for relation in parts(&self.view(table)).filter_map(|name| Table::named(&name)) {
-            check.same_owner(&relation);
+            check.expect_same_owner(&relation);
         }
         // The create call has checked its new view, while the source still names the former one.
         if self.stands_for_view
@@ -118,7 +119,7 @@ impl Kind for Benchmark {
         {
             consent::check_view(check, &consent.relation);
         }
-        check.are_stored(|name, _| name == self.subject);
+        check.expect_stored_columns(|name, _| name == self.subject);
         if self.holds == Holds::Consent {
             let column = table.column(self.category_column.as_deref().unwrap_or("category"))?;
             let (name, category) = (&column.name, self.category.as_str());
@@ -130,7 +131,7 @@ impl Kind for Benchmark {
                     "column \"{name}\" of {} has no label \"{category}\"",
                     table.name
                 );
-                check.note(text, Level::Tolerated);
+                check.add_message(text, ProblemLevel::RefusesMigration);
             }
         }
         Some(())
@@ -144,8 +145,8 @@ impl Kind for Benchmark {
     }
 }
 
-impl Hooks for Benchmark {
-    fn partner(&self, table: &Table) -> Option<Name> {
+impl FeatureHooks for Benchmark {
+    fn partner_table(&self, table: &Table) -> Option<RelationName> {
         Some(part(&self.view(table), "benchmark"))
     }
 
@@ -200,7 +201,7 @@ impl Hooks for Benchmark {
         }
     }
 
-    fn follow(&self, step: &Step) -> Unseen {
+    fn follow_ddl(&self, step: &DdlChange) -> UnseenChange {
         if let Some(former) = step.former.downcast_ref::<Benchmark>() {
             self.follow_schema(&former.view(step.former_table), step.table);
             // The consent table has left the benchmark's schema.
@@ -211,14 +212,14 @@ impl Hooks for Benchmark {
             }
         }
         if self.reads_rewritten_column(step) {
-            return Unseen::Values;
+            return UnseenChange::Values;
         }
-        let Action::RenameLabel(label) = &step.command.action else {
-            return Unseen::Nothing;
+        let DdlAction::RenameLabel(label) = &step.command.action else {
+            return UnseenChange::Nothing;
         };
         // Blocks store a label as text, so they retire.
         let view = self.view(step.table);
-        if let [Target::Type(enum_type)] = &step.command.targets[..]
+        if let [DdlTarget::Type(enum_type)] = &step.command.targets[..]
             && self.is_main()
             // A renamed series is a new series, in which nobody rests.
             && view.find().into_iter().flat_map(columns::all).any(|column| column.type_oid == *enum_type && column.name != "series")
@@ -233,21 +234,26 @@ impl Hooks for Benchmark {
             .iter()
             .any(|used| step.relations.contains(used))
         {
-            Unseen::Values
+            UnseenChange::Values
         } else {
-            Unseen::Nothing
+            UnseenChange::Nothing
         }
     }
 
     /// The benchmark keeps its memory and its other triggers for a later `create_benchmark`.
-    fn on_loss(&self, _table: &Table) -> Loss {
-        Loss::Keep("it publishes nothing")
+    fn on_cascade(&self, _table: &Table) -> CascadeAction {
+        CascadeAction::Keep("it publishes nothing")
     }
 
     /// Reads the source again. Hides all figures if another session is refreshing.
-    fn catch_up(&self, table: &Table, unseen: Unseen, done: &mut Vec<Name>) {
+    fn apply_unseen_change(
+        &self,
+        table: &Table,
+        unseen: UnseenChange,
+        done: &mut Vec<RelationName>,
+    ) {
         let view = self.view(table);
-        if unseen == Unseen::Values && !done.contains(&view) {
+        if unseen == UnseenChange::Values && !done.contains(&view) {
             if !as_owner(table.owner, || refresh::refresh(&view.to_string(), true)) {
                 report_everybody(table, &part(&view, "withdrawn"));
             }
@@ -263,7 +269,7 @@ impl Benchmark {
     }
 
     fn benchmark(&self, table: &Table) -> BenchmarkName {
-        let Name { schema, relation } = self.view(table);
+        let RelationName { schema, relation } = self.view(table);
         BenchmarkName {
             schema,
             table: relation,
@@ -271,9 +277,10 @@ impl Benchmark {
     }
 
     /// SET EXPRESSION changes the values of a generated column under a view, and fires no trigger.
-    fn reads_rewritten_column(&self, step: &Step) -> bool {
+    fn reads_rewritten_column(&self, step: &DdlChange) -> bool {
         let rewritten = &step.command.rewritten;
-        let ([Target::Relation(table), ..], [_, ..]) = (&step.command.targets[..], &rewritten[..])
+        let ([DdlTarget::Relation(table), ..], [_, ..]) =
+            (&step.command.targets[..], &rewritten[..])
         else {
             return false;
         };
@@ -285,8 +292,8 @@ impl Benchmark {
         read.any(|column| rewritten.contains(&column))
     }
 
-    fn view(&self, table: &Table) -> Name {
-        table.beside(&self.schema, &self.name)
+    fn view(&self, table: &Table) -> RelationName {
+        table.name_in_schema(&self.schema, &self.name)
     }
 
     /// Returns the benchmark's relations that belong to the table's owner. A trigger gives no right to others.
@@ -301,7 +308,7 @@ impl Benchmark {
     }
 
     /// Follows a renamed schema, which the view names in a string.
-    fn follow_schema(&self, former: &Name, table: &Table) {
+    fn follow_schema(&self, former: &RelationName, table: &Table) {
         let present = self.view(table);
         let Some(view) = present.find().filter(|_| *former != present) else {
             return;
@@ -317,12 +324,12 @@ impl Benchmark {
     }
 }
 
-fn part(view: &Name, suffix: &str) -> Name {
-    Name::new(&view.schema, &format!("{}_{suffix}", view.relation))
+fn part(view: &RelationName, suffix: &str) -> RelationName {
+    RelationName::new(&view.schema, &format!("{}_{suffix}", view.relation))
 }
 
 /// Returns the relations beside the view.
-fn parts(view: &Name) -> impl Iterator<Item = Name> {
+fn parts(view: &RelationName) -> impl Iterator<Item = RelationName> {
     [SOURCE]
         .into_iter()
         .chain(TABLES)
@@ -330,7 +337,7 @@ fn parts(view: &Name) -> impl Iterator<Item = Name> {
 }
 
 /// Puts everybody into the queue, or among the withdrawn.
-fn report_everybody(table: &Table, list: &Name) {
+fn report_everybody(table: &Table, list: &RelationName) {
     as_owner(table.owner, || {
         query::execute_ddl(&format!("INSERT INTO {list} VALUES (NULL)"))
     });

@@ -8,7 +8,7 @@ backend_state! {
 }
 
 /// Runs `work`, which removes values from `table`.
-pub fn removing<T>(table: Oid, work: impl FnOnce() -> T) -> T {
+pub fn as_retention_write<T>(table: Oid, work: impl FnOnce() -> T) -> T {
     let _restore = scopeguard::guard(TABLE.replace(Some(table)), |before| TABLE.set(before));
     work()
 }

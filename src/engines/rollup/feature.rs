@@ -5,22 +5,24 @@ use super::repair::{inspect, partition_rows};
 use super::resolve::find_table;
 use super::setup::{attach, checks};
 use super::spec::{CHILD, Children, PARENT, PROTECT, Rollup, RollupKind, Rollups};
-use crate::attachment::kind::{Derived, Engine, Hooks, Kind, Step, Unseen};
-use crate::attachment::names::Names;
-use crate::attachment::problem::Check;
+use crate::attachment::feature::{
+    DdlChange, DerivedData, Engine, FeatureHooks, FeatureSpec, UnseenChange,
+};
+use crate::attachment::names::NameResolver;
+use crate::attachment::problem::ProblemCollector;
 use crate::attachment::table::Table;
-use crate::attachment::trigger::Definition;
+use crate::attachment::trigger::TriggerDefinition;
 use crate::engines::rollup::write::levels;
-use crate::pg::catalog::lookup::Name;
+use crate::pg::catalog::lookup::RelationName;
 use crate::pg::catalog::quote_literal;
 use crate::pg::owner_rights::as_owner;
-use crate::pg::trees::ddl_command::Action;
+use crate::pg::trees::ddl_command::DdlAction;
 use pgrx::pg_sys::Oid;
 
-impl Kind for Rollups {
+impl FeatureSpec for Rollups {
     fn engine() -> &'static Engine {
         static ENGINE: Engine = Engine {
-            is_copied: true,
+            is_copied_to_partitions: true,
             acts_as_owner: true,
             writes_at_attach: true,
             noun: "rollup",
@@ -29,17 +31,17 @@ impl Kind for Rollups {
         &ENGINE
     }
 
-    fn triggers(&self) -> Vec<Definition> {
+    fn triggers(&self) -> Vec<TriggerDefinition> {
         if self.counters.is_empty() {
             Vec::new()
         } else {
-            Definition::around_all_writes(CHILD)
+            TriggerDefinition::around_all_writes(CHILD)
         }
     }
 
-    fn names(&mut self, names: &mut Names) {
+    fn resolve_names(&mut self, names: &mut NameResolver) {
         for counter in &mut self.counters {
-            let parent = names.qualified(&mut counter.parent);
+            let parent = names.qualified_table(&mut counter.parent);
             names.column(parent, &mut counter.column);
             if let Some(value) = &mut counter.value {
                 names.own_column(value);
@@ -54,7 +56,7 @@ impl Kind for Rollups {
         }
     }
 
-    fn problems(&self, check: &mut Check) -> Option<()> {
+    fn find_problems(&self, check: &mut ProblemCollector) -> Option<()> {
         self.counters
             .iter()
             .try_for_each(|counter| checks::counter(check, counter))
@@ -85,7 +87,7 @@ impl Kind for Rollups {
     }
 }
 
-impl Hooks for Rollups {
+impl FeatureHooks for Rollups {
     fn rule_name(&self) -> String {
         self.counters
             .iter()
@@ -93,11 +95,11 @@ impl Hooks for Rollups {
             .collect()
     }
 
-    fn partner(&self, _table: &Table) -> Option<Name> {
-        Name::parse(&self.counters.first()?.parent)
+    fn partner_table(&self, _table: &Table) -> Option<RelationName> {
+        RelationName::parse(&self.counters.first()?.parent)
     }
 
-    fn set_partner(&mut self, partner: &Name) {
+    fn set_partner_table(&mut self, partner: &RelationName) {
         for counter in &mut self.counters {
             counter.parent = partner.to_string();
         }
@@ -111,8 +113,8 @@ impl Hooks for Rollups {
         Some(self.counters.first()?.title())
     }
 
-    fn parts(&self) -> Vec<Box<dyn Kind>> {
-        let part = |counter| -> Box<dyn Kind> { Box::new(Rollups::of(counter)) };
+    fn detachable_parts(&self) -> Vec<Box<dyn FeatureSpec>> {
+        let part = |counter| -> Box<dyn FeatureSpec> { Box::new(Rollups::of(counter)) };
         self.counters.iter().cloned().map(part).collect()
     }
 
@@ -121,13 +123,13 @@ impl Hooks for Rollups {
         self.counters.retain(|_| is_kept.next() == Some(&true));
     }
 
-    fn adapt_to_partition(&mut self, table: &Table, _partition: &Name) {
+    fn adapt_to_partition(&mut self, table: &Table, _partition: &RelationName) {
         self.partition_of = Some(table.name.to_string());
     }
 
-    fn derives(&self, _table: &Table) -> Vec<Derived> {
+    fn derived_data(&self, _table: &Table) -> Vec<DerivedData> {
         let column = |one: &Rollup| {
-            Some(Derived::Column(
+            Some(DerivedData::Column(
                 find_table(&one.parent)?,
                 one.column.clone(),
             ))
@@ -145,22 +147,22 @@ impl Hooks for Rollups {
 
     /// In a filter, a vacant label may have passed to another value, and a cast to text sees the new label.
     /// A new default is the new figure of the parents without children.
-    fn follow(&self, step: &Step) -> Unseen {
+    fn follow_ddl(&self, step: &DdlChange) -> UnseenChange {
         let has_new_start = |counter: &Rollup| {
             !counter.kind.starts_at_zero()
                 && step.command.defaulted.contains(&counter.column)
                 && find_table(&counter.parent).is_some_and(|one| step.relations.contains(&one))
         };
         match step.command.action {
-            _ if self.counters.iter().any(has_new_start) => Unseen::Values,
-            Action::RenameLabel(_) if step.has_vacant_names || step.uses.reads_labels => {
-                Unseen::Values
+            _ if self.counters.iter().any(has_new_start) => UnseenChange::Values,
+            DdlAction::RenameLabel(_) if step.has_vacant_names || step.uses.reads_labels => {
+                UnseenChange::Values
             }
-            _ => Unseen::Nothing,
+            _ => UnseenChange::Nothing,
         }
     }
 
-    fn follow_rows(&self, table: &Table, added: &[Oid], removed: &[Oid]) -> bool {
+    fn follow_partition_rows(&self, table: &Table, added: &[Oid], removed: &[Oid]) -> bool {
         match (added, removed) {
             (added, []) => partition_rows::of_child(table, self, added, true),
             ([], removed) => partition_rows::of_child(table, self, removed, false),
@@ -180,7 +182,12 @@ impl Hooks for Rollups {
         }
     }
 
-    fn catch_up(&self, table: &Table, _unseen: Unseen, done: &mut Vec<Name>) {
+    fn apply_unseen_change(
+        &self,
+        table: &Table,
+        _unseen: UnseenChange,
+        done: &mut Vec<RelationName>,
+    ) {
         for parent in self
             .counters
             .iter()
@@ -191,7 +198,7 @@ impl Hooks for Rollups {
     }
 }
 
-impl Kind for Children {
+impl FeatureSpec for Children {
     fn engine() -> &'static Engine {
         static ENGINE: Engine = Engine {
             acts_as_owner: true,
@@ -202,17 +209,17 @@ impl Kind for Children {
         &ENGINE
     }
 
-    fn triggers(&self) -> Vec<Definition> {
+    fn triggers(&self) -> Vec<TriggerDefinition> {
         if self.children.is_empty() {
             return Vec::new();
         }
-        let mut triggers = vec![Definition::per_row(
+        let mut triggers = vec![TriggerDefinition::per_row(
             PARENT,
             "AFTER INSERT OR UPDATE",
             PARENT,
         )];
         if self.protect {
-            triggers.push(Definition::per_row(
+            triggers.push(TriggerDefinition::per_row(
                 PROTECT,
                 "BEFORE INSERT OR UPDATE",
                 PARENT,
@@ -222,13 +229,19 @@ impl Kind for Children {
     }
 
     /// A dropped child leaves the list.
-    fn names(&mut self, names: &mut Names) {
-        let present =
-            |child: &String| Some(names.optional_table(&Name::parse(child)?)?.name.to_string());
+    fn resolve_names(&mut self, names: &mut NameResolver) {
+        let present = |child: &String| {
+            Some(
+                names
+                    .optional_table(&RelationName::parse(child)?)?
+                    .name
+                    .to_string(),
+            )
+        };
         self.children = self.children.iter().filter_map(present).collect();
     }
 
-    fn problems(&self, _check: &mut Check) -> Option<()> {
+    fn find_problems(&self, _check: &mut ProblemCollector) -> Option<()> {
         Some(())
     }
 
@@ -237,9 +250,9 @@ impl Kind for Children {
     }
 }
 
-impl Hooks for Children {
+impl FeatureHooks for Children {
     /// The trigger belongs to the parts of the children, which check and detach it.
-    fn parts(&self) -> Vec<Box<dyn Kind>> {
+    fn detachable_parts(&self) -> Vec<Box<dyn FeatureSpec>> {
         Vec::new()
     }
 
@@ -250,17 +263,22 @@ impl Hooks for Children {
     }
 
     /// The figures of the parents that stay do not depend on those that leave.
-    fn follow_rows(&self, table: &Table, added: &[Oid], _removed: &[Oid]) -> bool {
+    fn follow_partition_rows(&self, table: &Table, added: &[Oid], _removed: &[Oid]) -> bool {
         added.is_empty() || partition_rows::of_parent(table, added)
     }
 
-    fn catch_up(&self, table: &Table, _unseen: Unseen, done: &mut Vec<Name>) {
+    fn apply_unseen_change(
+        &self,
+        table: &Table,
+        _unseen: UnseenChange,
+        done: &mut Vec<RelationName>,
+    ) {
         recount(table, table.clone(), done);
     }
 }
 
 /// Corrects a parent's figures as the owner of the table with the trigger.
-fn recount(table: &Table, parent: Table, done: &mut Vec<Name>) {
+fn recount(table: &Table, parent: Table, done: &mut Vec<RelationName>) {
     if !done.contains(&parent.name) {
         as_owner(table.owner, || {
             inspect::recount(Some(parent.oid), Some(i64::MAX))

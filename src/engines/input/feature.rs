@@ -1,16 +1,16 @@
 //! Describes the value rules, the sentences and the quota of a table.
 
-use super::rule::Rule;
+use super::rule::ValueRule;
 use super::spec::{Quota, Sentences, ValueRules};
-use crate::attachment::kind::{Engine, Hooks, Kind};
+use crate::attachment::feature::{Engine, FeatureHooks, FeatureSpec};
 use crate::attachment::literal::{document, nullable};
-use crate::attachment::names::Names;
-use crate::attachment::problem::{Check, Level};
-use crate::attachment::remembered::definitions;
+use crate::attachment::names::NameResolver;
+use crate::attachment::problem::{ProblemCollector, ProblemLevel};
+use crate::attachment::stored_rules::definitions;
 use crate::attachment::table::Table;
-use crate::attachment::trigger::Definition;
+use crate::attachment::trigger::TriggerDefinition;
 use crate::error::input as errors;
-use crate::pg::rows::value::Family;
+use crate::pg::rows::value::TypeFamily;
 use std::collections::BTreeMap;
 
 const NAME: &str = "value rules";
@@ -27,32 +27,32 @@ fn detach_call(table: &Table) -> String {
     format!("drop_value_rules({})", table.literal())
 }
 
-impl Kind for ValueRules {
+impl FeatureSpec for ValueRules {
     fn engine() -> &'static Engine {
         static ENGINE: Engine = Engine::of::<ValueRules>(NAME, &["apply_value_rules"]);
         &ENGINE
     }
 
-    fn triggers(&self) -> Vec<Definition> {
-        let trigger = Definition::per_row(VALUES, WRITES, "apply_value_rules");
+    fn triggers(&self) -> Vec<TriggerDefinition> {
+        let trigger = TriggerDefinition::per_row(VALUES, WRITES, "apply_value_rules");
         Vec::from_iter((!self.columns.is_empty()).then_some(trigger))
     }
 
-    fn names(&mut self, names: &mut Names) {
-        names.marked_keys(&mut self.columns);
+    fn resolve_names(&mut self, names: &mut NameResolver) {
+        names.marked_column_keys(&mut self.columns);
         self.dropped.extend(names.uses.dropped.iter().cloned());
     }
 
-    fn problems(&self, check: &mut Check) -> Option<()> {
+    fn find_problems(&self, check: &mut ProblemCollector) -> Option<()> {
         for (name, rule) in &self.columns {
             let column = check.table.column(name)?;
-            if !Rule::read(rule)?.fits(Family::of(column.base_type)) {
+            if !ValueRule::read(rule)?.fits(TypeFamily::of(column.base_type)) {
                 check.refuse(errors::wrong_type(name, rule));
             } else if column.is_generated {
                 let table = column.table;
                 let text =
                     format!("column \"{name}\" of {table} is generated, so no rule sees its value");
-                check.note(text, Level::Tolerated);
+                check.add_message(text, ProblemLevel::RefusesMigration);
             }
         }
         Some(())
@@ -63,7 +63,7 @@ impl Kind for ValueRules {
     }
 }
 
-impl Hooks for ValueRules {
+impl FeatureHooks for ValueRules {
     fn marked_columns(&self) -> Vec<&String> {
         self.columns.keys().chain(&self.dropped).collect()
     }
@@ -77,22 +77,26 @@ impl Hooks for ValueRules {
     }
 }
 
-impl Kind for Sentences {
+impl FeatureSpec for Sentences {
     fn engine() -> &'static Engine {
         static ENGINE: Engine = Engine::of::<Sentences>(NAME, &["explain_checks"]);
         &ENGINE
     }
 
-    fn triggers(&self) -> Vec<Definition> {
-        vec![Definition::per_row(SENTENCES, WRITES, "explain_checks")]
+    fn triggers(&self) -> Vec<TriggerDefinition> {
+        vec![TriggerDefinition::per_row(
+            SENTENCES,
+            WRITES,
+            "explain_checks",
+        )]
     }
 
-    fn names(&mut self, names: &mut Names) {
-        names.marked_keys(&mut self.columns);
+    fn resolve_names(&mut self, names: &mut NameResolver) {
+        names.marked_column_keys(&mut self.columns);
     }
 
     /// The constraints are the application's, and a sentence without its constraint does no harm.
-    fn problems(&self, _check: &mut Check) -> Option<()> {
+    fn find_problems(&self, _check: &mut ProblemCollector) -> Option<()> {
         Some(())
     }
 
@@ -101,7 +105,7 @@ impl Kind for Sentences {
     }
 }
 
-impl Hooks for Sentences {
+impl FeatureHooks for Sentences {
     fn create_call(&self, table: &Table) -> Option<String> {
         Some(create_call(table))
     }
@@ -111,20 +115,20 @@ impl Hooks for Sentences {
     }
 }
 
-impl Kind for Quota {
+impl FeatureSpec for Quota {
     fn engine() -> &'static Engine {
         static ENGINE: Engine = Engine::of::<Quota>(NAME, &["count_quota"]);
         &ENGINE
     }
 
-    fn triggers(&self) -> Vec<Definition> {
-        let trigger = Definition::per_statement(QUOTA, "AFTER INSERT", "count_quota");
+    fn triggers(&self) -> Vec<TriggerDefinition> {
+        let trigger = TriggerDefinition::per_statement(QUOTA, "AFTER INSERT", "count_quota");
         vec![trigger.referencing("NEW TABLE AS new_rows")]
     }
 
-    fn names(&mut self, _names: &mut Names) {}
+    fn resolve_names(&mut self, _names: &mut NameResolver) {}
 
-    fn problems(&self, check: &mut Check) -> Option<()> {
+    fn find_problems(&self, check: &mut ProblemCollector) -> Option<()> {
         if Quota::usage_beside(check.table).is_none() {
             check.refuse(errors::no_quota_usage(&check.table.name.to_string()));
         }
@@ -136,7 +140,7 @@ impl Kind for Quota {
     }
 }
 
-impl Hooks for Quota {
+impl FeatureHooks for Quota {
     fn create_call(&self, table: &Table) -> Option<String> {
         Some(create_call(table))
     }

@@ -1,12 +1,12 @@
-//! Compares the [`remembered`] rules with the triggers. A rule is lost where a table of its present or a former name lacks it,
+//! Compares the [`stored_rules`] rules with the triggers. A rule is lost where a table of its present or a former name lacks it,
 //! or where it leaves out a column or a source that has the former name of one of its own. A rollup is also lost on its
 //! parent when its child table is dropped.
 
+use super::feature::{DerivedData, Engine, FeatureSpec};
 use super::finding::Finding;
 use super::fix::Fix;
-use super::kind::{Derived, Engine, Kind};
-use super::remembered::{self, RememberedRule, RuleKey};
 use super::store::{self, Attachment};
+use super::stored_rules::{self, RuleKey, StoredRule};
 use super::table::Table;
 use super::trigger;
 use crate::pg::catalog::lookup;
@@ -45,12 +45,15 @@ struct Namesakes {
 }
 
 impl Namesakes {
-    fn of(engine: &'static Engine, rule: &RememberedRule) -> Namesakes {
+    fn of(engine: &'static Engine, rule: &StoredRule) -> Namesakes {
         let tables = existing(&rule.key.table, &rule.other_names);
         let oids: Vec<_> = tables.iter().map(|table| table.oid).collect();
         // A partition has the rule through the copies of its table's triggers.
         let (attachments, _) = store::group(&[engine], trigger::on(&oids));
-        let mut found: Vec<_> = attachments.iter().flat_map(Attachment::parts).collect();
+        let mut found: Vec<_> = attachments
+            .iter()
+            .flat_map(Attachment::detachable_parts)
+            .collect();
         found.retain(|part| {
             let RuleKey { name, partner, .. } = part.rule_key();
             name == rule.key.name
@@ -75,7 +78,7 @@ impl Namesakes {
         let served: Vec<_> = self
             .found
             .iter()
-            .filter_map(|part| part.spec.partner(&part.table))
+            .filter_map(|part| part.spec.partner_table(&part.table))
             .collect();
         self.partners
             .iter()
@@ -83,7 +86,7 @@ impl Namesakes {
             .collect()
     }
 
-    fn bare_columns(&self, rule: &RememberedRule) -> Vec<BareColumn> {
+    fn bare_columns(&self, rule: &StoredRule) -> Vec<BareColumn> {
         let Some(part) = self.found.iter().find(|part| part.rule_key() == rule.key) else {
             return Vec::new();
         };
@@ -109,15 +112,15 @@ impl Namesakes {
         bare
     }
 
-    fn bare_sources(&self, rule: &RememberedRule) -> Vec<BareSource> {
+    fn bare_sources(&self, rule: &StoredRule) -> Vec<BareSource> {
         let bare = |(former, now): (&String, &String)| {
             let part = self.found.iter().find(|part| part.rule_key() == rule.key)?;
             let relation = Table::parse(former)?;
             let sources = part.sources();
             let renamed = Table::parse(now)?.oid;
             // A view can keep the former name of a table for older clients.
-            let is_alias =
-                lookup::is_table(renamed) && rewrite::under_view(relation.oid).contains(&renamed);
+            let is_alias = lookup::is_table(renamed)
+                && rewrite::relations_of_view(relation.oid).contains(&renamed);
             if is_alias || sources.contains(&relation.oid) || !sources.contains(&renamed) {
                 return None;
             }
@@ -148,14 +151,14 @@ fn existing(name: &String, others: &[String]) -> Vec<Table> {
 /// Returns the tables that lack a rule. While its table or its partner is gone, no table does.
 fn lost_on_tables(
     engine: &Engine,
-    rule: &RememberedRule,
+    rule: &StoredRule,
     namesakes: &Namesakes,
 ) -> Option<Vec<LostRule>> {
     let bare_partner = namesakes.bare_partners().first().copied();
     let mut spec = (engine.read)(&rule.argument).ok()?;
-    spec.read_name(&rule.trigger);
+    spec.read_trigger_name(&rule.trigger);
     if !rule.key.partner.is_empty() {
-        spec.set_partner(&bare_partner.or(namesakes.partners.first())?.name);
+        spec.set_partner_table(&bare_partner.or(namesakes.partners.first())?.name);
     }
     let lost_on = |table: &Table| lost_on_table(engine, table, &*spec, namesakes.found.first());
     let bare_tables = namesakes.bare_tables();
@@ -173,7 +176,7 @@ fn lost_on_tables(
 fn lost_on_table(
     engine: &Engine,
     table: &Table,
-    spec: &dyn Kind,
+    spec: &dyn FeatureSpec,
     elsewhere: Option<&Attachment>,
 ) -> LostRule {
     let mut sentence = format!("the {} is missing", store::title(engine, table, spec));
@@ -201,9 +204,9 @@ fn lost_on_table(
 /// Returns the parent of a rollup whose child table is gone, unless its column is gone too or has another rollup.
 fn frozen_column(
     engine: &Engine,
-    rule: &RememberedRule,
+    rule: &StoredRule,
     namesakes: &Namesakes,
-    all: &[RememberedRule],
+    all: &[StoredRule],
 ) -> Option<LostRule> {
     let RuleKey {
         kind,
@@ -211,7 +214,7 @@ fn frozen_column(
         table,
         partner,
     } = &rule.key;
-    let is_successor = |other: &RememberedRule| {
+    let is_successor = |other: &StoredRule| {
         (&other.key.kind, &other.key.name, &other.key.partner) == (kind, name, partner)
             && Table::parse(&other.key.table).is_some()
     };
@@ -225,9 +228,9 @@ fn frozen_column(
     let parent = namesakes.partners.first()?;
     parent.column(name)?;
     let mut spec = (engine.read)(&rule.argument).ok()?;
-    spec.set_partner(&parent.name);
-    let column = Derived::Column(parent.oid, name.clone());
-    spec.derives(parent).contains(&column).then(|| LostRule {
+    spec.set_partner_table(&parent.name);
+    let column = DerivedData::Column(parent.oid, name.clone());
+    spec.derived_data(parent).contains(&column).then(|| LostRule {
         table: parent.clone(),
         sentence: format!("column \"{name}\" is no longer updated because its rollup's child table {table} was dropped, so create another rollup or drop the column"),
         calls: Vec::new(),
@@ -252,13 +255,13 @@ fn lost_on_column(column: BareColumn) -> LostRule {
 /// Pairs the remembered rules with their engines, in the order of the engines.
 fn with_engines<'a>(
     engines: &[&'static Engine],
-    rules: &'a [RememberedRule],
-) -> Vec<(&'static Engine, &'a RememberedRule)> {
+    rules: &'a [StoredRule],
+) -> Vec<(&'static Engine, &'a StoredRule)> {
     let mut pairs = Vec::new();
     for engine in engines {
         let own = rules
             .iter()
-            .filter(|rule| rule.key.kind == remembered::kind_of(engine));
+            .filter(|rule| rule.key.kind == stored_rules::kind_of(engine));
         pairs.extend(own.map(|rule| (*engine, rule)));
     }
     pairs
@@ -270,7 +273,7 @@ pub fn findings(
     is_named: impl Fn(&Engine, &Table) -> bool,
 ) -> Vec<Finding> {
     let mut by_table = BTreeMap::<String, Vec<LostRule>>::new();
-    let rules = remembered::all();
+    let rules = stored_rules::all();
     for (engine, rule) in with_engines(engines, &rules) {
         let namesakes = Namesakes::of(engine, rule);
         let mut losses = lost_on_tables(engine, rule, &namesakes).unwrap_or_default();
@@ -286,7 +289,7 @@ pub fn findings(
                     calls: Vec::new(),
                 }),
         );
-        losses.retain(|lost| lost.table.is_callers() && remembered::covers(&lost.table));
+        losses.retain(|lost| lost.table.is_owned_by_caller() && stored_rules::covers(&lost.table));
         losses.retain(|lost| !is_named(engine, &lost.table));
         for lost in losses {
             by_table
@@ -330,12 +333,12 @@ fn joined(mut texts: Vec<String>) -> String {
 pub fn forget(engines: &[&'static Engine], target: &Table) -> i64 {
     let name = target.name.to_string();
     let mut forgotten = 0;
-    for (engine, rule) in with_engines(engines, &remembered::all()) {
+    for (engine, rule) in with_engines(engines, &stored_rules::all()) {
         let namesakes = Namesakes::of(engine, rule);
         let mut columns = namesakes.bare_columns(rule);
         columns.retain(|column| column.table.oid == target.oid);
         for column in &columns {
-            remembered::forget_column(rule, &column.name);
+            stored_rules::forget_column(rule, &column.name);
         }
         let mut sources = namesakes.bare_sources(rule);
         sources.retain(|source| source.table.oid == target.oid);
@@ -345,9 +348,9 @@ pub fn forget(engines: &[&'static Engine], target: &Table) -> i64 {
         let bare = [namesakes.bare_tables(), namesakes.bare_partners()].concat();
         let is_bare = bare.iter().any(|table| table.oid == target.oid);
         if is_bare && (rule.key.table == name || rule.key.partner == name) {
-            remembered::forget_row(rule);
+            stored_rules::forget_row(rule);
         } else if is_bare {
-            remembered::forget_name(rule, &name);
+            stored_rules::forget_name(rule, &name);
         }
         forgotten += i64::from(is_bare || !columns.is_empty() || !sources.is_empty());
     }
@@ -356,15 +359,18 @@ pub fn forget(engines: &[&'static Engine], target: &Table) -> i64 {
 
 /// Remembers the rules that came without a create call: from an earlier release, or from a dump without rows.
 pub fn remember_existing(engines: &[&'static Engine]) {
-    let known: HashSet<RuleKey> = remembered::all().into_iter().map(|rule| rule.key).collect();
+    let known: HashSet<RuleKey> = stored_rules::all()
+        .into_iter()
+        .map(|rule| rule.key)
+        .collect();
     let mut tables = trigger::tables();
-    tables.retain(|table| Table::of(*table).is_some_and(|table| remembered::covers(&table)));
+    tables.retain(|table| Table::of(*table).is_some_and(|table| stored_rules::covers(&table)));
     for part in store::on(engines, &tables)
         .iter()
-        .flat_map(Attachment::parts)
+        .flat_map(Attachment::detachable_parts)
     {
         if !known.contains(&part.rule_key()) {
-            remembered::keep(part.engine, &part.table, &*part.spec);
+            stored_rules::keep(part.engine, &part.table, &*part.spec);
         }
     }
 }

@@ -1,14 +1,14 @@
 //! Remembers each rule of the application until its detach call, in `community_state.rule`.
 //!
 //! A rule is one part of an attachment. It lives in its triggers, so a table that is swapped or created again loses it.
-//! The store reports each create and detach call here, and the event triggers report renames. [`super::lost`] then compares
+//! The store reports each create and detach call here, and the event triggers report renames. [`super::lost_rules`] then compares
 //! these rows with the triggers. The registry describes the rules of modules, so those are left out.
 
 use super::argument;
-use super::kind::{Derived, Engine, Kind};
+use super::feature::{DerivedData, Engine, FeatureSpec};
 use super::module_script;
 use super::table::Table;
-use crate::pg::catalog::lookup::Name;
+use crate::pg::catalog::lookup::RelationName;
 use crate::pg::query::{self, Snapshot};
 use crate::state;
 use pgrx::Uuid;
@@ -28,7 +28,7 @@ pub struct RuleKey {
 }
 
 /// A row of `community_state.rule`.
-pub struct RememberedRule {
+pub struct StoredRule {
     pub id: Uuid,
     pub key: RuleKey,
     pub other_names: Vec<String>,
@@ -100,8 +100,8 @@ UPDATE community_state.rule SET former_columns = ARRAY(SELECT unnest(former_colu
 WHERE (kind, table_name, partner) = ($1, $3, $4) AND former_columns <> '{}' AND $2 = ANY (former_columns || name)";
 
 impl RuleKey {
-    pub fn of(engine: &Engine, table: &Table, part: &dyn Kind) -> RuleKey {
-        let partner = part.partner(table).map(|name| name.to_string());
+    pub fn of(engine: &Engine, table: &Table, part: &dyn FeatureSpec) -> RuleKey {
+        let partner = part.partner_table(table).map(|name| name.to_string());
         RuleKey {
             kind: kind_of(engine).to_owned(),
             name: part.rule_name(),
@@ -127,21 +127,21 @@ impl RuleKey {
         }
     }
 
-    pub fn note_former_column(&self, table: &Name, column: &str) {
+    pub fn note_former_column(&self, table: &RelationName, column: &str) {
         self.write(NOTE_COLUMN, &[&table.to_string(), column]);
     }
 
-    pub fn note_renamed_source(&self, former: &Name, now: &Name) {
+    pub fn note_renamed_source(&self, former: &RelationName, now: &RelationName) {
         self.write(NOTE_SOURCE, &[&former.to_string(), &now.to_string()]);
     }
 
     /// Ends the rule's claim on the former name of a source.
-    pub fn forget_source(&self, former: &Name) {
+    pub fn forget_source(&self, former: &RelationName) {
         self.write(FORGET_SOURCE, &[&former.to_string()]);
     }
 
     /// Stores the rule as a migration has left it. The tables keep their names until [`follow_rename`].
-    pub fn rewrite(&self, part: &dyn Kind) {
+    pub fn rewrite(&self, part: &dyn FeatureSpec) {
         self.write(REWRITE, &[&part.rule_name(), &part.text()]);
     }
 }
@@ -155,17 +155,17 @@ pub fn kind_of(engine: &Engine) -> &'static str {
 pub fn covers(table: &Table) -> bool {
     !module_script::is_running()
         && !table.is_temporary()
-        && state::has(TABLE)
+        && state::has_table(TABLE)
         && state::module_tables::installed_module(&table.name).is_none()
 }
 
 /// Remembers a rule of a table that [`covers`] accepts.
-pub fn keep(engine: &Engine, table: &Table, part: &dyn Kind) {
+pub fn keep(engine: &Engine, table: &Table, part: &dyn FeatureSpec) {
     if let Some(trigger) = part.triggers().first() {
         let key = RuleKey::of(engine, table, part);
         key.write(KEEP, &[&trigger.name, &part.text()]);
         key.write(SETTLE, &[]);
-        if let [Derived::Column(..)] = part.derives(table)[..] {
+        if let [DerivedData::Column(..)] = part.derived_data(table)[..] {
             key.write(DELETE_PREDECESSORS, &[]);
         }
         let marked = part.marked_columns();
@@ -176,11 +176,11 @@ pub fn keep(engine: &Engine, table: &Table, part: &dyn Kind) {
 }
 
 /// Forgets a rule, even if the table has lost it.
-pub fn forget<K: Kind>(table: &Table, part: &K) {
+pub fn forget<K: FeatureSpec>(table: &Table, part: &K) {
     RuleKey::of(K::engine(), table, part).forget();
 }
 
-pub fn forget_row(rule: &RememberedRule) {
+pub fn forget_row(rule: &StoredRule) {
     write(
         "DELETE FROM community_state.rule WHERE id = $1",
         &[rule.id.into()],
@@ -188,7 +188,7 @@ pub fn forget_row(rule: &RememberedRule) {
 }
 
 /// Ends a rule's claim on one of its other names.
-pub fn forget_name(rule: &RememberedRule, name: &str) {
+pub fn forget_name(rule: &StoredRule, name: &str) {
     write(
         "UPDATE community_state.rule SET other_names = array_remove(other_names, $2), other_partners = array_remove(other_partners, $2)
          WHERE id = $1",
@@ -197,7 +197,7 @@ pub fn forget_name(rule: &RememberedRule, name: &str) {
 }
 
 /// Ends a rule's claim on the former name of a column.
-pub fn forget_column(rule: &RememberedRule, column: &str) {
+pub fn forget_column(rule: &StoredRule, column: &str) {
     write(
         "UPDATE community_state.rule
          SET former_columns = array_remove(former_columns, $2), former_partner_columns = array_remove(former_partner_columns, $2)
@@ -207,7 +207,7 @@ pub fn forget_column(rule: &RememberedRule, column: &str) {
 }
 
 /// Forgets all rules with this partner, those of dropped tables included.
-pub fn forget_partner(partner: &Name) {
+pub fn forget_partner(partner: &RelationName) {
     write(
         "DELETE FROM community_state.rule WHERE partner = $1",
         &[partner.to_string().into()],
@@ -215,7 +215,7 @@ pub fn forget_partner(partner: &Name) {
 }
 
 /// Gives the rules that know a table's former name its present one too.
-pub fn follow_rename(former: &Name, now: &Name) {
+pub fn follow_rename(former: &RelationName, now: &RelationName) {
     for (present, others) in [("table_name", "other_names"), ("partner", "other_partners")] {
         let statement = format!(
             "UPDATE community_state.rule SET {present} = CASE {present} WHEN $1 THEN $2 ELSE {present} END,
@@ -229,9 +229,9 @@ pub fn follow_rename(former: &Name, now: &Name) {
     }
 }
 
-pub fn all() -> Vec<RememberedRule> {
+pub fn all() -> Vec<StoredRule> {
     let read = || {
-        query::rows(ALL, &[], |row| RememberedRule {
+        query::rows(ALL, &[], |row| StoredRule {
             id: row.required(1),
             key: RuleKey {
                 kind: row.required(2),
@@ -252,7 +252,7 @@ pub fn all() -> Vec<RememberedRule> {
 }
 
 /// Returns the rules of one kind whose table has this name, and then those whose table had it.
-pub fn definitions<K: Kind + DeserializeOwned>(table: &Name) -> Vec<K> {
+pub fn definitions<K: FeatureSpec + DeserializeOwned>(table: &RelationName) -> Vec<K> {
     let arguments = [kind_of(K::engine()).into(), table.to_string().into()];
     let texts = state::as_owner_of(TABLE, || {
         Snapshot::Latest.run(|| query::values::<String>(DEFINITIONS, &arguments))

@@ -4,24 +4,24 @@ use super::find::PROTECT;
 use super::options::OPTIONS;
 use super::setup::follow;
 use super::setup::protection::CHANGES;
-use crate::attachment::kind::{Engine, Hooks, Kind, Shape};
+use crate::attachment::feature::{Engine, FeatureHooks, FeatureSpec, RelationPattern};
 use crate::attachment::literal::text_array;
-use crate::attachment::names::Names;
-use crate::attachment::problem::Check;
+use crate::attachment::names::NameResolver;
+use crate::attachment::problem::ProblemCollector;
 use crate::attachment::table::Table;
-use crate::attachment::trigger::Definition;
+use crate::attachment::trigger::TriggerDefinition;
 use crate::engines::audit::spec::AuditLog;
 use crate::error::audit as errors;
 
-impl Kind for AuditLog {
+impl FeatureSpec for AuditLog {
     fn engine() -> &'static Engine {
         static ENGINE: Engine = Engine {
             options: &OPTIONS,
             options_in_data: super::options::sealed,
             creates: &[
-                Shape("", &["table_schema", "old_record_id", "old_data"]),
-                Shape("", &["chain", "sequence", "entry", "digest", "hash"]),
-                Shape("", &["chain", "size", "hash"]),
+                RelationPattern("", &["table_schema", "old_record_id", "old_data"]),
+                RelationPattern("", &["chain", "sequence", "entry", "digest", "hash"]),
+                RelationPattern("", &["chain", "size", "hash"]),
             ],
             ..Engine::of::<AuditLog>(
                 "audit log",
@@ -31,14 +31,14 @@ impl Kind for AuditLog {
         &ENGINE
     }
 
-    fn triggers(&self) -> Vec<Definition> {
-        let per_statement = |name, events| Definition::per_statement(name, events, name);
+    fn triggers(&self) -> Vec<TriggerDefinition> {
+        let per_statement = |name, events| TriggerDefinition::per_statement(name, events, name);
         let mut triggers = vec![
             per_statement("audit_append", "AFTER INSERT").referencing("NEW TABLE AS entries"),
             per_statement("audit_append_only", CHANGES),
         ];
         if !self.times.is_empty() {
-            triggers.push(Definition::per_row(
+            triggers.push(TriggerDefinition::per_row(
                 "audit_time",
                 "BEFORE INSERT",
                 "audit_time",
@@ -47,18 +47,18 @@ impl Kind for AuditLog {
         triggers
     }
 
-    fn names(&mut self, names: &mut Names) {
+    fn resolve_names(&mut self, names: &mut NameResolver) {
         names.side_tables(&self.side_tables);
     }
 
-    fn problems(&self, check: &mut Check) -> Option<()> {
+    fn find_problems(&self, check: &mut ProblemCollector) -> Option<()> {
         let log = check.table;
-        if log.is_part() || log.inherits() {
+        if log.has_parent_table() || log.inherits() {
             check.refuse(errors::wrong_table(&log.name.to_string(), "inherits"));
         }
         let sides = self.side_tables.iter();
         let sides: Vec<_> = sides
-            .filter_map(|side| Table::named(&log.beside(&None, side)))
+            .filter_map(|side| Table::named(&log.name_in_schema(&None, side)))
             .collect();
         for table in [log].into_iter().chain(&sides) {
             if !table.survives_a_crash() {
@@ -69,13 +69,16 @@ impl Kind for AuditLog {
             }
         }
         for side in &sides {
-            check.requires_only(side, &["chain", "sequence", "digest", "hash", "size"]);
+            check.expect_no_other_required_columns(
+                side,
+                &["chain", "sequence", "digest", "hash", "size"],
+            );
         }
         // Verification finds a side table that was replaced, so only a report needs this.
         if check.wants_warnings {
             sides
                 .iter()
-                .for_each(|side| check.has_trigger(side, PROTECT));
+                .for_each(|side| check.expect_trigger(side, PROTECT));
         }
         Some(())
     }
@@ -85,7 +88,7 @@ impl Kind for AuditLog {
     }
 }
 
-impl Hooks for AuditLog {
+impl FeatureHooks for AuditLog {
     fn create_call(&self, table: &Table) -> Option<String> {
         let lists = [&self.chain_by, &self.erasable].map(text_array).join(", ");
         Some(format!("create_audit_log({}, {lists})", table.literal()))

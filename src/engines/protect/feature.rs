@@ -1,12 +1,12 @@
 //! Describes the protection of a table.
 
 use super::spec::Protection;
-use crate::attachment::kind::{Engine, Hooks, Kind};
+use crate::attachment::feature::{Engine, FeatureHooks, FeatureSpec};
 use crate::attachment::literal::{document, text_array};
-use crate::attachment::names::Names;
-use crate::attachment::problem::{Check, Level};
+use crate::attachment::names::NameResolver;
+use crate::attachment::problem::{ProblemCollector, ProblemLevel};
 use crate::attachment::table::Table;
-use crate::attachment::trigger::Definition;
+use crate::attachment::trigger::TriggerDefinition;
 use crate::pg::query::{self, Snapshot};
 
 const FUNCTION: &str = "protect_row";
@@ -20,16 +20,17 @@ WHERE c.oid = $1 AND r.rolname !~ '^pg_' AND NOT pg_has_role(r.oid, c.relowner, 
   AND ($2 OR pg_has_role(r.oid, to_regrole('service_role'), 'USAGE') IS NOT TRUE)
 LIMIT 1";
 
-impl Kind for Protection {
+impl FeatureSpec for Protection {
     fn engine() -> &'static Engine {
         static ENGINE: Engine = Engine::of::<Protection>("protection", &[FUNCTION]);
         &ENGINE
     }
 
     /// Row triggers fire in the order of their names: these come before all in lower case.
-    fn triggers(&self) -> Vec<Definition> {
+    fn triggers(&self) -> Vec<TriggerDefinition> {
         let mut triggers = Vec::new();
-        let mut add = |name, events| triggers.push(Definition::per_row(name, events, FUNCTION));
+        let mut add =
+            |name, events| triggers.push(TriggerDefinition::per_row(name, events, FUNCTION));
         if self.columns().next().is_some() {
             add("_protect_columns", "BEFORE INSERT OR UPDATE");
         }
@@ -39,13 +40,13 @@ impl Kind for Protection {
         triggers
     }
 
-    fn names(&mut self, names: &mut Names) {
+    fn resolve_names(&mut self, names: &mut NameResolver) {
         let before = self.clone();
-        names.marked(&mut self.maintained);
-        names.marked(&mut self.immutable);
-        names.marked(&mut self.server);
-        names.marked(&mut self.initial);
-        names.marked_keys(&mut self.functions);
+        names.marked_columns(&mut self.maintained);
+        names.marked_columns(&mut self.immutable);
+        names.marked_columns(&mut self.server);
+        names.marked_columns(&mut self.initial);
+        names.marked_column_keys(&mut self.functions);
         if !names.uses.dropped.is_empty() {
             let dropped = self.dropped.get_or_insert_default();
             dropped.copy_from(&before, |name| names.uses.dropped.contains(name));
@@ -53,7 +54,7 @@ impl Kind for Protection {
     }
 
     /// A column of any type can be protected. PostgreSQL itself protects a generated one.
-    fn problems(&self, check: &mut Check) -> Option<()> {
+    fn find_problems(&self, check: &mut ProblemCollector) -> Option<()> {
         if !check.wants_warnings {
             return Some(());
         }
@@ -67,7 +68,7 @@ impl Kind for Protection {
                     "column \"{name}\" of {} is NOT NULL and has no default, so a client's INSERT fails",
                     table.name
                 );
-                check.note(text, Level::Warns);
+                check.add_message(text, ProblemLevel::Warns);
             }
         }
         Some(())
@@ -78,7 +79,7 @@ impl Kind for Protection {
     }
 }
 
-impl Hooks for Protection {
+impl FeatureHooks for Protection {
     fn marked_columns(&self) -> Vec<&String> {
         let dropped = self.dropped.iter().flat_map(|dropped| dropped.columns());
         self.columns().chain(dropped).collect()

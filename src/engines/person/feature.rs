@@ -6,44 +6,44 @@ use super::map::foreign_keys::{ColumnRef, ForeignKeys};
 use super::map::link::Link;
 use super::spec::Role;
 use super::spec::{Entry, Holds, Id, People};
+use crate::attachment::feature::{Engine, FeatureHooks, FeatureSpec, LostRuleAdvice};
 use crate::attachment::fix::{Fix, select};
-use crate::attachment::kind::{Advice, Engine, Hooks, Kind};
 use crate::attachment::literal::{nullable, text_array};
-use crate::attachment::names::Names;
-use crate::attachment::problem::{Check, Level, are_comparable};
+use crate::attachment::names::NameResolver;
+use crate::attachment::problem::{ProblemCollector, ProblemLevel, are_comparable};
 use crate::attachment::secrets::{self, NameLists};
 use crate::attachment::table::{Table, TableColumn};
-use crate::attachment::trigger::Definition;
+use crate::attachment::trigger::TriggerDefinition;
 use crate::error::person as errors;
 use crate::pg::catalog::constraints;
-use crate::pg::catalog::lookup::Name;
+use crate::pg::catalog::lookup::RelationName;
 use crate::pg::catalog::{self, quote_literal};
 use pgrx::pg_sys::{self, Oid};
 use std::collections::BTreeSet;
 
 const FUNCTION: &str = "personal_data_entry";
 
-impl Kind for Entry {
+impl FeatureSpec for Entry {
     fn engine() -> &'static Engine {
         static ENGINE: Engine = Engine {
-            is_labelled: true,
-            names_bare_tables: true,
+            allows_several_per_table: true,
+            uses_tables_without_triggers: true,
             ..Engine::of::<Entry>("personal data", &[FUNCTION])
         };
         &ENGINE
     }
 
-    fn triggers(&self) -> Vec<Definition> {
-        vec![Definition::per_statement(
+    fn triggers(&self) -> Vec<TriggerDefinition> {
+        vec![TriggerDefinition::per_statement(
             &self.trigger,
             "BEFORE TRUNCATE",
             FUNCTION,
         )]
     }
 
-    fn names(&mut self, names: &mut Names) {
+    fn resolve_names(&mut self, names: &mut NameResolver) {
         let single = [Role::Key, Role::Date].map(|role| (role, self.columns_with(role)));
-        names.marked_keys(&mut self.columns);
+        names.marked_column_keys(&mut self.columns);
         for (role, former) in single {
             self.keep_one_column_with(role, &former);
         }
@@ -52,14 +52,14 @@ impl Kind for Entry {
             secrets::follow(names, known);
         }
         if let Some(parent) = &mut self.parent {
-            names.qualified(parent);
+            names.qualified_table(parent);
         }
         if let Some(condition) = &mut self.condition {
             names.expression(condition);
         }
     }
 
-    fn problems(&self, check: &mut Check) -> Option<()> {
+    fn find_problems(&self, check: &mut ProblemCollector) -> Option<()> {
         let table = check.table;
         secrets::report(
             check,
@@ -80,7 +80,7 @@ impl Kind for Entry {
         match self.holds {
             Holds::Person if id.is_none() || id == Some(Id::Integer) && !has_numbers() => {
                 let text = format!("{title} has the unsupported type {}", key.type_name);
-                check.note(text, Level::Tolerated);
+                check.add_message(text, ProblemLevel::RefusesMigration);
                 return None;
             }
             Holds::Person if id != Some(Id::Integer) => return None,
@@ -100,7 +100,7 @@ impl Kind for Entry {
                     }),
                 };
                 if let Some(text) = text {
-                    check.note(text, Level::Warns);
+                    check.add_message(text, ProblemLevel::Warns);
                     return None;
                 }
             }
@@ -109,9 +109,9 @@ impl Kind for Entry {
         }
         // The entries of a chain can be declared in any order, so the create call says nothing.
         if check.wants_warnings && is_stored() && !reaches_a_person(table.oid, &key.name) {
-            check.note(
+            check.add_message(
                 format!("{title} leads to no person, so no export has its rows"),
-                Level::Off,
+                ProblemLevel::MissingOrDisabled,
             );
         }
         Some(())
@@ -163,7 +163,7 @@ impl Entry {
     }
 }
 
-impl Hooks for Entry {
+impl FeatureHooks for Entry {
     /// An entry whose key was dropped has no effect.
     fn marked_columns(&self) -> Vec<&String> {
         let has_key = !self.key().is_empty();
@@ -174,11 +174,11 @@ impl Hooks for Entry {
         self.key()
     }
 
-    fn partner(&self, _table: &Table) -> Option<Name> {
-        Name::parse(self.parent.as_ref()?)
+    fn partner_table(&self, _table: &Table) -> Option<RelationName> {
+        RelationName::parse(self.parent.as_ref()?)
     }
 
-    fn set_partner(&mut self, partner: &Name) {
+    fn set_partner_table(&mut self, partner: &RelationName) {
         self.parent = Some(partner.to_string());
     }
 
@@ -232,7 +232,7 @@ impl Hooks for Entry {
         self.accepted = secrets::to_accept(table, self.suspects(table.oid, NameLists::First));
     }
 
-    fn read_name(&mut self, trigger: &str) {
+    fn read_trigger_name(&mut self, trigger: &str) {
         trigger.clone_into(&mut self.trigger);
     }
 
@@ -242,13 +242,13 @@ impl Hooks for Entry {
 }
 
 /// Checks that a column can hold the primary key of its declared parent.
-fn check_parent(check: &mut Check, column: &TableColumn, parent: &Table) {
+fn check_parent(check: &mut ProblemCollector, column: &TableColumn, parent: &Table) {
     let key = <[String; 1]>::try_from(parent.primary_key()).ok();
     match key.and_then(|[key]| parent.column(&key)) {
         // `pg_restore --clean` drops primary keys before triggers.
-        None => check.note(
+        None => check.add_message(
             format!("table {} has no primary key of one column", parent.name),
-            Level::Warns,
+            ProblemLevel::Warns,
         ),
         Some(key) if are_comparable(column, &key) || Id::of(column.base_type) == Some(Id::Text) => {
         }
@@ -296,26 +296,26 @@ fn reaches_a_person(table: Oid, column: &str) -> bool {
     false
 }
 
-impl Kind for People {
+impl FeatureSpec for People {
     fn engine() -> &'static Engine {
         static ENGINE: Engine = Engine::of::<People>("table of people", &["person_deleted"]);
         &ENGINE
     }
 
     /// Row triggers fire in the order of their names. The capital puts this one before the cascades of foreign keys.
-    fn triggers(&self) -> Vec<Definition> {
-        vec![Definition::per_row(
+    fn triggers(&self) -> Vec<TriggerDefinition> {
+        vec![TriggerDefinition::per_row(
             "Person_deleted",
             "AFTER DELETE",
             "person_deleted",
         )]
     }
 
-    fn names(&mut self, names: &mut Names) {
+    fn resolve_names(&mut self, names: &mut NameResolver) {
         names.own_column(&mut self.key);
     }
 
-    fn problems(&self, check: &mut Check) -> Option<()> {
+    fn find_problems(&self, check: &mut ProblemCollector) -> Option<()> {
         let key = check.table.column(&self.key)?;
         if Id::of(key.base_type).is_none() || key.base_type == pg_sys::UUIDARRAYOID {
             check.refuse(errors::unfit_key_of_people(
@@ -329,7 +329,7 @@ impl Kind for People {
                 "column \"{}\" is not the primary key of {}",
                 key.name, key.table
             );
-            check.note(text, Level::Tolerated);
+            check.add_message(text, ProblemLevel::RefusesMigration);
         }
         Some(())
     }
@@ -339,13 +339,13 @@ impl Kind for People {
     }
 }
 
-impl Hooks for People {
+impl FeatureHooks for People {
     fn create_call(&self, table: &Table) -> Option<String> {
         Some(format!("declare_people({})", table.literal()))
     }
 
     /// The foreign keys say whose the other rows are, and they stay with a renamed table.
-    fn advise_on_loss(&self, table: &Table, former: Option<&Table>) -> Advice {
+    fn advise_on_loss(&self, table: &Table, former: Option<&Table>) -> LostRuleAdvice {
         let mut keys = constraints::declared_foreign_keys(None);
         keys.retain(|key| key.table != key.referenced);
         let has_children = keys.iter().any(|key| key.referenced == table.oid);
@@ -355,15 +355,15 @@ impl Hooks for People {
             .filter_map(|key| Some(Table::of(key.table)?.name.to_string()))
             .collect();
         if children.is_empty() {
-            return Advice::default();
+            return LostRuleAdvice::default();
         }
         let children = Vec::from_iter(children).join(", ");
-        Advice {
+        LostRuleAdvice {
             caution: Some(format!(
                 "first move the foreign keys of {children}, or their rows leave export and erasure"
             )),
             is_too_early: !has_children,
-            ..Advice::default()
+            ..LostRuleAdvice::default()
         }
     }
 

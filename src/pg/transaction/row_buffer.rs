@@ -6,7 +6,7 @@
 
 use crate::error;
 use crate::pg::catalog::{self, lookup};
-use crate::pg::rows::row_set::{Changes, Copier, RowSet};
+use crate::pg::rows::row_set::{Copier, RowChanges, RowSet};
 use crate::pg::rows::spool::{self, Extent, Spool};
 use crate::pg::transaction;
 use crate::pg::transaction::deferred::{self, Stage};
@@ -16,7 +16,7 @@ use pgrx::pg_sys::{Oid, SubTransactionId};
 use std::cell::RefCell;
 
 /// One use that an engine has for held rows.
-pub struct Purpose {
+pub struct RowBuffer {
     /// The engine's name in [`super::open_statements`].
     pub engine: &'static str,
     /// Applies all held rows, at the commit.
@@ -25,7 +25,7 @@ pub struct Purpose {
 
 /// The table whose rows are held, and the table to which they will be applied.
 #[derive(Clone, Copy, PartialEq)]
-pub struct HeldKey {
+pub struct BufferKey {
     pub table: Oid,
     pub target: Oid,
 }
@@ -39,8 +39,8 @@ enum Part {
 }
 
 struct HeldQueue {
-    purpose: &'static Purpose,
-    key: HeldKey,
+    purpose: &'static RowBuffer,
+    key: BufferKey,
     part: Part,
     chunks: Vec<Chunk>,
     /// The number of applied chunks after each subtransaction that applied chunks of an outer one.
@@ -52,10 +52,10 @@ struct Chunk {
     by: SubTransactionId,
     /// The numbers and types of the copied columns.
     columns: Vec<(i16, Oid)>,
-    rows: Bytes,
+    rows: ChunkBytes,
 }
 
-enum Bytes {
+enum ChunkBytes {
     Memory(Vec<u8>),
     File(Extent),
 }
@@ -71,7 +71,7 @@ const MOST_ROUNDS: usize = 10_000;
 
 backend_state! {
     static HELD: RefCell<Held> = {
-        rollback::tell(&Forget(forget));
+        rollback::subscribe(&Forget(forget));
         RefCell::default()
     };
 }
@@ -100,14 +100,14 @@ pub fn is_unused() -> bool {
 pub fn require_progress(round: usize, table: Oid) {
     pgrx::check_for_interrupts!();
     if round == MOST_ROUNDS {
-        let name = lookup::Name::of(table).unwrap_or_default();
+        let name = lookup::RelationName::of(table).unwrap_or_default();
         error::raise(error::endless_changes(&name.to_string()));
     }
 }
 
-impl Purpose {
+impl RowBuffer {
     /// Holds some columns of the rows that a statement wrote to the table or to one of its partitions.
-    pub fn hold(&'static self, key: HeldKey, changes: &Changes, columns: &[String]) {
+    pub fn add_rows(&'static self, key: BufferKey, changes: &RowChanges, columns: &[String]) {
         for (part, rows) in [(Part::Old, &changes.old), (Part::New, &changes.new)] {
             let Some(rows) = rows else { continue };
             let copier = Copier::new(&rows.table, key.table, columns);
@@ -118,7 +118,7 @@ impl Purpose {
     }
 
     /// Holds the new row of an AFTER ROW trigger on the target, or on one of its partitions.
-    pub fn hold_target(&'static self, key: HeldKey, trigger: &PgTrigger, columns: &[String]) {
+    pub fn add_target_row(&'static self, key: BufferKey, trigger: &PgTrigger, columns: &[String]) {
         let copier = Copier::new(
             &catalog::trigger_identity(trigger).relation,
             key.target,
@@ -132,23 +132,23 @@ impl Purpose {
 
     /// Has the held rows applied at the commit, unless the engine applies them before. Where [`deferred::is_possible`] is
     /// false, the engine must apply them itself.
-    pub fn wait_for_commit(&self) {
+    pub fn apply_at_commit(&self) {
         if self.has(|_| true) && deferred::is_possible() {
-            deferred::at_commit(Stage::HeldRows, drain_all);
+            deferred::at_commit(Stage::BufferedRows, drain_all);
         }
     }
 
-    pub fn holds(&self, table: Oid) -> bool {
+    pub fn has_rows(&self, table: Oid) -> bool {
         self.has(|queue| queue.key.table == table)
     }
 
     /// Checks whether held statements have deleted or updated rows.
-    pub fn holds_old_rows(&self, table: Oid) -> bool {
+    pub fn has_old_rows(&self, table: Oid) -> bool {
         self.has(|queue| queue.key.table == table && queue.part == Part::Old)
     }
 
     /// Checks whether rows of the target are held.
-    pub fn holds_target(&self, key: HeldKey) -> bool {
+    pub fn has_target_rows(&self, key: BufferKey) -> bool {
         self.has(|queue| queue.key == key && queue.part == Part::Target)
     }
 
@@ -172,7 +172,7 @@ impl Purpose {
     }
 
     /// Returns the keys that have rows, possibly more than once.
-    pub fn waiting(&self) -> Vec<HeldKey> {
+    pub fn pending_keys(&self) -> Vec<BufferKey> {
         HELD.with_borrow(|held| {
             let own = held.queues.iter().filter(|queue| queue.waits_for(self));
             own.map(|queue| queue.key).collect()
@@ -180,8 +180,8 @@ impl Purpose {
     }
 
     /// Returns the held rows, and counts them as applied.
-    pub fn take(&self, key: HeldKey) -> Changes {
-        let mut changes = Changes::default();
+    pub fn take(&self, key: BufferKey) -> RowChanges {
+        let mut changes = RowChanges::default();
         HELD.with_borrow_mut(|Held { queues, spool }| {
             let is_own = |queue: &&mut HeldQueue| queue.key == key && queue.waits_for(self);
             for queue in queues.iter_mut().filter(is_own) {
@@ -198,7 +198,7 @@ impl Purpose {
 
     fn with_queue(
         &'static self,
-        key: HeldKey,
+        key: BufferKey,
         part: Part,
         work: impl FnOnce(&mut HeldQueue, &mut Option<Spool>),
     ) {
@@ -235,7 +235,7 @@ fn drain_all() {
 fn close() {
     let held = HELD.take();
     if let Some(queue) = held.queues.iter().find(|queue| queue.is_waiting()) {
-        let name = lookup::Name::of(queue.key.table).unwrap_or_default();
+        let name = lookup::RelationName::of(queue.key.table).unwrap_or_default();
         error::raise(error::written_too_late(&name.to_string()));
     }
     if let Some(spool) = held.spool {
@@ -244,7 +244,7 @@ fn close() {
 }
 
 impl HeldQueue {
-    fn new(purpose: &'static Purpose, key: HeldKey, part: Part) -> HeldQueue {
+    fn new(purpose: &'static RowBuffer, key: BufferKey, part: Part) -> HeldQueue {
         HeldQueue {
             purpose,
             key,
@@ -263,7 +263,7 @@ impl HeldQueue {
         self.chunks.len() > self.applied()
     }
 
-    fn waits_for(&self, purpose: &Purpose) -> bool {
+    fn waits_for(&self, purpose: &RowBuffer) -> bool {
         std::ptr::eq(self.purpose, purpose) && self.is_waiting()
     }
 
@@ -282,21 +282,21 @@ impl HeldQueue {
             .filter(continues)
             .map(|last| &mut last.rows)
         {
-            Some(Bytes::Memory(bytes)) => bytes.extend(row),
+            Some(ChunkBytes::Memory(bytes)) => bytes.extend(row),
             _ => self.chunks.push(Chunk {
                 by: current,
                 columns: types.collect(),
-                rows: Bytes::Memory(row.to_vec()),
+                rows: ChunkBytes::Memory(row.to_vec()),
             }),
         }
         self.bytes_in_memory += row.len();
         if self.bytes_in_memory > spool::work_mem() {
             let spool = spool.get_or_insert_with(Spool::create);
             for chunk in self.chunks.iter_mut().rev() {
-                let Bytes::Memory(bytes) = &chunk.rows else {
+                let ChunkBytes::Memory(bytes) = &chunk.rows else {
                     break;
                 };
-                chunk.rows = Bytes::File(spool.append(bytes));
+                chunk.rows = ChunkBytes::File(spool.append(bytes));
             }
             self.bytes_in_memory = 0;
         }
@@ -313,9 +313,9 @@ impl HeldQueue {
             for chunk in &self.chunks[self.applied()..] {
                 chunk.require_same_types(&rows);
                 match (&chunk.rows, spool) {
-                    (Bytes::Memory(bytes), _) => rows.add(bytes),
-                    (Bytes::File(extent), Some(spool)) => rows.add(&spool.read(*extent)),
-                    (Bytes::File(_), None) => (),
+                    (ChunkBytes::Memory(bytes), _) => rows.add(bytes),
+                    (ChunkBytes::File(extent), Some(spool)) => rows.add(&spool.read(*extent)),
+                    (ChunkBytes::File(_), None) => (),
                 }
             }
             rows
