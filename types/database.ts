@@ -52,7 +52,7 @@ export namespace forum {
      */
     deleted_at: Timestamp | null;
     /**
-     * As in community_posts.
+     * True if the author deleted the reply. Authors can undo only their own deletion, for a day.
      */
     deleted_by_author: Generated<boolean>;
     id: Generated<string>;
@@ -85,11 +85,11 @@ export namespace forum {
     deleted_by_author: Generated<boolean>;
     id: Generated<string>;
     /**
-     * On top of the feed; set by pin_post.
+     * True if the post is shown at the top of the feed. Set by pin_post.
      */
     is_pinned: Generated<boolean>;
     /**
-     * Maintained by the counter engine.
+     * The number of likes, maintained by a counter.
      */
     likes_count: ColumnType<number, never, never>;
     /**
@@ -121,26 +121,26 @@ export namespace forum {
     description: string;
     difficulty: "beginner" | "intermediate" | "advanced" | null;
     /**
-     * Maintained by the counter engine.
+     * The number of recorded downloads, maintained by a counter.
      */
     download_count: ColumnType<number, never, never>;
     file_size: string | null;
     /**
-     * Written here, kept in resource_files: a trigger moves it. Always NULL afterwards.
+     * The URL of the file. A trigger moves the value to resource_files, and then sets this column to NULL.
      */
     file_url: string | null;
     format: string;
     id: Generated<string>;
     /**
-     * As of the last refresh_resource_flags().
+     * True if the resource was published recently. Set by refresh_resource_flags().
      */
     is_new: Generated<boolean>;
     /**
-     * As of the last refresh_resource_flags().
+     * True if many people have downloaded the resource. Set by refresh_resource_flags().
      */
     is_popular: Generated<boolean>;
     /**
-     * From when on it is listed; NULL: it is not.
+     * The time from which the resource is listed. NULL means that it is not listed.
      */
     published_at: Timestamp | null;
     /**
@@ -168,11 +168,11 @@ export namespace forum {
   export interface GoalMetricTable {
     created_at: Generated<Timestamp>;
     /**
-     * Periods of 24 hours begun from started_at to completed_at, pauses included; at least 1.
+     * The days from started_at to completed_at, including pauses, rounded up. It is at least 1.
      */
     days_to_complete: number | null;
     /**
-     * days_to_complete against the median of all who completed the goal: fast up to 0.75 of it, slow from 1.25 on, else steady. Kept right when another completes.
+     * Compares days_to_complete with the median of everybody who completed the goal: fast at up to 0.75 times the median, slow at 1.25 times or more, and otherwise steady. Updated when another person completes the goal.
      */
     execution_pace: "fast" | "steady" | "slow" | null;
     /**
@@ -185,7 +185,7 @@ export namespace forum {
      */
     learn_rate: number | null;
     /**
-     * 1 for the fewest days_to_complete among all who completed the goal; equal days share a rank and the next ones are skipped. Kept right when another completes.
+     * The rank by days_to_complete among everybody who completed the goal, where 1 is the fastest. Ties share a rank, as in 1, 1, 3. Updated when another person completes the goal.
      */
     ranking: number | null;
     updated_at: Generated<Timestamp>;
@@ -215,7 +215,7 @@ export namespace forum {
      */
     current_goal_id: string | null;
     /**
-     * The application's; nothing here reads or writes it.
+     * A column for the application. The module neither reads nor writes it.
      */
     current_track_id: string | null;
     /**
@@ -301,12 +301,12 @@ export namespace forum {
     reporter_id: ColumnType<string | null, string | null | undefined, never>;
     resolution_notes: string | null;
     /**
-     * claimed: staff looks at it; upheld: the reporter was right; dismissed: not.
+     * One of: open; claimed, while staff review the report; upheld, if it was justified; dismissed, if it was not.
      */
     status: Generated<"open" | "claimed" | "upheld" | "dismissed">;
     target_id: ColumnType<string, string, never>;
     /**
-     * post, reply or review, which is a row of resource_ratings.
+     * The kind of content: post, reply or review. A review is a row of resource_ratings.
      */
     target_type: "post" | "reply" | "review";
   }
@@ -348,7 +348,7 @@ export namespace forum {
     email: string | null;
     id: Generated<string>;
     /**
-     * The result of request_address(); erased with the member.
+     * The IP address of the request, from request_address(). It is erased when the member's account is deleted.
      */
     ip_address: string | null;
     resource_id: string;
@@ -411,7 +411,7 @@ export namespace forum {
     action_date: Generated<Timestamp | null>;
     action_type_id: string | null;
     /**
-     * The course this action was a lesson of; NULL where it was none.
+     * The course, if the action was a lesson; otherwise NULL.
      */
     course_id: string | null;
     created_at: Generated<Timestamp | null>;
@@ -436,7 +436,7 @@ export namespace forum {
     id: Generated<string>;
     paused_at: Timestamp | null;
     /**
-     * Per cent, as the person sees it; 100 once completed.
+     * The progress in percent, as reported by the person. It is 100 once the goal is completed.
      */
     progress: Generated<number>;
     started_at: Generated<Timestamp>;
@@ -519,12 +519,12 @@ export namespace founders {
     id: Generated<string>;
     match_criteria: Generated<Json | null>;
     /**
-     * The most active members; kept under concurrent joins.
+     * The maximum number of active members. It is enforced even when people join concurrently.
      */
     max_members: Generated<number>;
     name: string;
     /**
-     * forming and active take members, archived takes nobody.
+     * A forming or active cohort accepts new members, and an archived one does not.
      */
     status: Generated<"forming" | "active" | "archived">;
     /**
@@ -541,7 +541,7 @@ export namespace founders {
     id: Generated<string>;
     is_sponsored: Generated<boolean>;
     /**
-     * The community this one is part of; NULL at the top. Never itself nor one below it.
+     * The parent community, or NULL for a top-level one. A community cannot be its own ancestor.
      */
     parent_community_id: string | null;
     /**
@@ -601,7 +601,7 @@ export namespace founders {
     changed_at: ColumnType<Date, never, never>;
     id: Generated<string>;
     /**
-     * The entry of x-forwarded-for, or else x-real-ip, that the outermost of community_core.trusted_proxies wrote; NULL without one.
+     * The client's IP address, from the header X-Forwarded-For or else X-Real-IP; NULL if there is none. The setting community_core.trusted_proxies determines which entry of the header is used.
      */
     ip_address: string | null;
     new_value: boolean;
@@ -626,7 +626,7 @@ export namespace founders {
     enabled: Generated<boolean>;
     id: Generated<string>;
     /**
-     * The version of the text that the person agreed to, such as a date or a hash. The log seals it, so it must not name the person.
+     * The version of the text that the person agreed to, such as a date or a hash. It cannot be erased from consent_audit_log, so it must not identify the person.
      */
     text_version: string | null;
     updated_at: ColumnType<Date, Date | string | undefined, Date | string>;
@@ -640,13 +640,13 @@ export namespace founders {
   export interface DirectoryEntryTable {
     achievements: string[] | null;
     /**
-     * Shown with the name.
+     * The member's picture, which is hidden if the name is hidden.
      */
     avatar_url: ColumnType<string | null, never, never>;
     bio: ColumnType<string | null, never, never>;
     display_name: ColumnType<string | null, never, never>;
     /**
-     * The whole profile may be read.
+     * True if visibility_settings hides no column, so that other members may read the whole profile of a listed member.
      */
     hides_nothing: ColumnType<boolean, never, never>;
     industry: ColumnType<string | null, never, never>;
@@ -712,7 +712,7 @@ export namespace founders {
     blocked_by: Generated<string[]>;
     created_at: Generated<Timestamp>;
     /**
-     * The time at which the recipient declined. A block keeps it.
+     * The time at which the recipient declined. It is retained if one of the two then blocks the other.
      */
     declined_at: Timestamp | null;
     id: Generated<string>;
@@ -741,7 +741,7 @@ export namespace founders {
     created_at: Generated<Timestamp>;
     id: Generated<string>;
     /**
-     * Set by the service role when it sends.
+     * A flag for the application, which only the service role can set, when it inserts the message.
      */
     is_fred_facilitated: Generated<boolean>;
     /**
@@ -864,7 +864,7 @@ export namespace founders {
     created_at: Generated<Timestamp>;
     id: Generated<string>;
     /**
-     * The comment this one answers; NULL on the post itself.
+     * The comment to which this one replies; NULL for a top-level comment.
      */
     parent_comment_id: ColumnType<string | null, string | null | undefined, never>;
     post_id: ColumnType<string, string, never>;
@@ -878,7 +878,7 @@ export namespace founders {
   export interface SocialFeedPostTable {
     author_id: ColumnType<string, string | undefined, never>;
     /**
-     * Maintained by the counter engine.
+     * The number of comments, maintained by a counter.
      */
     comment_count: ColumnType<number, never, never>;
     /**
@@ -892,7 +892,7 @@ export namespace founders {
     milestone_id: string | null;
     post_type: Generated<"milestone" | "achievement" | "update" | "shoutout">;
     /**
-     * Maintained by the counter engine.
+     * The number of reactions, maintained by a counter.
      */
     reaction_count: ColumnType<number, never, never>;
     /**
@@ -933,7 +933,7 @@ export namespace founders {
     sponsor_name: string;
     sponsor_url: string | null;
     /**
-     * The sponsor's user, if there is one; a sponsorship outlives it.
+     * The sponsor's account, if there is one. The sponsorship is retained when the account is deleted.
      */
     sponsor_user_id: string | null;
     started_at: Generated<Timestamp>;
@@ -1108,7 +1108,7 @@ export namespace linkup {
     from_state: string | null;
     id: Generated<string>;
     /**
-     * entity:id:transaction:number; an event of an application's own brings its own key.
+     * A unique key. The database uses the form entity:id:transaction:number. An application that inserts its own events chooses their keys.
      */
     idempotency_key: string | null;
     payload: Generated<Json>;
@@ -1127,7 +1127,7 @@ export namespace linkup {
     expires_at: Timestamp | null;
     id: Generated<string>;
     /**
-     * stripe: follows the subscription. Anything else was given by an admin, and no subscription changes it.
+     * If the value is stripe, the entitlement is updated with the subscription. Subscriptions do not change an entitlement with another value, such as gift.
      */
     source: Generated<string>;
     updated_at: Generated<Timestamp>;
@@ -1418,12 +1418,12 @@ export namespace linkup {
     created_at: Generated<Timestamp>;
     display_name: string;
     /**
-     * Polygon or zip code definitions.
+     * The region's area as JSON, such as a polygon or a list of zip codes. The module does not interpret it.
      */
     geometry: Json;
     id: Generated<string>;
     /**
-     * Border rules, minimum density thresholds.
+     * The application's rules for the region as JSON, such as a minimum density of members. The module does not interpret them.
      */
     rules: Generated<Json>;
     slug: string;
@@ -1520,7 +1520,7 @@ export namespace linkup {
     correlation_id: string | null;
     created_at: Generated<Timestamp>;
     /**
-     * The time from which the message is not sent. NULL: the database judges sign-in codes, invitations and reminders by their purpose.
+     * The time after which the message is no longer sent. If it is NULL, the column purpose determines when a sign-in code, an invitation or a reminder is outdated.
      */
     expires_at: Timestamp | null;
     id: Generated<string>;
@@ -1571,7 +1571,7 @@ export namespace linkup {
      */
     cancel_at: Timestamp | null;
     /**
-     * The subscription does not renew: Stripe says so, or cancel_at lies in this period.
+     * True if the subscription will not renew, because Stripe has set this flag or because cancel_at is within the current period.
      */
     cancel_at_period_end: Generated<boolean>;
     created_at: Generated<Timestamp>;
@@ -1605,7 +1605,7 @@ export namespace linkup {
     birthday: Timestamp;
     created_at: Generated<Timestamp>;
     /**
-     * While it is set, the user reads nothing and gets no invites or messages. It erases nothing; delete_user and the state deleted do.
+     * The time of a soft deletion. Setting it removes the user from upcoming LinkUps. While it is set, the user reads nothing and gets no invites or messages. To erase the user's data, call delete_user.
      */
     deleted_at: Timestamp | null;
     /**
@@ -1617,7 +1617,7 @@ export namespace linkup {
     last_name: string;
     phone_e164: string;
     /**
-     * phone_hash(e164, pepper): a stable key for logs and safety work. The pepper is in no table.
+     * The result of phone_hash(e164, pepper), which identifies the number in logs and safety records. The pepper is the application's secret, and is not stored in the database.
      */
     phone_hash: string;
     privacy_consent: boolean;
@@ -1707,7 +1707,7 @@ export namespace spaces {
 
   export interface AnswerTable {
     /**
-     * The reputation that its acceptance gave, and that taking the acceptance back takes; NULL: none was given yet.
+     * The reputation points that the author received when the answer was accepted, stored so that the award can be reversed. NULL if none have been awarded yet.
      */
     accepted_points: number | null;
     /**
@@ -1719,7 +1719,7 @@ export namespace spaces {
      */
     body: string;
     /**
-     * Published comments on the answer, by the counter engine.
+     * Published comments on the answer, maintained by a counter.
      */
     comment_count: ColumnType<number, never, never>;
     created_at: Generated<Timestamp>;
@@ -1728,7 +1728,7 @@ export namespace spaces {
      */
     deleted_at: Timestamp | null;
     /**
-     * The time at which a quarantine or removal ends; NULL: no end. Follows the sanctions.
+     * The time at which a quarantine or removal ends; NULL if it has no end. Maintained from the table sanctions.
      */
     hidden_until: Timestamp | null;
     id: Generated<string>;
@@ -1738,12 +1738,12 @@ export namespace spaces {
     is_accepted: Generated<boolean>;
     question_id: ColumnType<string, string, never>;
     /**
-     * Up-votes minus down-votes, by the counter engine.
+     * Up-votes minus down-votes, maintained by a counter.
      */
     score: ColumnType<number, never, never>;
     space_id: ColumnType<string, string, never>;
     /**
-     * published; held, quarantined or removed by moderation: for the author and moderators; deleted by its author: for moderators. Written by functions.
+     * One of published, held, quarantined, removed and deleted. Only the author and moderators see a held, quarantined or removed answer, and only moderators see a deleted one. Changed by functions.
      */
     state: Generated<"published" | "held" | "quarantined" | "removed" | "deleted">;
     updated_at: ColumnType<Date, Date | string | undefined, Date | string>;
@@ -1784,7 +1784,7 @@ export namespace spaces {
      */
     is_late: Generated<boolean>;
     /**
-     * NULL 24 months after it was handed in; then link and feedback are gone, too.
+     * The participant. It is set to NULL 24 months after the submission, together with the link and the feedback.
      */
     profile_id: ColumnType<string | null, string | null | undefined, never>;
     reviewed_at: Timestamp | null;
@@ -1807,7 +1807,7 @@ export namespace spaces {
      */
     actor_id: string | null;
     /**
-     * staff, owner, moderator or member; another signed-in person is authenticated. Without a signed-in person: the database role.
+     * The actor's role: staff, owner, moderator or member, or authenticated for any other signed-in person. If nobody was signed in, it is the database role.
      */
     actor_role: string;
     created_at: Generated<Timestamp>;
@@ -1818,7 +1818,7 @@ export namespace spaces {
     entity_type: string;
     id: Generated<string>;
     /**
-     * {"old": …, "new": …}: the columns that changed; of a row that came or went all of them. Times are in UTC. NULL once a person in it is erased.
+     * The change, as {"old": …, "new": …}. An update has the changed columns, and an insert or delete has the whole row. Times are in UTC. NULL once a person in it is erased.
      */
     metadata: Json | null;
     /**
@@ -1833,14 +1833,14 @@ export namespace spaces {
 
   export interface AutomodRuleTable {
     /**
-     * The fields of the type, and for each action (refuse or hold), message (what the author reads) and content (a list of post, answer, comment). Further keys are stored and ignored.
+     * The parameters of the rule_type, as a JSON object. Every type also accepts "action" (refuse or hold), "message" (the explanation) and "content" (a list of post, answer and comment). Other keys are stored and ignored.
      */
     config: Generated<Json>;
     created_at: Generated<Timestamp>;
     enabled: Generated<boolean>;
     id: Generated<string>;
     /**
-     * rate_limit: more than count within seconds; first_post: before count are published; banned_domain: a link to one of domains; trust_score: reputation below minimum.
+     * The kind of rule, whose parameters are in config. rate_limit applies to an author who has already written "count" texts within "seconds", first_post to one with fewer than "count" published texts, and trust_score to one whose reputation is below "minimum". banned_domain applies to a text that mentions one of "domains".
      */
     rule_type: "rate_limit" | "first_post" | "banned_domain" | "trust_score";
     space_id: ColumnType<string, string, never>;
@@ -1867,12 +1867,12 @@ export namespace spaces {
     created_at: Generated<Timestamp>;
     currency: ColumnType<string, string, never>;
     /**
-     * The balance of the ledger's account dispute. Follows the ledger.
+     * The amount that is held during a dispute, maintained from bounty_transactions.
      */
     dispute_balance: Generated<Numeric>;
     dispute_status: Generated<string>;
     /**
-     * The balance of the ledger's account escrow. Follows the ledger.
+     * The amount in escrow, maintained from bounty_transactions.
      */
     escrow_balance: Generated<Numeric>;
     expires_at: ColumnType<Date, Date, never>;
@@ -1890,7 +1890,7 @@ export namespace spaces {
      */
     sponsor_id: ColumnType<string | null, string | null | undefined, never>;
     /**
-     * The type of the last transaction; pending before the first, cancelled where there will be none. Follows the ledger.
+     * The type of the bounty's latest row in bounty_transactions. It is pending before the first transaction, and cancelled if the bounty was withdrawn before it was funded.
      */
     status: Generated<"pending" | "cancelled" | "funded" | "disputed" | "released" | "refunded">;
     target_id: ColumnType<string, string, never>;
@@ -1919,7 +1919,7 @@ export namespace spaces {
      */
     recipient_id: string | null;
     /**
-     * The unique cause of the transaction: the payment that funded the bounty, or the step of the bounty.
+     * A unique key that prevents duplicate transactions. For funding, it is the provider's id of the payment. The module's functions generate it for later transactions.
      */
     reference: string;
     to_account: string;
@@ -1932,7 +1932,7 @@ export namespace spaces {
 
   export interface CommentTable {
     /**
-     * The answer commented on; NULL: the post itself. As its parent's.
+     * The answer that is commented on; NULL for a comment on the post itself. A reply inherits the value from its parent.
      */
     answer_id: ColumnType<string | null, string | null | undefined, never>;
     /**
@@ -1949,7 +1949,7 @@ export namespace spaces {
      */
     deleted_at: Timestamp | null;
     /**
-     * The time at which a quarantine or removal ends; NULL: no end. Follows the sanctions.
+     * The time at which a quarantine or removal ends; NULL if it has no end. Maintained from the table sanctions.
      */
     hidden_until: Timestamp | null;
     id: Generated<string>;
@@ -1958,17 +1958,17 @@ export namespace spaces {
      */
     mentions: Generated<string[]>;
     /**
-     * The comment this one answers; NULL: it begins a thread.
+     * The comment to which this one replies; NULL for a top-level comment.
      */
     parent_id: ColumnType<string | null, string | null | undefined, never>;
     /**
-     * The ids from the root to the comment. Sorting by it lists threads one after the other, with each answer below its comment, by id. comment_thread orders by time. Set by the database.
+     * The ids of the comment's ancestors, followed by its own. Sorting by it puts each reply below its parent, and siblings in the order of their ids. Use comment_thread to order them by time. Set by the database.
      */
     path: ColumnType<string, never, never>;
     post_id: ColumnType<string, string, never>;
     space_id: ColumnType<string, string, never>;
     /**
-     * published; held, quarantined or removed by moderation: for the author and moderators; deleted by its author: for moderators. comment_thread shows a tombstone above its answers. Written by functions.
+     * One of published, held, quarantined, removed and deleted. Only the author and moderators see a held, quarantined or removed comment, and only moderators see a deleted one. comment_thread shows a placeholder for a hidden comment with visible replies. Changed by functions.
      */
     state: Generated<"published" | "held" | "quarantined" | "removed" | "deleted">;
     /**
@@ -1996,11 +1996,11 @@ export namespace spaces {
      */
     read_at: Timestamp | null;
     /**
-     * NULL in a tombstone whose sender has left.
+     * The sender. It is NULL in a deleted message whose sender's account has also been deleted.
      */
     sender_id: ColumnType<string | null, string | null | undefined, never>;
     /**
-     * sent, or deleted: a tombstone, which leaves 12 months after deleted_at.
+     * Either sent or deleted. A deleted message is removed permanently 12 months after deleted_at.
      */
     status: Generated<string>;
     thread_id: ColumnType<string, string, never>;
@@ -2079,7 +2079,7 @@ export namespace spaces {
      */
     refunded_amount: ColumnType<string, never, never>;
     /**
-     * The number of times that the provider has changed a settled result.
+     * The number of times that the provider has changed a result after it was recorded, such as from failed to successful.
      */
     revision: ColumnType<number, never, never>;
     /**
@@ -2112,7 +2112,7 @@ export namespace spaces {
 
   export interface EventCouponTable {
     /**
-     * In any case of letters: SUMMER is summer.
+     * The code that a buyer enters. It is case-insensitive.
      */
     code: ColumnType<string, string, never>;
     created_at: Generated<Timestamp>;
@@ -2126,7 +2126,7 @@ export namespace spaces {
     id: Generated<string>;
     max_redemptions: number | null;
     /**
-     * The booked tickets it was used for, by the counter engine: with its CHECK the reason why max_redemptions is never exceeded. A cancelled ticket gives its use back.
+     * The number of unpaid and booked tickets that use the coupon, maintained by a counter. It cannot exceed max_redemptions. Cancelled tickets do not count.
      */
     redemptions: ColumnType<number, never, never>;
   }
@@ -2138,7 +2138,7 @@ export namespace spaces {
   export interface EventTable {
     accessibility_notes: string | null;
     /**
-     * The number of places; NULL: no limit. A lower one takes back the newest offers of the waitlist. It cannot fall below the other places taken.
+     * The number of places; NULL means no limit. Lowering it revokes the newest offers to people on the waitlist. It cannot be lower than the number of booked and unpaid tickets.
      */
     capacity: number | null;
     created_at: Generated<Timestamp>;
@@ -2148,7 +2148,7 @@ export namespace spaces {
     id: Generated<string>;
     location: string | null;
     /**
-     * Write it here; a trigger moves it to event_access, for holders of a paid ticket and the moderators. NULL keeps it.
+     * The link to the online meeting. A trigger moves the value to event_access, which moderators and holders of a booked ticket read. Writing NULL keeps the stored link.
      */
     meeting_link: string | null;
     /**
@@ -2157,7 +2157,7 @@ export namespace spaces {
     places_taken: ColumnType<number, never, never>;
     price: Generated<Numeric>;
     /**
-     * As meeting_link.
+     * The link to the recording. Like meeting_link, it is moved to event_access.
      */
     recording_url: string | null;
     space_id: ColumnType<string, string, never>;
@@ -2204,7 +2204,7 @@ export namespace spaces {
      */
     profile_id: string | null;
     /**
-     * 244 random bits, which open the door once; see check_in.
+     * The ticket's secret code, with 244 random bits. check_in admits its holder once.
      */
     qr_code: Generated<string | null>;
     /**
@@ -2239,7 +2239,7 @@ export namespace spaces {
     id: Generated<string>;
     name: string;
     /**
-     * Tickets that are held or booked, by the counter engine. The CHECK keeps them to capacity.
+     * The number of tickets of this type that are held or booked, maintained by a counter. It cannot exceed capacity.
      */
     places_taken: ColumnType<number, never, never>;
     /**
@@ -2295,7 +2295,7 @@ export namespace spaces {
     created_at: Generated<Timestamp>;
     id: Generated<string>;
     /**
-     * A question, whose answers and comments are followed, or another post.
+     * The followed post, whose new answers and comments are then reported; NULL if a space or a tag is followed.
      */
     post_id: ColumnType<string | null, string | null | undefined, never>;
     profile_id: ColumnType<string, string | undefined, never>;
@@ -2304,7 +2304,7 @@ export namespace spaces {
      */
     seen_at: Generated<Timestamp>;
     /**
-     * The space of the tag or the post, which may be left out then.
+     * The followed space, or the space of the followed tag or post. For a tag or a post, the database sets it.
      */
     space_id: ColumnType<string, string, never>;
     tag_id: ColumnType<string | null, string | null | undefined, never>;
@@ -2377,7 +2377,7 @@ export namespace spaces {
     preference: "on" | "off";
     profile_id: ColumnType<string, string | undefined, never>;
     /**
-     * NULL: everywhere.
+     * The space to which the preference applies; NULL means all spaces.
      */
     space_id: ColumnType<string | null, string | null | undefined, never>;
     updated_at: ColumnType<Date, Date | string | undefined, Date | string>;
@@ -2394,7 +2394,7 @@ export namespace spaces {
     channel: Generated<string>;
     created_at: Generated<Timestamp>;
     /**
-     * Of email and push: pending until a worker of the service has sent it. The application shows in_app whatever it says.
+     * One of pending, delivered and failed. Your worker sets it for email and push. It has no meaning for the channel in_app.
      */
     delivery_status: Generated<"pending" | "delivered" | "failed">;
     /**
@@ -2403,7 +2403,7 @@ export namespace spaces {
     digested_at: Timestamp | null;
     id: Generated<string>;
     /**
-     * The ids of the rows that it concerns. Their content is not copied, so only people who may still read them can.
+     * The ids of the rows that the notification is about. Their content is not copied, so a person who loses access cannot read it here.
      */
     payload: Generated<Json>;
     profile_id: string;
@@ -2503,7 +2503,7 @@ export namespace spaces {
   export interface PayoutJobTable {
     amount: Numeric;
     /**
-     * Claims so far; the number of a claim is never given again.
+     * The number of times that the job has been claimed. It is never reset, so it identifies the latest claim.
      */
     attempts: Generated<number>;
     /**
@@ -2513,7 +2513,7 @@ export namespace spaces {
     created_at: Generated<Timestamp>;
     currency: string;
     /**
-     * Those before it was last queued again by retry_payout_job.
+     * The value of attempts at the last call of retry_payout_job. Only later attempts count towards the limit.
      */
     earlier_attempts: Generated<number>;
     /**
@@ -2534,12 +2534,12 @@ export namespace spaces {
      */
     provider_key: ColumnType<string | null, never, never>;
     /**
-     * The number of times that the provider has changed a settled result.
+     * The number of times that the provider has changed a result after it was recorded, such as from failed to successful.
      */
     revision: ColumnType<number, never, never>;
     scheduled_for: Generated<Timestamp>;
     /**
-     * queued; processing: a worker or the provider has it; paid; dead: it failed too often or came back, until retry_payout_job.
+     * One of: queued; processing, while a worker or the provider handles the job; paid; dead, if it failed too often or the money was returned. retry_payout_job queues a dead job again.
      */
     status: Generated<"queued" | "processing" | "paid" | "dead">;
     updated_at: Generated<Timestamp>;
@@ -2602,11 +2602,11 @@ export namespace spaces {
      */
     body: Generated<string>;
     /**
-     * Published comments on the post itself, by the counter engine.
+     * Published comments on the post itself, maintained by a counter.
      */
     comment_count: ColumnType<number, never, never>;
     /**
-     * The editor's structure, as any JSON. The sections of a template are its keys.
+     * Structured content for your editor, as any JSON. If the post uses a template, each section is a key.
      */
     content: Generated<Json>;
     created_at: Generated<Timestamp>;
@@ -2615,7 +2615,7 @@ export namespace spaces {
      */
     deleted_at: Timestamp | null;
     /**
-     * The time at which a quarantine or removal ends; NULL: no end. Follows the sanctions.
+     * The time at which a quarantine or removal ends; NULL if it has no end. Maintained from the table sanctions.
      */
     hidden_until: Timestamp | null;
     id: Generated<string>;
@@ -2632,16 +2632,16 @@ export namespace spaces {
      */
     post_type: ColumnType<string, string | undefined, never>;
     /**
-     * Up-votes minus down-votes, by the counter engine.
+     * Up-votes minus down-votes, maintained by a counter.
      */
     score: ColumnType<number, never, never>;
     space_id: ColumnType<string, string, never>;
     /**
-     * published; held, quarantined or removed by moderation: for the author and moderators; deleted by its author: for moderators. Written by functions.
+     * One of published, held, quarantined, removed and deleted. Only the author and moderators see a held, quarantined or removed post, and only moderators see a deleted one. Changed by functions.
      */
     state: Generated<"published" | "held" | "quarantined" | "removed" | "deleted">;
     /**
-     * The template it was written by, whose required sections content has; NULL: none.
+     * The template that the post uses, or NULL. The column content must have the template's required sections.
      */
     template_id: string | null;
     title: string;
@@ -2659,7 +2659,7 @@ export namespace spaces {
     is_published: ColumnType<boolean, never, never>;
     post_id: ColumnType<string, string, never>;
     /**
-     * The space of both; left out, the post's.
+     * The space of the post and the tag. It defaults to the post's space.
      */
     space_id: ColumnType<string, string, never>;
     /**
@@ -2675,7 +2675,7 @@ export namespace spaces {
   export interface PostTemplateTable {
     body: Generated<string>;
     /**
-     * The form's fields, and required: the keys of the sections that a post's content must fill in, {"required": ["steps"]}.
+     * The form's fields, as JSON. The key "required" lists the sections that a post's content must have, as in {"required": ["steps"]}.
      */
     config: Generated<Json>;
     /**
@@ -2695,7 +2695,7 @@ export namespace spaces {
 
   export interface PostVersionTable {
     /**
-     * The post's content then.
+     * The value of posts.content in this version.
      */
     content: Json;
     created_at: Generated<Timestamp>;
@@ -2721,7 +2721,7 @@ export namespace spaces {
 
   export interface PrivilegeThresholdTable {
     /**
-     * vote_down; create_tag; edit: others' posts; suggest_synonym: of a tag; close: and reopen questions.
+     * One of vote_down, create_tag, edit (other people's posts), suggest_synonym (for a tag) and close (which includes reopening a question).
      */
     action: "vote_down" | "create_tag" | "edit" | "suggest_synonym" | "close";
     created_at: Generated<Timestamp>;
@@ -2763,7 +2763,7 @@ export namespace spaces {
      */
     accepted_answer_id: string | null;
     /**
-     * Published answers, by the counter engine.
+     * Published answers, maintained by a counter.
      */
     answer_count: ColumnType<number, never, never>;
     /**
@@ -2774,7 +2774,7 @@ export namespace spaces {
     bounty_expires_at: Timestamp | null;
     close_reason: string | null;
     /**
-     * The time from which it takes no answers; NULL: it takes answers. Written by close_question and reopen_question.
+     * The time at which the question was closed to new answers; NULL while it is open. Written by close_question and reopen_question.
      */
     closed_at: Timestamp | null;
     closed_by: string | null;
@@ -2832,7 +2832,7 @@ export namespace spaces {
      */
     payment_id: string;
     /**
-     * The reason for which the payment must go back or went back, in words. Setting it ends the warning payment_gone.
+     * The reason why the payment must be or was refunded. Setting it clears the warning payment_gone of status().
      */
     reason: string | null;
     /**
@@ -2841,7 +2841,7 @@ export namespace spaces {
     refund_fee: Generated<Numeric>;
     refund_id: string | null;
     /**
-     * booked: it paid for its target; refund_due: it must go back; refunded: report_refund was called.
+     * One of: booked, if the payment paid for its ticket or bounty; refund_due, if your server must refund it; refunded, after report_refund.
      */
     status: Generated<"booked" | "refund_due" | "refunded">;
     target_id: string;
@@ -2887,11 +2887,11 @@ export namespace spaces {
     reporter_id: ColumnType<string | null, string | null | undefined, never>;
     resolution_notes: string | null;
     /**
-     * The space whose moderators decide, set by the database; NULL: staff of the site, for messages and spaces. The reporter of a profile may name a space that the person belongs to.
+     * The space whose moderators handle the report, set by the database. NULL means that the site's staff handle it, as for messages and spaces. The reporter of a profile may specify a space that the reported person belongs to.
      */
     space_id: ColumnType<string | null, string | null | undefined, never>;
     /**
-     * claimed: a moderator looks at it; upheld: there was something in it; dismissed: there was not.
+     * One of: open; claimed, while a moderator reviews the report; upheld, if it was justified; dismissed, if it was not.
      */
     status: Generated<"open" | "claimed" | "upheld" | "dismissed">;
     target_id: ColumnType<string, string, never>;
@@ -2907,7 +2907,7 @@ export namespace spaces {
 
   export interface ReputationAggregateTable {
     /**
-     * The reputation as of last_decay_at, each event halved for every half-life since. As of now: reputation().
+     * The reputation at last_decay_at, where each event's points are halved for every half-life that has passed. reputation() returns the current value.
      */
     decayed_points: Generated<number>;
     /**
@@ -2952,7 +2952,7 @@ export namespace spaces {
     event_type: string;
     events: Int8;
     /**
-     * Its first day, in UTC.
+     * The first day of the month, in UTC.
      */
     month: Timestamp;
     points: Int8;
@@ -2989,7 +2989,7 @@ export namespace spaces {
      */
     space_id: string | null;
     /**
-     * An appealed sanction holds until it is reversed; an appeal that is turned down leaves it active. expired follows expires_at when expire_sanctions runs.
+     * One of active, appealed, reversed and expired. An appealed sanction still applies, and becomes active again if the appeal is rejected. expire_sanctions sets expired after expires_at.
      */
     status: Generated<"active" | "appealed" | "reversed" | "expired">;
     target_id: string | null;
@@ -3003,7 +3003,7 @@ export namespace spaces {
 
   export interface SpaceMemberTable {
     /**
-     * The end of a ban, after which the person is an active member again; NULL: no end. Follows the sanctions.
+     * The end of a ban, after which the person is an active member again; NULL if it has no end. Maintained from the table sanctions.
      */
     banned_until: Timestamp | null;
     /**
@@ -3030,7 +3030,7 @@ export namespace spaces {
   export interface SpaceRuleTable {
     id: Generated<string>;
     /**
-     * Its place among those of its type, from 0 or 1.
+     * The sort order among the space's entries of the same type. It must be unique among them, and not negative.
      */
     position: number;
     space_id: ColumnType<string, string, never>;
@@ -3058,13 +3058,13 @@ export namespace spaces {
     feature_flags: Generated<Json>;
     id: Generated<string>;
     /**
-     * The language that search reads the words of the space in: english, german, simple for none, …
+     * The text search language of the space, such as english or german. The value simple disables language-specific processing.
      */
     language: Generated<string>;
     name: string;
     rules: Generated<string>;
     /**
-     * Its name in an address: at most 60 characters, without spaces, slashes, ?, # or %. Stored in lower case.
+     * The space's name in URLs: at most 60 characters, without spaces, slashes, ?, # or %. Stored in lower case.
      */
     slug: string;
     updated_at: ColumnType<Date, Date | string | undefined, Date | string>;
@@ -3101,11 +3101,11 @@ export namespace spaces {
     space_id: ColumnType<string, string, never>;
     status: Generated<"proposed" | "approved" | "rejected">;
     /**
-     * The tag that is read as tag_id.
+     * The tag that is a synonym of tag_id.
      */
     synonym_tag_id: ColumnType<string, string, never>;
     /**
-     * The tag that is meant.
+     * The main tag, which posts get instead of the synonym.
      */
     tag_id: ColumnType<string, string, never>;
   }
@@ -3149,7 +3149,7 @@ export namespace spaces {
     created_at: Generated<Timestamp>;
     id: Generated<string>;
     /**
-     * The reputation that it gave the author, and that taking it back takes; NULL: none was given yet.
+     * The reputation points that the vote gave the author, stored so that they can be reversed if it is withdrawn. NULL if none have been awarded yet.
      */
     points: number | null;
     post_id: ColumnType<string | null, string | null | undefined, never>;
@@ -3158,7 +3158,7 @@ export namespace spaces {
      */
     profile_id: ColumnType<string | null, string | null | undefined, never>;
     /**
-     * The target's; left out, set by the database.
+     * The space of the post or answer. The database sets it if it is omitted.
      */
     space_id: ColumnType<string, string, never>;
     value: number;
@@ -3207,7 +3207,7 @@ export namespace spaces {
     id: Generated<string>;
     last_delivery_at: Timestamp | null;
     /**
-     * The key of the signatures, 32 to 256 bytes. Write it here; a trigger moves it where only the database reads it, and NULL keeps it.
+     * The signing key, of 32 to 256 bytes. A trigger moves the value to a private table, and then sets this column to NULL. Writing NULL keeps the stored key.
      */
     secret: string | null;
     /**
@@ -3230,7 +3230,7 @@ export namespace spaces {
     completed_at: Timestamp | null;
     created_at: Generated<Timestamp>;
     /**
-     * 1 to 5, from the person alone, once the workshop has begun.
+     * The participant's rating, from 1 to 5. Only the participant can set it, once the workshop has begun.
      */
     feedback_score: number | null;
     id: Generated<string>;
@@ -3239,7 +3239,7 @@ export namespace spaces {
      */
     profile_id: ColumnType<string | null, string | null | undefined, never>;
     /**
-     * Percent. 100 completes, less takes the completion back.
+     * The progress in percent. Setting it to 100 completes the enrolment, and lowering it again undoes that.
      */
     progress: Generated<number>;
     status: Generated<"enrolled" | "completed" | "dropped">;
@@ -3290,7 +3290,7 @@ export namespace spaces {
     id: Generated<string>;
     location: string | null;
     /**
-     * Write it here; a trigger moves it to workshop_session_links, for the enrolled and the moderators. NULL keeps it.
+     * The link to the online session. A trigger moves the value to workshop_session_links, which moderators and enrolled people read. Writing NULL keeps the stored link.
      */
     meeting_link: string | null;
     /**
@@ -3410,13 +3410,13 @@ export namespace tenancy {
     input_tokens: Generated<number>;
     model: string;
     /**
-     * The month whose budget it is counted against. Set by a trigger, whatever is given.
+     * The month against whose budget the query counts. A trigger sets it, and ignores a supplied value.
      */
     month_id: string;
     organization_id: string;
     output_tokens: Generated<number>;
     /**
-     * The application's name for the query; recorded once in an organization.
+     * The application's id of the query, which is unique within an organization.
      */
     query_id: string;
     /**
@@ -3479,14 +3479,14 @@ export namespace tenancy {
     company: string | null;
     created_at: Generated<Timestamp>;
     /**
-     * From when on only admins see it; NULL for not deleted. Written by admins, or by delete_customer and restore_customer.
+     * The time of the soft deletion, or NULL. Only admins see a deleted customer. Written by admins, or by delete_customer and restore_customer.
      */
     deleted_at: Timestamp | null;
     email: string | null;
     id: Generated<string>;
     industry: string | null;
     /**
-     * Midnight (UTC) of the newest date on which it brought a revenue above zero. Maintained by a trigger of revenue.
+     * The date of the customer's latest revenue with a positive amount, at midnight UTC. Maintained by a trigger on revenue.
      */
     last_purchase_date: ColumnType<Date | null, never, never>;
     name: string;
@@ -3570,11 +3570,11 @@ export namespace tenancy {
      */
     id: Generated<string>;
     /**
-     * The current organization; switch_organization changes it. Set by the server, it makes the person a member.
+     * The person's current organization, which switch_organization changes. If the server sets it directly, the person becomes a member of that organization.
      */
     organization_id: string | null;
     /**
-     * admin or member of the current organization; means nothing while that is NULL.
+     * The person's role in the current organization, such as admin or member. The module ignores it while organization_id is NULL.
      */
     role: Generated<"admin" | "member">;
     updated_at: ColumnType<Date, Date | string | undefined, Date | string>;

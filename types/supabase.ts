@@ -1314,6 +1314,7 @@ export type Database = {
       author: { Args: { "": Database["founders"]["Tables"]["social_feed_posts"]["Row"] }; Returns: Database["founders"]["Views"]["member_names"]["Row"]; SetofOptions: { from: "social_feed_posts"; to: "member_names"; isOneToOne: true; isSetofReturn: true } } | { Args: { "": Database["founders"]["Tables"]["social_feed_comments"]["Row"] }; Returns: Database["founders"]["Views"]["member_names"]["Row"]; SetofOptions: { from: "social_feed_comments"; to: "member_names"; isOneToOne: true; isSetofReturn: true } };
       benchmark_coverage: { Args: Record<never, never>; Returns: { stage: string; industry: string; reason: string; back_on: string }[] };
       benchmark_position: { Args: Record<never, never>; Returns: { stage: string; industry: string; position: string }[] };
+      benchmark_shares: { Args: Record<never, never>; Returns: { stage: string; industry: string; share: number }[] };
       block_member: { Args: { member_id: string | null }; Returns: undefined };
       blocked_members: { Args: Record<never, never>; Returns: string[] };
       directory_points: { Args: { member_id: string | null }; Returns: number };
