@@ -14,7 +14,7 @@ use crate::pg::role_switch::RoleSwitch;
 use pgrx::pg_sys::Oid;
 use std::collections::{BTreeMap, BTreeSet};
 
-const PORTION: u32 = 100_000;
+const BATCH_SIZE: u32 = 100_000;
 
 /// Says for each key whether one of its rows may have ended, even if another has the key now.
 const BY_KEY: &str = "
@@ -147,7 +147,7 @@ pub fn each_live_portion(table: &Table, mut visit: impl FnMut(&[String])) {
     if columns.is_empty() {
         return;
     }
-    let sql = format!("SELECT {} FROM {} t", live::spelled(&columns), table.name);
+    let sql = format!("SELECT {} FROM {} t", live::key_sql(&columns), table.name);
     let mut cursor = as_owner(table.owner, || Cursor::open(&sql, &[]));
     while !cursor.is_over() {
         let mut keys = Vec::new();
@@ -160,5 +160,5 @@ fn fetch(cursor: &mut Cursor, role: Oid, read: impl FnMut(&Record)) {
     require_free_memory(24 * MB);
     RoleSwitch::restricted(role)
         .with_settings(&ENTRY_SETTINGS)
-        .run(|| cursor.fetch(PORTION, read));
+        .run(|| cursor.fetch(BATCH_SIZE, read));
 }

@@ -48,7 +48,7 @@ pub fn has_keys(table: &Table, columns: &[String], keys: &[String]) -> Vec<bool>
 }
 
 /// Returns SQL for a key of row `t`, as entries spell it.
-pub(super) fn spelled(columns: &[String]) -> String {
+pub(super) fn key_sql(columns: &[String]) -> String {
     match &columns
         .iter()
         .map(|name| format!("t.{}", quote_ident(name)))
@@ -89,7 +89,7 @@ fn join(
     }
     let by_type = format!(" WHERE {}", tests.join(" AND "));
     // No index finds the hash of a long key, or a key of the type that an earlier table of this name had.
-    let whole = spelled(columns);
+    let whole = key_sql(columns);
     let by_text = format!(
         ", unnest(ARRAY[{whole}, {}]) s (key) WHERE k.key = s.key",
         hashed_if("true", &whole)

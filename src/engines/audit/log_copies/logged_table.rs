@@ -96,7 +96,7 @@ impl LoggedTable {
             role: catalog::current_user(),
             until,
         };
-        logged.is_own = logged.test_of_names();
+        logged.is_own = logged.is_own_sql();
         logged
     }
 
@@ -306,7 +306,7 @@ impl LoggedTable {
         format!("unnest(ARRAY[{}]::jsonb[]) image", images.join(", "))
     }
 
-    fn test_of_names(&self) -> String {
+    fn is_own_sql(&self) -> String {
         let mut groups = BTreeMap::<_, BTreeSet<String>>::new();
         for TableAlias {
             identity, until, ..

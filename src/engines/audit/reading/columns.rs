@@ -55,11 +55,11 @@ impl ColumnHistory {
         let mut changes = self.0[from.min(to)..from.max(to)].iter();
         if from < to {
             changes.try_fold(name, |name, ColumnMigration { change, .. }| {
-                follow(name, &change.before, &change.after)
+                name_across_migration(name, &change.before, &change.after)
             })
         } else {
             changes.try_rfold(name, |name, ColumnMigration { change, .. }| {
-                follow(name, &change.after, &change.before)
+                name_across_migration(name, &change.after, &change.before)
             })
         }
     }
@@ -144,7 +144,11 @@ impl ColumnHistory {
 }
 
 /// A name that the note does not list stays: a log without exact times can misjudge the version of an entry.
-fn follow(name: String, from: &[(i16, String)], to: &[(i16, String)]) -> Option<String> {
+fn name_across_migration(
+    name: String,
+    from: &[(i16, String)],
+    to: &[(i16, String)],
+) -> Option<String> {
     let Some((number, _)) = from.iter().find(|(_, known)| *known == name) else {
         return Some(name);
     };

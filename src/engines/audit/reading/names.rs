@@ -54,7 +54,7 @@ impl NameTrail {
     }
 
     /// Steps back to the time before a note. Returns whether the note is about a name of the table.
-    pub fn pass(&mut self, note: &Note) -> bool {
+    pub fn step_back(&mut self, note: &Note) -> bool {
         let ended = |table, name: &TableIdentity| TableAlias {
             table,
             identity: name.clone(),
@@ -91,7 +91,7 @@ impl NameTrail {
 pub fn aliases(notes: &[Note], known: Vec<TableAlias>) -> Vec<TableAlias> {
     let mut trail = NameTrail::new(known);
     for note in notes.iter().rev() {
-        trail.pass(note);
+        trail.step_back(note);
     }
     trail.into_aliases()
 }
@@ -101,7 +101,7 @@ pub fn aliases(notes: &[Note], known: Vec<TableAlias>) -> Vec<TableAlias> {
 pub fn last_switch<'n>(notes: &'n [Note], table: &Table) -> Option<&'n Note> {
     let mut trail = NameTrail::new(vec![TableAlias::present(table)]);
     for note in notes.iter().rev() {
-        if trail.pass(note) {
+        if trail.step_back(note) {
             continue;
         }
         let is_own = |name| trail.earliest[0].identity.has_name_of(name);

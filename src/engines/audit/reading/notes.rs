@@ -8,24 +8,24 @@ use pgrx::pg_sys::Oid;
 use std::cell::RefCell;
 use std::rc::Rc;
 
-struct KnownNotes {
+struct CachedNotes {
     tables: Vec<Oid>,
     notes: RefCell<Rc<[Note]>>,
 }
 
-impl Cacheable for KnownNotes {
+impl Cacheable for CachedNotes {
     fn depends_on(&self, table: Oid) -> bool {
         self.tables.contains(&table)
     }
 }
 
 backend_state! {
-    static KNOWN: &'static TriggerCache<KnownNotes> = TriggerCache::leak();
+    static KNOWN: &'static TriggerCache<CachedNotes> = TriggerCache::leak();
 }
 
 /// Returns the notes that the caller's snapshot shows, the oldest first.
 pub fn of(log: &Log) -> Rc<[Note]> {
-    let empty = || KnownNotes {
+    let empty = || CachedNotes {
         tables: log.tables(),
         notes: RefCell::default(),
     };

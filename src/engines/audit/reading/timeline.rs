@@ -172,7 +172,7 @@ impl Timeline {
         let mut timeline = Timeline::default();
         let mut started_key = None;
         for note in notes.iter().rev() {
-            let changes_own_names = trail.pass(note);
+            let changes_own_names = trail.step_back(note);
             timeline
                 .former_keys
                 .extend(ended_key(note, &trail, &mut started_key));

@@ -44,7 +44,7 @@ pub fn note_truncation(partition: Oid) {
             table: gap::identity(&table),
             bounds: of(partition, table.oid),
         };
-        gap::try_to_seal(
+        gap::write_note(
             &table,
             &recording,
             event,

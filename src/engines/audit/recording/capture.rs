@@ -1,7 +1,7 @@
 //! Records a statement's changes to a table in an audit log. One INSERT, run as the table's owner, writes an entry
 //! for each changed row.
 
-use super::entry_sql::{Entries, ROWS, Variant, arguments};
+use super::entry_sql::{EntrySql, InsertVariant, ROWS, arguments};
 use super::mapping;
 use super::operation::Operation;
 use super::person_columns::PersonColumns;
@@ -33,7 +33,7 @@ use std::ffi::CStr;
 use std::rc::Rc;
 
 /// Above this number of transition rows (old plus new), one entry covers up to 10,000 rows if the log allows it.
-const MANY: i64 = 100_000;
+const BULK_THRESHOLD: i64 = 100_000;
 /// The bytes of images from which such an entry covers fewer rows.
 const BULK_BYTES: usize = 16_000_000;
 
@@ -46,7 +46,7 @@ struct Recorder {
     insert_one: Statement,
     direct: Option<DirectEntry>,
     inputs: RowInputs,
-    has_other_actors: bool,
+    has_non_uuid_actors: bool,
     /// The erasable parts of this table's entries. Overrides the log's own list.
     erasable: Rc<ErasableColumns>,
 }
@@ -87,7 +87,7 @@ pub fn record(trigger: &PgTrigger, table: &PgRelation, operation: Operation) {
     let user = claims::user();
     if user.is_none()
         && !IS_WARNED.get()
-        && recorder.inputs.entries.has_actors()
+        && recorder.inputs.entry_sql.has_actors()
         && claims::are_malformed()
     {
         IS_WARNED.set(true);
@@ -127,38 +127,36 @@ impl Recorder {
         rows: i64,
         user: Option<pgrx::Uuid>,
     ) {
-        let entries = &self.inputs.entries;
+        let entry_sql = &self.inputs.entry_sql;
         // Rows that a policy deletes by a cascade are removed, too.
-        let is_removal = retention_write::table().is_some_and(|table| {
+        let is_retention = retention_write::table().is_some_and(|table| {
             operation == Operation::Delete || operation == Operation::Update && table == self.table
         });
-        if !is_removal && rows == images_of_row(operation) {
+        if !is_retention && rows == transition_rows_per_change(operation) {
             return self.write_one(trigger, user);
         }
-        let variant = Variant {
-            is_one: operation == Operation::Truncate,
-            is_removal,
+        let variant = InsertVariant {
+            is_single_row: operation == Operation::Truncate,
+            is_retention,
         };
         with_argument_rows(&self.inputs.types, |changed| {
             let mut largest = 1;
-            self.inputs.each(trigger, is_removal, |inputs, size| {
+            self.inputs.each(trigger, is_retention, |inputs, size| {
                 changed.add(&inputs);
                 largest = size.max(largest);
             });
-            if changed.count() == 0 && !variant.is_one {
+            if changed.count() == 0 && !variant.is_single_row {
                 return;
             }
             with_settings(&[SAFE_SEARCH_PATH], || {
                 query::connect(|connection| {
                     changed.register(connection, ROWS);
-                    let arguments = arguments(user, self.has_other_actors);
-                    let sql = if rows > MANY && entries.can_combine() {
-                        entries.insert_combined(
-                            variant,
-                            (BULK_BYTES / largest).clamp(1, 10_000) as i64,
-                        )
-                    } else if is_removal || variant.is_one {
-                        entries.insert(variant)
+                    let arguments = arguments(user, self.has_non_uuid_actors);
+                    let sql = if rows > BULK_THRESHOLD && entry_sql.allows_bulk_entries() {
+                        entry_sql
+                            .insert_bulk(variant, (BULK_BYTES / largest).clamp(1, 10_000) as i64)
+                    } else if is_retention || variant.is_single_row {
+                        entry_sql.insert(variant)
                     } else {
                         return connection.for_each(self.insert.sized(rows), &arguments, |_| ());
                     };
@@ -171,7 +169,7 @@ impl Recorder {
     /// Records a single row, with an INSERT that starts faster.
     fn write_one(&self, trigger: &PgTrigger, user: Option<pgrx::Uuid>) {
         self.inputs.each(trigger, false, |of_row, _| {
-            let shared = arguments(user, self.has_other_actors);
+            let shared = arguments(user, self.has_non_uuid_actors);
             let inputs: Vec<_> = shared.into_iter().chain(of_row).collect();
             let direct = self.direct.as_ref();
             if !direct.is_some_and(|entry| entry.write(&self.erasable, &inputs)) {
@@ -208,23 +206,23 @@ impl Recorder {
         let log = Log::open(log);
         key_sequence::advance_unused(&log);
         let people = PersonColumns::of(table, &recording, &log);
-        let entries = Entries::new(table, &recording, &people.owners, &log, operation);
-        let inputs = RowInputs::new(table, entries, &recording);
+        let entry_sql = EntrySql::new(table, &recording, &people.owners, &log, operation);
+        let inputs = RowInputs::new(table, entry_sql, &recording);
         let shared = arguments(None, false).map(|argument| argument.oid());
         let with_row = [&shared[..], &inputs.types].concat();
-        let insert_one = inputs.entries.insert(Variant {
-            is_one: true,
-            is_removal: false,
+        let insert_one = inputs.entry_sql.insert(InsertVariant {
+            is_single_row: true,
+            is_retention: false,
         });
         Recorder {
             table: table.oid(),
             owner: catalog::owner(table),
             log: log.table,
             settings: settings(table),
-            insert: Statement::new(inputs.entries.insert(Variant::default()), &shared),
+            insert: Statement::new(inputs.entry_sql.insert(InsertVariant::default()), &shared),
             insert_one: Statement::new(insert_one.clone(), &with_row),
             direct: DirectEntry::new(&log, insert_one, &with_row),
-            has_other_actors: inputs.entries.has_other_actors(),
+            has_non_uuid_actors: inputs.entry_sql.has_non_uuid_actors(),
             inputs,
             erasable: erasable(&recording, &people, &log).into(),
         }
@@ -232,7 +230,7 @@ impl Recorder {
 }
 
 /// Returns the number of transition rows that one changed row has.
-fn images_of_row(operation: Operation) -> i64 {
+fn transition_rows_per_change(operation: Operation) -> i64 {
     1 + i64::from(operation == Operation::Update)
 }
 

@@ -32,12 +32,12 @@ pub struct TableDescription {
 }
 
 /// Runs `work`, which changes the argument of a table's recording, and seals a note of what that changes in its entries.
-pub fn noting(table: Oid, work: impl FnOnce()) {
+pub fn with_change_notes(table: Oid, work: impl FnOnce()) {
     let read = || store::read::<Recording>(table);
     let before = read().map(|recording| TableDescription::of(table, &recording));
     gap::quietly(work);
     if let (Some(before), Some(recording)) = (before, read()) {
-        TableDescription::of(table, &recording).note(table, &recording, &before, &[]);
+        TableDescription::of(table, &recording).write_notes(table, &recording, &before, &[]);
     }
 }
 
@@ -74,7 +74,13 @@ impl TableDescription {
     }
 
     /// Seals how this description differs from an earlier one. A statement has computed the columns `rewritten` anew.
-    pub fn note(&self, table: Oid, recording: &Recording, before: &Self, rewritten: &[String]) {
+    pub fn write_notes(
+        &self,
+        table: Oid,
+        recording: &Recording,
+        before: &Self,
+        rewritten: &[String],
+    ) {
         let target = Table::existing(table);
         // This note comes first, so that it names the columns as the entries before it do.
         if !before.key.is_empty() && !self.has_key_of(before, rewritten) {
@@ -85,18 +91,18 @@ impl TableDescription {
                 changes_only: before.changes_only,
                 table,
             };
-            gap::try_to_seal(&target, recording, event, "the primary key was changed");
+            gap::write_note(&target, recording, event, "the primary key was changed");
         }
         if self.changes_only != before.changes_only {
             let event = NoteEvent::RecordSwitched {
                 table: gap::identity(&target),
                 changes_only: self.changes_only,
             };
-            gap::try_to_seal(&target, recording, event, "the option record was set");
+            gap::write_note(&target, recording, event, "the option record was set");
         }
-        let (gaps, renames) = (self.gaps(before, rewritten), self.renames(before));
+        let (gaps, column_changes) = (self.gaps(before, rewritten), self.column_changes(before));
         let cause = gaps.first().map(|(cause, _)| *cause);
-        let columns = (!renames.is_empty()).then(|| ColumnChange {
+        let columns = (!column_changes.is_empty()).then(|| ColumnChange {
             before: before.names(),
             after: self.names(),
             fills: self.fills(table, before),
@@ -113,7 +119,10 @@ impl TableDescription {
         } else {
             Vec::new()
         };
-        let details = gaps.into_iter().map(|(_, detail)| detail).chain(renames);
+        let details = gaps
+            .into_iter()
+            .map(|(_, detail)| detail)
+            .chain(column_changes);
         let detail = details.collect::<Vec<_>>().join(", ");
         if !detail.is_empty() {
             let event = NoteEvent::Gap {
@@ -124,7 +133,7 @@ impl TableDescription {
                 converted,
                 privacy: None,
             };
-            gap::try_to_seal(&target, recording, event, &detail);
+            gap::write_note(&target, recording, event, &detail);
         }
     }
 
@@ -185,7 +194,7 @@ impl TableDescription {
     }
 
     /// Says which columns have another name, have left the entries, or have joined them.
-    fn renames(&self, before: &Self) -> Vec<String> {
+    fn column_changes(&self, before: &Self) -> Vec<String> {
         let of_former = |Column { name, number, .. }: &Column| match self.column(*number) {
             None if self.numbers.contains(number) => Some(format!("column {name} was excluded")),
             None => Some(format!("column {name} was dropped")),

@@ -29,11 +29,11 @@ pub const ROWS: &CStr = c"changed_rows";
 
 /// The special cases that a generated INSERT handles.
 #[derive(Clone, Copy, Default)]
-pub struct Variant {
+pub struct InsertVariant {
     /// A single changed row, whose inputs are further arguments.
-    pub is_one: bool,
+    pub is_single_row: bool,
     /// Retention removes values, which the entries must not copy.
-    pub is_removal: bool,
+    pub is_retention: bool,
 }
 
 /// A value that the INSERT gets for each changed row.
@@ -44,7 +44,7 @@ pub enum Input {
     Image(RowSide, Source),
 }
 
-pub struct Entries {
+pub struct EntrySql {
     /// The log's quoted name.
     log: String,
     chain_by: Vec<String>,
@@ -65,10 +65,10 @@ pub struct Entries {
 /// Returns the arguments of each INSERT: the actor as uuid, text and number, the role and the context.
 pub fn arguments(
     user: Option<pgrx::Uuid>,
-    has_other_actors: bool,
+    has_non_uuid_actors: bool,
 ) -> [DatumWithOid<'static>; ARGUMENTS] {
     let mut buffer = [0; 36];
-    let subject = (has_other_actors && user.is_none())
+    let subject = (has_non_uuid_actors && user.is_none())
         .then(claims::subject)
         .flatten();
     let text = match user {
@@ -90,14 +90,14 @@ pub fn arguments(
     ]
 }
 
-impl Entries {
+impl EntrySql {
     pub fn new(
         table: &PgRelation,
         recording: &Recording,
         owners: &[String],
         log: &Log,
         operation: Operation,
-    ) -> Entries {
+    ) -> EntrySql {
         let mapped = |field: InsertColumn| {
             let source = recording.mapping.get(&field.name)?.clone();
             (!(matches!(source, Source::Default(_)) && field.has_default))
@@ -115,7 +115,7 @@ impl Entries {
         if !recording.dropped_key.is_empty() && lookup::is_partition(table.oid()) {
             identity.key.clone_from(&recording.dropped_key);
         }
-        Entries {
+        EntrySql {
             inputs: inputs(recording, &identity.key, &columns, operation),
             bulk_ids: fields
                 .iter()
@@ -139,7 +139,7 @@ impl Entries {
     }
 
     /// Checks whether the log names actors by something else than uuids.
-    pub fn has_other_actors(&self) -> bool {
+    pub fn has_non_uuid_actors(&self) -> bool {
         self.fields
             .iter()
             .any(|(field, source)| *source == Source::User && field.base_type != pg_sys::UUIDOID)
@@ -155,7 +155,7 @@ impl Entries {
     }
 
     /// Returns the INSERT that writes one entry per changed row.
-    pub fn insert(&self, variant: Variant) -> String {
+    pub fn insert(&self, variant: InsertVariant) -> String {
         let values = self
             .fields
             .iter()
@@ -169,13 +169,13 @@ impl Entries {
 
     /// Checks whether one entry can cover many rows. Erasure needs one entry per row. So does a log that stores no whole
     /// image, stores changed columns, or requires the row's key.
-    pub fn can_combine(&self) -> bool {
+    pub fn allows_bulk_entries(&self) -> bool {
         let tells_apart = |(field, source): &(InsertColumn, Source)| {
             matches!(source, Source::OldChanged | Source::NewChanged)
                 || *source == Source::Key && !field.is_nullable
         };
         let has_image = |(field, source): &(InsertColumn, Source)| {
-            source.is_image() && self.value(field, source, Variant::default()) != NULL
+            source.is_image() && self.value(field, source, InsertVariant::default()) != NULL
         };
         self.owners.is_empty()
             && !self.is_erasable
@@ -184,7 +184,7 @@ impl Entries {
     }
 
     /// Returns a WITH clause that gives [`ROWS`] the types of the inputs, so that the INSERT can be planned.
-    pub fn sample(&self, table: &str) -> String {
+    pub fn rows_for_planning(&self, table: &str) -> String {
         let inputs = (1..).zip(&self.inputs).map(|(number, input)| match input {
             Input::Value(_, place) => format!("r.{} AS p{number}", self.columns[*place].quoted),
             Input::Image(..) => format!("NULL::jsonb AS p{number}"),
@@ -197,7 +197,7 @@ impl Entries {
     }
 
     /// Returns the INSERT that combines up to `portion` rows into one entry, with arrays of images.
-    pub fn insert_combined(&self, variant: Variant, portion: i64) -> String {
+    pub fn insert_bulk(&self, variant: InsertVariant, portion: i64) -> String {
         let (mut values, mut of_rows, mut groups) = (Vec::new(), String::new(), String::new());
         for (field, source) in &self.fields {
             let (column, value) = (quote_ident(&field.name), self.value(field, source, variant));
@@ -229,11 +229,11 @@ impl Entries {
     fn bulk_keys(&self) -> Option<[String; 2]> {
         let field = self.bulk_ids.as_ref()?;
         let keys = [Source::Key, Source::OldKey]
-            .map(|source| self.value(field, &source, Variant::default()));
+            .map(|source| self.value(field, &source, InsertVariant::default()));
         (keys[0] != NULL).then_some(keys)
     }
 
-    fn value(&self, field: &InsertColumn, source: &Source, variant: Variant) -> String {
+    fn value(&self, field: &InsertColumn, source: &Source, variant: InsertVariant) -> String {
         let row = if self.operation == Operation::Delete {
             "o"
         } else {
@@ -263,14 +263,14 @@ impl Entries {
                 None => NULL.to_owned(),
             },
             Source::Key => self.key(field, row),
-            Source::OldKey if is_update && !variant.is_removal => {
+            Source::OldKey if is_update && !variant.is_retention => {
                 format!(
                     "nullif(({})::text, ({})::text)",
                     self.key(field, "o"),
                     self.key(field, "n")
                 )
             }
-            _ if variant.is_removal
+            _ if variant.is_retention
                 && row == "o"
                 && field.is_nullable
                 && !self.chain_by.contains(&field.name) =>
@@ -331,7 +331,7 @@ impl Entries {
     }
 
     /// Returns the FROM clause for the changed rows, with the aliases `o` (old) and `n` (new).
-    fn from(&self, variant: Variant) -> String {
+    fn from(&self, variant: InsertVariant) -> String {
         let [old, new] = [RowSide::Old, RowSide::New].map(|side| {
             let inputs = (1..).zip(&self.inputs).filter_map(|(number, input)| {
                 let name = match input {
@@ -339,7 +339,7 @@ impl Entries {
                     Input::Image(own, source) if *own == side => format!("\"audit {source}\""),
                     _ => return None,
                 };
-                Some(if variant.is_one {
+                Some(if variant.is_single_row {
                     format!("${} AS {name}", ARGUMENTS + number)
                 } else {
                     format!("c.p{number} AS {name}")
@@ -351,7 +351,7 @@ impl Entries {
                 alias(side)
             )
         });
-        if variant.is_one {
+        if variant.is_single_row {
             format!("FROM {old}, {new}")
         } else {
             format!(

@@ -9,16 +9,16 @@ use crate::engines::audit::spec::{Privacy, Recording};
 use crate::pg::catalog::{Column, columns, lookup};
 use std::cell::OnceCell;
 
-pub struct Precedents {
+pub struct EarlierRecordings {
     /// The notes of each log.
     logs: Vec<Vec<Note>>,
     /// All columns and the excluded ones, of each recorded or stopped table that excludes any.
     originals: OnceCell<Vec<(Vec<Column>, Vec<String>)>>,
 }
 
-impl Precedents {
-    pub fn of(logs: impl IntoIterator<Item = (OpenLog, Vec<Note>)>) -> Precedents {
-        Precedents {
+impl EarlierRecordings {
+    pub fn of(logs: impl IntoIterator<Item = (OpenLog, Vec<Note>)>) -> EarlierRecordings {
+        EarlierRecordings {
             logs: logs.into_iter().map(|(_, notes)| notes).collect(),
             originals: OnceCell::new(),
         }

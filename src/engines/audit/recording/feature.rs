@@ -74,8 +74,9 @@ impl FeatureSpec for Recording {
         check.expect_trigger(&log, "audit_append");
         check.expect_stored_columns(|name, _| self.copies(name));
         for field in mapping::fields_of(log.oid, &[]) {
-            let misfit =
-                |source| mapping::misfit(&field, source, mapping::fit_of_own(&field, source));
+            let misfit = |source| {
+                mapping::misfit(&field, source, mapping::fit_without_table(&field, source))
+            };
             if let Some(reason) = self.mapping.get(&field.name).and_then(misfit) {
                 check.refuse(errors::wrong_mapping(&reason));
             }
@@ -166,7 +167,7 @@ impl FeatureHooks for Recording {
     }
 
     fn before_command(&self, table: &Table, command: &DdlCommand) {
-        follow::remember_bounds(table.oid, command);
+        follow::save_partition_bounds(table.oid, command);
     }
 
     fn after_ddl(&self, table: &Table) {
@@ -186,7 +187,7 @@ impl FeatureHooks for Recording {
         } else {
             (GapCause::TriggersOff, "off")
         };
-        gap::seal(
+        gap::write(
             table,
             self,
             cause,
@@ -203,7 +204,7 @@ impl FeatureHooks for Recording {
     }
 
     fn clean_up(&self, table: &Table) {
-        gap::seal(table, self, GapCause::TableDropped, "the table was dropped");
+        gap::write(table, self, GapCause::TableDropped, "the table was dropped");
     }
 
     /// A schema tool drops a log that it does not know. The recording must not end unnoticed because of that.

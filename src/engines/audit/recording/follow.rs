@@ -22,7 +22,7 @@ use pgrx::pg_sys::{self, Oid};
 use std::cell::RefCell;
 use std::collections::HashMap;
 
-struct FormerRecording {
+struct StateBeforeDdl {
     message: pg_sys::TimestampTz,
     description: TableDescription,
     /// The columns whose values the statement computes anew.
@@ -35,7 +35,7 @@ struct FormerRecording {
 }
 
 backend_state! {
-    static BEFORE: RefCell<HashMap<Oid, FormerRecording>> = RefCell::default();
+    static BEFORE: RefCell<HashMap<Oid, StateBeforeDdl>> = RefCell::default();
 }
 
 /// Remembers the table as it is. Writes nothing, so that a restore stays undisturbed.
@@ -44,7 +44,7 @@ pub fn before(table: Oid) {
         return;
     };
     let relation = catalog::open(table);
-    let before = Snapshot::Latest.run(|| FormerRecording {
+    let before = Snapshot::Latest.run(|| StateBeforeDdl {
         message: message_start(),
         description: TableDescription::of(table, &found),
         rewritten: Vec::new(),
@@ -60,7 +60,7 @@ pub fn before(table: Oid) {
 }
 
 /// Remembers the bounds of the partitions that a statement names. Those below one leave with it, and get its bounds.
-pub fn remember_bounds(table: Oid, command: &DdlCommand) {
+pub fn save_partition_bounds(table: Oid, command: &DdlCommand) {
     if !matches!(
         command.action,
         DdlAction::Alter | DdlAction::Drop | DdlAction::DropTable | DdlAction::Cascade
@@ -103,7 +103,7 @@ pub fn step(recording: &Recording, step: &DdlChange) {
     match &step.command.action {
         DdlAction::Attach if matches!(step.command.targets[..], [_, DdlTarget::Relation(new)] if is_empty(new)) =>
             {}
-        DdlAction::Attach => gap::seal(
+        DdlAction::Attach => gap::write(
             step.table,
             recording,
             GapCause::PartitionAttached,
@@ -126,7 +126,7 @@ pub fn after(table: Oid) {
     };
     let relation = catalog::open(table);
     let had_key = !before.description.key.is_empty() || !found.dropped_key.is_empty();
-    key::remember(table, &mut found, &before.description.key);
+    key::update_dropped_key(table, &mut found, &before.description.key);
     if is_retyped(&before.types, &types(&relation)) {
         require_casts(&relation);
         require_room_for_strings(&relation, &before.types);
@@ -136,11 +136,11 @@ pub fn after(table: Oid) {
         key::require_erasable(&relation, &found);
         require_casts(&relation);
     }
-    follow_recording(&relation, &found, &before, &now);
-    now.note(table, &found, &before.description, &before.rewritten);
+    write_name_notes(&relation, &found, &before, &now);
+    now.write_notes(table, &found, &before.description, &before.rewritten);
     key::warn_of_new_history(&relation, &before.description.key, &now.key);
     let recorded = before.description.names();
-    leaks::follow(&Table::existing(table), &before.identity, &recorded);
+    leaks::mark_renamed_copies(&Table::existing(table), &before.identity, &recorded);
 }
 
 pub fn is_retyped(before: &[Oid], now: &[Oid]) -> bool {
@@ -151,10 +151,10 @@ pub fn is_retyped(before: &[Oid], now: &[Oid]) -> bool {
 }
 
 /// Seals the former names of a recorded table and its partitions.
-fn follow_recording(
+fn write_name_notes(
     relation: &PgRelation,
     found: &Recording,
-    before: &FormerRecording,
+    before: &StateBeforeDdl,
     now: &TableDescription,
 ) {
     let used_log = || {
@@ -193,7 +193,7 @@ fn follow_recording(
     events.extend(is_renamed.then_some(NoteEvent::TableRenamed { former, table }));
     for event in events {
         match event {
-            NoteEvent::PartitionLeft { .. } => gap::try_to_seal(
+            NoteEvent::PartitionLeft { .. } => gap::write_note(
                 &Table::existing(relation.oid()),
                 found,
                 event,
@@ -206,7 +206,7 @@ fn follow_recording(
                     .and_then(|log| Log::look_up(log).ok())
                     .filter(has_past)
                     .filter(|log| {
-                        gap::may_note(log, catalog::owner(relation), &before.identity, found)
+                        gap::may_write_note(log, catalog::owner(relation), &before.identity, found)
                     })
                 {
                     seal::write_note(&log, event);

@@ -36,7 +36,7 @@ pub fn identity(table: &Table) -> TableIdentity {
     }
 }
 
-pub fn seal(table: &Table, recording: &Recording, cause: GapCause, detail: &str) {
+pub fn write(table: &Table, recording: &Recording, cause: GapCause, detail: &str) {
     let event = NoteEvent::Gap {
         table: identity(table),
         cause,
@@ -46,14 +46,14 @@ pub fn seal(table: &Table, recording: &Recording, cause: GapCause, detail: &str)
         privacy: matches!(cause, GapCause::TriggersOff | GapCause::TableDropped)
             .then(|| recording.privacy()),
     };
-    try_to_seal(table, recording, event, detail);
+    write_note(table, recording, event, detail);
 }
 
 /// Seals the note if the log has seals, or entries that wait for theirs.
 ///
 /// A lock error fails the command. So does any other failure to seal a note without which the past would be read wrongly.
 /// A log that lacks a side table, as in the middle of a restore, only causes a warning.
-pub fn try_to_seal(table: &Table, recording: &Recording, event: NoteEvent, detail: &str) {
+pub fn write_note(table: &Table, recording: &Recording, event: NoteEvent, detail: &str) {
     if IS_QUIET.get() {
         return;
     }
@@ -72,7 +72,7 @@ pub fn try_to_seal(table: &Table, recording: &Recording, event: NoteEvent, detai
     );
     let note = |log: &Log| {
         if seal::is_in_use(log) || !unsealed::wanted(log.table).is_empty() {
-            if !may_note(log, table.owner, &identity(table), recording) {
+            if !may_write_note(log, table.owner, &identity(table), recording) {
                 error::raise(error::attachment::may_not_write(
                     &table.name.to_string(),
                     &log.name(),
@@ -102,7 +102,7 @@ SELECT true FROM pg_class c, pg_roles r WHERE c.oid = $1 AND (r.oid = $2 OR r.ro
 
 /// Checks whether a log takes notes about a table. A trigger that was written by hand can name any log, so a table that the
 /// log has never recorded needs a role that may write it. A table that it knows needs no privilege.
-pub fn may_note(log: &Log, owner: Oid, table: &TableIdentity, recording: &Recording) -> bool {
+pub fn may_write_note(log: &Log, owner: Oid, table: &TableIdentity, recording: &Recording) -> bool {
     let roles = [log.table.into(), owner.into(), note::role().into()];
     if Snapshot::Latest.run(|| query::is_true(MAY_WRITE, &roles)) {
         return true;

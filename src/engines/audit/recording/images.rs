@@ -89,7 +89,7 @@ impl ImageColumn {
     /// As [`ImageColumn::whole`], with the hash of a large value, as in an entry.
     pub fn logged(&self) -> String {
         match self.size {
-            Some(_) => self.short(&self.whole()),
+            Some(_) => self.hashed_if_large(&self.whole()),
             None => self.whole(),
         }
     }
@@ -109,17 +109,17 @@ impl ImageColumn {
         )
     }
 
-    fn short(&self, whole: &str) -> String {
+    fn hashed_if_large(&self, whole: &str) -> String {
         let (is_large, hash) = (self.is_large(), self.hash());
         format!("CASE WHEN {is_large} THEN {hash} ELSE to_jsonb({whole}) END")
     }
 
     /// Returns the query for the value $1 as an image has it, unless `to_jsonb` serves all values of the type. $2 lists the
     /// texts that jsonb cannot hold.
-    pub fn shortening(&self) -> Option<String> {
+    pub fn conversion_query(&self) -> Option<String> {
         let quoted = &self.quoted;
         let value = match self.json_type {
-            Some(_) => self.short(&self.text_if(&format!("r.{quoted}::text = ANY ($2)"))),
+            Some(_) => self.hashed_if_large(&self.text_if(&format!("r.{quoted}::text = ANY ($2)"))),
             None => self.logged(),
         };
         (self.size.is_some() || self.geometry.is_some())

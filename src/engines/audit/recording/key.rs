@@ -16,7 +16,7 @@ use pgrx::PgRelation;
 use pgrx::pg_sys::Oid;
 
 /// Brings `dropped_key` up to date after a statement. `former` has the numbers and names of the key's columns before it.
-pub fn remember(table: Oid, recording: &mut Recording, former: &[(i16, String)]) {
+pub fn update_dropped_key(table: Oid, recording: &mut Recording, former: &[(i16, String)]) {
     let mut columns = recording.dropped_key.clone();
     if !former.is_empty() {
         let names = former
@@ -29,12 +29,12 @@ pub fn remember(table: Oid, recording: &mut Recording, former: &[(i16, String)])
         .any(|name| lookup::column_number(table, name).is_none());
     let has_key = constraints::primary_key(table).is_some();
     // Without a key, the owner had no choice but permanent entries. So the first key reopens the question.
-    let reopens = has_key && columns.is_empty() && recording.is_permanent;
+    let resets_permanent = has_key && columns.is_empty() && recording.is_permanent;
     if has_key || lacks_column && !recording.erasable {
         columns.clear();
     }
-    if columns != recording.dropped_key || reopens {
-        recording.is_permanent &= !reopens;
+    if columns != recording.dropped_key || resets_permanent {
+        recording.is_permanent &= !resets_permanent;
         recording.dropped_key = columns;
         for mut attachment in store::attachments::<Recording>(table) {
             attachment.spec = Box::new(recording.clone());

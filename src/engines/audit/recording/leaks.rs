@@ -63,7 +63,7 @@ fn search(layout: &EntryLayout, table: &Table, column: Option<&str>) -> bool {
         .map(|one| one.identity.schema.clone())
         .collect();
     let (columns, added) = column
-        .map(|name| origin(&notes, table, name))
+        .map(|name| logged_names(&notes, table, name))
         .unwrap_or_default();
     // Only a number as the key puts the newest entries first.
     let since = added
@@ -90,11 +90,11 @@ fn search(layout: &EntryLayout, table: &Table, column: Option<&str>) -> bool {
 }
 
 /// Returns the names under which a column was recorded, the first one first, and the start of the migration that added it.
-fn origin(notes: &[Note], table: &Table, column: &str) -> (Vec<String>, Option<i64>) {
+fn logged_names(notes: &[Note], table: &Table, column: &str) -> (Vec<String>, Option<i64>) {
     let mut names = vec![column.to_owned()];
     let mut trail = NameTrail::new(vec![TableAlias::present(table)]);
     for note in notes.iter().rev() {
-        trail.pass(note);
+        trail.step_back(note);
         if let NoteEvent::Gap {
             table,
             columns: Some(change),
@@ -154,7 +154,11 @@ pub fn warn_of_late_exclusions(table: &Table, before: Option<Recording>, is_roll
 }
 
 /// Marks each column that was `recorded` before a statement, and has taken an excluded name by its own rename or its table's.
-pub fn follow(table: &Table, former_table: &note::TableIdentity, recorded: &[(i16, String)]) {
+pub fn mark_renamed_copies(
+    table: &Table,
+    former_table: &note::TableIdentity,
+    recorded: &[(i16, String)],
+) {
     let Some(mut recording) = store::read::<Recording>(table.oid) else {
         return;
     };

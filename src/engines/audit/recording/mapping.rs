@@ -257,7 +257,7 @@ fn check_source(
             [column] => (field.is_json() || takes(column), *source == Source::OldKey),
             _ => (takes_json, *source == Source::OldKey),
         },
-        _ => fit_of_own(field, source),
+        _ => fit_without_table(field, source),
     };
     if let Some(reason) = misfit(field, source, fit) {
         invalid(&reason);
@@ -266,7 +266,7 @@ fn check_source(
 
 /// Says whether the column's type holds the source, and whether the source can be NULL. Sources whose type depends on
 /// the recorded table pass.
-pub fn fit_of_own(field: &InsertColumn, source: &Source) -> (bool, bool) {
+pub fn fit_without_table(field: &InsertColumn, source: &Source) -> (bool, bool) {
     let takes_json = field.is_text || field.is_json();
     match source {
         Source::User => (

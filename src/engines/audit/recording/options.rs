@@ -43,7 +43,7 @@ fn switch(table: Oid) {
     if !super::is_on(table) {
         error::raise(error::audit::switch_while_off(&table_name(table)));
     }
-    description::noting(table, || {
+    description::with_change_notes(table, || {
         store::write(
             table,
             &Recording {

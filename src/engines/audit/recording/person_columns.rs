@@ -41,7 +41,7 @@ impl PersonColumns {
             end: (table.oid(), column.number),
             owns: true,
         });
-        let paths = follow(starts.collect());
+        let paths = extend_paths(starts.collect());
         for column in columns {
             let found = paths
                 .iter()
@@ -59,7 +59,7 @@ impl PersonColumns {
 }
 
 /// Adds every continuation of the paths.
-fn follow(mut paths: Vec<KeyPath>) -> Vec<KeyPath> {
+fn extend_paths(mut paths: Vec<KeyPath>) -> Vec<KeyPath> {
     let mut keys = BTreeMap::new();
     let mut open = paths.clone();
     while let Some(KeyPath {

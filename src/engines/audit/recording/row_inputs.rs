@@ -1,6 +1,6 @@
 //! Computes the inputs of a changed row's entry: the columns that the log copies, and the images.
 
-use super::entry_sql::{Entries, Input};
+use super::entry_sql::{EntrySql, Input};
 use super::images::LARGE;
 use super::operation::Operation;
 use super::unfit_json::{self, JsonProbe};
@@ -19,7 +19,7 @@ use pgrx::prelude::*;
 use std::cell::LazyCell;
 
 pub struct RowInputs {
-    pub entries: Entries,
+    pub entry_sql: EntrySql,
     /// The type of each input.
     pub types: Vec<pg_sys::Oid>,
     /// For each recorded column: its storage, whether it is in the key, and whether it names the row's person.
@@ -27,7 +27,7 @@ pub struct RowInputs {
     is_key: Vec<bool>,
     is_owner: Vec<bool>,
     /// Converts a value that is large, that jsonb cannot hold, or that is a geometry.
-    shorten: Vec<Option<Statement>>,
+    conversions: Vec<Option<Statement>>,
     probes: Vec<JsonProbe>,
     changes_only: bool,
     /// The column of a dropped key that no erasure could find if it were NULL.
@@ -35,8 +35,8 @@ pub struct RowInputs {
 }
 
 impl RowInputs {
-    pub fn new(table: &pgrx::PgRelation, entries: Entries, recording: &Recording) -> RowInputs {
-        let columns = &entries.columns;
+    pub fn new(table: &pgrx::PgRelation, entry_sql: EntrySql, recording: &Recording) -> RowInputs {
+        let columns = &entry_sql.columns;
         let stored: Vec<_> = columns
             .iter()
             .map(|column| catalog::stored_column(&catalog::column(table, &column.name)))
@@ -47,33 +47,33 @@ impl RowInputs {
                 .map(|column| names.contains(&column.name))
                 .collect::<Vec<_>>()
         };
-        let is_key = are_among(&entries.table.key);
+        let is_key = are_among(&entry_sql.table.key);
         let recorded_keys = is_key.iter().filter(|is_key| **is_key).count();
-        let types = entries.inputs.iter().map(|input| match input {
+        let types = entry_sql.inputs.iter().map(|input| match input {
             Input::Value(_, place) => stored[*place].type_oid,
             Input::Image(..) => pg_sys::JSONBOID,
         });
-        let shorten = columns.iter().zip(&stored).map(|(column, stored)| {
+        let conversions = columns.iter().zip(&stored).map(|(column, stored)| {
             Some(Statement::new(
-                column.shortening()?,
+                column.conversion_query()?,
                 &[stored.type_oid, pg_sys::TEXTARRAYOID],
             ))
         });
         RowInputs {
             types: types.collect(),
-            shorten: shorten.collect(),
+            conversions: conversions.collect(),
             // Without a unique key, changed columns would belong to no row, or to several.
             changes_only: recording.changes_only
                 && recording.dropped_key.is_empty()
-                && recorded_keys == entries.table.key.len().max(1),
+                && recorded_keys == entry_sql.table.key.len().max(1),
             required: columns.iter().position(|column| {
                 recording.erasable && recording.dropped_key == [column.name.as_str()]
             }),
-            is_owner: are_among(&entries.owners),
-            probes: unfit_json::probes(&entries),
+            is_owner: are_among(&entry_sql.owners),
+            probes: unfit_json::probes(&entry_sql),
             is_key,
             stored,
-            entries,
+            entry_sql,
         }
     }
 
@@ -82,7 +82,7 @@ impl RowInputs {
     pub fn each(
         &self,
         trigger: &PgTrigger,
-        is_removal: bool,
+        is_retention: bool,
         mut take: impl FnMut(Vec<DatumWithOid>, usize),
     ) {
         let unfit = LazyCell::new(|| {
@@ -91,7 +91,7 @@ impl RowInputs {
                 .flat_map(|probe| probe.unfit(trigger, count_rows(trigger)))
                 .collect::<Vec<_>>()
         });
-        let is_update = self.entries.operation == Operation::Update;
+        let is_update = self.entry_sql.operation == Operation::Update;
         each_changed_row(trigger, &self.stored, |row| {
             let changed: Vec<_> = (0..self.stored.len())
                 .map(|place| !is_update || row.is_changed(place))
@@ -103,15 +103,15 @@ impl RowInputs {
                 self.require_value(row, index);
             }
             let mut largest = 0;
-            let inputs = self.entries.inputs.iter().map(|input| match input {
+            let inputs = self.entry_sql.inputs.iter().map(|input| match input {
                 Input::Value(side, place) => row.argument(*side, *place),
                 Input::Image(side, source) => {
-                    let places = self.held(source, &changed, is_removal);
-                    if places.is_empty() && (is_update || is_removal) {
+                    let places = self.columns_in_image(source, &changed, is_retention);
+                    if places.is_empty() && (is_update || is_retention) {
                         return None::<StoredJsonb>.into();
                     }
                     let (image, size) = row.image(*side, &places, |place| {
-                        self.shortened(row, *side, place, || &unfit)
+                        self.converted(row, *side, place, || &unfit)
                     });
                     largest = size.max(largest);
                     image
@@ -123,26 +123,31 @@ impl RowInputs {
     }
 
     fn require_value(&self, row: &ChangedRow, index: usize) {
-        let side = match self.entries.operation {
+        let side = match self.entry_sql.operation {
             Operation::Delete => RowSide::Old,
             _ => RowSide::New,
         };
         if row.argument(side, index).datum().is_none() {
-            let Entries { table, columns, .. } = &self.entries;
+            let EntrySql { table, columns, .. } = &self.entry_sql;
             error::raise(error::audit::null_key(&table.name, &columns[index].name));
         }
     }
 
     /// Returns the columns that the image of a source holds. Owner columns stay, so that erasure finds the person's entries.
-    fn held(&self, source: &Source, changed: &[bool], is_removal: bool) -> Vec<usize> {
-        let operation = self.entries.operation;
+    fn columns_in_image(
+        &self,
+        source: &Source,
+        changed: &[bool],
+        is_retention: bool,
+    ) -> Vec<usize> {
+        let operation = self.entry_sql.operation;
         // The history of a new key begins with a whole row.
         let is_partial = self.changes_only
             && !changed
                 .iter()
                 .zip(&self.is_key)
                 .any(|(changed, is_key)| *changed && *is_key);
-        let is_hidden = is_removal && matches!(source, Source::Old | Source::OldChanged);
+        let is_hidden = is_retention && matches!(source, Source::Old | Source::OldChanged);
         let holds = |&place: &usize| match source {
             _ if operation != Operation::Update => !is_hidden || self.is_key[place],
             _ if changed[place] => !is_hidden,
@@ -152,20 +157,20 @@ impl RowInputs {
         (0..changed.len()).filter(holds).collect()
     }
 
-    fn shortened<'a>(
+    fn converted<'a>(
         &self,
         row: &ChangedRow,
         side: RowSide,
         place: usize,
         unfit: impl Fn() -> &'a Vec<String>,
     ) -> Option<StoredJsonb> {
-        let (statement, size) = (self.shorten[place].as_ref()?, row.size(side, place)?);
-        let texts = self.entries.columns[place]
+        let (statement, size) = (self.conversions[place].as_ref()?, row.size(side, place)?);
+        let texts = self.entry_sql.columns[place]
             .json_type
             .as_ref()
             .map(|_| unfit());
         let mut short = None;
-        let is_geometry = self.entries.columns[place].geometry.is_some();
+        let is_geometry = self.entry_sql.columns[place].geometry.is_some();
         if size > LARGE || is_geometry || texts.is_some_and(|texts| !texts.is_empty()) {
             let arguments = [row.argument(side, place), texts.cloned().into()];
             with_settings(&[SAFE_SEARCH_PATH], || {

@@ -1,6 +1,6 @@
 //! Attaches the triggers that record the changes of a table, and creates the ready-made log.
 
-use super::entry_sql::{Entries, Variant, arguments};
+use super::entry_sql::{EntrySql, InsertVariant, arguments};
 use super::operation::Operation;
 use super::{description, gap, leaks, mapping};
 use crate::attachment::locks::SetupLocks;
@@ -31,7 +31,7 @@ use pgrx::prelude::*;
 use serde_json::Value;
 
 /// The name of the log that a call creates when it names none.
-pub const READY_MADE: &str = "audit_log";
+pub const DEFAULT_LOG: &str = "audit_log";
 
 /// The optional arguments of `audit_changes`.
 pub struct RecordingRequest {
@@ -90,10 +90,7 @@ pub fn attach(table: Oid, request: RecordingRequest, is_rollup: &leaks::RollupTe
                 .report(PgLogLevel::WARNING);
         }
     }
-    let log = Log::open(
-        log.or(log_before)
-            .unwrap_or_else(|| ready_made_log(&relation)),
-    );
+    let log = Log::open(log.or(log_before).unwrap_or_else(|| default_log(&relation)));
     if table == log.table {
         error::raise(error::audit::log_of_itself(&log.name()));
     }
@@ -148,7 +145,7 @@ pub fn attach(table: Oid, request: RecordingRequest, is_rollup: &leaks::RollupTe
         note_start(&relation, &log);
     } else if !super::is_on(table) {
         let detail = "the triggers of the recording were restored";
-        gap::seal(
+        gap::write(
             &Table::existing(table),
             &recording,
             GapCause::TriggersOn,
@@ -162,7 +159,7 @@ pub fn attach(table: Oid, request: RecordingRequest, is_rollup: &leaks::RollupTe
     }
     let write = || store::write(table, &recording);
     if is_continued {
-        description::noting(table, write)
+        description::with_change_notes(table, write)
     } else {
         gap::quietly(write)
     }
@@ -200,7 +197,7 @@ fn note_start(table: &PgRelation, log: &Log) {
 /// Seals into its log that a recording ends.
 pub fn note_stop(table: &PgRelation, recording: &Recording, privacy: Option<Privacy>) {
     if let Some(Ok(log)) = super::log_of(table, recording).map(Log::look_up)
-        && gap::may_note(
+        && gap::may_write_note(
             &log,
             catalog::owner(table),
             &TableIdentity::of(table),
@@ -220,11 +217,11 @@ pub fn note_stop(table: &PgRelation, recording: &Recording, privacy: Option<Priv
 /// Plans the INSERTs as the table's owner, so that PostgreSQL reports missing casts and privileges now.
 pub fn plan_inserts(table: &PgRelation, log: &Log, recording: &Recording) -> Result<(), String> {
     for operation in Operation::ON_ROWS {
-        let entries = Entries::new(table, recording, &[], log, operation);
+        let entry_sql = EntrySql::new(table, recording, &[], log, operation);
         let sql = format!(
             "EXPLAIN {} {}",
-            entries.sample(&qualified_name(table)),
-            entries.insert(Variant::default())
+            entry_sql.rows_for_planning(&qualified_name(table)),
+            entry_sql.insert(InsertVariant::default())
         );
         let plan = || {
             query::execute(&sql, &arguments(None, false));
@@ -239,26 +236,26 @@ pub fn plan_inserts(table: &PgRelation, log: &Log, recording: &Recording) -> Res
 }
 
 /// Returns the log `audit_log` in the table's schema, or else in the side schema if one is set.
-fn ready_made_log(table: &PgRelation) -> Oid {
+fn default_log(table: &PgRelation) -> Oid {
     let is_wanted = |log: &Oid| settings::side_schema().is_none() || Log::look_up(*log).is_ok();
-    if let Some(log) = catalog::find(table.namespace(), READY_MADE).filter(is_wanted) {
+    if let Some(log) = catalog::find(table.namespace(), DEFAULT_LOG).filter(is_wanted) {
         return log;
     }
     let schema =
-        side_tables::schema_for_log::<Recording>(&Table::existing(table.oid()), READY_MADE);
-    catalog::find(&schema, READY_MADE)
-        .unwrap_or_else(|| create_ready_made(&schema, catalog::owner(table)))
+        side_tables::schema_for_log::<Recording>(&Table::existing(table.oid()), DEFAULT_LOG);
+    catalog::find(&schema, DEFAULT_LOG)
+        .unwrap_or_else(|| create_default_log(&schema, catalog::owner(table)))
 }
 
 /// Creates the ready-made log. Only its owner may read it.
-pub fn create_ready_made(schema: &str, owner: Oid) -> Oid {
-    let name = quote_qualified(schema, READY_MADE);
+pub fn create_default_log(schema: &str, owner: Oid) -> Oid {
+    let name = quote_qualified(schema, DEFAULT_LOG);
     query::execute_ddl(&template::fill(
         include_str!("ready_made_log.sql"),
         |hole| (hole == "log").then(|| name.clone()),
     ));
     create::revoke_all(&name);
-    let log = catalog::find(schema, READY_MADE).unwrap_or(Oid::INVALID);
+    let log = catalog::find(schema, DEFAULT_LOG).unwrap_or(Oid::INVALID);
     let erasable = ["actor_id", "context", "old_data", "new_data"].map(str::to_owned);
     create::create(
         log,

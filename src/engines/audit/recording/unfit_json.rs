@@ -1,6 +1,6 @@
 //! Finds the `json` values of a statement that `jsonb` cannot hold, such as those with `\u0000` or half an emoji.
 
-use super::entry_sql::Entries;
+use super::entry_sql::EntrySql;
 use crate::pg::query::{self, Statement};
 use crate::pg::rows::transition_tables::with_transition_tables;
 use crate::pg::transaction::subtransaction::{attempt, is_about_values};
@@ -14,12 +14,12 @@ pub struct JsonProbe {
 }
 
 /// Returns a probe for each recorded column whose type contains `json`.
-pub fn probes(entries: &Entries) -> Vec<JsonProbe> {
-    let probes = entries.columns.iter().filter_map(|column| {
+pub fn probes(entry_sql: &EntrySql) -> Vec<JsonProbe> {
+    let probes = entry_sql.columns.iter().filter_map(|column| {
         let (name, type_name) = (&column.quoted, column.json_type.as_ref()?);
         let rows = format!(
             "FROM {} WHERE NOT {}",
-            entries.all_rows(),
+            entry_sql.all_rows(),
             column.is_large()
         );
         Some(JsonProbe {

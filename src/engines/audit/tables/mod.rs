@@ -60,14 +60,14 @@ pub fn record(request: &TablesRequest, engines: &[&'static Engine]) -> Vec<Table
         planner = Planner::new(&selection, engines, given);
         steps = planner.steps();
     }
-    let homeless: Vec<_> = steps
+    let without_log: Vec<_> = steps
         .iter()
         .filter(|(table, step)| step.needs_log(table))
         .map(|(table, _)| *table)
         .collect();
-    if !homeless.is_empty() && planner.log().is_none() {
+    if !without_log.is_empty() && planner.log().is_none() {
         // The owner of the new log decides which tables it can take.
-        planner = Planner::new(&selection, engines, shared_log::create(&homeless));
+        planner = Planner::new(&selection, engines, shared_log::create(&without_log));
         steps = planner.steps();
     }
     for (table, step) in &steps {
@@ -138,8 +138,8 @@ fn report(
         table: table.name.to_string(),
         ..TableReport::default()
     };
-    if let Some(recording) =
-        store::read::<Recording>(table.oid).filter(|_| reason.is_none_or(SkipReason::is_foreign))
+    if let Some(recording) = store::read::<Recording>(table.oid)
+        .filter(|_| reason.is_none_or(SkipReason::is_managed_elsewhere))
     {
         let log = table.name_in_schema(&recording.schema, &recording.log);
         if wanted_log.is_some() && wanted_log != log.find() {

@@ -10,7 +10,7 @@ use crate::attachment::table::Table;
 use crate::attachment::{secrets, store, stored_rules};
 use crate::engines::audit::log::table_name;
 use crate::engines::audit::recording::OwnRecording;
-use crate::engines::audit::recording::exclusions::Precedents;
+use crate::engines::audit::recording::exclusions::EarlierRecordings;
 use crate::engines::audit::spec::Recording;
 use crate::engines::audit::{access, findings};
 use crate::pg::catalog::{lookup, quote_literal};
@@ -23,7 +23,7 @@ pub fn findings(recordings: &[OwnRecording], engines: &[&Engine]) -> Vec<Finding
     let marked = recordings
         .iter()
         .filter(|one| one.spec.covers_schema && access::owns(one.log));
-    let precedents = LazyCell::new(|| Precedents::of(findings::notes_of_own_logs()));
+    let earlier_recordings = LazyCell::new(|| EarlierRecordings::of(findings::notes_of_own_logs()));
     let mut findings = Vec::new();
     let mut combined_fixes = Vec::new();
     for (schema, log) in marked
@@ -39,8 +39,8 @@ pub fn findings(recordings: &[OwnRecording], engines: &[&Engine]) -> Vec<Finding
                 SkipReason::of(&table, engines),
                 None | Some(SkipReason::NoKey)
             ) && !secrets::table_looks_secret(&table)
-                && shared_log::takes(log, &table)
-                && precedents.last_switch(&table).is_none()
+                && shared_log::is_writable_for(log, &table)
+                && earlier_recordings.last_switch(&table).is_none()
                 && stored_rules::definitions::<Recording>(&table.name).is_empty()
             {
                 tables.push(table);

@@ -9,7 +9,7 @@ use crate::attachment::table::Table;
 use crate::attachment::{secrets, store};
 use crate::engines::audit::findings;
 use crate::engines::audit::log::note::NoteEvent;
-use crate::engines::audit::recording::exclusions::Precedents;
+use crate::engines::audit::recording::exclusions::EarlierRecordings;
 use crate::engines::audit::recording::{self, leaks};
 use crate::engines::audit::spec::{Privacy, Recording, add_missing};
 use crate::error::{self, audit as errors};
@@ -54,7 +54,7 @@ pub struct Planner<'a> {
     engines: &'a [&'static Engine],
     pub is_rollup: Box<leaks::RollupTest<'a>>,
     log: OnceCell<Option<Oid>>,
-    precedents: OnceCell<Precedents>,
+    earlier_recordings: OnceCell<EarlierRecordings>,
 }
 
 impl<'a> Planner<'a> {
@@ -68,7 +68,7 @@ impl<'a> Planner<'a> {
             engines,
             is_rollup: Box::new(leaks::rollup_test(engines)),
             log: log.map_or_else(OnceCell::new, |log| Some(log).into()),
-            precedents: OnceCell::new(),
+            earlier_recordings: OnceCell::new(),
         }
     }
 
@@ -79,9 +79,9 @@ impl<'a> Planner<'a> {
             .get_or_init(|| shared_log::existing(&self.selection.schema))
     }
 
-    fn precedents(&self) -> &Precedents {
-        self.precedents
-            .get_or_init(|| Precedents::of(findings::notes_of_own_logs()))
+    fn earlier_recordings(&self) -> &EarlierRecordings {
+        self.earlier_recordings
+            .get_or_init(|| EarlierRecordings::of(findings::notes_of_own_logs()))
     }
 
     pub fn steps(&self) -> Vec<(&'a Table, TableStep)> {
@@ -97,10 +97,10 @@ impl<'a> Planner<'a> {
         let reason = SkipReason::of(table, self.engines);
         if one.named_in == Some(NamedIn::Tables) {
             catalog::require_own_table(table.oid);
-        } else if reason.is_some_and(SkipReason::is_foreign) {
+        } else if reason.is_some_and(SkipReason::is_managed_elsewhere) {
             return TableStep::Leave(reason);
         }
-        if reason == Some(SkipReason::Partition) && self.follows_its_table(table) {
+        if reason == Some(SkipReason::Partition) && self.has_audited_ancestor(table) {
             if one.named_in == Some(NamedIn::Skip) || !one.exclude.is_empty() {
                 error::raise(errors::choice_for_partition(&table.name.to_string()));
             }
@@ -114,7 +114,7 @@ impl<'a> Planner<'a> {
     }
 
     /// Checks whether a table above a partition is recorded, or will be.
-    fn follows_its_table(&self, partition: &Table) -> bool {
+    fn has_audited_ancestor(&self, partition: &Table) -> bool {
         lookup::ancestors(partition.oid).into_iter().any(|above| {
             let selected = self
                 .selection
@@ -141,12 +141,16 @@ impl<'a> Planner<'a> {
     fn for_unrecorded(&self, one: &Selected) -> TableStep {
         let table = &one.table;
         let is_named = one.named_in == Some(NamedIn::Tables);
-        let last = self.precedents().last_switch(table);
+        let last = self.earlier_recordings().last_switch(table);
         if !is_named && matches!(last, Some(NoteEvent::RecordingStopped { .. })) {
             return TableStep::Leave(Some(SkipReason::Stopped));
         }
         match one.named_in {
-            _ if !is_named && self.log().is_some_and(|log| !shared_log::takes(log, table)) => {
+            _ if !is_named
+                && self
+                    .log()
+                    .is_some_and(|log| !shared_log::is_writable_for(log, table)) =>
+            {
                 TableStep::Leave(Some(SkipReason::OtherOwner))
             }
             Some(NamedIn::Skip) => TableStep::NoteStop,
@@ -155,7 +159,7 @@ impl<'a> Planner<'a> {
     }
 
     fn first_choices(&self, one: &Selected) -> Privacy {
-        let mut choices = self.precedents().inherited(&one.table);
+        let mut choices = self.earlier_recordings().inherited(&one.table);
         let key = one.table.primary_key();
         let returned = choices
             .absent
@@ -176,7 +180,7 @@ impl<'a> Planner<'a> {
     fn exclusions(&self, one: &Selected, recording: &Recording) -> Vec<String> {
         let table = &one.table;
         let key = table.primary_key();
-        let may_go = |name: &String| {
+        let may_exclude = |name: &String| {
             !recording.copies(name)
                 && !key.contains(name)
                 && !recording::secrets::is_accepted(table, recording, name)
@@ -196,7 +200,7 @@ impl<'a> Planner<'a> {
                     || (suspects.contains(name)
                         || recording.leaked.contains(name)
                         || (self.is_rollup)(table, name))
-                        && may_go(name)
+                        && may_exclude(name)
             };
             let added: Vec<_> = columns
                 .iter()

@@ -7,7 +7,7 @@ use crate::engines::audit::log::options::{
     COMPACT_SEALS, ON_HOLD, OPTIONS, refusal_of_compact_seals,
 };
 use crate::engines::audit::log::{LANES, Log, table_name};
-use crate::engines::audit::recording::setup::{self, READY_MADE};
+use crate::engines::audit::recording::setup::{self, DEFAULT_LOG};
 use crate::engines::audit::spec::Recording;
 use crate::error::{self, audit as errors};
 use crate::pg::catalog::{self, lookup};
@@ -21,17 +21,17 @@ const MAY_WRITE: &str = "
 SELECT true FROM pg_class WHERE oid = $1 AND has_any_column_privilege($2, oid, 'INSERT') AND has_schema_privilege($2, relnamespace, 'USAGE')";
 
 /// Checks whether the table's owner may write entries.
-pub fn takes(log: Oid, table: &Table) -> bool {
+pub fn is_writable_for(log: Oid, table: &Table) -> bool {
     Snapshot::Latest.run(|| query::is_true(MAY_WRITE, &[log.into(), table.owner.into()]))
 }
 
-fn home(schema: &str) -> String {
+fn log_schema(schema: &str) -> String {
     settings::side_schema().unwrap_or(format!("{schema}_audit"))
 }
 
 /// Returns the table that has the name of a new log.
 pub fn default(schema: &str) -> Option<Oid> {
-    catalog::find(&home(schema), READY_MADE)
+    catalog::find(&log_schema(schema), DEFAULT_LOG)
 }
 
 /// Returns the logs that the caller's tables in the schema use. A module's log has readers of its own, and does not count.
@@ -80,14 +80,14 @@ pub fn create(tables: &[&Table]) -> Option<Oid> {
         (owned, table.owner == catalog::current_user())
     };
     let table = tables.iter().max_by_key(share)?;
-    let home = home(&table.name.schema);
-    if home.len() >= NAMEDATALEN as usize {
-        error::raise(errors::long_log_schema(&home));
+    let log_schema = log_schema(&table.name.schema);
+    if log_schema.len() >= NAMEDATALEN as usize {
+        error::raise(errors::long_log_schema(&log_schema));
     }
-    let schema = with_settings(&[(c"community_core.side_schema", &home)], || {
+    let schema = with_settings(&[(c"community_core.side_schema", &log_schema)], || {
         side_tables::schema_for(table)
     });
-    let log = setup::create_ready_made(&schema, table.owner);
+    let log = setup::create_default_log(&schema, table.owner);
     for lanes in OPTIONS.iter().filter(|option| option.name == LANES) {
         lanes.set(log, Some("16"));
     }

@@ -9,7 +9,7 @@ use crate::pg::query::{self, Snapshot};
 use crate::state::module_tables;
 
 /// The tables in which migration tools list the migrations that have run.
-const BOOKKEEPING: [&str; 26] = [
+const MIGRATION_TABLES: [&str; 26] = [
     "__diesel_schema_migrations",
     "__drizzle_migrations",
     "__EFMigrationsHistory",
@@ -47,10 +47,10 @@ pub enum SkipReason {
     Module,
     Engine,
     Partition,
-    Heir,
+    InheritanceChild,
     OtherOwner,
     Unlogged,
-    Bookkeeping,
+    MigrationTool,
     NoKey,
     Secret,
     Stopped,
@@ -81,11 +81,11 @@ impl SkipReason {
         } else if !table.is_owned_by_caller() {
             SkipReason::OtherOwner
         } else if table.has_parent_table() {
-            SkipReason::Heir
+            SkipReason::InheritanceChild
         } else if !table.survives_a_crash() {
             SkipReason::Unlogged
-        } else if BOOKKEEPING.contains(&name) {
-            SkipReason::Bookkeeping
+        } else if MIGRATION_TABLES.contains(&name) {
+            SkipReason::MigrationTool
         } else if table.primary_key().is_empty() {
             SkipReason::NoKey
         } else {
@@ -95,7 +95,7 @@ impl SkipReason {
     }
 
     /// Checks whether a recording that such a table has is not the call's to change.
-    pub fn is_foreign(self) -> bool {
+    pub fn is_managed_elsewhere(self) -> bool {
         matches!(self, SkipReason::Module | SkipReason::OtherOwner)
     }
 
@@ -105,10 +105,10 @@ impl SkipReason {
             SkipReason::Module => "belongs to a module",
             SkipReason::Engine => "belongs to an engine",
             SkipReason::Partition => "is a partition, and follows its table",
-            SkipReason::Heir => "inherits from another table",
+            SkipReason::InheritanceChild => "inherits from another table",
             SkipReason::OtherOwner => "has another owner",
             SkipReason::Unlogged => "is unlogged",
-            SkipReason::Bookkeeping => "belongs to a migration tool",
+            SkipReason::MigrationTool => "belongs to a migration tool",
             SkipReason::NoKey => "has no primary key",
             SkipReason::Secret => "looks secret",
             SkipReason::Stopped => "was skipped or stopped; name it to record it",

@@ -44,7 +44,7 @@ pub fn follow_renames(mut renamed: Vec<[Table; 2]>) {
         for [former, now] in &renamed {
             let last = names::last_switch(&notes, former).map(|note| &note.event);
             if matches!(last, Some(NoteEvent::RecordingStopped { .. }))
-                && shared_log::takes(log.table, now)
+                && shared_log::is_writable_for(log.table, now)
             {
                 let [former, table] =
                     [former, now].map(|table| TableAlias::present(table).identity);
