@@ -25,11 +25,13 @@ struct FollowedRow {
 impl FollowedRow {
     /// Returns the key that the row had at the end of a period, from the first values that are known after it.
     fn key_at(&self, timeline: &Timeline, former: &FormerKey) -> Option<String> {
-        let mut values = self
-            .live
-            .iter()
-            .flat_map(|row| timeline.columns.translate(row, NOW, former.until))
-            .collect::<Image>();
+        if self.has_gap {
+            return None;
+        }
+        let mut values = match &self.live {
+            Some(row) => timeline.columns.translate(row, NOW, former.until),
+            None => Image::new(),
+        };
         for entry in self.entries.iter().rev() {
             match &entry.old {
                 Some(old) => {
@@ -38,7 +40,7 @@ impl FollowedRow {
                 None => values.clear(),
             }
         }
-        key::in_image(&values, &former.columns).filter(|_| !self.has_gap)
+        key::in_image(&values, &former.columns)
     }
 }
 

@@ -165,9 +165,13 @@ pub fn live_rows(
         keys,
         present.map(|column| column.name.clone()).collect(),
     ) {
-        let values = columns
-            .clone()
-            .map(|column| row.get(&column.name).filter(|_| column.at == NOW));
+        let values = columns.clone().map(|column| {
+            if column.at == NOW {
+                row.get(&column.name)
+            } else {
+                None
+            }
+        });
         rows.insert(key, values.map(|json| Some(text(json?))).collect());
     }
     rows
@@ -183,7 +187,7 @@ pub fn erase(logged: &LoggedTable, rows: &BTreeMap<String, BTreeSet<String>>) ->
             .iter()
             .map(|(key, entries)| (personal::record(key), entries.clone()));
         let chosen = ErasureSubjects::Chosen {
-            records: BTreeMap::from_iter(records),
+            records: records.collect(),
             is_of_table: &logged.is_own,
         };
         let erased = erase_subjects(log, &chosen);

@@ -93,11 +93,11 @@ impl LogScan<'_> {
                 let (table, _) = self.0[index];
                 in_scratch_memory(|| {
                     let is_live = live::has_keys(table, &key_columns(table.oid), &open);
-                    ended.extend(
-                        open.into_iter()
-                            .zip(is_live)
-                            .filter_map(|(key, is_live)| (!is_live).then_some(key)),
-                    );
+                    for (key, is_live) in open.into_iter().zip(is_live) {
+                        if !is_live {
+                            ended.push(key);
+                        }
+                    }
                 });
                 visit(index, &ended);
             }

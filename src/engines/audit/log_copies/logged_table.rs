@@ -320,22 +320,27 @@ impl LoggedTable {
         let mut alternatives = vec!["false".to_owned()];
         for ((until, schema), names) in groups {
             let names = Vec::from_iter(names).join(", ");
-            let began = self.layout.time_column().filter(|_| until != NOW);
-            let tests = [
-                self.layout
-                    .find(&[Source::Table])
-                    .map(|column| format!("{column}::text IN ({names})")),
-                self.layout.find(&[Source::Schema]).map(|column| {
-                    format!("({column}::text = {}) IS NOT FALSE", quote_literal(schema))
-                }),
-                began
-                    .map(|_| format!("{} <= '{}'", self.layout.sql("<time>"), note::moment(until))),
-            ];
-            let tests = tests
-                .into_iter()
-                .flatten()
-                .reduce(|all, one| format!("{all} AND {one}"));
-            alternatives.push(tests.unwrap_or("true".to_owned()));
+            let mut tests = Vec::new();
+            if let Some(column) = self.layout.find(&[Source::Table]) {
+                tests.push(format!("{column}::text IN ({names})"));
+            }
+            if let Some(column) = self.layout.find(&[Source::Schema]) {
+                tests.push(format!(
+                    "({column}::text = {}) IS NOT FALSE",
+                    quote_literal(schema)
+                ));
+            }
+            if self.layout.time_column().is_some() && until != NOW {
+                tests.push(format!(
+                    "{} <= '{}'",
+                    self.layout.sql("<time>"),
+                    note::moment(until)
+                ));
+            }
+            if tests.is_empty() {
+                tests.push("true".to_owned());
+            }
+            alternatives.push(tests.join(" AND "));
         }
         format!("({})", alternatives.join(" OR "))
     }

@@ -52,13 +52,11 @@ pub fn keys(wanted: &[EntrySearch], since: Option<TimestampWithTimeZone>) -> Vec
             };
             let has_key =
                 |key: &str| format!("{key} = ANY ({values}) AND ({})", logged.has_values());
-            let test = match one
-                .column
-                .as_ref()
-                .map(|column| (column, logged.key_field(column)))
-            {
-                Some((column, None)) => logged.has_value(column, &values),
-                Some((_, Some(field))) => has_key(&field),
+            let test = match &one.column {
+                Some(column) => match logged.key_field(column) {
+                    Some(field) => has_key(&field),
+                    None => logged.has_value(column, &values),
+                },
                 None => has_key(&key),
             };
             let scan = scans

@@ -55,7 +55,8 @@ impl ColumnName {
                 _ => (),
             }
         }
-        self.find().map(|_| self)
+        self.find()?;
+        Some(self)
     }
 
     fn is_in(&self, table: &TableIdentity) -> bool {

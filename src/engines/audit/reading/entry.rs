@@ -34,8 +34,11 @@ impl EntryOrigin {
     pub fn among<'a>(&self, aliases: &'a [TableAlias]) -> Option<&'a TableAlias> {
         aliases.iter().find(|alias| {
             let known = &alias.identity;
-            self.table.iter().all(|name| *name == known.name)
-                && self.schema.iter().all(|schema| *schema == known.schema)
+            self.table.as_ref().is_none_or(|name| *name == known.name)
+                && self
+                    .schema
+                    .as_ref()
+                    .is_none_or(|schema| *schema == known.schema)
                 && self.time <= Some(alias.until)
         })
     }
@@ -74,7 +77,7 @@ impl<I> LogEntry<I> {
         let time = microseconds(row, 2);
         let origin = EntryOrigin {
             time,
-            start: time.filter(|_| layout.is_dated_by_start),
+            start: if layout.is_dated_by_start { time } else { None },
             actor: row.text(4),
             word: row.text(5).map(|word| word.trim_end().to_owned()),
             transaction: row.text(6),

@@ -24,7 +24,9 @@ pub fn parse(text: &str) -> Option<Image> {
 
 /// Returns the length of the key or value with which the text begins.
 fn length(text: &str) -> Option<usize> {
-    let (mut depth, mut is_string, mut is_escaped) = (0_usize, false, false);
+    let mut depth = 0_usize;
+    let mut is_string = false;
+    let mut is_escaped = false;
     text.bytes().position(|byte| {
         match byte {
             _ if is_escaped => is_escaped = false,
@@ -45,7 +47,7 @@ pub fn json(image: &Image) -> String {
     let pairs = image
         .iter()
         .map(|(name, value)| format!("{}:{value}", argument::write(name)));
-    format!("{{{}}}", Vec::from_iter(pairs).join(","))
+    format!("{{{}}}", pairs.collect::<Vec<_>>().join(","))
 }
 
 /// Returns a JSON value as the operator `->>` does.

@@ -111,7 +111,8 @@ impl KeyReader {
             pg_sys::INT4OID => text.parse::<i32>().ok()?.into(),
             pg_sys::INT8OID => text.parse().ok()?,
             pg_sys::UUIDOID => {
-                let id = claims::uuid(text).map(|_| text.to_ascii_lowercase())?;
+                claims::uuid(text)?;
+                let id = text.to_ascii_lowercase();
                 return Some((id.clone(), id.into()));
             }
             pg_sys::TEXTOID if text.len() <= HASH_LENGTH as usize => {
@@ -155,7 +156,8 @@ impl KeyReader {
 /// it is long, and its values.
 fn conversion(columns: &[Column]) -> String {
     let value = |(number, column): (usize, &Column)| {
-        let (text, base) = (format!("$1[{number}]"), catalog::base_type(column.type_oid));
+        let text = format!("$1[{number}]");
+        let base = catalog::base_type(column.type_oid);
         let stored = format!(
             "{text}::{}",
             catalog::type_name(column.type_oid, column.type_mod)
@@ -195,14 +197,16 @@ pub fn in_image(values: &image::Image, columns: &[String]) -> Option<String> {
             .map(String::as_str)
             .filter(|json| *json != "null")
     });
-    let parts = Option::<Vec<_>>::from_iter(parts)?;
+    let parts = parts.collect::<Option<Vec<_>>>()?;
     (!parts.is_empty()).then(|| text_of(&parts))
 }
 
 /// Returns the texts that entries can have for an actor. A recording writes a uuid in lower case.
 pub fn actor_spellings(actor: &str) -> Vec<String> {
     let mut texts = vec![actor.to_owned()];
-    texts.extend(claims::uuid(actor).map(|_| actor.to_ascii_lowercase()));
+    if claims::uuid(actor).is_some() {
+        texts.push(actor.to_ascii_lowercase());
+    }
     texts.dedup();
     texts
 }

@@ -155,7 +155,9 @@ fn all_tables(log: &Log, notes: &Rc<[Note]>) -> Vec<Rc<ListedTable>> {
     let oids = HashSet::<Oid>::from_iter(recorded.iter().map(|(oid, _)| *oid));
     let mut tables = Vec::new();
     for (oid, recording) in recorded {
-        tables.extend(Table::of(oid).map(|table| ListedTable::new(table, Some(recording), notes)));
+        if let Some(table) = Table::of(oid) {
+            tables.push(ListedTable::new(table, Some(recording), notes));
+        }
     }
     for table in names::noted_tables(notes) {
         if !oids.contains(&table.oid) {

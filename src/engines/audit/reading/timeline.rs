@@ -173,9 +173,9 @@ impl Timeline {
         let mut started_key = None;
         for note in notes.iter().rev() {
             let changes_own_names = trail.step_back(note);
-            timeline
-                .former_keys
-                .extend(ended_key(note, &trail, &mut started_key));
+            if let Some(key) = ended_key(note, &trail, &mut started_key) {
+                timeline.former_keys.push(key);
+            }
             let earliest = &trail.earliest;
             let is_own = |table: &TableIdentity| trail.has(table);
             timeline.notes.push((note.at, note.began));
@@ -279,12 +279,15 @@ impl Timeline {
                     columns,
                     ..
                 } if is_own(table) => {
-                    let (at, began, is_followed) = (note.at, note.began, columns.is_some());
-                    let migration =
-                        columns
-                            .clone()
-                            .map(|change| ColumnMigration { at, began, change });
-                    timeline.columns.0.extend(migration);
+                    let at = note.at;
+                    let is_followed = columns.is_some();
+                    if let Some(change) = columns {
+                        timeline.columns.0.push(ColumnMigration {
+                            at,
+                            began: note.began,
+                            change: change.clone(),
+                        });
+                    }
                     if !is_followed && matches!(cause, GapCause::ColumnsChanged) {
                         timeline.columns_since.get_or_insert(at);
                     }

@@ -313,7 +313,9 @@ fn personal(recording: &Recording, people: &PersonColumns, log: &Log) -> Vec<Str
     }
     for image in erasable.iter().filter(is_image) {
         personal.extend(people.owners.iter().map(|key| format!("{image}.{key}")));
-        personal.extend((!people.owners.is_empty()).then(|| image.clone()));
+        if !people.owners.is_empty() {
+            personal.push(image.clone());
+        }
         personal.extend(people.others.iter().map(|key| format!("{image}.{key}")));
     }
     personal

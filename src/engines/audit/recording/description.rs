@@ -100,7 +100,8 @@ impl TableDescription {
             };
             gap::write_note(&target, recording, event, "the option record was set");
         }
-        let (gaps, column_changes) = (self.gaps(before, rewritten), self.column_changes(before));
+        let gaps = self.gaps(before, rewritten);
+        let column_changes = self.column_changes(before);
         let cause = gaps.first().map(|(cause, _)| *cause);
         let columns = (!column_changes.is_empty()).then(|| ColumnChange {
             before: before.names(),
@@ -174,7 +175,8 @@ impl TableDescription {
     fn conversions(&self, before: &Self, rewritten: &[String]) -> BTreeMap<i16, String> {
         let mut conversions = BTreeMap::new();
         for former in &before.columns {
-            let (Some(now), name) = (self.column(former.number), &former.name) else {
+            let name = &former.name;
+            let Some(now) = self.column(former.number) else {
                 continue;
             };
             if keeps_labels(former, now) && !rewritten.contains(name) {

@@ -68,9 +68,11 @@ pub fn arguments(
     has_non_uuid_actors: bool,
 ) -> [DatumWithOid<'static>; ARGUMENTS] {
     let mut buffer = [0; 36];
-    let subject = (has_non_uuid_actors && user.is_none())
-        .then(claims::subject)
-        .flatten();
+    let subject = if has_non_uuid_actors && user.is_none() {
+        claims::subject()
+    } else {
+        None
+    };
     let text = match user {
         Some(user) => Some(
             &*uuid::Uuid::from_bytes(*user.as_bytes())
@@ -100,8 +102,10 @@ impl EntrySql {
     ) -> EntrySql {
         let mapped = |field: InsertColumn| {
             let source = recording.mapping.get(&field.name)?.clone();
-            (!(matches!(source, Source::Default(_)) && field.has_default))
-                .then_some((field, source))
+            if matches!(source, Source::Default(_)) && field.has_default {
+                return None;
+            }
+            Some((field, source))
         };
         let fields = mapping::fields(log);
         let is_bulk_ids = |field: &&InsertColumn| {
@@ -189,18 +193,19 @@ impl EntrySql {
             Input::Value(_, place) => format!("r.{} AS p{number}", self.columns[*place].quoted),
             Input::Image(..) => format!("NULL::jsonb AS p{number}"),
         });
-        let (name, inputs) = (
-            ROWS.to_string_lossy(),
-            inputs.collect::<Vec<_>>().join(", "),
-        );
+        let name = ROWS.to_string_lossy();
+        let inputs = inputs.collect::<Vec<_>>().join(", ");
         format!("WITH {name} AS MATERIALIZED (SELECT {inputs} FROM ONLY {table} r)")
     }
 
     /// Returns the INSERT that combines up to `portion` rows into one entry, with arrays of images.
     pub fn insert_bulk(&self, variant: InsertVariant, portion: i64) -> String {
-        let (mut values, mut of_rows, mut groups) = (Vec::new(), String::new(), String::new());
+        let mut values = Vec::new();
+        let mut of_rows = String::new();
+        let mut groups = String::new();
         for (field, source) in &self.fields {
-            let (column, value) = (quote_ident(&field.name), self.value(field, source, variant));
+            let column = quote_ident(&field.name);
+            let value = self.value(field, source, variant);
             if value == NULL || source.is_key() {
                 values.push(NULL.to_owned());
             } else if source.is_image() {
@@ -286,16 +291,16 @@ impl EntrySql {
     fn column(&self, row: &str, name: &str, into: &InsertColumn) -> Option<String> {
         let column = self.columns.iter().find(|column| column.name == name)?;
         let value = format!("{row}.{}", column.quoted);
-        let most = into.greatest_number().filter(|_| into.is_nullable);
-        Some(
-            match most.filter(|most| Some(*most) < column.greatest_number) {
-                Some(most) => format!(
-                    "CASE WHEN {value} BETWEEN {} AND {most} THEN {value} END",
-                    -most - 1
-                ),
-                None => value,
-            },
-        )
+        if let Some(most) = into.greatest_number()
+            && into.is_nullable
+            && Some(most) < column.greatest_number
+        {
+            return Some(format!(
+                "CASE WHEN {value} BETWEEN {} AND {most} THEN {value} END",
+                -most - 1
+            ));
+        }
+        Some(value)
     }
 
     /// Returns SQL for the primary key of a row. A key of several columns is a JSON array.
@@ -347,7 +352,7 @@ impl EntrySql {
             });
             format!(
                 "(SELECT {}) {}",
-                Vec::from_iter(inputs).join(", "),
+                inputs.collect::<Vec<_>>().join(", "),
                 alias(side)
             )
         });
@@ -375,12 +380,14 @@ impl EntrySql {
             .zip(&self.fields)
             .map(|(value, (field, _))| format!("({value})::{}", field.type_name));
         let values = values.chain(bulk_ids.map(str::to_owned));
-        columns.extend(bulk_ids.map(|_| BULK_IDS.to_owned()));
+        if bulk_ids.is_some() {
+            columns.push(BULK_IDS.to_owned());
+        }
         format!(
             "INSERT INTO {} ({}) SELECT {}",
             self.log,
             columns.join(", "),
-            Vec::from_iter(values).join(", ")
+            values.collect::<Vec<_>>().join(", ")
         )
     }
 }
@@ -437,8 +444,12 @@ fn inputs(
         }
     }
     for source in recording.mapping.values() {
-        let image = side_of(source, operation).map(|side| Input::Image(side, source.clone()));
-        inputs.extend(image.filter(|image| !inputs.contains(image)));
+        if let Some(side) = side_of(source, operation) {
+            let image = Input::Image(side, source.clone());
+            if !inputs.contains(&image) {
+                inputs.push(image);
+            }
+        }
     }
     inputs
 }

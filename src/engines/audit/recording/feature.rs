@@ -140,12 +140,16 @@ impl FeatureHooks for Recording {
                 text_array(&excluded)
             ));
         }
-        let erasable = self.erasable.then_some(", erasable => true");
+        let erasable = if self.erasable {
+            ", erasable => true"
+        } else {
+            ""
+        };
         let mut call = format!(
             "audit_changes({target}, {log}, {}, exclude => {}{})",
             document(&self.mapping),
             text_array(&excluded),
-            erasable.unwrap_or_default()
+            erasable
         );
         if self.changes_only {
             call += &format!("; SELECT community_core.set_option({target}, 'record', 'changes')");

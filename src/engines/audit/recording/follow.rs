@@ -7,9 +7,9 @@ use crate::attachment::feature::DdlChange;
 use crate::attachment::partitions::is_empty;
 use crate::attachment::store;
 use crate::attachment::table::Table;
+use crate::engines::audit::log::Log;
 use crate::engines::audit::log::note::{GapCause, NoteEvent, TableIdentity};
 use crate::engines::audit::log::sealing::seal;
-use crate::engines::audit::log::{Log, OpenLog};
 use crate::engines::audit::spec::Recording;
 use crate::error;
 use crate::pg::catalog;
@@ -190,7 +190,9 @@ fn write_name_notes(
     }
     let is_renamed = now.has_key_of(&before.description, &[]) && former.key != table.key
         || !former.has_name_of(&table);
-    events.extend(is_renamed.then_some(NoteEvent::TableRenamed { former, table }));
+    if is_renamed {
+        events.push(NoteEvent::TableRenamed { former, table });
+    }
     for event in events {
         match event {
             NoteEvent::PartitionLeft { .. } => gap::write_note(
@@ -201,13 +203,9 @@ fn write_name_notes(
             ),
             // Without this note, the entries under the former name would be lost to the table.
             _ => {
-                let has_past = |log: &OpenLog| log.has_entries() || seal::is_in_use(log);
-                if let Some(log) = super::log_of(relation, found)
-                    .and_then(|log| Log::look_up(log).ok())
-                    .filter(has_past)
-                    .filter(|log| {
-                        gap::may_write_note(log, catalog::owner(relation), &before.identity, found)
-                    })
+                if let Some(Ok(log)) = super::log_of(relation, found).map(Log::look_up)
+                    && (log.has_entries() || seal::is_in_use(&log))
+                    && gap::may_write_note(&log, catalog::owner(relation), &before.identity, found)
                 {
                     seal::write_note(&log, event);
                 }

@@ -110,7 +110,8 @@ impl ImageColumn {
     }
 
     fn hashed_if_large(&self, whole: &str) -> String {
-        let (is_large, hash) = (self.is_large(), self.hash());
+        let is_large = self.is_large();
+        let hash = self.hash();
         format!("CASE WHEN {is_large} THEN {hash} ELSE to_jsonb({whole}) END")
     }
 

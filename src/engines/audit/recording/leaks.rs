@@ -66,9 +66,11 @@ fn search(layout: &EntryLayout, table: &Table, column: Option<&str>) -> bool {
         .map(|name| logged_names(&notes, table, name))
         .unwrap_or_default();
     // Only a number as the key puts the newest entries first.
-    let since = added
-        .filter(|_| log.key_type() == KeyType::Integer)
-        .map(note::moment);
+    let since = if log.key_type() == KeyType::Integer {
+        added.map(note::moment)
+    } else {
+        None
+    };
     let arguments = [
         tables.clone().into(),
         schemas.into(),

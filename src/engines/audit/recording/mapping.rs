@@ -182,7 +182,8 @@ pub fn check(table: &PgRelation, log: &Log, recording: &Recording) {
     if recording.mapping.is_empty() {
         invalid("it fills no column of the log");
     }
-    let (fields, mut key) = (fields(log), TableIdentity::of(table).key);
+    let fields = fields(log);
+    let mut key = TableIdentity::of(table).key;
     if key.iter().any(|column| recording.exclude.contains(column)) {
         key.clear();
     }
@@ -192,9 +193,11 @@ pub fn check(table: &PgRelation, log: &Log, recording: &Recording) {
         };
         check_source(table, recording, &key, field, source);
         match source {
-            Source::Operation => Operation::ON_ROWS
-                .iter()
-                .for_each(|operation| check_constant(log, field, operation.name())),
+            Source::Operation => {
+                for operation in Operation::ON_ROWS {
+                    check_constant(log, field, operation.name());
+                }
+            }
             Source::Table => check_constant(log, field, table.name()),
             _ => (),
         }
@@ -299,7 +302,8 @@ pub fn misfit(
     source: &Source,
     (fits, is_null_at_times): (bool, bool),
 ) -> Option<String> {
-    let (name, type_name) = (&field.name, &field.type_name);
+    let name = &field.name;
+    let type_name = &field.type_name;
     if !fits {
         return Some(format!(
             "column {name} of type {type_name} cannot hold every value of {source}"
@@ -355,17 +359,20 @@ fn length(table: Oid, column: &str) -> Option<usize> {
     {
         (type_oid, type_mod) = (base, base_mod);
     }
-    let length = usize::try_from(type_mod)
+    if ![pg_sys::VARCHAROID, pg_sys::BPCHAROID].contains(&type_oid) {
+        return None;
+    }
+    usize::try_from(type_mod)
         .ok()?
-        .checked_sub(pg_sys::VARHDRSZ);
-    length.filter(|_| [pg_sys::VARCHAROID, pg_sys::BPCHAROID].contains(&type_oid))
+        .checked_sub(pg_sys::VARHDRSZ)
 }
 
 /// Tries a value that every entry of an operation has against the CHECK constraints of its column.
 fn check_constant(log: &Log, field: &InsertColumn, value: &str) {
     let checks = "SELECT pg_get_expr(conbin, conrelid) FROM pg_constraint WHERE conrelid = $1 AND contype = 'c' AND conkey = ARRAY[$2]";
     let number = lookup::column_number(log.table, &field.name);
-    let (name, value) = (quote_ident(&field.name), quote_literal(value));
+    let name = quote_ident(&field.name);
+    let value = quote_literal(value);
     for check in query::values::<String>(checks, &[log.table.into(), number.into()]) {
         let sql = format!(
             "SELECT {check} FROM (SELECT {value}::{} AS {name}) l",

@@ -29,7 +29,10 @@ struct KeyPath {
 impl PersonColumns {
     pub fn of(table: &PgRelation, recording: &Recording, log: &Log) -> PersonColumns {
         let mut people = PersonColumns::default();
-        let accounts = catalog::find("auth", "users").filter(|_| !log.spec.erasable.is_empty());
+        let accounts = catalog::find("auth", "users");
+        if log.spec.erasable.is_empty() {
+            return people;
+        }
         let Some(id) =
             accounts.and_then(|users| Some((users, lookup::column_number(users, "id")?)))
         else {

@@ -164,11 +164,10 @@ impl RowInputs {
         place: usize,
         unfit: impl Fn() -> &'a Vec<String>,
     ) -> Option<StoredJsonb> {
-        let (statement, size) = (self.conversions[place].as_ref()?, row.size(side, place)?);
-        let texts = self.entry_sql.columns[place]
-            .json_type
-            .as_ref()
-            .map(|_| unfit());
+        let statement = self.conversions[place].as_ref()?;
+        let size = row.size(side, place)?;
+        let has_json = self.entry_sql.columns[place].json_type.is_some();
+        let texts = if has_json { Some(unfit()) } else { None };
         let mut short = None;
         let is_geometry = self.entry_sql.columns[place].geometry.is_some();
         if size > LARGE || is_geometry || texts.is_some_and(|texts| !texts.is_empty()) {

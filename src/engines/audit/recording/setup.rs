@@ -117,27 +117,22 @@ pub fn attach(table: Oid, request: RecordingRequest, is_rollup: &leaks::RollupTe
             _ => Vec::new(),
         },
     };
-    let kept = before
-        .as_ref()
-        .filter(|_| log_before == Some(log.table))
-        .map(|before| before.mapping.clone());
-    if let Some(before) = before.clone() {
-        for (column, source) in before.mapping {
-            if matches!(source, Source::Default(_))
-                && log_before == Some(log.table)
-                && log.place(&column).is_some()
-            {
-                recording.mapping.entry(column).or_insert(source);
-            }
+    let is_continued = log_before == Some(log.table);
+    let kept = match &before {
+        Some(before) if is_continued => before.mapping.clone(),
+        _ => Default::default(),
+    };
+    for (column, source) in kept.clone() {
+        if matches!(source, Source::Default(_)) && log.place(&column).is_some() {
+            recording.mapping.entry(column).or_insert(source);
         }
     }
     mapping::check(&relation, &log, &recording);
-    mapping::check_lengths(&relation, &log, &recording, &kept.unwrap_or_default());
+    mapping::check_lengths(&relation, &log, &recording, &kept);
     plan_inserts(&relation, &log, &recording).unwrap_or_else(|reason| mapping::invalid(&reason));
     unpinned::warn(log.table, TableWrite::Insert);
     recording.accepted =
         super::secrets::to_accept(&Table::existing(table), &recording, before.as_ref());
-    let is_continued = log_before == Some(log.table);
     if !is_continued {
         if let Some(before) = &before {
             note_stop(&relation, before, Some(before.privacy()));

@@ -16,7 +16,8 @@ pub struct JsonProbe {
 /// Returns a probe for each recorded column whose type contains `json`.
 pub fn probes(entry_sql: &EntrySql) -> Vec<JsonProbe> {
     let probes = entry_sql.columns.iter().filter_map(|column| {
-        let (name, type_name) = (&column.quoted, column.json_type.as_ref()?);
+        let name = &column.quoted;
+        let type_name = column.json_type.as_ref()?;
         let rows = format!(
             "FROM {} WHERE NOT {}",
             entry_sql.all_rows(),

@@ -80,7 +80,11 @@ pub fn record(request: &TablesRequest, engines: &[&'static Engine]) -> Vec<Table
 }
 
 fn carry_out(table: &Table, step: &TableStep, planner: &Planner) {
-    let log = step.needs_log(table).then(|| planner.log()).flatten();
+    let log = if step.needs_log(table) {
+        planner.log()
+    } else {
+        None
+    };
     let attach = |choices: &Privacy, erasable| {
         let mut exclude = choices.exclude.clone();
         for gone in exclude.extract_if(.., |name| table.column(name).is_none()) {
@@ -99,7 +103,8 @@ fn carry_out(table: &Table, step: &TableStep, planner: &Planner) {
     match (step, log) {
         (TableStep::Start(choices), _) => {
             recording::options::preset_changes_only(table.oid);
-            attach(choices, table.primary_key().first().map(|_| true));
+            let has_key = !table.primary_key().is_empty();
+            attach(choices, if has_key { Some(true) } else { None });
             recording::secrets::warn(table, |_| false);
         }
         (TableStep::Renew(choices), _) => attach(choices, None),
@@ -133,13 +138,16 @@ fn report(
         TableStep::Stop | TableStep::NoteStop => Some(SkipReason::Stopped),
         TableStep::Start(_) | TableStep::Renew(_) => None,
     };
-    let mut notes = Vec::from_iter(reason.map(|reason| reason.note().to_owned()));
+    let mut notes = Vec::new();
+    if let Some(reason) = reason {
+        notes.push(reason.note().to_owned());
+    }
     let mut report = TableReport {
         table: table.name.to_string(),
         ..TableReport::default()
     };
     if let Some(recording) = store::read::<Recording>(table.oid)
-        .filter(|_| reason.is_none_or(SkipReason::is_managed_elsewhere))
+        && reason.is_none_or(SkipReason::is_managed_elsewhere)
     {
         let log = table.name_in_schema(&recording.schema, &recording.log);
         if wanted_log.is_some() && wanted_log != log.find() {
