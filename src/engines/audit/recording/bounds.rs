@@ -1,4 +1,7 @@
-//! Writes the bounds of a partition for a note, so that a reader can tell later which rows lay in it.
+//! Prints a partition's bounds as SQL, to be stored in a note (metadata in an audit log).
+//!
+//! Dropping or truncating the partition `orders_2024` removes rows without logging each one. With
+//! its bounds, `verify_recording` can tell those rows from others that are missing from `orders`.
 
 use super::gap;
 use crate::attachment::store;
@@ -12,7 +15,8 @@ use crate::pg::query::{self, Snapshot};
 use crate::pg::transaction::subtransaction::run_and_roll_back;
 use pgrx::pg_sys::Oid;
 
-/// A restore changes the OID by which a hash partition names its table.
+/// Prints the constraint of partition $1. That of a hash partition contains the OID of its table
+/// ($2), which a restore changes, so the OID is replaced by the literal text `$2`.
 const BOUNDS: &str = "
 SELECT coalesce(replace(pg_get_partition_constraintdef($1), format('satisfies_hash_partition(%L::oid', $2),
                         'satisfies_hash_partition($2'), 'true')";
@@ -20,20 +24,24 @@ SELECT coalesce(replace(pg_get_partition_constraintdef($1), format('satisfies_ha
 const IS_IN_DEFAULT: &str = "
 SELECT true FROM pg_partition_ancestors($1) JOIN pg_partitioned_table ON partdefid = relid";
 
-/// Returns the condition that the rows of a partition meet. In it, `$2` stands for the OID of the recorded table.
+/// Returns the SQL condition that the rows of a partition meet. Whoever runs it must pass the OID
+/// of the audited `table` as `$2`, which a hash partition's condition uses.
 pub fn of(partition: Oid, table: Oid) -> String {
     let read = || {
         Snapshot::Latest.run(|| query::values::<String>(BOUNDS, &[partition.into(), table.into()]))
     };
-    // The rollback releases the locks, which a DROP would otherwise have to upgrade.
+    // Roll back to release the locks that printing the constraint acquires. A DROP of the partition
+    // would otherwise have to upgrade them.
     run_and_roll_back(|| with_settings(&ENTRY_SETTINGS, read)).concat()
 }
 
-/// Seals the bounds of a truncated table, if it is a default partition or lies in one.
+/// Writes a note with the bounds of a truncated table, if it is a default partition or a
+/// subpartition of one. They cannot be read later, because each new partition narrows them.
 pub fn note_truncation(partition: Oid) {
     if !Snapshot::Latest.run(|| query::is_true(IS_IN_DEFAULT, &[partition.into()])) {
         return;
     }
+
     let recorded = |table| Table::of(table).zip(store::read::<Recording>(table));
     if let Some((table, recording)) = lookup::ancestors(partition)
         .into_iter()

@@ -1,5 +1,9 @@
-//! Records a statement's changes to a table in an audit log. One INSERT, run as the table's owner, writes an entry
-//! for each changed row.
+//! Writes a statement's changes to an audit log. One INSERT, run as the audited table's owner, adds
+//! an entry (a row of the log) for each changed row.
+//!
+//! An entry contains images: the row's audited columns as `jsonb`, before and after the change. A
+//! bulk entry has arrays with the images of many rows. Values that are marked as erasable when the
+//! entry is written can later be removed without breaking the log's hash chain.
 
 use super::entry_sql::{EntrySql, InsertVariant, ROWS, arguments};
 use super::mapping;
@@ -32,11 +36,13 @@ use std::cell::{Cell, RefCell};
 use std::ffi::CStr;
 use std::rc::Rc;
 
-/// Above this number of transition rows (old plus new), one entry covers up to 10,000 rows if the log allows it.
+/// A statement with more transition rows (old plus new) writes bulk entries, if the log allows it.
 const BULK_THRESHOLD: i64 = 100_000;
-/// The bytes of images from which such an entry covers fewer rows.
+/// The target size of a bulk entry's array of images. An entry covers 10,000 rows, or fewer if that
+/// many copies of the statement's largest image would exceed this size.
 const BULK_BYTES: usize = 16_000_000;
 
+/// The statements and settings that one audit trigger needs, cached per backend.
 struct Recorder {
     table: Oid,
     owner: Oid,
@@ -47,7 +53,8 @@ struct Recorder {
     direct: Option<DirectEntry>,
     inputs: RowInputs,
     has_non_uuid_actors: bool,
-    /// The erasable parts of this table's entries. Overrides the log's own list.
+    /// The values to mark as erasable in this table's entries. It overrides the list that was
+    /// passed to `create_audit_log`, because each table references people in different columns.
     erasable: Rc<ErasableColumns>,
 }
 
@@ -59,13 +66,15 @@ impl Cacheable for Recorder {
 
 backend_state! {
     static RECORDERS: &'static TriggerCache<Recorder> = TriggerCache::leak();
-    /// The session has had its warning about malformed claims.
+    /// The session has been warned of malformed `request.jwt.claims`, and is not warned again.
     static IS_WARNED: Cell<bool> = const { Cell::new(false) };
-    /// The log that a recorder is currently writing to, and that recorder's `erasable` list.
+    /// While [`record`] inserts entries: the log, and the values to mark as erasable. This passes
+    /// them to the log's own trigger `audit_append`, which does not know the audited table.
     static WRITING: RefCell<Option<(Oid, Rc<ErasableColumns>)>> = const { RefCell::new(None) };
 }
 
-/// Returns the `erasable` list of the recorder that is currently writing to this log, if there is one.
+/// Returns the values to mark as erasable, if an audit trigger is currently inserting into `log`.
+/// Returns `None` for an application's own INSERT into the log.
 pub fn erasable_of(log: Oid) -> Option<Rc<ErasableColumns>> {
     WRITING.with_borrow(|writing| {
         let (table, erasable) = writing.as_ref()?;
@@ -79,11 +88,13 @@ pub fn record(trigger: &PgTrigger, table: &PgRelation, operation: Operation) {
     if rows == 0 && operation != Operation::Truncate {
         return;
     }
+
     let recorder = RECORDERS.with(|recorders| {
         recorders.get(trigger.trigger().tgoid, || {
             Recorder::new(trigger, table, operation)
         })
     });
+
     let user = claims::user();
     if user.is_none()
         && !IS_WARNED.get()
@@ -93,6 +104,7 @@ pub fn record(trigger: &PgTrigger, table: &PgRelation, operation: Operation) {
         IS_WARNED.set(true);
         error::audit::malformed_claims(&catalog::qualified_name(table)).report(PgLogLevel::WARNING);
     }
+
     let before = WRITING.replace(Some((recorder.log, recorder.erasable.clone())));
     let _restore = scopeguard::guard(before, |before| WRITING.set(before));
     let write = || {
@@ -103,8 +115,10 @@ pub fn record(trigger: &PgTrigger, table: &PgRelation, operation: Operation) {
     if operation != Operation::Truncate {
         return write();
     }
+
     super::bounds::note_truncation(table.oid());
-    // The entry of a TRUNCATE names no row, which the log's constraints may refuse.
+    // A TRUNCATE entry has no key or images, so it may violate a constraint such as
+    // `record_id NOT NULL`. Record the TRUNCATE as a note (metadata in the hash chain) instead.
     match attempt(write) {
         Ok(()) => (),
         Err(failure) if is_about_values(&failure) => {
@@ -128,13 +142,15 @@ impl Recorder {
         user: Option<pgrx::Uuid>,
     ) {
         let entry_sql = &self.inputs.entry_sql;
-        // Rows that a policy deletes by a cascade are removed, too.
+        // The log must not copy values that a retention policy removes. That applies to an UPDATE
+        // of the policy's table, and to a DELETE from any table, which may be its cascade.
         let is_retention = retention_write::table().is_some_and(|table| {
             operation == Operation::Delete || operation == Operation::Update && table == self.table
         });
         if !is_retention && rows == transition_rows_per_change(operation) {
             return self.write_one(trigger, user);
         }
+
         let variant = InsertVariant {
             is_single_row: operation == Operation::Truncate,
             is_retention,
@@ -148,6 +164,7 @@ impl Recorder {
             if changed.count() == 0 && !variant.is_single_row {
                 return;
             }
+
             with_settings(&[SAFE_SEARCH_PATH], || {
                 query::connect(|connection| {
                     changed.register(connection, ROWS);
@@ -166,7 +183,8 @@ impl Recorder {
         });
     }
 
-    /// Records a single row, with an INSERT that starts faster.
+    /// Logs a statement that changed one row. The row's values are passed as parameters, which is
+    /// cheaper than passing a relation. A simple log is written without starting an executor.
     fn write_one(&self, trigger: &PgTrigger, user: Option<pgrx::Uuid>) {
         self.inputs.each(trigger, false, |of_row, _| {
             let shared = arguments(user, self.has_non_uuid_actors);
@@ -184,7 +202,9 @@ impl Recorder {
         let name = catalog::qualified_name(table);
         let texts = trigger.extra_args().unwrap_or_default();
         let recording: Recording = argument::read("audit_record", &name, &texts);
-        // The column may have been renamed, and its values would be sealed under the new name.
+
+        // Fail if an excluded column is missing. It may have been renamed while the event triggers
+        // were disabled, and its values would then be logged under the new name.
         if let Some(missing) = recording
             .exclude
             .iter()
@@ -201,10 +221,12 @@ impl Recorder {
                 &recording.dropped_key.join(", "),
             ));
         }
+
         let log = super::log_of(table, &recording)
             .unwrap_or_else(|| error::raise(error::audit::not_a_log(&recording.log)));
         let log = Log::open(log);
         key_sequence::advance_unused(&log);
+
         let people = PersonColumns::of(table, &recording, &log);
         let entry_sql = EntrySql::new(table, &recording, &people.owners, &log, operation);
         let inputs = RowInputs::new(table, entry_sql, &recording);
@@ -214,6 +236,7 @@ impl Recorder {
             is_single_row: true,
             is_retention: false,
         });
+
         Recorder {
             table: table.oid(),
             owner: catalog::owner(table),
@@ -229,13 +252,13 @@ impl Recorder {
     }
 }
 
-/// Returns the number of transition rows that one changed row has.
 fn transition_rows_per_change(operation: Operation) -> i64 {
     1 + i64::from(operation == Operation::Update)
 }
 
-/// Returns the settings that make a row convert to the same jsonb in every session. Each setting slows every
-/// statement, so a table with only common column types skips `TEXT_SETTINGS`. It needs the safe search path only for SQL.
+/// Returns the settings that make a row convert to the same `jsonb` in every session. Each setting
+/// slows every statement, so a table with only common column types gets only `DateStyle` and
+/// `TimeZone`. Code that runs SQL must therefore pin the search path itself.
 fn settings(table: &PgRelation) -> Vec<(&'static CStr, &'static str)> {
     const COMMON: [Oid; 20] = [
         pg_sys::BOOLOID,
@@ -259,6 +282,7 @@ fn settings(table: &PgRelation) -> Vec<(&'static CStr, &'static str)> {
         pg_sys::TIMESTAMPOID,
         pg_sys::TIMESTAMPTZOID,
     ];
+
     if columns::all(table.oid())
         .iter()
         .all(|column| COMMON.contains(&column.type_oid))
@@ -277,6 +301,7 @@ fn erasable(recording: &Recording, people: &PersonColumns, log: &Log) -> Erasabl
     if !recording.erasable {
         return erasable;
     }
+
     for field in mapping::fields(log) {
         let Some(source) = recording.mapping.get(&field.name) else {
             continue;
@@ -291,8 +316,9 @@ fn erasable(recording: &Recording, people: &PersonColumns, log: &Log) -> Erasabl
     erasable
 }
 
-/// Returns the log columns and jsonb keys (`column.key`) that hold personal data in this table's entries.
-/// If a row belongs to a person, its whole jsonb image is personal. Otherwise only the people's ids in it are.
+/// Returns the log columns and `jsonb` keys (such as `new_data.user_id`) that hold personal data in
+/// this table's entries. If a row belongs to a person, its whole image is personal. Otherwise only
+/// the people's ids in it are.
 fn personal(recording: &Recording, people: &PersonColumns, log: &Log) -> Vec<String> {
     let is_image = |column: &&String| {
         let source = recording.mapping.get(*column);
@@ -304,13 +330,16 @@ fn personal(recording: &Recording, people: &PersonColumns, log: &Log) -> Vec<Str
         .filter(|column| !is_image(column))
         .cloned()
         .collect();
-    // An actor that is no uuid names a person only at the start of the list.
+
+    // A text or integer column is read as a person's id only if it is first in the list of personal
+    // columns. So move an actor column that is not a uuid to the front.
     let actor = recording
         .column_of(&[Source::User])
         .filter(|actor| log.kind(actor) != Some(ValueFormat::Uuid));
     if let Some(place) = personal.iter().position(|column| Some(column) == actor) {
         personal.rotate_left(place);
     }
+
     for image in erasable.iter().filter(is_image) {
         personal.extend(people.owners.iter().map(|key| format!("{image}.{key}")));
         if !people.owners.is_empty() {

@@ -1,4 +1,11 @@
-//! Describes what the entries of a recorded table hold, and seals a note when two descriptions differ.
+//! Compares an audited table before and after a migration, and tells its audit log what changed.
+//!
+//! The log's entries (its rows) store each changed row as `jsonb`, keyed by column name. After
+//! `ALTER TABLE orders RENAME total TO amount`, older entries still say `total`. So this file
+//! writes a note (metadata in the log), from which history and undo learn the new name.
+//!
+//! The table's recording is its audit triggers with their configuration. Its mapping gives the
+//! source of each log column's value.
 
 use super::gap;
 use crate::attachment::store;
@@ -16,22 +23,27 @@ use pgrx::pg_sys::{self, Oid};
 use std::collections::{BTreeMap, BTreeSet};
 
 pub struct TableDescription {
-    /// The recorded columns.
+    /// The audited columns, which are those that are neither excluded nor virtual.
     columns: Vec<Column>,
-    /// The labels and fields of the types within each column, by its number.
+    /// The enum labels and composite fields in each column's type, with the column's number.
+    /// Renaming one changes how existing rows print as `jsonb`.
     nested: BTreeSet<(i16, types::NestedFact)>,
-    /// The numbers of all columns, the excluded ones too.
+    /// The numbers of all columns, including excluded ones. They distinguish a column that was
+    /// excluded from one that was dropped.
     numbers: Vec<i16>,
-    /// The numbers and names of the columns by which entries name their rows.
+    /// The numbers and names of the key columns by which entries identify their rows.
     pub key: Vec<(i16, String)>,
-    /// It names a copied column by its number, and lacks the defaults that the recording has taken over.
+    /// The mapping, normalized so that harmless changes compare equal: `row.<column>` has the
+    /// column's number instead of its name, and `default.<text>` sources are omitted.
     mapping: Mapping,
     changes_only: bool,
-    /// The parents and children by INHERITS. A statement that names one of them passes the table's triggers by.
+    /// The direct parents and children by INHERITS. A statement on one of them can change the rows
+    /// that this table shows, without firing its statement triggers.
     relatives: Vec<Oid>,
 }
 
-/// Runs `work`, which changes the argument of a table's recording, and seals a note of what that changes in its entries.
+/// Runs `work`, which replaces a table's audit triggers, and writes notes on what the new
+/// configuration changes, such as a newly excluded column. The replacement itself gets no note.
 pub fn with_change_notes(table: Oid, work: impl FnOnce()) {
     let read = || store::read::<Recording>(table);
     let before = read().map(|recording| TableDescription::of(table, &recording));
@@ -43,8 +55,9 @@ pub fn with_change_notes(table: Oid, work: impl FnOnce()) {
 
 impl TableDescription {
     pub fn of(table: Oid, recording: &Recording) -> TableDescription {
-        // The lock keeps a migration away.
+        // Lock the table, so that no concurrent ALTER TABLE changes its columns between the reads.
         let _open = catalog::open(table);
+
         let numbered = |(field, source): (&String, &Source)| match source {
             Source::Default(_) => None,
             Source::Row(name) => {
@@ -59,6 +72,7 @@ impl TableDescription {
             let facts = types::nested_facts(column.type_oid, |field| field.name.clone());
             facts.into_iter().map(move |fact| (number, fact))
         };
+
         Snapshot::Latest.run(|| TableDescription {
             columns: recording.image_columns(table),
             nested: all.iter().flat_map(facts).collect(),
@@ -73,7 +87,8 @@ impl TableDescription {
         })
     }
 
-    /// Seals how this description differs from an earlier one. A statement has computed the columns `rewritten` anew.
+    /// Writes notes on how this description differs from `before`. `rewritten` lists the columns
+    /// whose values the statement recomputed, as in `ALTER total TYPE int USING total * 100`.
     pub fn write_notes(
         &self,
         table: Oid,
@@ -82,7 +97,9 @@ impl TableDescription {
         rewritten: &[String],
     ) {
         let target = Table::existing(table);
-        // This note comes first, so that it names the columns as the entries before it do.
+
+        // The note on a replaced primary key lists the old key's columns by their old names, so it
+        // must precede the note on renamed or dropped columns.
         if !before.key.is_empty() && !self.has_key_of(before, rewritten) {
             let mut table = gap::identity(&target);
             table.key = before.key.iter().map(|(_, name)| name.clone()).collect();
@@ -93,6 +110,7 @@ impl TableDescription {
             };
             gap::write_note(&target, recording, event, "the primary key was changed");
         }
+
         if self.changes_only != before.changes_only {
             let event = NoteEvent::RecordSwitched {
                 table: gap::identity(&target),
@@ -100,6 +118,7 @@ impl TableDescription {
             };
             gap::write_note(&target, recording, event, "the option record was set");
         }
+
         let gaps = self.gaps(before, rewritten);
         let column_changes = self.column_changes(before);
         let cause = gaps.first().map(|(cause, _)| *cause);
@@ -108,6 +127,9 @@ impl TableDescription {
             after: self.names(),
             fills: self.fills(table, before),
         });
+
+        // List the converted columns only if nothing else invalidates the older entries, and none
+        // is in the key. Readers then still trust the older values of all other columns.
         let converted: Vec<_> = self.conversions(before, rewritten).into_keys().collect();
         let is_key = |number| {
             self.key
@@ -120,6 +142,7 @@ impl TableDescription {
         } else {
             Vec::new()
         };
+
         let details = gaps
             .into_iter()
             .map(|(_, detail)| detail)
@@ -138,7 +161,8 @@ impl TableDescription {
         }
     }
 
-    /// Checks whether each row has kept its key, under whichever names.
+    /// Checks whether each row has kept its key: the key has the same columns in the same order as
+    /// `before`, possibly renamed, and the statement has not recomputed (`rewritten`) any of them.
     pub fn has_key_of(&self, before: &Self, rewritten: &[String]) -> bool {
         let [now, former] = [self, before].map(|one| one.key.iter().map(|(number, _)| number));
         now.eq(former) && !self.key.iter().any(|(_, name)| rewritten.contains(name))
@@ -153,7 +177,8 @@ impl TableDescription {
         self.columns.iter().map(named).collect()
     }
 
-    /// Returns the changes after which earlier entries no longer lead to the rows.
+    /// Returns the changes after which older entries may not match the table's rows, each with a
+    /// message: a new mapping, converted values, or a change of inheritance.
     fn gaps(&self, before: &Self, rewritten: &[String]) -> Vec<(GapCause, String)> {
         let mut gaps = Vec::new();
         if self.mapping != before.mapping {
@@ -171,7 +196,8 @@ impl TableDescription {
         gaps
     }
 
-    /// Says for the number of each converted column what happened to its values.
+    /// Returns a message, by column number, for each audited column whose existing values may now
+    /// print differently as `jsonb`, as after a change from `integer` to `text`.
     fn conversions(&self, before: &Self, rewritten: &[String]) -> BTreeMap<i16, String> {
         let mut conversions = BTreeMap::new();
         for former in &before.columns {
@@ -182,6 +208,7 @@ impl TableDescription {
             if keeps_labels(former, now) && !rewritten.contains(name) {
                 continue;
             }
+
             let mut lost = before.nested.difference(&self.nested);
             let detail = if rewritten.contains(name) || !keeps_values(former, now) {
                 format!("the values of column {name} were converted")
@@ -195,7 +222,7 @@ impl TableDescription {
         conversions
     }
 
-    /// Says which columns have another name, have left the entries, or have joined them.
+    /// Returns a message for each audited column that was renamed, dropped, excluded or added.
     fn column_changes(&self, before: &Self) -> Vec<String> {
         let of_former = |Column { name, number, .. }: &Column| match self.column(*number) {
             None if self.numbers.contains(number) => Some(format!("column {name} was excluded")),
@@ -211,6 +238,8 @@ impl TableDescription {
             .collect()
     }
 
+    /// Returns the JSON value that existing rows got in each added column. A column is omitted if
+    /// its value cannot be read from the catalog, as with a volatile default.
     fn fills(&self, table: Oid, before: &Self) -> BTreeMap<String, String> {
         let fill = |column: &Column| {
             let value = defaults::added_json(table, &column.name)?;
@@ -224,16 +253,19 @@ impl TableDescription {
     }
 }
 
-/// Checks whether each value has the same image in its new type, as in another integer type or a longer string.
+/// Checks whether a type change is known to leave each value's `jsonb` unchanged, as from `integer`
+/// to `bigint`, or to a longer `varchar`.
 fn keeps_values(former: &Column, now: &Column) -> bool {
     let [(from, from_limit), (to, to_limit)] =
         [former, now].map(|column| column_value::base_type(column.type_oid, column.type_mod));
     let are_among = |types: &[Oid]| types.contains(&from) && types.contains(&to);
     let is_longer = to_limit < 0 || (0..=to_limit).contains(&from_limit);
-    // The modifier of a numeric has the precision in its upper half, and the scale in its lower.
+    // Extract the scale from a `numeric` type modifier, whose lower 16 bits hold it. Another scale
+    // changes the `jsonb`, as from 1.5 to 1.50.
     let scale = |limit: i32| (limit - pg_sys::VARHDRSZ as i32) & 0xffff;
     let has_scale = |former: i32| to_limit < 0 || scale(to_limit) == former;
     let integers = [pg_sys::INT2OID, pg_sys::INT4OID, pg_sys::INT8OID];
+
     match from {
         _ if (from, from_limit) == (to, to_limit) => true,
         _ if integers.contains(&from) => {
@@ -258,7 +290,8 @@ fn keeps_values(former: &Column, now: &Column) -> bool {
     }
 }
 
-/// Checks whether a cast keeps each row's label: between two enums as in Prisma, or between an enum and a string as in Drizzle.
+/// Checks whether a type change preserves the text of each enum value: from one enum to another, as
+/// in Prisma's migrations, or between an enum and a long enough string, as in Drizzle's.
 fn keeps_labels(former: &Column, now: &Column) -> bool {
     let [(from, _), (to, limit)] =
         [former, now].map(|column| column_value::base_type(column.type_oid, column.type_mod));

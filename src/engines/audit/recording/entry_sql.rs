@@ -1,4 +1,16 @@
-//! Builds the INSERT that writes audit entries from the inputs of each changed row.
+//! Builds the INSERT that writes an entry (a row of an audit log) for each changed row of a table.
+//!
+//! The mapping gives each log column a [`Source`], such as `key` for `record_id`. Values that
+//! differ per row are the INSERT's inputs: key columns, columns that the log copies, and images
+//! (the row's audited columns as `jsonb`). For a DELETE from `orders`, the INSERT is roughly:
+//!
+//! ```sql
+//! INSERT INTO audit_log (table_name, record_id, actor_id, old_data)
+//! SELECT 'orders', o.id, $2, o."audit old"
+//! FROM changed_rows c, LATERAL (SELECT c.p1 AS id, c.p2 AS "audit old") o
+//! ```
+//!
+//! A very large statement writes bulk entries instead, each with arrays of many rows' images.
 
 use super::images::{self, ImageColumn};
 use super::mapping::{self, InsertColumn};
@@ -16,9 +28,11 @@ use pgrx::datum::DatumWithOid;
 use pgrx::{PgRelation, pg_sys};
 use std::ffi::CStr;
 
-/// The bytes of a key that fit into a B-tree entry beside a table's name. An indexed column gets the hash of a longer one.
+/// The longest key, in bytes, that is stored unchanged in an indexed text column of the log. A
+/// longer one is stored as its hash, because it might not fit into a B-tree beside the table name.
 const LONG_KEY: usize = 2_500;
-/// The characters of a hashed key. A `varchar(n)` that holds them gets the hash of a key that it would cut.
+/// The length of a hashed key: `sha256:` and 64 hex digits. A `varchar(n)` log column of at least
+/// this length stores the hash of a key that it would otherwise truncate.
 pub const HASH_LENGTH: i32 = 71;
 /// The column of a log that lists the keys in a bulk entry, so that an index finds the entry.
 pub const BULK_IDS: &str = "bulk_record_ids";
@@ -27,42 +41,46 @@ const ARGUMENTS: usize = 5;
 /// The name under which an INSERT reads the inputs of several rows.
 pub const ROWS: &CStr = c"changed_rows";
 
-/// The special cases that a generated INSERT handles.
 #[derive(Clone, Copy, Default)]
 pub struct InsertVariant {
-    /// A single changed row, whose inputs are further arguments.
+    /// The INSERT writes one entry, and gets its inputs as `$6`, `$7` and so on, instead of reading
+    /// `changed_rows`.
     pub is_single_row: bool,
-    /// Retention removes values, which the entries must not copy.
+    /// A retention policy is deleting or overwriting the rows, so the entries must not preserve the
+    /// removed values.
     pub is_retention: bool,
 }
 
 /// A value that the INSERT gets for each changed row.
 #[derive(PartialEq)]
 pub enum Input {
-    /// A column, by its place among the recorded ones.
+    /// The old or new value of one column, by its index in [`EntrySql::columns`].
     Value(RowSide, usize),
     Image(RowSide, Source),
 }
 
+/// Generates the INSERTs for one operation, such as DELETE, on one audited table.
 pub struct EntrySql {
     /// The log's quoted name.
     log: String,
     chain_by: Vec<String>,
     /// The columns of the log that the entries fill, each with its source.
     fields: Vec<(InsertColumn, Source)>,
-    /// [`BULK_IDS`] as the type of its elements, if the log has it.
+    /// The log's `text[]` column `bulk_record_ids`, if it has one. It is described as an indexed
+    /// `text` column, so that each key in it is formatted as in `record_id`.
     bulk_ids: Option<InsertColumn>,
     pub operation: Operation,
     pub table: TableIdentity,
     pub inputs: Vec<Input>,
-    /// The recorded columns of the table.
+    /// The table's audited columns, which are those that are neither excluded nor virtual.
     pub columns: Vec<ImageColumn>,
-    /// The columns that identify the people to whom the row belongs.
+    /// The columns that reference the person who owns the row, such as `author_id`.
     pub owners: Vec<String>,
     is_erasable: bool,
 }
 
-/// Returns the arguments of each INSERT: the actor as uuid, text and number, the role and the context.
+/// Returns `$1` to `$5` of each INSERT: the JWT claim `sub` as uuid, as text and as bigint, the
+/// database role, and the setting `community_core.audit_context`.
 pub fn arguments(
     user: Option<pgrx::Uuid>,
     has_non_uuid_actors: bool,
@@ -83,6 +101,7 @@ pub fn arguments(
     };
     let number = subject.as_ref().and_then(|text| text.parse::<i64>().ok());
     let context = settings::audit_context().as_deref().map(ServerText::new);
+
     [
         user.into(),
         text.into(),
@@ -113,12 +132,15 @@ impl EntrySql {
                 && field.base_type == pg_sys::TEXTARRAYOID
                 && !recording.mapping.contains_key(BULK_IDS)
         };
+
         let columns = images::columns(table.oid(), recording);
         let mut identity = TableIdentity::of(table);
-        // A partition can get the next key before its table does.
+        // While a partitioned table has lost its primary key, a partition may already have the new
+        // one. Keep logging the dropped key, so that all partitions identify rows alike.
         if !recording.dropped_key.is_empty() && lookup::is_partition(table.oid()) {
             identity.key.clone_from(&recording.dropped_key);
         }
+
         EntrySql {
             inputs: inputs(recording, &identity.key, &columns, operation),
             bulk_ids: fields
@@ -142,14 +164,15 @@ impl EntrySql {
             .any(|(_, source)| *source == Source::User)
     }
 
-    /// Checks whether the log names actors by something else than uuids.
+    /// Checks whether the log stores the acting user in a column that is not a uuid, such as
+    /// `actor_id text`.
     pub fn has_non_uuid_actors(&self) -> bool {
         self.fields
             .iter()
             .any(|(field, source)| *source == Source::User && field.base_type != pg_sys::UUIDOID)
     }
 
-    /// Returns SQL for all rows `r` of the transition tables.
+    /// Returns a FROM item `r` over the trigger's transition tables: both of them for an UPDATE.
     pub fn all_rows(&self) -> &'static str {
         match self.operation {
             Operation::Insert => "new_rows r",
@@ -171,8 +194,10 @@ impl EntrySql {
         )
     }
 
-    /// Checks whether one entry can cover many rows. Erasure needs one entry per row. So does a log that stores no whole
-    /// image, stores changed columns, or requires the row's key.
+    /// Checks whether one entry may cover many rows. Rows that belong to people, or are audited
+    /// with `erasable => true`, need an entry each, so that they can be erased separately. So does
+    /// a log that stores no image, uses `old.changed` or `new.changed`, or has a NOT NULL column
+    /// for the row's key.
     pub fn allows_bulk_entries(&self) -> bool {
         let tells_apart = |(field, source): &(InsertColumn, Source)| {
             matches!(source, Source::OldChanged | Source::NewChanged)
@@ -187,7 +212,8 @@ impl EntrySql {
             && !self.fields.iter().any(tells_apart)
     }
 
-    /// Returns a WITH clause that gives [`ROWS`] the types of the inputs, so that the INSERT can be planned.
+    /// Returns a WITH clause that defines `changed_rows` with the types of the inputs, so that the
+    /// INSERT can be tested with EXPLAIN outside a trigger.
     pub fn rows_for_planning(&self, table: &str) -> String {
         let inputs = (1..).zip(&self.inputs).map(|(number, input)| match input {
             Input::Value(_, place) => format!("r.{} AS p{number}", self.columns[*place].quoted),
@@ -198,7 +224,8 @@ impl EntrySql {
         format!("WITH {name} AS MATERIALIZED (SELECT {inputs} FROM ONLY {table} r)")
     }
 
-    /// Returns the INSERT that combines up to `portion` rows into one entry, with arrays of images.
+    /// Returns the INSERT that writes bulk entries of up to `portion` rows each. Rows share an
+    /// entry only if they agree in all columns that the log copies, such as `tenant_id`.
     pub fn insert_bulk(&self, variant: InsertVariant, portion: i64) -> String {
         let mut values = Vec::new();
         let mut of_rows = String::new();
@@ -219,10 +246,12 @@ impl EntrySql {
                 values.push(value);
             }
         }
+
         let bulk_ids = self.bulk_keys().map(|[new, old]| {
             of_rows += &format!("({new})::text AS \"audit key\", ({old})::text AS \"audit old key\", ");
             r#"array_agg("audit key") || array_agg("audit old key") FILTER (WHERE "audit old key" IS NOT NULL)"#
         });
+
         format!( "{} FROM (SELECT {of_rows} row_number() OVER () / {portion} AS \"audit portion\" {}) rows
              GROUP BY {groups} \"audit portion\"",
             self.insert_values(values.into_iter(), bulk_ids),
@@ -230,7 +259,8 @@ impl EntrySql {
         )
     }
 
-    /// Returns SQL for the key and the former key of a row, if bulk entries list them.
+    /// Returns SQL for a row's key, and for its previous key if an UPDATE changed that. Returns
+    /// `None` if the log lacks `bulk_record_ids`, or the table has no audited key.
     fn bulk_keys(&self) -> Option<[String; 2]> {
         let field = self.bulk_ids.as_ref()?;
         let keys = [Source::Key, Source::OldKey]
@@ -238,6 +268,7 @@ impl EntrySql {
         (keys[0] != NULL).then_some(keys)
     }
 
+    /// Returns the SQL expression that fills the log column `field` from `source`.
     fn value(&self, field: &InsertColumn, source: &Source, variant: InsertVariant) -> String {
         let row = if self.operation == Operation::Delete {
             "o"
@@ -245,6 +276,7 @@ impl EntrySql {
             "n"
         };
         let is_update = self.operation == Operation::Update;
+
         match source {
             Source::Operation => quote_literal(self.operation.name()),
             Source::Table => quote_literal(&self.table.name),
@@ -275,6 +307,8 @@ impl EntrySql {
                     self.key(field, "n")
                 )
             }
+            // Copy no column of a row that a retention policy deletes, unless the log column is NOT
+            // NULL or selects the entry's hash chain.
             _ if variant.is_retention
                 && row == "o"
                 && field.is_nullable
@@ -287,7 +321,8 @@ impl EntrySql {
         }
     }
 
-    /// Returns SQL for a column of a row. An integer that is too large for the nullable field `into` is NULL.
+    /// Returns SQL for the audited column `name` of `row` (`o` or `n`). If the log column `into` is
+    /// nullable and has a smaller integer type, a value that would overflow it becomes NULL.
     fn column(&self, row: &str, name: &str, into: &InsertColumn) -> Option<String> {
         let column = self.columns.iter().find(|column| column.name == name)?;
         let value = format!("{row}.{}", column.quoted);
@@ -319,6 +354,7 @@ impl EntrySql {
             }
             _ => return NULL.to_owned(),
         };
+
         let may_be_long =
             |column: &ImageColumn| column.is_variable && self.table.key.contains(&column.name);
         let mut limits = Vec::new();
@@ -356,6 +392,7 @@ impl EntrySql {
                 alias(side)
             )
         });
+
         if variant.is_single_row {
             format!("FROM {old}, {new}")
         } else {
@@ -383,6 +420,7 @@ impl EntrySql {
         if bulk_ids.is_some() {
             columns.push(BULK_IDS.to_owned());
         }
+
         format!(
             "INSERT INTO {} ({}) SELECT {}",
             self.log,
@@ -416,7 +454,8 @@ fn sides(operation: Operation) -> &'static [RowSide] {
     }
 }
 
-/// Returns the side whose image a source is, if the operation has that side.
+/// Returns whether `source` is an image of the old or of the new row. Returns `None` for other
+/// sources, and if the operation lacks that row, as an INSERT lacks an old one.
 fn side_of(source: &Source, operation: Operation) -> Option<RowSide> {
     let side = match source {
         Source::Old | Source::OldChanged => RowSide::Old,
@@ -443,6 +482,7 @@ fn inputs(
             );
         }
     }
+
     for source in recording.mapping.values() {
         if let Some(side) = side_of(source, operation) {
             let image = Input::Image(side, source.clone());

@@ -1,4 +1,13 @@
-//! Finds the exclusions that a table takes over from an earlier recording, or from a table that it copies.
+//! Finds the columns that `audit_tables` keeps out of the audit log because they were excluded
+//! before.
+//!
+//! Suppose that `users.pin` was excluded. It must stay excluded if auditing of `users` is stopped
+//! and restarted, if a migration recreates the table, and in a copy such as `users_new`.
+//!
+//! A recording is a table's audit triggers, and [`Privacy`] holds its exclusions. These outlive the
+//! triggers in `community_state.rule`, and in the note (metadata in the log) that is written when
+//! the recording ends: when it is stopped, a trigger is disabled or dropped, or the table is
+//! dropped.
 
 use crate::attachment::table::Table;
 use crate::attachment::{store, stored_rules};
@@ -10,9 +19,9 @@ use crate::pg::catalog::{Column, columns, lookup};
 use std::cell::OnceCell;
 
 pub struct EarlierRecordings {
-    /// The notes of each log.
     logs: Vec<Vec<Note>>,
-    /// All columns and the excluded ones, of each recorded or stopped table that excludes any.
+    /// The tables of which a new table may be a copy: for each currently or previously audited
+    /// table with exclusions, all its columns and the names of the excluded ones.
     originals: OnceCell<Vec<(Vec<Column>, Vec<String>)>>,
 }
 
@@ -24,19 +33,24 @@ impl EarlierRecordings {
         }
     }
 
+    /// Returns the latest note in any log that the table's recording was started, stopped or
+    /// disabled.
     pub fn last_switch(&self, table: &Table) -> Option<&NoteEvent> {
         let logs = self.logs.iter();
         let switches = logs.filter_map(|notes| names::last_switch(notes, table));
         Some(&switches.max_by_key(|note| note.at)?.event)
     }
 
-    /// Returns the choices with which the recording of a table starts.
+    /// Returns the exclusions with which a new recording of `table` starts: those stored under its
+    /// name, and those of its own last recording. If it has had none, it counts as a copy of each
+    /// table whose column names it all has, and gets their exclusions too.
     pub fn inherited(&self, table: &Table) -> Privacy {
         let mut all = under_name(self.logs.iter().map(Vec::as_slice), table);
         if let Some((_, own)) = self.last_switch(table).and_then(NoteEvent::privacy) {
             all.add(own);
             return all;
         }
+
         let has = |column: &Column| lookup::column_number(table.oid, &column.name).is_some();
         for (columns, exclude) in self.originals.get_or_init(|| self.read_originals()) {
             if columns.iter().all(has) {
@@ -66,7 +80,8 @@ impl EarlierRecordings {
     }
 }
 
-/// Returns the choices of the remembered recordings whose table has had this name, and of the last such one that ended.
+/// Merges the exclusions of tables that have had the name of `table`, such as a dropped `users`:
+/// those in `community_state.rule`, and those of the recording that ended last.
 pub fn under_name<'n>(logs: impl IntoIterator<Item = &'n [Note]>, table: &Table) -> Privacy {
     let mut all = Privacy::default();
     let rules = stored_rules::definitions::<Recording>(&table.name);
@@ -80,7 +95,8 @@ pub fn under_name<'n>(logs: impl IntoIterator<Item = &'n [Note]>, table: &Table)
     all
 }
 
-/// Returns the time and the choices of the last recording that ended, and whose table has had this name.
+/// Returns the end time and the exclusions of the last ended recording whose table has ever had the
+/// name of `table`. For `users`, that includes a table renamed to `users_old` and then dropped.
 pub fn last_end<'n>(notes: &'n [Note], table: &Table) -> Option<(i64, &'n Privacy)> {
     let wanted = TableAlias::present(table);
     notes.iter().enumerate().rev().find_map(|(index, note)| {

@@ -1,4 +1,5 @@
-//! Describes a recording.
+//! Implements [`FeatureSpec`] for a recording: the triggers that write a table's changes to an
+//! audit log. The shared code calls it to validate the triggers and to adapt them to migrations.
 
 use super::{follow, gap, mapping};
 use crate::attachment::feature::{
@@ -20,6 +21,8 @@ use crate::pg::catalog::unpinned::TableWrite;
 use crate::pg::query::{self, Snapshot};
 use crate::pg::trees::ddl_command::DdlCommand;
 
+/// Checks whether type $1 may be castable to type $2: `pg_cast` lists the cast, or either is a
+/// string, array or JSON type.
 const HAS_CAST: &str = "
 SELECT true FROM pg_cast WHERE (castsource, casttarget) = ($1, $2)
 UNION ALL SELECT true FROM pg_type WHERE oid IN ($1, $2) AND (typcategory IN ('S', 'A') OR typname LIKE 'json%')";
@@ -47,18 +50,24 @@ impl FeatureSpec for Recording {
                 names.own_column(column);
             }
         }
+
         secrets::follow(names, &mut self.accepted);
-        // The values of a dropped column stay in the log, so its name stays too.
+        // `leaked` lists columns whose excluded values reached the log. Update their names after a
+        // rename, but keep the name of a dropped column, because its values are still in the log.
         for name in &mut self.leaked {
             let mut heirs = vec![name.clone()];
             secrets::follow(names, &mut heirs);
             *name = heirs.pop().unwrap_or(name.clone());
         }
-        // An excluded name waits in `absent` while no column has it.
+
+        // When an excluded column is dropped or renamed, keep its old name in `absent`. If a column
+        // gets that name later, the name moves back to `exclude`.
         let all = [&self.exclude[..], &self.absent].concat();
         let returned = self.absent.iter().filter(|name| names.has_known(name));
         self.exclude.extend(returned.cloned());
         names.marked_columns(&mut self.exclude);
+        // Suppress the notice that a new column with a dropped column's name must be excluded
+        // again. It will be excluded automatically.
         names.uses.dropped.clear();
         self.absent = all
             .into_iter()
@@ -73,6 +82,7 @@ impl FeatureSpec for Recording {
         check.expect_insert_privilege(&log);
         check.expect_trigger(&log, "audit_append");
         check.expect_stored_columns(|name, _| self.copies(name));
+
         for field in mapping::fields_of(log.oid, &[]) {
             let misfit = |source| {
                 mapping::misfit(&field, source, mapping::fit_without_table(&field, source))
@@ -81,6 +91,7 @@ impl FeatureSpec for Recording {
                 check.refuse(errors::wrong_mapping(&reason));
             }
         }
+
         for (column, source) in &self.mapping {
             let column = log.column(column)?;
             check.expect_assignable(&column);
@@ -104,8 +115,10 @@ impl FeatureSpec for Recording {
                 )));
             }
         }
+
         check.writes_log(&log, TableWrite::Insert);
-        // The check `audit_secret` reports the other names.
+        // Report audited columns whose names already counted as secrets in release 0.6.0, such as
+        // `password`. Names that later releases added only get the warning `audit_secret`.
         secrets::report(
             check,
             "the audit log",
@@ -126,7 +139,9 @@ impl FeatureHooks for Recording {
         let log = quote_literal(&self.label(table)?);
         let mut excluded = [&self.exclude[..], &self.absent].concat();
         excluded.retain(|name| table.column(name).is_some());
-        // Only this call hands on the mark of the schema.
+
+        // Suggest `audit_tables` if it created the recording. `audit_changes` would not restore
+        // `covers_schema`, which makes `status()` report the schema's unaudited tables.
         if self.covers_schema && self.erasable && self.changes_only {
             let name = &table.name.relation;
             let excluded: Vec<_> = excluded
@@ -140,6 +155,7 @@ impl FeatureHooks for Recording {
                 text_array(&excluded)
             ));
         }
+
         let erasable = if self.erasable {
             ", erasable => true"
         } else {
@@ -211,7 +227,8 @@ impl FeatureHooks for Recording {
         gap::write(table, self, GapCause::TableDropped, "the table was dropped");
     }
 
-    /// A schema tool drops a log that it does not know. The recording must not end unnoticed because of that.
+    /// Disables the triggers instead of removing them when the log is dropped with CASCADE, so that
+    /// `status()` reports the table. A schema tool may drop a log that it does not know.
     fn on_cascade(&self, _table: &Table) -> CascadeAction {
         CascadeAction::Suspend
     }

@@ -1,5 +1,9 @@
-//! Follows DDL on a recorded table: seals its former names and the gaps in its entries, or refuses a change after which it
-//! could not be recorded.
+//! Handles DDL on an audited table. [`before`] saves the table's state, and [`after`] compares it
+//! with the result of the statement.
+//!
+//! Changes that the audit log's entries (its rows) do not show, such as a renamed table or a
+//! detached partition, are written to the log as notes (metadata). A change after which the audit
+//! triggers would fail is rejected.
 
 use super::description::TableDescription;
 use super::{bounds, gap, key, leaks, mapping, setup};
@@ -23,13 +27,16 @@ use std::cell::RefCell;
 use std::collections::HashMap;
 
 struct StateBeforeDdl {
+    /// The start time of the client's message that contains the DDL. It identifies stale state that
+    /// a failed statement has left behind.
     message: pg_sys::TimestampTz,
     description: TableDescription,
-    /// The columns whose values the statement computes anew.
+    /// The columns whose values the statement recomputes, as with `USING total * 100`.
     rewritten: Vec<String>,
     identity: TableIdentity,
     partitions: Vec<(Oid, RelationName)>,
-    /// The bounds of the partitions that the statement may remove.
+    /// The SQL constraint of each partition that the statement may drop or detach, after which it
+    /// could no longer be read.
     bounds: HashMap<Oid, String>,
     types: Vec<Oid>,
 }
@@ -38,11 +45,13 @@ backend_state! {
     static BEFORE: RefCell<HashMap<Oid, StateBeforeDdl>> = RefCell::default();
 }
 
-/// Remembers the table as it is. Writes nothing, so that a restore stays undisturbed.
+/// Saves the table's state in backend memory before a DDL statement. Writes nothing to the
+/// database, so that the DDL of a restore does not disturb a log that is still being loaded.
 pub fn before(table: Oid) {
     let Some(found) = store::read::<Recording>(table) else {
         return;
     };
+
     let relation = catalog::open(table);
     let before = Snapshot::Latest.run(|| StateBeforeDdl {
         message: message_start(),
@@ -53,13 +62,15 @@ pub fn before(table: Oid) {
         bounds: HashMap::new(),
         types: types(&relation),
     });
+
     BEFORE.with_borrow_mut(|all| {
         all.retain(|_, earlier| earlier.message == before.message);
         all.insert(table, before);
     });
 }
 
-/// Remembers the bounds of the partitions that a statement names. Those below one leave with it, and get its bounds.
+/// Saves the bounds of the partitions that a statement may drop or detach, by name or with their
+/// schema. Their subpartitions are removed with them, and get the same bounds.
 pub fn save_partition_bounds(table: Oid, command: &DdlCommand) {
     if !matches!(
         command.action,
@@ -67,7 +78,8 @@ pub fn save_partition_bounds(table: Oid, command: &DdlCommand) {
     ) {
         return;
     }
-    // ALTER TABLE names the table that stays first.
+
+    // In `ALTER TABLE orders DETACH PARTITION orders_2024`, the first target is not removed.
     let stays = usize::from(command.action == DdlAction::Alter);
     let is_named = |(partition, name): &(Oid, RelationName)| {
         command
@@ -80,6 +92,7 @@ pub fn save_partition_bounds(table: Oid, command: &DdlCommand) {
                 _ => false,
             })
     };
+
     let mut found = HashMap::new();
     for (partition, _) in partitions(table).into_iter().filter(is_named) {
         let own = bounds::of(partition, table);
@@ -88,6 +101,7 @@ pub fn save_partition_bounds(table: Oid, command: &DdlCommand) {
         }
         found.insert(partition, own);
     }
+
     BEFORE.with_borrow_mut(|all| {
         if let Some(before) = all.get_mut(&table) {
             before.bounds = found;
@@ -95,7 +109,8 @@ pub fn save_partition_bounds(table: Oid, command: &DdlCommand) {
     });
 }
 
-/// Seals the gaps that only the statement itself shows.
+/// Handles what a comparison of the catalogs would not show: writes a note if a partition with rows
+/// was attached, and saves for [`after`] which columns a USING clause recomputed.
 pub fn step(recording: &Recording, step: &DdlChange) {
     if !step.relations.contains(&step.table.oid) {
         return;
@@ -117,16 +132,19 @@ pub fn step(recording: &Recording, step: &DdlChange) {
     }
 }
 
-/// Compares the table with what `before` has remembered.
+/// Compares the table with the state that [`before`] saved, and rejects the change or writes its
+/// notes. Does nothing if no state was saved during the client's current message.
 pub fn after(table: Oid) {
     let before = BEFORE.with_borrow_mut(|all| all.remove(&table));
     let before = before.filter(|before| before.message == message_start());
     let (Some(before), Some(mut found)) = (before, store::read::<Recording>(table)) else {
         return;
     };
+
     let relation = catalog::open(table);
     let had_key = !before.description.key.is_empty() || !found.dropped_key.is_empty();
     key::update_dropped_key(table, &mut found, &before.description.key);
+
     if is_retyped(&before.types, &types(&relation)) {
         require_casts(&relation);
         require_room_for_strings(&relation, &before.types);
@@ -136,6 +154,7 @@ pub fn after(table: Oid) {
         key::require_erasable(&relation, &found);
         require_casts(&relation);
     }
+
     write_name_notes(&relation, &found, &before, &now);
     now.write_notes(table, &found, &before.description, &before.rewritten);
     key::warn_of_new_history(&relation, &before.description.key, &now.key);
@@ -150,7 +169,8 @@ pub fn is_retyped(before: &[Oid], now: &[Oid]) -> bool {
         .any(|(before, now)| now != before && *now != Oid::INVALID)
 }
 
-/// Seals the former names of a recorded table and its partitions.
+/// Writes a note for each partition that was renamed, detached or dropped, and one if the table or
+/// a column of its primary key was renamed.
 fn write_name_notes(
     relation: &PgRelation,
     found: &Recording,
@@ -168,6 +188,7 @@ fn write_name_notes(
         name: name.relation.clone(),
         key: former.key.clone(),
     };
+
     let present: HashMap<_, _> = partitions(relation.oid()).into_iter().collect();
     let mut events = Vec::new();
     for (partition, name) in &before.partitions {
@@ -181,18 +202,22 @@ fn write_name_notes(
                 partition: identity(name),
                 table: former.clone(),
                 bounds: before.bounds.get(partition).cloned(),
-                // Readers skip the TRUNCATE of a former partition, so its leaving must stand for that gap.
+                // Removing an empty partition normally leaves the table's history readable. But if
+                // a TRUNCATE emptied it, treat it as non-empty: readers skip the TRUNCATE entries
+                // of removed partitions, so only this note tells them that rows vanished.
                 was_empty: is_empty(*partition)
                     && !used_log()
                         .is_some_and(|log| gap::may_have_truncation(&log, &identity(name), found)),
             }),
         }
     }
+
     let is_renamed = now.has_key_of(&before.description, &[]) && former.key != table.key
         || !former.has_name_of(&table);
     if is_renamed {
         events.push(NoteEvent::TableRenamed { former, table });
     }
+
     for event in events {
         match event {
             NoteEvent::PartitionLeft { .. } => gap::write_note(
@@ -201,7 +226,8 @@ fn write_name_notes(
                 event,
                 "a partition left the table",
             ),
-            // Without this note, the entries under the former name would be lost to the table.
+            // Write a rename even if the log's entries are not hashed yet. Without the note,
+            // history and erasure would not find the entries under the table's previous name.
             _ => {
                 if let Some(Ok(log)) = super::log_of(relation, found).map(Log::look_up)
                     && (log.has_entries() || seal::is_in_use(&log))
@@ -222,7 +248,7 @@ fn partitions(table: Oid) -> Vec<(Oid, RelationName)> {
         .collect()
 }
 
-/// Returns the type of each column. A dropped one has none.
+/// Returns the type of each column in order, with `Oid::INVALID` for a dropped column.
 pub fn types(table: &PgRelation) -> Vec<Oid> {
     table
         .tuple_desc()
@@ -231,7 +257,8 @@ pub fn types(table: &PgRelation) -> Vec<Oid> {
         .collect()
 }
 
-/// Refuses types with which a recorded table could no longer write its entries.
+/// Raises an error if the audit triggers' INSERTs can no longer be planned, for example because the
+/// table's key is now a uuid and the log's `record_id` is a bigint.
 pub fn require_casts(table: &PgRelation) {
     if let Some(found) = store::read::<Recording>(table.oid())
         && let Some(Ok(log)) = super::log_of(table, &found).map(Log::look_up)
@@ -244,7 +271,8 @@ pub fn require_casts(table: &PgRelation) {
     }
 }
 
-/// Refuses to make a column a string if the log copies it into another type.
+/// Rejects changing a column to a string type if the log copies it into a non-string column, such
+/// as `tenant_id bigint`. The INSERT could be planned, but would fail for a value like 'abc'.
 fn require_room_for_strings(table: &PgRelation, former_types: &[Oid]) {
     let Some(found) = store::read::<Recording>(table.oid()) else {
         return;
@@ -252,6 +280,7 @@ fn require_room_for_strings(table: &PgRelation, former_types: &[Oid]) {
     let Some(Ok(log)) = super::log_of(table, &found).map(Log::look_up) else {
         return;
     };
+
     for (column, &former) in table.tuple_desc().iter().zip(former_types) {
         if !column.attisdropped
             && mapping::is_string(column.atttypid)

@@ -1,4 +1,8 @@
-//! Seals notes where a table changes in a way that its entries do not show.
+//! Writes notes on gaps: changes to an audited table that the entries (rows) of its audit log do
+//! not show, such as writes while the audit triggers are disabled.
+//!
+//! A note is metadata in the log. It lets `audit_table_at` refuse to return a past state that may
+//! be wrong. Notes and entries are sealed, which means linked into a hash chain in `<log>_seal`.
 
 use crate::attachment::table::Table;
 use crate::engines::audit::log::Log;
@@ -17,17 +21,20 @@ use std::cell::Cell;
 use std::collections::BTreeSet;
 
 backend_state! {
-    /// The engine itself is replacing triggers, and seals notes of its own.
+    /// Makes [`write_note`] do nothing while the extension itself replaces or drops audit triggers,
+    /// as in `stop_audit_changes`, which writes its own note.
     static IS_QUIET: Cell<bool> = const { Cell::new(false) };
 }
 
-/// Runs `work`, whose changes are no gaps.
+/// Runs `work` without writing notes on gaps, so that it can replace or drop audit triggers without
+/// recording that they were switched off.
 pub fn quietly(work: impl FnOnce()) {
     let _restore = scopeguard::guard(IS_QUIET.replace(true), |before| IS_QUIET.set(before));
     work()
 }
 
-/// Returns the name under which a note is about the table, which may be dropped already.
+/// Returns the table's name for a note. The key is left empty and no catalog is read, so this also
+/// works for a dropped table.
 pub fn identity(table: &Table) -> TableIdentity {
     TableIdentity {
         schema: table.name.schema.clone(),
@@ -36,6 +43,8 @@ pub fn identity(table: &Table) -> TableIdentity {
     }
 }
 
+/// Writes a note on a gap. If triggers are switched off or the table is dropped, the note also
+/// stores the excluded columns, so that a later `audit_tables` excludes them again.
 pub fn write(table: &Table, recording: &Recording, cause: GapCause, detail: &str) {
     let event = NoteEvent::Gap {
         table: identity(table),
@@ -49,20 +58,24 @@ pub fn write(table: &Table, recording: &Recording, cause: GapCause, detail: &str
     write_note(table, recording, event, detail);
 }
 
-/// Seals the note if the log has seals, or entries that wait for theirs.
+/// Writes a note to the table's log. Skips a missing log, and one that has neither seals nor
+/// entries to seal at this commit, so that a dump can still be restored into it.
 ///
-/// A lock error fails the command. So does any other failure to seal a note without which the past would be read wrongly.
-/// A log that lacks a side table, as in the middle of a restore, only causes a warning.
+/// A failure aborts the command, because history would be wrong without the note. It only causes a
+/// warning if the log is damaged or half restored, or the note is about changed column names, a
+/// dropped table or a truncated default partition. A lock error always aborts.
 pub fn write_note(table: &Table, recording: &Recording, event: NoteEvent, detail: &str) {
     if IS_QUIET.get() {
         return;
     }
+
     let log = attempt_unless_locked(|| {
         let log = table
             .name_in_schema(&recording.schema, &recording.log)
             .find()?;
         Log::look_up(log).ok()
     });
+
     let is_optional = matches!(
         event,
         NoteEvent::Gap {
@@ -81,6 +94,7 @@ pub fn write_note(table: &Table, recording: &Recording, event: NoteEvent, detail
             seal::write_note(log, event);
         }
     };
+
     let sealed = log.and_then(|log| match log {
         Some(log) if is_optional || log.tables().len() < 3 => attempt_unless_locked(|| note(&log)),
         Some(log) => {
@@ -100,14 +114,17 @@ const MAY_WRITE: &str = "
 SELECT true FROM pg_class c, pg_roles r WHERE c.oid = $1 AND (r.oid = $2 OR r.rolname = $3::name)
    AND (pg_has_role(r.oid, c.relowner, 'USAGE') OR has_any_column_privilege(r.oid, c.oid, 'INSERT'))";
 
-/// Checks whether a log takes notes about a table. A trigger that was written by hand can name any log, so a table that the
-/// log has never recorded needs a role that may write it. A table that it knows needs no privilege.
+/// Checks whether a note about `table` may be written to `log`. A hand-written trigger can specify
+/// anyone's log, so `owner` or the session's role must own the log or have INSERT on it. No
+/// privilege is needed if the log already has a note or an entry about the table.
 pub fn may_write_note(log: &Log, owner: Oid, table: &TableIdentity, recording: &Recording) -> bool {
     let roles = [log.table.into(), owner.into(), note::role().into()];
     if Snapshot::Latest.run(|| query::is_true(MAY_WRITE, &roles)) {
         return true;
     }
-    // The notes and most entries of a partition have the name of a table above it.
+
+    // A partition's notes and most of its entries carry the name of the partitioned table, so
+    // search for the names of its ancestors too.
     let above = catalog::find(&table.schema, &table.name).map(lookup::ancestors);
     let above = above.into_iter().flatten().filter_map(Table::of);
     let mut names = [table.clone()]
@@ -126,7 +143,9 @@ fn has_note(log: &Log, name: &TableIdentity) -> bool {
     })
 }
 
-/// The mappings of all recordings say where entries have the name, so one trigger cannot leave a column out.
+/// Checks whether the log has an entry for the table `name`. It compares each log column that any
+/// audited table fills with its table or schema name. Otherwise, a hand-written trigger on
+/// `mine.orders` could omit the schema column, and match the entries of `public.orders`.
 fn has_entry(log: &Log, name: &TableIdentity, recording: &Recording) -> bool {
     let others = super::tables_of(log.table);
     let recordings = others.iter().map(|(_, other)| other).chain([recording]);
@@ -141,6 +160,7 @@ fn has_entry(log: &Log, name: &TableIdentity, recording: &Recording) -> bool {
         })
         .collect();
     let tests = Vec::from_iter(tests).join(" AND ");
+
     let sql = format!("SELECT true FROM ONLY {} WHERE {tests} LIMIT 1", log.name());
     let arguments = [name.name.as_str().into(), name.schema.as_str().into()];
     !tests.is_empty()
@@ -150,7 +170,8 @@ fn has_entry(log: &Log, name: &TableIdentity, recording: &Recording) -> bool {
             .is_empty()
 }
 
-/// Checks whether the log may have the entry of a TRUNCATE of a table, under its present name or a former one.
+/// Checks whether the log may have a TRUNCATE entry for a table, under its current or a previous
+/// name. If the log does not store the operation or the table name, that test counts as passed.
 pub fn may_have_truncation(log: &Log, table: &TableIdentity, recording: &Recording) -> bool {
     let [id, operation, name] = [Source::Key, Source::Operation, Source::Table].map(|source| {
         recording
@@ -161,6 +182,7 @@ pub fn may_have_truncation(log: &Log, table: &TableIdentity, recording: &Recordi
         "SELECT true FROM ONLY {} WHERE {id} IS NULL AND ({operation}::text = 'TRUNCATE' AND {name}::text = ANY ($1)) IS NOT FALSE LIMIT 1",
         log.name()
     );
+
     Snapshot::Latest.run(|| {
         let known = TableAlias {
             table: Oid::INVALID,

@@ -1,4 +1,5 @@
-//! Builds the SQL that records a PostGIS geometry as its text where GeoJSON, which `to_jsonb` writes, would not reproduce it.
+//! Builds the SQL that decides how a PostGIS geometry is stored in an audit log. `to_jsonb` writes
+//! GeoJSON, but a value that GeoJSON cannot reproduce is stored as its text instead.
 
 use crate::pg::catalog::lookup;
 use crate::pg::query;
@@ -29,7 +30,8 @@ impl GeometryType {
         found.pop()
     }
 
-    /// Returns SQL that checks whether GeoJSON fails for a value, or loses a part of it such as its M values or last digits.
+    /// Returns SQL that checks whether GeoJSON fails for a value, or loses a part of it such as its
+    /// M values or last digits.
     pub fn needs_text(&self, value: &str) -> String {
         self.any(value, |shape| {
             format!(
@@ -46,7 +48,8 @@ impl GeometryType {
     }
 
     fn is_unwritable(&self, shape: &str) -> String {
-        // The cast fixes the function, which another role could otherwise overload for a domain.
+        // Cast to `geometry`, so that PostGIS's own `st_astext` is called. If the column is a
+        // domain, another role could otherwise define an overload for it, and have that run.
         format!(
             "({0}.st_astext({shape}::{0}.geometry) ~ '{UNWRITABLE}')",
             self.schema

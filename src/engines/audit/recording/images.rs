@@ -1,4 +1,8 @@
-//! Builds the SQL for images. An image is a row's recorded columns as jsonb.
+//! Builds the SQL for images. An image is a row's audited columns as `jsonb`, as stored in an entry
+//! (a row of an audit log). In the generated SQL, `r` is the row of the audited table.
+//!
+//! An image equals `to_jsonb(r)`, except that a large value is replaced by its hash, and that a
+//! `json` or PostGIS value which `to_jsonb` would reject or distort is stored as a string.
 
 use super::geometry::GeometryType;
 use super::mapping;
@@ -11,22 +15,28 @@ use pgrx::pg_sys::{self, Oid};
 /// Size limit in bytes. An entry stores only the hash and length of a larger value.
 pub const LARGE: usize = 1_000_000;
 
-/// Neither pglz nor lz4 shrinks a value by a greater factor.
+/// An upper bound on the compression ratio of pglz and lz4. A value that is stored in fewer than
+/// `LARGE / BEST_COMPRESSION` bytes cannot have been large before its compression.
 const BEST_COMPRESSION: usize = 256;
 
-/// Match the escapes of a JSON text that are whole, and then those that jsonb refuses: NUL and half a surrogate pair.
+/// Matches an escaped backslash or a complete surrogate pair in JSON text. They are removed first,
+/// so that they are not mistaken for escapes that `jsonb` rejects.
 const WHOLE_ESCAPES: &str = r"\\\\|\\ud[89ab]..\\ud[c-f]..";
+/// Matches the JSON escapes that `jsonb` rejects: NUL, and half a surrogate pair.
 const UNFIT_ESCAPE: &str = r"\\u(0000|d[89a-f])";
 
 pub struct ImageColumn {
     pub name: String,
     pub quoted: String,
-    /// SQL over row `r` for the value's size, unless the type limits it, and for the bytes to hash.
+    /// SQL for the value's size in bytes. It is `None` for types that are never hashed: those of
+    /// fixed length, `numeric`, and those with a modifier, such as `varchar(80)`.
     size: Option<String>,
+    /// SQL for the `bytea` that is hashed if the value is large.
     bytes: String,
     pub is_variable: bool,
     pub greatest_number: Option<i64>,
-    /// The column's type, if it is or contains `json`.
+    /// The SQL name of the column's type if it is or contains `json`, whose values `jsonb` may
+    /// reject.
     pub json_type: Option<String>,
     pub geometry: Option<GeometryType>,
 }
@@ -35,6 +45,7 @@ impl ImageColumn {
     fn of(column: Column) -> ImageColumn {
         let quoted = quote_ident(&column.name);
         let is_variable = PgType::of(column.type_oid).length < 0;
+
         ImageColumn {
             size: match column.type_oid {
                 _ if !is_variable || column.type_mod > 0 => None,
@@ -71,8 +82,8 @@ impl ImageColumn {
         )
     }
 
-    /// Returns SQL for the value of row `r` in a form that `to_jsonb` takes. A `json` or a geometry that it would refuse or
-    /// distort is a string.
+    /// Returns SQL for the column's full value, however large, to be passed to `to_jsonb`. A `json`
+    /// or geometry value that `to_jsonb` would reject or distort becomes a string.
     pub fn whole(&self) -> String {
         let value = format!("r.{}", self.quoted);
         let needs_text = match (&self.geometry, &self.json_type) {
@@ -86,7 +97,8 @@ impl ImageColumn {
         self.text_if(&needs_text)
     }
 
-    /// As [`ImageColumn::whole`], with the hash of a large value, as in an entry.
+    /// Returns SQL for the column's value as an entry stores it: the hash if it is large, and
+    /// otherwise the full value.
     pub fn logged(&self) -> String {
         match self.size {
             Some(_) => self.hashed_if_large(&self.whole()),
@@ -94,7 +106,8 @@ impl ImageColumn {
         }
     }
 
-    /// Returns SQL for a geometry of row `r` as older entries have it.
+    /// Returns SQL for a geometry as releases up to 0.5.0 logged it: as GeoJSON, even if that loses
+    /// digits. Returns `None` for a column of another type.
     pub fn geojson(&self) -> Option<String> {
         Some(compat::geojson(
             self.geometry.as_ref()?,
@@ -115,8 +128,9 @@ impl ImageColumn {
         format!("CASE WHEN {is_large} THEN {hash} ELSE to_jsonb({whole}) END")
     }
 
-    /// Returns the query for the value $1 as an image has it, unless `to_jsonb` serves all values of the type. $2 lists the
-    /// texts that jsonb cannot hold.
+    /// Returns a query that converts this column's value $1 to its form in an image. $2 lists the
+    /// `json` texts that `jsonb` cannot hold. Returns `None` if the type never needs a hash or a
+    /// string, as with `integer`.
     pub fn conversion_query(&self) -> Option<String> {
         let quoted = &self.quoted;
         let value = match self.json_type {
@@ -128,15 +142,19 @@ impl ImageColumn {
     }
 }
 
-/// Returns the recorded columns of the table in the order of jsonb's keys.
+/// Returns the table's audited columns in the order of `jsonb` keys: by length, then bytewise.
 pub fn columns(table: Oid, recording: &Recording) -> Vec<ImageColumn> {
     let mut columns = recording.image_columns(table);
     columns.sort_by(|one, other| (one.name.len(), &one.name).cmp(&(other.name.len(), &other.name)));
     columns.into_iter().map(ImageColumn::of).collect()
 }
 
-/// Returns SQL for an object with the hash of each value of row `r` that may have been large before its compression.
-/// The entry that wrote such a value has its hash, and later images have it whole. The object also has the GeoJSON of each geometry.
+/// Returns SQL for an object with other forms in which entries may store the values of row `r`, so
+/// that a comparison with the log does not report them as changed:
+///
+/// - the hash of a compressed value. A 2 MB `jsonb` may have been hashed when it was written,
+///   although its stored size is now below the limit;
+/// - the GeoJSON of a geometry, which older releases always logged.
 fn other_forms(columns: &[ImageColumn]) -> String {
     let geojson = |column: &ImageColumn| {
         Some(format!(
@@ -159,6 +177,7 @@ fn other_forms(columns: &[ImageColumn]) -> String {
             quoted = column.quoted,
         ))
     };
+
     format!(
         "'{{}}'::jsonb{}",
         String::from_iter(
@@ -170,7 +189,8 @@ fn other_forms(columns: &[ImageColumn]) -> String {
     )
 }
 
-/// Returns a subquery with the image of each row of a table, as an entry would have it, and with [`other_forms`].
+/// Returns a subquery over a table's current rows, for comparing them with the log. It adds each
+/// row's image as `"audit image"`, and its values' alternative logged forms as `"audit hashes"`.
 pub fn of_table(table: &str, columns: &[ImageColumn]) -> String {
     let [whole, short] = [ImageColumn::whole, ImageColumn::logged].map(|value| {
         columns

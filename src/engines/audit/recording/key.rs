@@ -1,7 +1,12 @@
-//! Follows the primary key of a recorded table, by which entries name their rows.
+//! Handles changes to an audited table's primary key, by which the entries (rows) of its audit log
+//! identify the changed rows.
 //!
-//! A dropped key stays in force: the recording remembers its columns. A key ends when one of them is dropped or rewritten, or
-//! another key is added. The recording's description then seals a note, from which readers learn the former columns.
+//! After `ALTER TABLE orders DROP CONSTRAINT orders_pkey`, new entries still use `id`, which the
+//! triggers' argument ([`Recording`]) stores as `dropped_key`. A key ends only when one of its
+//! columns is dropped or recomputed, or a different key is added. `description.rs` then stores the
+//! old key's columns in the log.
+//!
+//! Entries are erasable if a row's values can later be removed from them, which requires its key.
 
 use super::{OwnRecording, mapping};
 use crate::attachment::finding::Finding;
@@ -15,7 +20,9 @@ use crate::pg::catalog::{constraints, lookup, qualified_name, quote_ident};
 use pgrx::PgRelation;
 use pgrx::pg_sys::Oid;
 
-/// Brings `dropped_key` up to date after a statement. `former` has the numbers and names of the key's columns before it.
+/// Updates `dropped_key` in `recording` and in the triggers after a DDL statement: sets it if the
+/// primary key was dropped, and clears it if one was added. `former` has the numbers and names of
+/// the key's columns before the statement.
 pub fn update_dropped_key(table: Oid, recording: &mut Recording, former: &[(i16, String)]) {
     let mut columns = recording.dropped_key.clone();
     if !former.is_empty() {
@@ -24,15 +31,18 @@ pub fn update_dropped_key(table: Oid, recording: &mut Recording, former: &[(i16,
             .map(|(number, name)| lookup::column_name(table, *number).unwrap_or(name.clone()));
         columns = names.collect();
     }
+
     let lacks_column = columns
         .iter()
         .any(|name| lookup::column_number(table, name).is_none());
     let has_key = constraints::primary_key(table).is_some();
-    // Without a key, the owner had no choice but permanent entries. So the first key reopens the question.
+    // `is_permanent` records an explicit `erasable => false`, and silences the warning that entries
+    // cannot be erased. A table without a key had no alternative, so reset it when a key is added.
     let resets_permanent = has_key && columns.is_empty() && recording.is_permanent;
     if has_key || lacks_column && !recording.erasable {
         columns.clear();
     }
+
     if columns != recording.dropped_key || resets_permanent {
         recording.is_permanent &= !resets_permanent;
         recording.dropped_key = columns;
@@ -43,8 +53,9 @@ pub fn update_dropped_key(table: Oid, recording: &mut Recording, former: &[(i16,
     }
 }
 
-/// Warns if the key has gained, lost or reordered columns, so that no earlier entry has the present key of its row. Another
-/// column in the place of one may be a copy, under which the history continues.
+/// Warns that the history of existing rows restarts if the key has gained, lost or reordered
+/// columns. Replacing one column by another gives no warning, because the new one may be a copy,
+/// such as a bigint version of `id`, under which the history continues.
 pub fn warn_of_new_history(table: &PgRelation, former: &[(i16, String)], now: &[(i16, String)]) {
     let is_reordered = former != now && former.iter().all(|column| now.contains(column));
     if !former.is_empty()
@@ -57,7 +68,8 @@ pub fn warn_of_new_history(table: &PgRelation, former: &[(i16, String)], now: &[
     }
 }
 
-/// Refuses another key if an erasure could not find the entries under it, or not tell them from the older ones.
+/// Rejects a new primary key on a table with erasable entries if the log cannot store that key, or
+/// lacks the timestamps to distinguish entries under the old key from those under the new one.
 pub fn require_erasable(table: &PgRelation, recording: &Recording) {
     let Some(Ok(log)) = super::log_of(table, recording).map(Log::look_up) else {
         return;
@@ -66,8 +78,11 @@ pub fn require_erasable(table: &PgRelation, recording: &Recording) {
         mapping::check(table, &log, recording);
         mapping::check_lengths(table, &log, recording, &Default::default());
     }
+
     let layout = EntryLayout::new(log.clone(), vec![recording.mapping.clone()]);
-    // The start of a transaction can place an entry before the migration. A whole row still names its own person.
+    // If the log stores only each transaction's start time, an entry written after the key change
+    // can appear older than it. That is tolerated if entries contain whole rows, because an erasure
+    // can then still see whose row it is.
     let is_dated =
         layout.has_exact_times() || layout.time_column().is_some() && !recording.changes_only;
     if !is_dated && log.has_entries() {
@@ -75,7 +90,7 @@ pub fn require_erasable(table: &PgRelation, recording: &Recording) {
     }
 }
 
-/// Returns the recorded tables that have lost their primary key.
+/// Returns a `status()` warning for each audited table that has lost its primary key.
 pub fn findings(recordings: &[OwnRecording]) -> Vec<Finding> {
     let mut findings = Vec::new();
     for OwnRecording { table, spec, .. } in recordings {
@@ -83,6 +98,7 @@ pub fn findings(recordings: &[OwnRecording]) -> Vec<Finding> {
         if !had_key || !table.primary_key().is_empty() {
             continue;
         }
+
         let columns = key_columns(table.oid)
             .iter()
             .map(|name| quote_ident(name))

@@ -1,4 +1,10 @@
-//! Tells the owner of excluded columns whose values are in the log: a late exclusion, or a copy that was recorded.
+//! Warns when the entries (rows) of an audit log may contain values of an excluded column.
+//!
+//! That happens if `users.pin` is excluded only after it was logged, or if a migration copies it to
+//! an audited column `new_pin`, which then replaces it. The second case is stored in the triggers'
+//! argument as [`Recording::leaked`], and `status()` reports it.
+//!
+//! Previous names of tables and columns come from the log's notes, its metadata on migrations.
 
 use super::{OwnRecording, exclusions};
 use crate::attachment::feature::{DerivedData, Engine, FeatureSpec};
@@ -24,8 +30,9 @@ use pgrx::PgLogLevel;
 use std::cell::LazyCell;
 use std::rc::Rc;
 
-/// Looks for an entry of the tables $1 in the schemas $2, with a value in one of the columns $3, since the time $4.
-/// The caller blocks the table's writers, so this reads the newest entries only. Returns NULL if they do not tell.
+/// Checks for an entry since time $4 for the tables $1 in the schemas $2, with a non-null value in
+/// one of the columns $3 (any entry, if $3 is empty). The caller blocks the table's writers, so
+/// only the last 10,000 entries are read. Returns NULL if none matches, but an older one could.
 const HAS_VALUES: &str = "
 WITH newest AS (
     SELECT * FROM (SELECT * FROM ONLY <log> l ORDER BY <entry_id> DESC LIMIT 10000) l
@@ -35,7 +42,8 @@ SELECT CASE WHEN EXISTS (
        AND ($3 = '{}' OR EXISTS (SELECT FROM unnest($3) c (name) WHERE coalesce(r.after ->> c.name, r.before ->> c.name) IS NOT NULL)))
     THEN true WHEN (SELECT count(*) FROM newest) < 10000 THEN false END";
 
-/// Checks whether the log may have values of a column, or any entry of the table. A damaged log may.
+/// Checks whether the log may contain values of `column`, or, for `None`, any entry of the table.
+/// Returns true in case of doubt, for example if the log is damaged.
 pub fn may_be_logged(table: &Table, recording: &Recording, column: Option<&str>) -> bool {
     let Some(log) = table
         .name_in_schema(&recording.schema, &recording.log)
@@ -62,10 +70,12 @@ fn search(layout: &EntryLayout, table: &Table, column: Option<&str>) -> bool {
         .iter()
         .map(|one| one.identity.schema.clone())
         .collect();
+
     let (columns, added) = column
         .map(|name| logged_names(&notes, table, name))
         .unwrap_or_default();
-    // Only a number as the key puts the newest entries first.
+    // Entries from before the column was added are irrelevant. But the search reads the highest
+    // ids, which are the newest entries only if ids are integers. Otherwise, set no time limit.
     let since = if log.key_type() == KeyType::Integer {
         added.map(note::moment)
     } else {
@@ -77,10 +87,14 @@ fn search(layout: &EntryLayout, table: &Table, column: Option<&str>) -> bool {
         columns.into(),
         since.into(),
     ];
+
     log.owner_switch().run(|| {
         if let Some(answer) = query::value(&layout.sql(HAS_VALUES), &arguments) {
             return answer;
         }
+
+        // The newest entries were inconclusive, so assume a match. The exception is a log with one
+        // hash chain per table name: a table without a chain has no entries.
         let chains: Vec<_> = tables
             .iter()
             .flat_map(|name| lane::with_lanes(name))
@@ -91,7 +105,8 @@ fn search(layout: &EntryLayout, table: &Table, column: Option<&str>) -> bool {
     })
 }
 
-/// Returns the names under which a column was recorded, the first one first, and the start of the migration that added it.
+/// Returns the names under which a column was logged, oldest first. If a note shows that the column
+/// was added later, also returns the start time of that transaction.
 fn logged_names(notes: &[Note], table: &Table, column: &str) -> (Vec<String>, Option<i64>) {
     let mut names = vec![column.to_owned()];
     let mut trail = NameTrail::new(vec![TableAlias::present(table)]);
@@ -115,7 +130,7 @@ fn logged_names(notes: &[Note], table: &Table, column: &str) -> (Vec<String>, Op
     (names, None)
 }
 
-/// Returns the notes of a table's log, unless it is damaged.
+/// Returns the notes of a table's log, or an empty list if the log is missing or damaged.
 fn notes_of(table: &Table) -> Rc<[Note]> {
     let read = || Some(notes::of(&Log::open(super::present_log(table.oid)?)));
     attempt_unless_locked(|| Snapshot::Latest.run(read))
@@ -126,7 +141,9 @@ fn notes_of(table: &Table) -> Rc<[Note]> {
 
 pub type RollupTest<'a> = dyn Fn(&Table, &str) -> bool + 'a;
 
-/// Returns a test for rollups, which are excluded and no secrets. It reads the attachments at its first use.
+/// Returns a function that checks whether a column is a rollup, such as `posts.like_count`. Rollups
+/// are excluded from the log but are not secret, so they need no warning. The catalog is read at
+/// the first call.
 pub fn rollup_test(engines: &[&'static Engine]) -> impl Fn(&Table, &str) -> bool {
     let derived = LazyCell::new(|| {
         let all = store::on(engines, &trigger::tables());
@@ -137,7 +154,8 @@ pub fn rollup_test(engines: &[&'static Engine]) -> impl Fn(&Table, &str) -> bool
     move |table, column| derived.contains(&DerivedData::Column(table.oid, column.to_owned()))
 }
 
-/// Warns if a create call has excluded further columns of a table with entries.
+/// Warns if `audit_changes` or `audit_tables` has just excluded more columns of a table that may
+/// already have entries. `before` is the table's audit configuration before that call.
 pub fn warn_of_late_exclusions(table: &Table, before: Option<Recording>, is_rollup: &RollupTest) {
     let now = store::read::<Recording>(table.oid).unwrap_or_default();
     if now.exclude.is_empty() || module_script::is_running() {
@@ -155,7 +173,9 @@ pub fn warn_of_late_exclusions(table: &Table, before: Option<Recording>, is_roll
     }
 }
 
-/// Marks each column that was `recorded` before a statement, and has taken an excluded name by its own rename or its table's.
+/// Adds a column to [`Recording::leaked`] if it was audited before a DDL statement (`recorded`),
+/// and now has an excluded name: `new_pin` was renamed to `pin`, or its table to `users`. Key
+/// columns are exempt.
 pub fn mark_renamed_copies(
     table: &Table,
     former_table: &note::TableIdentity,
@@ -168,17 +188,20 @@ pub fn mark_renamed_copies(
     if !former_table.has_name_of(&TableAlias::present(table).identity) {
         wanted.add(&exclusions::under_name([&*notes_of(table)], table));
     }
+
     for (number, former) in recorded {
         if let Some(name) = lookup::column_name(table.oid, *number)
             && wanted.excludes(&name)
             && !wanted.leaked.contains(&name)
             && !table.primary_key().contains(&name)
-            // A column that is still recorded will have values.
+            // Search the log only if the column is now excluded. One that is still audited counts
+            // as leaked in any case, because future entries will contain it.
             && (!recording.excludes(&name) || may_be_logged(table, &recording, Some(former)))
         {
             wanted.leaked.push(name);
         }
     }
+
     if wanted.leaked != recording.leaked
         && let Some(mut attachment) = store::on(&[Recording::engine()], &[table.oid]).pop()
     {
@@ -197,6 +220,7 @@ pub fn findings(recordings: &[OwnRecording], engines: &[&'static Engine]) -> Vec
         if leaked.is_empty() {
             continue;
         }
+
         let open = leaked
             .iter()
             .filter(|name| !spec.excludes(name) && table.column(name).is_some());

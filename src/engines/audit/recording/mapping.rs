@@ -1,4 +1,8 @@
-//! Reads and checks a mapping, which says what fills each column of a log.
+//! Parses and validates a mapping, which gives the source of each column of an audit log.
+//!
+//! With `{"who": "user", "record_id": "key", "tenant": "row.tenant_id"}`, each entry (row of the
+//! log) gets the acting user, the changed row's primary key, and a copy of its `tenant_id`. The
+//! mapping is part of a recording, the configuration of one table's audit triggers.
 
 use super::operation::Operation;
 use crate::engines::audit::log::Log;
@@ -17,7 +21,7 @@ use pgrx::pg_sys::{self, Oid};
 use serde_json::Value;
 use std::collections::BTreeMap;
 
-/// A column of the log, as an INSERT sees it.
+/// A log column, with the properties that decide whether an INSERT must fill it, and with what.
 #[derive(Clone)]
 pub struct InsertColumn {
     pub name: String,
@@ -29,7 +33,8 @@ pub struct InsertColumn {
     pub is_indexed: bool,
     /// The n of `varchar(n)`.
     pub length: Option<i32>,
-    /// A trigger may fill the column.
+    /// A BEFORE INSERT trigger on the log may fill the column, so it needs no source even if it is
+    /// NOT NULL.
     may_be_set: bool,
 }
 
@@ -38,7 +43,8 @@ impl InsertColumn {
         !self.is_nullable && !self.has_default && !self.may_be_set
     }
 
-    /// Describes the elements of an indexed `text[]`.
+    /// Describes one element of this `text[]` column as an indexed `text` column, so that a long
+    /// key in `bulk_record_ids` is hashed as it is in `record_id`.
     pub fn of_elements(&self) -> InsertColumn {
         InsertColumn {
             base_type: pg_sys::TEXTOID,
@@ -52,7 +58,8 @@ impl InsertColumn {
         [pg_sys::JSONOID, pg_sys::JSONBOID].contains(&self.base_type)
     }
 
-    /// Checks whether the text of a source `default.<text>` is a call that each entry evaluates.
+    /// Checks whether the source `default.<text>` is evaluated as SQL for this column. For example,
+    /// `default.now()` is a call for a timestamp column, but a literal string for a text column.
     pub fn evaluates(&self, text: &str) -> bool {
         let types = [
             pg_sys::TIMESTAMPTZOID,
@@ -68,7 +75,8 @@ impl InsertColumn {
     }
 }
 
-/// Defaults that a recording can take over, because they depend on no object that could be dropped.
+/// The calls that a source `default.<text>` may evaluate. If a migration drops one as the default
+/// of a NOT NULL log column, the mapping supplies it instead. They depend on no droppable object.
 pub const CALLS: [&str; 8] = [
     "now()",
     "transaction_timestamp()",
@@ -94,7 +102,8 @@ pub fn fields(log: &Log) -> Vec<InsertColumn> {
     fields_of(log.table, &log.spec.times)
 }
 
-/// Takes no lock. The log itself fills the columns `times`.
+/// Describes the log's columns without locking it. `times` lists the timestamp columns that the
+/// log's own trigger fills, and which therefore need no source.
 pub fn fields_of(log: Oid, times: &[String]) -> Vec<InsertColumn> {
     let indexed = columns::indexed(log);
     let has_trigger = triggers::may_fill_new_rows(&[log]);
@@ -125,7 +134,8 @@ pub fn invalid(reason: &str) -> ! {
     error::raise(error::audit::wrong_mapping(reason))
 }
 
-/// Reads the argument `mapping`. Returns None if the usual names count.
+/// Parses the argument `mapping` of `audit_changes`. Returns `None` for NULL, JSON null or `{}`,
+/// which all mean that no mapping was given.
 pub fn parse(mapping: Option<Value>) -> Option<Mapping> {
     let pair = |(column, source)| match source {
         Value::String(source) => (
@@ -142,7 +152,8 @@ pub fn parse(mapping: Option<Value>) -> Option<Mapping> {
     }
 }
 
-/// Fills the columns of the log that have usual names.
+/// Returns the default mapping, which recognizes log columns by name: `old_data` gets the old row,
+/// `record_id` its key, and so on. Columns with unknown names get no source.
 pub fn usual(table: &PgRelation, log: &Log, exclude: &[String]) -> Mapping {
     let source = |field: InsertColumn| {
         let name = &field.name;
@@ -171,22 +182,26 @@ pub fn usual(table: &PgRelation, log: &Log, exclude: &[String]) -> Mapping {
         };
         Some((name.clone(), source))
     };
+
     fields(log)
         .into_iter()
         .filter_map(source)
         .collect::<BTreeMap<_, _>>()
 }
 
-/// Raises 22023 or 42703 for a mapping whose INSERT could be planned, but would fail for ordinary rows.
+/// Rejects a mapping that would fail for ordinary rows, for example because it fills an unknown
+/// column or omits a NOT NULL one. Planning the INSERT would not detect most of these mistakes.
 pub fn check(table: &PgRelation, log: &Log, recording: &Recording) {
     if recording.mapping.is_empty() {
         invalid("it fills no column of the log");
     }
+
     let fields = fields(log);
     let mut key = TableIdentity::of(table).key;
     if key.iter().any(|column| recording.exclude.contains(column)) {
         key.clear();
     }
+
     for (column, source) in &recording.mapping {
         let Some(field) = fields.iter().find(|field| field.name == *column) else {
             error::raise(error::undefined_column(&log.name(), column))
@@ -202,6 +217,7 @@ pub fn check(table: &PgRelation, log: &Log, recording: &Recording) {
             _ => (),
         }
     }
+
     if let Some(field) = fields
         .iter()
         .find(|field| field.is_required() && !recording.mapping.contains_key(&field.name))
@@ -216,12 +232,14 @@ pub fn check(table: &PgRelation, log: &Log, recording: &Recording) {
     }
 }
 
-/// A cast from a string can be planned for any type, and fails with the first value of another form.
+/// Checks for `text`, `varchar`, `char` or a domain over them. They need special checks, because a
+/// cast from a string to any type can be planned, and only fails later for a value like 'abc'.
 pub fn is_string(type_oid: Oid) -> bool {
     [pg_sys::TEXTOID, pg_sys::VARCHAROID, pg_sys::BPCHAROID].contains(&catalog::base_type(type_oid))
 }
 
-/// Returns a column of the log that copies the table's `column` and cannot hold every string.
+/// Returns a non-string log column, such as `tenant_id bigint`, that receives the audited table's
+/// `column`, and would fail for a value like 'abc'.
 pub fn unfit_for_string(
     table: &PgRelation,
     log: &Log,
@@ -262,13 +280,15 @@ fn check_source(
         },
         _ => fit_without_table(field, source),
     };
+
     if let Some(reason) = misfit(field, source, fit) {
         invalid(&reason);
     }
 }
 
-/// Says whether the column's type holds the source, and whether the source can be NULL. Sources whose type depends on
-/// the recorded table pass.
+/// Returns whether the log column's type can hold `source`, and whether the column must be
+/// nullable, as for `old`, which an INSERT lacks. Sources that are not checked here, such as `key`,
+/// whose type depends on the audited table, give `(true, false)`.
 pub fn fit_without_table(field: &InsertColumn, source: &Source) -> (bool, bool) {
     let takes_json = field.is_text || field.is_json();
     match source {
@@ -296,7 +316,8 @@ pub fn fit_without_table(field: &InsertColumn, source: &Source) -> (bool, bool) 
     }
 }
 
-/// Returns the reason why a column of the log cannot take a source.
+/// Returns an error message if the log column has the wrong type for `source` (`fits` is false), or
+/// is NOT NULL although the source is sometimes NULL and no trigger can fill it.
 pub fn misfit(
     field: &InsertColumn,
     source: &Source,
@@ -313,20 +334,24 @@ pub fn misfit(
         .then(|| format!("column {name} is NOT NULL, and some entries have no {source}"))
 }
 
-/// Raises 22023 for a column that is known to cut a key, a uuid or the table's name. What the recording has `kept` passes.
+/// Raises 22023 if a `varchar(n)` or `char(n)` log column is known to be too short for the key, a
+/// uuid, or the table or schema name. Columns that have the same source in `kept`, the table's
+/// previous mapping, are not checked, so that an existing recording stays valid.
 pub fn check_lengths(table: &PgRelation, log: &Log, recording: &Recording, kept: &Mapping) {
     let key = TableIdentity::of(table).key;
     let uuid = |column: &str| {
         (catalog::base_type(catalog::column(table, column).type_oid) == pg_sys::UUIDOID)
             .then_some(36)
     };
+
     for (column, source) in &recording.mapping {
         let needed = match (source, &key[..]) {
             _ if kept.get(column) == Some(source) => None,
             (Source::Table, _) => Some(table.name().chars().count()),
             (Source::Schema, _) => Some(table.namespace().chars().count()),
             (Source::Key | Source::OldKey, [one]) => uuid(one).or_else(|| length(table.oid(), one)),
-            // A JSON array adds two characters to each value, and quotes to a uuid.
+            // A composite key is logged as a JSON array such as `[1, 2]`. Each value needs at least
+            // one character plus two of punctuation, and a uuid also needs two quotes.
             (Source::Key | Source::OldKey, _) => Some(
                 key.iter()
                     .map(|part| uuid(part).map_or(3, |length| length + 4))
@@ -334,6 +359,7 @@ pub fn check_lengths(table: &PgRelation, log: &Log, recording: &Recording, kept:
             ),
             _ => source.column().and_then(uuid),
         };
+
         if let Some((needed, length)) = needed.zip(length(log.table, column))
             && length < needed
         {
@@ -367,7 +393,8 @@ fn length(table: Oid, column: &str) -> Option<usize> {
         .checked_sub(pg_sys::VARHDRSZ)
 }
 
-/// Tries a value that every entry of an operation has against the CHECK constraints of its column.
+/// Rejects the mapping if a single-column CHECK on `field` refuses a constant that the triggers
+/// will write, as `CHECK (action IN ('create', 'update'))` refuses `INSERT`.
 fn check_constant(log: &Log, field: &InsertColumn, value: &str) {
     let checks = "SELECT pg_get_expr(conbin, conrelid) FROM pg_constraint WHERE conrelid = $1 AND contype = 'c' AND conkey = ARRAY[$2]";
     let number = lookup::column_number(log.table, &field.name);

@@ -1,10 +1,18 @@
-//! A recording is the set of triggers that write the changes of a table into an audit log.
+//! A recording is the set of triggers that write one table's changes to an audit log. Their
+//! argument is a [`Recording`]. Each changed row becomes an entry, which is a row of the log.
 //!
-//! [`setup`] creates the triggers, with a [`mapping`] that says what each column of the log receives. When they fire,
-//! [`capture`] runs the INSERT that [`entry_sql`] has built. [`follow`] adapts a recording to a migration, and [`gap`] adds a
-//! note to the log if rows may have changed without an entry.
+//! **Setup.** [`setup`] creates the triggers, with a [`mapping`] that gives the source of each log
+//! column. [`exclusions`] and [`secrets`] find columns that should stay out of the log, and
+//! [`leaks`] reports those that reached it anyway.
 //!
-//! This file finds the log of a table, and the tables that a log records.
+//! **Writes.** When a trigger fires, [`capture`] runs the INSERT that [`entry_sql`] has built, with
+//! the values that `row_inputs` computes for each row. [`images`], [`geometry`] and [`unfit_json`]
+//! handle values that `to_jsonb` should not store as they are.
+//!
+//! **Migrations.** [`follow`] compares the table's [`description`] and [`key`] before and after
+//! DDL. [`gap`] records what the entries do not show in a note, which is metadata in the log.
+//!
+//! This file finds the log of a table, and the audited tables of a log.
 
 pub mod bounds;
 pub mod capture;
@@ -44,7 +52,8 @@ pub struct OwnRecording {
     pub log: Oid,
 }
 
-/// Returns the recordings of the caller's tables, unless they have lost their log.
+/// Returns the recordings on tables whose owner's privileges the current user has. Recordings whose
+/// log no longer exists are omitted.
 pub fn of_caller() -> Vec<OwnRecording> {
     let all = store::all::<Recording>().into_iter().filter_map(|one| {
         let spec = one.typed::<Recording>()?.clone();
@@ -55,18 +64,20 @@ pub fn of_caller() -> Vec<OwnRecording> {
     all.filter(|one| one.table.is_owned_by_caller()).collect()
 }
 
-/// Returns the table that has the name of the recording's log.
+/// Looks up the recording's log by its stored name, without checking that the table found is still
+/// an audit log.
 pub fn log_of(table: &PgRelation, recording: &Recording) -> Option<Oid> {
     let schema = recording.schema.as_deref().unwrap_or(table.namespace());
     catalog::find(schema, &recording.log)
 }
 
-/// Returns the log in which a table is recorded.
+/// Returns the log that a table's triggers write to, or `None` if it is unaudited or the log was
+/// dropped.
 pub fn present_log(table: Oid) -> Option<Oid> {
     log_of(&catalog::open(table), &store::read(table)?)
 }
 
-/// Returns the tables and partitions that are recorded in the log. Locks none of them.
+/// Returns the tables and partitions whose triggers write to `log`. Locks none of them.
 pub fn tables_of(log: Oid) -> Vec<(Oid, Recording)> {
     let engine = Recording::engine();
     let triggers = trigger::on(&trigger::tables_calling(engine.functions));
@@ -84,7 +95,8 @@ pub fn tables_of(log: Oid) -> Vec<(Oid, Recording)> {
     recorded.collect()
 }
 
-/// Raises 22023 if the log cannot tell the entries of a table and its partitions from those of other tables.
+/// Raises 22023 if the recording does not log the table's name, although a table outside `family`
+/// (the table and its partitions) uses the same log. Their entries could not be told apart.
 pub fn require_own_entries(log: &Log, recording: &Recording, family: &[Oid]) {
     let is_shared = || {
         tables_of(log.table)
@@ -101,7 +113,7 @@ pub fn require_own_entries(log: &Log, recording: &Recording, family: &[Oid]) {
     }
 }
 
-/// Gives the triggers of one table or partition another argument.
+/// Recreates the audit triggers of one table or partition, with `recording` as their argument.
 pub fn rewrite(table: Oid, recording: &Recording) {
     let name = Table::existing(table).name;
     for definition in recording.triggers() {
@@ -109,18 +121,20 @@ pub fn rewrite(table: Oid, recording: &Recording) {
     }
 }
 
-/// Checks whether the table and its partitions have all triggers of a recording, and these fire.
+/// Checks whether the audit triggers exist and are enabled on the table and all its partitions.
 pub fn is_on(table: Oid) -> bool {
     let tables = with_partitions(table);
     let mut needed = Recording::default().triggers();
-    // That trigger writes no entry, and only partitioned tables have it.
+    // Ignore the trigger that detects rows moved between partitions. It writes no entry, and
+    // ordinary tables do not have it.
     needed.retain(|one| !one.is_for_moves);
     let mut triggers = trigger::on(&tables);
     triggers.retain(|one| one.is_enabled && needed.iter().any(|wanted| wanted.name == one.name));
     triggers.len() >= tables.len() * needed.len()
 }
 
-/// Returns the table and its partitions. Foreign tables are left out: their triggers get no transition tables.
+/// Returns the table and its partitions. Foreign partitions are omitted, because they cannot have
+/// triggers with transition tables.
 pub fn with_partitions(table: Oid) -> Vec<Oid> {
     [vec![table], catalog::lookup::partitions(table)].concat()
 }

@@ -1,4 +1,4 @@
-//! The statements that a recording sees.
+//! The kind of statement that an entry (a row of an audit log) records.
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Operation {
@@ -17,7 +17,8 @@ impl Operation {
         Operation::Truncate,
     ];
 
-    /// Infers the operation from the images, for a log that does not record it.
+    /// Infers the operation from whether an entry has an old and a new row, for a log without an
+    /// operation column. An entry with only a new row is an INSERT.
     pub fn between<T>(old: Option<T>, new: Option<T>) -> Operation {
         match (old, new) {
             (None, Some(_)) => Operation::Insert,
@@ -26,7 +27,7 @@ impl Operation {
         }
     }
 
-    /// Returns the word that entries have for it.
+    /// Returns the text that is stored in the log's operation column, such as `INSERT`.
     pub fn name(self) -> &'static str {
         match self {
             Operation::Insert => "INSERT",
@@ -36,7 +37,8 @@ impl Operation {
         }
     }
 
-    /// Reads the word of an entry. An application that writes entries itself can have other words, which count as updates.
+    /// Parses the log's operation column. An application that inserts entries itself can use other
+    /// words, such as `login`, which count as updates.
     pub fn parse(name: &str) -> Operation {
         Operation::ALL
             .into_iter()

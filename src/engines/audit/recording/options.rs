@@ -1,4 +1,6 @@
-//! The option of a recording. The arguments of its triggers repeat the value, so that partitions and readers have it.
+//! The option `record` of an audited table: whether an UPDATE logs whole rows (`rows`) or only the
+//! key and the changed columns (`changes`). The value is copied into the audit triggers' argument,
+//! so that partitions and the log's readers have it.
 
 use super::description;
 use crate::attachment::feature::FeatureSpec;
@@ -27,7 +29,8 @@ pub fn changes_only(table: Oid) -> bool {
     options::stored(table, RECORD).as_deref() == Some("changes")
 }
 
-/// Sets the option for a recording that is about to start, which spares it the note of a switch.
+/// Sets `record = changes` before a table's audit triggers are created. Setting it afterwards would
+/// replace the triggers, and record a change of the option in the log.
 pub fn preset_changes_only(table: Oid) {
     options::store_without_hook(table, RECORD, Some("changes".to_owned()));
 }
@@ -39,10 +42,13 @@ fn switch(table: Oid) {
     else {
         return;
     };
-    // Writing the triggers would enable them.
+
+    // Refuse while an audit trigger is disabled or missing. Storing the new value recreates the
+    // triggers, which would silently enable them.
     if !super::is_on(table) {
         error::raise(error::audit::switch_while_off(&table_name(table)));
     }
+
     description::with_change_notes(table, || {
         store::write(
             table,

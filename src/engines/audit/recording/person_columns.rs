@@ -1,4 +1,6 @@
-//! Finds the recorded columns that refer to `auth.users` through a path of foreign keys.
+//! Finds the audited columns that reference `auth.users.id`, directly or through several foreign
+//! keys, as in `posts.author_id` → `profiles.id` → `auth.users.id`. They decide what is erased from
+//! the audit log when an account is deleted.
 
 use crate::engines::audit::log::Log;
 use crate::engines::audit::spec::Recording;
@@ -8,21 +10,24 @@ use pgrx::PgRelation;
 use pgrx::pg_sys::Oid;
 use std::collections::BTreeMap;
 
-/// Both lists are ordered by name.
 #[derive(Default)]
 pub struct PersonColumns {
-    /// The columns that identify the people to whom the row belongs.
+    /// The columns whose person owns the row, such as `author_id` with ON DELETE CASCADE. The whole
+    /// logged row is erased with that person. Sorted by name.
     pub owners: Vec<String>,
+    /// The columns that only mention a person, such as `reviewer_id` with ON DELETE SET NULL. Only
+    /// the id is erased. Sorted by name.
     pub others: Vec<String>,
 }
 
-/// A path of foreign keys from a column of the recorded table.
+/// A path of foreign keys that begins at the audited table's column number `start`.
 #[derive(Clone, Copy, PartialEq)]
 struct KeyPath {
     start: i16,
-    /// The table and the column that it has reached.
+    /// The table and column number that the path has reached so far, such as `profiles.id`.
     end: (Oid, i16),
-    /// Each key on the path cascades deletes or is its table's primary key.
+    /// The row belongs to the row at the end of the path: each foreign key on the way has ON DELETE
+    /// CASCADE, or is also its table's primary key.
     owns: bool,
 }
 
@@ -38,6 +43,7 @@ impl PersonColumns {
         else {
             return people;
         };
+
         let columns = recording.image_columns(table.oid());
         let starts = columns.iter().map(|column| KeyPath {
             start: column.number,
@@ -45,6 +51,7 @@ impl PersonColumns {
             owns: true,
         });
         let paths = extend_paths(starts.collect());
+
         for column in columns {
             let found = paths
                 .iter()
@@ -55,13 +62,15 @@ impl PersonColumns {
                 None => (),
             }
         }
+
         people.owners.sort_by(Ord::cmp);
         people.others.sort_by(Ord::cmp);
         people
     }
 }
 
-/// Adds every continuation of the paths.
+/// Returns `paths` and all their extensions along further foreign keys. Each is added only once, so
+/// circular references end the search.
 fn extend_paths(mut paths: Vec<KeyPath>) -> Vec<KeyPath> {
     let mut keys = BTreeMap::new();
     let mut open = paths.clone();
@@ -78,6 +87,7 @@ fn extend_paths(mut paths: Vec<KeyPath>) -> Vec<KeyPath> {
             )
         };
         let (primary, foreign) = &*keys.entry(table.to_u32()).or_insert_with(read);
+
         for key in foreign {
             let Some(place) = key.columns.iter().position(|own| *own == column) else {
                 continue;

@@ -1,4 +1,4 @@
--- The log that audit_tables or audit_changes creates when the call names none.
+-- The default log, which audit_tables and audit_changes create if the argument "log" is omitted.
 CREATE TABLE <log> (
     id             bigint      GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
     created_at     timestamptz NOT NULL DEFAULT now(),
@@ -28,8 +28,9 @@ COMMENT ON COLUMN <log>.bulk_record_ids IS 'The present and former keys of the r
 CREATE INDEX ON <log> USING gin (bulk_record_ids) WITH (fastupdate = off) WHERE bulk_record_ids IS NOT NULL;
 CREATE INDEX ON <log> (record_id, table_name);
 CREATE INDEX ON <log> (old_record_id) WHERE old_record_id IS NOT NULL;
--- The keys of this index and of the last one hardly repeat, so a search for duplicates before each page split would be wasted.
+-- Timestamps rarely repeat, so B-tree deduplication before each page split would be wasted work.
 CREATE INDEX ON <log> (created_at, happened_at) WITH (deduplicate_items = off);
 CREATE INDEX ON <log> (table_name, id) WHERE operation = 'DELETE';
--- A hash is smaller and faster to compare than the context, which may also be too long for a B-tree.
+-- Index a hash, which is smaller and faster to compare than the context. A context may also be too
+-- long for a B-tree. The id makes each key unique, so deduplication is off.
 CREATE INDEX ON <log> (hashtext(context), id) WITH (deduplicate_items = off) WHERE context IS NOT NULL;

@@ -1,4 +1,6 @@
-//! Computes the inputs of a changed row's entry: the columns that the log copies, and the images.
+//! Computes the inputs that the INSERT into an audit log needs for each changed row: the key, the
+//! columns that the log copies, and the images (the audited columns as `jsonb`, before and after
+//! the change). Each changed row becomes an entry, which is a row of the log.
 
 use super::entry_sql::{EntrySql, Input};
 use super::images::LARGE;
@@ -20,17 +22,20 @@ use std::cell::LazyCell;
 
 pub struct RowInputs {
     pub entry_sql: EntrySql,
-    /// The type of each input.
+    /// The SQL type of each input, in the order of `entry_sql.inputs`. An image is `jsonb`.
     pub types: Vec<pg_sys::Oid>,
-    /// For each recorded column: its storage, whether it is in the key, and whether it names the row's person.
     stored: Vec<StoredColumn>,
     is_key: Vec<bool>,
+    /// For each audited column, whether it references the person who owns the row, as `author_id`
+    /// does.
     is_owner: Vec<bool>,
-    /// Converts a value that is large, that jsonb cannot hold, or that is a geometry.
+    /// For each audited column that may need it, the query that replaces a large value by its hash,
+    /// or an unrepresentable `json` or geometry value by its text.
     conversions: Vec<Option<Statement>>,
     probes: Vec<JsonProbe>,
     changes_only: bool,
-    /// The column of a dropped key that no erasure could find if it were NULL.
+    /// The index of the key column, if the table has `erasable => true` and its single-column
+    /// primary key was dropped. A NULL in it is rejected, because erasure finds entries by key.
     required: Option<usize>,
 }
 
@@ -49,6 +54,7 @@ impl RowInputs {
         };
         let is_key = are_among(&entry_sql.table.key);
         let recorded_keys = is_key.iter().filter(|is_key| **is_key).count();
+
         let types = entry_sql.inputs.iter().map(|input| match input {
             Input::Value(_, place) => stored[*place].type_oid,
             Input::Image(..) => pg_sys::JSONBOID,
@@ -59,10 +65,12 @@ impl RowInputs {
                 &[stored.type_oid, pg_sys::TEXTARRAYOID],
             ))
         });
+
         RowInputs {
             types: types.collect(),
             conversions: conversions.collect(),
-            // Without a unique key, changed columns would belong to no row, or to several.
+            // Log whole rows despite `record = changes` unless the table has a primary key whose
+            // columns are all audited. Partial entries could not be attributed to one row.
             changes_only: recording.changes_only
                 && recording.dropped_key.is_empty()
                 && recorded_keys == entry_sql.table.key.len().max(1),
@@ -77,8 +85,9 @@ impl RowInputs {
         }
     }
 
-    /// Passes the inputs of each row that needs an entry to `take`, with the size of its largest image.
-    /// `is_removal`: retention removes values, which the entries must not copy.
+    /// Passes the inputs of each changed row to `take`, with the size of its largest image. Skips
+    /// updated rows in which no audited column changed. If `is_retention`, a retention policy is
+    /// removing values, and the images omit them.
     pub fn each(
         &self,
         trigger: &PgTrigger,
@@ -92,6 +101,7 @@ impl RowInputs {
                 .collect::<Vec<_>>()
         });
         let is_update = self.entry_sql.operation == Operation::Update;
+
         each_changed_row(trigger, &self.stored, |row| {
             let changed: Vec<_> = (0..self.stored.len())
                 .map(|place| !is_update || row.is_changed(place))
@@ -102,6 +112,7 @@ impl RowInputs {
             if let Some(index) = self.required {
                 self.require_value(row, index);
             }
+
             let mut largest = 0;
             let inputs = self.entry_sql.inputs.iter().map(|input| match input {
                 Input::Value(side, place) => row.argument(*side, *place),
@@ -133,7 +144,8 @@ impl RowInputs {
         }
     }
 
-    /// Returns the columns that the image of a source holds. Owner columns stay, so that erasure finds the person's entries.
+    /// Returns the indexes of the columns that go into one image. Even an image of only the changed
+    /// columns includes those that reference the row's owner, so that erasing that person finds it.
     fn columns_in_image(
         &self,
         source: &Source,
@@ -141,7 +153,8 @@ impl RowInputs {
         is_retention: bool,
     ) -> Vec<usize> {
         let operation = self.entry_sql.operation;
-        // The history of a new key begins with a whole row.
+        // An UPDATE that changes the key logs whole rows despite `record = changes`, because the
+        // new key has no earlier entries that could supply the other columns.
         let is_partial = self.changes_only
             && !changed
                 .iter()
@@ -157,6 +170,8 @@ impl RowInputs {
         (0..changed.len()).filter(holds).collect()
     }
 
+    /// Converts a value with SQL if it is large, a geometry, or possibly among the `unfit` texts
+    /// that `jsonb` rejects. Returns `None` if the ordinary conversion to `jsonb` applies.
     fn converted<'a>(
         &self,
         row: &ChangedRow,
@@ -168,6 +183,7 @@ impl RowInputs {
         let size = row.size(side, place)?;
         let has_json = self.entry_sql.columns[place].json_type.is_some();
         let texts = if has_json { Some(unfit()) } else { None };
+
         let mut short = None;
         let is_geometry = self.entry_sql.columns[place].geometry.is_some();
         if size > LARGE || is_geometry || texts.is_some_and(|texts| !texts.is_empty()) {

@@ -1,4 +1,6 @@
-//! Finds the recorded columns that may be secrets.
+//! Finds the suspects: audited columns that may be secrets, such as `password_hash` or a copy of an
+//! excluded column. `status()` reports each one until the owner either excludes it from the audit
+//! log, or accepts that it is logged.
 
 use crate::attachment::fix::{Fix, select};
 use crate::attachment::literal::text_array;
@@ -33,8 +35,8 @@ pub fn unaccepted(table: &Table, recording: &Recording, lists: NameLists) -> Vec
     secrets::unaccepted(table, names, &[])
 }
 
-/// Returns the audited text columns with names such as `mailbox_pass` that the owner has not
-/// accepted. Unlike the [`suspects`], they are neither excluded nor accepted by a create call.
+/// Returns the audited text columns with inconclusive names, such as `mailbox_pass`, that the owner
+/// has not accepted. Unlike suspects, they are never excluded or accepted automatically.
 pub fn ambiguous(table: &Table, recording: &Recording) -> Vec<String> {
     let columns = columns::all(table.oid).into_iter().filter(|column| {
         is_ambiguous_name(&column.name)
@@ -47,7 +49,8 @@ pub fn ambiguous(table: &Table, recording: &Recording) -> Vec<String> {
     secrets::unaccepted(table, columns.map(|column| column.name).collect(), &[])
 }
 
-/// Checks whether a create call or the log's option has accepted a column.
+/// Checks whether the owner has agreed to log a column: by calling `audit_changes` without
+/// excluding it, or by listing it in the log's option `accepted`.
 pub fn is_accepted(table: &Table, recording: &Recording, column: &String) -> bool {
     let log = table
         .name_in_schema(&recording.schema, &recording.log)
@@ -56,7 +59,8 @@ pub fn is_accepted(table: &Table, recording: &Recording, column: &String) -> boo
         || log.is_some_and(|log| accepted::columns(log, table).contains(column))
 }
 
-/// Returns the columns that a create call accepts: the suspects, and those that the owner has taken out of `exclude`.
+/// Returns the columns to store as accepted when the audit triggers are created or replaced: the
+/// suspects that are still logged, and the logged columns that `before` excluded or accepted.
 pub fn to_accept(table: &Table, recording: &Recording, before: Option<&Recording>) -> Vec<String> {
     let suspects = suspects(table.oid, recording, NameLists::All);
     let was_chosen = |name: &String| {
@@ -71,7 +75,8 @@ pub fn to_accept(table: &Table, recording: &Recording, before: Option<&Recording
     secrets::to_accept(table, accepted.collect())
 }
 
-/// Warns of each recorded column that is a suspect, or that has a name for which `is_doubtful` is true.
+/// Emits a WARNING for each audited column that is a suspect, or whose name satisfies
+/// `is_doubtful`.
 pub fn warn(table: &Table, is_doubtful: fn(&str) -> bool) {
     let recording = store::read::<Recording>(table.oid).unwrap_or_default();
     let suspects = suspects(table.oid, &recording, NameLists::All);
@@ -83,7 +88,8 @@ pub fn warn(table: &Table, is_doubtful: fn(&str) -> bool) {
     }
 }
 
-/// Offers to exclude a column that looks like a secret, or to accept it.
+/// Returns the two statements that `status()` suggests for a suspect: one excludes it (or stops
+/// auditing, if it is in the primary key), and one accepts it.
 pub fn fixes(table: &Table, log: Oid, column: &str) -> Vec<Fix> {
     let exclude = if table.primary_key().iter().any(|key| key == column) {
         Fix::choice(

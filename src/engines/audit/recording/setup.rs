@@ -1,4 +1,8 @@
-//! Attaches the triggers that record the changes of a table, and creates the ready-made log.
+//! Creates or replaces a recording (the triggers that write a table's changes to an audit log), for
+//! `audit_changes` and `audit_tables`. Also creates the default log.
+//!
+//! The start and the end of a recording are stored as notes, which are metadata in the log's hash
+//! chain. They tell readers for which periods the log has the table's changes.
 
 use super::entry_sql::{EntrySql, InsertVariant, arguments};
 use super::operation::Operation;
@@ -30,7 +34,7 @@ use pgrx::pg_sys::Oid;
 use pgrx::prelude::*;
 use serde_json::Value;
 
-/// The name of the log that a call creates when it names none.
+/// The name of the log that is created if the argument `log` is omitted.
 pub const DEFAULT_LOG: &str = "audit_log";
 
 /// The optional arguments of `audit_changes`.
@@ -39,7 +43,8 @@ pub struct RecordingRequest {
     pub mapping: Option<Value>,
     pub exclude: Vec<String>,
     pub erasable: Option<bool>,
-    /// The choices that `audit_tables` has made or remembered.
+    /// Set only by `audit_tables`: the exclusions and flags that it has planned, which may come
+    /// from a stopped recording. `None` carries over those of the table's current recording.
     pub planned: Option<Privacy>,
 }
 
@@ -51,6 +56,7 @@ pub fn attach(table: Oid, request: RecordingRequest, is_rollup: &leaks::RollupTe
         erasable,
         planned,
     } = request;
+
     catalog::require_own_table(table);
     let mut locks = SetupLocks::default().block_writers([table]);
     if log.is_none() && super::present_log(table).is_none() {
@@ -64,21 +70,25 @@ pub fn attach(table: Oid, request: RecordingRequest, is_rollup: &leaks::RollupTe
         .as_ref()
         .and_then(|before| super::log_of(&relation, before));
     let mut mapping = mapping::parse(mapping);
+
     let mut carried = before.as_ref().map(Recording::privacy).unwrap_or_default();
-    // A call of `audit_changes` that states the exclusions ends the warning of a leak.
+    // `leaked` makes `status()` warn that excluded values reached the log. The owner dismisses that
+    // by calling `audit_changes` again, unless the call merely inherits existing exclusions.
     if log.is_some() || !exclude.is_empty() || carried.exclude.is_empty() {
         carried.leaked.clear();
     }
     let carried = planned.unwrap_or(carried);
     let mut absent = [carried.absent, carried.exclude].concat();
     absent.retain(|name| !catalog::has_column(&relation, name));
+
     if let Some(before) = &before {
         let exists = |name: &&String| catalog::has_column(&relation, name);
         let excluded = before
             .exclude
             .iter()
             .chain(before.absent.iter().filter(exists));
-        // A call that names no log keeps the settings that it leaves out.
+        // A repeated call without `log` keeps the exclusions and the mapping, unless it passes new
+        // ones.
         if log.is_none() && exclude.is_empty() {
             exclude.extend(excluded.clone().cloned());
         }
@@ -90,13 +100,16 @@ pub fn attach(table: Oid, request: RecordingRequest, is_rollup: &leaks::RollupTe
                 .report(PgLogLevel::WARNING);
         }
     }
+
     let log = Log::open(log.or(log_before).unwrap_or_else(|| default_log(&relation)));
     if table == log.table {
         error::raise(error::audit::log_of_itself(&log.name()));
     }
+    // Raises an error if an excluded column does not exist.
     for column in &exclude {
         catalog::column(&relation, column);
     }
+
     let mut recording = Recording {
         schema: (log.schema != relation.namespace()).then(|| log.schema.clone()),
         log: log.relation.clone(),
@@ -117,22 +130,27 @@ pub fn attach(table: Oid, request: RecordingRequest, is_rollup: &leaks::RollupTe
             _ => Vec::new(),
         },
     };
+
     let is_continued = log_before == Some(log.table);
     let kept = match &before {
         Some(before) if is_continued => before.mapping.clone(),
         _ => Default::default(),
     };
+    // If the log stays the same, keep the mapping's `default.<text>` sources. They may replace
+    // defaults that a migration dropped from NOT NULL log columns.
     for (column, source) in kept.clone() {
         if matches!(source, Source::Default(_)) && log.place(&column).is_some() {
             recording.mapping.entry(column).or_insert(source);
         }
     }
+
     mapping::check(&relation, &log, &recording);
     mapping::check_lengths(&relation, &log, &recording, &kept);
     plan_inserts(&relation, &log, &recording).unwrap_or_else(|reason| mapping::invalid(&reason));
     unpinned::warn(log.table, TableWrite::Insert);
     recording.accepted =
         super::secrets::to_accept(&Table::existing(table), &recording, before.as_ref());
+
     if !is_continued {
         if let Some(before) = &before {
             note_stop(&relation, before, Some(before.privacy()));
@@ -148,7 +166,9 @@ pub fn attach(table: Oid, request: RecordingRequest, is_rollup: &leaks::RollupTe
         );
     }
     drop(relation);
-    // A partition is recorded for the statements that name it; the triggers of the table see the others.
+
+    // Partitions get triggers too, because a statement that targets one directly does not fire its
+    // parent's statement triggers. So the caller must own them all.
     for table in super::with_partitions(table) {
         catalog::require_own_table(table);
     }
@@ -161,7 +181,8 @@ pub fn attach(table: Oid, request: RecordingRequest, is_rollup: &leaks::RollupTe
     leaks::warn_of_late_exclusions(&Table::existing(table), before, is_rollup);
 }
 
-/// Warns of what `audit_changes` has accepted, and `audit_tables` would have left out.
+/// Warns after `audit_changes` of audited columns that look like secrets, and of a missing primary
+/// key. By default, `audit_tables` would have skipped those columns or that table.
 pub fn warn_of_choices(table: &Table) {
     super::secrets::warn(table, looks_secret);
     if table.primary_key().is_empty() && !module_script::is_running() {
@@ -169,7 +190,8 @@ pub fn warn_of_choices(table: &Table) {
     }
 }
 
-/// Seals that a recording starts. An empty log of an empty table gets no note, so that it can still take a dump's data.
+/// Writes the note that a recording starts. It is omitted if both the table and the log's hash
+/// chains are empty, so that a dump's data can still be restored into the log.
 fn note_start(table: &PgRelation, log: &Log) {
     let any_row = format!("SELECT true FROM {} LIMIT 1", qualified_name(table));
     let owner = catalog::owner(table);
@@ -185,11 +207,13 @@ fn note_start(table: &PgRelation, log: &Log) {
             },
         );
     }
-    // Readers of the log's other tables check whether they are still alone in it.
+    // Discard cached readers of the log. If it stores no table names, they have assumed that all
+    // its rows are about one table, and must check that again.
     invalidation::invalidate_table(log.table);
 }
 
-/// Seals into its log that a recording ends.
+/// Writes the note that a recording has stopped. It stores the mapping, so that the logged rows can
+/// still be erased, and the exclusions (`privacy`), so that a restart can reuse them.
 pub fn note_stop(table: &PgRelation, recording: &Recording, privacy: Option<Privacy>) {
     if let Some(Ok(log)) = super::log_of(table, recording).map(Log::look_up)
         && gap::may_write_note(
@@ -209,7 +233,8 @@ pub fn note_stop(table: &PgRelation, recording: &Recording, privacy: Option<Priv
     }
 }
 
-/// Plans the INSERTs as the table's owner, so that PostgreSQL reports missing casts and privileges now.
+/// Plans the INSERTs as the table's owner, so that PostgreSQL reports missing casts and privileges
+/// now.
 pub fn plan_inserts(table: &PgRelation, log: &Log, recording: &Recording) -> Result<(), String> {
     for operation in Operation::ON_ROWS {
         let entry_sql = EntrySql::new(table, recording, &[], log, operation);
@@ -230,7 +255,8 @@ pub fn plan_inserts(table: &PgRelation, log: &Log, recording: &Recording) -> Res
     Ok(())
 }
 
-/// Returns the log `audit_log` in the table's schema, or else in the side schema if one is set.
+/// Returns `audit_log` in the table's schema if it exists. Otherwise finds or creates that log in
+/// `community_core.side_schema`, or beside the table if that setting is empty.
 fn default_log(table: &PgRelation) -> Oid {
     let is_wanted = |log: &Oid| settings::side_schema().is_none() || Log::look_up(*log).is_ok();
     if let Some(log) = catalog::find(table.namespace(), DEFAULT_LOG).filter(is_wanted) {
@@ -242,7 +268,7 @@ fn default_log(table: &PgRelation) -> Oid {
         .unwrap_or_else(|| create_default_log(&schema, catalog::owner(table)))
 }
 
-/// Creates the ready-made log. Only its owner may read it.
+/// Creates the table `audit_log` in `schema`, and makes it an audit log that only `owner` may read.
 pub fn create_default_log(schema: &str, owner: Oid) -> Oid {
     let name = quote_qualified(schema, DEFAULT_LOG);
     query::execute_ddl(&template::fill(
@@ -250,6 +276,7 @@ pub fn create_default_log(schema: &str, owner: Oid) -> Oid {
         |hole| (hole == "log").then(|| name.clone()),
     ));
     create::revoke_all(&name);
+
     let log = catalog::find(schema, DEFAULT_LOG).unwrap_or(Oid::INVALID);
     let erasable = ["actor_id", "context", "old_data", "new_data"].map(str::to_owned);
     create::create(
@@ -257,6 +284,7 @@ pub fn create_default_log(schema: &str, owner: Oid) -> Oid {
         Some(vec!["table_name".to_owned()]),
         Some(erasable.to_vec()),
     );
+
     let owner = query::values::<String>("SELECT $1::regrole::text", &[owner.into()]);
     query::execute_ddl(&format!("ALTER TABLE {name} OWNER TO {}", owner.concat()));
     Log::open(log).attach_side_tables();

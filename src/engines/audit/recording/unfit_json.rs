@@ -1,4 +1,6 @@
-//! Finds the `json` values of a statement that `jsonb` cannot hold, such as those with `\u0000` or half an emoji.
+//! Finds the `json` values in a statement's changed rows that `jsonb` cannot hold, such as those
+//! with `\u0000` or half an emoji. The audit log stores them as strings, so that the write
+//! succeeds.
 
 use super::entry_sql::EntrySql;
 use crate::pg::query::{self, Statement};
@@ -6,14 +8,15 @@ use crate::pg::rows::transition_tables::with_transition_tables;
 use crate::pg::transaction::subtransaction::{attempt, is_about_values};
 use pgrx::prelude::*;
 
-/// The statements for one column. They only read, so their subtransactions take no transaction ids.
+/// The queries that try to convert one column's values to `jsonb`. Errors are caught in
+/// subtransactions, which only read and therefore consume no transaction ids.
 pub struct JsonProbe {
     convert_all: Statement,
     texts: Statement,
     convert_one: Statement,
 }
 
-/// Returns a probe for each recorded column whose type contains `json`.
+/// Returns a probe for each audited column whose type is or contains `json`, such as `json[]`.
 pub fn probes(entry_sql: &EntrySql) -> Vec<JsonProbe> {
     let probes = entry_sql.columns.iter().filter_map(|column| {
         let name = &column.quoted;
@@ -36,7 +39,8 @@ pub fn probes(entry_sql: &EntrySql) -> Vec<JsonProbe> {
 }
 
 impl JsonProbe {
-    /// Returns the texts of the values that cannot be converted.
+    /// Returns the texts of the values that `jsonb` rejects. It first converts all values in one
+    /// query, and tries them one by one only if that fails.
     pub fn unfit(&self, trigger: &PgTrigger, rows: i64) -> Vec<String> {
         let mut unfit = Vec::new();
         if fails(|| {
@@ -47,7 +51,8 @@ impl JsonProbe {
             with_transition_tables(trigger, |connection| {
                 connection.for_each(self.texts.sized(rows), &[], |row| {
                     let text: String = row.value(1);
-                    // The connection frees the argument.
+                    // Open an SPI connection for each value, so that the copy of `text` in
+                    // PostgreSQL's memory is freed at once instead of accumulating.
                     if fails(|| {
                         query::connect(|connection| {
                             connection.for_each(&self.convert_one, &[text.as_str().into()], |_| ())
