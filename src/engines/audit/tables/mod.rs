@@ -1,8 +1,14 @@
-//! `audit_tables`: records the tables of a schema with the defaults that suit an application.
+//! Implements `audit_tables`, which audits a schema's tables with defaults that suit an
+//! application.
 //!
-//! [`selection`] resolves the call's names, and [`plan`] gives each table a step. This file locks the tables that change,
-//! all at once, so that no writer deadlocks with the call. It then plans again, because another call may have come first,
-//! and carries the steps out as `audit_changes` and `stop_audit_changes` do.
+//! [`selection`] resolves the names in the arguments. [`plan`] chooses a step for each table, such
+//! as starting its recording (its audit triggers), or leaving it out for a reason from [`skip`].
+//! [`shared_log`] finds or creates the audit log. This file locks the tables that will change, all
+//! at once, so that no writer deadlocks with the call. It then carries out the steps as
+//! `audit_changes` and `stop_audit_changes` do.
+//!
+//! Later, [`new_tables`] reports tables that were added to the schema, and [`stopped`] keeps a
+//! skipped table skipped when it is renamed.
 
 pub mod new_tables;
 mod plan;
@@ -32,11 +38,12 @@ use selection::{Selection, TablesRequest};
 use skip::SkipReason;
 use std::collections::BTreeSet;
 
-/// A row of the result.
+/// One row that `audit_tables` returns: a table, its log, its excluded columns and any remarks.
 #[derive(Default)]
 pub struct TableReport {
     pub table: String,
-    /// `None` unless the table is recorded.
+    /// The qualified name of the table's audit log, or `None` if the table is reported as
+    /// unaudited.
     pub log: Option<String>,
     pub excluded: Vec<String>,
     pub note: Option<String>,
@@ -57,19 +64,23 @@ pub fn record(request: &TablesRequest, engines: &[&'static Engine]) -> Vec<Table
     }
     if !locks.is_empty() {
         locks.acquire();
+        // Plan again, because a concurrent call may have changed the tables before we got the
+        // locks.
         planner = Planner::new(&selection, engines, given);
         steps = planner.steps();
     }
+
     let without_log: Vec<_> = steps
         .iter()
         .filter(|(table, step)| step.needs_log(table))
         .map(|(table, _)| *table)
         .collect();
     if !without_log.is_empty() && planner.log().is_none() {
-        // The owner of the new log decides which tables it can take.
+        // Create the log and plan again: tables whose owner cannot insert into it are now skipped.
         planner = Planner::new(&selection, engines, shared_log::create(&without_log));
         steps = planner.steps();
     }
+
     for (table, step) in &steps {
         carry_out(table, step, &planner);
     }
@@ -100,6 +111,7 @@ fn carry_out(table: &Table, step: &TableStep, planner: &Planner) {
         };
         setup::attach(table.oid, request, &*planner.is_rollup);
     };
+
     match (step, log) {
         (TableStep::Start(choices), _) => {
             recording::options::preset_changes_only(table.oid);
@@ -118,7 +130,9 @@ fn carry_out(table: &Table, step: &TableStep, planner: &Planner) {
                 mapping: mapping::usual(&relation, &log, &[]),
                 ..Recording::default()
             };
-            // The table may have lost a recording, whose exclusions the note keeps from now on.
+            // Record in the log that the table is skipped. If a migration dropped its audit
+            // triggers, move their excluded columns from `community_state.rule` into that record,
+            // so that they still apply if the table is audited again.
             let lost = stored_rules::definitions::<Recording>(&table.name);
             setup::note_stop(&relation, &unstarted, lost.first().map(Recording::privacy));
             stored_rules::forget(table, &unstarted);
@@ -146,6 +160,7 @@ fn report(
         table: table.name.to_string(),
         ..TableReport::default()
     };
+
     if let Some(recording) = store::read::<Recording>(table.oid)
         && reason.is_none_or(SkipReason::is_managed_elsewhere)
     {
@@ -159,11 +174,13 @@ fn report(
         report.log = Some(log.to_string());
         report.excluded = recording.exclude;
     }
+
     report.note = (!notes.is_empty()).then(|| notes.join("; "));
     report
 }
 
-/// Describes what an erasure or an undo cannot do for a recorded table, and what its entries may reveal.
+/// Returns the caveats for an audited table's row in the result: what cannot be erased or undone,
+/// for example without a primary key, and whether the log may receive live tokens.
 fn limits(table: &Table, recording: &Recording, planner: &Planner) -> Vec<String> {
     let mut limits = Vec::new();
     if table.primary_key().is_empty() {
@@ -171,6 +188,7 @@ fn limits(table: &Table, recording: &Recording, planner: &Planner) -> Vec<String
     } else if !recording.erasable {
         limits.push("its entries are not erasable".to_owned());
     }
+
     let personal = table
         .primary_key()
         .into_iter()
@@ -178,6 +196,7 @@ fn limits(table: &Table, recording: &Recording, planner: &Planner) -> Vec<String
     limits.extend(personal.map(|name| {
         format!("no erasure removes {name} from the log, because it is in the primary key")
     }));
+
     let mut lost = recording.exclude.clone();
     lost.retain(|name| {
         !(planner.is_rollup)(table, name)
@@ -188,6 +207,7 @@ fn limits(table: &Table, recording: &Recording, planner: &Planner) -> Vec<String
     if !lost.is_empty() {
         limits.push(format!("an undo cannot restore {}", lost.join(", ")));
     }
+
     let linked = constraints::linked_tables(table.oid).into_iter();
     let mut logs: BTreeSet<_> = linked.filter_map(find::of_recorded).collect();
     logs.remove(
@@ -200,13 +220,15 @@ fn limits(table: &Table, recording: &Recording, planner: &Planner) -> Vec<String
             "a foreign key joins it to a table recorded in {log}, and an undo covers one log"
         ));
     }
+
     if may_hold_tokens(&table.name.relation) {
         limits.push("may hold live tokens, so consider skipping it".to_owned());
     }
     limits
 }
 
-/// Checks whether a column is named like a value that identifies a person outside the database.
+/// Checks whether a column's name suggests a value that identifies a person outside the database,
+/// such as `email` or `phone_number`.
 fn is_personal(column: &str) -> bool {
     let mut words = words(column);
     words.pop_if(|last| last == "address" || last == "number");

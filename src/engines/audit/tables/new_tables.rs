@@ -1,4 +1,5 @@
-//! Finds the unrecorded tables of a schema that `audit_tables` has recorded as a whole.
+//! The health check for unaudited tables in a schema that `audit_tables` has audited as a whole.
+//! Typically, a later migration has created them.
 
 use super::skip::SkipReason;
 use super::{primary_key, shared_log};
@@ -18,12 +19,14 @@ use pgrx::pg_sys::Oid;
 use std::cell::LazyCell;
 use std::collections::BTreeMap;
 
-/// Returns a finding for each table. `doctor()` prints one section for all of them.
+/// Returns a `status()` warning for each unaudited table that the owner has yet to audit or skip.
+/// `doctor()` prints one section for all of them.
 pub fn findings(recordings: &[OwnRecording], engines: &[&Engine]) -> Vec<Finding> {
     let marked = recordings
         .iter()
         .filter(|one| one.spec.covers_schema && access::owns(one.log));
     let earlier_recordings = LazyCell::new(|| EarlierRecordings::of(findings::notes_of_own_logs()));
+
     let mut findings = Vec::new();
     let mut combined_fixes = Vec::new();
     for (schema, log) in marked
@@ -34,7 +37,9 @@ pub fn findings(recordings: &[OwnRecording], engines: &[&Engine]) -> Vec<Finding
         members.retain(|one| lookup::is_table(*one) && !store::has::<Recording>(*one));
         let mut tables = Vec::new();
         for table in members.into_iter().filter_map(Table::of) {
-            // A table that is known was skipped, or has the warning of a lost recording.
+            // Omit tables that `audit_tables` would skip, except for a missing primary key. Also
+            // omit those that a log or `community_state.rule` already knows: they were skipped on
+            // purpose, or another check reports their lost triggers.
             if matches!(
                 SkipReason::of(&table, engines),
                 None | Some(SkipReason::NoKey)
@@ -80,7 +85,8 @@ fn finding(table: &Table, log: Oid) -> Finding {
     }
 }
 
-/// Offers to audit or to skip tables of one schema.
+/// Returns the SQL that the warning suggests: to audit `tables`, to add missing primary keys first,
+/// or to skip the tables.
 fn fixes(tables: &[Table], schema: &str, log: Oid) -> Vec<Fix> {
     let schema = quote_literal(schema);
     let log = quote_literal(&table_name(log));
@@ -130,7 +136,8 @@ fn fixes(tables: &[Table], schema: &str, log: Oid) -> Vec<Fix> {
     fixes
 }
 
-/// Uses `ARRAY[...]` for several names, because `doctor()` cannot wrap one long literal.
+/// Returns the table names as an SQL array. Uses `ARRAY[...]` for several names, because `doctor()`
+/// cannot wrap one long literal.
 fn name_array(tables: &[&Table]) -> String {
     let names = tables.iter().map(|table| &table.name.relation);
     if tables.len() == 1 {

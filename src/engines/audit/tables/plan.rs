@@ -1,4 +1,8 @@
-//! Decides what `audit_tables` does with each table. Reads only, and takes no lock that blocks a writer.
+//! Decides what `audit_tables` does with each table. It only reads, and acquires no lock that
+//! blocks a writer.
+//!
+//! A recording is a table's audit triggers. [`Privacy`] lists the columns that they exclude from
+//! the audit log.
 
 use super::selection::{NamedIn, Selected, Selection};
 use super::shared_log;
@@ -19,14 +23,18 @@ use pgrx::pg_sys::Oid;
 use std::cell::OnceCell;
 
 pub enum TableStep {
-    /// The table stays as it is. Without a reason, it is recorded already.
+    /// Changes nothing. The table is skipped for the given reason, or, with `None`, is already
+    /// audited as requested.
     Leave(Option<SkipReason>),
-    /// Starts a recording with these choices. A remembered exclusion can lack its column.
+    /// Creates the audit triggers. The exclusions can come from an earlier recording, so they may
+    /// include a column that no longer exists.
     Start(Privacy),
-    /// Writes the triggers of a recording again, with these choices.
+    /// Replaces the audit triggers, to change their exclusions or to restore disabled or missing
+    /// ones.
     Renew(Privacy),
     Stop,
-    /// Seals the note of a stop for a table without a recording, so that later calls skip it too.
+    /// For an unaudited table in the argument `skip`: records in the log that its auditing is
+    /// stopped, so that later calls skip it too.
     NoteStop,
 }
 
@@ -39,7 +47,8 @@ impl TableStep {
         }
     }
 
-    /// Checks whether the table has no log yet. A schema tool may have dropped that of a recording.
+    /// Checks whether a log must be chosen for this step. That includes renewing a recording whose
+    /// log was dropped, for example by a schema tool.
     pub fn needs_log(&self, table: &Table) -> bool {
         match self {
             TableStep::Start(_) | TableStep::NoteStop => true,
@@ -72,7 +81,8 @@ impl<'a> Planner<'a> {
         }
     }
 
-    /// Returns the log for new recordings, if it exists.
+    /// Returns the log for new recordings: the one passed to the call, or else the schema's
+    /// existing one. Returns `None` if it has yet to be created.
     pub fn log(&self) -> Option<Oid> {
         *self
             .log
@@ -100,12 +110,14 @@ impl<'a> Planner<'a> {
         } else if reason.is_some_and(SkipReason::is_managed_elsewhere) {
             return TableStep::Leave(reason);
         }
+
         if reason == Some(SkipReason::Partition) && self.has_audited_ancestor(table) {
             if one.named_in == Some(NamedIn::Skip) || !one.exclude.is_empty() {
                 error::raise(errors::choice_for_partition(&table.name.to_string()));
             }
             return TableStep::Leave(reason);
         }
+
         match store::read::<Recording>(table.oid) {
             Some(recording) => self.for_recorded(one, &recording),
             None if one.named_in.is_none() && reason.is_some() => TableStep::Leave(reason),
@@ -113,7 +125,8 @@ impl<'a> Planner<'a> {
         }
     }
 
-    /// Checks whether a table above a partition is recorded, or will be.
+    /// Checks whether an ancestor of the partition is audited, or will be after this call. The
+    /// partition then gets that table's triggers.
     fn has_audited_ancestor(&self, partition: &Table) -> bool {
         lookup::ancestors(partition.oid).into_iter().any(|above| {
             let selected = self
@@ -131,7 +144,8 @@ impl<'a> Planner<'a> {
         let excluded = self.exclusions(one, recording);
         match one.named_in {
             Some(NamedIn::Skip) => TableStep::Stop,
-            // A bulk load may have disabled the triggers.
+            // A bulk load may have disabled the triggers on purpose, so restore them only if the
+            // call lists the table explicitly.
             None if !is_on => TableStep::Leave(Some(SkipReason::TriggersOff)),
             _ if is_on && excluded == recording.exclude => TableStep::Leave(None),
             _ => TableStep::Renew(renewed(&one.table, recording, excluded)),
@@ -158,6 +172,8 @@ impl<'a> Planner<'a> {
         }
     }
 
+    /// Returns the exclusions for a new recording. It inherits those of earlier recordings, except
+    /// for primary key columns, which the log needs to identify rows.
     fn first_choices(&self, one: &Selected) -> Privacy {
         let mut choices = self.earlier_recordings().inherited(&one.table);
         let key = one.table.primary_key();
@@ -166,6 +182,7 @@ impl<'a> Planner<'a> {
             .extract_if(.., |name| one.table.column(name).is_some());
         add_missing(&mut choices.exclude, &returned.collect::<Vec<_>>());
         choices.exclude.retain(|name| !key.contains(name));
+
         let former = Recording {
             exclude: choices.exclude.clone(),
             absent: [&choices.exclude[..], &choices.absent].concat(),
@@ -176,7 +193,10 @@ impl<'a> Planner<'a> {
         choices
     }
 
-    /// Returns the columns that a recording excludes, followed by those of the call, new rollups and new secrets.
+    /// Returns the columns to exclude: those that `recording` already excludes, those in the
+    /// argument `exclude`, rollups such as `like_count`, and likely secrets. The last two kinds
+    /// stay audited if they are in the key, have their own log column, or were accepted by the
+    /// owner.
     fn exclusions(&self, one: &Selected, recording: &Recording) -> Vec<String> {
         let table = &one.table;
         let key = table.primary_key();
@@ -191,7 +211,9 @@ impl<'a> Planner<'a> {
             .collect();
         let mut excluded = recording.exclude.clone();
         excluded.retain(|name| columns.contains(name));
-        // Each excluded column makes suspects of its copies.
+
+        // Repeat until nothing is added: once `pin` is excluded, a copy such as `pin_backup` counts
+        // as a secret too.
         loop {
             let suspects =
                 secrets::suspects(table.oid, &[&excluded[..], &recording.absent].concat());
@@ -216,7 +238,8 @@ impl<'a> Planner<'a> {
     }
 }
 
-/// Returns the choices of a recording that gains exclusions. A copy that was filled before its exclusion is a leak.
+/// Adds `exclude` to a recording's exclusions. If a new one looks like a copy of an excluded column
+/// (`pin_backup` of `pin`) and may already be in the log, it is marked as leaked for `status()`.
 fn renewed(table: &Table, recording: &Recording, exclude: Vec<String>) -> Privacy {
     let mut choices = recording.privacy();
     add_missing(&mut choices.exclude, &exclude);

@@ -1,13 +1,15 @@
-//! Proposes a primary key for a table that needs one before its entries can be erased or undone.
+//! Proposes a primary key for a table, which needs one before its changes can be erased from an
+//! audit log or undone.
 
 use crate::attachment::secrets;
 use crate::attachment::table::Table;
 use crate::pg::catalog::{lookup, quote_ident};
 
-/// Returns the statement that adds the key: a NOT NULL unique key, or else a new identity column.
+/// Returns an ALTER TABLE that adds a primary key: on the columns of a NOT NULL unique key, or else
+/// on a new identity column. Returns `None` if neither is possible.
 pub fn add_statement(table: &Table) -> Option<String> {
-    // The log retains the key of every entry. So a token is unsuitable, and an email address is
-    // used only if the table has no other key.
+    // A row's key stays in the log even after an erasure. So never propose a secret such as a
+    // token, and propose an email address only if no other unique key is suitable.
     let secrets = secrets::suspects(table.oid, &[]);
     let is_suitable = |name: &String| {
         !secrets.contains(name) && table.column(name).is_some_and(|column| column.not_null)
@@ -26,7 +28,8 @@ pub fn add_statement(table: &Table) -> Option<String> {
         ));
     }
 
-    // An identity column alone cannot be the key of a table with partitions or child tables.
+    // Propose nothing for a table with partitions or inheritance, where an identity column alone
+    // cannot be a key for all rows.
     if lookup::is_partitioned(table.oid) || table.inherits() {
         return None;
     }

@@ -6,7 +6,6 @@ use crate::pg::catalog::lookup;
 use crate::pg::query::{self, Snapshot, Unpinned};
 use pgrx::pg_sys::Oid;
 
-/// The arguments of `audit_tables`.
 pub struct TablesRequest {
     pub tables: Option<Vec<String>>,
     pub schema: Option<String>,
@@ -15,7 +14,7 @@ pub struct TablesRequest {
     pub log: Option<Oid>,
 }
 
-/// The argument that names a table.
+/// The argument of `audit_tables` in which a table is listed: `tables` (audit it) or `skip`.
 #[derive(Clone, Copy, PartialEq)]
 pub enum NamedIn {
     Tables,
@@ -30,7 +29,8 @@ pub struct Selected {
 
 pub struct Selection {
     pub schema: String,
-    /// The tables of the call, ordered by name.
+    /// The tables listed in `tables` or `skip`, or all of the schema's tables if `tables` is NULL.
+    /// Sorted by name.
     pub tables: Vec<Selected>,
     pub is_whole_schema: bool,
 }
@@ -42,6 +42,7 @@ impl Selection {
         if !Snapshot::Latest.run(|| query::is_true(exists, &[schema.as_str().into()])) {
             error::raise(errors::unknown_schema(&schema));
         }
+
         let mut members = lookup::members_of(&schema, "pg_class");
         members.retain(|relation| lookup::is_table(*relation));
         let unnamed = |oid: &Oid| {
@@ -57,6 +58,7 @@ impl Selection {
             tables,
             is_whole_schema: request.tables.is_none(),
         };
+
         selection.mark(
             "tables",
             NamedIn::Tables,
@@ -69,6 +71,7 @@ impl Selection {
         selection
             .tables
             .sort_by(|one, other| one.table.name.relation.cmp(&other.table.name.relation));
+
         for item in &request.exclude {
             selection.exclude(item);
         }
@@ -94,7 +97,9 @@ impl Selection {
         }
     }
 
-    /// Both names of `table.column` can contain dots, so each table is tried.
+    /// Assigns one item of the argument `exclude`, such as `users.pin`, to its table. Both names
+    /// can contain dots, so each table's name is tried as a prefix. Raises an error if no column
+    /// matches.
     fn exclude(&mut self, item: &str) {
         let mut failure = errors::wrong_exclusion(item);
         for one in &mut self.tables {

@@ -1,4 +1,5 @@
-//! Chooses or creates the log for the new recordings of `audit_tables`.
+//! Chooses or creates the audit log for the tables that `audit_tables` starts to audit. The default
+//! log is `audit_log` in `community_core.side_schema` if that is set, or else in `<schema>_audit`.
 
 use crate::attachment::feature::FeatureSpec;
 use crate::attachment::table::Table;
@@ -20,7 +21,7 @@ use pgrx::pg_sys::{NAMEDATALEN, Oid};
 const MAY_WRITE: &str = "
 SELECT true FROM pg_class WHERE oid = $1 AND has_any_column_privilege($2, oid, 'INSERT') AND has_schema_privilege($2, relnamespace, 'USAGE')";
 
-/// Checks whether the table's owner may write entries.
+/// Checks whether the table's owner, as whom the audit triggers run, may insert into `log`.
 pub fn is_writable_for(log: Oid, table: &Table) -> bool {
     Snapshot::Latest.run(|| query::is_true(MAY_WRITE, &[log.into(), table.owner.into()]))
 }
@@ -29,12 +30,15 @@ fn log_schema(schema: &str) -> String {
     settings::side_schema().unwrap_or(format!("{schema}_audit"))
 }
 
-/// Returns the table that has the name of a new log.
+/// Returns the table that has the default log's name, such as `public_audit.audit_log`, without
+/// checking that it is an audit log.
 pub fn default(schema: &str) -> Option<Oid> {
     catalog::find(&log_schema(schema), DEFAULT_LOG)
 }
 
-/// Returns the logs that the caller's tables in the schema use. A module's log has readers of its own, and does not count.
+/// Returns the logs used by the schema's tables whose owner's privileges the current user has.
+/// Tables of an installed module, such as `tenancy`, are ignored: their log has its own readers,
+/// who should not see other tables' changes.
 pub fn in_use(schema: &str) -> Vec<Oid> {
     let mut recordings = store::on(
         &[Recording::engine()],
@@ -55,7 +59,8 @@ pub fn in_use(schema: &str) -> Vec<Oid> {
     logs
 }
 
-/// Returns the log for new recordings, unless it has yet to be created.
+/// Returns the log that the schema's tables already use, or else the default log if it exists.
+/// Raises an error if they use several logs, and the default log is not among them.
 pub fn existing(schema: &str) -> Option<Oid> {
     let logs = in_use(schema);
     let default = default(schema);
@@ -70,7 +75,8 @@ pub fn existing(schema: &str) -> Option<Oid> {
     }
 }
 
-/// Creates a log for the owner of most of the tables. Only a superuser or a member of several owners has a choice.
+/// Creates the default log, owned by the role that owns most of `tables`. The current user wins a
+/// tie. Owners differ only if the caller is a superuser or a member of several roles.
 pub fn create(tables: &[&Table]) -> Option<Oid> {
     let share = |table: &&&Table| {
         let owned = tables
@@ -80,6 +86,7 @@ pub fn create(tables: &[&Table]) -> Option<Oid> {
         (owned, table.owner == catalog::current_user())
     };
     let table = tables.iter().max_by_key(share)?;
+
     let log_schema = log_schema(&table.name.schema);
     if log_schema.len() >= NAMEDATALEN as usize {
         error::raise(errors::long_log_schema(&log_schema));
@@ -88,6 +95,7 @@ pub fn create(tables: &[&Table]) -> Option<Oid> {
         side_tables::schema_for(table)
     });
     let log = setup::create_default_log(&schema, table.owner);
+
     for lanes in OPTIONS.iter().filter(|option| option.name == LANES) {
         lanes.set(log, Some("16"));
     }

@@ -1,4 +1,4 @@
-//! The reasons why `audit_tables` does not record a table.
+//! The reasons why `audit_tables` does not audit a table.
 
 use crate::attachment::feature::Engine;
 use crate::attachment::table::Table;
@@ -58,7 +58,8 @@ pub enum SkipReason {
 }
 
 impl SkipReason {
-    /// Returns the reason that the catalog gives, if any.
+    /// Returns the first reason to skip a table that follows from its definition, name or owner,
+    /// such as being unlogged. It never returns `Stopped` or `TriggersOff`, which the planner adds.
     pub fn of(table: &Table, engines: &[&Engine]) -> Option<SkipReason> {
         let name = table.name.relation.as_str();
         let columns: Vec<_> = columns::all(table.oid)
@@ -66,6 +67,7 @@ impl SkipReason {
             .map(|column| column.name)
             .collect();
         let mut shapes = engines.iter().flat_map(|engine| engine.creates);
+
         let reason = if lookup::is_partition(table.oid) {
             SkipReason::Partition
         } else if Snapshot::Latest.run(|| query::is_true(IS_OF_EXTENSION, &[table.oid.into()]))
@@ -94,7 +96,8 @@ impl SkipReason {
         Some(reason)
     }
 
-    /// Checks whether a recording that such a table has is not the call's to change.
+    /// Checks whether the table belongs to an installed module or to another owner. `audit_tables`
+    /// then leaves any audit triggers on it unchanged, unless the argument `tables` lists it.
     pub fn is_managed_elsewhere(self) -> bool {
         matches!(self, SkipReason::Module | SkipReason::OtherOwner)
     }

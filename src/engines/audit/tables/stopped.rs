@@ -1,4 +1,8 @@
-//! Keeps a skipped or stopped table so when it is renamed. It has no trigger, and only a note has its name.
+//! Keeps a table skipped by `audit_tables` when it is renamed.
+//!
+//! After `skip => '{sessions}'` or `stop_audit_changes`, the table has no audit trigger. Only a
+//! note (metadata in the audit log) records its name. So a rename needs a note too, or the next
+//! `audit_tables` would audit the table as a new one.
 
 use super::shared_log;
 use crate::attachment::store;
@@ -12,7 +16,8 @@ use crate::pg::query::Snapshot;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use std::collections::BTreeSet;
 
-/// Seals the new names into the logs of the tables' schemas. Each element has a table before and after the statement.
+/// Writes a note for each renamed table that a log of its old or new schema lists as skipped. Each
+/// element of `renamed` is one table, before and after the statement.
 pub fn follow_renames(mut renamed: Vec<[Table; 2]>) {
     renamed.retain(|[_, now]| !store::has::<Recording>(now.oid));
     let schemas: BTreeSet<_> = renamed
@@ -26,7 +31,9 @@ pub fn follow_renames(mut renamed: Vec<[Table; 2]>) {
             .chain(shared_log::default(schema))
     });
     let logs: BTreeSet<_> = logs.map(|log| log.to_u32()).collect();
-    // A log or its side table can be among the renamed tables, on its way to another schema.
+
+    // Skip a log that lacks `<log>_seal` or `<log>_head`, or if only its own three tables were
+    // renamed. It may be halfway through a move to another schema.
     let is_whole = |log: &Log| {
         log.tables().len() == 3
             && !renamed
@@ -38,7 +45,8 @@ pub fn follow_renames(mut renamed: Vec<[Table; 2]>) {
         .filter_map(|log| Log::look_up(log.into()).ok())
         .filter(|log| is_whole(log))
     {
-        // A damaged log must not stop the migration of a table that it may never have known.
+        // Treat a damaged log as having no notes. It must not block the rename of a table that it
+        // may never have audited.
         let notes =
             attempt_unless_locked(|| Snapshot::Latest.run(|| note::all(&log))).unwrap_or_default();
         for [former, now] in &renamed {
