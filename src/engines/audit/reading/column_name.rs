@@ -1,4 +1,5 @@
-//! Follows a remembered column through the renames that a log's notes record.
+//! Finds the current name of a column whose name was stored earlier, for example in an audit log's
+//! option `accepted`. The log's notes (its metadata) record renames of tables and columns.
 
 use super::notes;
 use crate::engines::audit::log::Log;
@@ -25,18 +26,21 @@ impl ColumnName {
         })
     }
 
-    /// Returns the table if it has the column. For a partition, returns the topmost table.
+    /// Returns the table if it exists and has the column. For a partition, returns the root of its
+    /// partition tree.
     pub fn find(&self) -> Option<Oid> {
         let table = catalog::find(&self.schema, &self.table)?;
         lookup::column_number(table, &self.column)?;
         lookup::ancestors(table).pop().or(Some(table))
     }
 
-    /// Keeps a name that still exists, and follows any other. Returns `None` if the column was dropped.
+    /// Returns the name unchanged if that column exists, and otherwise applies the renames in the
+    /// log's notes. Returns `None` if that leads to no column, as after DROP COLUMN.
     pub fn present(mut self, log: Oid) -> Option<ColumnName> {
         if self.find().is_some() {
             return Some(self);
         }
+
         let notes = attempt_unless_locked(|| notes::of(&Log::open(log))).ok()?;
         for note in notes.iter() {
             match &note.event {
@@ -55,6 +59,7 @@ impl ColumnName {
                 _ => (),
             }
         }
+
         self.find()?;
         Some(self)
     }
@@ -64,7 +69,8 @@ impl ColumnName {
     }
 }
 
-/// Returns the name that a column has on the other side of a migration.
+/// Translates a column's name across a migration, in either direction. `from` and `to` list the
+/// columns as (number, name), and are matched by number. Returns `None` if either lacks the column.
 pub fn counterpart(name: &str, from: &[(i16, String)], to: &[(i16, String)]) -> Option<String> {
     let (number, _) = from.iter().find(|(_, other)| other == name)?;
     let (_, found) = to.iter().find(|(other, _)| other == number)?;

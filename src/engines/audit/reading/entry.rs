@@ -1,4 +1,9 @@
-//! An entry as every reader holds it.
+//! Parses a query's result row into an entry (a row of an audit log), for history, undo and
+//! erasure.
+//!
+//! The query selects the 11 metadata columns of the placeholder `<facts>` (see `layout.rs`), then
+//! the old and the new image (the changed row as `jsonb`), and then any columns of its own. A bulk
+//! entry has the images of many changed rows.
 
 use super::image::Image;
 use super::layout::EntryLayout;
@@ -8,29 +13,32 @@ use crate::pg::query::Record;
 use pgrx::datum::TimestampWithTimeZone;
 use std::rc::Rc;
 
-/// A statement selects `<facts>`, the old and the new image, and then columns of its own.
+/// The 1-based positions of the old and the new image in the result row.
 pub const IMAGE_COLUMNS: [usize; 2] = [12, 13];
 pub const OWN_COLUMNS: usize = 14;
-/// The key and the former key, which are the last of the `<facts>`.
+/// The 1-based positions of the changed row's key, and of its previous key if an UPDATE changed it.
 pub const KEY_COLUMNS: [usize; 2] = [10, 11];
 
-/// The facts that the entries of one statement share, as far as the log records them. Times are in microseconds.
+/// The metadata that the entries of one statement share, such as table and actor. A field is `None`
+/// if the log does not store it. Times are in microseconds.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub struct EntryOrigin {
     pub schema: Option<String>,
     pub table: Option<String>,
     pub time: Option<i64>,
-    /// Equals `time` in a log that dates entries by the start of their transaction.
+    /// The start of the entry's transaction. It equals `time` if the log's timestamp is `now()`,
+    /// and is `None` if it is another clock, such as `clock_timestamp()`.
     pub start: Option<i64>,
     pub transaction: Option<String>,
     pub actor: Option<String>,
     pub context: Option<String>,
-    /// The entry's own word for its operation.
+    /// The text in the log's operation column, such as `UPDATE`, or an application's own `login`.
     pub word: Option<String>,
 }
 
 impl EntryOrigin {
-    /// Returns the first of a table's aliases that has the entry's name, and that ended after the entry.
+    /// Returns the first of a table's current and previous names (`aliases`) that matches the
+    /// entry's table name, and that the table had not yet given up at the entry's time.
     pub fn among<'a>(&self, aliases: &'a [TableAlias]) -> Option<&'a TableAlias> {
         aliases.iter().find(|alias| {
             let known = &alias.identity;
@@ -44,26 +52,31 @@ impl EntryOrigin {
     }
 }
 
-/// An entry, or one row's part of a bulk entry. `I` is the form in which a reader keeps images.
+/// An entry, or one changed row of a bulk entry. `I` is the type of the images, such as a map of
+/// column values or unparsed `jsonb`.
 #[derive(Clone)]
 pub struct LogEntry<I = Image> {
     pub id: String,
     pub origin: Rc<EntryOrigin>,
-    /// The time at which it was written. It is never before the time of its origin.
+    /// When the entry was written, in microseconds: the later of `happened_at` and `origin.time`,
+    /// which is usually the start of the transaction.
     pub moment: Option<i64>,
     pub operation: Operation,
     pub key: Option<String>,
-    /// The key before the change, if that was another one.
+    /// The row's previous primary key, if this UPDATE changed it.
     pub former_key: Option<String>,
     pub old: Option<I>,
     pub new: Option<I>,
-    /// A row had the key before the change, and after it.
+    /// A row with this key existed before the change. False for an INSERT, and under the new key of
+    /// an UPDATE that changed the key.
     pub existed: bool,
+    /// A row with this key exists after the change. False for a DELETE.
     pub exists: bool,
 }
 
 impl<I> LogEntry<I> {
-    /// Reads a row of a statement, whose images `parse` gets as text.
+    /// Builds an entry from a result row. `parse` gets the JSON text of each image that is not
+    /// NULL.
     pub fn read(layout: &EntryLayout, row: &Record, parse: fn(&str) -> Option<I>) -> LogEntry<I> {
         let images = IMAGE_COLUMNS.map(|column| parse(&row.text(column)?));
         LogEntry::with_images(layout, row, images)
@@ -85,6 +98,7 @@ impl<I> LogEntry<I> {
             table: row.text(8),
             schema: row.text(9),
         };
+
         let key = row.text(10);
         let former_key = row.text(11).filter(|former| Some(former) != key.as_ref());
         let operation = match &origin.word {
@@ -92,6 +106,7 @@ impl<I> LogEntry<I> {
             None if key.is_none() && old.is_none() && new.is_none() => Operation::Truncate,
             None => Operation::between(old.as_ref(), new.as_ref()),
         };
+
         LogEntry {
             id: row.text(1).unwrap_or_default(),
             origin: origin.into(),
@@ -106,7 +121,7 @@ impl<I> LogEntry<I> {
         }
     }
 
-    /// Returns the entry with its images in another form.
+    /// Applies `convert` to the old and the new image, and keeps all other fields.
     pub fn map<J>(self, convert: impl Fn(I) -> Option<J>) -> LogEntry<J> {
         LogEntry {
             old: self.old.and_then(&convert),
@@ -122,7 +137,8 @@ impl<I> LogEntry<I> {
         }
     }
 
-    /// Returns the operation as a reader shows it.
+    /// Returns the text in the log's operation column, or else the operation inferred from the
+    /// images, such as `INSERT` for an entry with only a new image.
     pub fn operation_name(&self) -> &str {
         self.origin.word.as_deref().unwrap_or(self.operation.name())
     }
@@ -131,7 +147,8 @@ impl<I> LogEntry<I> {
         self.old.is_some() || self.new.is_some()
     }
 
-    /// Checks whether one transaction wrote both entries. Without its id, only equal times can tell.
+    /// Checks whether one transaction wrote both entries, by its id and start time. If either entry
+    /// has no transaction id, equal timestamps count as the same transaction.
     pub fn shares_transaction(&self, other: &LogEntry<I>) -> bool {
         let [own, other] = [&self.origin, &other.origin];
         match (&own.transaction, &other.transaction) {

@@ -1,12 +1,14 @@
-//! Splits a row's JSON object into its columns. Contains no calls to PostgreSQL.
+//! Splits an image (a row as a JSON object, as an audit log stores it) into its columns. Contains
+//! no calls to PostgreSQL.
 
 use crate::attachment::argument;
 use std::collections::BTreeMap;
 
-/// The JSON text of each recorded value of a row. The values are not parsed, so they can be nested to any depth.
+/// Maps each column name to its value's JSON text. The values are not parsed, so they can be nested
+/// to any depth.
 pub type Image = BTreeMap<String, String>;
 
-/// Reads the text of a `jsonb`. Returns `None` unless it is an object with a key.
+/// Parses a `jsonb` value as PostgreSQL prints it. Returns `None` unless it is a non-empty object.
 pub fn parse(text: &str) -> Option<Image> {
     let mut rest = text.strip_prefix('{')?;
     let mut image = Image::new();
@@ -22,7 +24,8 @@ pub fn parse(text: &str) -> Option<Image> {
     }
 }
 
-/// Returns the length of the key or value with which the text begins.
+/// Returns the length in bytes of the JSON key or value at the start of `text`, such as 6 for
+/// `[1, 2], "b": 3}`.
 fn length(text: &str) -> Option<usize> {
     let mut depth = 0_usize;
     let mut is_string = false;
@@ -50,7 +53,8 @@ pub fn json(image: &Image) -> String {
     format!("{{{}}}", pairs.collect::<Vec<_>>().join(","))
 }
 
-/// Returns a JSON value as the operator `->>` does.
+/// Removes the quotes and escapes of a JSON string, as `->>` does. Other values, including `null`,
+/// are returned unchanged.
 pub fn plain_text(value: &str) -> String {
     if value.starts_with('"')
         && let Ok(text) = serde_json::from_str(value)

@@ -1,4 +1,8 @@
-//! Spells the keys of rows, and actors, as entries do.
+//! Converts primary keys and actors to the text that an audit log's entries (its rows) store, so
+//! that they can be searched for.
+//!
+//! For example, `audit_history('orders', '007')` must search for `record_id = '7'`. A composite key
+//! is a JSON array, such as `[7, "a"]`. An image is the whole logged row as JSON.
 
 use super::image;
 use crate::engines::audit::log::ENTRY_SETTINGS;
@@ -15,11 +19,12 @@ use serde_json::Value;
 use std::borrow::Borrow;
 
 pub struct RowKey {
-    /// The caller's text for each column.
+    /// The value of each key column as the caller wrote it, such as `007`.
     pub texts: Vec<String>,
-    /// The key as the source `key` writes it. A long one is followed by the hash that an indexed or short column has instead.
+    /// The texts to search for in `record_id`: the normalized key, and for a long key also its
+    /// hash, which an indexed or short log column may store instead.
     pub ids: Vec<String>,
-    /// The values as images have them.
+    /// The JSON value of each key column as it appears in an image, such as the number 7.
     pub values: Vec<Value>,
 }
 
@@ -27,12 +32,14 @@ pub struct KeyReader {
     table: String,
     owner: Oid,
     pub columns: Vec<Column>,
-    /// For each column whose equal values can have several spellings: its COLLATE clause, or an empty text.
+    /// One element per key column. It is `Some` if equal values can have different texts, as in
+    /// `citext` or `numeric` (1.5 and 1.50), and holds the COLLATE clause, which may be empty.
     pub loose: Vec<Option<String>>,
     convert: Statement,
 }
 
-/// Types whose length or precision can cut or round a value to the key of another row.
+/// Types for which a cast can truncate or round: `'abcd'::varchar(3)` would be the key of another
+/// row. The column's length or precision is therefore applied only if it leaves the value equal.
 const LIMITED: [Oid; 5] = [
     pg_sys::VARCHAROID,
     pg_sys::BPCHAROID,
@@ -58,6 +65,7 @@ impl KeyReader {
         if columns.is_empty() {
             error::raise(error::audit::no_key(&name));
         }
+
         let loose = |column: &Column| {
             let arguments = [
                 catalog::base_type(column.type_oid).into(),
@@ -84,6 +92,7 @@ impl KeyReader {
                 values: vec![value],
             };
         }
+
         let read = || {
             query::rows(&self.convert, &[texts.clone().into()], |row| {
                 (
@@ -95,6 +104,7 @@ impl KeyReader {
         };
         let (id, hashed, array) =
             owner_rights::as_owner(self.owner, || with_settings(&ENTRY_SETTINGS, read)).remove(0);
+
         let mut ids = vec![id, hashed];
         ids.dedup();
         let values =
@@ -102,7 +112,8 @@ impl KeyReader {
         RowKey { texts, ids, values }
     }
 
-    /// Reads the usual keys without a query.
+    /// Converts a single `integer`, `bigint`, `uuid` or short `text` key without a query. Returns
+    /// its text and its JSON value, or `None` if SQL has to convert it.
     fn read_plain(&self, text: &str) -> Option<(String, Value)> {
         let [column] = &self.columns[..] else {
             return None;
@@ -136,6 +147,7 @@ impl KeyReader {
                 &names.join(", "),
             ))
         };
+
         if self.columns.len() == 1 {
             return vec![text.to_owned()];
         }
@@ -152,8 +164,8 @@ impl KeyReader {
     }
 }
 
-/// Returns the query that reads the texts $1 with the types of the key. It returns the key as entries spell it, its hash if
-/// it is long, and its values.
+/// Returns a query that casts the texts in $1 to the types of the key's columns. It selects the key
+/// as entries store it, the same again but hashed if it is long, and a JSON array of its values.
 fn conversion(columns: &[Column]) -> String {
     let value = |(number, column): (usize, &Column)| {
         let text = format!("$1[{number}]");
@@ -170,6 +182,7 @@ fn conversion(columns: &[Column]) -> String {
             "CASE {text}::{base} WHEN {stored}::{base} THEN {stored}::{base} ELSE {text}::{base} END"
         )
     };
+
     let values: Vec<_> = (1..).zip(columns).map(value).collect();
     let array = format!("jsonb_build_array({})", values.join(", "));
     let id = if let [value] = &values[..] {
@@ -181,7 +194,8 @@ fn conversion(columns: &[Column]) -> String {
     format!("SELECT ({id})::text, {hashed}, {array}::text")
 }
 
-/// Spells the JSON values of a key as the readers take it.
+/// Formats the JSON values of a key's columns as `audit_history` accepts the key: a single value
+/// without quotes, and several as a JSON array.
 pub fn text_of<S: Borrow<str>>(values: &[S]) -> String {
     match values {
         [value] => image::plain_text(value.borrow()),
@@ -189,7 +203,8 @@ pub fn text_of<S: Borrow<str>>(values: &[S]) -> String {
     }
 }
 
-/// Spells the key of these columns, if the image has a value for each.
+/// Returns the text of the key that `columns` form in an image, or `None` if one is missing or
+/// null.
 pub fn in_image(values: &image::Image, columns: &[String]) -> Option<String> {
     let parts = columns.iter().map(|name| {
         values
@@ -201,7 +216,8 @@ pub fn in_image(values: &image::Image, columns: &[String]) -> Option<String> {
     (!parts.is_empty()).then(|| text_of(&parts))
 }
 
-/// Returns the texts that entries can have for an actor. A recording writes a uuid in lower case.
+/// Returns the texts to search for in the log's actor column: `actor` itself, and for a uuid also
+/// its lower-case form, which the audit triggers write.
 pub fn actor_spellings(actor: &str) -> Vec<String> {
     let mut texts = vec![actor.to_owned()];
     if claims::uuid(actor).is_some() {

@@ -1,5 +1,12 @@
-//! Writes SQL for the columns of entry `l`, from the mappings that fill its log. It qualifies every name, because readers run
-//! under the caller's search path, which the log's policies may need.
+//! Builds SQL that reads an audit log, whatever its columns are called.
+//!
+//! A mapping gives the [`Source`] from which one table's audit triggers fill each log column. With
+//! `{"who": "user"}`, the placeholder `<actor>` in a query becomes `l.who`, where `l` is an entry
+//! (a row of the log). Tables that share a log can have different mappings. An image is a changed
+//! row as `jsonb`, and a bulk entry has arrays of them.
+//!
+//! Functions, operators and types are schema-qualified, because readers run under the caller's
+//! search path, which the log's policies may need.
 
 use super::names::TableAlias;
 use crate::engines::audit::log::personal::ValueFormat;
@@ -16,11 +23,13 @@ pub const IS: &str = "OPERATOR(pg_catalog.=)";
 pub const OLD: [Source; 2] = [Source::Old, Source::OldChanged];
 pub const NEW: [Source; 2] = [Source::New, Source::NewChanged];
 
-/// The columns that [`super::entry::LogEntry`] reads before the images.
+/// The expansion of `<facts>`: an entry's metadata. [`super::entry::LogEntry`] reads these columns
+/// by position, so their order matters.
 const FACTS: &str = "
 <entry_id>, <time>, <happened_at>, <actor>, <operation>, <transaction>, <context>, <table>, <schema>, <key>, <old_key>";
 
-/// Makes a row `r` of the images of an entry, and one for each part of a bulk entry.
+/// Joins entry `l` to its images as `r (before, after)`: one row for an ordinary entry, and one for
+/// each changed row of a bulk entry.
 const JOIN_ROWS: &str = "
 LEFT JOIN LATERAL ROWS FROM (
     pg_catalog.jsonb_array_elements(CASE WHEN <old_is_array> THEN <old> END),
@@ -31,16 +40,19 @@ LATERAL (SELECT coalesce(bulk.before, <old>), coalesce(bulk.after, <new>)) r (be
 #[derive(Clone)]
 pub struct EntryLayout {
     pub log: OpenLog,
-    /// Never empty.
+    /// The mappings of the tables being read. Never empty: [`EntryLayout::new`] supplies a default.
     pub mappings: Vec<Mapping>,
-    /// Recordings write the entries, and they do so in UTC.
+    /// Audit triggers write the entries, rather than the application. A `timestamp` without time
+    /// zone is then read as UTC, in which the triggers write it.
     is_recorded: bool,
-    /// The time of an entry is the start of its transaction.
+    /// The log's timestamp column holds the start of the entry's transaction, as with
+    /// `DEFAULT now()`, so it is equal for all entries of one transaction.
     pub is_dated_by_start: bool,
 }
 
 impl EntryLayout {
-    /// Without a mapping, the columns with the usual names count.
+    /// If `mappings` is empty, as for a log that only the application writes, the columns are
+    /// recognized by their conventional names, such as `old_data` and `record_id`.
     pub fn new(log: OpenLog, mut mappings: Vec<Mapping>) -> EntryLayout {
         let is_recorded = !mappings.is_empty();
         if !is_recorded {
@@ -61,7 +73,9 @@ impl EntryLayout {
         layout
     }
 
-    /// Checks whether a column gets the unrounded start of each transaction.
+    /// Checks whether a log column is known to hold the exact start time of the entry's
+    /// transaction. `DEFAULT now()` qualifies, unless the type rounds it or an application's
+    /// trigger may change it.
     fn is_start(&self, name: &String) -> bool {
         let table = self.log.table;
         if self.log.spec.times.contains(name) {
@@ -72,21 +86,23 @@ impl EntryLayout {
         default.is_some_and(|sql| STARTS.contains(&&*sql)) && !triggers::may_fill_new_rows(&[table])
     }
 
-    /// Returns the columns that the mappings fill from the first of these sources that each has.
+    /// Returns the distinct log columns that hold a value, at most one per mapping. `sources` are
+    /// alternatives in order of preference, such as `old` and then `old.changed`.
     pub fn names(&self, sources: &[Source]) -> Vec<&String> {
         let mappings = self.mappings.iter();
         let names = mappings.filter_map(|one| spec::column_of(one, sources));
         Vec::from_iter(BTreeSet::from_iter(names))
     }
 
-    /// Returns all columns that one of the sources fills.
+    /// Returns every log column that any mapping fills from any of `sources`, possibly repeated.
     pub fn filled(&self, sources: &[Source]) -> Vec<String> {
         let pairs = self.mappings.iter().flatten();
         let wanted = pairs.filter(|(_, source)| sources.contains(source));
         wanted.map(|(name, _)| name.clone()).collect()
     }
 
-    /// Returns SQL for the value of the first of the sources that the log records.
+    /// Returns SQL for the log column that holds the first mapped one of `sources`, or `None` if
+    /// none is mapped. If the mappings use different columns, they are coalesced as text.
     pub fn find(&self, sources: &[Source]) -> Option<String> {
         match &self.names(sources)[..] {
             [] => None,
@@ -109,7 +125,8 @@ impl EntryLayout {
         }
     }
 
-    /// Returns SQL for a key as the readers take it. A JSON column has a string in quotes.
+    /// Returns SQL for the logged primary key as text. If the log stores it as JSON, a string loses
+    /// its quotes, so that `"abc"` reads as `abc`.
     fn key_text(&self, source: Source) -> String {
         let column = self.column(std::slice::from_ref(&source));
         match self.format_of(source) {
@@ -118,7 +135,9 @@ impl EntryLayout {
         }
     }
 
-    /// Returns SQL that is true if a key is among the texts $1. An index on its column serves that.
+    /// Returns SQL that checks whether the logged key (`source`) is in the text array $1. For a
+    /// uuid or integer column, it casts the array instead of the column, so that an index can be
+    /// used.
     pub fn is_among(&self, source: Source) -> String {
         let column = self.column(std::slice::from_ref(&source));
         match self.format_of(source.clone()) {
@@ -129,7 +148,9 @@ impl EntryLayout {
         }
     }
 
-    /// Checks whether a column of the log gets nothing of the row.
+    /// Checks that every mapping leaves a log column unfilled, or fills it with a call such as
+    /// `now()`. A timestamp copied from the audited row fails this, since it does not date the
+    /// entry.
     pub fn is_clock(&self, column: &str) -> bool {
         self.mappings.iter().all(|one| match one.get(column) {
             Some(Source::Default(text)) => mapping::CALLS.contains(&text.as_str()),
@@ -137,12 +158,14 @@ impl EntryLayout {
         })
     }
 
-    /// Checks whether entries have the time at which they were written, beside the start of their transaction.
+    /// Checks whether the log has a usable `happened_at` column, with the time at which each entry
+    /// was written rather than the start of its transaction.
     pub fn has_exact_times(&self) -> bool {
         self.log.has_exact_times() && self.is_clock(HAPPENED_AT)
     }
 
-    /// Returns the log's column with the time of an entry.
+    /// Returns the log column that dates entries: preferably one that the log's trigger sets to
+    /// `now()`, or else the first timestamp column that is not copied from the audited row.
     pub fn time_column(&self) -> Option<&String> {
         let columns = self.log.columns.iter();
         let times = columns.filter(|column| column.is_time() && self.is_clock(&column.name));
@@ -162,7 +185,8 @@ impl EntryLayout {
         }
     }
 
-    /// Checks whether a text has the type of the entries' ids.
+    /// Checks whether `text` is a valid value for the log's own primary key. `abc` is not, if that
+    /// is an integer.
     pub fn is_entry_id(&self, text: &str) -> bool {
         match self.log.key_type() {
             KeyType::Integer => text.parse::<i64>().is_ok(),
@@ -171,12 +195,13 @@ impl EntryLayout {
         }
     }
 
-    /// Fills the holes of a statement.
+    /// Replaces the placeholders in a statement, such as `<log>` and `<actor>`, with SQL.
     pub fn sql(&self, statement: &str) -> String {
         template::fill(statement, |hole| self.hole(hole))
     }
 
-    /// Returns the text of a hole, for a reader that has further ones.
+    /// Returns the SQL for the placeholder named `hole`, such as `actor`, or `None` if it is
+    /// unknown. Callers that define further placeholders use this as their fallback.
     pub fn hole(&self, hole: &str) -> Option<String> {
         Some(match hole {
             "is" => IS.to_owned(),
@@ -205,7 +230,9 @@ impl EntryLayout {
         })
     }
 
-    /// Returns SQL that is true for each entry under one of the aliases, and possibly for others.
+    /// Returns an SQL prefilter for entries whose table name is among a table's current and
+    /// previous names (`aliases`). It ignores schemas and times, so other tables' entries can pass
+    /// too.
     pub fn is_named(&self, aliases: &[TableAlias]) -> String {
         if self.format_of(Source::Table) != Some(ValueFormat::Text) {
             return "true".to_owned();
@@ -213,7 +240,8 @@ impl EntryLayout {
         let column = self.column(&[Source::Table]);
         let names = aliases.iter().map(|one| quote_literal(&one.identity.name));
         match &Vec::from_iter(BTreeSet::from_iter(names))[..] {
-            // An index returns its entries in order only for a single value.
+            // Use `=` for a single name. With `= ANY`, a scan of an index such as
+            // `(table_name, id)` would not return the entries in id order.
             [name] => format!("{column} {IS} {name}"),
             names => format!("{column} {IS} ANY (ARRAY[{}])", names.join(", ")),
         }

@@ -1,8 +1,13 @@
-//! The one reader of a log, which history, feed, undo and erasure share. Each runs its own statements, with its own role and
-//! snapshot.
+//! The code for reading an audit log that history, feed, undo and erasure share. Each of them runs
+//! its own queries, with its own role and snapshot.
 //!
-//! [`layout`] fills the holes of these statements, and [`entry`] reads their rows. [`notes`] reads a log's notes once. They
-//! give each table of a [`scope`] its [`timeline`], with its former [`names`] and [`columns`]. [`key`] spells keys and actors.
+//! [`layout`] replaces the placeholders in those queries with the log's actual columns. [`entry`]
+//! parses the resulting entries (rows of the log), and [`image`] the JSON rows in them. [`key`]
+//! converts primary keys and actors to the text that entries store.
+//!
+//! Entries use the table and column names of their time. Migrations are recorded in the log as
+//! metadata, which [`notes`] caches. From these notes, each table in a log's [`scope`] gets a
+//! [`timeline`], with its previous [`names`] and [`columns`].
 
 pub mod column_name;
 pub mod columns;

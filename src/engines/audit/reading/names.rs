@@ -1,4 +1,8 @@
-//! Follows a table's names back through the notes of a log. Entries and notes have the name that the table had at their time.
+//! Finds the previous names (aliases) of an audited table, by walking backwards through the notes
+//! (metadata) of its audit log.
+//!
+//! Entries (the log's rows) and notes use the name that the table had at their time. If `orders`
+//! was renamed to `purchases` in May, its aliases are `orders` until May, and `purchases`.
 
 use crate::attachment::table::Table;
 use crate::engines::audit::log::note::{GapCause, Note, NoteEvent, TableIdentity};
@@ -10,10 +14,11 @@ use std::collections::BTreeSet;
 /// A name that entries have for the table or one of its partitions.
 #[derive(Clone)]
 pub struct TableAlias {
-    /// Invalid for a former partition, whose bounds are unknown.
+    /// The table or partition that had the name. It is `Oid::INVALID` if only the name is known, as
+    /// for a partition that was dropped or detached.
     pub table: Oid,
     pub identity: TableIdentity,
-    /// The time of the migration that ended it.
+    /// When a migration ended the use of this name, in microseconds. `i64::MAX` for a current name.
     pub until: i64,
 }
 
@@ -33,7 +38,8 @@ impl TableAlias {
 
 /// The names of a table and its partitions, during a walk from the latest note to the first.
 pub struct NameTrail {
-    /// The names at the time of the next note. The first is the table's own.
+    /// The names at the point in time that the backward walk has reached. The first is the table's
+    /// own, and those of its partitions follow.
     pub earliest: Vec<TableAlias>,
     later: Vec<TableAlias>,
 }
@@ -46,20 +52,23 @@ impl NameTrail {
         }
     }
 
-    /// Checks whether the next note means the table or one of its partitions by this name.
+    /// Checks whether the table or one of its partitions had this name at the point in time that
+    /// the backward walk has reached.
     pub fn has(&self, name: &TableIdentity) -> bool {
         self.earliest
             .iter()
             .any(|alias| alias.identity.has_name_of(name))
     }
 
-    /// Steps back to the time before a note. Returns whether the note is about a name of the table.
+    /// Moves to the time before `note`: reverts a rename of the table or a partition, or adds back
+    /// a removed partition. Returns false if the note changes none of the names.
     pub fn step_back(&mut self, note: &Note) -> bool {
         let ended = |table, name: &TableIdentity| TableAlias {
             table,
             identity: name.clone(),
             until: note.at,
         };
+
         match &note.event {
             NoteEvent::TableRenamed { former, table } if self.has(table) => {
                 for alias in self
@@ -79,7 +88,8 @@ impl NameTrail {
         true
     }
 
-    /// Returns all names, in the order of their ends.
+    /// Returns all names that the walk has seen, sorted by `until`, so that current names come
+    /// last.
     pub fn into_aliases(mut self) -> Vec<TableAlias> {
         self.later.extend(self.earliest);
         self.later.sort_by_key(|alias| alias.until);
@@ -87,7 +97,8 @@ impl NameTrail {
     }
 }
 
-/// Returns the present and former names of a table and its partitions, in the order of their ends.
+/// Returns the `known` names of a table and its partitions with all their previous names, sorted by
+/// `until`, so that current names come last.
 pub fn aliases(notes: &[Note], known: Vec<TableAlias>) -> Vec<TableAlias> {
     let mut trail = NameTrail::new(known);
     for note in notes.iter().rev() {
@@ -96,14 +107,15 @@ pub fn aliases(notes: &[Note], known: Vec<TableAlias>) -> Vec<TableAlias> {
     trail.into_aliases()
 }
 
-/// Returns the latest note that starts, interrupts or stops the recording of a table. Notes about an earlier table of its
-/// name do not count.
+/// Returns the latest note that auditing of the table was started or stopped, or that an audit
+/// trigger was switched off. Notes about an earlier table of the same name are ignored.
 pub fn last_switch<'n>(notes: &'n [Note], table: &Table) -> Option<&'n Note> {
     let mut trail = NameTrail::new(vec![TableAlias::present(table)]);
     for note in notes.iter().rev() {
         if trail.step_back(note) {
             continue;
         }
+
         let is_own = |name| trail.earliest[0].identity.has_name_of(name);
         match &note.event {
             NoteEvent::RecordingStarted { table, .. }
@@ -113,6 +125,8 @@ pub fn last_switch<'n>(notes: &'n [Note], table: &Table) -> Option<&'n Note> {
                 cause: GapCause::TriggersOff,
                 ..
             } if is_own(table) => return Some(note),
+            // An earlier table with our table's name was renamed, detached or dropped. Stop,
+            // because older notes under that name are about that table.
             NoteEvent::TableRenamed { former: table, .. }
             | NoteEvent::PartitionLeft {
                 partition: table, ..
@@ -128,7 +142,8 @@ pub fn last_switch<'n>(notes: &'n [Note], table: &Table) -> Option<&'n Note> {
     None
 }
 
-/// Returns the existing tables whose present names occur in notes on recordings.
+/// Returns the existing tables whose current name occurs in a note on a start or stop of auditing,
+/// a rename, or an unlogged change. This also finds tables that no longer have audit triggers.
 pub fn noted_tables(notes: &[Note]) -> Vec<Table> {
     let names = notes.iter().filter_map(|note| match &note.event {
         NoteEvent::RecordingStarted { table, .. }

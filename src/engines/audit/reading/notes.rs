@@ -1,4 +1,5 @@
-//! Per-backend cache of the notes of each log.
+//! Per-backend cache of each audit log's notes: its metadata on events such as a renamed table.
+//! They are read again when the number of the log's last note changes.
 
 use crate::engines::audit::log::Log;
 use crate::engines::audit::log::note::{self, Note, NoteEvent};
@@ -37,7 +38,8 @@ pub fn of(log: &Log) -> Rc<[Note]> {
     known.notes.borrow().clone()
 }
 
-/// Returns the mappings of the stopped recordings, the oldest first.
+/// Returns the mapping (the source of each log column) that was saved whenever auditing of a table
+/// was stopped, oldest first. It is needed to read the rows that were logged until then.
 pub fn former_mappings(notes: &[Note]) -> impl Iterator<Item = Mapping> {
     notes.iter().filter_map(|note| match &note.event {
         NoteEvent::RecordingStopped { mapping, .. } => mapping.clone(),

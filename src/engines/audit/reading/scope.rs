@@ -1,4 +1,7 @@
-//! Per-backend cache of the tables that a log records or has recorded. Reading it locks none of them.
+//! Per-backend cache of the tables that are or were audited in a log, so that a reader can
+//! attribute each entry (row of the log) to its table. Listing a log's tables locks none of them.
+//!
+//! Previous table names come from the log's notes, its metadata on migrations.
 
 use super::entry::EntryOrigin;
 use super::layout::EntryLayout;
@@ -23,14 +26,16 @@ use std::rc::Rc;
 
 pub struct ListedTable {
     pub oid: Oid,
-    /// The present name, as SQL writes it.
+    /// The table's current name, schema-qualified and quoted for SQL.
     pub name: String,
     pub aliases: Vec<TableAlias>,
-    /// `None` if the table has left the log.
+    /// The configuration of the table's audit triggers, or `None` if they no longer write to this
+    /// log.
     pub recording: Option<Recording>,
-    /// Earlier releases sealed null for these.
+    /// The virtual generated columns. Earlier releases logged them as null, so readers remove those
+    /// nulls from the logged rows.
     pub virtual_columns: Vec<String>,
-    /// The present names of the table and its partitions.
+    /// The current names of the table and its partitions.
     family: Vec<TableAlias>,
     notes: Rc<[Note]>,
     timeline: OnceCell<Timeline>,
@@ -66,7 +71,8 @@ impl ListedTable {
     }
 }
 
-/// Returns the index of the table that had an entry's name at the entry's time.
+/// Returns the index of the table that had the entry's table name when the entry was written. If
+/// `orders` was renamed and a new `orders` created, older entries belong to the renamed table.
 pub fn table_index_of_entry(tables: &[Rc<ListedTable>], origin: &EntryOrigin) -> Option<usize> {
     let indexed = tables.iter().enumerate();
     let ends = indexed.filter_map(|(index, one)| Some((origin.among(&one.aliases)?.until, index)));
@@ -75,10 +81,12 @@ pub fn table_index_of_entry(tables: &[Rc<ListedTable>], origin: &EntryOrigin) ->
 
 pub struct LogScope {
     pub layout: EntryLayout,
-    /// The recorded ones come first, in the order of their age. Has one element unless the whole log is listed.
+    /// For a whole log, the audited tables in OID order, followed by those that are no longer
+    /// audited. Otherwise only the requested table.
     pub tables: Vec<Rc<ListedTable>>,
     pub is_whole_log: bool,
-    /// Logical replication may bring further notes, which invalidates no cache.
+    /// The number of the log's last note when this was cached. It is compared at each use, because
+    /// notes that arrive by logical replication send no cache invalidation.
     last_note: i64,
 }
 
@@ -94,9 +102,11 @@ backend_state! {
 }
 
 impl LogScope {
-    /// `target` is a log or a recorded table.
+    /// Returns all tables of the log if `target` is a log, or only `target` if it is an audited
+    /// table. Raises an error for any other table.
     pub fn of(target: Oid) -> Rc<LogScope> {
-        // Opening the table takes in the news of its changes.
+        // Locking the table processes pending invalidation messages, so that the cache reflects
+        // other sessions' DDL.
         drop(catalog::open(target));
         let new = || Rc::new(LogScope::new(target));
         let cached = SCOPES.with(|scopes| scopes.get(target, || RefCell::new(new())));
@@ -115,6 +125,7 @@ impl LogScope {
         let is_whole_log = log.table == target;
         let last_note = note::last(&log);
         let notes = notes::of(&log);
+
         let tables = if is_whole_log {
             all_tables(&log, &notes)
         } else {
@@ -124,6 +135,7 @@ impl LogScope {
                 &notes,
             )]
         };
+
         let recordings = tables.iter().filter_map(|one| one.recording.as_ref());
         let mut mappings: Vec<_> = recordings.map(|one| one.mapping.clone()).collect();
         if is_whole_log {
@@ -132,6 +144,7 @@ impl LogScope {
             recording::require_own_entries(&log, recording, &recording::with_partitions(target));
         }
         mappings.dedup();
+
         LogScope {
             layout: EntryLayout::new(log, mappings),
             tables,
@@ -140,7 +153,8 @@ impl LogScope {
         }
     }
 
-    /// Returns the table of an entry, unless that was dropped or is not listed.
+    /// Returns the table of an entry, or `None` if it was dropped or is outside this scope. In a
+    /// log that stores no table names, an entry is attributed only if the scope has a single table.
     pub fn table_of(&self, origin: &EntryOrigin) -> Option<&ListedTable> {
         let is_alone = || self.tables.len() == 1 && self.layout.names(&[Source::Table]).is_empty();
         let index = table_index_of_entry(&self.tables, origin)?;
@@ -148,11 +162,13 @@ impl LogScope {
     }
 }
 
-/// Returns the tables that a log records or has recorded, without the partitions of recorded ones.
+/// Returns the existing tables that are or were audited in a log. Partitions of an audited table
+/// are omitted, because their entries count as that table's.
 fn all_tables(log: &Log, notes: &Rc<[Note]>) -> Vec<Rc<ListedTable>> {
     let mut recorded = recording::tables_of(log.table);
     recorded.sort_by_key(|(oid, _)| oid.to_u32());
     let oids = HashSet::<Oid>::from_iter(recorded.iter().map(|(oid, _)| *oid));
+
     let mut tables = Vec::new();
     for (oid, recording) in recorded {
         if let Some(table) = Table::of(oid) {
@@ -164,6 +180,7 @@ fn all_tables(log: &Log, notes: &Rc<[Note]>) -> Vec<Rc<ListedTable>> {
             tables.push(ListedTable::new(table, None, notes));
         }
     }
+
     tables.retain(|table| {
         !lookup::is_partition(table.oid)
             || !lookup::ancestors(table.oid)

@@ -1,4 +1,15 @@
-//! Reads from a log's notes which names a table had, and when its entries stopped showing all that happened to it.
+//! Builds the timeline of an audited table from the notes of its audit log. Entries are the log's
+//! rows, one per changed row. Notes are its metadata on other events, such as migrations.
+//!
+//! Suppose that auditing of `orders` began in January, its triggers were disabled in March, and its
+//! primary key changed from `id` to `uuid` in May.
+//!
+//! - January and March are *breaks*: the entries alone cannot reconstruct the table across them.
+//! - Entries before May are in *key period* 0, and identify rows by `id`. Later ones are in key
+//!   period 1. Equal keys in different periods can mean different rows.
+//!
+//! The timeline also has the previous names of the table (aliases) and of its columns. All times
+//! are in microseconds.
 
 use super::columns::{ColumnHistory, ColumnMigration};
 use super::entry::LogEntry;
@@ -18,19 +29,24 @@ use std::collections::BTreeMap;
 #[derive(Clone, Copy, PartialEq)]
 pub enum ChangeKind {
     Start,
-    /// Rows may have changed without entries.
+    /// Older entries may not lead to the current rows, for example because the audit triggers were
+    /// disabled, or a type change converted values.
     Gap,
-    /// The entries before it are right, but lack what a reader of the whole table needs.
+    /// Older entries are correct for their own rows, but do not suffice to reconstruct the whole
+    /// table, for example because a partition with rows was attached.
     Border,
+    /// The log's oldest entries were pruned.
     Cut,
 }
 
-/// An event across which the past cannot be read.
+/// An event, such as disabling the audit triggers, that makes `audit_table_at` refuse earlier
+/// times.
 pub struct HistoryBreak {
     pub at: i64,
     pub kind: ChangeKind,
     pub cause: Option<GapCause>,
-    /// The columns that it converted, under their names of that time. If it lists any, it left all others alone.
+    /// If the break only converted the values of some columns, as ALTER COLUMN TYPE does: their
+    /// names at that time. Empty if it may affect whole rows.
     pub converted: Vec<String>,
     what: String,
 }
@@ -41,50 +57,58 @@ impl HistoryBreak {
     }
 }
 
-/// The rows that left a table together.
+/// The rows that a TRUNCATE, DROP or DETACH PARTITION may have removed from the table.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub enum RemovalExtent {
-    /// All rows of the table, or of one of its present partitions.
+    /// All rows of this relation, which is the audited table or one of its current partitions.
     Table(Oid),
-    /// The rows that meet the bounds in a note.
+    /// The rows that satisfy this SQL condition: the constraint of a removed or truncated
+    /// partition.
     Bounds(String),
 }
 
-/// Rows left the table without entries: with a partition, a table of this name, or a TRUNCATE.
+/// An event that removed rows without DELETE entries: a partition was dropped or detached, an
+/// earlier table of the same name was dropped or renamed, or a TRUNCATE was recorded in a note.
 pub struct Removal {
     pub at: i64,
     pub extent: RemovalExtent,
 }
 
-/// A primary key that has ended. Its *period* is its index among them, and the present key has the next one.
+/// A primary key that the table had until a migration replaced it.
 pub struct FormerKey {
     pub until: i64,
-    /// The names at that time. Releases up to 0.6.0 sealed none.
+    /// The key's column names when it was replaced. Empty in notes of releases up to 0.6.0.
     pub columns: Vec<String>,
+    /// The migration recomputed the key's values, as with `USING id + 1000`.
     pub is_rewritten: bool,
 }
 
 #[derive(Default)]
 pub struct Timeline {
-    /// An entry belongs to the first alias that has its name, and that ended after it.
+    /// The current and previous names of the table and its partitions, sorted by their end. An
+    /// entry belongs to the first one that matches its table name, and had not ended at its time.
     pub aliases: Vec<TableAlias>,
     pub breaks: Vec<HistoryBreak>,
     pub columns: ColumnHistory,
-    /// The oldest first.
+    /// The previous primary keys, oldest first. The index of each is its key period.
     pub former_keys: Vec<FormerKey>,
-    /// The last migration whose note does not name the columns, as those of release 0.4.0. Earlier columns are unknown.
+    /// The time of the last column change whose note does not list the columns, as in release
+    /// 0.4.0. The table's columns before that time are unknown.
     pub columns_since: Option<i64>,
-    /// Entries of UPDATEs from before this time may hold only the changed columns.
+    /// UPDATE entries before this time may contain only the changed columns, even if whole rows are
+    /// logged now. For example, the option `record` was then switched from `changes` to `rows`.
     pub partial_until: Option<i64>,
     pub removals: Vec<Removal>,
-    /// The time of each note and the start of its transaction, the latest first.
+    /// For each note of the log, latest first: when it was written, and when its transaction began.
     pub notes: Vec<(i64, Option<i64>)>,
-    /// The table left this log. It has the mapping of that time, if the note has it.
+    /// `Some` if auditing of the table in this log was ever stopped. It holds the source of each
+    /// log column at the last stop, if the note recorded that.
     pub left: Option<Option<Mapping>>,
 }
 
 impl Timeline {
-    /// Returns the period of the key that an entry of this time has.
+    /// Returns the key period of an entry written at `moment`. An entry without a time is assigned
+    /// to the current period.
     pub fn key_period(&self, moment: Option<i64>) -> usize {
         self.former_keys
             .partition_point(|key| moment.is_none_or(|moment| key.until < moment))
@@ -94,7 +118,9 @@ impl Timeline {
         self.key_period(moment) < self.former_keys.len()
     }
 
-    /// Checks whether a row's entries of one period show that the present `columns` got its key of that time, as a copy does.
+    /// Checks whether a row kept its key value when the primary key moved to `columns`, as after
+    /// `UPDATE orders SET new_id = id`. `entries` are the row's entries under the old key, oldest
+    /// first. The latest one with values for `columns` must show them equal to its own key.
     pub fn kept_key(&self, entries: &[LogEntry], columns: &[String]) -> bool {
         for entry in entries.iter().rev() {
             let (Some(values), Some(moment)) =
@@ -117,19 +143,22 @@ impl Timeline {
             .any(|key| key.is_rewritten && moment <= key.until)
     }
 
-    /// Returns the cut that reaches furthest. Of the entries before its time, any may be gone.
+    /// Returns the pruning of the log with the latest cutoff. Any entry before that time may have
+    /// been deleted.
     pub fn last_cut(&self) -> Option<&HistoryBreak> {
         let cuts = self.breaks.iter().filter(|one| one.kind == ChangeKind::Cut);
         cuts.max_by_key(|cut| cut.at)
     }
 
-    /// Returns the breaks after a time that concern whole rows, the latest first.
+    /// Returns the breaks after `moment` (all, for `None`), latest note first. Omits those that
+    /// only converted the values of specific columns.
     pub fn breaks_since(&self, moment: Option<i64>) -> impl Iterator<Item = &HistoryBreak> {
         let whole = self.breaks.iter().filter(|one| one.converted.is_empty());
         whole.filter(move |one| Some(one.at) > moment)
     }
 
-    /// Returns the present name of each column that was converted or replaced after a time, with the reason.
+    /// Returns the columns whose values logged at `moment` are outdated, because a later migration
+    /// converted them or replaced the column. Maps each current name to a reason for messages.
     pub fn conversions_since(&self, moment: i64) -> BTreeMap<String, String> {
         let mut reasons = BTreeMap::new();
         for one in self.columns.replacements(moment) {
@@ -147,7 +176,8 @@ impl Timeline {
         reasons
     }
 
-    /// Returns an entry's time. One without a time counts as older than each note, unless that could confuse two columns.
+    /// Returns an entry's time, or `i64::MIN` if it has none, so that it precedes all migrations. A
+    /// missing time is an error if two columns have had the same name, since either could be meant.
     pub fn date(&self, log: &Log, moment: Option<i64>) -> i64 {
         if moment.is_none()
             && let Some(column) = self.columns.reused_name()
@@ -157,7 +187,9 @@ impl Timeline {
         moment.unwrap_or(i64::MIN)
     }
 
-    /// Reads the timeline of a table and its partitions. `former` are names that they had when they were in another log.
+    /// Reads the timeline of `tables`, a table and its partitions. `former` adds previous names
+    /// known from another log: if the table was renamed after it left this log, no note here says
+    /// so.
     pub fn read(log: &Log, tables: &[Oid], former: &[TableAlias]) -> Timeline {
         let present =
             |&table: &Oid| TableAlias::present(&Table::existing(catalog::open(table).oid()));
@@ -166,7 +198,8 @@ impl Timeline {
         Timeline::of(&notes::of(log), known)
     }
 
-    /// Follows the notes back from the names that the table and its partitions are `known` by.
+    /// Builds the timeline by walking from the latest note to the first. `known` has the names with
+    /// which the walk starts: the table's own first, and then those of its partitions.
     pub fn of(notes: &[Note], known: Vec<TableAlias>) -> Timeline {
         let mut trail = NameTrail::new(known);
         let mut timeline = Timeline::default();
@@ -179,11 +212,14 @@ impl Timeline {
             let earliest = &trail.earliest;
             let is_own = |table: &TableIdentity| trail.has(table);
             timeline.notes.push((note.at, note.began));
+
             let mut remove = |table: &TableIdentity, bounds: Option<String>| {
                 let place = earliest
                     .iter()
                     .rposition(|alias| alias.identity.has_name_of(table));
-                // Bounds run as SQL, so they count only if this very recording has sealed them.
+                // A note's partition bounds are later run as SQL, so use them only if it is about
+                // the table itself, and was written since auditing last started. An older note may
+                // come from another table of this name. Otherwise assume that any row was removed.
                 let is_trusted = place == Some(0)
                     && timeline
                         .breaks
@@ -191,7 +227,8 @@ impl Timeline {
                         .all(|one| one.kind != ChangeKind::Start);
                 let extent = match (bounds, place.map(|place| earliest[place].table)) {
                     (Some(bounds), _) if is_trusted => RemovalExtent::Bounds(bounds),
-                    // The rows of a former partition have a later note.
+                    // Skip an unrelated table. Also skip a partition that was later dropped or
+                    // detached, because the note on that event already covers its rows.
                     (_, None | Some(Oid::INVALID)) => return,
                     (_, Some(table)) => RemovalExtent::Table(table),
                 };
@@ -200,9 +237,11 @@ impl Timeline {
                     extent,
                 });
             };
+
             let (at, kind, what) = match &note.event {
                 NoteEvent::TableRenamed { former, .. } => {
-                    // Another table had this name, and took its rows along.
+                    // If another table gave up a name that ours has had since, its entries count as
+                    // our history. Its rows are not in our table, so treat them as removed.
                     if !changes_own_names {
                         remove(former, None);
                     }
@@ -254,7 +293,9 @@ impl Timeline {
                         "the recording was stopped".to_owned(),
                     )
                 }
-                // Entries with only the changed columns lack the columns of a later key.
+                // With `record = changes`, a new primary key is a break: older UPDATE entries
+                // contain only the old key and the changed columns, so they lack the new key's
+                // columns.
                 NoteEvent::KeyEnded {
                     table,
                     changes_only: true,
@@ -291,6 +332,7 @@ impl Timeline {
                     if !is_followed && matches!(cause, GapCause::ColumnsChanged) {
                         timeline.columns_since.get_or_insert(at);
                     }
+
                     match cause {
                         GapCause::ColumnsChanged if is_followed => continue,
                         GapCause::ColumnsChanged | GapCause::PartitionAttached => {
@@ -314,6 +356,7 @@ impl Timeline {
                 ),
                 _ => continue,
             };
+
             let (cause, converted) = match &note.event {
                 NoteEvent::Gap {
                     cause, converted, ..
@@ -328,6 +371,7 @@ impl Timeline {
                 what,
             });
         }
+
         timeline.columns.0.reverse();
         timeline.former_keys.reverse();
         timeline.aliases = trail.into_aliases();
@@ -335,7 +379,9 @@ impl Timeline {
     }
 }
 
-/// Returns the key that ends with a note. `started_key` carries the key of a recording's start back to the stop before it.
+/// Returns the previous primary key if the table's key changed at `note`, or while auditing was
+/// stopped by it. Notes are visited latest first, so `started_key` carries the key at a restart
+/// back to the preceding stop, where the two are compared.
 fn ended_key(
     note: &Note,
     trail: &NameTrail,
@@ -359,7 +405,8 @@ fn ended_key(
         NoteEvent::RecordingStopped { table, .. } if trail.has(table) => {
             let own = &trail.earliest[0];
             let next = started_key.as_ref().unwrap_or(&own.identity.key);
-            // No note tells of the migrations during a stop. A column whose name is gone counts as renamed.
+            // Migrations write no notes while auditing is stopped. If a key column has another name
+            // afterwards and its old name no longer exists, assume a rename rather than a new key.
             let is_gone = |name: &str| catalog::lookup::column_number(own.table, name).is_none();
             let mut pairs = table.key.iter().zip(next);
             let is_same = table.key.len() == next.len()
@@ -371,6 +418,7 @@ fn ended_key(
         }
         _ => return None,
     };
+
     trail.has(table).then(|| FormerKey {
         until: note.at,
         columns: table.key.clone(),
