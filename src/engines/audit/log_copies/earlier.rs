@@ -1,5 +1,11 @@
-//! Finds the entries that a row had under the former primary keys of its table. Equal keys of two periods prove nothing,
-//! so the row must still have the former columns, or its older entries must have the present ones.
+//! Finds the entries (rows of an audit log) that a row had under its table's previous primary keys.
+//!
+//! Suppose that the key of `users` changed from `id` to `uuid`. Entries before that migration are
+//! in key period 0, and later ones in period 1. To erase a user by `uuid`, we read the row's `id`
+//! from the table or from its later entries, and then search period 0 for that `id`.
+//!
+//! Equal keys in two periods can mean different rows. So the row must still have the old key's
+//! columns, or its older entries must already contain the new key's.
 
 use super::logged_table::{LoggedTable, NOW};
 use super::{entries, live};
@@ -10,20 +16,23 @@ use crate::engines::audit::reading::key;
 use crate::engines::audit::reading::timeline::{FormerKey, Timeline};
 use std::collections::{BTreeMap, HashMap};
 
-/// A row, as far back as it has been followed.
+/// A row that is being traced backwards through the key periods, with the entries found so far.
 struct FollowedRow {
     key: String,
-    /// The period in which it had this key.
+    /// The key period in which the row had `key`. Only earlier periods are searched.
     period: usize,
-    /// The oldest first.
+    /// The row's entries found so far, oldest first. Those of each earlier period are prepended.
     entries: Vec<LogEntry>,
+    /// The current values of the previous keys' columns, if the table still has a row with `key`.
     live: Option<Image>,
-    /// Its entries of a later period could not be found, and these may have changed any column.
+    /// The row's key in the last period searched is unknown, so its entries there are missing. They
+    /// may have changed any column, so no still older key can be derived from its values.
     has_gap: bool,
 }
 
 impl FollowedRow {
-    /// Returns the key that the row had at the end of a period, from the first values that are known after it.
+    /// Returns the value that the row had for the `former` key when that key was replaced. Starts
+    /// from the current row, and reverts its entries. Returns `None` if the value is unknown.
     fn key_at(&self, timeline: &Timeline, former: &FormerKey) -> Option<String> {
         if self.has_gap {
             return None;
@@ -44,10 +53,12 @@ impl FollowedRow {
     }
 }
 
-/// The entries that the first row of a key had before a period, by that period. The oldest come first.
+/// For one key value, maps a key period to the entries from all earlier periods, oldest first, of
+/// the row that had the value. If several rows had it in turn, the first one counts.
 pub type EarlierEntries = BTreeMap<usize, Vec<LogEntry>>;
 
-/// Follows the rows of the present period, and those that were deleted in a former one.
+/// Returns for each of `keys` the entries that its row had under previous primary keys. A key is
+/// looked up in the current period, and in each earlier one in which a row with it was deleted.
 pub fn entries(
     logged: &LoggedTable,
     table: &Table,
@@ -57,11 +68,13 @@ pub fn entries(
     if timeline.former_keys.is_empty() {
         return HashMap::new();
     }
+
     let mut rows = first_rows(logged, table, keys);
     for (period, former) in timeline.former_keys.iter().enumerate().rev() {
         if former.is_rewritten {
             break;
         }
+
         let mut rows: Vec<_> = rows.iter_mut().filter(|row| row.period > period).collect();
         let mut former_keys = Vec::new();
         for row in &mut rows {
@@ -69,10 +82,12 @@ pub fn entries(
             row.has_gap = key.is_none();
             former_keys.push(key.unwrap_or(row.key.clone()));
         }
+
         let found = entries::read(logged, &former_keys);
         for (row, key) in rows.iter_mut().zip(&former_keys) {
             let mut own = found.get(key).cloned().unwrap_or_default();
             own.retain(|entry| timeline.key_period(entry.moment) == period);
+            // A key can be reused after a DELETE, so discard the entries before the last INSERT.
             own.drain(..own.iter().rposition(|entry| !entry.existed).unwrap_or(0));
             let is_continued = own.iter().all(|entry| entry.exists)
                 && row.entries.first().is_none_or(|first| first.existed);
@@ -85,6 +100,7 @@ pub fn entries(
             }
         }
     }
+
     let mut earlier = HashMap::<_, EarlierEntries>::new();
     for mut row in rows {
         row.entries
@@ -97,7 +113,9 @@ pub fn entries(
     earlier
 }
 
-/// Reads the first row that each key has had in each period.
+/// Returns the rows from which the backward search starts, one per key and period after period 0.
+/// In the current period, the key needs a row or an entry. In an earlier one, it needs an entry
+/// that deleted the row or changed its key.
 fn first_rows(logged: &LoggedTable, table: &Table, keys: &[String]) -> Vec<FollowedRow> {
     let timeline = logged.timeline();
     let columns = &timeline.columns;
@@ -111,6 +129,7 @@ fn first_rows(logged: &LoggedTable, table: &Table, keys: &[String]) -> Vec<Follo
                 .filter_map(|name| columns.name(name.clone(), version, columns.present())),
         );
     }
+
     let mut live = live::rows(table, keys, names);
     let mut found = entries::read(logged, keys);
     let mut rows = Vec::new();

@@ -1,4 +1,5 @@
-//! Reads the entries of rows by their keys, and erases chosen ones. Erasure and verification both read through this file.
+//! Reads the entries (rows of an audit log) for given primary keys of an audited table, and erases
+//! the values in chosen ones. Erasure and its verification both read through this file.
 
 use super::live;
 use super::logged_table::{DatedColumn, LoggedTable, NOW};
@@ -18,13 +19,16 @@ use crate::pg::owner_rights::as_owner;
 use crate::pg::query::{self, Record};
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
-/// The memory that a search needs for one entry, apart from its values.
+/// The estimated memory for one loaded entry, excluding its logged values. Searches add it up to
+/// check that enough memory is free.
 pub const BYTES_PER_ENTRY: usize = 1024;
 
-/// The value of a column as `->>` returns it. The outer `None` means that the value is unknown.
+/// A column's value as `->>` returns it. `Some(None)` is NULL, and `None` means unknown, for
+/// example because the entry contains only the changed columns.
 pub type LoggedValue = Option<Option<String>>;
 
-/// The last value other than NULL that entries have for each column of a row.
+/// The last non-null value of each column in a row's entries. A renamed column is listed under both
+/// its logged and its current name.
 #[derive(Default)]
 pub struct LastValues(Image);
 
@@ -46,17 +50,22 @@ impl LastValues {
     }
 }
 
-/// A key column of a table, limited to the logged values that refer to one parent.
+/// A referencing column such as `orders.user_id`, with the time span in which its logged values
+/// refer to one parent table. A migration may have redirected it from `users` to `accounts`.
 pub struct KeyColumn {
     pub column: DatedColumn,
-    /// Before this time, the same column referred to another parent.
+    /// Before this time, the column referenced a different table, so older logged values are
+    /// ignored.
     pub since: i64,
-    /// Another column has had the same name, and referred to another parent.
+    /// A different column has had this name, and referenced a different table. A logged value then
+    /// counts only if the recorded renames lead to it, and not merely because its name matches.
     is_name_ambiguous: bool,
 }
 
 impl KeyColumn {
-    /// `others` are the table's keys to other parents, each dated by its end.
+    /// Determines since when `column` has referenced its parent table. `others` are the same
+    /// table's columns that reference other parents, each with the time at which it stopped doing
+    /// so.
     pub fn new(column: DatedColumn, others: &[DatedColumn], logs: &[LoggedTable]) -> KeyColumn {
         let mut since = i64::MIN;
         let mut is_name_ambiguous = false;
@@ -73,6 +82,7 @@ impl KeyColumn {
                 since = since.max(other.at);
             }
         }
+
         KeyColumn {
             column,
             since,
@@ -82,7 +92,9 @@ impl KeyColumn {
 }
 
 impl LogEntry {
-    /// Returns a column's value before and after the change.
+    /// Returns the old and the new value of a referencing column such as `user_id`. Both are
+    /// unknown if the entry is from outside the time span in which `key` referenced its parent
+    /// table.
     pub fn values(&self, logged: &LoggedTable, key: &KeyColumn) -> [LoggedValue; 2] {
         let column = &key.column;
         if !(key.since..=column.at).contains(&self.moment.unwrap_or(i64::MIN)) {
@@ -92,7 +104,8 @@ impl LogEntry {
         let version = columns.version(self.moment.unwrap_or(column.at));
         let name = columns.name(column.name.clone(), columns.version(column.at), version);
         [&self.old, &self.new].map(|image| {
-            // The same name counts too, because a migration may have given it to a copy of the column.
+            // Try the column's name at the entry's time, and then its latest name. If a migration
+            // replaced `user_id` with a copy, older entries have the original under that name.
             let same_name = (!key.is_name_ambiguous).then_some(&column.name);
             let names = name.iter().chain(same_name);
             let values = names
@@ -107,19 +120,21 @@ fn text(json: &str) -> Option<String> {
     (json != "null").then(|| image::plain_text(json))
 }
 
-/// Returns the entries of each key, the oldest first. An entry that changes the key appears under both keys. Bulk entries
-/// name no key, and are left out.
+/// Returns the entries of each key, oldest first. An UPDATE that changes the key appears under both
+/// keys. Bulk entries, which cover many rows and have no key, are omitted.
 pub fn read(logged: &LoggedTable, keys: &[String]) -> HashMap<String, Vec<LogEntry>> {
     let mut found = HashMap::<String, Vec<LogEntry>>::new();
     let layout = &logged.layout;
     let select = layout.sql("SELECT <facts>, <old>, <new> FROM ONLY <log> l");
     let [has_key, had_key] = [Source::Key, Source::OldKey].map(|key| layout.is_among(key));
     let is_own = &logged.is_own;
-    // With an OR, or without the CASE, a log that lacks statistics is searched by the table's name alone.
+    // UNION ALL and CASE make the planner use the indexes on the key and the previous key. With OR,
+    // or without the CASE, it searches a log that lacks statistics by the table name alone.
     let sql = format!(
         "{select} WHERE {has_key} AND {is_own}
          UNION ALL {select} WHERE {had_key} AND CASE WHEN {has_key} THEN false ELSE {is_own} END"
     );
+
     let mut growth = MemoryGrowth::default();
     let add = |row: &Record| {
         let entry = LogEntry::read(layout, row, image::parse);
@@ -140,18 +155,21 @@ pub fn read(logged: &LoggedTable, keys: &[String]) -> HashMap<String, Vec<LogEnt
     as_owner(logged.role, || {
         preferring_indexes(|| query::for_each(&sql, &[keys.to_vec().into()], add))
     });
+
     for entries in found.values_mut() {
         match logged.layout.log.key_type() {
             KeyType::Integer => entries.sort_by_cached_key(|entry| entry.id.parse::<i64>().ok()),
             _ => entries.sort_by_cached_key(|entry| entry.moment),
         }
-        // A trigger's statement writes its entries before the statement that fired it, so only the values tell their order.
+        // If an application's trigger updates the row again, that nested statement is logged before
+        // the outer one. So reorder each transaction's entries by matching old to new values.
         order::link_columns(entries, None);
     }
     found
 }
 
-/// Returns, for each key that a row of the table has now, the values of the columns as an entry would spell them.
+/// Returns the current values of `columns`, as `->>` prints them, for each of `keys` that still has
+/// a row in the table. The value is unknown for a column whose foreign key has ended.
 pub fn live_rows(
     table: &Table,
     keys: &[String],
@@ -177,8 +195,9 @@ pub fn live_rows(
     rows
 }
 
-/// Erases the values of the entries, which are listed by their rows' keys. Returns the numbers of entries that lost their values
-/// and that keep them.
+/// Erases the logged values in the given entries. `rows` maps each row's key to its entries' ids.
+/// Returns the number of erased entries, and of those that still have values, for example because
+/// they were logged without `erasable => true`.
 pub fn erase(logged: &LoggedTable, rows: &BTreeMap<String, BTreeSet<String>>) -> (i64, i64) {
     let log = &logged.layout.log;
     as_owner(logged.role, || {
@@ -191,6 +210,7 @@ pub fn erase(logged: &LoggedTable, rows: &BTreeMap<String, BTreeSet<String>>) ->
             is_of_table: &logged.is_own,
         };
         let erased = erase_subjects(log, &chosen);
+
         let kept = format!(
             "SELECT count(*) FROM ONLY {} l WHERE {} = ANY ($1::{}[]) AND ({})",
             log.name(),

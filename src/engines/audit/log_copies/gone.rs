@@ -1,4 +1,9 @@
-//! Reads a whole log for the keys of rows that may be gone. One scan serves all tables, and memory holds a portion of keys.
+//! Scans a whole audit log for the keys of rows that may have been deleted, but whose values are
+//! still in its entries (the log's rows). One scan serves all audited tables, and only one batch of
+//! keys is in memory at a time.
+//!
+//! An entry is erasable, so that its values can still be removed, if its table was audited with
+//! `erasable => true` when it was written.
 
 use super::live;
 use super::logged_table::LoggedTable;
@@ -16,11 +21,15 @@ use std::collections::{BTreeMap, BTreeSet};
 
 const BATCH_SIZE: u32 = 100_000;
 
-/// Says for each key whether one of its rows may have ended, even if another has the key now.
+/// Groups the entries by table and key, and checks whether a row with that key may have been
+/// deleted, even if the key is in use again: an entry such as a DELETE may be a row's last, or an
+/// INSERT follows an older entry.
 const BY_KEY: &str = "
 SELECT index, key COLLATE \"C\", bool_or(may_be_last) OR max(moment) FILTER (WHERE is_first) > min(moment)
 FROM entry WHERE index IS NOT NULL GROUP BY 1, 2";
 
+/// Selects the entries with the ids $1, and whether each is a DELETE that logged only the key
+/// columns $2.
 const LISTED: &str = "
 SELECT <entry_id>::text, <new> IS NULL AND <old> - $2 = '{}' FROM ONLY <log> l WHERE <entry_id> = ANY ($1::<id_type>[])";
 
@@ -28,7 +37,9 @@ SELECT <entry_id>::text, <new> IS NULL AND <old> - $2 = '{}' FROM ONLY <log> l W
 pub struct LogScan<'a>(pub Vec<(&'a Table, &'a LoggedTable)>);
 
 impl LogScan<'_> {
-    /// Returns SQL for the index of the table of entry `l`. A table that has given up a name had it before its successor.
+    /// Returns SQL for the index in `self.0` of the table to which entry `l` belongs. Tables are
+    /// tested in the order in which they first gave up a name: if `orders` was renamed and a new
+    /// `orders` created, both match the older entries, and the renamed table must win.
     fn table_index(&self) -> String {
         let mut tables: Vec<_> = self
             .0
@@ -45,7 +56,8 @@ impl LogScan<'_> {
         format!("CASE {}END", String::from_iter(cases))
     }
 
-    /// Passes the index of a table to `visit`, with some of the keys whose entries have values of a row that may be gone.
+    /// Calls `visit` with a table's index in `self.0` and a batch of keys whose entries may contain
+    /// a deleted row's values: the log suggests a deletion, or the table no longer has the key.
     pub fn each_portion(&self, mut visit: impl FnMut(usize, &[String])) {
         let Some((_, first)) = self.0.first() else {
             return;
@@ -56,7 +68,10 @@ impl LogScan<'_> {
             .iter()
             .flat_map(|(_, logged)| logged.layout.mappings.clone())
             .collect();
+
         let table_index = self.table_index();
+        // An entry may be its row's last if it is a DELETE, precedes an unlogged removal such as a
+        // dropped partition, or was written under a previous primary key.
         let mut may_be_last = layout.sql("<new> IS NULL");
         for (index, (_, logged)) in self.0.iter().enumerate() {
             if let Some(removal) = logged.timeline().removals.first() {
@@ -73,7 +88,9 @@ impl LogScan<'_> {
                 );
             }
         }
-        // OFFSET keeps the entries' values out of the sort.
+
+        // `OFFSET 0` stops the planner from flattening the subquery, which would carry the large
+        // `jsonb` values through the sort for GROUP BY.
         let sql = format!(
             "WITH entry (index, may_be_last, key, moment, is_first) AS (
                  SELECT t.index, {may_be_last}, {} FROM ONLY {} l, LATERAL (SELECT {table_index}) t (index) WHERE {} OFFSET 0)
@@ -82,6 +99,7 @@ impl LogScan<'_> {
             layout.log.name(),
             layout.sql("<key> IS NOT NULL AND coalesce(<old>, <new>) IS NOT NULL"),
         );
+
         let mut cursor = as_owner(first.role, || Cursor::open(&sql, &[]));
         while !cursor.is_over() {
             let mut keys = vec![[Vec::new(), Vec::new()]; self.0.len()];
@@ -89,6 +107,7 @@ impl LogScan<'_> {
                 keys[row.required::<i32>(1) as usize][usize::from(row.value::<bool>(3))]
                     .extend(row.text(2));
             });
+
             for (index, [open, mut ended]) in keys.into_iter().enumerate() {
                 let (table, _) = self.0[index];
                 in_scratch_memory(|| {
@@ -104,8 +123,9 @@ impl LogScan<'_> {
         }
     }
 
-    /// Takes keys with the ids of their entries, and returns those entries that are the table's and erasable. Each says
-    /// whether it is a DELETE with the key alone.
+    /// Filters `entries`, given as (row key, entry id), to those that belong to table `index` and
+    /// were written as erasable. Returns each id, and whether it is a DELETE that logged only the
+    /// key.
     pub fn erasable<'e>(
         &self,
         index: usize,
@@ -122,6 +142,7 @@ impl LogScan<'_> {
         if records.is_empty() {
             return Vec::new();
         }
+
         let is_of_table = &format!("{} = {index}", self.table_index());
         let subjects = ErasureSubjects::Chosen {
             records,
@@ -132,6 +153,7 @@ impl LogScan<'_> {
         });
         seals.retain(|seal| subjects.includes(&seal.subject, &seal.entry));
         let entries: Vec<_> = seals.into_iter().map(|seal| seal.entry).collect();
+
         let sql = format!("{} AND {is_of_table}", logged.layout.sql(LISTED));
         let arguments = [entries.into(), logged.key_columns().to_vec().into()];
         let mut found = Vec::new();
@@ -141,7 +163,8 @@ impl LogScan<'_> {
     }
 }
 
-/// Passes the keys of a table's rows to `visit`, a portion at a time.
+/// Passes the primary keys of a table's current rows to `visit`, in batches. Does nothing for a
+/// table without a key.
 pub fn each_live_portion(table: &Table, mut visit: impl FnMut(&[String])) {
     let columns = key_columns(table.oid);
     if columns.is_empty() {

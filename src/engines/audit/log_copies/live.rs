@@ -1,4 +1,5 @@
-//! Looks up the keys of entries in their table, as its owner.
+//! Looks up keys from an audit log in the audited table, as that table's owner. A key is text: one
+//! value, a JSON array for several columns, or `sha256:…` if it was too long for the log.
 
 use crate::attachment::table::Table;
 use crate::engines::audit::log::ENTRY_SETTINGS;
@@ -14,7 +15,8 @@ use crate::pg::transaction::subtransaction::{attempt, is_about_values};
 use pgrx::pg_sys::{self, Oid};
 use std::collections::HashMap;
 
-/// Returns, for each key that a row of the table has now, those of the columns that exist.
+/// Returns the JSON values of `columns` for each of `keys` that still has a row in the table.
+/// Columns that no longer exist are omitted.
 pub fn rows(table: &Table, keys: &[String], mut columns: Vec<String>) -> HashMap<String, Image> {
     columns.retain(|name| table.column(name).is_some());
     let values = columns
@@ -38,7 +40,7 @@ pub fn rows(table: &Table, keys: &[String], mut columns: Vec<String>) -> HashMap
     rows
 }
 
-/// Checks for each key whether a row has it in these columns. A key of several columns is a JSON array.
+/// Checks for each of `keys` whether the table has a row with that value in `columns`.
 pub fn has_keys(table: &Table, columns: &[String], keys: &[String]) -> Vec<bool> {
     let mut found = vec![false; keys.len()];
     join(table, columns, keys, "", &mut |index, _| {
@@ -47,7 +49,7 @@ pub fn has_keys(table: &Table, columns: &[String], keys: &[String]) -> Vec<bool>
     found
 }
 
-/// Returns SQL for a key of row `t`, as entries spell it.
+/// Returns SQL for the key that `columns` form in row `t`, as the log stores it: `7` or `[7, "a"]`.
 pub(super) fn key_sql(columns: &[String]) -> String {
     match &columns
         .iter()
@@ -59,7 +61,8 @@ pub(super) fn key_sql(columns: &[String]) -> String {
     }
 }
 
-/// Passes the index of each key that a row `t` has to `read`, with the further `values`.
+/// Calls `read` for each row `t` whose `columns` match one of `keys`, with that key's index.
+/// `values` is SQL that is appended to the select list, such as `, t.name`, from column 2 on.
 fn join(
     table: &Table,
     columns: &[String],
@@ -74,6 +77,7 @@ fn join(
     if keys.is_empty() || types.len() < columns.len().max(1) {
         return;
     }
+
     let mut tests = Vec::new();
     for (index, (name, &base_type)) in columns.iter().zip(&types).enumerate() {
         let part = match columns.len() {
@@ -88,12 +92,15 @@ fn join(
         ));
     }
     let by_type = format!(" WHERE {}", tests.join(" AND "));
-    // No index finds the hash of a long key, or a key of the type that an earlier table of this name had.
+
+    // The fallback compares texts, and scans the whole table. It is needed for hashed keys, and for
+    // keys that cannot be cast, such as those of an earlier table with the same name.
     let whole = key_sql(columns);
     let by_text = format!(
         ", unnest(ARRAY[{whole}, {}]) s (key) WHERE k.key = s.key",
         hashed_if("true", &whole)
     );
+
     let mut run = |test: &str| {
         let keys: Vec<_> = keys
             .iter()
@@ -107,6 +114,7 @@ fn join(
             read(row.required::<i64>(1) as usize - 1, row)
         });
     };
+
     let look_up = || {
         if keys.iter().any(|key| key.starts_with("sha256:")) {
             return run(&by_text);
@@ -121,7 +129,8 @@ fn join(
     as_owner(table.owner, || with_settings(&ENTRY_SETTINGS, look_up));
 }
 
-/// Sorts out most texts of a former primary key, whose cast would fail and cost a scan of the table.
+/// Cheaply rejects most keys that cannot have these types, such as a logged `42` after the primary
+/// key became a uuid. Their cast would fail, and force the lookup to scan the whole table.
 fn may_fit(key: &str, types: &[Oid]) -> bool {
     match *types {
         [pg_sys::UUIDOID] => uuid::Uuid::try_parse(key).is_ok(),

@@ -1,4 +1,9 @@
-//! Describes the entries of one table in one log, and searches their values. It needs only names, so it outlasts the table.
+//! Describes one audited table's entries in one audit log, and builds SQL that searches them. It
+//! needs only names, so it also works after the table was dropped.
+//!
+//! An entry is a row of the log, with the alias `l` in SQL. Its images, such as `old_data` and
+//! `new_data`, hold the changed row as `jsonb`. A bulk entry has arrays of images. A recording is a
+//! table's audit triggers, and notes are the log's metadata on events such as renames.
 
 use crate::attachment::table::Table;
 use crate::engines::audit::access;
@@ -29,25 +34,28 @@ const IMAGES: [Source; 4] = [
     Source::NewChanged,
 ];
 
-/// The time, in microseconds, that stands for the present.
+/// Stands for the present wherever a time in microseconds is expected. It is later than any entry.
 pub const NOW: i64 = i64::MAX;
 
 const HAS_INDEX: &str = "
 SELECT true FROM pg_index, pg_get_indexdef(indexrelid, 1, false) AS first
 WHERE indrelid = $1 AND indisvalid AND strpos(first, $2) > 0 AND strpos(first, '->> ' || quote_literal($3)) > 0";
 
-/// A column of a recorded table, under the name that it had at a time.
+/// A column of an audited table, identified by the name that it had at time `at`. This also
+/// identifies a column that was later renamed or dropped.
 #[derive(Clone, PartialEq)]
 pub struct DatedColumn {
     pub name: String,
     pub at: i64,
 }
 
-/// All that finds a table's entries in a log again, once the table is gone.
+/// What must be stored to find a table's entries after it is dropped: its names, and which log
+/// columns its triggers filled.
 #[derive(Clone, Serialize, Deserialize)]
 pub struct EntryNames {
     mapping: Mapping,
-    /// The names of the table and its partitions, each with its end.
+    /// The current and previous names of the table and its partitions, each with the time until
+    /// which it was used.
     names: Vec<(TableIdentity, i64)>,
 }
 
@@ -81,9 +89,11 @@ pub struct LoggedTable {
     known_by: KnownBy,
     /// SQL that is true if entry `l` is one of the table's.
     pub is_own: String,
-    /// The role that reads and erases the entries. At first it is the current user.
+    /// The role as which the entries are read and erased. It is the current user, unless the caller
+    /// sets another.
     pub role: Oid,
-    /// Later entries do not count.
+    /// Entries after this time are not attributed to the table, for example because it was dropped
+    /// then. It is [`NOW`] if there is no limit.
     pub until: i64,
 }
 
@@ -112,7 +122,9 @@ impl LoggedTable {
         Some(LoggedTable::new(layout, known_by, NOW))
     }
 
-    /// Describes no table, but has the columns that the log's last stopped recording filled, or else the usual ones.
+    /// Describes a log's columns when the table of its entries is unknown, so `is_own` is `false`.
+    /// Uses the columns that the last stopped recording filled, or else conventional names such as
+    /// `old_data`.
     pub fn of_unknown_table(log: Oid) -> Option<LoggedTable> {
         let log = Log::look_up(log).ok()?;
         let stopped = notes::former_mappings(&notes::of(&log)).last();
@@ -124,7 +136,8 @@ impl LoggedTable {
         EntryNames::new(self.layout.mappings[0].clone(), self.timeline())
     }
 
-    /// Finds the entries that had these names at a time. Returns `None` if the table is no longer a log.
+    /// Describes the entries written up to `until` under the stored `names`, for example those of a
+    /// dropped table. Returns `None` if `log` is no longer an audit log.
     pub fn from_stored_names(log: Oid, names: &EntryNames, until: i64) -> Option<LoggedTable> {
         let log = Log::look_up(log).ok()?;
         let notes = notes::of(&log);
@@ -162,12 +175,14 @@ impl LoggedTable {
         note::is_on_hold(&self.layout.log)
     }
 
-    /// Checks whether erasures wait for the end of the log's hold.
+    /// Checks whether erasures are postponed: the log is under a legal hold, and has
+    /// `on_hold = wait`.
     pub fn defers_erasure(&self) -> bool {
         postponed::must_wait(&self.layout.log)
     }
 
-    /// Returns false, with a warning, for a former log of another owner.
+    /// Checks whether an erasure should process this log. Warns and returns false if the table no
+    /// longer writes to it, and the current user does not own it.
     pub fn is_in_reach(&self) -> bool {
         let is_in_reach = self.reader().is_some_and(|reader| reader.is_present)
             || access::owns(self.layout.log.table);
@@ -177,7 +192,8 @@ impl LoggedTable {
         is_in_reach
     }
 
-    /// Checks whether one recording has had the column of this present name ever since a time.
+    /// Checks whether the column now called `column` has been audited since the time `since`: it
+    /// was not added or excluded later, and the recording was not started or restarted later.
     pub fn has_recorded(&self, column: &str, since: i64) -> bool {
         let timeline = self.timeline();
         timeline.columns.existed(column, since) && timeline.last_start() <= Some(since)
@@ -191,13 +207,16 @@ impl LoggedTable {
             .map_or(&[], |alias| &alias.identity.key)
     }
 
-    /// Returns the texts that entries can have for a key of [`super::row_key`].
+    /// Returns the texts that entries can store for a row's key: its normalized form (`7` for
+    /// `007`), and the hash of a long key. Returns `key` unchanged if the key's types are unknown,
+    /// as for a dropped table.
     pub fn spellings(&self, key: &str) -> Vec<String> {
         self.reader()
             .map_or_else(|| vec![key.to_owned()], |reader| reader.key.read(key).ids)
     }
 
-    /// Returns SQL that is true if entry `l` names its row by the present primary key.
+    /// Returns SQL that is true if entry `l` was written after the last change of the table's
+    /// primary key, and so identifies its row by the current key.
     pub fn has_present_key(&self) -> String {
         match self.timeline().former_keys.last() {
             Some(former) => format!(
@@ -214,13 +233,15 @@ impl LoggedTable {
         format!("{}::text", self.layout.log.key())
     }
 
-    /// Returns SQL for the key that entry `l` names, as `erase_audit_record` takes it.
+    /// Returns SQL for the primary key of the row that entry `l` is about, as text, or `None` if
+    /// the log does not store keys.
     pub fn logged_key(&self) -> Option<String> {
         self.layout.find(&[Source::Key])?;
         self.layout.hole("key")
     }
 
-    /// Returns each image of the log with each name that the column has had.
+    /// Returns the places where entries can store a column: each pair of an image column and a name
+    /// that the column has had, such as (`old_data`, `user_id`).
     fn fields(&self, column: &DatedColumn) -> Vec<(String, String)> {
         let names = self.timeline().columns.all_names(&column.name, column.at);
         let with_names =
@@ -232,7 +253,9 @@ impl LoggedTable {
             .collect()
     }
 
-    /// Returns SQL for the key of entry `l`, if it has the same text as this column in the images.
+    /// Returns SQL for the log's key column, such as `l.record_id`, if it can be searched instead
+    /// of the images. That requires a text column, and that `column` has always been the table's
+    /// whole primary key, of type `integer`, `bigint` or `uuid`.
     pub(super) fn key_field(&self, column: &DatedColumn) -> Option<String> {
         let field = self.layout.filled(&[Source::Key]).pop()?;
         let [key] = &self.reader()?.key.columns[..] else {
@@ -246,7 +269,8 @@ impl LoggedTable {
         .then(|| of_log(&field))
     }
 
-    /// Returns SQL that is true if an image of entry `l` has one of the texts in the array `values`.
+    /// Returns SQL that is true if `column`, in an image of entry `l`, equals an element of
+    /// `values`, which is SQL for a text array. It does not match bulk entries.
     pub fn has_value(&self, column: &DatedColumn, values: &str) -> String {
         let fields = self.fields(column).into_iter();
         fields.fold("false".to_owned(), |all, (image, name)| {
@@ -254,7 +278,8 @@ impl LoggedTable {
         })
     }
 
-    /// As [`LoggedTable::has_value`], for the rows of a bulk entry.
+    /// Returns SQL that is true if `l` is a bulk entry in which any row's `column` equals an
+    /// element of `values`, which is SQL for a text array.
     pub fn has_value_in_bulk(&self, column: &DatedColumn, values: &str) -> String {
         let fields = self.fields(column).into_iter();
         fields.fold("false".to_owned(), |all, (image, name)| {
@@ -275,7 +300,9 @@ impl LoggedTable {
         })
     }
 
-    /// Counts the rows whose entries have values, but never this column. Such a row is older than a recording of changes.
+    /// Counts the rows that have entries with images, none of which contains `column`. This happens
+    /// if a row was inserted before auditing began, and its UPDATEs logged only the changed
+    /// columns.
     pub fn rows_without(&self, column: &DatedColumn) -> i64 {
         let Some(key) = self.logged_key() else {
             return 0;
@@ -295,7 +322,7 @@ impl LoggedTable {
             .sum()
     }
 
-    /// Returns SQL for the images of entry `l`, as rows `image`.
+    /// Returns a FROM item named `image`, with one row for each image column of entry `l`.
     pub fn images(&self) -> String {
         let images: Vec<_> = self
             .layout
@@ -317,6 +344,7 @@ impl LoggedTable {
                 .or_default()
                 .insert(quote_literal(&identity.name));
         }
+
         let mut alternatives = vec!["false".to_owned()];
         for ((until, schema), names) in groups {
             let names = Vec::from_iter(names).join(", ");
@@ -345,7 +373,8 @@ impl LoggedTable {
         format!("({})", alternatives.join(" OR "))
     }
 
-    /// Returns the statements that create the indexes which the search for a column lacks.
+    /// Returns a CREATE INDEX statement for each missing index that a search by `column` would use,
+    /// such as one on `old_data ->> 'user_id'`.
     pub fn missing_indexes(&self, column: &DatedColumn) -> Vec<String> {
         if self.key_field(column).is_some() {
             return Vec::new();
@@ -358,6 +387,7 @@ impl LoggedTable {
             ];
             !query::is_true(HAS_INDEX, &arguments)
         };
+
         let log = self.layout.log.name();
         let statement = |(image, name): (String, String)| {
             let text = format!("({})", text_of(&image, &name));
@@ -370,7 +400,8 @@ impl LoggedTable {
             .collect()
     }
 
-    /// Returns SQL that is true if the seal of entry `l` allows the erasure of its row.
+    /// Returns SQL that is true if entry `l` can be erased by its row's key. Its hash record in
+    /// `<log>_seal` lists that key if it was written with `erasable => true`.
     pub fn is_erasable(&self) -> Option<String> {
         Some(format!(
             "EXISTS (SELECT FROM {} s WHERE s.personal IS NOT NULL AND s.entry = {} \

@@ -1,8 +1,13 @@
-//! The interface through which `person` and `retention` find and erase the log's copies of rows.
+//! The interface through which `person` and `retention` find and erase the copies of rows that an
+//! audit log keeps in its entries (the log's rows).
 //!
-//! This file describes a recording. [`logged_table`] describes the entries of one table in one log, also after the table or
-//! its recording is gone. [`search`] finds their keys by values, and [`entries`] reads and erases them by keys.
-//! [`live`] looks keys up in their table, [`earlier`] follows rows to their former keys, and [`gone`] scans a log for deleted rows.
+//! This file describes an audited table and its recording (its audit triggers). A recording is
+//! erasable if a row's values can later be removed from its entries.
+//!
+//! [`logged_table`] describes the entries of one table in one log, even after the table was
+//! dropped. To erase a user's orders, [`search`] finds the keys of entries with that `user_id`, and
+//! [`entries`] reads and erases them by key. [`live`] looks keys up in the table, and [`earlier`]
+//! traces rows to their previous primary keys. [`gone`] scans a log for deleted rows, and
 //! [`stopped`] finds the logs of a table that is no longer audited.
 
 pub mod earlier;
@@ -35,10 +40,12 @@ use std::rc::Rc;
 
 const FUNCTION: &str = "audit_record";
 
-/// A trigger that every recording has.
+/// The name of a trigger that every recording has, so `person` treats a command that drops or
+/// disables it as the end of auditing.
 pub const TRIGGER: &str = "audit_record_insert";
 
-/// Checks whether a table has a recording that is not erasable, although no call has asked for that.
+/// Checks whether a table's recording is not erasable merely by default, rather than because the
+/// owner passed `erasable => false`.
 pub fn is_unerasable_by_default(table: Oid) -> bool {
     store::read::<Recording>(table).is_some_and(|spec| !spec.erasable && !spec.is_permanent)
 }
@@ -55,12 +62,13 @@ pub fn logs() -> Vec<Table> {
         .collect()
 }
 
-/// A recorded table. The methods run with the current user's rights.
+/// A table with audit triggers. The methods run with the current user's privileges.
 #[derive(Clone)]
 pub struct AuditedTable {
     pub table: Table,
     spec: Recording,
-    /// The readers of this log and of the former ones, found once for all rows.
+    /// A reader for the table's current log and for each log that it used before. They are cached,
+    /// so that erasing many rows searches for the logs only once.
     readers: OnceCell<Vec<Rc<HistoryReader>>>,
 }
 
@@ -83,7 +91,7 @@ impl AuditedTable {
         AuditedTable::of(table).filter(|one| one.spec.erasable)
     }
 
-    /// Returns all recorded tables, erasable or not, without their partitions.
+    /// Returns all audited tables, erasable or not, except for partitions and inheritance children.
     pub fn all() -> Vec<AuditedTable> {
         let recorded = trigger::tables_calling(&[FUNCTION])
             .into_iter()
@@ -93,7 +101,7 @@ impl AuditedTable {
             .collect()
     }
 
-    /// Returns `None` unless the table is recorded.
+    /// Returns `None` unless the table has audit triggers.
     pub fn of(table: Oid) -> Option<AuditedTable> {
         Some(AuditedTable {
             spec: store::read(table)?,
@@ -107,12 +115,13 @@ impl AuditedTable {
         self.spec.records(column)
     }
 
-    /// Returns the present log, unless it was dropped.
+    /// Returns the log that the table's triggers write to, or `None` if it was dropped.
     pub fn log(&self) -> Option<Table> {
         Table::named(&self.table.name_in_schema(&self.spec.schema, &self.spec.log))
     }
 
-    /// Returns the call that ends the exclusion of a column, if it is excluded.
+    /// Returns the `audit_changes` call that starts logging an excluded column, and keeps the other
+    /// exclusions. Returns `None` if the column is not excluded.
     pub fn call_that_records(&self, column: &String) -> Option<String> {
         let Recording {
             exclude,
@@ -124,8 +133,10 @@ impl AuditedTable {
         if !exclude.contains(column) {
             return None;
         }
+
         let others: Vec<_> = exclude.iter().filter(|other| *other != column).collect();
-        // Without a log, an empty list would keep the exclusions.
+        // `audit_changes` keeps the current exclusions if it gets neither a log nor a non-empty
+        // `exclude`. So to remove the last one, pass the log, with its current column mapping.
         let arguments = if others.is_empty() {
             format!(
                 "{}, mapping => {}",
@@ -141,8 +152,9 @@ impl AuditedTable {
         ))
     }
 
-    /// Returns the table's entries in its present log, and in each log that it has left. Raises an error if the log is gone,
-    /// or cannot tell the entries of one row.
+    /// Describes the table's entries in its current log and in each log that it used before. Raises
+    /// an error if it has no log, or if entries cannot be attributed to rows, as without a primary
+    /// key.
     pub fn in_each_log(&self) -> Vec<LoggedTable> {
         self.readers()
             .iter()
@@ -151,7 +163,9 @@ impl AuditedTable {
             .collect()
     }
 
-    /// As [`AuditedTable::in_each_log`], but finds by names what no erasure can read, such as the entries of a table without a key.
+    /// Describes the table's entries in each of its logs, for searching. If they cannot be
+    /// attributed to rows, as without a primary key, it falls back to matching the table's name in
+    /// the current log.
     pub fn searchable(&self) -> Vec<LoggedTable> {
         attempt_unless_locked(|| self.in_each_log())
             .unwrap_or_else(|_| Vec::from_iter(LoggedTable::by_name(&self.table, &self.spec)))
@@ -162,13 +176,15 @@ impl AuditedTable {
             .get_or_init(|| erase::all_readers(self.table.oid))
     }
 
-    /// Returns the column with which a log's list of erasable columns begins. It names the actor.
+    /// Returns the first of a log's erasable columns, if it has any. By convention, that column
+    /// identifies the user who made the change, as `actor_id` does.
     pub fn actor_columns(log: &Table) -> Vec<String> {
         let spec = store::read::<AuditLog>(log.oid);
         Vec::from_iter(spec.and_then(|spec| spec.erasable.into_iter().next()))
     }
 
-    /// Erases the values of the rows from all their entries, at once or after a log's hold.
+    /// Erases the logged values of the rows with these keys, in all of the table's logs. A log
+    /// under a legal hold may postpone this. Warns of entries that were not written as erasable.
     pub fn erase(&self, keys: &[String]) {
         if !keys.is_empty() {
             let (_, kept) = erase::erase_records(self.readers(), keys);

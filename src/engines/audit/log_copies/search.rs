@@ -1,4 +1,5 @@
-//! Finds rows by the values that their entries hold. One query serves all tables and columns of a log.
+//! Finds the keys of rows by the values in their entries (rows of an audit log), such as all
+//! `orders` that were ever logged with `user_id = 7`. Searches of one log share a query.
 
 use super::logged_table::{DatedColumn, LoggedTable};
 use crate::pg::catalog::quote_ident;
@@ -9,25 +10,29 @@ use pgrx::datum::{DatumWithOid, TimestampWithTimeZone};
 use pgrx::pg_sys::Oid;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
-/// The rows of one table that a search looks for.
+/// One search: the rows of one table whose logged `column` has had one of `values`.
 pub struct EntrySearch<'a> {
     pub logs: &'a [LoggedTable],
-    /// The column that has one of the values. Without it, they are keys.
+    /// The column to compare with `values`. With `None`, they are compared with the row's primary
+    /// key.
     pub column: Option<DatedColumn>,
     pub values: Vec<String>,
 }
 
-/// The query of one log.
+/// The pieces of the query that runs all searches of one log as one role.
 #[derive(Default)]
 struct Scan {
-    /// For each test of the values, the tests of the tables that share it.
+    /// The WHERE clause. It maps each SQL condition on values, such as `user_id` being 7, to the
+    /// conditions that select the tables to which it applies, so that it is listed only once.
     filters: BTreeMap<String, BTreeSet<String>>,
-    /// For each [`EntrySearch`], a row with its number, and with the entry's key if the entry matches.
+    /// One SQL row for a VALUES list per search: the search's index, and the logged row's key if
+    /// the entry matches that search, or else NULL.
     hits: Vec<String>,
     time_column: Option<String>,
 }
 
-/// Returns for each of `wanted` the keys of the entries that match. Reads the entries since a time, or else all.
+/// Returns the keys of the matching rows for each search in `wanted`. `since` skips the entries of
+/// transactions that began earlier, if the log stores that time.
 pub fn keys(wanted: &[EntrySearch], since: Option<TimestampWithTimeZone>) -> Vec<BTreeSet<String>> {
     let lists: BTreeSet<_> = wanted.iter().map(|one| &one.values).collect();
     let mut scans = HashMap::<(String, Oid), Scan>::new();
@@ -47,6 +52,7 @@ pub fn keys(wanted: &[EntrySearch], since: Option<TimestampWithTimeZone>) -> Vec
                         .collect::<Vec<_>>(),
                 );
             }
+
             let Some(key) = logged.logged_key() else {
                 continue;
             };
@@ -59,6 +65,7 @@ pub fn keys(wanted: &[EntrySearch], since: Option<TimestampWithTimeZone>) -> Vec
                 },
                 None => has_key(&key),
             };
+
             let scan = scans
                 .entry((logged.layout.log.name(), logged.role))
                 .or_default();
@@ -70,6 +77,7 @@ pub fn keys(wanted: &[EntrySearch], since: Option<TimestampWithTimeZone>) -> Vec
             scan.time_column = since.and(logged.layout.log.spec.times.first().cloned());
         }
     }
+
     let lists = lists
         .into_iter()
         .map(|list| DatumWithOid::from(list.clone()));

@@ -1,4 +1,5 @@
-//! Finds the stopped recordings of a table in the notes of the logs.
+//! Finds the audit logs that still hold rows of a table that is no longer audited. When a recording
+//! (a table's audit triggers) is stopped, a note (metadata in its log) saves its configuration.
 
 use super::logged_table::EntryNames;
 use crate::attachment::store;
@@ -18,11 +19,12 @@ pub struct StoppedRecording {
     pub log: Oid,
     pub names: EntryNames,
     pub at: TimestampWithTimeZone,
-    /// The start of the transaction that stopped it.
+    /// The start time, in microseconds, of the transaction that stopped the recording.
     pub began: i64,
 }
 
-/// Returns the erasable recordings that an unaudited table has had in the logs of its owner.
+/// Returns the table's stopped recordings that had `erasable => true`, at most one per log. Only
+/// logs whose owner's privileges the table's owner has are searched. Empty for an audited table.
 pub fn recordings(table: &Table) -> Vec<StoppedRecording> {
     if store::has::<Recording>(table.oid) {
         return Vec::new();
@@ -35,6 +37,7 @@ fn in_log(table: &Table, log: Oid) -> Option<StoppedRecording> {
     if !catalog::has_privileges_of(table.owner, lookup::owner(log)?) {
         return None;
     }
+
     let log = Log::look_up(log).ok()?;
     let notes = notes::of(&log);
     let note = names::last_switch(&notes, table)?;
@@ -47,12 +50,16 @@ fn in_log(table: &Table, log: Oid) -> Option<StoppedRecording> {
     else {
         return None;
     };
+
     let timeline = Timeline::read(&log, &recording::with_partitions(table.oid), &[]);
-    // `privacy` is missing for a table that was skipped from the start, and in the notes of release 0.6.0.
+    // The note does not say whether the recording was erasable if release 0.6.0 wrote it, or if
+    // `audit_tables` skipped the table from the start. Assume that it was, provided that a start
+    // note or `record = changes` shows that the table was ever audited.
     let had_started = *changes_only || timeline.last_start().is_some();
     if !privacy.as_ref().map_or(had_started, |one| one.erasable) {
         return None;
     }
+
     Some(StoppedRecording {
         log: log.table,
         names: EntryNames::new(mapping.clone()?, &timeline),
