@@ -20,7 +20,7 @@ pub struct ExposedSecret {
     /// Either "the audit log" or "the export".
     pub target: &'static str,
     /// The name is only weak evidence, so `status()` reports a warning and not an error.
-    pub is_doubt: bool,
+    pub is_uncertain: bool,
     pub fixes: Vec<Fix>,
 }
 
@@ -63,7 +63,7 @@ impl Cause {
     }
 
     pub fn is_uncertain_secret(&self) -> bool {
-        self.secret().is_some_and(|secret| secret.is_doubt)
+        self.secret().is_some_and(|secret| secret.is_uncertain)
     }
 }
 

@@ -14,13 +14,15 @@ use pgrx::pg_sys::Oid;
 
 /// Raises the first error that keeps `spec` from working on the table, and warns of lesser problems.
 pub fn require_valid<K: FeatureSpec>(table: Oid, spec: &K) {
-    require_that(table, |check| run(check, K::engine(), spec, true));
+    require_that(table, |check| {
+        collect_problems(check, K::engine(), spec, true)
+    });
 }
 
 /// As [`require_valid`], for the checks that a create call makes before its argument is complete.
 pub fn require_that(table: Oid, find: impl FnOnce(&mut ProblemCollector)) {
     let table = Table::existing(table);
-    let mut check = start(&table, None, true);
+    let mut check = new_collector(&table, None, true);
     check.is_creating = true;
     find(&mut check);
     let mut warnings = Vec::new();
@@ -38,16 +40,16 @@ pub fn require_that(table: Oid, find: impl FnOnce(&mut ProblemCollector)) {
 
 /// Checks whether each name in `spec` stands for an object.
 pub fn is_resolved(table: Oid, spec: &dyn FeatureSpec) -> bool {
-    let (table, memory) = (Table::existing(table), &mut NameHistory::default());
-    let mut names = NameResolver::following(&table, &table, memory);
+    let (table, history) = (Table::existing(table), &mut NameHistory::default());
+    let mut names = NameResolver::following(&table, &table, history);
     spec.boxed().resolve_names(&mut names);
     names.errors.is_empty()
 }
 
 /// Returns the problems of one part, without warnings, as if `without_index` were dropped.
 pub fn problems_without_warnings(part: &Attachment, without_index: Option<Oid>) -> Vec<Problem> {
-    let mut check = start(&part.table, without_index, false);
-    run(&mut check, part.engine, &*part.spec, false);
+    let mut check = new_collector(&part.table, without_index, false);
+    collect_problems(&mut check, part.engine, &*part.spec, false);
     check.problems
 }
 
@@ -58,9 +60,9 @@ pub fn describe_problems(part: &Attachment) -> Option<String> {
 
 /// Returns the causes of all problems of one part. A part that another session has dropped meanwhile has none.
 pub fn causes(part: &Attachment) -> Vec<Cause> {
-    let mut check = start(&part.table, None, true);
-    run(&mut check, part.engine, &*part.spec, false);
-    triggers(&mut check, part);
+    let mut check = new_collector(&part.table, None, true);
+    collect_problems(&mut check, part.engine, &*part.spec, false);
+    collect_trigger_problems(&mut check, part);
     if check.problems.is_empty() || part.reload().is_none() {
         return Vec::new();
     }
@@ -73,12 +75,16 @@ pub fn causes(part: &Attachment) -> Vec<Cause> {
 
 /// Checks whether the table and its partitions have all triggers of the attachment, and all are enabled.
 pub fn has_all_triggers(attachment: &Attachment) -> bool {
-    let mut check = start(&attachment.table, None, false);
-    triggers(&mut check, attachment);
+    let mut check = new_collector(&attachment.table, None, false);
+    collect_trigger_problems(&mut check, attachment);
     check.problems.is_empty()
 }
 
-fn start(table: &Table, without_index: Option<Oid>, wants_warnings: bool) -> ProblemCollector<'_> {
+fn new_collector(
+    table: &Table,
+    without_index: Option<Oid>,
+    wants_warnings: bool,
+) -> ProblemCollector<'_> {
     ProblemCollector {
         table,
         without_index,
@@ -88,9 +94,14 @@ fn start(table: &Table, without_index: Option<Oid>, wants_warnings: bool) -> Pro
     }
 }
 
-fn run(check: &mut ProblemCollector, engine: &Engine, spec: &dyn FeatureSpec, is_creating: bool) {
-    let memory = &mut NameHistory::default();
-    let mut names = NameResolver::following(check.table, check.table, memory);
+fn collect_problems(
+    check: &mut ProblemCollector,
+    engine: &Engine,
+    spec: &dyn FeatureSpec,
+    is_creating: bool,
+) {
+    let history = &mut NameHistory::default();
+    let mut names = NameResolver::following(check.table, check.table, history);
     names.is_creating = is_creating;
     spec.boxed().resolve_names(&mut names);
     if !names.errors.is_empty() {
@@ -113,7 +124,7 @@ fn run(check: &mut ProblemCollector, engine: &Engine, spec: &dyn FeatureSpec, is
 }
 
 /// Finds missing and disabled triggers, on the table and on its partitions.
-fn triggers(check: &mut ProblemCollector, part: &Attachment) {
+fn collect_trigger_problems(check: &mut ProblemCollector, part: &Attachment) {
     let partitions = lookup::partitions(part.table.oid);
     let triggers = if partitions.is_empty() {
         Vec::new()
@@ -137,7 +148,7 @@ fn triggers(check: &mut ProblemCollector, part: &Attachment) {
     for definition in &wanted {
         let found = part.triggers.iter().find(|one| one.name == definition.name);
         let is_enabled = found.map(|trigger| trigger.is_enabled);
-        check.is_on(&part.table, &definition.name, is_enabled);
+        check.expect_enabled(&part.table, &definition.name, is_enabled);
     }
     for partition in partitions.into_iter().filter_map(Table::of) {
         let first = triggers.partition_point(|one| one.table.to_u32() < partition.oid.to_u32());
@@ -160,7 +171,7 @@ fn triggers(check: &mut ProblemCollector, part: &Attachment) {
             continue;
         }
         for (name, is_enabled) in states {
-            check.is_on(&partition, name, is_enabled);
+            check.expect_enabled(&partition, name, is_enabled);
         }
     }
 }

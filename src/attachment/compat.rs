@@ -8,7 +8,7 @@ use crate::pg::query::{self, Snapshot};
 use pgrx::pg_sys::{self, LOCKMODE, Oid};
 
 /// Returns the statement that makes trigger $2 fire in the same sessions as trigger $1, unless those are the usual ones.
-const SAME_SESSIONS: &str = "
+const COPY_FIRING_MODE: &str = "
 SELECT format('ALTER TABLE ONLY %s %s TRIGGER %I', table_id::regclass,
               CASE state WHEN 'disabled' THEN 'DISABLE' ELSE 'ENABLE ' || state END, $2)
 FROM @triggers@ t WHERE oid = $1 AND state <> 'enabled'";
@@ -21,7 +21,7 @@ pub fn expects_later_triggers() -> bool {
 /// Returns the locks that [`add_later_triggers`] needs.
 pub fn later_trigger_locks(engines: &[&'static Engine]) -> Vec<(Oid, LOCKMODE)> {
     let mode = pg_sys::ShareRowExclusiveLock as LOCKMODE;
-    missing(engines)
+    missing_triggers(engines)
         .iter()
         .map(|(of, _)| (of.table.oid, mode))
         .collect()
@@ -29,11 +29,12 @@ pub fn later_trigger_locks(engines: &[&'static Engine]) -> Vec<(Oid, LOCKMODE)> 
 
 /// Creates the missing triggers on all tables whose owner's privileges the caller has.
 pub fn add_later_triggers(engines: &[&'static Engine]) {
-    for (of, definition) in missing(engines) {
+    for (of, definition) in missing_triggers(engines) {
         let model = &of.triggers[0];
         definition.create(&of.table.name, &model.argument);
         let arguments = [model.oid.into(), definition.name.as_str().into()];
-        for statement in Snapshot::Latest.run(|| query::values::<String>(SAME_SESSIONS, &arguments))
+        for statement in
+            Snapshot::Latest.run(|| query::values::<String>(COPY_FIRING_MODE, &arguments))
         {
             query::execute_ddl(&statement);
         }
@@ -41,7 +42,7 @@ pub fn add_later_triggers(engines: &[&'static Engine]) {
 }
 
 /// The copies on partitions count as attachments here, because each needs the trigger too.
-fn missing(engines: &[&'static Engine]) -> Vec<(Attachment, TriggerDefinition)> {
+fn missing_triggers(engines: &[&'static Engine]) -> Vec<(Attachment, TriggerDefinition)> {
     let functions: Vec<_> = engines
         .iter()
         .flat_map(|engine| engine.functions)

@@ -15,14 +15,14 @@ const TABLE: &str = "daily_check";
 const RECENT: &str = "
 SELECT object FROM community_state.daily_check WHERE name = $1 AND checked_at > now() - interval '23 hours'";
 
-const REMEMBER: &str = "
+const STORE_FINDING: &str = "
 INSERT INTO community_state.daily_check VALUES ($1, $2, now(), $3)
 ON CONFLICT (name, object) DO UPDATE SET checked_at = excluded.checked_at, finding = excluded.finding RETURNING true";
 
 const FINDING: &str =
     "SELECT finding FROM community_state.daily_check WHERE (name, object) = ($1, $2)";
 
-const FORGET: &str =
+const DELETE_FINDING: &str =
     "DELETE FROM community_state.daily_check WHERE (name, object) = ($1, $2) RETURNING true";
 
 pub struct DailyCheck {
@@ -63,13 +63,17 @@ impl DailyCheck {
             table.name.to_string().into(),
             finding.into(),
         ];
-        state::as_owner_of(TABLE, || query::execute(Uncached(REMEMBER), &arguments));
+        state::as_owner_of(TABLE, || {
+            query::execute(Uncached(STORE_FINDING), &arguments)
+        });
     }
 
     /// Drops the finding, which makes the check due.
     pub fn delete_finding(&self, table: &Table) {
         let arguments = [self.name.into(), table.name.to_string().into()];
-        state::as_owner_of(TABLE, || query::execute(Uncached(FORGET), &arguments));
+        state::as_owner_of(TABLE, || {
+            query::execute(Uncached(DELETE_FINDING), &arguments)
+        });
     }
 
     pub fn finding<T: DeserializeOwned>(&self, table: &Table) -> Option<T> {

@@ -39,7 +39,11 @@ impl FixStatement {
     }
 
     fn in_comment(&self) -> String {
-        format!("{}: {};", inert(&self.condition), for_comment(&self.sql))
+        format!(
+            "{}: {};",
+            escape_comment_marks(&self.condition),
+            for_comment(&self.sql)
+        )
     }
 }
 
@@ -63,7 +67,7 @@ pub fn select(call: &str) -> String {
 }
 
 /// Keeps a name in prose from opening or closing a comment.
-fn inert(prose: &str) -> String {
+fn escape_comment_marks(prose: &str) -> String {
     prose.replace("*/", "* /").replace("/*", "/ *")
 }
 
@@ -84,9 +88,13 @@ pub fn hint(fixes: &[Fix]) -> Option<String> {
             Fix::Question(text, answers) => {
                 placeholder = ANSWER;
                 let answers: Vec<_> = answers.iter().map(FixStatement::in_comment).collect();
-                comments += &format!("\n/* {}; {} */", inert(text), answers.join(" "));
+                comments += &format!(
+                    "\n/* {}; {} */",
+                    escape_comment_marks(text),
+                    answers.join(" ")
+                );
             }
-            Fix::Advice(text) => comments += &format!("\n/* {} */", inert(text)),
+            Fix::Advice(text) => comments += &format!("\n/* {} */", escape_comment_marks(text)),
         }
     }
     if statements.is_empty() {

@@ -22,14 +22,14 @@ struct LostRule {
 }
 
 /// A column with the former name of one that a rule uses.
-struct BareColumn {
+struct UncoveredColumn {
     table: Table,
     name: String,
     title_of_rule: String,
 }
 
 /// A table or view with the former name of one that a rule still reads.
-struct BareSource {
+struct UnreadSource {
     relation: Table,
     /// The relation itself, or for a view the table of the rule.
     table: Table,
@@ -46,7 +46,7 @@ struct Namesakes {
 
 impl Namesakes {
     fn of(engine: &'static Engine, rule: &StoredRule) -> Namesakes {
-        let tables = existing(&rule.key.table, &rule.other_names);
+        let tables = existing_tables(&rule.key.table, &rule.other_names);
         let oids: Vec<_> = tables.iter().map(|table| table.oid).collect();
         // A partition has the rule through the copies of its table's triggers.
         let (attachments, _) = store::group(&[engine], trigger::on(&oids));
@@ -61,12 +61,12 @@ impl Namesakes {
         });
         Namesakes {
             tables,
-            partners: existing(&rule.key.partner, &rule.other_partners),
+            partners: existing_tables(&rule.key.partner, &rule.other_partners),
             found,
         }
     }
 
-    fn bare_tables(&self) -> Vec<&Table> {
+    fn tables_without_feature(&self) -> Vec<&Table> {
         let has_rule = |table: &Table| self.found.iter().any(|part| part.table.oid == table.oid);
         self.tables
             .iter()
@@ -74,7 +74,7 @@ impl Namesakes {
             .collect()
     }
 
-    fn bare_partners(&self) -> Vec<&Table> {
+    fn partners_without_feature(&self) -> Vec<&Table> {
         let served: Vec<_> = self
             .found
             .iter()
@@ -86,11 +86,11 @@ impl Namesakes {
             .collect()
     }
 
-    fn bare_columns(&self, rule: &StoredRule) -> Vec<BareColumn> {
+    fn uncovered_columns(&self, rule: &StoredRule) -> Vec<UncoveredColumn> {
         let Some(part) = self.found.iter().find(|part| part.rule_key() == rule.key) else {
             return Vec::new();
         };
-        let mut bare = Vec::new();
+        let mut uncovered = Vec::new();
         for (table, names) in [
             (&rule.key.table, &rule.former_columns),
             (&rule.key.partner, &rule.former_partner_columns),
@@ -101,7 +101,7 @@ impl Namesakes {
                     && !part.uses_column(table.oid, number)
                     && !part.spec.marked_columns().contains(&name)
                 {
-                    bare.push(BareColumn {
+                    uncovered.push(UncoveredColumn {
                         table,
                         name: name.clone(),
                         title_of_rule: part.title(),
@@ -109,11 +109,11 @@ impl Namesakes {
                 }
             }
         }
-        bare
+        uncovered
     }
 
-    fn bare_sources(&self, rule: &StoredRule) -> Vec<BareSource> {
-        let bare = |(former, now): (&String, &String)| {
+    fn unread_sources(&self, rule: &StoredRule) -> Vec<UnreadSource> {
+        let uncovered = |(former, now): (&String, &String)| {
             let part = self.found.iter().find(|part| part.rule_key() == rule.key)?;
             let relation = Table::parse(former)?;
             let sources = part.sources();
@@ -124,7 +124,7 @@ impl Namesakes {
             if is_alias || sources.contains(&relation.oid) || !sources.contains(&renamed) {
                 return None;
             }
-            Some(BareSource {
+            Some(UnreadSource {
                 sentence: format!(
                     "the {} {} still reads {now}, so create it, and any view that it reads, for the present {former}",
                     part.engine.noun,
@@ -138,11 +138,11 @@ impl Namesakes {
                 relation,
             })
         };
-        rule.renamed_sources.iter().filter_map(bare).collect()
+        rule.renamed_sources.iter().filter_map(uncovered).collect()
     }
 }
 
-fn existing(name: &String, others: &[String]) -> Vec<Table> {
+fn existing_tables(name: &String, others: &[String]) -> Vec<Table> {
     let names = std::iter::once(name).chain(others);
     let relations = names.filter_map(|name| Table::parse(name));
     relations.filter(|one| lookup::is_table(one.oid)).collect()
@@ -154,22 +154,22 @@ fn lost_on_tables(
     rule: &StoredRule,
     namesakes: &Namesakes,
 ) -> Option<Vec<LostRule>> {
-    let bare_partner = namesakes.bare_partners().first().copied();
+    let new_partner = namesakes.partners_without_feature().first().copied();
     let mut spec = (engine.read)(&rule.argument).ok()?;
     spec.read_trigger_name(&rule.trigger);
     if !rule.key.partner.is_empty() {
-        spec.set_partner_table(&bare_partner.or(namesakes.partners.first())?.name);
+        spec.set_partner_table(&new_partner.or(namesakes.partners.first())?.name);
     }
     let lost_on = |table: &Table| lost_on_table(engine, table, &*spec, namesakes.found.first());
-    let bare_tables = namesakes.bare_tables();
-    if bare_tables.is_empty() {
-        let table = bare_partner?.clone();
+    let tables_without_feature = namesakes.tables_without_feature();
+    if tables_without_feature.is_empty() {
+        let table = new_partner?.clone();
         return Some(vec![LostRule {
             table,
             ..lost_on(namesakes.tables.first()?)
         }]);
     }
-    Some(bare_tables.into_iter().map(lost_on).collect())
+    Some(tables_without_feature.into_iter().map(lost_on).collect())
 }
 
 /// `elsewhere` is the rule where it still is, on tables that were renamed.
@@ -202,7 +202,7 @@ fn lost_on_table(
 }
 
 /// Returns the parent of a rollup whose child table is gone, unless its column is gone too or has another rollup.
-fn frozen_column(
+fn orphaned_rollup_column(
     engine: &Engine,
     rule: &StoredRule,
     namesakes: &Namesakes,
@@ -237,8 +237,8 @@ fn frozen_column(
     })
 }
 
-fn lost_on_column(column: BareColumn) -> LostRule {
-    let BareColumn {
+fn lost_on_column(column: UncoveredColumn) -> LostRule {
+    let UncoveredColumn {
         table,
         name,
         title_of_rule,
@@ -270,18 +270,23 @@ fn with_engines<'a>(
 /// Returns a warning for each table of the caller that lacks rules. `is_named` accepts the losses that another check reports.
 pub fn findings(
     engines: &[&'static Engine],
-    is_named: impl Fn(&Engine, &Table) -> bool,
+    is_reported_elsewhere: impl Fn(&Engine, &Table) -> bool,
 ) -> Vec<Finding> {
     let mut by_table = BTreeMap::<String, Vec<LostRule>>::new();
     let rules = stored_rules::all();
     for (engine, rule) in with_engines(engines, &rules) {
         let namesakes = Namesakes::of(engine, rule);
         let mut losses = lost_on_tables(engine, rule, &namesakes).unwrap_or_default();
-        losses.extend(frozen_column(engine, rule, &namesakes, &rules));
-        losses.extend(namesakes.bare_columns(rule).into_iter().map(lost_on_column));
+        losses.extend(orphaned_rollup_column(engine, rule, &namesakes, &rules));
         losses.extend(
             namesakes
-                .bare_sources(rule)
+                .uncovered_columns(rule)
+                .into_iter()
+                .map(lost_on_column),
+        );
+        losses.extend(
+            namesakes
+                .unread_sources(rule)
                 .into_iter()
                 .map(|source| LostRule {
                     table: source.table,
@@ -290,7 +295,7 @@ pub fn findings(
                 }),
         );
         losses.retain(|lost| lost.table.is_owned_by_caller() && stored_rules::covers(&lost.table));
-        losses.retain(|lost| !is_named(engine, &lost.table));
+        losses.retain(|lost| !is_reported_elsewhere(engine, &lost.table));
         for lost in losses {
             by_table
                 .entry(lost.table.name.to_string())
@@ -335,24 +340,28 @@ pub fn forget(engines: &[&'static Engine], target: &Table) -> i64 {
     let mut forgotten = 0;
     for (engine, rule) in with_engines(engines, &stored_rules::all()) {
         let namesakes = Namesakes::of(engine, rule);
-        let mut columns = namesakes.bare_columns(rule);
+        let mut columns = namesakes.uncovered_columns(rule);
         columns.retain(|column| column.table.oid == target.oid);
         for column in &columns {
             stored_rules::forget_column(rule, &column.name);
         }
-        let mut sources = namesakes.bare_sources(rule);
+        let mut sources = namesakes.unread_sources(rule);
         sources.retain(|source| source.table.oid == target.oid);
         for source in &sources {
             rule.key.forget_source(&source.relation.name);
         }
-        let bare = [namesakes.bare_tables(), namesakes.bare_partners()].concat();
-        let is_bare = bare.iter().any(|table| table.oid == target.oid);
-        if is_bare && (rule.key.table == name || rule.key.partner == name) {
+        let uncovered = [
+            namesakes.tables_without_feature(),
+            namesakes.partners_without_feature(),
+        ]
+        .concat();
+        let lacks_feature = uncovered.iter().any(|table| table.oid == target.oid);
+        if lacks_feature && (rule.key.table == name || rule.key.partner == name) {
             stored_rules::forget_row(rule);
-        } else if is_bare {
+        } else if lacks_feature {
             stored_rules::forget_name(rule, &name);
         }
-        forgotten += i64::from(is_bare || !columns.is_empty() || !sources.is_empty());
+        forgotten += i64::from(lacks_feature || !columns.is_empty() || !sources.is_empty());
     }
     forgotten
 }
@@ -370,7 +379,7 @@ pub fn remember_existing(engines: &[&'static Engine]) {
         .flat_map(Attachment::detachable_parts)
     {
         if !known.contains(&part.rule_key()) {
-            stored_rules::keep(part.engine, &part.table, &*part.spec);
+            stored_rules::upsert(part.engine, &part.table, &*part.spec);
         }
     }
 }

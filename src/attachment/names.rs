@@ -40,7 +40,7 @@ pub struct NameResolver<'a> {
     pub now: &'a Table,
     /// Parsing an expression briefly locks its tables. If this is false, expressions are only listed.
     parses: bool,
-    memory: &'a mut NameHistory,
+    history: &'a mut NameHistory,
     /// The create call is running, and has yet to make the engine's own relations.
     pub is_creating: bool,
     pub uses: UsedObjects,
@@ -52,13 +52,13 @@ impl<'a> NameResolver<'a> {
     pub fn following(
         then: &'a Table,
         now: &'a Table,
-        memory: &'a mut NameHistory,
+        history: &'a mut NameHistory,
     ) -> NameResolver<'a> {
         NameResolver {
             then,
             now,
             parses: true,
-            memory,
+            history,
             is_creating: false,
             uses: UsedObjects::default(),
             errors: Vec::new(),
@@ -66,24 +66,24 @@ impl<'a> NameResolver<'a> {
     }
 
     /// Returns a resolver that lists expressions without parsing them, and so takes no lock.
-    pub fn listing(table: &'a Table, memory: &'a mut NameHistory) -> NameResolver<'a> {
+    pub fn listing(table: &'a Table, history: &'a mut NameHistory) -> NameResolver<'a> {
         NameResolver {
             parses: false,
-            ..NameResolver::following(table, table, memory)
+            ..NameResolver::following(table, table, history)
         }
     }
 
     /// Returns the table that a name stands for. A table that was itself renamed keeps its partners: their former names
     /// belong to the partners of its successor.
     pub fn optional_table(&mut self, name: &RelationName) -> Option<Table> {
-        let known = self.memory.tables.get(name).copied().and_then(Table::of);
+        let known = self.history.tables.get(name).copied().and_then(Table::of);
         let named = name.find_table().and_then(Table::of);
         let found = if self.then.name == self.now.name {
             named.or(known)
         } else {
             known.or(named)
         }?;
-        self.memory.tables.insert(name.clone(), found.oid);
+        self.history.tables.insert(name.clone(), found.oid);
         self.uses.relations.push(found.oid);
         Some(found)
     }
@@ -91,7 +91,7 @@ impl<'a> NameResolver<'a> {
     fn table(&mut self, name: &RelationName) -> Option<Table> {
         let found = self.optional_table(name);
         if found.is_none() {
-            self.lacks(errors::no_table(&name.to_string()));
+            self.add_missing(errors::no_table(&name.to_string()));
         }
         found
     }
@@ -120,7 +120,7 @@ impl<'a> NameResolver<'a> {
         match found {
             Some(oid) => self.uses.relations.push(oid),
             None if self.is_creating => (),
-            None => self.lacks(errors::no_relation(&name.to_string())),
+            None => self.add_missing(errors::no_relation(&name.to_string())),
         }
     }
 
@@ -140,8 +140,8 @@ impl<'a> NameResolver<'a> {
     /// Follows a column that the engine needs. A missing table has been noted already.
     pub fn column(&mut self, table: Option<Oid>, name: &mut String) {
         let Some(table) = table else { return };
-        let Some(present) = self.heirs_of(table, name).pop() else {
-            return self.lacks_column(table, name);
+        let Some(present) = self.current_column_names(table, name).pop() else {
+            return self.add_missing_column(table, name);
         };
         let number = lookup::column_number(table, &present);
         self.uses.columns.extend(number.map(|one| (table, one)));
@@ -160,7 +160,7 @@ impl<'a> NameResolver<'a> {
     /// and a dropped column leaves the others in force.
     pub fn marked_columns(&mut self, list: &mut Vec<String>) {
         for name in std::mem::take(list) {
-            for present in self.marked_heirs_of(&name) {
+            for present in self.current_marked_names(&name) {
                 if !list.contains(&present) {
                     list.push(present);
                 }
@@ -171,7 +171,7 @@ impl<'a> NameResolver<'a> {
     /// As [`NameResolver::marked_columns`], for the keys of a map.
     pub fn marked_column_keys<V: Clone>(&mut self, map: &mut BTreeMap<String, V>) {
         for (name, value) in std::mem::take(map) {
-            for present in self.marked_heirs_of(&name) {
+            for present in self.current_marked_names(&name) {
                 if present == name || !map.contains_key(&present) {
                     map.insert(present, value.clone());
                 }
@@ -179,46 +179,46 @@ impl<'a> NameResolver<'a> {
         }
     }
 
-    fn marked_heirs_of(&mut self, name: &str) -> Vec<String> {
-        let heirs = self.heirs_of(self.now.oid, name);
-        if heirs.is_empty() && !self.uses.dropped.iter().any(|known| known == name) {
+    fn current_marked_names(&mut self, name: &str) -> Vec<String> {
+        let current = self.current_column_names(self.now.oid, name);
+        if current.is_empty() && !self.uses.dropped.iter().any(|known| known == name) {
             self.uses.dropped.push(name.to_owned());
         }
-        heirs
+        current
     }
 
     /// Checks whether a column of the attachment's table has this name, or has had it in this transaction.
     pub fn has_known(&self, name: &str) -> bool {
         let table = self.now.oid;
         lookup::column_number(table, name).is_some()
-            || self.memory.columns.contains_key(&(table, name.to_owned()))
+            || self.history.columns.contains_key(&(table, name.to_owned()))
     }
 
     /// Returns the present names of all columns that had this name, the latest last. Returns the name itself if no column
     /// is known to have had it.
-    fn heirs_of(&mut self, table: Oid, name: &str) -> Vec<String> {
+    fn current_column_names(&mut self, table: Oid, name: &str) -> Vec<String> {
         let key = (table, name.to_owned());
-        let numbers = self.memory.columns.entry(key).or_default();
+        let numbers = self.history.columns.entry(key).or_default();
         if let Some(number) = lookup::column_number(table, name) {
             numbers.retain(|other| *other != number);
             numbers.push(number);
         }
         if numbers.is_empty() {
-            self.lacks_column(table, name);
+            self.add_missing_column(table, name);
             return vec![name.to_owned()];
         }
         let present = |number: &i16| lookup::column_name(table, *number);
         numbers.iter().filter_map(present).collect()
     }
 
-    fn lacks(&mut self, error: ErrorReport) {
+    fn add_missing(&mut self, error: ErrorReport) {
         self.uses.missing += 1;
         self.errors.push(error);
     }
 
-    fn lacks_column(&mut self, table: Oid, column: &str) {
+    fn add_missing_column(&mut self, table: Oid, column: &str) {
         let table = RelationName::of(table).unwrap_or_default().to_string();
-        self.lacks(error::undefined_column(&table, column));
+        self.add_missing(error::undefined_column(&table, column));
     }
 
     /// Gives an expression over the table the present names of its columns, labels, types, functions and tables.
@@ -227,7 +227,7 @@ impl<'a> NameResolver<'a> {
         if !self.parses {
             return;
         }
-        let (table, known) = (self.now, self.memory.expressions.get(sql));
+        let (table, known) = (self.now, self.history.expressions.get(sql));
         // Without the column, `t.count` still parses, as a function of the whole row.
         let reads_row = |expression: &Expression| expression.columns.contains(&0);
         let kept = parse_expression(table, || sql.clone()).and_then(|mut found| {
@@ -246,9 +246,9 @@ impl<'a> NameResolver<'a> {
                 self.uses.columns.extend(columns);
                 self.uses.reads_labels |= !found.labels.cast_enums.is_empty();
                 let former = std::mem::replace(sql, found.sql.clone());
-                self.memory.expressions.insert(former, found);
+                self.history.expressions.insert(former, found);
             }
-            Err(reason) => self.lacks(errors::invalid_expression(sql, &reason)),
+            Err(reason) => self.add_missing(errors::invalid_expression(sql, &reason)),
         }
     }
 }

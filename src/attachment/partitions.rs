@@ -43,8 +43,8 @@ pub fn write_on(attachment: &Attachment, partition: Oid) {
 }
 
 /// Gives a new partition the statement triggers of its table.
-pub fn equip(attachment: &Attachment, partition: Oid) {
-    adopt(attachment, partition);
+pub fn set_up_new(attachment: &Attachment, partition: Oid) {
+    transfer_to_table_owner(attachment, partition);
     if attachment.engine.is_copied_to_partitions {
         let (present, definitions) = (trigger::on(&[partition]), attachment.spec.triggers());
         for trigger in &attachment.triggers {
@@ -62,7 +62,7 @@ pub fn equip(attachment: &Attachment, partition: Oid) {
 
 /// Gives a partition of the caller's to its table's owner. Triggers act as their own table's owner, so a superuser's
 /// partition would run the application's code as a superuser.
-pub fn adopt(attachment: &Attachment, partition: Oid) {
+pub fn transfer_to_table_owner(attachment: &Attachment, partition: Oid) {
     let table = &attachment.table;
     let is_callers =
         |owner| owner != table.owner && catalog::has_privileges_of(catalog::current_user(), owner);
@@ -86,7 +86,7 @@ pub fn is_empty(partition: Oid) -> bool {
 }
 
 /// Drops the copies on a table that is a partition no longer.
-pub fn release(attachment: &Attachment, partition: Oid) {
+pub fn drop_copies(attachment: &Attachment, partition: Oid) {
     for trigger in counterparts(attachment, partition) {
         if !trigger.is_inherited {
             alter::drop_trigger(trigger.oid);
@@ -97,7 +97,7 @@ pub fn release(attachment: &Attachment, partition: Oid) {
 /// Drops all triggers of an attachment.
 pub fn drop_triggers(attachment: &Attachment) {
     for partition in lookup::partitions(attachment.table.oid) {
-        release(attachment, partition);
+        drop_copies(attachment, partition);
     }
     for trigger in &attachment.triggers {
         alter::drop_trigger(trigger.oid);

@@ -87,10 +87,15 @@ impl ProblemCollector<'_> {
     pub fn expect_trigger(&mut self, other: &Table, name: &str) {
         let triggers = trigger::on(&[other.oid]);
         let found = triggers.iter().find(|trigger| trigger.name == name);
-        self.is_on(other, name, found.map(|trigger| trigger.is_enabled));
+        self.expect_enabled(other, name, found.map(|trigger| trigger.is_enabled));
     }
 
-    pub(super) fn is_on(&mut self, table: &Table, trigger: &str, is_enabled: Option<bool>) {
+    pub(super) fn expect_enabled(
+        &mut self,
+        table: &Table,
+        trigger: &str,
+        is_enabled: Option<bool>,
+    ) {
         let cause = match is_enabled {
             Some(true) => return,
             Some(false) => Cause::DisabledTrigger,

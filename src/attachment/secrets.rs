@@ -90,12 +90,16 @@ pub fn to_accept(table: &Table, mut suspects: Vec<String>) -> Vec<String> {
 
 /// Has the caller's attachments accept the columns that exist. It is for the upgrade from a release that stored none.
 pub fn accept_existing(engines: &[&'static Engine]) {
-    accepting(engines).iter().for_each(partitions::write);
+    with_secrets_accepted(engines)
+        .iter()
+        .for_each(partitions::write);
 }
 
 /// Returns the locks that [`accept_existing`] needs.
 pub fn locks(engines: &[&'static Engine]) -> Vec<(Oid, LOCKMODE)> {
-    let tables = accepting(engines).into_iter().map(|one| one.table.oid);
+    let tables = with_secrets_accepted(engines)
+        .into_iter()
+        .map(|one| one.table.oid);
     let tables = tables.flat_map(|table| [table].into_iter().chain(lookup::partitions(table)));
     tables
         .map(|table| (table, ShareRowExclusiveLock as LOCKMODE))
@@ -103,7 +107,7 @@ pub fn locks(engines: &[&'static Engine]) -> Vec<(Oid, LOCKMODE)> {
 }
 
 /// Returns the caller's attachments that have columns to accept, each with its new argument.
-fn accepting(engines: &[&'static Engine]) -> Vec<store::Attachment> {
+fn with_secrets_accepted(engines: &[&'static Engine]) -> Vec<store::Attachment> {
     let mut all = store::on(engines, &trigger::tables());
     all.retain_mut(|one| {
         let before = one.spec.text();
@@ -147,7 +151,7 @@ pub fn report(
                 sentence: describe(check.table, &column, target),
                 column: format!("{}.{}", check.table.name, quote_ident(&column)),
                 target,
-                is_doubt: !unaccepted(NameLists::First).contains(&column),
+                is_uncertain: !unaccepted(NameLists::First).contains(&column),
                 fixes: fixes(&column),
             };
             check.add(Cause::Secret(secret), ProblemLevel::Warns);

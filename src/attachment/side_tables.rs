@@ -19,7 +19,7 @@ pub struct ListedSideTable {
     pub name: String,
     pub found: Option<SideTable>,
     /// It lies in another schema, and needs no binding.
-    pub is_apart: bool,
+    pub is_in_side_schema: bool,
 }
 
 /// The part of a trigger's argument that this file reads.
@@ -49,7 +49,7 @@ pub fn all() -> Vec<ListedSideTable> {
         }
         for side in spec.side_tables {
             let place = table.name_in_schema(&spec.side_schema, &side);
-            let (name, is_apart) = (place.to_string(), spec.side_schema.is_some());
+            let (name, is_in_side_schema) = (place.to_string(), spec.side_schema.is_some());
             if !all
                 .iter()
                 .rev()
@@ -57,12 +57,12 @@ pub fn all() -> Vec<ListedSideTable> {
                 .any(|one| one.name == name)
             {
                 all.push(ListedSideTable {
-                    found: if is_apart {
+                    found: if is_in_side_schema {
                         side_table::find_in_side_schema(&place, table.owner)
                     } else {
                         side_table::find(table.oid, &side)
                     },
-                    is_apart,
+                    is_in_side_schema,
                     table: table.clone(),
                     name,
                 });

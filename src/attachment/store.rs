@@ -123,12 +123,12 @@ pub fn write<K: FeatureSpec>(table: Oid, spec: &K) {
 
 fn write_triggers(engine: &'static Engine, table: Oid, spec: &dyn FeatureSpec) {
     let (table, definitions) = (Table::existing(table), spec.triggers());
-    remember(engine, &table, spec);
+    update_stored_rules(engine, &table, spec);
     drop_triggers(engine, &table, spec, &definitions);
     for definition in &definitions {
         definition.create(&table.name, &spec.text());
     }
-    for partition in copies(engine, &table) {
+    for partition in partitions_with_copies(engine, &table) {
         let mut copy = spec.boxed();
         copy.adapt_to_partition(&table, &partition.name);
         for definition in definitions.iter().filter(|one| !one.is_per_row) {
@@ -138,7 +138,7 @@ fn write_triggers(engine: &'static Engine, table: Oid, spec: &dyn FeatureSpec) {
 }
 
 /// Remembers the parts of `spec`, and forgets those that it is about to replace.
-fn remember(engine: &'static Engine, table: &Table, spec: &dyn FeatureSpec) {
+fn update_stored_rules(engine: &'static Engine, table: &Table, spec: &dyn FeatureSpec) {
     if !stored_rules::covers(table) {
         return;
     }
@@ -150,7 +150,7 @@ fn remember(engine: &'static Engine, table: &Table, spec: &dyn FeatureSpec) {
     {
         let key = RuleKey::of(engine, table, &**part);
         replaced.retain(|other| *other != key);
-        stored_rules::keep(engine, table, &**part);
+        stored_rules::upsert(engine, table, &**part);
     }
     replaced.iter().for_each(RuleKey::forget);
 }
@@ -189,7 +189,7 @@ pub fn take<K: FeatureSpec + Clone + Default>(table: Oid) -> Option<K> {
     found
 }
 
-fn copies(engine: &'static Engine, table: &Table) -> Vec<Table> {
+fn partitions_with_copies(engine: &'static Engine, table: &Table) -> Vec<Table> {
     if engine.is_copied_to_partitions {
         lookup::partitions(table.oid)
             .into_iter()
@@ -237,7 +237,10 @@ fn obsolete_triggers(
     let is_obsolete = |trigger: &Trigger| !kept.iter().any(|wanted| wanted.name == trigger.name);
     let mut obsolete = Vec::new();
     let (label, names) = (spec.label(table), spec.triggers());
-    for place in [table].into_iter().chain(&copies(engine, table)) {
+    for place in [table]
+        .into_iter()
+        .chain(&partitions_with_copies(engine, table))
+    {
         let (mut found, unreadable) = group(&[engine], trigger::on(&[place.oid]));
         found.retain(|one| !engine.allows_several_per_table || one.label() == label);
         let is_named =
@@ -299,8 +302,8 @@ impl Attachment {
 
     /// Returns the objects that the attachment names outside its expressions. Takes no lock.
     pub fn used_objects(&self) -> UsedObjects {
-        let memory = &mut NameHistory::default();
-        let mut names = NameResolver::listing(&self.table, memory);
+        let history = &mut NameHistory::default();
+        let mut names = NameResolver::listing(&self.table, history);
         self.spec.boxed().resolve_names(&mut names);
         names.uses
     }
@@ -309,11 +312,11 @@ impl Attachment {
     pub fn follow(
         &self,
         now: &Table,
-        memory: &mut NameHistory,
+        history: &mut NameHistory,
     ) -> (Box<dyn FeatureSpec>, UsedObjects) {
         let (mut spec, mut names) = (
             self.spec.boxed(),
-            NameResolver::following(&self.table, now, memory),
+            NameResolver::following(&self.table, now, history),
         );
         spec.resolve_names(&mut names);
         (spec, names.uses)

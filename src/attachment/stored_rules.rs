@@ -51,7 +51,7 @@ WHERE kind = $1 AND (table_name = $2 OR other_names || other_partners <> '{}' AN
 ORDER BY table_name <> $2";
 
 // In the next statements, $1 to $4 are a key.
-const KEEP: &str = "
+const UPSERT: &str = "
 WITH known AS (
     UPDATE community_state.rule SET trigger_name = $5, argument = $6
     WHERE (kind, name, table_name, partner) = ($1, $2, $3, $4) RETURNING id)
@@ -62,14 +62,14 @@ const REWRITE: &str = "
 UPDATE community_state.rule SET name = $5, argument = $6 WHERE (kind, name, table_name, partner) = ($1, $2, $3, $4)";
 
 /// Adds the former name $6 of a column of the table $5.
-const NOTE_COLUMN: &str = "
+const ADD_FORMER_COLUMN: &str = "
 UPDATE community_state.rule
 SET former_columns = former_columns || ARRAY(SELECT $6 WHERE table_name = $5),
     former_partner_columns = former_partner_columns || ARRAY(SELECT $6 WHERE partner = $5)
 WHERE (kind, name, table_name, partner) = ($1, $2, $3, $4)";
 
 /// Notes that the source $5 is now named $6.
-const NOTE_SOURCE: &str = "
+const ADD_RENAMED_SOURCE: &str = "
 UPDATE community_state.rule
 SET renamed_sources = (SELECT jsonb_object_agg(key, CASE value WHEN $5 THEN $6 ELSE value END)
                        FROM jsonb_each_text(renamed_sources - $6 || jsonb_build_object($5, $6)))
@@ -89,13 +89,13 @@ DELETE FROM community_state.rule WHERE (kind, name, partner) = ($1, $2, $4) AND 
     WHERE (n.nspname, c.relname) = ((parse_ident(table_name))[1]::name, (parse_ident(table_name))[2]::name))";
 
 /// A call has decided about these tables, so the rule of their predecessors no longer claims their names.
-const SETTLE: &str = "
+const RELEASE_TABLE_NAMES: &str = "
 UPDATE community_state.rule SET other_names = array_remove(other_names, $3), other_partners = array_remove(other_partners, $4)
 WHERE (kind, name) = ($1, $2) AND other_names || other_partners <> '{}' AND (table_name, partner) <> ($3, $4)
   AND $3 = ANY (other_names || table_name) AND $4 = ANY (other_partners || partner)";
 
 /// A call has decided about the columns $5, also for the rule of the column that this rule's column has replaced.
-const SETTLE_COLUMNS: &str = "
+const RELEASE_COLUMN_NAMES: &str = "
 UPDATE community_state.rule SET former_columns = ARRAY(SELECT unnest(former_columns) EXCEPT SELECT jsonb_array_elements_text($5::jsonb))
 WHERE (kind, table_name, partner) = ($1, $3, $4) AND former_columns <> '{}' AND $2 = ANY (former_columns || name)";
 
@@ -123,16 +123,16 @@ impl RuleKey {
     pub fn forget(&self) {
         if !module_script::is_running() {
             self.write(DELETE, &[]);
-            self.write(SETTLE, &[]);
+            self.write(RELEASE_TABLE_NAMES, &[]);
         }
     }
 
-    pub fn note_former_column(&self, table: &RelationName, column: &str) {
-        self.write(NOTE_COLUMN, &[&table.to_string(), column]);
+    pub fn record_former_column(&self, table: &RelationName, column: &str) {
+        self.write(ADD_FORMER_COLUMN, &[&table.to_string(), column]);
     }
 
-    pub fn note_renamed_source(&self, former: &RelationName, now: &RelationName) {
-        self.write(NOTE_SOURCE, &[&former.to_string(), &now.to_string()]);
+    pub fn record_renamed_source(&self, former: &RelationName, now: &RelationName) {
+        self.write(ADD_RENAMED_SOURCE, &[&former.to_string(), &now.to_string()]);
     }
 
     /// Ends the rule's claim on the former name of a source.
@@ -160,17 +160,17 @@ pub fn covers(table: &Table) -> bool {
 }
 
 /// Remembers a rule of a table that [`covers`] accepts.
-pub fn keep(engine: &Engine, table: &Table, part: &dyn FeatureSpec) {
+pub fn upsert(engine: &Engine, table: &Table, part: &dyn FeatureSpec) {
     if let Some(trigger) = part.triggers().first() {
         let key = RuleKey::of(engine, table, part);
-        key.write(KEEP, &[&trigger.name, &part.text()]);
-        key.write(SETTLE, &[]);
+        key.write(UPSERT, &[&trigger.name, &part.text()]);
+        key.write(RELEASE_TABLE_NAMES, &[]);
         if let [DerivedData::Column(..)] = part.derived_data(table)[..] {
             key.write(DELETE_PREDECESSORS, &[]);
         }
         let marked = part.marked_columns();
         if !marked.is_empty() {
-            key.write(SETTLE_COLUMNS, &[&argument::write(&marked)]);
+            key.write(RELEASE_COLUMN_NAMES, &[&argument::write(&marked)]);
         }
     }
 }

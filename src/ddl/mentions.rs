@@ -39,17 +39,17 @@ impl Mentions {
 
     /// Returns the tables whose triggers may name one of the objects, some of them more than once. With `are_bare`, it asks
     /// only the engines that can name a table without triggers.
-    pub fn tables(&self, are_bare: bool) -> Vec<Oid> {
+    pub fn tables(&self, lack_triggers: bool) -> Vec<Oid> {
         // An ERROR leaves the cell empty, so the next call reads all arguments again.
-        let index = TermIndex::updated(INDEX.take(), are_bare);
+        let index = TermIndex::updated(INDEX.take(), lack_triggers);
         let qualified = self.qualified.iter().flat_map(|term| index.with(term));
         let found = qualified.chain(
             self.relations
                 .iter()
-                .flat_map(|(relation, name)| index.with_bare_name(*relation, name)),
+                .flat_map(|(relation, name)| index.with_unqualified_name(*relation, name)),
         );
-        let found = found.filter(|(table, names_bare)| {
-            (*names_bare || !are_bare) && !lookup::is_of_other_session(*table)
+        let found = found.filter(|(table, uses_triggerless)| {
+            (*uses_triggerless || !lack_triggers) && !lookup::is_of_other_session(*table)
         });
         let tables = found.map(|(table, _)| *table).collect();
         INDEX.set(Some(index));
@@ -69,24 +69,24 @@ struct TermIndex {
     /// The tables whose arguments have had a term, each with `uses_tables_without_triggers` of the engine.
     tables: FxHashMap<String, FxHashSet<(Oid, bool)>>,
     /// It covers only the engines that can name a table without triggers.
-    is_for_bare: bool,
+    is_partial: bool,
     updates: usize,
 }
 
 impl TermIndex {
-    fn updated(known: Option<TermIndex>, is_for_bare: bool) -> TermIndex {
-        let known = known
-            .filter(|known| known.updates < MOST_UPDATES && (is_for_bare || !known.is_for_bare));
+    fn updated(known: Option<TermIndex>, is_partial: bool) -> TermIndex {
+        let known =
+            known.filter(|known| known.updates < MOST_UPDATES && (is_partial || !known.is_partial));
         if let Some((mut index, changed)) = known.zip(invalidation::take_changed_tables()) {
             index.updates += changed.len();
             index.add(&changed);
             return index;
         }
         let mut index = TermIndex {
-            is_for_bare,
+            is_partial,
             ..TermIndex::default()
         };
-        index.add(&if is_for_bare {
+        index.add(&if is_partial {
             trigger::tables_calling(&functions(|engine| engine.uses_tables_without_triggers))
         } else {
             trigger::tables()
@@ -100,7 +100,7 @@ impl TermIndex {
 
     /// Leaves out the tables of other tenants. A bare name means a relation in the table's own schema, one in a schema that
     /// the argument names, or a side table that is bound to the table.
-    fn with_bare_name(&self, relation: Oid, name: &RelationName) -> Vec<&(Oid, bool)> {
+    fn with_unqualified_name(&self, relation: Oid, name: &RelationName) -> Vec<&(Oid, bool)> {
         // An engine may name several relations by the stem of `<stem>_<part>`.
         let stem = name.relation.rsplit_once('_').map(|(stem, _)| stem);
         let terms = stem.into_iter().chain([name.relation.as_str()]);
@@ -108,44 +108,44 @@ impl TermIndex {
         if !found.is_empty() {
             let (schema, whole) = (lookup::schema(relation), scan::owning_relation(relation));
             let naming_schema = self.tables.get(&name.schema);
-            found.retain(|place| {
-                lookup::schema(place.0) == schema
-                    || whole == Some(place.0)
-                    || naming_schema.is_some_and(|all| all.contains(place))
+            found.retain(|entry| {
+                lookup::schema(entry.0) == schema
+                    || whole == Some(entry.0)
+                    || naming_schema.is_some_and(|all| all.contains(entry))
             });
         }
         found
     }
 
     fn add(&mut self, tables: &[Oid]) {
-        let naming_bare = functions(|engine| engine.uses_tables_without_triggers);
+        let triggerless_functions = functions(|engine| engine.uses_tables_without_triggers);
         let mut triggers = originals_on(tables);
         triggers.dedup_by(|one, other| {
             (one.table, &one.function, &one.argument)
                 == (other.table, &other.function, &other.argument)
         });
         for trigger in triggers {
-            let names_bare = naming_bare.contains(&trigger.function.as_str());
-            if (names_bare || !self.is_for_bare)
+            let uses_triggerless = triggerless_functions.contains(&trigger.function.as_str());
+            if (uses_triggerless || !self.is_partial)
                 && let Ok(argument) = serde_json::from_str(&trigger.argument)
             {
-                self.add_value(&argument, (trigger.table, names_bare));
+                self.add_value(&argument, (trigger.table, uses_triggerless));
             }
         }
     }
 
-    fn add_value(&mut self, value: &Value, place: (Oid, bool)) {
+    fn add_value(&mut self, value: &Value, entry: (Oid, bool)) {
         match value {
             Value::String(text) => {
                 for term in terms_of(text).chain([text.as_str()]) {
                     self.tables
                         .entry(term.to_owned())
                         .or_default()
-                        .insert(place);
+                        .insert(entry);
                 }
             }
-            Value::Array(all) => all.iter().for_each(|one| self.add_value(one, place)),
-            Value::Object(all) => all.values().for_each(|one| self.add_value(one, place)),
+            Value::Array(all) => all.iter().for_each(|one| self.add_value(one, entry)),
+            Value::Object(all) => all.values().for_each(|one| self.add_value(one, entry)),
             _ => (),
         }
     }

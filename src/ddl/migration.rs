@@ -2,7 +2,7 @@
 
 use super::scope::DdlScope;
 use super::watch::{Watch, refuse};
-use super::{detach, remembered_rules};
+use super::{dropped_tables, stored_rule_updates};
 use crate::attachment::feature::UnseenChange;
 use crate::attachment::problem::Problem;
 use crate::attachment::store::Attachment;
@@ -69,7 +69,7 @@ pub fn start(event: &DdlEvent) {
         if let (DdlAction::DropTable, [DdlTarget::Relation(table)]) =
             (&command.action, &command.targets[..])
         {
-            detach::release_if_unused(*table);
+            dropped_tables::release_if_unused(*table);
         }
         let mut scope = with_settings(&[SAFE_SEARCH_PATH], || locked_scope(&command));
         scope
@@ -111,7 +111,7 @@ pub fn start(event: &DdlEvent) {
                     attachment.spec.before_command(table, &command);
                 });
             }
-            migration.keep(watch);
+            migration.save(watch);
         }
         if migration.transaction.is_some() {
             if let (DdlAction::Rename, [DdlTarget::Relation(table)]) =
@@ -134,7 +134,7 @@ pub fn end(event: &DdlEvent) {
         for attachment in &scope.attachments {
             if let Some(mut watch) = migration.watch(attachment) {
                 watch.follow(&command, &scope.relations);
-                migration.keep(watch);
+                migration.save(watch);
             }
         }
         // This comes after all names are written, because an engine may replace the triggers of other tables.
@@ -147,14 +147,16 @@ pub fn end(event: &DdlEvent) {
             }
         }
         for attachment in &scope.attachments {
-            remembered_rules::follow(attachment, &command);
+            stored_rule_updates::follow(attachment, &command);
         }
         // Later statements of the transaction see correct figures, unless an engine waits for one of them.
-        if migration.is_behind() && migration.all().all(|watch| watch.new_problem().is_none()) {
-            migration.catch_up();
+        if migration.has_unseen_changes()
+            && migration.all().all(|watch| watch.new_problem().is_none())
+        {
+            migration.apply_unseen_changes();
         }
-        if migration.is_behind() || migration.all().any(Watch::has_other_columns) {
-            deferred::at_commit(Stage::Migration, catch_up_at_commit);
+        if migration.has_unseen_changes() || migration.all().any(Watch::has_replaced_columns) {
+            deferred::at_commit(Stage::Migration, correct_data_at_commit);
         }
     });
 }
@@ -172,19 +174,19 @@ pub fn end_create_view(event: &DdlEvent) {
 }
 
 /// Corrects the figures that are still behind at the commit. That can fire the application's triggers.
-fn catch_up_at_commit() {
+fn correct_data_at_commit() {
     with_migration(|migration| {
-        if migration.is_behind() || migration.all().any(Watch::has_other_columns) {
+        if migration.has_unseen_changes() || migration.all().any(Watch::has_replaced_columns) {
             migration.refuse_damage();
             // An engine acts in a restricted context, where no trigger can be deferred.
             query::execute_ddl("SET CONSTRAINTS ALL IMMEDIATE");
-            migration.catch_up();
-            migration.all().for_each(Watch::adopt_columns);
+            migration.apply_unseen_changes();
+            migration.all().for_each(Watch::accept_replaced_columns);
         }
     });
 }
 
-fn commit() {
+fn check_before_commit() {
     with_migration(|migration| {
         migration.refuse_damage();
         migration.all().for_each(Watch::report_dropped_columns);
@@ -217,23 +219,23 @@ impl MigrationState {
         Some(self.watches.get(&attachment.id())?.last()?.1.clone())
     }
 
-    fn keep(&mut self, watch: Watch) {
+    fn save(&mut self, watch: Watch) {
         let by = transaction::current_subtransaction();
         if self.transaction.is_none() {
             self.transaction = transaction::id();
-            transaction::before_commit(commit);
+            transaction::before_commit(check_before_commit);
         }
         let states = self.watches.entry(watch.last.id()).or_default();
         states.pop_if(|(other, _)| *other == by);
         states.push((by, watch));
     }
 
-    fn is_behind(&self) -> bool {
+    fn has_unseen_changes(&self) -> bool {
         self.all()
             .any(|watch| watch.unseen != UnseenChange::Nothing)
     }
 
-    fn catch_up(&mut self) {
+    fn apply_unseen_changes(&mut self) {
         let mut done = Vec::new();
         for mut watch in self
             .all()
@@ -241,8 +243,8 @@ impl MigrationState {
             .cloned()
             .collect::<Vec<_>>()
         {
-            watch.catch_up(&mut done);
-            self.keep(watch);
+            watch.apply_unseen_changes(&mut done);
+            self.save(watch);
         }
     }
 }
@@ -250,14 +252,14 @@ impl MigrationState {
 /// Takes the statement's first lock before it reads the scope, so that it sees an engine that is being attached.
 /// Tables whose triggers may change are locked in the same step: their writers wait for the target, and would deadlock.
 fn locked_scope(command: &DdlCommand) -> DdlScope {
-    let is_callers = |table| {
+    let is_owned_by_caller = |table| {
         lookup::is_table(table)
             && lookup::owner(table)
                 .is_some_and(|owner| catalog::has_privileges_of(catalog::current_user(), owner))
     };
     let mut locks = Vec::new();
     match (command.targets.first(), command.lock) {
-        (Some(DdlTarget::Relation(table)), Some(mode)) if is_callers(*table) => {
+        (Some(DdlTarget::Relation(table)), Some(mode)) if is_owned_by_caller(*table) => {
             locks.push((*table, mode))
         }
         (Some(DdlTarget::Schema(_)), Some(_)) => (),
@@ -281,7 +283,7 @@ fn locked_scope(command: &DdlCommand) -> DdlScope {
             .map(|one| one.table.oid);
         locks.extend(
             tables
-                .filter(|table| is_callers(*table))
+                .filter(|table| is_owned_by_caller(*table))
                 .map(|table| (table, pg_sys::ShareRowExclusiveLock as LOCKMODE)),
         );
     }

@@ -6,15 +6,15 @@
 //! Before the commit, [`migration`] raises an error if an attachment is still broken. This module accesses each feature only
 //! through its [`crate::attachment::feature::FeatureSpec`].
 
-mod detach;
+mod dropped_tables;
 mod mentions;
 mod migration;
 mod options;
-mod remembered_rules;
 mod renames;
 mod scope;
 mod source_view;
-mod switches;
+mod stored_rule_updates;
+mod trigger_switches;
 mod watch;
 
 use crate::attachment::store::{self};
@@ -43,7 +43,7 @@ fn before_ddl(call: pg_sys::FunctionCallInfo) {
         engines::apply_waiting_writes();
     }
     migration::start(&event);
-    switches::start(&event);
+    trigger_switches::start(&event);
     engines::before_statement(&event);
     renames::start(&event);
 }

@@ -1,6 +1,6 @@
 //! Tells the engines that a statement has renamed tables. These need no attachment: an engine may remember a table that it has left.
 
-use super::remembered_rules;
+use super::stored_rule_updates;
 use crate::attachment::stored_rules;
 use crate::attachment::table::Table;
 use crate::pg::catalog::lookup;
@@ -45,7 +45,7 @@ pub fn end(event: &DdlEvent) {
     }
     // A schema takes its benchmarks along, so only a single relation can leave one behind.
     if let ([[former, now]], []) | ([], [[former, now]]) = (&renamed[..], &views[..]) {
-        remembered_rules::note_renamed_source(former, now);
+        stored_rule_updates::record_renamed_source(former, now);
     }
     if !renamed.is_empty() {
         engines::follow_renames(renamed);

@@ -85,25 +85,25 @@ impl DdlScope {
             _ => 0,
         };
         let below = reachable(relations.split_off(siblings_stay), scan::children);
-        DdlScope::above([relations, below].concat(), in_expressions)
+        DdlScope::with_dependents([relations, below].concat(), in_expressions)
     }
 
     /// Finds the attachments that use these relations or their parts.
     pub fn around(relations: Vec<Oid>) -> DdlScope {
-        DdlScope::above(reachable(relations, scan::children), Vec::new())
+        DdlScope::with_dependents(reachable(relations, scan::children), Vec::new())
     }
 
     /// Finds the attachments that use these relations or those above them, or have one of these texts in an expression.
-    fn above(relations: Vec<Oid>, in_expressions: Vec<String>) -> DdlScope {
+    fn with_dependents(relations: Vec<Oid>, in_expressions: Vec<String>) -> DdlScope {
         if relations.is_empty() && in_expressions.is_empty() {
             return DdlScope::default();
         }
-        let relations = reachable(relations, users);
+        let relations = reachable(relations, parents_and_views);
         // Most engines have triggers on all tables that they name, so they cannot name a table without any.
-        let is_bare = in_expressions.is_empty() && !trigger::may_be_on(&relations);
+        let lack_triggers = in_expressions.is_empty() && !trigger::may_be_on(&relations);
         let mentions = Mentions::of(&relations, in_expressions);
-        let mut tables = mentions.tables(is_bare);
-        if !is_bare {
+        let mut tables = mentions.tables(lack_triggers);
+        if !lack_triggers {
             tables.extend(&relations);
         }
         tables.sort_by_key(|table| table.to_u32());
@@ -146,7 +146,7 @@ impl DdlScope {
 }
 
 /// Returns the tables of which the relations are parts, and the views that read them.
-fn users(relations: &[Oid]) -> Vec<Oid> {
+fn parents_and_views(relations: &[Oid]) -> Vec<Oid> {
     let parents = relations.iter().copied().flat_map(scan::parents);
     parents
         .chain(Snapshot::Latest.run(|| query::values::<Oid>(VIEWS, &[relations.to_vec().into()])))

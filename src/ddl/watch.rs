@@ -1,6 +1,6 @@
 //! Follows one attachment through the statements of a transaction.
 
-use super::detach;
+use super::dropped_tables;
 use super::source_view::SourceView;
 use crate::attachment::feature::{DdlChange, UnseenChange};
 use crate::attachment::names::{NameHistory, UsedObjects};
@@ -26,7 +26,7 @@ pub struct Watch {
     base: Attachment,
     /// The objects that `base` used.
     base_uses: UsedObjects,
-    memory: NameHistory,
+    history: NameHistory,
     pub last: Attachment,
     uses: UsedObjects,
     partitions: Vec<Oid>,
@@ -82,8 +82,8 @@ pub fn refuse(part: &Attachment, problem: &str) -> ! {
 
 impl Watch {
     pub fn new(now: Attachment) -> Watch {
-        let mut memory = NameHistory::default();
-        let uses = now.follow(&now.table, &mut memory).1;
+        let mut history = NameHistory::default();
+        let uses = now.follow(&now.table, &mut history).1;
         let source = SourceView::of(&now);
         Watch {
             tolerated: problems(&now, Problem::refuses_migration).0,
@@ -91,7 +91,7 @@ impl Watch {
             source,
             base_uses: uses.clone(),
             uses,
-            memory,
+            history,
             partitions: lookup::partitions(now.table.oid),
             first: now.clone(),
             base: now.clone(),
@@ -137,17 +137,17 @@ impl Watch {
             return;
         };
         self.move_side_tables(&now);
-        let (spec, uses) = self.base.follow(&now.table, &mut self.memory);
+        let (spec, uses) = self.base.follow(&now.table, &mut self.history);
         let is_changed = spec.text() != now.spec.text();
         now.spec = spec;
         if command.action == DdlAction::Cascade && uses.missing > self.uses.missing {
-            return self.follow_loss(now, uses);
+            return self.follow_cascade(now, uses);
         }
         // The last table that the attachment served was dropped.
         if uses.relations.len() < self.uses.relations.len() && now.spec.triggers().is_empty() {
             return partitions::drop_triggers(&now);
         }
-        self.note_columns(command, &uses);
+        self.detect_changed_columns(command, &uses);
         if is_changed {
             partitions::write(&now);
         }
@@ -166,8 +166,8 @@ impl Watch {
         self.last = now.reload().unwrap_or(now);
     }
 
-    fn follow_loss(&mut self, now: Attachment, uses: UsedObjects) {
-        match detach::after_loss(now.clone()) {
+    fn follow_cascade(&mut self, now: Attachment, uses: UsedObjects) {
+        match dropped_tables::after_cascade(now.clone()) {
             // `last` stays, so the next statement resumes from the parts that are left.
             Some(parts) => self.detached.extend(parts),
             None => {
@@ -200,7 +200,7 @@ impl Watch {
         }
     }
 
-    fn note_columns(&mut self, command: &DdlCommand, uses: &UsedObjects) {
+    fn detect_changed_columns(&mut self, command: &DdlCommand, uses: &UsedObjects) {
         let is_used = |name: &String| match command.targets.first() {
             Some(DdlTarget::Relation(table)) => lookup::column_number(*table, name)
                 .is_some_and(|number| uses.columns.contains(&(*table, number))),
@@ -220,13 +220,13 @@ impl Watch {
             without(&self.partitions, &present),
         );
         for partition in &removed {
-            partitions::release(now, *partition);
+            partitions::drop_copies(now, *partition);
         }
         for partition in &present {
             if added.contains(partition) {
-                partitions::equip(now, *partition);
+                partitions::set_up_new(now, *partition);
             } else if now.table.owner != former.owner {
-                partitions::adopt(now, *partition);
+                partitions::transfer_to_table_owner(now, *partition);
             } else if command.action == DdlAction::Rename
                 && now.engine.is_copied_to_partitions
                 && (relations.contains(partition) || now.table.name != former.name)
@@ -338,12 +338,12 @@ impl Watch {
     }
 
     /// Checks whether the attachment's names now stand for other columns.
-    pub fn has_other_columns(&self) -> bool {
+    pub fn has_replaced_columns(&self) -> bool {
         self.uses.columns != self.base_uses.columns
     }
 
-    pub fn adopt_columns(&self) {
-        if self.has_other_columns()
+    pub fn accept_replaced_columns(&self) {
+        if self.has_replaced_columns()
             && let Some(now) = self.last.reload()
             && let Err(problem) = now
                 .spec
@@ -354,7 +354,7 @@ impl Watch {
     }
 
     /// Has the engine correct its figures. `done` lists the relations that are correct already.
-    pub fn catch_up(&mut self, done: &mut Vec<RelationName>) {
+    pub fn apply_unseen_changes(&mut self, done: &mut Vec<RelationName>) {
         let unseen = std::mem::replace(&mut self.unseen, UnseenChange::Nothing);
         if let Some(now) = self.last.reload().filter(|now| now.missing() == 0) {
             now.spec.apply_unseen_change(&now.table, unseen, done);

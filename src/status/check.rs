@@ -75,7 +75,7 @@ pub struct Inspection {
     pub check_name: &'static str,
     pub rows: Vec<StatusRow>,
     recordings: OnceCell<Vec<OwnRecording>>,
-    gaps: OnceCell<Vec<OpenQuestions>>,
+    open_questions: OnceCell<Vec<OpenQuestions>>,
     adoption: OnceCell<AdoptionFindings>,
     module_checks: OnceCell<Vec<ModuleCheck>>,
 }
@@ -85,8 +85,9 @@ impl Inspection {
         self.recordings.get_or_init(recording::of_caller)
     }
 
-    pub fn gaps(&self) -> &[OpenQuestions] {
-        self.gaps.get_or_init(|| gaps::all(&engines::all()))
+    pub fn open_questions(&self) -> &[OpenQuestions] {
+        self.open_questions
+            .get_or_init(|| gaps::all(&engines::all()))
     }
 
     pub fn adoption(&self) -> &AdoptionFindings {
@@ -98,11 +99,11 @@ impl Inspection {
     }
 
     /// Keeps one row for each object: the first of its most severe findings. Members of an owner's role see its objects, too.
-    fn add(&mut self, row: StatusRow, places: &mut HashMap<String, usize>) {
-        let place = *places
+    fn add(&mut self, row: StatusRow, index_by_object: &mut HashMap<String, usize>) {
+        let index = *index_by_object
             .entry(row.finding.object.clone())
             .or_insert(self.rows.len());
-        match self.rows.get_mut(place) {
+        match self.rows.get_mut(index) {
             Some(known) if known.finding.level < row.finding.level => *known = row,
             Some(_) => (),
             None => self.rows.push(row),
@@ -118,7 +119,7 @@ pub fn run_all(checks: &'static [HealthCheck]) -> Vec<StatusRow> {
         let mut inspection = Inspection::default();
         for check in checks {
             inspection.check_name = check.name;
-            let mut places = HashMap::new();
+            let mut index_by_object = HashMap::new();
             for probe in check.probes {
                 let find = || {
                     if !probe.precondition.is_met() {
@@ -142,7 +143,7 @@ pub fn run_all(checks: &'static [HealthCheck]) -> Vec<StatusRow> {
                         finding,
                         is_symptom: false,
                     };
-                    inspection.add(row, &mut places);
+                    inspection.add(row, &mut index_by_object);
                 }
             }
         }

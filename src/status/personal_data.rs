@@ -8,17 +8,20 @@ use crate::engines::person::questions::{questionnaire, wording};
 
 /// Returns one warning for each table of people with open questions.
 pub fn questions(run: &Inspection) -> Vec<Finding> {
-    let open = run.gaps().iter().filter(|gaps| !gaps.questions.is_empty());
-    open.map(|gaps| {
-        let texts: Vec<_> = gaps
+    let open = run
+        .open_questions()
+        .iter()
+        .filter(|one| !one.questions.is_empty());
+    open.map(|one| {
+        let texts: Vec<_> = one
             .questions
             .iter()
             .map(|question| question.text.as_str())
             .collect();
         Finding {
-            fixes: wording::fixes(&gaps.questions),
-            parts: Some(questionnaire::next_round(&gaps.questions)),
-            ..Finding::warning(&gaps.people, texts.join("; ")).with_value(texts.len() as i64)
+            fixes: wording::fixes(&one.questions),
+            parts: Some(questionnaire::next_round(&one.questions)),
+            ..Finding::warning(&one.people, texts.join("; ")).with_value(texts.len() as i64)
         }
     })
     .collect()
@@ -26,11 +29,14 @@ pub fn questions(run: &Inspection) -> Vec<Finding> {
 
 /// Lists the tables that the defaults exclude, for each table of people.
 pub fn left_out(run: &Inspection) -> Vec<Finding> {
-    let partial = run.gaps().iter().filter(|gaps| !gaps.left_out.is_empty());
+    let partial = run
+        .open_questions()
+        .iter()
+        .filter(|one| !one.left_out.is_empty());
     partial
-        .map(|gaps| {
-            Finding::new(Severity::Ok, &gaps.people, gaps.left_out.join("; "))
-                .with_value(gaps.left_out.len() as i64)
+        .map(|one| {
+            Finding::new(Severity::Ok, &one.people, one.left_out.join("; "))
+                .with_value(one.left_out.len() as i64)
         })
         .collect()
 }

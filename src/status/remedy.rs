@@ -13,7 +13,7 @@ pub fn unify(rows: &mut [StatusRow]) {
     complete_causes(rows);
     let better: Vec<_> = rows
         .iter()
-        .map(|row| Some(best(row, rows)?.finding.fixes.clone()))
+        .map(|row| Some(row_with_best_fixes(row, rows)?.finding.fixes.clone()))
         .collect();
     for (row, fixes) in rows.iter_mut().zip(better) {
         if let Some(fixes) = fixes {
@@ -60,7 +60,7 @@ fn complete_causes(rows: &mut [StatusRow]) {
 }
 
 /// Returns the row whose fixes remove the fault.
-fn best<'a>(row: &StatusRow, rows: &'a [StatusRow]) -> Option<&'a StatusRow> {
+fn row_with_best_fixes<'a>(row: &StatusRow, rows: &'a [StatusRow]) -> Option<&'a StatusRow> {
     let own = &row.finding;
     if own.causes.is_empty() {
         return None;
@@ -109,9 +109,9 @@ fn best<'a>(row: &StatusRow, rows: &'a [StatusRow]) -> Option<&'a StatusRow> {
             }
         })
     };
-    let of_switch = || of("trigger_off").find(shares).filter(|_| is_only_off(own));
+    let of_disabled_trigger = || of("trigger_off").find(shares).filter(|_| is_only_off(own));
     of_module
         .or_else(of_subject)
         .or_else(of_damage)
-        .or_else(of_switch)
+        .or_else(of_disabled_trigger)
 }

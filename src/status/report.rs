@@ -46,21 +46,23 @@ fn sections(rows: &[StatusRow]) -> Vec<Section<'_>> {
         .collect();
     problems.sort_by_key(|row| (row.is_symptom, Reverse(row.finding.level)));
     let mut sections = Vec::new();
-    let mut places = HashMap::new();
+    let mut index_by_hint = HashMap::new();
     for row in problems {
         let findings = match &row.finding.parts {
             None => std::slice::from_ref(&row.finding),
             Some(parts) => parts,
         };
         for finding in findings {
-            let place = *places.entry(fix::hint(&finding.fixes)).or_insert_with(|| {
-                sections.push(Section {
-                    level: finding.level,
-                    findings: Vec::new(),
+            let index = *index_by_hint
+                .entry(fix::hint(&finding.fixes))
+                .or_insert_with(|| {
+                    sections.push(Section {
+                        level: finding.level,
+                        findings: Vec::new(),
+                    });
+                    sections.len() - 1
                 });
-                sections.len() - 1
-            });
-            let section = &mut sections[place];
+            let section = &mut sections[index];
             section.level = section.level.max(finding.level);
             section.findings.push((row, finding));
         }

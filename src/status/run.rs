@@ -5,7 +5,7 @@
 
 use super::outcome::TaskOutcome;
 use super::progress::{self, Obstacle};
-use super::task::{Occasion, Task};
+use super::task::{RunIdentity, Task};
 use super::verification::SLICE;
 use crate::pg::owner_rights::as_state_owner;
 use crate::pg::query::{self, Record, Unpinned};
@@ -26,12 +26,12 @@ const LONGEST_STEP: Duration = Duration::from_secs(10);
 const FEWEST_ROWS: i64 = 100;
 
 pub struct MaintenanceRun {
-    occasion: Occasion,
+    identity: RunIdentity,
     deadline: Deadline,
-    queue: VecDeque<Turn>,
+    queue: VecDeque<QueuedTask>,
 }
 
-struct Turn {
+struct QueuedTask {
     task: Task,
     /// The size of the next step.
     rows: i64,
@@ -44,9 +44,9 @@ impl MaintenanceRun {
         let clock = "SELECT gen_random_uuid(), now, now + $1 FROM clock_timestamp() AS now";
         let read = |row: &Record| {
             let (id, start) = (row.required(1), row.required(2));
-            (Occasion { id, start }, Deadline::at(row.get(3)))
+            (RunIdentity { id, start }, Deadline::at(row.get(3)))
         };
-        let (occasion, deadline) = query::rows(clock, &[time_limit.into()], read).pop()?;
+        let (identity, deadline) = query::rows(clock, &[time_limit.into()], read).pop()?;
         if !as_state_owner(maintenance_lock::try_acquire) {
             notice!("maintain() is running in another session, so this call does nothing");
             return None;
@@ -56,7 +56,7 @@ impl MaintenanceRun {
         as_state_owner(crate::state::take_over);
         let queue = plan(deadline);
         let mut run = MaintenanceRun {
-            occasion,
+            identity,
             deadline,
             queue,
         };
@@ -66,7 +66,7 @@ impl MaintenanceRun {
 
     /// Does the next step. Returns `None` in place of a step when the run is over.
     pub fn step(mut self) -> Option<MaintenanceRun> {
-        let Some(mut turn) = self.queue.pop_front() else {
+        let Some(mut queued) = self.queue.pop_front() else {
             maintenance_lock::release();
             return None;
         };
@@ -80,17 +80,17 @@ impl MaintenanceRun {
         }
         limit_waits(self.deadline);
         as_state_owner(restore::refuse_if_running);
-        let (occasion, clock) = (self.occasion, Instant::now());
+        let (identity, clock) = (self.identity, Instant::now());
         let result = self
             .deadline
-            .attempt(|| turn.task.step(occasion, turn.rows));
-        let statement = turn.task.statement.as_str();
+            .attempt(|| queued.task.step(identity, queued.rows));
+        let statement = queued.task.statement.as_str();
         match result {
             Ok(TaskOutcome::HasMore) => {
                 if 4 * clock.elapsed() < self.deadline.time_left().min(LONGEST_STEP) {
-                    turn.rows = (2 * turn.rows).min(1000 * SLICE);
+                    queued.rows = (2 * queued.rows).min(1000 * SLICE);
                 }
-                self.queue.push_back(turn);
+                self.queue.push_back(queued);
             }
             Ok(outcome) => as_state_owner(|| progress::finish(statement, outcome.problem())),
             Err(failure) => match obstacle(&failure) {
@@ -101,7 +101,7 @@ impl MaintenanceRun {
                         obstacle.stored()
                     );
                 }
-                None => as_state_owner(|| turn.task.record_error(&message(&failure))),
+                None => as_state_owner(|| queued.task.record_error(&message(&failure))),
             },
         }
         self.start_next();
@@ -109,19 +109,19 @@ impl MaintenanceRun {
     }
 
     fn start_next(&mut self) {
-        if let Some(turn) = self.queue.front_mut()
-            && !turn.is_started
+        if let Some(queued) = self.queue.front_mut()
+            && !queued.is_started
             && !self.deadline.time_left().is_zero()
         {
-            as_state_owner(|| progress::start(&turn.task.statement, self.occasion.start));
-            turn.is_started = true;
+            as_state_owner(|| progress::start(&queued.task.statement, self.identity.start));
+            queued.is_started = true;
         }
     }
 }
 
 /// Orders the tasks. Those that the last run did not reach come first. A task that did not finish comes last, and on every
 /// third try first, in case it needs the time of a whole run. Its steps shrink with each try.
-fn plan(deadline: Deadline) -> VecDeque<Turn> {
+fn plan(deadline: Deadline) -> VecDeque<QueuedTask> {
     let mut is_complete = true;
     let tasks = as_state_owner(|| {
         Task::all(|failure| {
@@ -129,7 +129,7 @@ fn plan(deadline: Deadline) -> VecDeque<Turn> {
             is_complete = false;
         })
     });
-    let tasks: Vec<_> = tasks.into_iter().flat_map(Task::parts).collect();
+    let tasks: Vec<_> = tasks.into_iter().flat_map(Task::split_by_policy).collect();
     let statements: Vec<_> = tasks.iter().map(|task| task.statement.clone()).collect();
     let known = as_state_owner(|| progress::list(statements, is_complete));
     let of = |task: &Task| known.get(&task.statement).copied().unwrap_or_default();
@@ -140,12 +140,12 @@ fn plan(deadline: Deadline) -> VecDeque<Turn> {
     });
     // Even a slow server does five rows in a millisecond.
     let rows = (5 * deadline.time_left().as_millis()).min(SLICE as u128) as i64;
-    let turn = |task: Task| Turn {
+    let queued = |task: Task| QueuedTask {
         rows: (rows >> of(&task).unfinished.clamp(0, 8)).max(FEWEST_ROWS),
         task,
         is_started: false,
     };
-    tasks.into_iter().map(turn).collect()
+    tasks.into_iter().map(queued).collect()
 }
 
 /// Sets `lock_timeout` and a safe search path for the transaction, its commit included.

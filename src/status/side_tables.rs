@@ -18,7 +18,7 @@ fn side_tables() -> TableIterator<
     TableIterator::new(attachment::side_tables::all().into_iter().map(|named| {
         let problem = match &named.found {
             None => Some("missing"),
-            Some(side) => (!side.is_bound && !named.is_apart).then_some("unprotected"),
+            Some(side) => (!side.is_bound && !named.is_in_side_schema).then_some("unprotected"),
         };
         let name = named.found.map_or(named.name, |side| side.name);
         (named.table.name.to_string(), name, problem)
@@ -30,7 +30,10 @@ fn protect_side_tables() -> i32 {
     let _snapshot = Snapshot::PerQuery.enter();
     let mut protected = 0;
     for named in attachment::side_tables::all() {
-        if let Some(side) = named.found.filter(|side| !side.is_bound && !named.is_apart) {
+        if let Some(side) = named
+            .found
+            .filter(|side| !side.is_bound && !named.is_in_side_schema)
+        {
             side_table::bind(side.oid, named.table.oid);
             protected += 1;
         }

@@ -49,7 +49,7 @@ enum Work {
 
 /// The facts that all steps of a run share.
 #[derive(Clone, Copy)]
-pub struct Occasion {
+pub struct RunIdentity {
     pub id: Uuid,
     pub start: TimestampWithTimeZone,
 }
@@ -66,13 +66,13 @@ FROM (SELECT parent, array_agg(DISTINCT child) AS children FROM community_core.c
      parse_ident(c.parent) AS part, pg_tables p
 WHERE (p.schemaname, p.tablename) = (part[1]::name, part[2]::name) AND pg_has_role(p.tableowner, 'USAGE')";
 
-type Placed = ((i32, i32), Task);
+type OrderedTask = ((i32, i32), Task);
 
 impl Task {
     /// Returns the tasks in their order. `skip` gets the error of each query that could not list its tasks.
     pub fn all(mut skip: impl FnMut(CaughtError)) -> Vec<Task> {
         let mut tasks = Vec::new();
-        let mut add = |list: &dyn Fn() -> Vec<Placed>| match attempt(list) {
+        let mut add = |list: &dyn Fn() -> Vec<OrderedTask>| match attempt(list) {
             Ok(listed) => tasks.extend(listed),
             // Before ALTER EXTENSION UPDATE, the functions of this release are missing.
             Err(failure)
@@ -93,7 +93,7 @@ impl Task {
     }
 
     /// Replaces the task of retention by one for each policy of the caller, so that no policy holds up another.
-    pub fn parts(self) -> Vec<Task> {
+    pub fn split_by_policy(self) -> Vec<Task> {
         if !matches!(self.work, Work::AllRetention) {
             return vec![self];
         }
@@ -158,7 +158,7 @@ impl Task {
     }
 
     /// Does the task, or about `rows` rows of it if it works in batches.
-    pub fn step(&mut self, occasion: Occasion, rows: i64) -> TaskOutcome {
+    pub fn step(&mut self, identity: RunIdentity, rows: i64) -> TaskOutcome {
         let statement = self.statement.as_str();
         let verify =
             |sliced: Option<TaskOutcome>| sliced.unwrap_or_else(|| verify_whole(statement));
@@ -172,7 +172,7 @@ impl Task {
                 table,
                 policy,
                 after,
-            } => apply_retention(*table, policy, after, occasion, rows.min(RETENTION_BATCH)),
+            } => apply_retention(*table, policy, after, identity, rows.min(RETENTION_BATCH)),
             Work::Validation(parent) => as_state_owner(|| validate_batch(*parent)),
             Work::Rollups { parent, children } => as_state_owner(|| {
                 let pages = Pages::of(parent, children);
@@ -185,7 +185,7 @@ impl Task {
     }
 }
 
-fn statements(query: &String) -> Vec<Placed> {
+fn statements(query: &String) -> Vec<OrderedTask> {
     query::rows(query, &[], |row| {
         let statement = row.required(3);
         let kind: Option<String> = if row.column_count() > 3 {
@@ -199,12 +199,12 @@ fn statements(query: &String) -> Vec<Placed> {
             Some("retention") => Work::AllRetention,
             _ => Work::Statement,
         };
-        let place = (row.required(1), row.required(2));
-        (place, Task { statement, work })
+        let sort_key = (row.required(1), row.required(2));
+        (sort_key, Task { statement, work })
     })
 }
 
-fn due_checks(check: &'static DailyCheck) -> Vec<Placed> {
+fn due_checks(check: &'static DailyCheck) -> Vec<OrderedTask> {
     let tables = check.due_subjects().into_iter();
     tables
         .map(|table| (DAILY_PHASE, daily_task(check, &table)))
@@ -223,7 +223,7 @@ fn daily_task(check: &'static DailyCheck, table: &Table) -> Task {
     }
 }
 
-fn validations() -> Vec<Placed> {
+fn validations() -> Vec<OrderedTask> {
     let tasks = validate::parents().into_iter().map(|parent| {
         let statement = validation::task(&parent.name.to_string());
         let work = Work::Validation(parent.oid);
@@ -232,13 +232,13 @@ fn validations() -> Vec<Placed> {
     tasks.collect()
 }
 
-fn verification_of(function: &str, table: &str, work: Work) -> Placed {
+fn verification_of(function: &str, table: &str, work: Work) -> OrderedTask {
     let table = quote_literal(table);
     let statement = format!("SELECT * FROM community_core.{function}({table})");
     (LAST_PHASE, Task { statement, work })
 }
 
-fn counter_verifications() -> Vec<Placed> {
+fn counter_verifications() -> Vec<OrderedTask> {
     query::rows(PARENTS, &[], |row| {
         let (name, children) = (row.required::<String>(1), row.required(2));
         let parent = name.clone();
@@ -247,7 +247,7 @@ fn counter_verifications() -> Vec<Placed> {
     })
 }
 
-fn log_verifications() -> Vec<Placed> {
+fn log_verifications() -> Vec<OrderedTask> {
     let task = |(log, name): (Oid, String)| verification_of("verify_audit", &name, Work::Log(log));
     audit::slices::own_logs().into_iter().map(task).collect()
 }
@@ -277,7 +277,7 @@ fn apply_retention(
     table: Oid,
     policy: &str,
     after: &mut Option<String>,
-    occasion: Occasion,
+    identity: RunIdentity,
     rows: i64,
 ) -> TaskOutcome {
     let batch = "SELECT last, failure, $1::regclass::text
@@ -286,8 +286,8 @@ fn apply_retention(
         table.into(),
         policy.into(),
         rows.into(),
-        occasion.start.into(),
-        occasion.id.into(),
+        identity.start.into(),
+        identity.id.into(),
         after.take().into(),
     ];
     let read = |row: &Record| [1, 2, 3].map(|column| row.get::<String>(column));

@@ -33,14 +33,14 @@ pub fn step(parent: Option<Oid>, after: &[String]) -> Option<ValidationStep> {
     let pending = PendingRollups::next(parent)?;
     let task = task(pending.parent());
     let stored = || {
-        let place = with_places(|| query::value::<JsonB>(PLACE, &[task.as_str().into()]));
+        let place = as_progress_owner(|| query::value::<JsonB>(PLACE, &[task.as_str().into()]));
         serde_json::from_value::<Vec<String>>(place??.0).ok()
     };
     let step = match after {
         [] => pending.step(&stored().unwrap_or_default()),
         after => pending.step(after),
     };
-    with_places(|| {
+    as_progress_owner(|| {
         let place = JsonB(json!(step.next));
         query::execute(Uncached(SAVE), &[task.as_str().into(), place.into()]);
         if step.next.is_none() {
@@ -51,7 +51,7 @@ pub fn step(parent: Option<Oid>, after: &[String]) -> Option<ValidationStep> {
 }
 
 /// Runs `work` as the owner of the table of places, unless an earlier release lacks it. The caller needs no right to it.
-fn with_places<T>(work: impl FnOnce() -> T) -> Option<T> {
+fn as_progress_owner<T>(work: impl FnOnce() -> T) -> Option<T> {
     let table = catalog::find_named(c"community_state", c"maintenance_progress")?;
     Some(as_owner(lookup::owner(table)?, work))
 }

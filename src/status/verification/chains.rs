@@ -18,7 +18,12 @@ impl Chains {
 
     /// Takes up to `limit` seals, of each chain from `first` on those behind number `after(chain)`. Returns the ranges, and
     /// whether seals are left.
-    fn take(&self, first: &str, after: impl Fn(&str) -> i64, mut limit: i64) -> (Vec<Range>, bool) {
+    fn next_ranges(
+        &self,
+        first: &str,
+        after: impl Fn(&str) -> i64,
+        mut limit: i64,
+    ) -> (Vec<Range>, bool) {
         let mut ranges = Vec::new();
         for (chain, &size) in self.sizes.range(first.to_owned()..) {
             let after = after(chain);
@@ -62,7 +67,7 @@ impl Walk for Chains {
         // A log of the same name may have replaced the one that was marked.
         marks.retain(|chain, checked| self.sizes.get(chain).is_some_and(|size| *checked <= *size));
         let (ranges, has_more) =
-            self.take("", |chain| marks.get(chain).copied().unwrap_or(0), limit);
+            self.next_ranges("", |chain| marks.get(chain).copied().unwrap_or(0), limit);
         if !ranges.is_empty() {
             self.check(&ranges)?;
         }
@@ -72,7 +77,7 @@ impl Walk for Chains {
 
     fn check_next(&self, place: &mut Self::Place, limit: i64) -> Result<i64, Faults> {
         let after = |chain: &str| if chain == place.0 { place.1 } else { 0 };
-        let (ranges, has_more) = self.take(&place.0, after, limit);
+        let (ranges, has_more) = self.next_ranges(&place.0, after, limit);
         self.check(&ranges)?;
         *place = match ranges.last() {
             Some(last) if has_more => (last.chain.clone(), last.until),

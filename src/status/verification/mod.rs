@@ -41,7 +41,7 @@ pub fn step<W: Walk>(task: &str, walk: &W, limit: i64) -> Option<TaskOutcome> {
     let mut marks = read(&stored.marks).unwrap_or_else(|| walk.end());
     let mut cursor: VerificationCursor<W::Place> = read(&stored.place).unwrap_or_default();
     let due = if cursor.has_passed {
-        share(rows, stored.seconds)
+        rows_per_run(rows, stored.seconds)
     } else {
         rows
     };
@@ -77,7 +77,7 @@ fn read<T: DeserializeOwned>(stored: &Option<Value>) -> Option<T> {
 }
 
 /// Returns the rows that a run must check, if runs come every `seconds`.
-fn share(rows: i64, seconds: f64) -> i64 {
+fn rows_per_run(rows: i64, seconds: f64) -> i64 {
     let runs_a_day = (DAY_SECONDS / seconds).floor().max(1.0);
     ((rows as f64 / runs_a_day).ceil() as i64).max(SLICE)
 }

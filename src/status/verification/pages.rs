@@ -43,7 +43,7 @@ impl TableSize {
         let middle = all_pages / partitions.max(1) / 2;
         let range = between((middle, 0), Some((middle + 1, 0)));
         let count = format!("SELECT count(*) FROM {} AS p WHERE {range}", table.name);
-        let counted = by_ranges(|| query::values::<i64>(&count, &[])).pop();
+        let counted = with_tid_scans(|| query::values::<i64>(&count, &[])).pop();
         let rows_of_page =
             by_statistics.max(counted.unwrap_or(0) as f64 / partitions.max(1) as f64);
         TableSize {
@@ -88,18 +88,18 @@ impl Pages {
     }
 
     /// Returns the `ctid` behind the last row of a range, if the range has rows.
-    fn behind_last(&self, range: &str) -> Option<Tid> {
+    fn after_last_row(&self, range: &str) -> Option<Tid> {
         let last = format!(
             "SELECT max(p.ctid)::text FROM {} AS p WHERE {range}",
             self.parent.name
         );
-        let last = by_ranges(|| query::values::<String>(&last, &[])).pop()?;
+        let last = with_tid_scans(|| query::values::<String>(&last, &[])).pop()?;
         let (page, item) = last.trim_matches(['(', ')']).split_once(',')?;
         Some((page.parse().ok()?, item.parse::<i64>().ok()? + 1))
     }
 
     fn check(&self, range: &str) -> Result<(), Faults> {
-        Faults::unless_zero(by_ranges(|| {
+        Faults::unless_zero(with_tid_scans(|| {
             rollup::count_differences(self.parent.oid, range)
         }))
     }
@@ -116,7 +116,7 @@ impl Walk for Pages {
 
     fn end(&self) -> Tid {
         let last_page = ((self.size.pages - 1).max(0), 0);
-        self.behind_last(&between(last_page, None))
+        self.after_last_row(&between(last_page, None))
             .unwrap_or(last_page)
     }
 
@@ -128,11 +128,11 @@ impl Walk for Pages {
         let until = mark.0 + 1 + (limit as f64 * self.pages_per_row()) as i64;
         let until = (until < self.size.pages).then_some((until, 0));
         let range = between(*mark, until);
-        let behind_last = self.behind_last(&range);
-        if behind_last.is_some() {
+        let after_last_row = self.after_last_row(&range);
+        if after_last_row.is_some() {
             self.check(&range)?;
         }
-        *mark = until.or(behind_last).unwrap_or(*mark);
+        *mark = until.or(after_last_row).unwrap_or(*mark);
         Ok(until.is_some())
     }
 
@@ -158,7 +158,7 @@ fn between(from: Tid, until: Option<Tid>) -> String {
 }
 
 /// Keeps the planner from reading a whole table or index for a slice.
-fn by_ranges<T>(work: impl FnOnce() -> T) -> T {
+fn with_tid_scans<T>(work: impl FnOnce() -> T) -> T {
     let settings = [(c"enable_seqscan", "off"), (c"cpu_index_tuple_cost", "10")];
     with_settings(&settings, work)
 }

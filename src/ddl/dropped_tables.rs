@@ -9,7 +9,7 @@ use pgrx::PgLogLevel;
 use pgrx::pg_sys::Oid;
 
 /// Removes the parts that lost a table by CASCADE, and returns them. Returns `None` if the attachment stays.
-pub fn after_loss(mut attachment: Attachment) -> Option<Vec<Attachment>> {
+pub fn after_cascade(mut attachment: Attachment) -> Option<Vec<Attachment>> {
     match attachment.spec.on_cascade(&attachment.table) {
         CascadeAction::Detach => (),
         CascadeAction::Keep(effect) => {
