@@ -40,7 +40,8 @@ pub fn require_that(table: Oid, find: impl FnOnce(&mut ProblemCollector)) {
 
 /// Checks whether each name in `spec` stands for an object.
 pub fn is_resolved(table: Oid, spec: &dyn FeatureSpec) -> bool {
-    let (table, history) = (Table::existing(table), &mut NameHistory::default());
+    let table = Table::existing(table);
+    let history = &mut NameHistory::default();
     let mut names = NameResolver::following(&table, &table, history);
     spec.boxed().resolve_names(&mut names);
     names.errors.is_empty()
@@ -105,8 +106,10 @@ fn collect_problems(
     names.is_creating = is_creating;
     spec.boxed().resolve_names(&mut names);
     if !names.errors.is_empty() {
-        let missing = names.errors.into_iter();
-        return missing.for_each(|error| check.refuse(error));
+        for error in names.errors {
+            check.refuse(error);
+        }
+        return;
     }
     if engine.acts_as_owner {
         let partitions = lookup::partitions(check.table.oid).into_iter();

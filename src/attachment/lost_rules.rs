@@ -185,14 +185,16 @@ fn lost_on_table(
     }
     let mut calls = Vec::new();
     let advice = spec.advise_on_loss(table, elsewhere.map(|part| &part.table));
-    sentence.extend(advice.caution.map(|caution| format!(" ({caution})")));
-    match spec.create_call(table).filter(|_| !advice.is_too_early) {
-        Some(create_call) => {
+    if let Some(caution) = advice.caution {
+        sentence += &format!(" ({caution})");
+    }
+    match spec.create_call(table) {
+        Some(create_call) if !advice.is_too_early => {
             calls.extend(advice.preparation);
             calls.extend(elsewhere.map(Attachment::detach_call));
             calls.push(format!("SELECT community_core.{create_call}"));
         }
-        None => sentence += ", so repeat its create call",
+        _ => sentence += ", so repeat its create call",
     }
     LostRule {
         table: table.clone(),

@@ -227,7 +227,8 @@ impl<'a> NameResolver<'a> {
         if !self.parses {
             return;
         }
-        let (table, known) = (self.now, self.history.expressions.get(sql));
+        let table = self.now;
+        let known = self.history.expressions.get(sql);
         // Without the column, `t.count` still parses, as a function of the whole row.
         let reads_row = |expression: &Expression| expression.columns.contains(&0);
         let kept = parse_expression(table, || sql.clone()).and_then(|mut found| {

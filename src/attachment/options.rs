@@ -66,7 +66,9 @@ pub fn is_last(relation: Oid, name: &str) -> bool {
 pub fn store_without_hook(relation: Oid, name: &str, value: Option<String>) {
     let mut all = read(relation);
     if all.remove(name) != value {
-        all.extend(value.map(|value| (name.to_owned(), value)));
+        if let Some(value) = value {
+            all.insert(name.to_owned(), value);
+        }
         write(relation, &all);
     }
 }

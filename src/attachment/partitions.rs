@@ -46,7 +46,8 @@ pub fn write_on(attachment: &Attachment, partition: Oid) {
 pub fn set_up_new(attachment: &Attachment, partition: Oid) {
     transfer_to_table_owner(attachment, partition);
     if attachment.engine.is_copied_to_partitions {
-        let (present, definitions) = (trigger::on(&[partition]), attachment.spec.triggers());
+        let present = trigger::on(&[partition]);
+        let definitions = attachment.spec.triggers();
         for trigger in &attachment.triggers {
             if !present.iter().any(|one| one.name == trigger.name) {
                 let is_for_moves =

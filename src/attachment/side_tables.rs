@@ -36,9 +36,10 @@ pub fn all() -> Vec<ListedSideTable> {
     triggers.dedup_by(|one, other| (one.table, &one.argument) == (other.table, &other.argument));
     for trigger in triggers {
         // Triggers with other arguments name no side tables.
-        let spec = serde_json::from_str::<Spec>(&trigger.argument).ok();
-        let Some((spec, table)) = spec.and_then(|spec| Some((spec, Table::of(trigger.table)?)))
-        else {
+        let Ok(spec) = serde_json::from_str::<Spec>(&trigger.argument) else {
+            continue;
+        };
+        let Some(table) = Table::of(trigger.table) else {
             continue;
         };
         // Triggers on a side table have the argument of its table.
@@ -49,7 +50,8 @@ pub fn all() -> Vec<ListedSideTable> {
         }
         for side in spec.side_tables {
             let place = table.name_in_schema(&spec.side_schema, &side);
-            let (name, is_in_side_schema) = (place.to_string(), spec.side_schema.is_some());
+            let name = place.to_string();
+            let is_in_side_schema = spec.side_schema.is_some();
             if !all
                 .iter()
                 .rev()
@@ -116,10 +118,8 @@ pub fn schema_for_log<K: FeatureSpec>(table: &Table, log: &str) -> String {
         .iter()
         .find(|name| ![&schema, &table.name.schema].contains(&&name.schema))
     {
-        let (own, setting) = (
-            RelationName::new(&schema, log).to_string(),
-            catalog::quote_literal(&other.schema),
-        );
+        let own = RelationName::new(&schema, log).to_string();
+        let setting = catalog::quote_literal(&other.schema);
         error::attachment::second_log(&table.name.to_string(), &own, &other.to_string(), &setting)
             .report(PgLogLevel::WARNING);
     }

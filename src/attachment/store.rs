@@ -33,12 +33,12 @@ pub fn group(
     engines: &[&'static Engine],
     triggers: Vec<Trigger>,
 ) -> (Vec<Attachment>, Vec<UnreadableTrigger>) {
-    let (mut all, mut unreadable) = (Vec::<Attachment>::new(), Vec::new());
+    let mut all = Vec::<Attachment>::new();
+    let mut unreadable = Vec::new();
     for trigger in triggers {
         // Most attachments have several triggers in a row, so their argument is parsed once.
-        if let Some(last) = all
-            .last_mut()
-            .filter(|last| !last.engine.allows_several_per_table)
+        if let Some(last) = all.last_mut()
+            && !last.engine.allows_several_per_table
             && let first = &last.triggers[0]
             && (first.table, &first.function, &first.argument)
                 == (trigger.table, &trigger.function, &trigger.argument)
@@ -122,7 +122,8 @@ pub fn write<K: FeatureSpec>(table: Oid, spec: &K) {
 }
 
 fn write_triggers(engine: &'static Engine, table: Oid, spec: &dyn FeatureSpec) {
-    let (table, definitions) = (Table::existing(table), spec.triggers());
+    let table = Table::existing(table);
+    let definitions = spec.triggers();
     update_stored_rules(engine, &table, spec);
     drop_triggers(engine, &table, spec, &definitions);
     for definition in &definitions {
@@ -236,7 +237,8 @@ fn obsolete_triggers(
 ) -> Vec<Trigger> {
     let is_obsolete = |trigger: &Trigger| !kept.iter().any(|wanted| wanted.name == trigger.name);
     let mut obsolete = Vec::new();
-    let (label, names) = (spec.label(table), spec.triggers());
+    let label = spec.label(table);
+    let names = spec.triggers();
     for place in [table]
         .into_iter()
         .chain(&partitions_with_copies(engine, table))
@@ -314,10 +316,8 @@ impl Attachment {
         now: &Table,
         history: &mut NameHistory,
     ) -> (Box<dyn FeatureSpec>, UsedObjects) {
-        let (mut spec, mut names) = (
-            self.spec.boxed(),
-            NameResolver::following(&self.table, now, history),
-        );
+        let mut spec = self.spec.boxed();
+        let mut names = NameResolver::following(&self.table, now, history);
         spec.resolve_names(&mut names);
         (spec, names.uses)
     }

@@ -93,8 +93,8 @@ impl TriggerDefinition {
 
     /// Creates or replaces the trigger, which also enables it.
     pub fn create(&self, table: &RelationName, argument: &str) {
-        let (events, is_per_row) = match table.find().filter(|_| self.is_for_moves) {
-            Some(table) if !lookup::is_partitioned(table) => {
+        let (events, is_per_row) = match table.find() {
+            Some(table) if self.is_for_moves && !lookup::is_partitioned(table) => {
                 if lookup::ancestors(table).is_empty() {
                     return;
                 }

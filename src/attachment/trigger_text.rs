@@ -33,7 +33,9 @@ impl<'a> TriggerText<'a> {
 
     /// Returns the argument, if the trigger calls one of the functions. Unit tests cannot link an engine, so their code calls this.
     pub fn argument<T: DeserializeOwned>(self, functions: &[&str]) -> Option<T> {
-        functions.contains(&self.function).then_some(())?;
+        if !functions.contains(&self.function) {
+            return None;
+        }
         let quoted = self.literal.strip_prefix('\'')?.strip_suffix('\'')?;
         serde_json::from_str(&quoted.replace("''", "'")).ok()
     }

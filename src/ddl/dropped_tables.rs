@@ -46,7 +46,8 @@ pub fn after_cascade(mut attachment: Attachment) -> Option<Vec<Attachment>> {
 
 /// Lets a side table be dropped alone once its engine is gone. `pg_restore --clean` drops triggers, then each table.
 pub fn release_if_unused(side: Oid) {
-    if let Some(table) = scan::owning_relation(side).filter(|_| lookup::is_table(side))
+    if let Some(table) = scan::owning_relation(side)
+        && lookup::is_table(side)
         && lookup::owner(side)
             .is_some_and(|owner| catalog::has_privileges_of(catalog::current_user(), owner))
         && trigger::on(&[side, table]).is_empty()

@@ -106,7 +106,8 @@ impl TermIndex {
         let terms = stem.into_iter().chain([name.relation.as_str()]);
         let mut found: Vec<_> = terms.flat_map(|term| self.with(term)).collect();
         if !found.is_empty() {
-            let (schema, whole) = (lookup::schema(relation), scan::owning_relation(relation));
+            let schema = lookup::schema(relation);
+            let whole = scan::owning_relation(relation);
             let naming_schema = self.tables.get(&name.schema);
             found.retain(|entry| {
                 lookup::schema(entry.0) == schema

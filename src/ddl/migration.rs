@@ -72,10 +72,9 @@ pub fn start(event: &DdlEvent) {
             dropped_tables::release_if_unused(*table);
         }
         let mut scope = with_settings(&[SAFE_SEARCH_PATH], || locked_scope(&command));
-        scope
-            .attachments
-            .iter()
-            .for_each(|attachment| refuse_at_start(&command, attachment));
+        for attachment in &scope.attachments {
+            refuse_at_start(&command, attachment);
+        }
         if matches!(
             command.action,
             DdlAction::DetachConcurrently | DdlAction::DropIndexConcurrently(_)

@@ -35,7 +35,8 @@ fn options_in_data(relation: Oid) -> Vec<(&'static str, Option<String>)> {
 #[pg_extern]
 fn set_option(relation: Option<Regclass>, name: Option<&str>, value: Option<&str>) {
     let _snapshot = Snapshot::PerQuery.enter();
-    let (relation, name) = (required(relation, "relation"), required(name, "name"));
+    let relation = required(relation, "relation");
+    let name = required(name, "name");
     catalog::require_owner(&relation.open());
     // The installer takes all of its locks together.
     if name == MODULE_ACCESS.name && adopted::takes_access(relation.oid()) {
@@ -58,10 +59,10 @@ fn lock_and_set(relation: &Regclass, name: &str, value: Option<&str>) {
         let is_of_logs = log::options::OPTIONS
             .iter()
             .any(|option| option.name == name);
-        let log = log::find::of_recorded(relation.oid()).filter(|_| is_of_logs);
+        let log = log::find::of_recorded(relation.oid());
         let relation = qualified_name(&relation.open());
         let known: Vec<_> = options.iter().map(|option| option.name).collect();
-        if let Some(log) = log {
+        if is_of_logs && let Some(log) = log {
             error::raise(error::audit::option_of_log(
                 &relation,
                 name,

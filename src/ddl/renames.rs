@@ -17,7 +17,10 @@ backend_state! {
 pub fn start(event: &DdlEvent) {
     // A statement that failed may have had the same id.
     take(event);
-    let command = settings::follows_ddl().then(|| event.command()).flatten();
+    if !settings::follows_ddl() {
+        return;
+    }
+    let command = event.command();
     let Some(command) = command.filter(|command| command.action == DdlAction::Rename) else {
         return;
     };

@@ -41,7 +41,9 @@ pub struct DdlScope {
 
 impl DdlScope {
     pub fn of(command: &DdlCommand) -> DdlScope {
-        let (mut relations, mut types, mut in_expressions) = (Vec::new(), Vec::new(), Vec::new());
+        let mut relations = Vec::new();
+        let mut types = Vec::new();
+        let mut in_expressions = Vec::new();
         for target in &command.targets {
             match target {
                 DdlTarget::Relation(oid) => {

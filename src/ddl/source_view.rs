@@ -30,7 +30,8 @@ impl SourceView {
             return SourceView::default();
         };
         let column = |found: ReadColumn| {
-            let (table, number) = (found.relation, found.number);
+            let table = found.relation;
+            let number = found.number;
             Some(ViewColumn {
                 object: (table, number),
                 table: RelationName::of(table)?,

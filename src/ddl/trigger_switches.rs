@@ -9,9 +9,12 @@ use crate::pg::trees::trigger_command::{TriggerCommand, TriggerSwitch};
 use crate::settings;
 
 pub fn start(event: &DdlEvent) {
-    let Some(command) = TriggerCommand::of(event).filter(|_| settings::follows_ddl()) else {
+    let Some(command) = TriggerCommand::of(event) else {
         return;
     };
+    if !settings::follows_ddl() {
+        return;
+    }
     // The statement itself refuses other roles.
     let is_owner = |owner| catalog::has_privileges_of(catalog::current_user(), owner);
     if !lookup::owner(command.table).is_some_and(is_owner) {

@@ -73,7 +73,8 @@ fn without(tables: &[Oid], others: &[Oid]) -> Vec<Oid> {
 }
 
 pub fn refuse(part: &Attachment, problem: &str) -> ! {
-    let (title, detach_call) = (part.title(), part.detach_call());
+    let title = part.title();
+    let detach_call = part.detach_call();
     error::raise(match part.engine.cost_of_detaching {
         Some(cost) => errors::breaks_at_a_cost(&title, problem, cost, &detach_call),
         None => errors::breaks(&title, problem, &detach_call),
@@ -126,13 +127,10 @@ impl Watch {
     pub fn follow(&mut self, command: &DdlCommand, relations: &[Oid]) {
         let Some(mut now) = self.last.reload() else {
             self.is_dropped = RelationName::of(self.last.table.oid).is_none();
-            for part in self
-                .last
-                .detachable_parts()
-                .iter()
-                .filter(|_| self.is_dropped)
-            {
-                part.spec.clean_up(&part.table);
+            if self.is_dropped {
+                for part in self.last.detachable_parts() {
+                    part.spec.clean_up(&part.table);
+                }
             }
             return;
         };
@@ -181,7 +179,8 @@ impl Watch {
 
     /// Side tables have the owner and the schema of their table.
     fn move_side_tables(&self, now: &Attachment) {
-        let (former, table) = (&self.last.table, &now.table);
+        let former = &self.last.table;
+        let table = &now.table;
         let is_own = |relation: &Oid| lookup::owner(*relation) == Some(former.owner);
         let sides = now.spec.side_tables().iter();
         let sides = sides.filter_map(|side| former.name_in_schema(&None, side).find_table());
@@ -214,11 +213,10 @@ impl Watch {
     }
 
     fn follow_partitions(&mut self, now: &Attachment, command: &DdlCommand, relations: &[Oid]) {
-        let (former, present) = (&self.last.table, lookup::partitions(now.table.oid));
-        let (added, removed) = (
-            without(&present, &self.partitions),
-            without(&self.partitions, &present),
-        );
+        let former = &self.last.table;
+        let present = lookup::partitions(now.table.oid);
+        let added = without(&present, &self.partitions);
+        let removed = without(&self.partitions, &present);
         for partition in &removed {
             partitions::drop_copies(now, *partition);
         }
@@ -257,8 +255,12 @@ impl Watch {
             problem.refuses_migration()
                 || has_new_partner && matches!(problem.level, ProblemLevel::MissingOrDisabled)
         });
-        let (part, problem) = problems.last().filter(|_| damage > self.tolerated)?;
-        let (first, present) = (self.first.detachable_parts(), now.detachable_parts());
+        if damage <= self.tolerated {
+            return None;
+        }
+        let (part, problem) = problems.last()?;
+        let first = self.first.detachable_parts();
+        let present = now.detachable_parts();
         let parts = if first.len() == present.len() {
             first
         } else {
@@ -329,7 +331,8 @@ impl Watch {
         let is_unchanged = |now: Attachment| now.triggers == self.last.triggers;
         if !self.uses.dropped.is_empty() && self.last.reload().is_some_and(is_unchanged) {
             for column in &self.uses.dropped {
-                let (engine, table) = (self.last.engine.name, &self.last.table.name);
+                let engine = self.last.engine.name;
+                let table = &self.last.table.name;
                 pgrx::notice!(
                     "column \"{column}\" of {table} leaves the {engine}, and a new column of that name needs the create call again"
                 );

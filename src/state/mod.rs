@@ -76,9 +76,9 @@ pub fn take_over() {
     for found in Snapshot::Latest.run(|| query::values::<Vec<Oid>>(OF_FORMER_OWNER, &[])) {
         if let [schema, tables @ ..] = &found[..] {
             alter::set_schema_owner(*schema, state_owner);
-            tables
-                .iter()
-                .for_each(|one| alter::set_owner(*one, state_owner));
+            for table in tables {
+                alter::set_owner(*table, state_owner);
+            }
         }
     }
 }

@@ -109,7 +109,13 @@ fn row_with_best_fixes<'a>(row: &StatusRow, rows: &'a [StatusRow]) -> Option<&'a
             }
         })
     };
-    let of_disabled_trigger = || of("trigger_off").find(shares).filter(|_| is_only_off(own));
+    let of_disabled_trigger = || {
+        if is_only_off(own) {
+            of("trigger_off").find(shares)
+        } else {
+            None
+        }
+    };
     of_module
         .or_else(of_subject)
         .or_else(of_damage)

@@ -43,7 +43,8 @@ impl MaintenanceRun {
     pub fn begin(time_limit: Option<Interval>) -> Option<MaintenanceRun> {
         let clock = "SELECT gen_random_uuid(), now, now + $1 FROM clock_timestamp() AS now";
         let read = |row: &Record| {
-            let (id, start) = (row.required(1), row.required(2));
+            let id = row.required(1);
+            let start = row.required(2);
             (RunIdentity { id, start }, Deadline::at(row.get(3)))
         };
         let (identity, deadline) = query::rows(clock, &[time_limit.into()], read).pop()?;
@@ -80,7 +81,8 @@ impl MaintenanceRun {
         }
         limit_waits(self.deadline);
         as_state_owner(restore::refuse_if_running);
-        let (identity, clock) = (self.identity, Instant::now());
+        let identity = self.identity;
+        let clock = Instant::now();
         let result = self
             .deadline
             .attempt(|| queued.task.step(identity, queued.rows));
@@ -129,11 +131,10 @@ fn plan(deadline: Deadline) -> VecDeque<QueuedTask> {
             is_complete = false;
         })
     });
-    let tasks: Vec<_> = tasks.into_iter().flat_map(Task::split_by_policy).collect();
+    let mut tasks: Vec<_> = tasks.into_iter().flat_map(Task::split_by_policy).collect();
     let statements: Vec<_> = tasks.iter().map(|task| task.statement.clone()).collect();
     let known = as_state_owner(|| progress::list(statements, is_complete));
     let of = |task: &Task| known.get(&task.statement).copied().unwrap_or_default();
-    let mut tasks = tasks;
     tasks.sort_by_cached_key(|task| {
         let progress::Tries { last, unfinished } = of(task);
         (last, unfinished % 3 != 2, unfinished > 0)

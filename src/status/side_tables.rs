@@ -30,9 +30,9 @@ fn protect_side_tables() -> i32 {
     let _snapshot = Snapshot::PerQuery.enter();
     let mut protected = 0;
     for named in attachment::side_tables::all() {
-        if let Some(side) = named
-            .found
-            .filter(|side| !side.is_bound && !named.is_in_side_schema)
+        if let Some(side) = named.found
+            && !side.is_bound
+            && !named.is_in_side_schema
         {
             side_table::bind(side.oid, named.table.oid);
             protected += 1;

@@ -99,7 +99,8 @@ impl Task {
         }
         let policies = "SELECT target, table_name, policy FROM community_core.retention_policies()";
         query::rows(policies, &[], |row| {
-            let (name, policy) = (row.required::<String>(2), row.required::<String>(3));
+            let name = row.required::<String>(2);
+            let policy = row.required::<String>(3);
             Task {
                 statement: format!("{} -- {name} {policy}", self.statement)
                     .replace(['\n', '\r'], " "),
@@ -140,7 +141,9 @@ impl Task {
             return verify_whole(&self.statement);
         }
         if let Work::Daily(check, table) = self.work {
-            Table::of(table).inspect(check.run);
+            if let Some(table) = Table::of(table) {
+                (check.run)(&table);
+            }
             return TaskOutcome::Done;
         }
         match (&self.work, count_rows(&self.statement)) {
@@ -240,7 +243,8 @@ fn verification_of(function: &str, table: &str, work: Work) -> OrderedTask {
 
 fn counter_verifications() -> Vec<OrderedTask> {
     query::rows(PARENTS, &[], |row| {
-        let (name, children) = (row.required::<String>(1), row.required(2));
+        let name = row.required::<String>(1);
+        let children = row.required(2);
         let parent = name.clone();
         let work = Work::Rollups { parent, children };
         verification_of("verify_counters", &name, work)

@@ -59,11 +59,13 @@ pub fn step<W: Walk>(task: &str, walk: &W, limit: i64) -> Option<TaskOutcome> {
     let (outcome, round) = match result {
         Ok(true) => (TaskOutcome::HasMore, Some(round as i64)),
         Ok(false) => {
-            (cursor.done, cursor.has_passed) = (0, true);
+            cursor.done = 0;
+            cursor.has_passed = true;
             (TaskOutcome::Done, Some(round as i64))
         }
         Err(walk::Faults(count)) => {
-            (cursor.done, cursor.has_passed) = (0, false);
+            cursor.done = 0;
+            cursor.has_passed = false;
             (TaskOutcome::faults(count), None)
         }
     };

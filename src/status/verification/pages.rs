@@ -137,7 +137,8 @@ impl Walk for Pages {
     }
 
     fn check_next(&self, place: &mut f64, limit: i64) -> Result<i64, Faults> {
-        let (from, per_row) = (*place, self.pages_per_row());
+        let from = *place;
+        let per_row = self.pages_per_row();
         let left = ((self.size.pages as f64 - from) / per_row).max(0.0);
         let until = (limit as f64 + 0.5 < left).then_some(from + limit as f64 * per_row);
         self.check(&between(self.tid(from), until.map(|until| self.tid(until))))?;
