@@ -1,4 +1,5 @@
-//! Reads and writes a trigger's one argument, a JSON text. With it a trigger describes itself, also in a dump.
+//! Reads and writes a trigger's only argument: a JSON text with the configuration of its feature,
+//! such as the columns of a rollup. A dump includes it as part of CREATE TRIGGER.
 
 use crate::error;
 use crate::pg::{catalog, library};
@@ -6,12 +7,11 @@ use pgrx::PgTrigger;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-/// The text of a trigger's argument.
 pub fn write(spec: &impl Serialize) -> String {
     serde_json::to_string(spec).expect("a spec consists of strings, numbers and lists")
 }
 
-/// Reads a trigger's arguments, or raises 39P01 with the name of the trigger.
+/// Parses the first of a trigger's arguments. Raises 39P01 if it is missing or invalid.
 pub fn read<T: DeserializeOwned>(trigger: &str, table: &str, arguments: &[String]) -> T {
     let text = arguments.first().map_or("", String::as_str);
     serde_json::from_str(text).unwrap_or_else(|failure| {

@@ -1,4 +1,5 @@
-//! The cause of a problem. Code decides by the variant, and the sentence is written last.
+//! The reasons why a feature, such as a rollup, does not work properly on a table. Health checks
+//! choose their fixes by the variant of [`Cause`], never by the text of its message.
 
 use super::fix::Fix;
 use crate::pg::catalog::lookup::RelationName;
@@ -11,15 +12,17 @@ pub struct TriggerName {
     pub name: String,
 }
 
-/// A column that looks like a secret, and that the owner has neither excluded nor accepted.
+/// A column with a name like `api_token` whose values reach an audit log or a personal data export,
+/// and that the owner has neither excluded nor accepted.
 #[derive(Clone, PartialEq)]
 pub struct ExposedSecret {
     pub sentence: String,
-    /// The qualified name.
+    /// The column as `schema.table.column`.
     pub column: String,
-    /// Either "the audit log" or "the export".
+    /// Where the secret is copied to: "the audit log" or "the export".
     pub target: &'static str,
-    /// The name is only weak evidence, so `status()` reports a warning and not an error.
+    /// The column's name is only weak evidence of a secret, so `status()` reports a warning and not
+    /// an error.
     pub is_uncertain: bool,
     pub fixes: Vec<Fix>,
 }
@@ -28,17 +31,19 @@ pub struct ExposedSecret {
 pub enum Cause {
     DisabledTrigger(TriggerName),
     MissingTrigger(TriggerName),
-    /// The partition has none of the attachment's triggers.
+    /// The partition has none of the feature's triggers.
     PartitionWithoutTriggers(RelationName),
-    /// A trigger of the application fails under the engine's search path.
+    /// A trigger function of the application has no `SET search_path`, and may fail under the path
+    /// with which the feature writes its table.
     Unpinned(PathWarning),
-    /// A flaw of the application's table or view, and the statement that ends it.
+    /// A defect of the application's table or view, such as a missing unique key. `remedy` is the
+    /// SQL statement that corrects it.
     Flaw {
         sentence: String,
         remedy: String,
     },
     Secret(ExposedSecret),
-    /// A cause without a remedy of its own, as a sentence.
+    /// The message of any other problem, for which there is no specific fix.
     Other(String),
 }
 
@@ -47,7 +52,7 @@ impl Cause {
         matches!(self, Cause::DisabledTrigger(_))
     }
 
-    /// Returns the engine's trigger that does not fire.
+    /// Returns the trigger that is disabled or missing, if that is the cause.
     pub fn trigger(&self) -> Option<&TriggerName> {
         match self {
             Cause::DisabledTrigger(trigger) | Cause::MissingTrigger(trigger) => Some(trigger),
@@ -67,7 +72,8 @@ impl Cause {
     }
 }
 
-/// Returns the fixes that belong to the causes themselves, whichever check reports them.
+/// Returns the fixes that the causes carry, such as the `remedy` of a [`Cause::Flaw`], without
+/// duplicates.
 pub fn fixes(causes: &[Cause]) -> Vec<Fix> {
     let own = causes.iter().flat_map(|cause| match cause {
         Cause::Unpinned(PathWarning { remedy, .. }) | Cause::Flaw { remedy, .. } => {
@@ -79,6 +85,7 @@ pub fn fixes(causes: &[Cause]) -> Vec<Fix> {
         | Cause::PartitionWithoutTriggers(_)
         | Cause::Other(_) => Vec::new(),
     });
+
     let mut distinct = Vec::new();
     for fix in own {
         if !distinct.contains(&fix) {
@@ -109,7 +116,7 @@ impl fmt::Display for Cause {
     }
 }
 
-/// Returns the sentences in one line, if there are any.
+/// Joins the messages with semicolons. Returns `None` if there are no causes.
 pub fn describe_all(causes: &[Cause]) -> Option<String> {
     causes
         .iter()

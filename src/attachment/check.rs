@@ -1,4 +1,9 @@
-//! The one check of an attachment. Create calls, the commit of a migration, `attachments()` and `status()` all use it.
+//! Validates an attachment. Create calls such as `create_rollup()`, the commit of a migration,
+//! `attachments()` and `status()` all use this code, so they agree on what is broken.
+//!
+//! An attachment is one feature configured on one table, such as a rollup, stored as the JSON
+//! argument of its triggers. All rollups of a child table share one attachment, and each is a
+//! *part* of it. Other features have a single part.
 
 use super::cause::{self, Cause};
 use super::compat;
@@ -12,19 +17,22 @@ use crate::error;
 use crate::pg::catalog::lookup;
 use pgrx::pg_sys::Oid;
 
-/// Raises the first error that keeps `spec` from working on the table, and warns of lesser problems.
+/// Raises the first error that keeps `spec` from working on the table, and warns of lesser
+/// problems.
 pub fn require_valid<K: FeatureSpec>(table: Oid, spec: &K) {
     require_that(table, |check| {
         collect_problems(check, K::engine(), spec, true)
     });
 }
 
-/// As [`require_valid`], for the checks that a create call makes before its argument is complete.
+/// Raises the first error that `find` collects, or else emits its warnings. This is for the checks
+/// that a create call makes before it has built the trigger argument.
 pub fn require_that(table: Oid, find: impl FnOnce(&mut ProblemCollector)) {
     let table = Table::existing(table);
     let mut check = new_collector(&table, None, true);
     check.is_creating = true;
     find(&mut check);
+
     let mut warnings = Vec::new();
     for Problem { level, cause } in check.problems {
         match level {
@@ -38,7 +46,7 @@ pub fn require_that(table: Oid, find: impl FnOnce(&mut ProblemCollector)) {
     }
 }
 
-/// Checks whether each name in `spec` stands for an object.
+/// Checks whether all tables, columns and expressions in `spec` resolve.
 pub fn is_resolved(table: Oid, spec: &dyn FeatureSpec) -> bool {
     let table = Table::existing(table);
     let history = &mut NameHistory::default();
@@ -47,19 +55,21 @@ pub fn is_resolved(table: Oid, spec: &dyn FeatureSpec) -> bool {
     names.errors.is_empty()
 }
 
-/// Returns the problems of one part, without warnings, as if `without_index` were dropped.
+/// Returns the problems that one part would have if `without_index` were dropped. Skips the slow
+/// searches for warnings, and does not check whether the part's own triggers exist and are enabled.
 pub fn problems_without_warnings(part: &Attachment, without_index: Option<Oid>) -> Vec<Problem> {
     let mut check = new_collector(&part.table, without_index, false);
     collect_problems(&mut check, part.engine, &*part.spec, false);
     check.problems
 }
 
-/// Returns all problems of one part in a line, if it has any.
+/// Returns the problems of one part, joined by semicolons, or `None` if it has none.
 pub fn describe_problems(part: &Attachment) -> Option<String> {
     cause::describe_all(&causes(part))
 }
 
-/// Returns the causes of all problems of one part. A part that another session has dropped meanwhile has none.
+/// Returns the causes of all problems of one part. A part that another session has dropped
+/// meanwhile has none.
 pub fn causes(part: &Attachment) -> Vec<Cause> {
     let mut check = new_collector(&part.table, None, true);
     collect_problems(&mut check, part.engine, &*part.spec, false);
@@ -74,7 +84,8 @@ pub fn causes(part: &Attachment) -> Vec<Cause> {
         .collect()
 }
 
-/// Checks whether the table and its partitions have all triggers of the attachment, and all are enabled.
+/// Checks whether the table and its partitions have all triggers of the attachment, and all are
+/// enabled.
 pub fn has_all_triggers(attachment: &Attachment) -> bool {
     let mut check = new_collector(&attachment.table, None, false);
     collect_trigger_problems(&mut check, attachment);
@@ -111,6 +122,7 @@ fn collect_problems(
         }
         return;
     }
+
     if engine.acts_as_owner {
         let partitions = lookup::partitions(check.table.oid).into_iter();
         for partition in partitions {
@@ -123,6 +135,7 @@ fn collect_problems(
             }
         }
     }
+
     spec.find_problems(check);
 }
 
@@ -134,8 +147,10 @@ fn collect_trigger_problems(check: &mut ProblemCollector, part: &Attachment) {
     } else {
         trigger::on(&partitions)
     };
+
     let mut wanted = part.spec.triggers();
-    // An old dump has the trigger for moved rows nowhere, and that is no problem.
+    // A dump of an earlier release has no `<function>_move` trigger. So require it only if the
+    // table or one of its partitions has it.
     wanted.retain(|one| {
         !one.is_for_moves
             || part
@@ -148,11 +163,13 @@ fn collect_trigger_problems(check: &mut ProblemCollector, part: &Attachment) {
         wanted
             .retain(|one| !one.is_optional || part.triggers.iter().any(|own| own.name == one.name));
     }
+
     for definition in &wanted {
         let found = part.triggers.iter().find(|one| one.name == definition.name);
         let is_enabled = found.map(|trigger| trigger.is_enabled);
         check.expect_enabled(&part.table, &definition.name, is_enabled);
     }
+
     for partition in partitions.into_iter().filter_map(Table::of) {
         let first = triggers.partition_point(|one| one.table.to_u32() < partition.oid.to_u32());
         let own = triggers[first..].iter();
@@ -166,6 +183,7 @@ fn collect_trigger_problems(check: &mut ProblemCollector, part: &Attachment) {
                 (&definition.name, found.map(|trigger| trigger.is_enabled))
             })
             .collect();
+
         if !states.is_empty() && states.iter().all(|(_, state)| state.is_none()) {
             check.add(
                 Cause::PartitionWithoutTriggers(partition.name),

@@ -1,4 +1,6 @@
-//! Gives the attachments of earlier releases the triggers that their engines have gained since. No row is read.
+//! Adds the triggers that a feature has gained since an earlier release configured it on a table,
+//! such as a rollup's `maintain_counter_start`. The upgrade does this without reading the table's
+//! rows.
 
 use super::feature::Engine;
 use super::store::{self, Attachment};
@@ -7,13 +9,15 @@ use crate::pg::catalog::{self, lookup};
 use crate::pg::query::{self, Snapshot};
 use pgrx::pg_sys::{self, LOCKMODE, Oid};
 
-/// Returns the statement that makes trigger $2 fire in the same sessions as trigger $1, unless those are the usual ones.
+/// Returns the ALTER TABLE that gives the trigger named $2 the mode of the trigger with OID $1:
+/// DISABLE, ENABLE ALWAYS or ENABLE REPLICA. Returns no row for the default mode.
 const COPY_FIRING_MODE: &str = "
 SELECT format('ALTER TABLE ONLY %s %s TRIGGER %I', table_id::regclass,
               CASE state WHEN 'disabled' THEN 'DISABLE' ELSE 'ENABLE ' || state END, $2)
 FROM @triggers@ t WHERE oid = $1 AND state <> 'enabled'";
 
-/// Checks whether the database was created or upgraded by a release that has these triggers. Earlier ones lack this table.
+/// Checks whether the database is recent enough that a missing trigger with `is_optional` is a
+/// problem. The releases without those triggers also lack `community_state.catch_up`.
 pub fn expects_later_triggers() -> bool {
     catalog::find_named(c"community_state", c"catch_up").is_some()
 }
@@ -41,7 +45,8 @@ pub fn add_later_triggers(engines: &[&'static Engine]) {
     }
 }
 
-/// The copies on partitions count as attachments here, because each needs the trigger too.
+/// Returns each trigger to add, with the feature that lacks it. Partitions are listed separately,
+/// because each needs its own trigger.
 fn missing_triggers(engines: &[&'static Engine]) -> Vec<(Attachment, TriggerDefinition)> {
     let functions: Vec<_> = engines
         .iter()
@@ -49,6 +54,7 @@ fn missing_triggers(engines: &[&'static Engine]) -> Vec<(Attachment, TriggerDefi
         .copied()
         .collect();
     let triggers = trigger::on(&trigger::tables_calling(&functions));
+
     let mut all = Vec::new();
     for attachment in store::group(engines, triggers).0 {
         let can_move_rows =
@@ -61,6 +67,7 @@ fn missing_triggers(engines: &[&'static Engine]) -> Vec<(Attachment, TriggerDefi
                     .iter()
                     .all(|own| own.name != wanted.name)
         };
+
         if catalog::has_privileges_of(catalog::current_user(), attachment.table.owner) {
             let definitions = attachment.spec.triggers().into_iter().filter(is_missing);
             all.extend(definitions.map(|definition| (attachment.clone(), definition)));

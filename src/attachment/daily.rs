@@ -1,5 +1,7 @@
-//! Checks that compare the data with a promise. Triggers miss bulk loads and restores, so `maintain` runs each check in its
-//! first call and then daily. `status` reads no data for them, and reports what they have remembered.
+//! Checks that read a table's rows, for example to find two mutual yeses without a match. Bulk
+//! loads and restores bypass triggers, so `maintain()` runs each check in its first call and then
+//! daily. The result (the *finding*) is stored in `community_state.daily_check`, from where
+//! `status()` reports it without reading the table.
 
 use super::table::Table;
 use crate::pg::query::{self, Snapshot, Uncached};
@@ -11,7 +13,8 @@ use std::collections::HashSet;
 
 const TABLE: &str = "daily_check";
 
-/// An hour less than a day, so that a job that runs daily at one time never skips a day.
+/// Returns the tables for which check $1 is not due. The interval is an hour less than a day, so
+/// that a job that runs at the same time each day never skips one.
 const RECENT: &str = "
 SELECT object FROM community_state.daily_check WHERE name = $1 AND checked_at > now() - interval '23 hours'";
 
@@ -27,21 +30,25 @@ const DELETE_FINDING: &str =
 
 pub struct DailyCheck {
     pub name: &'static str,
-    /// Lists the tables to check. Every call of `maintain` runs this, so it reads the catalog alone.
+    /// Lists the tables to check. Every call of `maintain()` runs this, so it must read only the
+    /// catalog.
     pub subjects: fn() -> Vec<Table>,
-    /// Checks one table, starting as the state's owner. The check stays due until it calls [`DailyCheck::store_finding`].
+    /// Checks one table, and is called as the owner of `community_state`. The check stays due until
+    /// it calls [`DailyCheck::store_finding`].
     pub run: fn(&Table),
 }
 
 impl DailyCheck {
-    /// Returns the subjects whose owner's privileges the current user has.
+    /// Returns the tables to check whose owner's privileges the current user has, except temporary
+    /// ones.
     pub fn own_subjects(&self) -> Vec<Table> {
         let mut subjects = (self.subjects)();
         subjects.retain(|table| table.is_owned_by_caller() && !table.is_temporary());
         subjects
     }
 
-    /// Returns the subjects whose check is due. Before the extension's update, none is.
+    /// Returns the current user's tables that were not checked in the last 23 hours. Returns none
+    /// if `community_state.daily_check` is missing, as before ALTER EXTENSION UPDATE.
     pub fn due_subjects(&self) -> Vec<Table> {
         let mut subjects = self.own_subjects();
         if subjects.is_empty() {
@@ -68,7 +75,7 @@ impl DailyCheck {
         });
     }
 
-    /// Drops the finding, which makes the check due.
+    /// Deletes the stored finding, so that the next `maintain()` checks the table again.
     pub fn delete_finding(&self, table: &Table) {
         let arguments = [self.name.into(), table.name.to_string().into()];
         state::as_owner_of(TABLE, || {
@@ -84,7 +91,7 @@ impl DailyCheck {
         serde_json::from_value(stored?.pop()?.0).ok()
     }
 
-    /// Returns the findings of [`DailyCheck::own_subjects`].
+    /// Returns the stored findings of the tables whose owner's privileges the current user has.
     pub fn findings<T: DeserializeOwned>(&self) -> Vec<(Table, T)> {
         let mut findings = Vec::new();
         for table in self.own_subjects() {

@@ -1,5 +1,15 @@
-//! The description that each engine gives of itself. The type of a trigger's argument implements [`FeatureSpec`]
-//! and [`FeatureHooks`].
+//! The traits through which each feature describes itself to the shared code. The type of its
+//! trigger argument implements [`FeatureSpec`] and [`FeatureHooks`].
+//!
+//! An attachment is one feature configured on one table, such as a rollup, stored as the JSON
+//! argument of its triggers. A create call, such as `create_rollup()`, sets a feature up, and a
+//! detach call, such as `drop_rollup()`, removes it.
+//!
+//! If `posts.like_count` and `users.like_count` both count `likes`, the two rollups share one
+//! attachment on `likes`, and each is a *part* of it. Other features have a single part. A
+//! *partner* is a part's second table, here `posts` or `users`. A side table is a feature's
+//! internal table, such as `audit_log_seal` for `audit_log`. An *undo* reverts changes from an
+//! audit log.
 
 use super::argument;
 use super::names::{NameResolver, UsedObjects};
@@ -14,7 +24,8 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use std::any::Any;
 
-/// Identifies a relation of an engine that no trigger names yet: the end of its name, and columns that it has in every release.
+/// Recognizes a table or view that a feature has created, when no trigger references it, as during
+/// a restore. The fields are the suffix of its name, and columns that it has in every release.
 pub struct RelationPattern(pub &'static str, pub &'static [&'static str]);
 
 impl RelationPattern {
@@ -27,31 +38,37 @@ impl RelationPattern {
     }
 }
 
-/// The facts that hold for all attachments of one kind.
+/// The properties of a feature that do not depend on the table on which it is configured.
 pub struct Engine {
-    /// The name in `attachments()` and `options()`, which programs rely on.
+    /// The column `engine` of `attachments()` and `known_options()`. Programs rely on it.
     pub name: &'static str,
-    /// The name in messages.
+    /// The feature's name in messages, such as "rollup" where `name` is "counter".
     pub noun: &'static str,
-    /// The trigger functions that take this kind of argument.
+    /// The feature's trigger functions in schema `community_core`.
     pub functions: &'static [&'static str],
-    /// A table can have several attachments, which their labels tell apart.
+    /// A table can have several attachments of the feature, such as two retention policies.
+    /// [`FeatureHooks::label`] distinguishes them.
     pub allows_several_per_table: bool,
     /// Partitions need copies of the statement triggers, which they do not inherit.
     pub is_copied_to_partitions: bool,
-    /// The triggers act as the owner of their own table, so each partition needs the owner of the partitioned table.
+    /// The triggers act as the owner of their own table, so each partition needs the owner of the
+    /// partitioned table.
     pub acts_as_owner: bool,
-    /// The argument can name a table that has no trigger of the extension.
+    /// The argument can reference a table that has no trigger of the extension, such as a retention
+    /// policy's summary table. DDL on such tables must still search this feature's arguments.
     pub uses_tables_without_triggers: bool,
-    /// Attaching a partition makes the engine write the tables that it is on.
+    /// ATTACH PARTITION can make the feature correct stored values. The tables with its triggers
+    /// are therefore locked against writers before that statement starts.
     pub writes_at_attach: bool,
-    /// The harm of the detach call, if it has any.
+    /// A sentence on what the detach call destroys. The error for a rejected migration includes it.
     pub cost_of_detaching: Option<&'static str>,
     pub options: &'static [OptionDefinition],
-    /// Returns the options of a relation whose values lie in the engine's own rows. These override the stored ones.
+    /// Returns the names and values of the options that the feature also keeps in table rows, such
+    /// as `keep` and `hold` of an audit log. They override the values in the options trigger.
     pub options_in_data: fn(Oid) -> Vec<(&'static str, Option<String>)>,
     /// The tables and views that the create call makes.
     pub creates: &'static [RelationPattern],
+    /// Parses a trigger argument.
     pub read: fn(&str) -> serde_json::Result<Box<dyn FeatureSpec>>,
 }
 
@@ -78,7 +95,8 @@ impl Engine {
     }
 }
 
-/// In each method, `table` is the table with the attachment's triggers.
+/// The parsed trigger argument of a feature. In each method, `table` is the table with the
+/// triggers.
 pub trait FeatureSpec: FeatureHooks {
     fn engine() -> &'static Engine
     where
@@ -87,51 +105,64 @@ pub trait FeatureSpec: FeatureHooks {
     /// Returns the triggers that the table needs. A missing or disabled one is a problem.
     fn triggers(&self) -> Vec<TriggerDefinition>;
 
-    /// Passes each name of a table or column, and each expression, to `names`, which replaces it by the present one.
+    /// Passes each stored table name, column name and expression to `names`, which updates it if an
+    /// object was renamed.
     fn resolve_names(&mut self, names: &mut NameResolver);
 
-    /// Finds the problems of a part whose names all resolve. Returns `None` if another session drops an object meanwhile.
+    /// Adds to `check` the reasons why a part cannot work, such as a column of the wrong type. Runs
+    /// only if all its names resolve. The result is ignored: it lets `?` end the search, for
+    /// example if another session drops a column.
     fn find_problems(&self, check: &mut ProblemCollector) -> Option<()>;
 
-    /// Returns the call of the extension that removes a part and leaves the rows.
+    /// Returns the call that removes a part without deleting the application's rows, such as
+    /// `stop_audit_changes('public.posts')`.
     fn detach_call(&self, table: &Table) -> String;
 }
 
-/// The methods that few engines need. Each has a default, so a new engine begins with an empty `impl`.
+/// The optional methods of a feature. Each has a default, so a new feature begins with an empty
+/// `impl`.
 pub trait FeatureHooks: TriggerArgument {
-    /// Returns the name that tells a part from others of its engine, or the table that it writes.
+    /// Returns the column `name` of `attachments()`, such as a retention policy's name or an
+    /// audited table's log.
     fn label(&self, _table: &Table) -> Option<String> {
         None
     }
 
-    /// Returns the column or policy that tells a part from others with the same table and partner.
+    /// Returns `community_state.rule.name`, which distinguishes parts with the same table and
+    /// partner: for example a rollup's column, or a retention policy's name.
     fn rule_name(&self) -> String {
         String::new()
     }
 
-    /// Returns the columns to which a part gives a property, and those dropped ones for which the engine has its own check.
+    /// Returns the columns to which a part gives a property, such as being immutable. Dropped
+    /// columns are included if the feature has its own health check for their return, so that
+    /// `rule_lost` does not report them too.
     fn marked_columns(&self) -> Vec<&String> {
         Vec::new()
     }
 
-    /// Returns the second table of a part, which can be swapped like the first.
     fn partner_table(&self, _table: &Table) -> Option<RelationName> {
         None
     }
 
+    /// Replaces the partner, so that a hint can show the create call for a table that has taken the
+    /// partner's name.
     fn set_partner_table(&mut self, _partner: &RelationName) {}
 
-    /// Returns the call of the extension that creates a part, if the argument holds all that it needs.
+    /// Returns the SQL call that would create this part on `table`, for hints. Returns `None` if
+    /// the trigger argument lacks some of the call's arguments.
     fn create_call(&self, _table: &Table) -> Option<String> {
         None
     }
 
-    /// Advises an owner who is to create a lost part on `table`. It may have stayed on a `former` table.
+    /// Returns additional advice for the warning `rule_lost`, which says that `table` lacks this
+    /// part. `former` is the table that still has it, such as `posts_old` after a table swap.
     fn advise_on_loss(&self, _table: &Table, _former: Option<&Table>) -> LostRuleAdvice {
         LostRuleAdvice::default()
     }
 
-    /// Takes what the argument leaves to the name of its trigger.
+    /// Completes a parsed argument with what is stored only in its trigger's name, such as the name
+    /// of a retention policy.
     fn read_trigger_name(&mut self, _trigger: &str) {}
 
     /// Splits the attachment into the parts that one detach call each removes.
@@ -139,34 +170,41 @@ pub trait FeatureHooks: TriggerArgument {
         vec![self.boxed()]
     }
 
-    /// Keeps the parts for which `is_kept` is true. At least one is.
+    /// Removes the parts whose element of `is_kept` is false. The order is that of
+    /// [`FeatureHooks::detachable_parts`], and at least one element is true.
     fn keep_parts(&mut self, _is_kept: &[bool]) {}
 
-    /// Turns the argument into that of a partition's triggers.
+    /// Adjusts a copy of `table`'s argument for the triggers of `partition`. A rollup, for example,
+    /// adds the name of the partitioned table.
     fn adapt_to_partition(&mut self, _table: &Table, _partition: &RelationName) {}
 
-    /// Checks whether the argument is that of a partition's triggers.
+    /// Checks whether the argument itself says that it is a partition's copy. Only rollups record
+    /// this.
     fn is_of_partition(&self) -> bool {
         false
     }
 
-    /// Returns the tables beside the table that move with it and take its owner.
+    /// Returns the names of the side tables in the table's schema. SET SCHEMA and OWNER TO on the
+    /// table are applied to them too.
     fn side_tables(&self) -> &[String] {
         &[]
     }
 
-    /// Returns further relations that take the table's owner.
+    /// Returns the relations, other than [`FeatureHooks::side_tables`], to which OWNER TO on the
+    /// table is applied too.
     fn owned_relations(&self, _table: &Table) -> Vec<Oid> {
         Vec::new()
     }
 
-    /// Returns the columns and rows that the engine computes. An undo leaves them to it.
+    /// Returns the data that the feature computes, such as a rollup's column. An undo does not
+    /// restore it from the audit log.
     fn derived_data(&self, _table: &Table) -> Vec<DerivedData> {
         Vec::new()
     }
 
-    /// Returns the consents that hold now, of the people whom some rows of the table name. An undo asks before and after
-    /// its writes, and refuses if it has added one. The engine reads as the table's owner.
+    /// Returns the current consents of the people whom `rows` of the table reference, read as the
+    /// table's owner. An undo compares the results before and after its writes, and fails if it has
+    /// restored a consent.
     fn consents(&self, _table: &Table, _rows: ColumnTexts) -> Vec<Consent> {
         Vec::new()
     }
@@ -176,12 +214,15 @@ pub trait FeatureHooks: TriggerArgument {
         false
     }
 
-    /// Checks whether the person whom a column names must not learn of the row. No hint offers an export by that column.
+    /// Checks whether a row must be hidden from the person in `column`, as a choice is from the
+    /// chosen person. Hints then do not offer to include the row in that person's data export.
     fn hides_rows_from(&self, _column: &str) -> bool {
         false
     }
 
-    /// Returns a view through which the engine reads. A view keeps its column when another one takes the name.
+    /// Returns the view through which the feature reads its data: a benchmark's `<name>_source`.
+    /// Migrations are checked against it, because a view keeps reading a renamed column after a new
+    /// column has taken the name.
     fn source_view(&self, _table: &Table) -> Option<Oid> {
         None
     }
@@ -189,41 +230,52 @@ pub trait FeatureHooks: TriggerArgument {
     /// Runs after CREATE OR REPLACE VIEW of a view that the attachment uses, and may refuse it.
     fn check_replaced_view(&self, _table: &Table, _view: Oid) {}
 
-    /// Runs before a statement changes the table.
+    /// Runs as the table's owner before a DDL statement that affects the table.
     fn before_ddl(&self, _table: &Table) {}
 
-    /// Runs right after [`FeatureHooks::before_ddl`], for an engine that needs the statement's targets.
+    /// Runs right after [`FeatureHooks::before_ddl`], for a feature that needs the parsed
+    /// statement.
     fn before_command(&self, _table: &Table, _command: &DdlCommand) {}
 
-    /// Runs after a statement changed the table or a side table, when all attachments have their present names.
+    /// Runs as the table's owner after DDL on the table or a side table, once the names in all
+    /// affected trigger arguments have been updated.
     fn after_ddl(&self, _table: &Table) {}
 
-    /// Accepts the columns that look like secrets now, as the create call does.
+    /// Lists the table's columns with names like `password` as accepted in the argument, so that
+    /// `status()` does not report them. Runs in the upgrade from a release before 0.5.0.
     fn accept_secrets(&mut self, _table: &Table) {}
 
-    /// Runs before a statement drops, disables or enables these triggers of the table, which can be a partition.
+    /// Runs before a statement enables (`is_on`), disables or drops `triggers`. `table` can be a
+    /// partition.
     fn before_trigger_switch(&self, _table: &Table, _triggers: &[&str], _is_on: bool) {}
 
-    /// Runs after each statement that can affect the attachment. Returns a change that only this engine can recognize.
+    /// Runs after each DDL statement that can affect the attachment. Returns whether computed data
+    /// is outdated for a reason specific to the feature, such as a renamed enum label in a rollup's
+    /// filter.
     fn follow_ddl(&self, _step: &DdlChange) -> UnseenChange {
         UnseenChange::Nothing
     }
 
-    /// Runs after a statement attached or detached these partitions with their rows. Returns whether it has corrected the
-    /// figures; otherwise the change counts as [`UnseenChange::Values`].
+    /// Runs after partitions with rows were attached, detached or dropped. Returns true if the
+    /// feature has adjusted its computed data for those rows. Otherwise
+    /// [`FeatureHooks::apply_unseen_change`] is called later to recompute it.
     fn follow_partition_rows(&self, _table: &Table, _added: &[Oid], _removed: &[Oid]) -> bool {
         false
     }
 
-    /// Decides about a part that lost a table by CASCADE.
+    /// Decides what happens to the attachment after DROP … CASCADE has dropped a table that it
+    /// needs.
     fn on_cascade(&self, _table: &Table) -> CascadeAction {
         CascadeAction::Detach
     }
 
-    /// Removes what a part has made beside its triggers, after CASCADE or after the table was dropped.
+    /// Runs after a part's table was dropped, or CASCADE removed the part. A rollup, for example,
+    /// removes its comment from the parent's column.
     fn clean_up(&self, _table: &Table) {}
 
-    /// Corrects the figures after an unseen change. `done` lists the relations that are correct already.
+    /// Recomputes the feature's data after DDL has changed its input without firing triggers. Skips
+    /// the relations in `done` and adds those that it corrects, so that a parent of two rollups is
+    /// recounted once.
     fn apply_unseen_change(
         &self,
         _table: &Table,
@@ -232,8 +284,9 @@ pub trait FeatureHooks: TriggerArgument {
     ) {
     }
 
-    /// Runs before the commit if the names stand for other columns than `former`. Only then are the new ones sure to be
-    /// filled. Returns the reason why the rows do not allow the change.
+    /// Runs at the commit if the transaction has replaced a column with a new one of the same name.
+    /// Before the commit, the new column may not be filled yet. `former` has the table and number
+    /// of each column that was used before. An `Err` rejects the migration with that reason.
     fn accept_replaced_columns(
         &self,
         _table: &Table,
@@ -243,69 +296,82 @@ pub trait FeatureHooks: TriggerArgument {
     }
 }
 
-/// The additions to the warning of a lost rule.
+/// A feature's additions to the warning `rule_lost`, whose hint shows how to create the feature
+/// again.
 #[derive(Default)]
 pub struct LostRuleAdvice {
     pub caution: Option<String>,
-    /// A statement that goes before the create call.
+    /// A statement that the hint runs before the create call, such as setting `side_schema`.
     pub preparation: Option<String>,
-    /// The migration is half done, so the hint offers no create call.
+    /// The owner must finish the migration first, for example by moving foreign keys to the new
+    /// table. The hint then omits the create call.
     pub is_too_early: bool,
 }
 
-/// Returns the texts of a column's values in some rows, given its name. `None` stands for all rows of the table.
+/// Given a column's name, returns its values, as text, in the rows that an undo writes. If it
+/// returns `None`, all rows of the table must be considered.
 pub type ColumnTexts<'a> = &'a dyn Fn(&str) -> Option<Vec<String>>;
 
-/// One person's consent to a benchmark, or one yes in a mutual choice.
+/// One person's consent to be included in a benchmark's statistics, or one yes to another person in
+/// a mutual choice.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 pub struct Consent {
-    /// Completes "a person would …", such as `consent to benchmark public.pay`.
+    /// Completes "a person would …" in the error of a refused undo, such as
+    /// `consent to benchmark public.pay`.
     pub action: String,
-    /// The person's id, or the key of the choice. The caller of an undo may have no right to read it.
+    /// The person's id, or the key of the choice. Do not print it, because the caller of an undo
+    /// may lack the privilege to read it.
     pub key: String,
 }
 
-/// Data that an engine computes from other data.
+/// Data that a feature computes from other data.
 #[derive(PartialEq)]
 pub enum DerivedData {
-    /// A table, and the name of one of its columns.
+    /// A computed column, such as `posts.like_count`: its table and its name.
     Column(Oid, String),
-    /// The engine inserts rows into an application's `table` when `source` changes.
+    /// The feature inserts rows into the application's `table` when `source` changes, as a mutual
+    /// choice inserts matches.
     Rows { table: Oid, source: Oid },
-    /// Only the engine writes this table.
+    /// Only the feature writes this table.
     SideTable(Oid),
 }
 
-/// The change to an engine's rows that its triggers did not see.
+/// How DDL has changed a feature's input without firing its triggers. The greatest value wins if
+/// there are several changes.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum UnseenChange {
     Nothing,
+    /// A column was cast to another type.
     Types,
+    /// Values or rows may differ, as after `ALTER … TYPE … USING price * 100`.
     Values,
 }
 
-/// The fate of an attachment that lost a table by CASCADE.
+/// What happens to an attachment after DROP … CASCADE has dropped a table that it needs.
 #[derive(Clone, Copy, PartialEq)]
 pub enum CascadeAction {
-    /// The part is removed.
+    /// The parts that needed the dropped table are removed.
     Detach,
-    /// Its triggers are disabled, and it stays a problem until its create or detach call.
+    /// The triggers are disabled, and `status()` reports the attachment until its create call is
+    /// repeated or it is detached.
     Suspend,
-    /// It stays as it is. The text says what it does from now on.
+    /// The triggers stay enabled. A notice shows the text, such as "it publishes nothing".
     Keep(&'static str),
 }
 
-/// One statement of a migration, as an attachment sees it afterwards.
+/// A finished DDL statement, with the state of one attachment before and after it.
 pub struct DdlChange<'a> {
     pub command: &'a DdlCommand,
-    /// The relations that the statement changed.
+    /// The relations that the statement can have affected, including partitions, parent tables and
+    /// dependent views.
     pub relations: &'a [Oid],
     pub table: &'a Table,
     pub uses: &'a UsedObjects,
     pub former_table: &'a Table,
-    /// The argument before the statement.
+    /// The attachment's [`FeatureSpec`] before the statement.
     pub former: &'a dyn Any,
-    /// An earlier statement of the transaction has left a name of the attachment free.
+    /// An earlier statement of the transaction renamed or dropped something that the argument
+    /// referenced, so this statement may have given that name to another object.
     pub has_vacant_names: bool,
 }
 

@@ -1,4 +1,5 @@
-//! The result of a health check for one object, with the ways to fix it. `status()` and `doctor()` both print findings.
+//! The result of a health check for one object, with the ways to fix it. `status()` and `doctor()`
+//! both print findings.
 
 use super::cause::{Cause, TriggerName};
 use super::fix::Fix;
@@ -36,30 +37,36 @@ impl Severity {
 pub struct Finding {
     pub object: String,
     pub level: Severity,
-    /// A number in the unit that the list of checks declares.
+    /// The column `value` of `status()`, in the unit that `status/checks.rs` declares for the
+    /// check.
     pub value: Option<AnyNumeric>,
-    /// Programs may match this text, so a released wording never changes.
+    /// The column `detail` of `status()`. Programs may match this text, so a released wording never
+    /// changes.
     pub detail: String,
     pub fixes: Vec<Fix>,
-    /// The check met a lock or an error, and has no result for some objects.
+    /// This finding only says that the check hit a lock timeout or an error, and skipped some
+    /// objects.
     pub is_unchecked: bool,
     /// Replaces the title of the check in `doctor()`.
     pub heading: Option<String>,
-    /// Replaces the object and the detail in `doctor()`.
+    /// If set, `doctor()` prints this instead of `<object>: <detail>`.
     pub explanation: Option<String>,
-    /// Replaces the advice in the last line of `doctor()`.
+    /// If set, replaces "The runbook explains each \[check\]." in the summary of `doctor()`.
     pub closing: Option<&'static str>,
     /// `doctor()` prints these findings instead of this one. The list is empty if the parts of
     /// another finding already cover this one.
     pub parts: Option<Vec<Finding>>,
-    /// The problems that the detail describes. With the next two fields, they identify findings about the same fault.
+    /// The problems that `detail` describes, such as a disabled trigger. `status/remedy.rs`
+    /// compares them to give two findings about the same problem the same fixes.
     pub causes: Vec<Cause>,
-    /// The triggers that the fixes restore.
+    /// The missing or disabled triggers that `fixes` restore.
     pub triggers: Vec<TriggerName>,
     pub subject: Option<FindingSubject>,
 }
 
-/// An attachment, identified by the object that the check of its own feature reports.
+/// The benchmark, audited table or rollup column that a finding of the general check `attachment`
+/// is about. The name equals the `object` of the feature's own check, such as `counter_problem`, so
+/// that the two findings can be matched.
 #[derive(Clone)]
 pub enum FindingSubject {
     Benchmark(String),

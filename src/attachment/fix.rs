@@ -1,11 +1,13 @@
-//! The ways to fix a finding, and the column `hint` of `status()` that lists them.
+//! The ways to fix a problem that a health check has found, and the column `hint` of `status()`
+//! that lists them.
 //!
-//! People and programs run hints unchanged. So a hint is valid SQL: it begins with the statements that are always safe, and
-//! has everything that needs a decision in comments.
+//! People and programs run hints unchanged. So a hint is valid SQL: it begins with the statements
+//! that are always safe, and has everything that needs a decision in comments.
 
 use crate::text::sql_layout::for_comment;
 
-/// SQL without its last semicolon, and the condition for running it, such as "if the role may read all rows".
+/// SQL without its last semicolon, and the condition for running it, such as "if the role may read
+/// all rows".
 #[derive(Clone, PartialEq)]
 pub struct FixStatement {
     pub condition: String,
@@ -14,13 +16,16 @@ pub struct FixStatement {
 
 #[derive(Clone, PartialEq)]
 pub enum Fix {
-    /// The unchanged hint runs this. It must not erase or reveal data, or disable a feature.
+    /// Executed when the hint is run unchanged. It must not erase or reveal data, or disable a
+    /// feature.
     Repair(FixStatement),
-    /// The owner decides whether to run this.
+    /// Printed in a comment, because the owner must decide whether to run it.
     Choice(FixStatement),
-    /// The only choice besides a repair. It ends the hint, as a comment on the same line.
+    /// A statement to run instead of the preceding `Repair`. It is printed as a `--` comment on the
+    /// same line, and must be the last fix.
     Alternative(FixStatement),
-    /// One of several independent decisions, which the text describes.
+    /// A question and one statement for each possible answer, printed in one comment. A hint can
+    /// have several questions, and the owner answers each.
     Question(String, Vec<FixStatement>),
     /// Sentences on a step for which there is no ready SQL.
     Advice(String),
@@ -61,12 +66,12 @@ impl Fix {
     }
 }
 
-/// Returns the statement that makes a call of the extension, such as `maintenance_tasks()`.
+/// Turns `maintenance_tasks()` into `SELECT community_core.maintenance_tasks()`.
 pub fn select(call: &str) -> String {
     format!("SELECT community_core.{call}")
 }
 
-/// Keeps a name in prose from opening or closing a comment.
+/// Breaks up `/*` and `*/`, so that a table name in `prose` cannot open or close an SQL comment.
 fn escape_comment_marks(prose: &str) -> String {
     prose.replace("*/", "* /").replace("/*", "/ *")
 }
@@ -97,13 +102,15 @@ pub fn hint(fixes: &[Fix]) -> Option<String> {
             Fix::Advice(text) => comments += &format!("\n/* {} */", escape_comment_marks(text)),
         }
     }
+
     if statements.is_empty() {
         statements.push(placeholder);
     }
     (!fixes.is_empty()).then(|| statements.join("; ") + &comments)
 }
 
-/// The reverse of [`hint`], for the functions of modules, whose released result has one column `hint`.
+/// Splits the text of a hint into its repair, choices and advice. The check functions of modules
+/// need this, because their released result type has a single column `hint`.
 pub fn parse(hint: &str) -> Vec<Fix> {
     let repair = |sql: &str| Fix::repair("to fix or inspect it", sql);
     let mut parts = hint.split("\n/* ");
@@ -112,6 +119,7 @@ pub fn parse(hint: &str) -> Vec<Fix> {
         Some(CHOOSE | FOLLOW) | None => (),
         Some(statements) => fixes.push(repair(statements)),
     }
+
     for part in parts {
         let Some(text) = part.strip_suffix(" */") else {
             return vec![repair(hint)];

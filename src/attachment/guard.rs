@@ -1,4 +1,5 @@
-//! Keeps a lock or an error in one part of a health check from hiding the findings of the other parts.
+//! Runs health checks in subtransactions with a short `lock_timeout`, so that a lock or an error on
+//! one table does not hide the results (findings) for the others.
 
 use super::finding::{Finding, Severity};
 use super::fix::Fix;
@@ -8,10 +9,12 @@ use crate::pg::transaction::subtransaction;
 use pgrx::PgSqlErrorCode;
 use std::cell::Cell;
 
-/// A check gives up after waiting this long for a lock, and its row says so. Autovacuum locks a table or a catalog to
-/// truncate it, and looks for waiting sessions only every 20 ms.
+/// The initial `lock_timeout`, after which a check reports "not checked". It must outlast
+/// autovacuum, which locks a table or catalog to truncate it, and looks for waiting sessions only
+/// every 20 ms.
 const FIRST_WAIT: &str = "250ms";
-/// A lock that outlasted one check would probably hold up many of the following ones too.
+/// The `lock_timeout` after one check has timed out. It is short because the same lock would
+/// probably block many of the following checks too.
 const LATER_WAIT: &str = "5ms";
 
 backend_state! {
@@ -22,7 +25,7 @@ pub fn reset_lock_timeout() {
     LOCK_TIMEOUT.set(FIRST_WAIT);
 }
 
-/// Checks each item, such as a table, under a guard of its own.
+/// Checks each item, such as a table, in a separate subtransaction.
 pub fn each<T, F: IntoIterator<Item = Finding>>(
     items: impl IntoIterator<Item = T>,
     check: impl Fn(T) -> F,
@@ -31,15 +34,18 @@ pub fn each<T, F: IntoIterator<Item = Finding>>(
     items.into_iter().flat_map(guarded).collect()
 }
 
-/// Returns the findings of `check`, or one finding with the error that it raised. The rollback releases its locks.
+/// Returns the findings of `check`, or one finding "not checked" if it fails. The subtransaction is
+/// always rolled back, which releases the check's locks.
 pub fn run(check: impl FnOnce() -> Vec<Finding>) -> Vec<Finding> {
-    // The queries of one check must agree with each other, although other sessions commit.
+    // Use one snapshot, so that the check's queries agree with each other while other sessions
+    // commit.
     let _snapshot = Snapshot::Active.enter();
     let found = subtransaction::attempt(|| {
         subtransaction::run_and_roll_back(|| {
             with_settings(&[(c"lock_timeout", LOCK_TIMEOUT.get())], check)
         })
     });
+
     found.unwrap_or_else(|failure| {
         let object = "not checked";
         let code = subtransaction::sql_error_code(&failure);

@@ -1,4 +1,5 @@
-//! Lists the caller's attachments with their problems, for `attachments()` and `status()`.
+//! Lists attachments with their problems, for `attachments()` and `status()`. An attachment is one
+//! feature configured on one table, such as a rollup, stored as the JSON argument of its triggers.
 
 use super::cause::Cause;
 use super::check;
@@ -14,11 +15,12 @@ pub struct ListedAttachment {
     pub name: Option<String>,
     pub detach_call: String,
     pub causes: Vec<Cause>,
-    /// `None` for a trigger with invalid arguments.
+    /// `None` if the trigger's argument cannot be parsed.
     pub part: Option<Attachment>,
 }
 
-/// Lists the attachments of all tables.
+/// Lists the attachments of all tables whose owner's privileges the current user has. Each rollup
+/// is listed separately.
 pub fn all(engines: &[&'static Engine]) -> Vec<ListedAttachment> {
     let (found, unreadable) = store::group(engines, trigger::on(&trigger::tables()));
     let originals = found.iter().filter(|one| !one.is_partition_copy());
@@ -43,6 +45,7 @@ pub fn of(parts: Vec<Attachment>, unreadable: Vec<UnreadableTrigger>) -> Vec<Lis
         })
         .collect();
     all.extend(unreadable.into_iter().filter_map(invalid));
+
     all.sort_by_cached_key(|one| {
         (
             one.table.clone(),

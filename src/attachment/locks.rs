@@ -1,7 +1,7 @@
 //! Acquires the table locks of a call that creates, rebuilds or drops a feature.
 //!
-//! Left to itself, each DDL statement of `drop_rollup('posts', 'comment_count')` would lock one more
-//! table, or upgrade a lock. A request that has updated `posts` and is about to insert into
+//! Left to itself, each DDL statement of `drop_rollup('posts', 'comment_count')` would lock one
+//! more table, or upgrade a lock. A request that has updated `posts` and is about to insert into
 //! `comments` would then deadlock with the call. So a call checks ownership, lists every table in
 //! the strongest mode that it will need, and acquires the locks together.
 //!

@@ -1,6 +1,14 @@
-//! Compares the [`stored_rules`] rules with the triggers. A rule is lost where a table of its present or a former name lacks it,
-//! or where it leaves out a column or a source that has the former name of one of its own. A rollup is also lost on its
-//! parent when its child table is dropped.
+//! The health check `rule_lost`, which finds the features that a migration has silently ended.
+//!
+//! A *rule* is one feature on one table, as stored in `community_state.rule` (see
+//! [`stored_rules`]). Take a rollup that counts `likes` in `posts.like_count`. Its table is
+//! `likes`, which has the triggers, and its *partner* is `posts`. The check reports four
+//! situations:
+//!
+//! - `likes` or `posts` was dropped or renamed, and a table of that name now lacks the rollup.
+//! - `likes.post_id` was renamed, and a new `post_id` exists that the rollup does not use.
+//! - `likes` was dropped, so `posts.like_count` is no longer updated.
+//! - A benchmark's source table was renamed, and it does not read the new table of that name.
 
 use super::feature::{DerivedData, Engine, FeatureSpec};
 use super::finding::Finding;
@@ -13,7 +21,6 @@ use crate::pg::catalog::lookup;
 use crate::pg::transaction::rewrite;
 use std::collections::{BTreeMap, HashSet};
 
-/// A rule that a table lacks.
 struct LostRule {
     table: Table,
     sentence: String,
@@ -21,26 +28,28 @@ struct LostRule {
     calls: Vec<String>,
 }
 
-/// A column with the former name of one that a rule uses.
+/// A column that a rule ignores, although it has the previous name of one of the rule's columns.
 struct UncoveredColumn {
     table: Table,
     name: String,
     title_of_rule: String,
 }
 
-/// A table or view with the former name of one that a rule still reads.
+/// A table or view that a benchmark does not read, although it has the previous name of a source.
 struct UnreadSource {
     relation: Table,
-    /// The relation itself, or for a view the table of the rule.
+    /// The table for which the warning is reported: `relation` itself or, if that is a view, the
+    /// table with the benchmark's triggers.
     table: Table,
     sentence: String,
 }
 
-/// The tables that have the names of a remembered rule now.
+/// The existing tables that have a current or previous name of a rule's table or partner, such as
+/// `likes` and `likes_old`.
 struct Namesakes {
     tables: Vec<Table>,
     partners: Vec<Table>,
-    /// The instances of the rule among these tables.
+    /// The rule's feature as read from the triggers of `tables`, once for each table that has it.
     found: Vec<Attachment>,
 }
 
@@ -48,7 +57,8 @@ impl Namesakes {
     fn of(engine: &'static Engine, rule: &StoredRule) -> Namesakes {
         let tables = existing_tables(&rule.key.table, &rule.other_names);
         let oids: Vec<_> = tables.iter().map(|table| table.oid).collect();
-        // A partition has the rule through the copies of its table's triggers.
+        // `store::on` would omit the copied triggers of partitions. They count here, because a
+        // partition that has them has not lost the feature.
         let (attachments, _) = store::group(&[engine], trigger::on(&oids));
         let mut found: Vec<_> = attachments
             .iter()
@@ -59,6 +69,7 @@ impl Namesakes {
             name == rule.key.name
                 && (partner == rule.key.partner || rule.other_partners.contains(&partner))
         });
+
         Namesakes {
             tables,
             partners: existing_tables(&rule.key.partner, &rule.other_partners),
@@ -90,6 +101,7 @@ impl Namesakes {
         let Some(part) = self.found.iter().find(|part| part.rule_key() == rule.key) else {
             return Vec::new();
         };
+
         let mut uncovered = Vec::new();
         for (table, names) in [
             (&rule.key.table, &rule.former_columns),
@@ -118,12 +130,15 @@ impl Namesakes {
             let relation = Table::parse(former)?;
             let sources = part.sources();
             let renamed = Table::parse(now)?.oid;
-            // A view can keep the former name of a table for older clients.
+
+            // After renaming `salaries` to `pay`, a migration may create a view `salaries` over
+            // `pay` for older clients. That view is no replacement, so do not report it.
             let is_alias = lookup::is_table(renamed)
                 && rewrite::relations_of_view(relation.oid).contains(&renamed);
             if is_alias || sources.contains(&relation.oid) || !sources.contains(&renamed) {
                 return None;
             }
+
             Some(UnreadSource {
                 sentence: format!(
                     "the {} {} still reads {now}, so create it, and any view that it reads, for the present {former}",
@@ -148,7 +163,9 @@ fn existing_tables(name: &String, others: &[String]) -> Vec<Table> {
     relations.filter(|one| lookup::is_table(one.oid)).collect()
 }
 
-/// Returns the tables that lack a rule. While its table or its partner is gone, no table does.
+/// Returns a loss for each table that has one of the rule's table names but lacks the feature, or
+/// else for a partner that lacks it. Returns `None` if there is neither, or while no table has a
+/// name of the rule's table or none has a name of its partner.
 fn lost_on_tables(
     engine: &Engine,
     rule: &StoredRule,
@@ -160,6 +177,7 @@ fn lost_on_tables(
     if !rule.key.partner.is_empty() {
         spec.set_partner_table(&new_partner.or(namesakes.partners.first())?.name);
     }
+
     let lost_on = |table: &Table| lost_on_table(engine, table, &*spec, namesakes.found.first());
     let tables_without_feature = namesakes.tables_without_feature();
     if tables_without_feature.is_empty() {
@@ -172,7 +190,8 @@ fn lost_on_tables(
     Some(tables_without_feature.into_iter().map(lost_on).collect())
 }
 
-/// `elsewhere` is the rule where it still is, on tables that were renamed.
+/// Describes the loss of `spec` on `table`. If the feature still exists `elsewhere`, such as on
+/// `likes_old`, the suggested calls remove it there first.
 fn lost_on_table(
     engine: &Engine,
     table: &Table,
@@ -183,6 +202,7 @@ fn lost_on_table(
     if let Some(part) = elsewhere {
         sentence += &format!(", and has stayed as the {}", part.title());
     }
+
     let mut calls = Vec::new();
     let advice = spec.advise_on_loss(table, elsewhere.map(|part| &part.table));
     if let Some(caution) = advice.caution {
@@ -196,6 +216,7 @@ fn lost_on_table(
         }
         _ => sentence += ", so repeat its create call",
     }
+
     LostRule {
         table: table.clone(),
         sentence,
@@ -203,7 +224,8 @@ fn lost_on_table(
     }
 }
 
-/// Returns the parent of a rollup whose child table is gone, unless its column is gone too or has another rollup.
+/// Reports the parent of a rollup whose child table was dropped, unless the rollup's column was
+/// dropped too or has another rollup.
 fn orphaned_rollup_column(
     engine: &Engine,
     rule: &StoredRule,
@@ -227,6 +249,7 @@ fn orphaned_rollup_column(
     {
         return None;
     }
+
     let parent = namesakes.partners.first()?;
     parent.column(name)?;
     let mut spec = (engine.read)(&rule.argument).ok()?;
@@ -254,7 +277,7 @@ fn lost_on_column(column: UncoveredColumn) -> LostRule {
     }
 }
 
-/// Pairs the remembered rules with their engines, in the order of the engines.
+/// Pairs each stored rule with the description of its feature, in the order of `engines`.
 fn with_engines<'a>(
     engines: &[&'static Engine],
     rules: &'a [StoredRule],
@@ -269,7 +292,8 @@ fn with_engines<'a>(
     pairs
 }
 
-/// Returns a warning for each table of the caller that lacks rules. `is_named` accepts the losses that another check reports.
+/// Returns one warning for each table that has lost features, if the current user has its owner's
+/// privileges. Omits the losses for which `is_reported_elsewhere` is true.
 pub fn findings(
     engines: &[&'static Engine],
     is_reported_elsewhere: impl Fn(&Engine, &Table) -> bool,
@@ -296,6 +320,7 @@ pub fn findings(
                     calls: Vec::new(),
                 }),
         );
+
         losses.retain(|lost| lost.table.is_owned_by_caller() && stored_rules::covers(&lost.table));
         losses.retain(|lost| !is_reported_elsewhere(engine, &lost.table));
         for lost in losses {
@@ -305,6 +330,7 @@ pub fn findings(
                 .push(lost);
         }
     }
+
     by_table
         .values()
         .map(|lost| finding(&lost[0].table, lost))
@@ -314,6 +340,7 @@ pub fn findings(
 fn finding(table: &Table, lost: &[LostRule]) -> Finding {
     let sentences: Vec<_> = lost.iter().map(|rule| rule.sentence.clone()).collect();
     let calls: Vec<_> = lost.iter().flat_map(|rule| rule.calls.clone()).collect();
+
     let mut fixes = Vec::new();
     if !calls.is_empty() {
         let condition = "to set the features up here, or move them here, in one transaction";
@@ -326,6 +353,7 @@ fn finding(table: &Table, lost: &[LostRule]) -> Finding {
             "Otherwise make the change that the description asks for.",
         ));
     }
+
     Finding::warning(&table.name, joined(sentences)).with_fixes(fixes)
 }
 
@@ -336,7 +364,8 @@ fn joined(mut texts: Vec<String>) -> String {
     texts.join("; ")
 }
 
-/// Forgets the rules that a table lacks, and returns their number.
+/// Implements `forget_rules()`: deletes the stored rules or previous names because of which
+/// `target` is reported. Returns the number of affected rules.
 pub fn forget(engines: &[&'static Engine], target: &Table) -> i64 {
     let name = target.name.to_string();
     let mut forgotten = 0;
@@ -347,11 +376,13 @@ pub fn forget(engines: &[&'static Engine], target: &Table) -> i64 {
         for column in &columns {
             stored_rules::forget_column(rule, &column.name);
         }
+
         let mut sources = namesakes.unread_sources(rule);
         sources.retain(|source| source.table.oid == target.oid);
         for source in &sources {
             rule.key.forget_source(&source.relation.name);
         }
+
         let uncovered = [
             namesakes.tables_without_feature(),
             namesakes.partners_without_feature(),
@@ -368,7 +399,8 @@ pub fn forget(engines: &[&'static Engine], target: &Table) -> i64 {
     forgotten
 }
 
-/// Remembers the rules that came without a create call: from an earlier release, or from a dump without rows.
+/// Stores a rule for each feature that has triggers but no row in `community_state.rule`, as after
+/// an upgrade from an earlier release or the restore of a schema-only dump.
 pub fn remember_existing(engines: &[&'static Engine]) {
     let known: HashSet<RuleKey> = stored_rules::all()
         .into_iter()
@@ -376,6 +408,7 @@ pub fn remember_existing(engines: &[&'static Engine]) {
         .collect();
     let mut tables = trigger::tables();
     tables.retain(|table| Table::of(*table).is_some_and(|table| stored_rules::covers(&table)));
+
     for part in store::on(engines, &tables)
         .iter()
         .flat_map(Attachment::detachable_parts)

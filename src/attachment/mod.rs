@@ -1,12 +1,17 @@
-//! The code that all features (engines) share. An attachment is one feature configured on one table, such as a rollup.
+//! The code that all features share. An *attachment* is one feature configured on one table, such
+//! as the audit triggers of `posts`. A create call, such as `create_rollup()`, sets a feature up,
+//! and a detach call, such as `drop_rollup()`, removes it.
 //!
-//! An attachment is defined only by its triggers. Their single [`argument`] is a JSON string, whose type implements
-//! [`feature::FeatureSpec`]. Through that trait an engine describes itself once: its triggers, its [`names`], its [`problem`]s, and
-//! the call that detaches it. The [`store`] reads and writes the triggers. Create calls, migrations and `status()` all
-//! [`check`] the same description.
+//! An attachment is defined only by its triggers. Their single [`argument`] is a JSON string, whose
+//! type implements [`feature::FeatureSpec`]. Through that trait a feature describes itself once:
+//! the triggers that it needs, the [`names`] of its tables and columns, and the [`problem`]s that
+//! keep it from working. A create call acquires its [`locks`], has [`check`] validate the
+//! description, and has the [`store`] create the triggers. Migrations and `status()` repeat that
+//! validation.
 //!
-//! Two parts depend on no trigger: [`lost_rules`] finds the [`stored_rules`] rules that a table lacks, and [`daily`] checks read the data.
-//! A health check reports each problem as a [`finding`], with a [`fix`] for it.
+//! Triggers can be dropped or bypassed. So [`stored_rules`] keeps a copy of each definition, from
+//! which [`lost_rules`] finds the features that a table has lost, and [`daily`] checks read the
+//! data. A health check reports each problem as a [`finding`], with a [`fix`] for it.
 
 pub mod argument;
 pub mod cause;

@@ -1,4 +1,5 @@
-//! Marks the create calls of a module's script. They give no advice, because the owner did not write them.
+//! Tracks whether the installer is running a module's SQL script. Calls such as `protect_columns()`
+//! then omit their advisory messages, because the database's owner did not write those calls.
 
 use std::cell::Cell;
 
@@ -6,7 +7,7 @@ backend_state! {
     static IS_RUNNING: Cell<bool> = const { Cell::new(false) };
 }
 
-/// A script runs until this is dropped.
+/// Makes [`is_running`] return true until this guard is dropped. Holds the previous value.
 pub struct RunningScript(bool);
 
 impl RunningScript {

@@ -1,5 +1,14 @@
-//! Resolves the names in a trigger's argument, and replaces them by the present ones. A name that still exists stays. Any
-//! other name follows the object that it had last.
+//! Resolves the table names, column names and expressions in a trigger's argument, and updates them
+//! after a rename. An attachment is one feature configured on one table, such as a rollup, stored
+//! as the JSON argument of its triggers.
+//!
+//! Suppose that a rollup stores the column name `post_id`. Before a migration, [`NameHistory`]
+//! records that column's number. After `RENAME post_id TO old_id`, the name no longer resolves, so
+//! the number yields `old_id`. If the same transaction then adds a new `post_id`, the original name
+//! resolves again, and the rollup uses the new column.
+//!
+//! A *marked* column is one to which a feature only gives a property, such as being immutable.
+//! Unlike a required column, it may be dropped.
 
 use super::table::Table;
 use crate::error::{self, attachment as errors};
@@ -12,7 +21,8 @@ use pgrx::pg_sys::Oid;
 use pgrx::pg_sys::panic::ErrorReport;
 use std::collections::{BTreeMap, HashMap};
 
-/// The objects that the names of one attachment have had in this transaction.
+/// The tables, column numbers and parsed expressions to which one attachment's stored names have
+/// resolved in this transaction.
 #[derive(Clone, Default)]
 pub struct NameHistory {
     tables: HashMap<RelationName, Oid>,
@@ -26,25 +36,27 @@ pub struct UsedObjects {
     pub relations: Vec<Oid>,
     pub columns: Vec<(Oid, i16)>,
     pub expressions: Vec<String>,
-    /// The dropped columns to which the attachment gave a property.
+    /// The marked columns that this transaction has dropped.
     pub dropped: Vec<String>,
-    /// An expression casts an enum to text. This is known only if expressions were parsed.
+    /// An expression casts an enum to text, so renaming a label can change its result. Always false
+    /// after [`NameResolver::listing`], which parses no expressions.
     pub reads_labels: bool,
-    /// The number of names without an object.
+    /// The number of stored names and expressions that could not be resolved.
     pub missing: usize,
 }
 
 pub struct NameResolver<'a> {
-    /// The attachment's table when the argument was written.
+    /// The attachment's table, with the name that it had when the argument was written.
     pub then: &'a Table,
     pub now: &'a Table,
-    /// Parsing an expression briefly locks its tables. If this is false, expressions are only listed.
+    /// Parsing an expression briefly locks its tables. If this is false, expressions are only
+    /// listed.
     parses: bool,
     history: &'a mut NameHistory,
-    /// The create call is running, and has yet to make the engine's own relations.
+    /// The feature is being created, so it is no error that its internal tables are still missing.
     pub is_creating: bool,
     pub uses: UsedObjects,
-    /// An error for each name without an object.
+    /// An error for each stored name or expression that could not be resolved.
     pub errors: Vec<ErrorReport>,
 }
 
@@ -73,8 +85,12 @@ impl<'a> NameResolver<'a> {
         }
     }
 
-    /// Returns the table that a name stands for. A table that was itself renamed keeps its partners: their former names
-    /// belong to the partners of its successor.
+    /// Returns the table that has this name, or else the one that had it earlier in the
+    /// transaction.
+    ///
+    /// The preference is reversed if the attachment's own table was renamed. When `likes` and
+    /// `posts` are both replaced by copies, the rollup on `likes_old` must keep updating
+    /// `posts_old`.
     pub fn optional_table(&mut self, name: &RelationName) -> Option<Table> {
         let known = self.history.tables.get(name).copied().and_then(Table::of);
         let named = name.find_table().and_then(Table::of);
@@ -83,6 +99,7 @@ impl<'a> NameResolver<'a> {
         } else {
             known.or(named)
         }?;
+
         self.history.tables.insert(name.clone(), found.oid);
         self.uses.relations.push(found.oid);
         Some(found)
@@ -96,14 +113,15 @@ impl<'a> NameResolver<'a> {
         found
     }
 
-    /// Follows a table that is written as in SQL.
+    /// Resolves and updates a required table's name, which is qualified and quoted as in SQL.
     pub fn qualified_table(&mut self, name: &mut String) -> Option<Oid> {
         let table = self.table(&RelationName::parse(name)?)?;
         *name = table.name.to_string();
         Some(table.oid)
     }
 
-    /// Follows a table whose schema is left out while it is that of the attachment's table.
+    /// Resolves and updates a required table's name. `schema` is `None` for the schema of the
+    /// attachment's table, both before and after the call.
     pub fn table_in_schema(
         &mut self,
         schema: &mut Option<String>,
@@ -115,7 +133,9 @@ impl<'a> NameResolver<'a> {
         Some(oid)
     }
 
-    /// Notes a relation that an engine made, whose name is fixed.
+    /// Records the use of a feature's internal relation, such as `audit_log_seal`, whose renames
+    /// are not tracked. If it was not `found`, that is an error unless the feature is still being
+    /// created.
     pub fn fixed_relation(&mut self, name: &RelationName, found: Option<Oid>) {
         match found {
             Some(oid) => self.uses.relations.push(oid),
@@ -132,12 +152,13 @@ impl<'a> NameResolver<'a> {
         }
     }
 
-    /// Follows a column that the engine needs in its own table.
+    /// Resolves and updates the name of a required column of the attachment's table.
     pub fn own_column(&mut self, name: &mut String) {
         self.column(Some(self.now.oid), name);
     }
 
-    /// Follows a column that the engine needs. A missing table has been noted already.
+    /// Resolves and updates the name of a required column. Does nothing if `table` is `None`,
+    /// because the missing table has already been reported.
     pub fn column(&mut self, table: Option<Oid>, name: &mut String) {
         let Some(table) = table else { return };
         let Some(present) = self.current_column_names(table, name).pop() else {
@@ -148,7 +169,7 @@ impl<'a> NameResolver<'a> {
         *name = present;
     }
 
-    /// Follows the needed columns that are the keys of a map.
+    /// Resolves and updates the keys of `map`, which are names of required columns.
     pub fn column_keys<V>(&mut self, table: Option<Oid>, map: &mut BTreeMap<String, V>) {
         for (mut name, value) in std::mem::take(map) {
             self.column(table, &mut name);
@@ -156,8 +177,8 @@ impl<'a> NameResolver<'a> {
         }
     }
 
-    /// Follows a list that gives columns a property. A renamed column keeps it, a new column of the same name gets it,
-    /// and a dropped column leaves the others in force.
+    /// Updates a list of marked columns. A renamed column stays in the list under its new name, a
+    /// new column with the old name is listed too, and a dropped column is removed.
     pub fn marked_columns(&mut self, list: &mut Vec<String>) {
         for name in std::mem::take(list) {
             for present in self.current_marked_names(&name) {
@@ -168,7 +189,8 @@ impl<'a> NameResolver<'a> {
         }
     }
 
-    /// As [`NameResolver::marked_columns`], for the keys of a map.
+    /// Updates a map whose keys are marked columns. A renamed column keeps its value, a new column
+    /// with the old name gets a copy, and a dropped column is removed.
     pub fn marked_column_keys<V: Clone>(&mut self, map: &mut BTreeMap<String, V>) {
         for (name, value) in std::mem::take(map) {
             for present in self.current_marked_names(&name) {
@@ -187,15 +209,17 @@ impl<'a> NameResolver<'a> {
         current
     }
 
-    /// Checks whether a column of the attachment's table has this name, or has had it in this transaction.
+    /// Checks whether a column of the attachment's table has this name, or has had it in this
+    /// transaction.
     pub fn has_known(&self, name: &str) -> bool {
         let table = self.now.oid;
         lookup::column_number(table, name).is_some()
             || self.history.columns.contains_key(&(table, name.to_owned()))
     }
 
-    /// Returns the present names of all columns that had this name, the latest last. Returns the name itself if no column
-    /// is known to have had it.
+    /// Returns the current names of the remaining columns that have had `name` in this transaction,
+    /// with its most recent holder last. If no column has had it, records an error and returns
+    /// `name`.
     fn current_column_names(&mut self, table: Oid, name: &str) -> Vec<String> {
         let key = (table, name.to_owned());
         let numbers = self.history.columns.entry(key).or_default();
@@ -203,10 +227,12 @@ impl<'a> NameResolver<'a> {
             numbers.retain(|other| *other != number);
             numbers.push(number);
         }
+
         if numbers.is_empty() {
             self.add_missing_column(table, name);
             return vec![name.to_owned()];
         }
+
         let present = |number: &i16| lookup::column_name(table, *number);
         numbers.iter().filter_map(present).collect()
     }
@@ -221,15 +247,18 @@ impl<'a> NameResolver<'a> {
         self.add_missing(error::undefined_column(&table, column));
     }
 
-    /// Gives an expression over the table the present names of its columns, labels, types, functions and tables.
+    /// Updates an SQL expression over the attachment's table after a column, enum label, type,
+    /// function or table was renamed. Records an error if the expression is no longer valid.
     pub fn expression(&mut self, sql: &mut String) {
         self.uses.expressions.push(sql.clone());
         if !self.parses {
             return;
         }
+
         let table = self.now;
         let known = self.history.expressions.get(sql);
-        // Without the column, `t.count` still parses, as a function of the whole row.
+        // Keep the text if it still parses. But if the column `count` was renamed or dropped,
+        // `t.count` parses as `count(t)`. So a new whole-row reference counts as a failure.
         let reads_row = |expression: &Expression| expression.columns.contains(&0);
         let kept = parse_expression(table, || sql.clone()).and_then(|mut found| {
             if reads_row(&found) && known.is_some_and(|known| !reads_row(known)) {
@@ -238,6 +267,9 @@ impl<'a> NameResolver<'a> {
             found.sql.clone_from(sql);
             Ok(found)
         });
+
+        // If the text no longer parses, print its earlier parse tree, which yields the current
+        // names.
         let renamed = |known: &Expression| {
             parse_expression(table, || known.with_present_names(table.oid)).ok()
         };
@@ -254,7 +286,8 @@ impl<'a> NameResolver<'a> {
     }
 }
 
-/// Parses a stored expression as the table's owner, because constants can run the owner's code. Keeps no lock.
+/// Parses a stored expression as the table's owner, because constants can run the owner's code.
+/// Keeps no lock.
 pub fn parse_expression(table: &Table, sql: impl FnOnce() -> String) -> Result<Expression, String> {
     let resolve = || Expression::resolve(&sql(), &catalog::open(table.oid));
     attempt_unless_locked(|| run_and_roll_back(|| as_owner(table.owner, resolve)))

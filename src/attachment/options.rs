@@ -1,7 +1,8 @@
-//! Stores the options of a relation: named choices of an engine that no create call resets.
+//! Stores the options that `set_option()` sets on a relation, such as `lanes` of an audit log.
 //!
-//! One trigger of the relation holds them in its argument, and does nothing when it fires. So a dump carries them, and a
-//! change invalidates the caches that depend on the relation.
+//! They are the JSON argument of a separate trigger, `community_core_options`, which does nothing
+//! when it fires. So they survive when a feature's triggers are created again, a dump includes
+//! them, and a change invalidates the caches that depend on the relation.
 
 use super::argument;
 use super::table::Table;
@@ -14,18 +15,18 @@ use std::collections::BTreeMap;
 const TRIGGER: &str = "community_core_options";
 const FUNCTION: &str = "stored_options";
 
-/// An option that an engine offers.
 pub struct OptionDefinition {
     pub name: &'static str,
-    /// The valid values, as the end of a sentence.
+    /// Describes the valid values for messages, such as "on or off".
     pub accepts: &'static str,
     pub default: Option<&'static str>,
     pub description: &'static str,
-    /// Checks whether a relation has this option.
+    /// Checks whether the option can be set on a relation, as `lanes` can on an audit log.
     pub applies: fn(Oid) -> bool,
-    /// Returns the value as it is stored, or `None` if it is invalid.
+    /// Converts a user's value to its stored form. Returns `None` if it is invalid.
     pub parse: fn(&str) -> Option<String>,
-    /// Runs as the caller after the stored value of a relation has changed. Gets the former one.
+    /// The hook that runs, as the current user, after `set` has changed a relation's value. Its
+    /// second argument is the previous value.
     pub changed: fn(Oid, Option<&str>),
 }
 
@@ -35,11 +36,13 @@ impl OptionDefinition {
         stored(relation, self.name).or(self.default.map(str::to_owned))
     }
 
-    /// Sets or resets the option of a locked relation of the caller's.
+    /// Sets the option, or resets it if `value` is `None`. The caller must have checked the
+    /// relation's ownership and locked it.
     pub fn set(&self, relation: Oid, value: Option<&str>) {
         let invalid = |value| error::attachment::invalid_option(self.name, value, self.accepts);
         let value =
             value.map(|value| (self.parse)(value).unwrap_or_else(|| error::raise(invalid(value))));
+
         let mut all = read(relation);
         let former = match value.clone() {
             Some(value) => all.insert(self.name.to_owned(), value),
@@ -52,17 +55,20 @@ impl OptionDefinition {
     }
 }
 
-/// Returns the value of an option, if it is set. This reads the catalog, so a trigger keeps the result in its cache.
+/// Returns the value of an option, if it is set. This reads the catalog, so trigger functions
+/// should cache the result.
 pub fn stored(relation: Oid, name: &str) -> Option<String> {
     read(relation).remove(name)
 }
 
-/// Checks whether this is the only option that is set. Resetting it drops the trigger that stores it.
+/// Checks whether this is the only option that is set. Resetting it drops the trigger that stores
+/// it.
 pub fn is_last(relation: Oid, name: &str) -> bool {
     read(relation).keys().eq([name])
 }
 
-/// Stores the value that an option has already, without telling its engine.
+/// Sets or resets an option without validating the value or calling [`OptionDefinition::changed`],
+/// for example to preset `record` before a table is first audited.
 pub fn store_without_hook(relation: Oid, name: &str, value: Option<String>) {
     let mut all = read(relation);
     if all.remove(name) != value {
@@ -73,7 +79,8 @@ pub fn store_without_hook(relation: Oid, name: &str, value: Option<String>) {
     }
 }
 
-/// Resets options without telling their engine, which has left the relation.
+/// Resets options without calling [`OptionDefinition::changed`], after their feature was removed
+/// from the relation.
 pub fn reset_without_hook(relation: Oid, options: &[OptionDefinition]) {
     let mut all = read(relation);
     let count = all.len();
@@ -97,7 +104,7 @@ fn write(relation: Oid, options: &BTreeMap<String, String>) {
     if options.is_empty() {
         return trigger::drop(&name, TRIGGER);
     }
-    // A view cannot have a trigger on TRUNCATE.
+    // Prefer TRUNCATE, which rarely fires. A view cannot have such a trigger, so it gets DELETE.
     let events = if lookup::is_table(relation) {
         "BEFORE TRUNCATE"
     } else {

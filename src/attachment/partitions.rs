@@ -1,5 +1,8 @@
-//! Changes an attachment's triggers after a user's DDL, on its table and on the table's partitions. The user needs no
-//! privilege for it.
+//! Updates, copies, disables and drops an attachment's triggers on its table and on that table's
+//! partitions. An attachment is one feature configured on one table, such as a rollup, stored as
+//! the JSON argument of its triggers.
+//!
+//! The event triggers call this after any role's DDL, so the changes bypass privilege checks.
 
 use super::store::Attachment;
 use super::table::Table;
@@ -11,7 +14,8 @@ use crate::pg::query::{self, Snapshot};
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::pg_sys::Oid;
 
-/// Returns the triggers of a partition that stand for those of the attachment: inherited ones and copied ones.
+/// Returns a partition's versions of the attachment's triggers: the row triggers that PostgreSQL
+/// cloned, and the statement triggers that the extension copied.
 fn counterparts(of: &Attachment, partition: Oid) -> Vec<Trigger> {
     let mut triggers = trigger::on(&[partition]);
     triggers.retain(|one| {
@@ -21,7 +25,8 @@ fn counterparts(of: &Attachment, partition: Oid) -> Vec<Trigger> {
     triggers
 }
 
-/// Stores the attachment's argument in all its triggers.
+/// Stores `attachment.spec` as the argument of its existing triggers, including those on
+/// partitions.
 pub fn write(attachment: &Attachment) {
     for trigger in &attachment.triggers {
         alter::set_trigger_argument(trigger.table, trigger.oid, &attachment.spec.text());
@@ -42,7 +47,8 @@ pub fn write_on(attachment: &Attachment, partition: Oid) {
     }
 }
 
-/// Gives a new partition the statement triggers of its table.
+/// Gives a new partition the owner and the statement triggers of its table, if the feature needs
+/// them.
 pub fn set_up_new(attachment: &Attachment, partition: Oid) {
     transfer_to_table_owner(attachment, partition);
     if attachment.engine.is_copied_to_partitions {
@@ -61,8 +67,10 @@ pub fn set_up_new(attachment: &Attachment, partition: Oid) {
     }
 }
 
-/// Gives a partition of the caller's to its table's owner. Triggers act as their own table's owner, so a superuser's
-/// partition would run the application's code as a superuser.
+/// Transfers a partition to its table's owner, if the feature's triggers act as the owner of the
+/// table that they are on. A partition that a superuser created would otherwise run the
+/// application's code as a superuser. Does nothing unless the current user has the privileges of
+/// the partition's owner.
 pub fn transfer_to_table_owner(attachment: &Attachment, partition: Oid) {
     let table = &attachment.table;
     let is_callers =
@@ -77,7 +85,8 @@ pub fn transfer_to_table_owner(attachment: &Attachment, partition: Oid) {
     }
 }
 
-/// Checks whether a table that the statement attached or detached has no rows. A dropped one may have had some.
+/// Checks whether a table has no rows. Returns false if it was dropped or cannot be read, because
+/// it may have had some.
 pub fn is_empty(partition: Oid) -> bool {
     Table::of(partition).is_some_and(|table| {
         let any = format!("SELECT true FROM {} LIMIT 1", table.name);
@@ -86,7 +95,8 @@ pub fn is_empty(partition: Oid) -> bool {
     })
 }
 
-/// Drops the copies on a table that is a partition no longer.
+/// Drops the statement triggers that were copied to a partition, for example after DETACH
+/// PARTITION. PostgreSQL drops the cloned row triggers itself.
 pub fn drop_copies(attachment: &Attachment, partition: Oid) {
     for trigger in counterparts(attachment, partition) {
         if !trigger.is_inherited {
@@ -95,7 +105,6 @@ pub fn drop_copies(attachment: &Attachment, partition: Oid) {
     }
 }
 
-/// Drops all triggers of an attachment.
 pub fn drop_triggers(attachment: &Attachment) {
     for partition in lookup::partitions(attachment.table.oid) {
         drop_copies(attachment, partition);
@@ -105,7 +114,6 @@ pub fn drop_triggers(attachment: &Attachment) {
     }
 }
 
-/// Disables all triggers of an attachment.
 pub fn disable(attachment: &Attachment) {
     let partitions = lookup::partitions(attachment.table.oid).into_iter();
     let copies: Vec<_> = partitions

@@ -1,4 +1,8 @@
-//! Collects the reasons why an attachment cannot work, and has the checks that several engines share.
+//! Collects the reasons why a feature cannot work on a table, and has the checks that several
+//! features share. Each `expect_…` method adds a problem if its condition does not hold.
+//!
+//! The checks run in a create call such as `create_rollup()`, at the commit of a migration, and in
+//! `status()`. A problem's [`ProblemLevel`] decides whether the first two fail.
 
 use super::cause::{Cause, TriggerName};
 use super::table::{Table, TableColumn};
@@ -14,13 +18,15 @@ use pgrx::pg_sys::panic::ErrorReport;
 use std::collections::BTreeSet;
 
 pub enum ProblemLevel {
-    /// Refuses a migration, and the create call with this error.
+    /// The create call raises this error, and a migration that causes the problem is rejected.
     Refuses(Box<ErrorReport>),
-    /// Refuses a migration. An earlier release accepted the create call, which therefore only warns.
+    /// A migration that causes the problem is rejected. The create call only warns, because an
+    /// earlier release accepted it.
     RefusesMigration,
-    /// A trigger or CHECK is missing or disabled. Bulk loads and restores do that, so it refuses nothing.
+    /// Something is missing or disabled, such as a trigger or CHECK. Bulk loads and restores cause
+    /// that temporarily, so it is reported without rejecting them. The create call ignores it.
     MissingOrDisabled,
-    /// Refuses nothing. The create call warns.
+    /// The create call warns, and migrations succeed.
     Warns,
 }
 
@@ -38,14 +44,16 @@ impl Problem {
     }
 }
 
-/// The problems of one attachment. Its methods take no locks.
+/// The problems of one feature whose triggers are on `table`. The methods lock no application
+/// table.
 pub struct ProblemCollector<'a> {
     pub table: &'a Table,
-    /// An index that is about to be dropped.
+    /// An index that DROP INDEX CONCURRENTLY is about to drop. It does not count as a unique key.
     pub without_index: Option<Oid>,
-    /// Searching for warnings is slow, and a migration does not need them.
+    /// If false, the slow searches for mere warnings are skipped. A migration does not need them.
     pub wants_warnings: bool,
-    /// A create call also warns of what only might go wrong.
+    /// True in a create call, which also warns of risks that `status()` omits, such as an
+    /// application's trigger that only might depend on the search path.
     pub is_creating: bool,
     pub problems: Vec<Problem>,
 }
@@ -56,7 +64,8 @@ SELECT has_any_column_privilege($2, oid, 'INSERT') AND has_schema_privilege($2, 
             OR EXISTS (SELECT FROM pg_policy WHERE polrelid = $1 AND polcmd IN ('a', '*')))
 FROM pg_class WHERE oid = $1";
 
-/// Any value can be assigned to a string. Arrays pass, because `pg_cast` does not list them.
+/// Returns a row if type $1 can be assigned to a column of type $2. Any type can be assigned to a
+/// string. Two array types always pass, because `pg_cast` does not list their casts.
 const HAS_ASSIGNMENT_CAST: &str = "
 SELECT true FROM pg_type s, pg_type t WHERE (s.oid, t.oid) = ($1, $2)
  AND (s.oid = t.oid OR t.typcategory = 'S' OR (s.typcategory, t.typcategory) = ('A', 'A')
@@ -83,7 +92,8 @@ impl ProblemCollector<'_> {
         table.unique_keys(self.without_index).contains(&key)
     }
 
-    /// Checks that another table has an enabled trigger that the engine needs there.
+    /// Expects that `other` has the enabled trigger `name`, as an audited table needs
+    /// `audit_append` on its log.
     pub fn expect_trigger(&mut self, other: &Table, name: &str) {
         let triggers = trigger::on(&[other.oid]);
         let found = triggers.iter().find(|trigger| trigger.name == name);
@@ -108,7 +118,8 @@ impl ProblemCollector<'_> {
         self.add(cause(trigger), ProblemLevel::MissingOrDisabled);
     }
 
-    /// Checks that statements on another table cannot write this one past its statement triggers.
+    /// Expects that the table is no partition or inheritance child. A statement on its parent would
+    /// write its rows without firing its statement triggers.
     pub fn expect_no_parent_table(&mut self) {
         if self.table.has_parent_table() {
             let name = &self.table.name;
@@ -126,7 +137,7 @@ impl ProblemCollector<'_> {
         }
     }
 
-    /// Checks that the table's owner may insert into another table.
+    /// Expects that the owner of the feature's table may insert into `other`.
     pub fn expect_insert_privilege(&mut self, other: &Table) {
         if Snapshot::Latest
             .run(|| query::values::<bool>(MAY_INSERT, &[other.oid.into(), self.table.owner.into()]))
@@ -137,7 +148,8 @@ impl ProblemCollector<'_> {
         }
     }
 
-    /// Checks that the engine can insert a row with these columns alone.
+    /// Expects that `columns` exist in `table` and are not generated, and that an INSERT needs no
+    /// others.
     pub fn expect_insertable(&mut self, table: &Table, columns: &[&str]) {
         let name = table.name.to_string();
         for column in columns {
@@ -149,7 +161,7 @@ impl ProblemCollector<'_> {
         self.expect_no_other_required_columns(table, columns);
     }
 
-    /// Checks that an INSERT needs a value for no other column than these.
+    /// Expects that an INSERT into `table` may omit every column that is not in `columns`.
     pub fn expect_no_other_required_columns(&mut self, table: &Table, columns: &[&str]) {
         let name = &table.name;
         for column in table.required_columns() {
@@ -160,14 +172,15 @@ impl ProblemCollector<'_> {
         }
     }
 
-    /// Checks that the engine can write the column.
+    /// Expects that the column is not generated, because the feature must write it.
     pub fn expect_assignable(&mut self, column: &TableColumn) {
         if column.is_generated {
             self.refuse(errors::generated(&column.name, &column.table));
         }
     }
 
-    /// Checks that triggers see the values of these columns of the attachment's table.
+    /// Expects that no column for which `is_read` is true is a virtual generated column, whose
+    /// value triggers cannot see.
     pub fn expect_stored_columns(&mut self, is_read: impl Fn(&str, i16) -> bool) {
         for name in self.table.virtual_columns() {
             let number = lookup::column_number(self.table.oid, &name);
@@ -177,7 +190,8 @@ impl ProblemCollector<'_> {
         }
     }
 
-    /// Warns of the application's triggers that may fail under the [`TriggerPath`] of a statement.
+    /// Warns of the application's triggers that may fail when the feature's write fires them,
+    /// because they depend on a schema that is not in the search path that `derive` returns.
     pub fn writes_under(&mut self, derive: impl FnOnce() -> TriggerPath) {
         if self.wants_warnings {
             let path = derive();
@@ -192,13 +206,15 @@ impl ProblemCollector<'_> {
         }
     }
 
-    /// As [`ProblemCollector::writes_under`], for a statement that writes one table.
+    /// Warns of the application's triggers that have no `SET search_path`, and may therefore fail
+    /// when the feature performs `write` on `table`.
     pub fn warn_of_unpinned_triggers(&mut self, table: &Table, write: TableWrite) {
         let owner = self.table.owner;
         self.writes_under(|| TriggerPath::derive(owner, &[(table.oid, write)]));
     }
 
-    /// As [`ProblemCollector::warn_of_unpinned_triggers`], for a log, whose triggers always run under `pg_catalog, pg_temp`.
+    /// Warns of the application's triggers on a log that may fail because logs are always written
+    /// with `search_path = pg_catalog, pg_temp`.
     pub fn writes_log(&mut self, table: &Table, write: TableWrite) {
         if self.wants_warnings {
             let found = if self.is_creating {
@@ -219,7 +235,7 @@ pub fn accepts_type(column: &TableColumn, type_oid: Oid) -> bool {
     Snapshot::Latest.run(|| query::is_true(HAS_ASSIGNMENT_CAST, &types))
 }
 
-/// Checks whether an index can compare the values of both columns.
+/// Checks whether the types of the two columns have an equality operator that an index can use.
 pub fn are_comparable(a: &TableColumn, b: &TableColumn) -> bool {
     operators::equal(a.base_type, b.base_type).is_some()
 }

@@ -1,5 +1,9 @@
-//! Looks for columns that may be secrets, for the engines that copy whole rows. A create call accepts those that exist,
-//! and a later one is a reported problem until the call is repeated.
+//! Finds *suspects*: columns such as `api_token` that may contain secrets. Auditing and the
+//! personal data export copy whole rows, and would copy those values too.
+//!
+//! A call such as `audit_changes()` *accepts* the suspects that it does not exclude, by listing
+//! them in the trigger argument. If a migration adds another suspect, `status()` reports it until
+//! the call is repeated.
 
 use super::cause::{Cause, ExposedSecret};
 use super::feature::Engine;
@@ -19,10 +23,12 @@ use crate::text::secret::{
 };
 use pgrx::pg_sys::{BYTEAOID, LOCKMODE, Oid, ShareRowExclusiveLock};
 
-/// The lists of names that a search uses.
+/// Selects the lists of column names, in `text/secret.rs`, that count as secrets.
 #[derive(Clone, Copy, PartialEq)]
 pub enum NameLists {
-    /// Those of release 0.6.0. Older attachments have accepted no other name, so any other is only a warning in `status()`.
+    /// Only the lists of release 0.6.0. A table that was configured by that release cannot have
+    /// accepted a column that only the later lists match, so `status()` reports such a column as a
+    /// warning and not as an error.
     First,
     All,
 }
@@ -40,7 +46,8 @@ fn named_like_secrets(columns: &[columns::Column], lists: NameLists) -> Vec<Stri
     secrets.map(|column| column.name.clone()).collect()
 }
 
-/// Returns the columns outside `excluded` that are named like secrets, or that copy a secret or an excluded column.
+/// Returns the columns outside `excluded` that are named like secrets, or that copy a secret or an
+/// excluded column.
 pub fn suspects(table: Oid, excluded: &[String]) -> Vec<String> {
     suspects_by(NameLists::All, table, excluded)
 }
@@ -48,9 +55,10 @@ pub fn suspects(table: Oid, excluded: &[String]) -> Vec<String> {
 pub fn suspects_by(lists: NameLists, table: Oid, excluded: &[String]) -> Vec<String> {
     let mut columns = columns::all(table);
     let named = named_like_secrets(&columns, lists);
-    // A flag or a time is no secret, whatever its name.
+    // Ignore booleans (type category B) and dates and times (D), whatever their names.
     columns.retain(|column| !b"BD".contains(&PgType::of(column.type_oid).category));
-    // A table such as api_keys says what its column `key` holds.
+
+    // A column named just `key` is a suspect if its table has a name like `api_keys`.
     let is_secret_key = |name: &str| {
         name == "key" && Table::of(table).is_some_and(|table| looks_secret(&table.name.relation))
     };
@@ -63,6 +71,7 @@ pub fn suspects_by(lists: NameLists, table: Oid, excluded: &[String]) -> Vec<Str
                 .any(|source| excluded.contains(source) || named.contains(source))
             || excluded.iter().any(|source| looks_like_copy(name, source))
     };
+
     let names = columns
         .into_iter()
         .filter(is_suspect)
@@ -70,7 +79,8 @@ pub fn suspects_by(lists: NameLists, table: Oid, excluded: &[String]) -> Vec<Str
     names.filter(|name| !excluded.contains(name)).collect()
 }
 
-/// Checks whether the table's name or its primary key suggests that its rows are secrets as a whole.
+/// Checks whether the table's name or its primary key suggests that its rows are secrets as a
+/// whole.
 pub fn table_looks_secret(table: &Table) -> bool {
     let named = named_like_secrets(&columns::all(table.oid), NameLists::All);
     is_name_of_secret_table(&table.name.relation)
@@ -80,7 +90,8 @@ pub fn table_looks_secret(table: &Table) -> bool {
             .any(|column| named.contains(column))
 }
 
-/// Returns those of the suspects that an argument has to accept. The arguments on a module's table are the module's.
+/// Returns the suspects to list as accepted in a trigger argument: all of them, or none on a
+/// module's table, whose trigger arguments must stay as the module defines them.
 pub fn to_accept(table: &Table, mut suspects: Vec<String>) -> Vec<String> {
     if !suspects.is_empty() && module_tables::has(&table.name) {
         suspects.clear();
@@ -88,7 +99,8 @@ pub fn to_accept(table: &Table, mut suspects: Vec<String>) -> Vec<String> {
     suspects
 }
 
-/// Has the caller's attachments accept the columns that exist. It is for the upgrade from a release that stored none.
+/// Accepts the current suspects of all tables whose owner's privileges the current user has. This
+/// is for the upgrade from a release before 0.5.0, which stored no such lists.
 pub fn accept_existing(engines: &[&'static Engine]) {
     with_secrets_accepted(engines)
         .iter()
@@ -106,7 +118,8 @@ pub fn locks(engines: &[&'static Engine]) -> Vec<(Oid, LOCKMODE)> {
         .collect()
 }
 
-/// Returns the caller's attachments that have columns to accept, each with its new argument.
+/// Returns the features whose trigger argument [`accept_existing`] must change, each with its new
+/// argument.
 fn with_secrets_accepted(engines: &[&'static Engine]) -> Vec<store::Attachment> {
     let mut all = store::on(engines, &trigger::tables());
     all.retain_mut(|one| {
@@ -117,7 +130,8 @@ fn with_secrets_accepted(engines: &[&'static Engine]) -> Vec<store::Attachment> 
     all
 }
 
-/// Follows the accepted columns through a migration. A dropped one leaves the list.
+/// Updates the names in `accepted` after a migration. A dropped column is removed, without the
+/// notice that `names.uses.dropped` would cause at the commit.
 pub fn follow(names: &mut NameResolver, accepted: &mut Vec<String>) {
     let dropped = names.uses.dropped.clone();
     accepted.retain(|name| names.has_known(name));
@@ -125,7 +139,8 @@ pub fn follow(names: &mut NameResolver, accepted: &mut Vec<String>) {
     names.uses.dropped = dropped;
 }
 
-/// Returns the suspects that are not accepted. Before the upgrade has accepted the existing ones, none counts.
+/// Returns the suspects that are not in `accepted`. Returns none for a module's table, and none
+/// until the upgrade to 0.5.0 has accepted the existing ones and created `community_state.erasure`.
 pub fn unaccepted(table: &Table, mut suspects: Vec<String>, accepted: &[String]) -> Vec<String> {
     suspects.retain(|name| !accepted.contains(name) && crate::state::has_table("erasure"));
     to_accept(table, suspects)
@@ -138,7 +153,8 @@ fn describe(table: &Table, column: &str, target: &str) -> String {
     )
 }
 
-/// Notes the columns that `unaccepted` finds as problems that refuse nothing.
+/// Adds a problem for each column that `unaccepted` returns, if `check` wants warnings. These
+/// problems are only reported, and reject no migration.
 pub fn report(
     check: &mut ProblemCollector,
     target: &'static str,

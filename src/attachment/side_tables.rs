@@ -1,5 +1,10 @@
-//! Lists the side tables that triggers name: `{"side_tables": ["choices_mutual"], …}`. A dump carries the trigger but
-//! not the dependency that [`side_table::bind`] makes, so this list finds the side tables that have to be bound again.
+//! Lists side tables, and chooses the schema for new ones. A side table is a feature's internal
+//! table, such as `audit_log_seal` for `audit_log`.
+//!
+//! [`side_table::bind`] protects a side table from DROP with a dependency on its main table. A dump
+//! omits that dependency, but includes the trigger argument
+//! `{"side_tables": ["audit_log_seal"], …}`. So the arguments show which side tables must be bound
+//! again after a restore.
 
 use super::feature::FeatureSpec;
 use super::table::Table;
@@ -12,13 +17,14 @@ use crate::{error, settings};
 use pgrx::PgLogLevel;
 use serde::Deserialize;
 
-/// A side table as a trigger of its table names it.
+/// A side table that a trigger argument of `table` lists. `found` is `None` if it is missing.
 pub struct ListedSideTable {
     pub table: Table,
     /// Qualified and quoted as in SQL.
     pub name: String,
     pub found: Option<SideTable>,
-    /// It lies in another schema, and needs no binding.
+    /// The side table is in a separate schema. It is then never bound, because dropping that schema
+    /// with CASCADE would drop the main table too.
     pub is_in_side_schema: bool,
 }
 
@@ -29,25 +35,28 @@ struct Spec {
     side_schema: Option<String>,
 }
 
-/// Returns the side tables of all tables that the current user owns, ordered by table.
+/// Returns the side tables of all tables whose owner's privileges the current user has, ordered by
+/// the main table's name.
 pub fn all() -> Vec<ListedSideTable> {
     let mut all = Vec::<ListedSideTable>::new();
     let mut triggers = trigger::on(&trigger::tables());
     triggers.dedup_by(|one, other| (one.table, &one.argument) == (other.table, &other.argument));
     for trigger in triggers {
-        // Triggers with other arguments name no side tables.
+        // Skip the triggers whose argument has no key `side_tables`.
         let Ok(spec) = serde_json::from_str::<Spec>(&trigger.argument) else {
             continue;
         };
         let Some(table) = Table::of(trigger.table) else {
             continue;
         };
-        // Triggers on a side table have the argument of its table.
+        // A side table's own triggers have the main table's argument. Skip them, or the side table
+        // would be listed as its own main table.
         if spec.side_tables.contains(&table.name.relation)
             || !catalog::has_privileges_of(catalog::current_user(), table.owner)
         {
             continue;
         }
+
         for side in spec.side_tables {
             let place = table.name_in_schema(&spec.side_schema, &side);
             let name = place.to_string();
@@ -71,6 +80,7 @@ pub fn all() -> Vec<ListedSideTable> {
             }
         }
     }
+
     all.sort_by_cached_key(|one| {
         (
             one.table.name.schema.clone(),
@@ -80,8 +90,9 @@ pub fn all() -> Vec<ListedSideTable> {
     all
 }
 
-/// Returns the schema for a new relation of an engine: that of `community_core.side_schema`, or else the table's. Creates a
-/// missing schema for the table's owner, with the current user's rights.
+/// Returns the schema for a feature's new relation: the setting `community_core.side_schema`, or
+/// else the table's schema. A missing schema is created with the current user's privileges, and
+/// belongs to the table's owner.
 pub fn schema_for(table: &Table) -> String {
     settings::warn_of_misspelled();
     let Some(schema) = settings::side_schema() else {
@@ -92,6 +103,7 @@ pub fn schema_for(table: &Table) -> String {
     if is_reserved || schema.starts_with("pg_") {
         error::raise(error::attachment::reserved_side_schema(&schema));
     }
+
     let create = "SELECT format('CREATE SCHEMA %I AUTHORIZATION %s', $1, $2::regrole)
                   WHERE NOT EXISTS (SELECT FROM pg_namespace WHERE nspname = $1::name)";
     for statement in Snapshot::Latest
@@ -102,9 +114,12 @@ pub fn schema_for(table: &Table) -> String {
     schema
 }
 
-/// As [`schema_for`], for the default log of an engine. Warns if the other tables of the schema have theirs elsewhere.
+/// Returns the schema for a default log named `log`: `community_core.side_schema`, or else the
+/// table's schema. Warns if another table of the table's schema already uses a log of that name in
+/// a third schema.
 pub fn schema_for_log<K: FeatureSpec>(table: &Table, log: &str) -> String {
     let schema = schema_for(table);
+
     let mut neighbours = lookup::members_of(&table.name.schema, "pg_class");
     neighbours.retain(|other| *other != table.oid);
     let used = store::on(&[K::engine()], &neighbours)
@@ -114,6 +129,7 @@ pub fn schema_for_log<K: FeatureSpec>(table: &Table, log: &str) -> String {
         .filter_map(RelationName::of)
         .filter(|name| name.relation == log)
         .collect();
+
     if let Some(other) = logs
         .iter()
         .find(|name| ![&schema, &table.name.schema].contains(&&name.schema))

@@ -1,4 +1,11 @@
-//! Reads attachments from their triggers, and writes them. Engines use [`read`], [`write`] and [`remove`].
+//! Reads attachments from their triggers, and creates and drops those triggers. Features mostly use
+//! [`read`], [`write`] and [`remove`].
+//!
+//! An attachment is one feature configured on one table, such as a rollup, stored as the JSON
+//! argument of its triggers. All rollups of a child table share one attachment, and each is a
+//! *part* of it. Other features have a single part. The triggers of a partitioned table can have
+//! *copies* on its partitions: PostgreSQL clones row triggers, and this file copies statement
+//! triggers.
 
 use super::feature::{Engine, FeatureSpec};
 use super::names::{NameHistory, NameResolver, UsedObjects};
@@ -11,7 +18,7 @@ use crate::pg::transaction::rewrite;
 use pgrx::pg_sys::Oid;
 use std::any::Any;
 
-/// The triggers of a table that share an engine and an argument.
+/// The triggers of one table that belong to the same feature and have the same argument.
 #[derive(Clone)]
 pub struct Attachment {
     pub table: Table,
@@ -21,14 +28,15 @@ pub struct Attachment {
     pub triggers: Vec<Trigger>,
 }
 
-/// A trigger whose argument is not of its engine's type.
+/// A trigger of the extension whose argument cannot be parsed.
 pub struct UnreadableTrigger {
     pub engine: &'static Engine,
     pub trigger: Trigger,
     pub reason: String,
 }
 
-/// Groups the triggers of these engines. `triggers` are ordered by table.
+/// Groups triggers into attachments, and ignores those of features that are not in `engines`.
+/// `triggers` must be ordered by table.
 pub fn group(
     engines: &[&'static Engine],
     triggers: Vec<Trigger>,
@@ -36,7 +44,8 @@ pub fn group(
     let mut all = Vec::<Attachment>::new();
     let mut unreadable = Vec::new();
     for trigger in triggers {
-        // Most attachments have several triggers in a row, so their argument is parsed once.
+        // Consecutive triggers often have the same function and argument. Add such a trigger to the
+        // previous attachment without parsing the argument again.
         if let Some(last) = all.last_mut()
             && !last.engine.allows_several_per_table
             && let first = &last.triggers[0]
@@ -46,6 +55,7 @@ pub fn group(
             last.triggers.push(trigger);
             continue;
         }
+
         let calls = |engine: &&&Engine| engine.functions.contains(&trigger.function.as_str());
         let Some(&engine) = engines.iter().find(calls) else {
             continue;
@@ -66,6 +76,7 @@ pub fn group(
             }
         };
         spec.read_trigger_name(&trigger.name);
+
         let same = all
             .iter_mut()
             .rev()
@@ -84,39 +95,41 @@ pub fn group(
             }),
         }
     }
+
     (all, unreadable)
 }
 
-/// Returns the attachments of distinct tables, without the copies on partitions.
+/// Returns the tables' attachments, without the copies on partitions. `tables` must have no
+/// duplicates.
 pub fn on(engines: &[&'static Engine], tables: &[Oid]) -> Vec<Attachment> {
     let mut all = group(engines, trigger::on(tables)).0;
     all.retain(|one| !one.is_partition_copy());
     all
 }
 
-/// Returns the attachments of one kind on a table, or the copies if it is a partition.
+/// Returns a table's attachments of feature `K`. For a partition, these include the copies.
 pub fn attachments<K: FeatureSpec>(table: Oid) -> Vec<Attachment> {
     group(&[K::engine()], trigger::on(&[table])).0
 }
 
-/// Returns the argument of a kind that a table has at most once.
+/// Returns the parsed argument of feature `K`, which must be one that a table has at most once.
 pub fn read<K: FeatureSpec + Clone>(table: Oid) -> Option<K> {
     attachments::<K>(table).first()?.typed().cloned()
 }
 
-/// Checks whether a table has an attachment of this kind.
 pub fn has<K: FeatureSpec>(table: Oid) -> bool {
     !attachments::<K>(table).is_empty()
 }
 
-/// Returns all attachments of one kind in the database, without the copies on partitions.
+/// Returns all attachments of feature `K` in the database, without the copies on partitions.
 pub fn all<K: FeatureSpec>() -> Vec<Attachment> {
     let tables = trigger::tables_calling(K::engine().functions);
     on(&[K::engine()], &tables)
 }
 
-/// Gives a table and its partitions the triggers of `spec`, in place of those that it had for the same purpose. Runs
-/// with the current user's rights.
+/// Creates the triggers of `spec` on a table and its partitions, with the current user's
+/// privileges. They replace the feature's earlier triggers. If a table can have several attachments
+/// of the feature, such as retention policies, only the one with the same label is replaced.
 pub fn write<K: FeatureSpec>(table: Oid, spec: &K) {
     write_triggers(K::engine(), table, spec);
 }
@@ -125,10 +138,12 @@ fn write_triggers(engine: &'static Engine, table: Oid, spec: &dyn FeatureSpec) {
     let table = Table::existing(table);
     let definitions = spec.triggers();
     update_stored_rules(engine, &table, spec);
+
     drop_triggers(engine, &table, spec, &definitions);
     for definition in &definitions {
         definition.create(&table.name, &spec.text());
     }
+
     for partition in partitions_with_copies(engine, &table) {
         let mut copy = spec.boxed();
         copy.adapt_to_partition(&table, &partition.name);
@@ -138,11 +153,13 @@ fn write_triggers(engine: &'static Engine, table: Oid, spec: &dyn FeatureSpec) {
     }
 }
 
-/// Remembers the parts of `spec`, and forgets those that it is about to replace.
+/// Stores each part of `spec` in `community_state.rule`, and deletes the rows of the replaced
+/// attachment's other parts. This reads the old triggers, so it must run before they change.
 fn update_stored_rules(engine: &'static Engine, table: &Table, spec: &dyn FeatureSpec) {
     if !stored_rules::covers(table) {
         return;
     }
+
     let mut replaced = rules_replaced_by(engine, table, spec);
     for part in spec
         .detachable_parts()
@@ -167,8 +184,9 @@ fn rules_replaced_by(
     parts.map(|part| part.rule_key()).collect()
 }
 
-/// Drops the triggers that a table of the caller's has for the purpose of `spec`. The engine's options go with its last
-/// attachment.
+/// Drops the triggers that [`write`] would replace with `spec`, and their rows in
+/// `community_state.rule`. Resets the feature's options if that was its last attachment on the
+/// table. Raises an error unless the current user has the privileges of the table's owner.
 pub fn remove<K: FeatureSpec>(table: Oid, spec: &K) {
     catalog::require_own_table(table);
     let target = Table::existing(table);
@@ -177,13 +195,14 @@ pub fn remove<K: FeatureSpec>(table: Oid, spec: &K) {
     if detached.is_empty() {
         stored_rules::forget(&target, spec);
     }
+
     drop_triggers(K::engine(), &target, spec, &[]);
     if !K::engine().options.is_empty() && !has::<K>(table) {
         options::reset_without_hook(table, K::engine().options);
     }
 }
 
-/// As [`remove`], for a kind that a table has at most once. Returns the argument if the table had one.
+/// Removes feature `K`, which a table has at most once. Returns its argument if the table had it.
 pub fn take<K: FeatureSpec + Clone + Default>(table: Oid) -> Option<K> {
     let found = read::<K>(table);
     remove(table, &K::default());
@@ -201,8 +220,8 @@ fn partitions_with_copies(engine: &'static Engine, table: &Table) -> Vec<Table> 
     }
 }
 
-/// Returns the table and those of its partitions from which [`write`] or [`remove`] would drop a
-/// trigger, if only the triggers `kept` are to remain.
+/// Returns the tables, among `table` and its partitions, from which [`write`] or [`remove`] would
+/// drop a trigger if only the triggers `kept` are to remain.
 pub(super) fn tables_losing_triggers<K: FeatureSpec>(
     table: Oid,
     spec: &K,
@@ -229,6 +248,7 @@ fn drop_triggers(
     }
 }
 
+/// Returns the existing triggers of the attachment that `spec` replaces, except those in `kept`.
 fn obsolete_triggers(
     engine: &'static Engine,
     table: &Table,
@@ -239,6 +259,7 @@ fn obsolete_triggers(
     let mut obsolete = Vec::new();
     let label = spec.label(table);
     let names = spec.triggers();
+
     for place in [table]
         .into_iter()
         .chain(&partitions_with_copies(engine, table))
@@ -252,7 +273,7 @@ fn obsolete_triggers(
             .filter(|one| !engine.allows_several_per_table || is_named(one));
         let triggers = found.into_iter().flat_map(|one| one.triggers);
         for trigger in triggers.chain(unreadable.map(|one| one.trigger)) {
-            // A partition's inherited triggers go with those of its table.
+            // Skip a partition's cloned triggers, which PostgreSQL drops with the original.
             if is_obsolete(&trigger) && (place.oid == table.oid || !trigger.is_inherited) {
                 obsolete.push(trigger);
             }
@@ -262,7 +283,7 @@ fn obsolete_triggers(
 }
 
 impl Attachment {
-    /// Identifies the attachment while its oldest trigger exists.
+    /// Returns the lowest OID of the triggers, which identifies the attachment across renames.
     pub fn id(&self) -> u32 {
         let oids = self.triggers.iter().map(|trigger| trigger.oid.to_u32());
         oids.min().unwrap_or_default()
@@ -272,7 +293,7 @@ impl Attachment {
         (&*self.spec as &dyn Any).downcast_ref()
     }
 
-    /// Checks whether the triggers belong to an attachment of a partitioned table above.
+    /// Checks whether the triggers are a partition's copies of those of its partitioned table.
     pub fn is_partition_copy(&self) -> bool {
         let is_copy = |one: &Trigger| {
             one.is_inherited || self.engine.is_copied_to_partitions && one.has_twin_above
@@ -285,7 +306,8 @@ impl Attachment {
             && (!engine.allows_several_per_table || self.label() == spec.label(&self.table))
     }
 
-    /// Returns the attachment as it is now, unless it was detached or dropped.
+    /// Reads the attachment from the catalog again. Returns `None` if all its triggers were
+    /// dropped.
     pub fn reload(&self) -> Option<Attachment> {
         let is_known = |now: &Trigger| self.triggers.iter().any(|then| then.oid == now.oid);
         on(&[self.engine], &[self.table.oid])
@@ -293,7 +315,8 @@ impl Attachment {
             .find(|now| now.triggers.iter().any(is_known))
     }
 
-    /// Splits the attachment into the parts that one detach call each removes.
+    /// Returns one attachment for each part, all with the same triggers. The triggers on a rollup's
+    /// parent table have no parts, because the rollups are listed with their child tables.
     pub fn detachable_parts(&self) -> Vec<Attachment> {
         let part = |spec| Attachment {
             spec,
@@ -302,7 +325,8 @@ impl Attachment {
         self.spec.detachable_parts().into_iter().map(part).collect()
     }
 
-    /// Returns the objects that the attachment names outside its expressions. Takes no lock.
+    /// Returns the tables and columns that the argument references. Expressions are listed but not
+    /// parsed, so their columns are omitted and no lock is acquired.
     pub fn used_objects(&self) -> UsedObjects {
         let history = &mut NameHistory::default();
         let mut names = NameResolver::listing(&self.table, history);
@@ -310,7 +334,8 @@ impl Attachment {
         names.uses
     }
 
-    /// Returns the argument with the names that its objects have in `now`, and those objects.
+    /// Returns a copy of the argument in which renamed objects have their current names, and the
+    /// objects that it references. `now` is the attachment's table in its current state.
     pub fn follow(
         &self,
         now: &Table,
@@ -322,7 +347,9 @@ impl Attachment {
         (spec, names.uses)
     }
 
-    /// Checks whether the attachment uses a column: by name, in an expression, or through its view.
+    /// Checks whether the attachment requires a column: by name, in an expression, or through a
+    /// benchmark's source view. A column that only has a property, such as being immutable, does
+    /// not count.
     pub fn uses_column(&self, table: Oid, number: i16) -> bool {
         let (_, uses) = self.follow(&self.table, &mut NameHistory::default());
         let view = self.spec.source_view(&self.table);
@@ -331,13 +358,14 @@ impl Attachment {
             || read.any(|column| column.relation == table && column.number == number)
     }
 
-    /// Returns the tables and views that the attachment reads through its view.
+    /// Returns a benchmark's view `<name>_source` and the relations that it reads, even through
+    /// other views. The result is empty for other features.
     pub fn sources(&self) -> Vec<Oid> {
         let view = self.spec.source_view(&self.table);
         view.map(rewrite::relations_of_view).unwrap_or_default()
     }
 
-    /// Returns the number of names without an object.
+    /// Returns the number of names and expressions in the argument that no longer resolve.
     pub fn missing(&self) -> usize {
         let uses = self.follow(&self.table, &mut NameHistory::default()).1;
         uses.missing
@@ -347,7 +375,7 @@ impl Attachment {
         self.spec.label(&self.table)
     }
 
-    /// Names a part in a message.
+    /// Describes a part for messages, as in `rollup on public.likes (public.posts.like_count)`.
     pub fn title(&self) -> String {
         title(self.engine, &self.table, &*self.spec)
     }
@@ -356,7 +384,8 @@ impl Attachment {
         RuleKey::of(self.engine, &self.table, &*self.spec)
     }
 
-    /// Returns the statement that removes a part and leaves the rows.
+    /// Returns the statement that removes a part without deleting the application's rows, such as
+    /// `SELECT community_core.drop_rollup(…)`.
     pub fn detach_call(&self) -> String {
         format!(
             "SELECT community_core.{}",

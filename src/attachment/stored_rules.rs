@@ -1,8 +1,17 @@
-//! Remembers each rule of the application until its detach call, in `community_state.rule`.
+//! Keeps a copy of each feature's definition in `community_state.rule`, until a detach call such as
+//! `drop_rollup()` removes the feature.
 //!
-//! A rule is one part of an attachment. It lives in its triggers, so a table that is swapped or created again loses it.
-//! The store reports each create and detach call here, and the event triggers report renames. [`super::lost_rules`] then compares
-//! these rows with the triggers. The registry describes the rules of modules, so those are left out.
+//! A feature is defined by its triggers, so a table that is swapped or created again silently loses
+//! it. [`super::lost_rules`] detects this by comparing the triggers with these rows, and reports
+//! `rule_lost`. The tables of modules have no rows here, because the installer records their
+//! triggers.
+//!
+//! A *rule* is one such row. For a rollup that counts `likes` in `posts.like_count`, its table is
+//! `likes`, its *partner* is `posts`, and its name is `like_count`. After `likes` is renamed to
+//! `likes_old`, `other_names` contains `likes`, so that a new table `likes` without the rollup is
+//! reported. The previous names of partners, columns and a benchmark's sources are kept likewise.
+//!
+//! In the statements that [`RuleKey::write`] runs, $1 to $4 are the fields of the [`RuleKey`].
 
 use super::argument;
 use super::feature::{DerivedData, Engine, FeatureSpec};
@@ -18,7 +27,7 @@ use std::collections::BTreeMap;
 
 pub const TABLE: &str = "rule";
 
-/// Tells a rule from all others. The fields are those of `community_state.rule`.
+/// The columns of `community_state.rule` that identify a rule.
 #[derive(PartialEq, Eq, Hash)]
 pub struct RuleKey {
     pub kind: String,
@@ -50,7 +59,6 @@ SELECT argument FROM community_state.rule
 WHERE kind = $1 AND (table_name = $2 OR other_names || other_partners <> '{}' AND $2 = ANY (other_names))
 ORDER BY table_name <> $2";
 
-// In the next statements, $1 to $4 are a key.
 const UPSERT: &str = "
 WITH known AS (
     UPDATE community_state.rule SET trigger_name = $5, argument = $6
@@ -61,40 +69,47 @@ SELECT $1, $2, $3, $4, $5, $6 WHERE NOT EXISTS (TABLE known)";
 const REWRITE: &str = "
 UPDATE community_state.rule SET name = $5, argument = $6 WHERE (kind, name, table_name, partner) = ($1, $2, $3, $4)";
 
-/// Adds the former name $6 of a column of the table $5.
+/// Records that a column of table $5, which is the rule's table or partner, was previously named
+/// $6.
 const ADD_FORMER_COLUMN: &str = "
 UPDATE community_state.rule
 SET former_columns = former_columns || ARRAY(SELECT $6 WHERE table_name = $5),
     former_partner_columns = former_partner_columns || ARRAY(SELECT $6 WHERE partner = $5)
 WHERE (kind, name, table_name, partner) = ($1, $2, $3, $4)";
 
-/// Notes that the source $5 is now named $6.
+/// Records that the table or view $5, which a benchmark reads, was renamed to $6.
 const ADD_RENAMED_SOURCE: &str = "
 UPDATE community_state.rule
 SET renamed_sources = (SELECT jsonb_object_agg(key, CASE value WHEN $5 THEN $6 ELSE value END)
                        FROM jsonb_each_text(renamed_sources - $6 || jsonb_build_object($5, $6)))
 WHERE (kind, name, table_name, partner) = ($1, $2, $3, $4)";
 
-/// All tables of a benchmark have the same source.
+/// Removes the previous name $5 of a benchmark's source. A benchmark has one rule for each table
+/// with its triggers, and all have the same sources, so the table ($3) is ignored.
 const FORGET_SOURCE: &str = "
 UPDATE community_state.rule SET renamed_sources = renamed_sources - $5 WHERE (kind, name, partner) = ($1, $2, $4)";
 
 const DELETE: &str = "
 DELETE FROM community_state.rule WHERE (kind, name, table_name, partner) = ($1, $2, $3, $4)";
 
-/// Deletes the earlier rollups of a column, whose child tables were dropped.
+/// Runs when a rollup is created for column $2 of parent $4. Deletes the rules of that column's
+/// earlier rollups whose child tables no longer exist.
 const DELETE_PREDECESSORS: &str = "
 DELETE FROM community_state.rule WHERE (kind, name, partner) = ($1, $2, $4) AND NOT EXISTS (
     SELECT FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
     WHERE (n.nspname, c.relname) = ((parse_ident(table_name))[1]::name, (parse_ident(table_name))[2]::name))";
 
-/// A call has decided about these tables, so the rule of their predecessors no longer claims their names.
+/// Runs when the feature is created or removed on table $3 with partner $4. Removes both from the
+/// previous names of the same feature's rules on other tables. Otherwise the rule of `likes_old`
+/// would report a new `likes` from which the owner has deliberately removed the rollup.
 const RELEASE_TABLE_NAMES: &str = "
 UPDATE community_state.rule SET other_names = array_remove(other_names, $3), other_partners = array_remove(other_partners, $4)
 WHERE (kind, name) = ($1, $2) AND other_names || other_partners <> '{}' AND (table_name, partner) <> ($3, $4)
   AND $3 = ANY (other_names || table_name) AND $4 = ANY (other_partners || partner)";
 
-/// A call has decided about the columns $5, also for the rule of the column that this rule's column has replaced.
+/// Runs when a call such as `protect_columns()` has configured the columns in the JSON array $5,
+/// and removes them from the rule's `former_columns`. If the rule is named after a column, such as
+/// a new `user_id`, they are also removed from the rule of the column that had this name before.
 const RELEASE_COLUMN_NAMES: &str = "
 UPDATE community_state.rule SET former_columns = ARRAY(SELECT unnest(former_columns) EXCEPT SELECT jsonb_array_elements_text($5::jsonb))
 WHERE (kind, table_name, partner) = ($1, $3, $4) AND former_columns <> '{}' AND $2 = ANY (former_columns || name)";
@@ -119,7 +134,7 @@ impl RuleKey {
         );
     }
 
-    /// Forgets the rule, after its detach call.
+    /// Deletes the rule after its feature was removed. Does nothing during a module's script.
     pub fn forget(&self) {
         if !module_script::is_running() {
             self.write(DELETE, &[]);
@@ -135,23 +150,27 @@ impl RuleKey {
         self.write(ADD_RENAMED_SOURCE, &[&former.to_string(), &now.to_string()]);
     }
 
-    /// Ends the rule's claim on the former name of a source.
+    /// Stops reporting a table or view that has taken `former`, the previous name of a benchmark's
+    /// source.
     pub fn forget_source(&self, former: &RelationName) {
         self.write(FORGET_SOURCE, &[&former.to_string()]);
     }
 
-    /// Stores the rule as a migration has left it. The tables keep their names until [`follow_rename`].
+    /// Stores the rule's name and trigger argument after a migration has changed them. `table_name`
+    /// and `partner` are updated separately, by [`follow_rename`].
     pub fn rewrite(&self, part: &dyn FeatureSpec) {
         self.write(REWRITE, &[&part.rule_name(), &part.text()]);
     }
 }
 
-/// Engines share their names, but no trigger function.
+/// Returns the value of the column `kind`. `Engine::name` would be ambiguous, because several
+/// engines are called "value rules", whereas no two share a trigger function.
 pub fn kind_of(engine: &Engine) -> &'static str {
     engine.functions[0]
 }
 
-/// Checks whether the rules of a table are remembered.
+/// Checks whether rules are stored for this table. They are not for temporary tables, for modules,
+/// or while `community_state.rule` is missing.
 pub fn covers(table: &Table) -> bool {
     !module_script::is_running()
         && !table.is_temporary()
@@ -159,7 +178,7 @@ pub fn covers(table: &Table) -> bool {
         && state::module_tables::installed_module(&table.name).is_none()
 }
 
-/// Remembers a rule of a table that [`covers`] accepts.
+/// Inserts or updates the rule for `part`. The caller must have checked [`covers`].
 pub fn upsert(engine: &Engine, table: &Table, part: &dyn FeatureSpec) {
     if let Some(trigger) = part.triggers().first() {
         let key = RuleKey::of(engine, table, part);
@@ -175,7 +194,7 @@ pub fn upsert(engine: &Engine, table: &Table, part: &dyn FeatureSpec) {
     }
 }
 
-/// Forgets a rule, even if the table has lost it.
+/// Deletes the rule for `part`, even if the table no longer has its triggers.
 pub fn forget<K: FeatureSpec>(table: &Table, part: &K) {
     RuleKey::of(K::engine(), table, part).forget();
 }
@@ -187,7 +206,8 @@ pub fn forget_row(rule: &StoredRule) {
     );
 }
 
-/// Ends a rule's claim on one of its other names.
+/// Removes a previous name of the rule's table or partner, so that a table of that name is no
+/// longer reported.
 pub fn forget_name(rule: &StoredRule, name: &str) {
     write(
         "UPDATE community_state.rule SET other_names = array_remove(other_names, $2), other_partners = array_remove(other_partners, $2)
@@ -196,7 +216,8 @@ pub fn forget_name(rule: &StoredRule, name: &str) {
     );
 }
 
-/// Ends a rule's claim on the former name of a column.
+/// Removes a previous column name from the rule, so that a column of that name is no longer
+/// reported.
 pub fn forget_column(rule: &StoredRule, column: &str) {
     write(
         "UPDATE community_state.rule
@@ -206,7 +227,7 @@ pub fn forget_column(rule: &StoredRule, column: &str) {
     );
 }
 
-/// Forgets all rules with this partner, those of dropped tables included.
+/// Deletes all rules with this partner, including those of dropped tables.
 pub fn forget_partner(partner: &RelationName) {
     write(
         "DELETE FROM community_state.rule WHERE partner = $1",
@@ -214,7 +235,8 @@ pub fn forget_partner(partner: &RelationName) {
     );
 }
 
-/// Gives the rules that know a table's former name its present one too.
+/// Records a table's rename in each rule that has `former` as a current or previous name of its
+/// table or partner. Those rules have both names afterwards.
 pub fn follow_rename(former: &RelationName, now: &RelationName) {
     for (present, others) in [("table_name", "other_names"), ("partner", "other_partners")] {
         let statement = format!(
@@ -251,7 +273,8 @@ pub fn all() -> Vec<StoredRule> {
     state::as_owner_of(TABLE, || Snapshot::Latest.run(read)).unwrap_or_default()
 }
 
-/// Returns the rules of one kind whose table has this name, and then those whose table had it.
+/// Returns the stored trigger arguments of feature `K`: first those of the rules whose table has
+/// this name, and then those whose table had it before a rename.
 pub fn definitions<K: FeatureSpec + DeserializeOwned>(table: &RelationName) -> Vec<K> {
     let arguments = [kind_of(K::engine()).into(), table.to_string().into()];
     let texts = state::as_owner_of(TABLE, || {
@@ -263,7 +286,8 @@ pub fn definitions<K: FeatureSpec + DeserializeOwned>(table: &RelationName) -> V
         .collect()
 }
 
-/// The rows follow the catalog, so no older snapshot applies to them.
+/// Writes with the latest snapshot, even under REPEATABLE READ, because the rows must agree with
+/// the catalog, which DDL always sees in its latest state.
 fn write(statement: &str, arguments: &[DatumWithOid]) {
     state::as_owner_of(TABLE, || query::execute_on_latest(statement, arguments));
 }

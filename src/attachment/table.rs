@@ -36,7 +36,8 @@ SELECT ARRAY(SELECT unnest((indkey::int2[])[:indnkeyatts - 1]))
 FROM pg_index WHERE indrelid = $1 AND indexrelid IS DISTINCT FROM $2
  AND indisunique AND NOT indisexclusion AND indisvalid AND indimmediate AND indpred IS NULL AND indexprs IS NULL ORDER BY indexrelid";
 
-/// A BEFORE INSERT trigger of the application or of a protected rollup may fill any column.
+/// Returns a row if table $1 has a BEFORE INSERT row trigger of the application or of a rollup.
+/// Such a trigger may fill a NOT NULL column, so no column then counts as required.
 const FILLING_TRIGGERS: &str = "
 SELECT true FROM @triggers@ t WHERE t.table_id = $1 AND t.is_before_row AND t.is_on_insert
   AND (t.own_function IS NULL OR t.own_function = 'maintain_new_parent')";
@@ -57,7 +58,7 @@ impl Table {
         })
     }
 
-    /// As [`Table::of`], but raises 42P01.
+    /// Raises 42P01 if the relation was dropped.
     pub fn existing(oid: Oid) -> Table {
         Table::of(oid).unwrap_or_else(|| error::raise(error::undefined_relation(oid.to_u32())))
     }
@@ -71,12 +72,12 @@ impl Table {
         Table::named(&RelationName::parse(qualified)?)
     }
 
-    /// Returns the name of a relation that lies in this table's schema, unless `schema` names another.
+    /// Qualifies `relation` with `schema`, or with this table's schema if that is `None`.
     pub fn name_in_schema(&self, schema: &Option<String>, relation: &str) -> RelationName {
         RelationName::new(schema.as_ref().unwrap_or(&self.name.schema), relation)
     }
 
-    /// Returns the table's name as an SQL string.
+    /// Returns the qualified name as an SQL literal, such as `'public.posts'`.
     pub fn literal(&self) -> String {
         catalog::quote_literal(&self.name.to_string())
     }
@@ -104,13 +105,14 @@ impl Table {
             .collect()
     }
 
-    /// Returns the columns of each key that ON CONFLICT can name.
+    /// Returns the columns of each unique index that ON CONFLICT can use, except `without_index`,
+    /// partial indexes and expression indexes.
     pub fn unique_keys(&self, without_index: Option<Oid>) -> Vec<BTreeSet<String>> {
         let keys = self.ordered_unique_keys(without_index).into_iter();
         keys.map(BTreeSet::from_iter).collect()
     }
 
-    /// As [`Table::unique_keys`], with the columns in the order of their index.
+    /// Returns the keys of [`Table::unique_keys`], with the columns of each in index order.
     pub fn ordered_unique_keys(&self, without_index: Option<Oid>) -> Vec<Vec<String>> {
         let keys = Snapshot::Latest.run(|| {
             query::values::<Vec<i16>>(UNIQUE_KEYS, &[self.oid.into(), without_index.into()])
@@ -124,7 +126,8 @@ impl Table {
         constraints::key_columns(self.oid)
     }
 
-    /// Returns the columns that an INSERT must name.
+    /// Returns the NOT NULL columns for which an INSERT must supply a value. Returns none if a
+    /// BEFORE INSERT trigger may fill them.
     pub fn required_columns(&self) -> Vec<String> {
         if Snapshot::Latest.run(|| query::is_true(FILLING_TRIGGERS, &[self.oid.into()])) {
             return Vec::new();
@@ -135,7 +138,7 @@ impl Table {
             .collect()
     }
 
-    /// Checks whether the table is a partition or an heir of another one.
+    /// Checks whether the table is a partition or an inheritance child.
     pub fn has_parent_table(&self) -> bool {
         !scan::parents(self.oid).is_empty()
     }
@@ -158,7 +161,7 @@ impl Table {
         self.has(IS_LOGGED)
     }
 
-    /// Checks whether one CHECK constraint reads all these columns.
+    /// Checks whether a single enforced CHECK constraint reads all of `columns`.
     pub fn has_check_on(&self, columns: &[&TableColumn]) -> bool {
         let numbers: Vec<_> = columns.iter().map(|column| column.number).collect();
         Snapshot::Latest.run(|| query::is_true(HAS_CHECK, &[self.oid.into(), numbers.into()]))

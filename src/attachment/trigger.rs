@@ -1,4 +1,5 @@
-//! Reads the extension's triggers from the latest catalog, and defines new ones. Reading takes no lock.
+//! Reads the extension's triggers from the latest catalog, and defines new ones. Reading takes no
+//! lock.
 
 use crate::pg::catalog::lookup::{self, RelationName};
 use crate::pg::catalog::{quote_ident, quote_literal};
@@ -8,20 +9,23 @@ pub use crate::pg::catalog::triggers::{
     Trigger, may_be_on, on, originals_on, tables, tables_calling, tables_whose,
 };
 
-/// A trigger that an attachment needs.
+/// A trigger that a feature, such as a rollup, needs on its table.
 pub struct TriggerDefinition {
     pub name: String,
     pub function: &'static str,
-    /// Such as `AFTER INSERT`.
+    /// The timing and events of CREATE TRIGGER, such as `AFTER INSERT`.
     events: &'static str,
-    /// The transition tables, as after REFERENCING.
+    /// The text after REFERENCING, such as `NEW TABLE AS new_rows`.
     transitions: Option<&'static str>,
     pub is_per_row: bool,
-    /// Attachments of earlier releases lack the trigger until the upgrade, and work without it.
+    /// Earlier releases did not create this trigger, so the feature must work without it until the
+    /// upgrade adds it.
     pub is_optional: bool,
-    /// The trigger serves [`crate::pg::rows::moved_rows`], and only partitioned tables and partitions get it. On a partition
-    /// that holds rows, it fires after each deleted row instead. An inherited row trigger would not do: to create a partition,
-    /// the owner would need the right to call its function.
+    /// The trigger detects rows that a MERGE moves between partitions (see
+    /// [`crate::pg::rows::moved_rows`]), so only partitioned tables and partitions get it. On a
+    /// leaf partition it is created as AFTER DELETE FOR EACH ROW, whatever `events` says. A row
+    /// trigger that partitions inherit would not do, because creating a partition would then
+    /// require EXECUTE on its function.
     pub is_for_moves: bool,
 }
 
@@ -56,8 +60,9 @@ impl TriggerDefinition {
         }
     }
 
-    /// Returns the triggers by which an engine sees all rows that a statement writes, as `old_rows` and `new_rows`. Their
-    /// names are that of the function and the event. The function must begin with [`crate::pg::rows::moved_rows::watch`].
+    /// Returns the statement triggers through which a feature sees all written rows, as `old_rows`
+    /// and `new_rows`. They are named `<function>_insert` and so on. The function must begin with
+    /// [`crate::pg::rows::moved_rows::watch`].
     pub fn for_all_writes(function: &'static str) -> Vec<TriggerDefinition> {
         let after = |event: &str, events| {
             TriggerDefinition::per_statement(&format!("{function}_{event}"), events, function)
@@ -80,7 +85,9 @@ impl TriggerDefinition {
         ]
     }
 
-    /// As [`TriggerDefinition::for_all_writes`], with the trigger that tells [`crate::pg::transaction::open_statements`] of each start.
+    /// Returns the triggers of [`TriggerDefinition::for_all_writes`] and a BEFORE STATEMENT
+    /// trigger, `<function>_start`. With it, [`crate::pg::transaction::open_statements`] knows
+    /// which statements are still writing the table.
     pub fn around_all_writes(function: &'static str) -> Vec<TriggerDefinition> {
         let events = "BEFORE INSERT OR UPDATE OR DELETE OR TRUNCATE";
         let mut all = TriggerDefinition::for_all_writes(function);
@@ -102,6 +109,7 @@ impl TriggerDefinition {
             }
             _ => (self.events, self.is_per_row),
         };
+
         let transitions = self
             .transitions
             .map(|tables| format!("REFERENCING {tables}"));
@@ -117,7 +125,8 @@ impl TriggerDefinition {
     }
 }
 
-/// Drops a trigger with the current user's rights, unless it went with that of a partitioned table.
+/// Drops a trigger with the current user's privileges. IF EXISTS is needed because a partition's
+/// trigger may already have been dropped with that of its partitioned table.
 pub fn drop(table: &RelationName, trigger: &str) {
     let trigger = quote_ident(trigger);
     query::execute_ddl(&format!("DROP TRIGGER IF EXISTS {trigger} ON {table}"));

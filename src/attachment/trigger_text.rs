@@ -1,4 +1,5 @@
-//! Reads and writes a trigger of the extension as `pg_get_triggerdef` prints it. The registry of modules stores that text.
+//! Parses and edits a trigger of the extension as `pg_get_triggerdef` prints it. The installer
+//! stores that text in `community_state.module_object`.
 
 use super::feature::FeatureSpec;
 use serde::de::DeserializeOwned;
@@ -7,7 +8,7 @@ const CALL: &str = " EXECUTE FUNCTION community_core.";
 
 #[derive(Clone, Copy)]
 pub struct TriggerText<'a> {
-    /// The events, the table and the condition.
+    /// Everything before EXECUTE FUNCTION, such as the events and the table.
     pub head: &'a str,
     pub function: &'a str,
     /// The argument as an SQL literal. It is empty if the trigger has none.
@@ -26,12 +27,14 @@ impl<'a> TriggerText<'a> {
         })
     }
 
-    /// Returns the argument, if the trigger is one of this kind.
+    /// Returns the parsed argument, if the trigger belongs to feature `K`.
     pub fn spec<K: FeatureSpec + DeserializeOwned>(self) -> Option<K> {
         self.argument(K::engine().functions)
     }
 
-    /// Returns the argument, if the trigger calls one of the functions. Unit tests cannot link an engine, so their code calls this.
+    /// Returns the parsed argument, if the trigger calls one of `functions`. Code with unit tests
+    /// uses this instead of [`TriggerText::spec`], because `K::engine()` cannot be linked without
+    /// PostgreSQL.
     pub fn argument<T: DeserializeOwned>(self, functions: &[&str]) -> Option<T> {
         if !functions.contains(&self.function) {
             return None;
@@ -40,7 +43,7 @@ impl<'a> TriggerText<'a> {
         serde_json::from_str(&quoted.replace("''", "'")).ok()
     }
 
-    /// Returns the definition with another argument.
+    /// Returns the trigger's definition with `spec` as its argument.
     pub fn with(self, spec: &dyn FeatureSpec) -> String {
         let quoted = spec.text().replace('\'', "''");
         format!("{}{CALL}{}('{quoted}')", self.head, self.function)
