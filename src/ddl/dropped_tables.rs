@@ -1,4 +1,8 @@
-//! Handles attachments whose tables were dropped.
+//! Handles DROP of a table that an attachment needs, such as a rollup's parent or an audit log.
+//!
+//! An attachment is one feature configured on one table, such as a rollup, stored as the JSON
+//! argument of its triggers. All rollups of a child table share one attachment, and each is a
+//! *part* of it. Other features have a single part.
 
 use crate::attachment::feature::CascadeAction;
 use crate::attachment::store::Attachment;
@@ -8,7 +12,8 @@ use crate::pg::catalog::{self, lookup, scan, side_table};
 use pgrx::PgLogLevel;
 use pgrx::pg_sys::Oid;
 
-/// Removes the parts that lost a table by CASCADE, and returns them. Returns `None` if the attachment stays.
+/// Removes the parts that need a table that DROP … CASCADE has dropped, and returns them. Returns
+/// `None` if the feature instead chooses to stay, with its triggers enabled or disabled.
 pub fn after_cascade(mut attachment: Attachment) -> Option<Vec<Attachment>> {
     match attachment.spec.on_cascade(&attachment.table) {
         CascadeAction::Detach => (),
@@ -27,6 +32,7 @@ pub fn after_cascade(mut attachment: Attachment) -> Option<Vec<Attachment>> {
             return None;
         }
     }
+
     let mut parts = attachment.detachable_parts();
     let is_whole: Vec<_> = parts.iter().map(|part| part.missing() == 0).collect();
     let mut verdicts = is_whole.iter();
@@ -35,6 +41,7 @@ pub fn after_cascade(mut attachment: Attachment) -> Option<Vec<Attachment>> {
         pgrx::notice!("drop cascades to the {}", part.title());
         part.spec.clean_up(&part.table);
     }
+
     if is_whole.contains(&true) {
         attachment.spec.keep_parts(&is_whole);
         partitions::write(&attachment);
@@ -44,7 +51,9 @@ pub fn after_cascade(mut attachment: Attachment) -> Option<Vec<Attachment>> {
     Some(parts)
 }
 
-/// Lets a side table be dropped alone once its engine is gone. `pg_restore --clean` drops triggers, then each table.
+/// Allows DROP TABLE of an internal table such as `audit_log_seal`, by removing its dependency on
+/// its main table, if neither has a trigger of the extension any more. `pg_restore --clean` needs
+/// this, because it drops the triggers and then each table separately.
 pub fn release_if_unused(side: Oid) {
     if let Some(table) = scan::owning_relation(side)
         && lookup::is_table(side)

@@ -1,6 +1,12 @@
-//! Finds the arguments and expressions that name one of many objects. Both sides are split into terms, which meet in a set.
+//! Finds the tables whose trigger arguments may reference the objects that a DDL statement changes.
 //!
-//! A backend reads the triggers' arguments at its first DDL. After that it reads only those of tables that have changed.
+//! The JSON argument of a rollup on `likes` contains `public.posts`. Each string in an argument is
+//! split into *terms*, here `public.posts` and `public.`, and an in-memory index maps each term to
+//! `likes`. `ALTER TABLE posts` then needs only a lookup. The caller filters out false matches.
+//!
+//! A backend builds the index at its first DDL, and then rereads only the tables that have changed.
+//! Most features reference only tables that have a trigger of the extension. For DDL on other
+//! tables, a *partial* index of the features with `uses_tables_without_triggers` is enough.
 
 use crate::attachment::feature::Engine;
 use crate::attachment::trigger::{self, Trigger};
@@ -12,7 +18,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use serde_json::Value;
 use std::cell::Cell;
 
-/// The terms by which an argument can name the objects.
+/// The terms to search for: the names of the objects that one DDL statement affects.
 #[derive(Default)]
 pub struct Mentions {
     qualified: FxHashSet<String>,
@@ -20,7 +26,8 @@ pub struct Mentions {
 }
 
 impl Mentions {
-    /// Each of `others` is a type as `schema.type`, a schema as `schema.`, or a function as `.function(`.
+    /// `others` are the terms for objects other than relations: `public.mood` for a type, `public.`
+    /// for a schema, and `.is_visible(` for a function.
     pub fn of(relations: &[Oid], others: Vec<String>) -> Mentions {
         let relations: Vec<_> = relations
             .iter()
@@ -37,10 +44,12 @@ impl Mentions {
         terms_of(sql).any(|term| self.qualified.contains(term))
     }
 
-    /// Returns the tables whose triggers may name one of the objects, some of them more than once. With `are_bare`, it asks
-    /// only the engines that can name a table without triggers.
+    /// Returns the tables whose trigger arguments may reference one of the objects, possibly with
+    /// duplicates. If the objects `lack_triggers`, only the features with
+    /// `uses_tables_without_triggers` are searched.
     pub fn tables(&self, lack_triggers: bool) -> Vec<Oid> {
-        // An ERROR leaves the cell empty, so the next call reads all arguments again.
+        // Take the index out of its cell, so that an ERROR discards a half-updated index and the
+        // next call rebuilds it.
         let index = TermIndex::updated(INDEX.take(), lack_triggers);
         let qualified = self.qualified.iter().flat_map(|term| index.with(term));
         let found = qualified.chain(
@@ -61,14 +70,16 @@ backend_state! {
     static INDEX: Cell<Option<TermIndex>> = const { Cell::new(None) };
 }
 
-/// The index keeps the terms of dropped triggers, so it is built anew after this many changes of tables.
+/// Updates never remove the terms of dropped triggers, so the index is rebuilt after this many
+/// table changes.
 const MOST_UPDATES: usize = 20_000;
 
 #[derive(Default)]
 struct TermIndex {
-    /// The tables whose arguments have had a term, each with `uses_tables_without_triggers` of the engine.
+    /// Maps a term to the tables whose trigger arguments contain or once contained it. The boolean
+    /// is `uses_tables_without_triggers` of the trigger's feature.
     tables: FxHashMap<String, FxHashSet<(Oid, bool)>>,
-    /// It covers only the engines that can name a table without triggers.
+    /// The index covers only the features with `uses_tables_without_triggers`.
     is_partial: bool,
     updates: usize,
 }
@@ -82,6 +93,7 @@ impl TermIndex {
             index.add(&changed);
             return index;
         }
+
         let mut index = TermIndex {
             is_partial,
             ..TermIndex::default()
@@ -98,10 +110,13 @@ impl TermIndex {
         self.tables.get(term).into_iter().flatten()
     }
 
-    /// Leaves out the tables of other tenants. A bare name means a relation in the table's own schema, one in a schema that
-    /// the argument names, or a side table that is bound to the table.
+    /// Returns the tables whose arguments may reference `relation` without its schema, such as
+    /// `audit_log`. Every tenant's schema may have a relation of that name. So a table counts only
+    /// if it is in the relation's schema, if its argument mentions that schema, or if `relation` is
+    /// one of its internal tables.
     fn with_unqualified_name(&self, relation: Oid, name: &RelationName) -> Vec<&(Oid, bool)> {
-        // An engine may name several relations by the stem of `<stem>_<part>`.
+        // A benchmark stores only `pay` for its relations `pay_source`, `pay_blocks` and so on. So
+        // also search for the name without its last suffix.
         let stem = name.relation.rsplit_once('_').map(|(stem, _)| stem);
         let terms = stem.into_iter().chain([name.relation.as_str()]);
         let mut found: Vec<_> = terms.flat_map(|term| self.with(term)).collect();
@@ -125,6 +140,7 @@ impl TermIndex {
             (one.table, &one.function, &one.argument)
                 == (other.table, &other.function, &other.argument)
         });
+
         for trigger in triggers {
             let uses_triggerless = triggerless_functions.contains(&trigger.function.as_str());
             if (uses_triggerless || !self.is_partial)
@@ -152,7 +168,8 @@ impl TermIndex {
     }
 }
 
-/// Returns the triggers of distinct tables, without those that stem from a partitioned table above.
+/// Returns the extension's triggers on the tables, except those that a partition has inherited or
+/// copied from its partitioned table. `tables` must have no duplicates.
 pub fn originals_on(tables: &[Oid]) -> Vec<Trigger> {
     trigger::originals_on(tables, &functions(|engine| engine.is_copied_to_partitions))
 }
@@ -162,7 +179,8 @@ fn functions(is_meant: fn(&Engine) -> bool) -> Vec<&'static str> {
     meant.flat_map(|engine| engine.functions).copied().collect()
 }
 
-/// Returns `schema.name` and `schema.` for each qualified name, and also `.name(` for a function.
+/// Returns the terms of each qualified name in `sql`. The call `app.score(x)` yields `app.score`,
+/// `app.` and `.score(`; a name that is not followed by `(` yields only the first two.
 fn terms_of(sql: &str) -> impl Iterator<Item = &str> {
     sql.match_indices('.').flat_map(|(dot, _)| {
         let start = dot - name_length(sql[..dot].bytes().rev());
@@ -174,7 +192,8 @@ fn terms_of(sql: &str) -> impl Iterator<Item = &str> {
     })
 }
 
-/// Returns the length of the name with which the bytes begin, as `quote_ident` writes it. They may come in reverse.
+/// Returns the length of the identifier at the start of `bytes`, including any quotes. It also
+/// works on reversed bytes, to measure the identifier before a dot.
 fn name_length(bytes: impl Iterator<Item = u8>) -> usize {
     let mut is_quoted = false;
     let belongs = |byte: &u8| {

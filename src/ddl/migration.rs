@@ -1,4 +1,13 @@
-//! The work of the event triggers at the start and the end of a statement, and before the commit.
+//! The work of the event triggers at the start and the end of a DDL statement, and before the
+//! commit.
+//!
+//! An attachment is one feature configured on one table, such as a rollup, stored as the JSON
+//! argument of its triggers. Each attachment that the transaction's DDL affects gets a [`Watch`],
+//! which updates its stored names and detects whether it is broken. Most problems are rejected only
+//! at the commit, so that a migration can drop `likes.post_id` and add a replacement.
+//!
+//! DDL such as `ALTER … TYPE … USING` changes values without firing triggers. After such an *unseen
+//! change*, the feature recomputes its data, for example by recounting a rollup.
 
 use super::scope::DdlScope;
 use super::watch::{Watch, refuse};
@@ -24,15 +33,16 @@ use pgrx::pg_sys::{self, LOCKMODE, Oid, TransactionId};
 use std::cell::RefCell;
 use std::collections::{BTreeMap, HashMap};
 
-/// The state of one transaction.
+/// What the event triggers have recorded during the current transaction.
 #[derive(Default)]
 struct MigrationState {
     transaction: Option<TransactionId>,
-    /// The states of each attachment's watch, the latest last, with the subtransactions that made them.
+    /// For each [`Attachment::id`], a stack of versions of its watch, each with the subtransaction
+    /// that saved it. After ROLLBACK TO SAVEPOINT, the rolled-back versions are popped.
     watches: BTreeMap<u32, Vec<(TransactionId, Watch)>>,
-    /// Statements that have started. One can run inside another.
+    /// The DDL statements that have started and not ended, by [`DdlEvent::id`]. They can be nested.
     running: HashMap<usize, (DdlCommand, DdlScope)>,
-    /// The targets of RENAME and SET SCHEMA, with their names before.
+    /// The relations on which the transaction ran RENAME or SET SCHEMA, with their previous names.
     former_names: Vec<(Oid, Option<RelationName>)>,
 }
 
@@ -40,7 +50,8 @@ backend_state! {
     static MIGRATION: RefCell<MigrationState> = RefCell::default();
 }
 
-/// Runs `work` unless the event triggers are off. The DDL of `work` itself finds the state borrowed, and is ignored.
+/// Runs `work` on the transaction's state, unless `community_core.follow_ddl` is off. If `work`
+/// runs DDL itself, the nested call finds the state borrowed and does nothing.
 fn with_migration(work: impl FnOnce(&mut MigrationState)) {
     MIGRATION.with(|migration| {
         if settings::follows_ddl()
@@ -55,6 +66,7 @@ fn with_migration(work: impl FnOnce(&mut MigrationState)) {
                     .is_some()
                 {}
             }
+
             with_standard_sql(|| with_ordinary_objects(|| work(&mut migration)));
         }
     });
@@ -71,6 +83,7 @@ pub fn start(event: &DdlEvent) {
         {
             dropped_tables::release_if_unused(*table);
         }
+
         let mut scope = with_settings(&[SAFE_SEARCH_PATH], || locked_scope(&command));
         for attachment in &scope.attachments {
             refuse_at_start(&command, attachment);
@@ -81,6 +94,9 @@ pub fn start(event: &DdlEvent) {
         ) {
             return;
         }
+
+        // The statement may give a new object a name that an earlier statement freed, as in
+        // renaming `posts_new` to `posts`. So include the attachments that referenced a freed name.
         if matches!(command.action, DdlAction::Rename | DdlAction::CreateTable) {
             let is_new = |watch: &&Watch| {
                 !scope
@@ -98,6 +114,7 @@ pub fn start(event: &DdlEvent) {
                     .collect::<Vec<_>>(),
             );
         }
+
         for attachment in &scope.attachments {
             let mut watch = migration
                 .watch(attachment)
@@ -112,6 +129,7 @@ pub fn start(event: &DdlEvent) {
             }
             migration.save(watch);
         }
+
         if migration.transaction.is_some() {
             if let (DdlAction::Rename, [DdlTarget::Relation(table)]) =
                 (&command.action, &command.targets[..])
@@ -130,13 +148,16 @@ pub fn end(event: &DdlEvent) {
         let Some((command, scope)) = migration.running.remove(&event.id()) else {
             return;
         };
+
         for attachment in &scope.attachments {
             if let Some(mut watch) = migration.watch(attachment) {
                 watch.follow(&command, &scope.relations);
                 migration.save(watch);
             }
         }
-        // This comes after all names are written, because an engine may replace the triggers of other tables.
+
+        // The `after_ddl` hooks run only after all watches have written their new names, because a
+        // hook may replace the triggers of other tables.
         let is_changed = |one: &&Attachment| {
             scope.relations.contains(&one.table.oid) || !one.spec.side_tables().is_empty()
         };
@@ -145,10 +166,13 @@ pub fn end(event: &DdlEvent) {
                 as_owner(now.table.owner, || now.spec.after_ddl(&now.table));
             }
         }
+
         for attachment in &scope.attachments {
             stored_rule_updates::follow(attachment, &command);
         }
-        // Later statements of the transaction see correct figures, unless an engine waits for one of them.
+
+        // Recompute now, so that later statements of the transaction see correct values. While an
+        // attachment is broken, wait for a later statement to repair it.
         if migration.has_unseen_changes()
             && migration.all().all(|watch| watch.new_problem().is_none())
         {
@@ -160,7 +184,8 @@ pub fn end(event: &DdlEvent) {
     });
 }
 
-/// Lets the engines check the new definition of a view.
+/// After CREATE OR REPLACE VIEW, lets each feature that uses the view check, and possibly reject,
+/// its new definition.
 pub fn end_create_view(event: &DdlEvent) {
     if let Some(DdlTarget::Relation(view)) = event.replaced_view() {
         with_migration(|_| {
@@ -172,12 +197,15 @@ pub fn end_create_view(event: &DdlEvent) {
     }
 }
 
-/// Corrects the figures that are still behind at the commit. That can fire the application's triggers.
+/// Applies the remaining unseen changes, and lets features adapt to replaced columns. This can fire
+/// the application's triggers, so it runs from a deferred trigger and not in the pre-commit
+/// callback.
 fn correct_data_at_commit() {
     with_migration(|migration| {
         if migration.has_unseen_changes() || migration.all().any(Watch::has_replaced_columns) {
             migration.refuse_damage();
-            // An engine acts in a restricted context, where no trigger can be deferred.
+            // Features write as the table's owner in a security-restricted context, where
+            // PostgreSQL refuses to defer a trigger. So make deferred triggers fire immediately.
             query::execute_ddl("SET CONSTRAINTS ALL IMMEDIATE");
             migration.apply_unseen_changes();
             migration.all().for_each(Watch::accept_replaced_columns);
@@ -218,6 +246,8 @@ impl MigrationState {
         Some(self.watches.get(&attachment.id())?.last()?.1.clone())
     }
 
+    /// Stores a version of the watch. The first call in a transaction also schedules the check
+    /// before the commit.
     fn save(&mut self, watch: Watch) {
         let by = transaction::current_subtransaction();
         if self.transaction.is_none() {
@@ -248,8 +278,13 @@ impl MigrationState {
     }
 }
 
-/// Takes the statement's first lock before it reads the scope, so that it sees an engine that is being attached.
-/// Tables whose triggers may change are locked in the same step: their writers wait for the target, and would deadlock.
+/// Returns the attachments that the statement can affect. If it alters a table of the current user,
+/// the statement's own lock is acquired first, so that the result includes a feature that another
+/// session is just creating.
+///
+/// RENAME, SET SCHEMA and ATTACH PARTITION also lock, in the same step, the tables with affected
+/// triggers. Renaming `posts` rewrites the rollup triggers of `likes`. Locking `likes` only then
+/// would deadlock with a writer of `likes` that is waiting for `posts`.
 fn locked_scope(command: &DdlCommand) -> DdlScope {
     let is_owned_by_caller = |table| {
         lookup::is_table(table)
@@ -264,6 +299,7 @@ fn locked_scope(command: &DdlCommand) -> DdlScope {
         (Some(DdlTarget::Schema(_)), Some(_)) => (),
         _ => return DdlScope::of(command),
     }
+
     if matches!(command.action, DdlAction::Rename | DdlAction::Attach) {
         let without_engines =
             || Some(DdlScope::of(command)).filter(|scope| scope.attachments.is_empty());
@@ -273,6 +309,7 @@ fn locked_scope(command: &DdlCommand) -> DdlScope {
         {
             return scope;
         }
+
         let is_written =
             |one: &Attachment| command.action == DdlAction::Rename || one.engine.writes_at_attach;
         let tables = DdlScope::of(command)
@@ -286,11 +323,14 @@ fn locked_scope(command: &DdlCommand) -> DdlScope {
                 .map(|table| (table, pg_sys::ShareRowExclusiveLock as LOCKMODE)),
         );
     }
+
     lock_all(&locks);
     DdlScope::of(command)
 }
 
-/// Refuses statements that commit by themselves, and those whose damage no later check can see.
+/// Rejects harmful statements that the check at the commit cannot handle. DETACH PARTITION and DROP
+/// INDEX with CONCURRENTLY commit by themselves. Renaming an enum label leaves a filter such as
+/// `status::text = 'open'` valid, although it no longer matches.
 fn refuse_at_start(command: &DdlCommand, attachment: &Attachment) {
     match (&command.action, command.targets.first()) {
         (DdlAction::DetachConcurrently, Some(DdlTarget::Relation(table))) => {
@@ -300,6 +340,7 @@ fn refuse_at_start(command: &DdlCommand, attachment: &Attachment) {
                 error::raise(errors::detach_concurrently(&attachment.title()));
             }
         }
+
         (DdlAction::DropIndexConcurrently(index), _) => {
             for part in attachment.detachable_parts() {
                 let old = check::problems_without_warnings(&part, None);
@@ -312,6 +353,7 @@ fn refuse_at_start(command: &DdlCommand, attachment: &Attachment) {
                 }
             }
         }
+
         (DdlAction::RenameLabel(label), Some(DdlTarget::Type(enum_type))) => {
             let compares = |sql: &&String| {
                 names::parse_expression(&attachment.table, || (*sql).clone()).is_ok_and(
@@ -329,6 +371,7 @@ fn refuse_at_start(command: &DdlCommand, attachment: &Attachment) {
                 }
             }
         }
+
         _ => (),
     }
 }

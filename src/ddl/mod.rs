@@ -1,10 +1,18 @@
-//! The event triggers that keep features working through schema migrations, or reject a migration before it commits.
+//! The event triggers that keep features working through schema migrations, or reject a migration
+//! before it commits.
 //!
-//! Each feature configured on a table (an attachment) stores table and column names in its trigger arguments. Before a DDL
-//! statement, [`scope`] finds the attachments that it can affect, and [`watch`] records which objects their names refer to.
-//! After the statement, [`watch`] writes the new names back, adds triggers to new partitions and has stored values corrected.
-//! Before the commit, [`migration`] raises an error if an attachment is still broken. This module accesses each feature only
-//! through its [`crate::attachment::feature::FeatureSpec`].
+//! Each feature configured on a table (an attachment) stores table and column names in its trigger
+//! arguments. [`migration`] keeps them valid in three steps:
+//!
+//! 1. Before a DDL statement, [`scope`] finds the attachments that it can affect, using the index
+//!    in [`mentions`]. A [`watch`] for each records the objects to which its names refer.
+//! 2. After the statement, the watch writes the new names back, adds triggers to new partitions,
+//!    and has stored values corrected. [`dropped_tables`] handles CASCADE.
+//! 3. Before the commit, an error is raised if the transaction has left an attachment broken.
+//!
+//! These steps access a feature only through its [`crate::attachment::feature::FeatureSpec`].
+//! [`renames`] and [`stored_rule_updates`] also record previous names, so that `status()` can
+//! detect a table or column swap that spans several transactions.
 
 mod dropped_tables;
 mod mentions;
@@ -39,6 +47,7 @@ fn before_ddl(call: pg_sys::FunctionCallInfo) {
     let Some(event) = DdlEvent::of(&call) else {
         return;
     };
+
     if event.may_change_writes() && settings::follows_ddl() {
         engines::apply_waiting_writes();
     }
@@ -56,10 +65,13 @@ fn after_ddl(call: pg_sys::FunctionCallInfo) {
     let Some(event) = DdlEvent::of(&call) else {
         return;
     };
-    // `before_ddl` does not run for this statement.
+
+    // `before_ddl` does not fire for CREATE VIEW, so there is no recorded state to compare with.
+    // Only the view's new definition is checked.
     if event.creates_view() {
         return migration::end_create_view(&event);
     }
+
     if event.may_change_a_type() {
         invalidation::announce_changed_type();
     }
@@ -90,6 +102,7 @@ fn attachments(
             listing::of(DdlScope::around(vec![table.oid()]).parts(), unreadable)
         }
     };
+
     let rows = listed.into_iter().map(|one| {
         (
             one.table,

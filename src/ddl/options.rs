@@ -12,7 +12,8 @@ use crate::pg::transaction::table_lock::{letting_others_pass, lock_all};
 use pgrx::pg_sys::{AccessExclusiveLock, LOCKMODE, Oid, ShareRowExclusiveLock};
 use pgrx::prelude::*;
 
-/// Returns each option with the name of its engine.
+/// Returns each option with the name of the feature that offers it, or "module" for
+/// `module_access`.
 fn all_options() -> impl Iterator<Item = (&'static str, &'static OptionDefinition)> {
     let engines = engines::all().into_iter();
     let of_engines =
@@ -38,7 +39,9 @@ fn set_option(relation: Option<Regclass>, name: Option<&str>, value: Option<&str
     let relation = required(relation, "relation");
     let name = required(name, "name");
     catalog::require_owner(&relation.open());
-    // The installer takes all of its locks together.
+
+    // Do not lock the table first for `module_access`. The installer applies that option, and
+    // acquires all its locks together.
     if name == MODULE_ACCESS.name && adopted::takes_access(relation.oid()) {
         return adopted::set_access(relation.oid(), value);
     }
@@ -62,6 +65,7 @@ fn lock_and_set(relation: &Regclass, name: &str, value: Option<&str>) {
         let log = log::find::of_recorded(relation.oid());
         let relation = qualified_name(&relation.open());
         let known: Vec<_> = options.iter().map(|option| option.name).collect();
+
         if is_of_logs && let Some(log) = log {
             error::raise(error::audit::option_of_log(
                 &relation,
@@ -76,6 +80,9 @@ fn lock_and_set(relation: &Regclass, name: &str, value: Option<&str>) {
             errors::unknown_option(name, &relation, &known.join(", "))
         })
     };
+
+    // An audit log's own rows have the authoritative `keep` and `hold`. Copy them to the stored
+    // options first, so that `set` compares the new value with the one in effect.
     for (name, value) in options_in_data(relation.oid()) {
         store_without_hook(relation.oid(), name, value);
     }
@@ -97,6 +104,7 @@ fn options(
     let _snapshot = Snapshot::showing_own_writes().enter();
     let relation = relation.oid();
     let in_data = options_in_data(relation);
+
     TableIterator::new(
         options_of(relation)
             .iter()

@@ -1,4 +1,7 @@
-//! Tells the engines that a statement has renamed tables. These need no attachment: an engine may remember a table that it has left.
+//! Reports renamed tables and views to `community_state.rule` and to the features.
+//!
+//! This also covers tables without triggers of the extension. For example, a table that is no
+//! longer audited still has log entries under its previous name.
 
 use super::stored_rule_updates;
 use crate::attachment::stored_rules;
@@ -10,12 +13,13 @@ use std::cell::RefCell;
 use std::collections::HashMap;
 
 backend_state! {
-    /// The statements that can rename tables or views, and these as they were before. A side table moves within its table's statement.
+    /// For each running RENAME or SET SCHEMA, by [`DdlEvent::id`], its tables and views with their
+    /// previous names. Statements can be nested: moving `audit_log` also moves `audit_log_seal`.
     static BEFORE: RefCell<HashMap<usize, Vec<Table>>> = RefCell::default();
 }
 
 pub fn start(event: &DdlEvent) {
-    // A statement that failed may have had the same id.
+    // Discard the entry that a failed statement with the same id may have left.
     take(event);
     if !settings::follows_ddl() {
         return;
@@ -24,6 +28,7 @@ pub fn start(event: &DdlEvent) {
     let Some(command) = command.filter(|command| command.action == DdlAction::Rename) else {
         return;
     };
+
     let relations = command.targets.iter().flat_map(|target| match target {
         DdlTarget::Relation(relation) => vec![*relation],
         DdlTarget::Schema(schema) => lookup::members_of(schema, "pg_class"),
@@ -46,7 +51,10 @@ pub fn end(event: &DdlEvent) {
     for [former, now] in &renamed {
         stored_rules::follow_rename(&former.name, &now.name);
     }
-    // A schema takes its benchmarks along, so only a single relation can leave one behind.
+
+    // A benchmark keeps reading a renamed source, so record the previous name in case another
+    // relation takes it. Skip that if several relations were renamed: their whole schema was
+    // renamed then, together with its benchmarks.
     if let ([[former, now]], []) | ([], [[former, now]]) = (&renamed[..], &views[..]) {
         stored_rule_updates::record_renamed_source(former, now);
     }

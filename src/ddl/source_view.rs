@@ -1,4 +1,8 @@
-//! Watches the tables behind a view through which an engine reads, and behind the views that this one reads.
+//! Tracks the columns and partitions that a benchmark reads through its view `<name>_source`, and
+//! through the application's views below that one.
+//!
+//! Views reference columns by number. If a migration renames `salaries.amount` to `old_amount` and
+//! adds a new `amount`, the view still reads the old column, which this file calls *replaced*.
 
 use crate::attachment::store::Attachment;
 use crate::pg::catalog::lookup::{self, RelationName};
@@ -39,6 +43,7 @@ impl SourceView {
                 reader: found.reader,
             })
         };
+
         let columns = view_columns::of(view).into_iter();
         let mut source = SourceView {
             view: Some(view),
@@ -49,7 +54,8 @@ impl SourceView {
         source
     }
 
-    /// Notes the present partitions, and checks whether one has left since the last call.
+    /// Records the current partitions. Returns true if one was detached or dropped since the last
+    /// call.
     pub fn follow_partitions(&mut self) -> bool {
         let tables: HashSet<_> = self.columns.iter().map(|column| column.object.0).collect();
         let present = tables.into_iter().flat_map(lookup::partitions).collect();
@@ -57,7 +63,7 @@ impl SourceView {
         !former.is_subset(&self.partitions)
     }
 
-    /// Names a column of the engine's own view whose name now belongs to another one.
+    /// Describes, for an error message, a replaced column that `<name>_source` reads directly.
     pub fn replaced_column(&self) -> Option<String> {
         let mut own = self
             .columns
@@ -67,7 +73,8 @@ impl SourceView {
             .map(ViewColumn::title)
     }
 
-    /// Names a view of the application that still reads a replaced column, and that column. No create call mends this.
+    /// Returns a view of the application that still reads a replaced column, and that column's
+    /// description. Repeating `create_benchmark()` does not update such a view.
     pub fn outdated_view(&self, now: &Attachment) -> Option<(RelationName, String)> {
         let present = LazyCell::new(|| SourceView::of(now));
         for column in self.columns.iter().filter(|column| column.is_replaced()) {
@@ -83,7 +90,8 @@ impl SourceView {
 
 impl ViewColumn {
     fn is_replaced(&self) -> bool {
-        // A view can keep the former name of a table for older clients.
+        // After renaming a table, a migration may create a view under the old name for older
+        // clients. That is no replacement, so only a table can replace a table.
         let namesake = if lookup::is_view(self.object.0) {
             self.table.find()
         } else {

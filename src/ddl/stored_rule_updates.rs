@@ -1,4 +1,9 @@
-//! Brings the remembered rules up to date with a statement. [`super::renames`] does so for the names of tables.
+//! Updates `community_state.rule` after a DDL statement. [`super::renames`] updates its table
+//! names.
+//!
+//! That table has a copy of each feature's definition, with the previous names of its columns. If a
+//! later transaction adds a column with such a name, and the feature does not cover it, `status()`
+//! reports `rule_lost`.
 
 use super::scope::DdlScope;
 use crate::attachment::store::Attachment;
@@ -6,7 +11,9 @@ use crate::attachment::table::Table;
 use crate::pg::catalog::lookup::{self, RelationName};
 use crate::pg::trees::ddl_command::{DdlCommand, DdlTarget};
 
-/// `before` is the attachment before the statement. The parts that CASCADE has removed stay remembered.
+/// Stores a feature's new trigger argument and previous column names. `before` is its state before
+/// the statement. If CASCADE has removed one of a table's rollups, nothing is stored or deleted, so
+/// that the loss can still be reported.
 pub fn follow(before: &Attachment, command: &DdlCommand) {
     let Some(now) = before.reload() else {
         return;
@@ -16,24 +23,29 @@ pub fn follow(before: &Attachment, command: &DdlCommand) {
     if former_parts.len() != parts.len() {
         return;
     }
+
     for (former, part) in former_parts.iter().zip(parts) {
         record_renamed_column(former, &part, command);
         let marked = part.spec.marked_columns();
         for column in former.spec.marked_columns() {
-            // In the middle of a swap, the replaced column loses its mark and stays.
+            // Record the name of a column that had a property, such as being immutable, and was
+            // renamed or dropped. During a column swap, the old column can lose the property but
+            // still exist. Its name is not recorded, or it would be reported.
             if !marked.contains(&column) && part.table.column(column).is_none() {
                 former
                     .rule_key()
                     .record_former_column(&former.table.name, column);
             }
         }
+
         if former.spec.text() != part.spec.text() {
             former.rule_key().rewrite(&*part.spec);
         }
     }
 }
 
-/// A later transaction may give the column's former name to its replacement.
+/// If the statement renamed a column that the feature uses, records its previous name, which a
+/// later transaction may give to a replacement.
 fn record_renamed_column(former: &Attachment, part: &Attachment, command: &DdlCommand) {
     if let Some([old_name, new_name]) = &command.renamed_column
         && let Some(DdlTarget::Relation(table)) = command.targets.first()
@@ -47,7 +59,8 @@ fn record_renamed_column(former: &Attachment, part: &Attachment, command: &DdlCo
     }
 }
 
-/// A view goes on reading a renamed relation when a later transaction gives the former name to its replacement.
+/// Records the previous name of a table or view for each benchmark that reads it. The benchmark
+/// keeps reading the renamed relation, even if a later transaction gives the name to a replacement.
 pub fn record_renamed_source(former: &Table, now: &Table) {
     for reader in DdlScope::around(vec![now.oid]).attachments {
         if reader.sources().contains(&now.oid) {

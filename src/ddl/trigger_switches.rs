@@ -1,4 +1,5 @@
-//! Tells an engine that a statement drops, disables or enables its triggers.
+//! Notifies a feature before a statement drops, disables or enables its triggers. Auditing uses
+//! this to record in the log that changes may be missing.
 
 use crate::attachment::{store, trigger};
 use crate::engines;
@@ -15,12 +16,15 @@ pub fn start(event: &DdlEvent) {
     if !settings::follows_ddl() {
         return;
     }
-    // The statement itself refuses other roles.
+
+    // Lock and record nothing for a role that does not own the table. PostgreSQL will reject its
+    // statement.
     let is_owner = |owner| catalog::has_privileges_of(catalog::current_user(), owner);
     if !lookup::owner(command.table).is_some_and(is_owner) {
         return;
     }
     lock_all(&[(command.table, command.lock)]);
+
     for TriggerSwitch { trigger, is_on } in &command.switches {
         let mut switched = trigger::on(&[command.table]);
         switched.retain(|one| {

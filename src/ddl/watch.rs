@@ -1,4 +1,14 @@
-//! Follows one attachment through the statements of a transaction.
+//! Tracks one attachment through the DDL statements of a transaction.
+//!
+//! An attachment is one feature configured on one table, such as a rollup, stored as the JSON
+//! argument of its triggers. All rollups of a child table share one attachment, and each is a
+//! *part* of it. Other features have a single part. A create call, such as `create_rollup()`, sets
+//! a feature up, and a detach call, such as `drop_rollup()`, removes it.
+//!
+//! Suppose that a rollup counts `likes` by `post_id`. `DROP COLUMN post_id` breaks it, but the
+//! transaction may still rename `new_post_id` to `post_id`. So [`Watch::follow`] only updates the
+//! stored names after each statement, and records whether a recount is needed. At the commit,
+//! [`Watch::new_problem`] and [`Watch::refuse_swap`] decide whether the migration is rejected.
 
 use super::dropped_tables;
 use super::source_view::SourceView;
@@ -18,32 +28,41 @@ use rustc_hash::FxHashSet;
 
 #[derive(Clone)]
 pub struct Watch {
-    /// The attachment before the first statement. A refusal rolls back to it, so hints use its names.
+    /// The attachment before the transaction's first DDL on it. Rejecting the migration rolls back
+    /// to this state, so errors and hints use its names.
     first: Attachment,
-    /// The damage that it had then, which refuses no migration.
+    /// How broken the attachment already was before the migration, which is rejected only if it
+    /// makes this worse.
     tolerated: Damage,
-    /// The attachment whose names `memory` resolves: `first`, or the result of a later create call.
+    /// The attachment whose stored names are resolved again after each statement. It is the one
+    /// from before the migration, until a create call replaces the triggers.
     base: Attachment,
-    /// The objects that `base` used.
+    /// The tables and columns to which the names in `base` originally resolved. Comparing them with
+    /// `uses` shows whether one was replaced.
     base_uses: UsedObjects,
     history: NameHistory,
+    /// The attachment after the most recent DDL statement.
     pub last: Attachment,
     uses: UsedObjects,
     partitions: Vec<Oid>,
     source: SourceView,
-    /// The source of `first`. A create call replaces none of the application's views.
+    /// The columns that a benchmark read through views before the migration. Unlike `source`, this
+    /// is kept when the create call is repeated, because that call does not update the
+    /// application's own views, which may still read a replaced column.
     first_source: SourceView,
     pub unseen: UnseenChange,
     /// The table was dropped with the attachment on it.
     is_dropped: bool,
-    /// The parts that CASCADE has removed.
+    /// The parts that were removed because DROP … CASCADE dropped a table that they need.
     detached: Vec<Attachment>,
 }
 
-/// The numbers of missing objects and of all problems. The first weighs more: a missing object hides other problems.
+/// The number of stored names that do not resolve, and the number of all problems. Comparison
+/// begins with the first, because an unresolved name prevents the search for other problems.
 type Damage = (usize, usize);
 
-/// Returns the problems of all parts that `counts` accepts, each with its part's number.
+/// Returns the attachment's problems for which `counts` is true: their totals, and each message
+/// with the index of its part.
 fn problems(
     attachment: &Attachment,
     counts: impl Fn(&Problem) -> bool,
@@ -55,6 +74,7 @@ fn problems(
             .filter(&counts);
         all.extend(problems.map(|problem| (i, problem.cause.to_string())));
     }
+
     let missing = if all.is_empty() {
         0
     } else {
@@ -72,6 +92,7 @@ fn without(tables: &[Oid], others: &[Oid]) -> Vec<Oid> {
         .collect()
 }
 
+/// Rejects the migration with an error whose hint shows the part's detach call.
 pub fn refuse(part: &Attachment, problem: &str) -> ! {
     let title = part.title();
     let detach_call = part.detach_call();
@@ -103,7 +124,9 @@ impl Watch {
         }
     }
 
-    /// Starts anew from an argument that a create call has written since the last statement.
+    /// Prepares for the next DDL statement. If the triggers have changed since the last one, for
+    /// example through a repeated `create_rollup()`, tracking restarts from their current argument.
+    /// The state from before the migration, and any pending recount, are kept.
     pub fn resume(&mut self, now: Attachment) {
         if now.triggers != self.last.triggers {
             let fresh = Watch::new(now);
@@ -118,12 +141,15 @@ impl Watch {
         }
     }
 
-    /// Checks whether an object that takes a vacant name would matter.
+    /// Checks whether the transaction has renamed or dropped something that the argument
+    /// references. A later CREATE TABLE or RENAME may then give that name to another object.
     pub fn has_vacant_names(&self) -> bool {
         self.last.spec.text() != self.base.spec.text() || self.uses.missing > 0
     }
 
-    /// Brings the triggers up to date after a statement that changed `relations`.
+    /// Updates the attachment after a statement that affected `relations`: writes new names into
+    /// its triggers, handles added and removed partitions, and records whether its data must be
+    /// recomputed.
     pub fn follow(&mut self, command: &DdlCommand, relations: &[Oid]) {
         let Some(mut now) = self.last.reload() else {
             self.is_dropped = RelationName::of(self.last.table.oid).is_none();
@@ -134,22 +160,27 @@ impl Watch {
             }
             return;
         };
+
         self.move_side_tables(&now);
         let (spec, uses) = self.base.follow(&now.table, &mut self.history);
         let is_changed = spec.text() != now.spec.text();
         now.spec = spec;
+
         if command.action == DdlAction::Cascade && uses.missing > self.uses.missing {
             return self.follow_cascade(now, uses);
         }
-        // The last table that the attachment served was dropped.
+        // The trigger on a rollup's parent lists its child tables. Once the last of them is
+        // dropped, the parent needs no trigger.
         if uses.relations.len() < self.uses.relations.len() && now.spec.triggers().is_empty() {
             return partitions::drop_triggers(&now);
         }
+
         self.detect_changed_columns(command, &uses);
         if is_changed {
             partitions::write(&now);
         }
         self.follow_partitions(&now, command, relations);
+
         let unseen = now.spec.follow_ddl(&DdlChange {
             command,
             relations,
@@ -160,15 +191,19 @@ impl Watch {
             has_vacant_names: self.has_vacant_names(),
         });
         self.unseen = self.unseen.max(unseen);
+
         self.uses = uses;
         self.last = now.reload().unwrap_or(now);
     }
 
     fn follow_cascade(&mut self, now: Attachment, uses: UsedObjects) {
         match dropped_tables::after_cascade(now.clone()) {
-            // `last` stays, so the next statement resumes from the parts that are left.
+            // `last` is deliberately not updated. `resume` then sees that the triggers have
+            // changed, and restarts from the remaining parts.
             Some(parts) => self.detached.extend(parts),
             None => {
+                // The attachment stays although CASCADE has broken it. That must not fail the
+                // commit.
                 self.tolerated = (usize::MAX, 0);
                 self.source = SourceView::default();
                 self.uses = uses;
@@ -177,7 +212,8 @@ impl Watch {
         }
     }
 
-    /// Side tables have the owner and the schema of their table.
+    /// Applies a table's new owner or schema to the feature's internal tables, such as
+    /// `audit_log_seal`.
     fn move_side_tables(&self, now: &Attachment) {
         let former = &self.last.table;
         let table = &now.table;
@@ -185,6 +221,7 @@ impl Watch {
         let sides = now.spec.side_tables().iter();
         let sides = sides.filter_map(|side| former.name_in_schema(&None, side).find_table());
         let sides: Vec<_> = sides.filter(is_own).collect();
+
         if table.owner != former.owner {
             let others = self.last.spec.owned_relations(former);
             for relation in sides.iter().copied().chain(others) {
@@ -199,6 +236,8 @@ impl Watch {
         }
     }
 
+    /// Records in `unseen` whether the statement replaced, rewrote or retyped a column that the
+    /// feature uses.
     fn detect_changed_columns(&mut self, command: &DdlCommand, uses: &UsedObjects) {
         let is_used = |name: &String| match command.targets.first() {
             Some(DdlTarget::Relation(table)) => lookup::column_number(*table, name)
@@ -217,6 +256,7 @@ impl Watch {
         let present = lookup::partitions(now.table.oid);
         let added = without(&present, &self.partitions);
         let removed = without(&self.partitions, &present);
+
         for partition in &removed {
             partitions::drop_copies(now, *partition);
         }
@@ -232,6 +272,9 @@ impl Watch {
                 partitions::write_on(now, *partition);
             }
         }
+
+        // Attaching, detaching or dropping a partition adds or removes rows without firing
+        // triggers. Recompute everything, unless the feature can apply just those rows.
         let has_other_rows = command.action != DdlAction::CreateTable
             && !added
                 .iter()
@@ -246,10 +289,13 @@ impl Watch {
         self.partitions = present;
     }
 
-    /// Returns a part that the transaction has broken, and its problem.
+    /// If the attachment is more broken than before the migration, returns a broken part and its
+    /// problem.
     pub fn new_problem(&self) -> Option<(Attachment, String)> {
         let now = self.last.reload()?;
-        // A table that replaces a partner never had the engine's triggers, so they were not merely switched off.
+        // A missing trigger normally rejects no migration, because a bulk load may drop it
+        // temporarily. But if a referenced table such as `posts` was replaced by a copy, the copy
+        // never had the feature's triggers, so their absence counts.
         let has_new_partner = self.uses.relations != self.base_uses.relations;
         let (damage, problems) = problems(&now, |problem| {
             problem.refuses_migration()
@@ -259,6 +305,7 @@ impl Watch {
             return None;
         }
         let (part, problem) = problems.last()?;
+
         let first = self.first.detachable_parts();
         let present = now.detachable_parts();
         let parts = if first.len() == present.len() {
@@ -269,10 +316,15 @@ impl Watch {
         Some((parts.get(*part)?.clone(), problem.clone()))
     }
 
-    /// Refuses a table that took the name of one of the attachment's tables and lacks its engine. `renamed` are the tables that
-    /// the transaction renamed: a table that is dropped and created again is no copy.
+    /// Rejects a migration in which a copy took the name of a table or column, and the feature did
+    /// not move to the copy.
+    ///
+    /// `renamed` lists the tables that the transaction renamed. A table that was only dropped and
+    /// created again does not count as a copy.
     pub fn refuse_swap(&self, renamed: &[Oid]) {
         let first = &self.first;
+
+        // Reject if a benchmark's `<name>_source` view still reads a column that was replaced.
         if let Some(column) = self.source.replaced_column()
             && let Some(now) = self.last.reload()
             && now.triggers == self.last.triggers
@@ -285,6 +337,9 @@ impl Watch {
                 ),
             );
         }
+
+        // Reject if a benchmark still reads a replaced column through one of the application's
+        // views.
         if let Some(now) = self.last.reload()
             && now.table.name == first.table.name
             && let Some((view, column)) = self.first_source.outdated_view(&now)
@@ -292,6 +347,9 @@ impl Watch {
             let view = view.to_string();
             error::raise(errors::outdated_view(&first.title(), &view, &column));
         }
+
+        // Reject `DROP TABLE posts CASCADE` followed by renaming a copy to `posts`, unless the part
+        // that CASCADE removed was created again.
         for part in &self.detached {
             let is_back = || {
                 let present = store::on(&[part.engine], &[part.table.oid]);
@@ -308,6 +366,9 @@ impl Watch {
                 refuse(part, &format!("another table took the name {name}"));
             }
         }
+
+        // Reject if a copy without the feature's triggers took the name of the attachment's own
+        // table.
         let name = &first.table.name;
         let Some(successor) = name.find_table().filter(|table| *table != first.table.oid) else {
             return;
@@ -326,7 +387,8 @@ impl Watch {
         }
     }
 
-    /// Names each dropped column whose rule ends, because a later migration may add it again.
+    /// Emits a notice for each dropped column that had a property, such as being immutable. A later
+    /// migration may add a column of that name, which will not have the property.
     pub fn report_dropped_columns(&self) {
         let is_unchanged = |now: Attachment| now.triggers == self.last.triggers;
         if !self.uses.dropped.is_empty() && self.last.reload().is_some_and(is_unchanged) {
@@ -340,7 +402,8 @@ impl Watch {
         }
     }
 
-    /// Checks whether the attachment's names now stand for other columns.
+    /// Checks whether a stored column name, such as `post_id`, no longer resolves to its original
+    /// column.
     pub fn has_replaced_columns(&self) -> bool {
         self.uses.columns != self.base_uses.columns
     }
@@ -356,7 +419,9 @@ impl Watch {
         }
     }
 
-    /// Has the engine correct its figures. `done` lists the relations that are correct already.
+    /// Has the feature recompute the data that DDL has outdated, as by recounting a rollup. Skips
+    /// that if a stored name does not resolve. `done` lists the relations that are already
+    /// recomputed.
     pub fn apply_unseen_changes(&mut self, done: &mut Vec<RelationName>) {
         let unseen = std::mem::replace(&mut self.unseen, UnseenChange::Nothing);
         if let Some(now) = self.last.reload().filter(|now| now.missing() == 0) {
