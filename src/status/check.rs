@@ -1,4 +1,6 @@
-//! Describes a health check, and runs a list of them.
+//! Describes a health check of `status()`, and runs a list of them. A finding is a health check's
+//! result for one object. A check consists of one or more *probes*, each a function that returns
+//! findings.
 
 use super::recurring::{self, ModuleCheck};
 use crate::attachment::finding::Finding;
@@ -20,26 +22,32 @@ pub struct HealthCheck {
     pub probes: &'static [Probe],
 }
 
-/// One search for findings. A check that covers several kinds of objects has several.
+/// One function of a check, and how to run it. The check `index`, for example, has separate probes
+/// for modules, retention policies, rollups and audit logs.
 pub struct Probe {
     pub role: CheckRole,
     pub precondition: Precondition,
-    /// The unit of the findings' values. It is part of the name of the metric.
+    /// The unit of the findings' values, such as "rows". `metrics()` appends it to the check's
+    /// name.
     pub unit: &'static str,
     pub find: fn(&Inspection) -> Vec<Finding>,
 }
 
 /// The role that a probe runs as, so that no code of an owner gets the privileges of a superuser.
 pub enum CheckRole {
-    /// The probe reads only the system catalogs, or switches roles itself.
+    /// The caller of `status()`. The probe must read only the system catalogs, or switch roles
+    /// itself.
     Caller,
-    /// The owner of `community_state`. The probe is skipped for a caller without that role's privileges.
+    /// The owner of `community_state`. The probe is skipped for a caller without that role's
+    /// privileges.
     StateOwner,
-    /// Each owner of tables with the extension's triggers, if the caller has that role's privileges.
+    /// The probe runs once as each owner of tables with the extension's triggers, if the caller has
+    /// that role's privileges and the role may use the extension.
     TableOwners,
 }
 
-/// The library also runs before ALTER EXTENSION UPDATE, when the tables and functions of later releases are missing.
+/// The condition without which a probe is skipped. A new library also runs before ALTER EXTENSION
+/// UPDATE, when the tables and functions of its release are still missing.
 pub enum Precondition {
     Always,
     /// `community_state` has this table.
@@ -65,7 +73,8 @@ pub struct StatusRow {
     pub check: &'static HealthCheck,
     pub unit: &'static str,
     pub finding: Finding,
-    /// The row has the fixes of another row, which describes the same fault better.
+    /// The row's fixes were replaced by those of another row, which describes the same problem
+    /// better. `doctor()` then prints only the other row's explanation.
     pub is_symptom: bool,
 }
 
@@ -98,7 +107,9 @@ impl Inspection {
         self.module_checks.get_or_init(recurring::module_checks)
     }
 
-    /// Keeps one row for each object: the first of its most severe findings. Members of an owner's role see its objects, too.
+    /// Adds a row, but keeps only one per check and object: the first of the most severe.
+    /// Duplicates arise when a probe runs as two table owners, of which one is a member of the
+    /// other.
     fn add(&mut self, row: StatusRow, index_by_object: &mut HashMap<String, usize>) {
         let index = *index_by_object
             .entry(row.finding.object.clone())
@@ -116,6 +127,7 @@ pub fn run_all(checks: &'static [HealthCheck]) -> Vec<StatusRow> {
     with_standard_sql(|| {
         let has_state = state::has_table("module_object") && is_state_owner();
         let owners = engine_owners();
+
         let mut inspection = Inspection::default();
         for check in checks {
             inspection.check_name = check.name;
@@ -136,6 +148,7 @@ pub fn run_all(checks: &'static [HealthCheck]) -> Vec<StatusRow> {
                         .flat_map(|owner| as_owner(*owner, find))
                         .collect(),
                 };
+
                 for finding in findings {
                     let row = StatusRow {
                         check,

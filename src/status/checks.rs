@@ -1,7 +1,8 @@
 //! The list of all health checks, in the order of their rows in `status()`.
 //!
-//! An entry has the name of the check and its heading in `doctor()`. Each line below it is a [`Probe`]: the role, the
-//! precondition, the unit and the function. `scripts/list-api` reads the names and units from this file.
+//! An entry has the name of the check and its heading in `doctor()`. Each line below it is a
+//! [`Probe`]: the role, the precondition, the unit and the function. `scripts/list-api` reads the
+//! names and units from this file.
 
 use super::check::CheckRole::{Caller, StateOwner, TableOwners};
 use super::check::Precondition::{Always, HasTable, MayCall};
@@ -20,7 +21,7 @@ macro_rules! checks {
     };
 }
 
-/// A function that runs a file of `queries/`.
+/// Expands to a probe function that returns the rows of a file in `queries/` as findings.
 macro_rules! sql {
     ($file:literal) => {
         |_| sql_check::once(include_str!(concat!("queries/", $file)))
@@ -28,7 +29,7 @@ macro_rules! sql {
 }
 
 checks! {
-    // The server
+    // Checks of the server's configuration, and of the features on all tables.
     extension "The extension and its library have different versions." {
         Caller, Always, "version", sql!("extension.sql");
     }
@@ -48,7 +49,7 @@ checks! {
         Caller, MayCall("attachments"), "engines", |_| faults::attachments();
     }
 
-    // Modules
+    // Checks of the installed modules, such as `forum`.
     module "A module is outdated or has lost its schema." {
         StateOwner, Always, "version", sql!("module.sql");
     }
@@ -110,7 +111,7 @@ checks! {
         StateOwner, Always, "rows", modules::declared;
     }
 
-    // Maintenance
+    // Checks that `maintain()` runs and finishes, and that large tables have their indexes.
     maintenance "Maintenance has not run for more than a day." {
         StateOwner, Always, "seconds", sql!("maintenance_age.sql");
         StateOwner, Always, "tasks", sql!("maintenance_failed.sql");
@@ -127,7 +128,7 @@ checks! {
         TableOwners, MayCall("options"), "indexes", sql!("index_of_log.sql");
     }
 
-    // Personal data
+    // Checks that a person's data can be exported and erased.
     personal_data "The personal data map needs a decision." {
         Caller, Always, "columns", personal_data::questions;
     }
@@ -147,7 +148,7 @@ checks! {
         Caller, Always, "indexes", |_| personal_data::indexes();
     }
 
-    // Audit logs
+    // Checks of audit logs and audited tables.
     audit_coverage "An unaudited table references an audited one." {
         StateOwner, Always, "tables", sql!("audit_coverage.sql");
     }
@@ -185,7 +186,7 @@ checks! {
         TableOwners, Always, "objects", |_| audit::findings::auditors();
     }
 
-    // Retention
+    // Checks that retention policies remove data neither too late nor too early.
     retention_due "Rows are past their retention period." {
         TableOwners, Always, "rows", |_| samples::retention();
     }
@@ -197,7 +198,7 @@ checks! {
         TableOwners, MayCall("retention_policies"), "tables", sql!("retention_cascade.sql");
     }
 
-    // Rollups
+    // Checks that counters and other rollups are correct.
     counter_drift "A counter or rollup has wrong values." {
         TableOwners, Always, "rows", |_| samples::counters();
     }
@@ -208,7 +209,7 @@ checks! {
         TableOwners, MayCall("rollups"), "counters", sql!("rollup_not_validated.sql");
     }
 
-    // Benchmarks
+    // Checks of benchmarks, which publish group statistics.
     benchmark_age "A benchmark is out of date." {
         TableOwners, Always, "seconds", sql!("benchmark_age.sql");
     }
@@ -232,7 +233,7 @@ checks! {
         TableOwners, MayCall("benchmark_accuracy"), "benchmarks", sql!("benchmark_source.sql");
     }
 
-    // Pairs and columns
+    // Checks of mutual choices, protected columns and value rules.
     match_missing "Matches do not agree with the choices." {
         Caller, Always, "pairs", |_| pair::missing::findings();
     }
@@ -243,7 +244,8 @@ checks! {
         TableOwners, Always, "objects", |_| input::findings::columns();
     }
 
-    // All features. rule_lost reads the rows of recording_lost.
+    // Checks for all features. `rule_lost` must come after `recording_lost`, because it omits the
+    // audit triggers that `recording_lost` has reported as lost.
     trigger_off "Triggers of the extension are disabled." {
         TableOwners, Always, "triggers", sql!("trigger_off.sql");
     }

@@ -1,4 +1,5 @@
-//! The checks that concern all features alike: damaged attachments, lost triggers and unfinished tasks.
+//! The health checks that apply to every feature: broken configurations, lost triggers and
+//! unfinished maintenance tasks.
 
 use super::check::{Inspection, StatusRow};
 use super::progress::Obstacle;
@@ -39,7 +40,10 @@ fn damaged(one: ListedAttachment) -> Option<Finding> {
         one.name.as_deref(),
     ];
     let object = names.into_iter().flatten().collect::<Vec<_>>().join(" ");
-    // A create call also accepts secrets and makes matches, so the unchanged hint does not repeat it.
+
+    // Offer the call that set the feature up as a choice, which the hint prints in a comment. It is
+    // not always safe to repeat: `audit_changes()` accepts columns that look like secrets, and
+    // `create_mutual_choice()` inserts matches.
     let create_call = |part: &Attachment| attempt(|| part.spec.create_call(&part.table)).ok()?;
     let create = match one.part.as_ref().and_then(create_call) {
         Some(call) => Fix::choice(
@@ -54,6 +58,7 @@ fn damaged(one: ListedAttachment) -> Option<Finding> {
             "only if the table no longer needs the feature",
             &one.detach_call,
         ));
+
     if let Some(secrets) = one
         .causes
         .iter()
@@ -74,6 +79,7 @@ fn damaged(one: ListedAttachment) -> Option<Finding> {
                 columns.join(" and of ")
             ));
     }
+
     finding.subject = one.part.as_ref().and_then(subject);
     finding.causes = one.causes;
     Some(finding)
@@ -93,7 +99,9 @@ fn subject(part: &Attachment) -> Option<FindingSubject> {
     )))
 }
 
-/// Omits the recordings that `recording_lost` has reported, so that one fault has one hint.
+/// Returns a warning for each table that has lost a feature, for example by being dropped and
+/// created again. Omits lost audit triggers that the check `recording_lost` has already reported,
+/// so that one problem has one hint.
 pub fn lost_rules(run: &Inspection) -> Vec<Finding> {
     lost_rules::findings(&engines::all(), |engine: &Engine, table: &Table| {
         let object = table.name.to_string();
@@ -103,7 +111,9 @@ pub fn lost_rules(run: &Inspection) -> Vec<Finding> {
     })
 }
 
-/// The query reads the registry of modules, but only the caller may be able to read the logs that it returns.
+/// Reports the tables whose triggers DROP EXTENSION … CASCADE removed, except the logs that
+/// `drop_audit_log()` has ended. The query runs as the owner of `community_state`, which it reads.
+/// The logs are inspected as the caller, because that owner may be unable to read them.
 pub fn lost_triggers() -> Vec<Finding> {
     if !crate::state::has_table("module_object") || !is_state_owner() {
         return Vec::new();

@@ -1,4 +1,5 @@
-//! The SQL functions behind `maintain`. The procedure only commits; [`MaintenanceRun`] decides what happens between its commits.
+//! The SQL functions behind `maintain`. The procedure only commits; [`MaintenanceRun`] decides what
+//! happens between its commits.
 
 use super::outcome::TaskOutcome;
 use super::progress;
@@ -13,7 +14,7 @@ use pgrx::prelude::*;
 use std::cell::Cell;
 
 backend_state! {
-    /// The run of this session, between two of its transactions.
+    /// Holds the state of this session's `maintain()` call between its transactions.
     static RUN: Cell<Option<MaintenanceRun>> = const { Cell::new(None) };
 }
 
@@ -52,7 +53,8 @@ fn run_maintenance_batch(task: Option<&str>) -> bool {
     matches!(run_alone(required(task, "task")), TaskOutcome::HasMore)
 }
 
-/// Runs and records a statement outside a run.
+/// Executes one task's statement outside `maintain()`, and records its result or error in
+/// `community_state.maintenance`.
 fn run_alone(statement: &str) -> TaskOutcome {
     as_state_owner(|| {
         crate::state::restore::refuse_if_running();

@@ -1,10 +1,13 @@
 //! Health checks and recurring maintenance.
 //!
-//! `checks` lists every health check, and `check` runs that list: each check as the owner of the objects that it reads, and
-//! with only a brief wait for locks. `remedy` then gives the findings about one fault the same fixes. `status()` returns them
-//! as rows, `metrics()` as Prometheus text, and `doctor()` as the `report` for people.
+//! [`checks`] lists every health check, and [`check`] runs that list: each check as the owner of
+//! the objects that it reads, and with only a brief wait for locks. A check returns a *finding* for
+//! each object, and [`remedy`] gives the findings about one problem the same fixes. `status()`
+//! returns them as rows, `metrics()` as Prometheus text, and `doctor()` as a readable [`report`].
 //!
-//! `maintain()` calls `maintenance`, whose `run` works through each `task` in a transaction of its own, and stores its `progress`.
+//! `maintain()` calls the functions in [`maintenance`]. They drive a [`run`], which executes each
+//! [`task`] in one or more transactions and stores its [`progress`]. The tasks include the
+//! [`validation`] that backfills new rollups, and the [`verification`] of rollups and audit logs.
 
 mod check;
 mod checks;
@@ -35,7 +38,9 @@ use pgrx::prelude::*;
 fn inspect() -> Vec<StatusRow> {
     let mut rows = check::run_all(checks::CHECKS);
     remedy::unify(&mut rows);
-    // A fix could create a trigger that the dump also contains, which would stop the restore.
+    // A table of `community_state` without its primary key indicates an unfinished restore. Replace
+    // all fixes then, because one could create a trigger that the dump also contains, which would
+    // make the restore fail.
     if let Some(table) = restore::table_without_key() {
         for row in rows.iter_mut().filter(|row| !row.finding.fixes.is_empty()) {
             row.finding.fixes = remedy::during_restore(table);

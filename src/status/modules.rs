@@ -1,4 +1,4 @@
-//! The checks of modules that need more than one query.
+//! The health checks of installed modules, such as `forum`, that need more than a fixed query.
 
 use super::check::Inspection;
 use super::{recurring, sql_check};
@@ -8,7 +8,9 @@ use crate::attachment::guard;
 use crate::pg::context::with_settings;
 use crate::pg::query;
 
-/// `install_module` restores revoked grants together with the missing objects, so then the owner must decide.
+/// Reports the missing or disabled objects of each module. The fix, `install_module()`, also
+/// restores revoked grants. If there are any, it is offered as a choice for the owner, and not as a
+/// repair that is safe to run unchanged.
 pub fn missing_objects() -> Vec<Finding> {
     let mut findings = sql_check::once(include_str!("queries/rules.sql"));
     for finding in &mut findings {
@@ -38,7 +40,8 @@ pub fn queues() -> Vec<Finding> {
     run_by_index(recurring::queue_checks().iter())
 }
 
-/// Calls the functions that modules declare for the running check.
+/// Runs the current check, such as `refund_due`, by calling the functions that modules list for it
+/// in `recurring/checks.sql`.
 pub fn declared(run: &Inspection) -> Vec<Finding> {
     let all = run.module_checks().iter();
     run_by_index(
@@ -47,7 +50,9 @@ pub fn declared(run: &Inspection) -> Vec<Finding> {
     )
 }
 
-/// The planner expects open rows all over a table, but they are at its end. Only an index scan stops at the LIMIT.
+/// Runs the queries with sequential and bitmap scans disabled. The planner assumes that a queue's
+/// pending rows are spread over its table, but they are at the end. Only an index scan reaches the
+/// LIMIT without reading most of the table or index.
 fn run_by_index<'a>(queries: impl Iterator<Item = &'a String>) -> Vec<Finding> {
     let by_index = [(c"enable_seqscan", "off"), (c"enable_bitmapscan", "off")];
     with_settings(&by_index, || {

@@ -1,10 +1,11 @@
-//! The result of one step of a task.
+//! The result of one step, which is one transaction, of a task of `maintain()`.
 
 pub enum TaskOutcome {
     Done,
-    /// The step is committed, and the task gets another.
+    /// Work remains, so the task gets another step after this one is committed.
     HasMore,
-    /// The task ended with an error or found faults.
+    /// The task ended with an error, or a verification found wrong rows. `status()` reports the
+    /// text.
     Problem(String),
 }
 

@@ -1,4 +1,6 @@
-//! The checks of the personal data map.
+//! The health checks of the personal data map, which lists the columns that reference a person and
+//! how export and erasure handle each. A *table of people*, such as `users`, has one row per
+//! person.
 
 use super::check::Inspection;
 use crate::attachment::finding::{Finding, Severity};
@@ -6,7 +8,8 @@ use crate::attachment::fix::Fix;
 use crate::engines::person::erasure::indexes::missing_indexes;
 use crate::engines::person::questions::{questionnaire, wording};
 
-/// Returns one warning for each table of people with open questions.
+/// Returns one warning for each table of people whose map needs decisions by the owner, such as
+/// whether a column without a foreign key references a person.
 pub fn questions(run: &Inspection) -> Vec<Finding> {
     let open = run
         .open_questions()
@@ -27,7 +30,8 @@ pub fn questions(run: &Inspection) -> Vec<Finding> {
     .collect()
 }
 
-/// Lists the tables that the defaults exclude, for each table of people.
+/// Returns an informational finding (level `ok`) for each table of people whose export or erasure
+/// excludes some tables by default.
 pub fn left_out(run: &Inspection) -> Vec<Finding> {
     let partial = run
         .open_questions()
@@ -41,7 +45,8 @@ pub fn left_out(run: &Inspection) -> Vec<Finding> {
         .collect()
 }
 
-/// Returns one warning for each large log that an erasure would read in full.
+/// Returns one warning for each large audit log that erasing a person would read in full, for lack
+/// of an index.
 pub fn indexes() -> Vec<Finding> {
     let logs = missing_indexes().into_iter();
     logs.map(|(log, statements)| {

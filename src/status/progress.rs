@@ -1,5 +1,8 @@
-//! Reads and writes what `maintain` remembers. `community_state.maintenance` has the last result of each task, and
-//! `community_state.maintenance_progress` its tries since. The caller acts as the state's owner.
+//! Reads and writes the state that `maintain()` keeps between its calls (runs). All queries must
+//! run as the owner of `community_state`.
+//!
+//! `community_state.maintenance` has the last result of each task. `maintenance_progress` has its
+//! attempts since then, and the position of a task that verifies a large table a slice at a time.
 
 use crate::pg::catalog::{self};
 use crate::pg::query::{self, Uncached};
@@ -13,24 +16,31 @@ use std::collections::HashMap;
 pub struct Tries {
     /// The start of the last run that began the task.
     pub last: Option<i64>,
+    /// The number of runs that began the task since it last finished.
     pub unfinished: i32,
 }
 
-/// The stored state of a verification in slices.
+/// The stored position of a verification. `marks` is where the table's new rows begin, and `place`
+/// has the start of the next slice of older rows.
 #[derive(Default)]
 pub struct Slices {
     pub marks: Option<Value>,
     pub place: Option<Value>,
-    /// The time since the task last finished.
+    /// The time since the task last finished or, if it never has, since it was first listed.
     pub seconds: f64,
 }
 
-/// The table is missing before ALTER EXTENSION UPDATE, and in a restored dump of an earlier release.
+/// Checks whether `maintenance_progress` exists. It can be missing before ALTER EXTENSION UPDATE,
+/// and in a restored dump of an earlier release.
 pub fn exists() -> bool {
     catalog::find_named(c"community_state", c"maintenance_progress").is_some()
 }
 
-/// Adds the new tasks, and returns the tries of the known ones. If `is_complete`, it forgets all other tasks.
+/// Inserts a progress row for each new task, and returns the attempts of all stored tasks.
+///
+/// If `tasks` `is_complete`, the rows of other tasks are deleted. A position that
+/// `validate_rollups()` stored is kept for a day, because its table may belong to an owner whose
+/// tasks are not listed.
 pub fn list(tasks: Vec<String>, is_complete: bool) -> HashMap<String, Tries> {
     crate::state::create_progress();
     crate::state::follow_modules();
@@ -57,7 +67,8 @@ pub fn start(task: &str, run: TimestampWithTimeZone) {
     );
 }
 
-/// The reason for an error that says nothing against the task itself.
+/// A temporary reason why a task was interrupted. It is not recorded as a failure of the task, and
+/// the next run tries again.
 #[derive(Clone, Copy)]
 pub enum Obstacle {
     TimeLimit,
@@ -108,7 +119,8 @@ pub fn slices(task: &str) -> Slices {
     found.pop().unwrap_or_default()
 }
 
-/// `marks` can be large, so `None` keeps the stored ones.
+/// Stores a verification's position, and the estimated duration of one pass over the table. `marks`
+/// can be large, so pass `None` to keep the stored value.
 pub fn save_slices(task: &str, marks: Option<Value>, place: Value, round_seconds: Option<i64>) {
     write(
         "UPDATE community_state.maintenance_progress SET marks = coalesce($2, marks), place = $3, round_seconds = $4 WHERE task = $1",

@@ -3,12 +3,14 @@
 use crate::pg::query;
 use crate::sql_files;
 
-/// Returns the queries that list the statements of `maintain`.
+/// Returns the queries of `tasks.sql`, which list the tasks of `maintain()`, with the modules' jobs
+/// filled in.
 pub fn task_queries() -> String {
     with_declared(include_str!("tasks.sql"), "jobs.sql")
 }
 
-/// Returns one check of `status` for each queue.
+/// Returns one query for each queue table of an installed module. It reports the queue's overdue
+/// and failed rows for `status()`.
 pub fn queue_checks() -> Vec<String> {
     query::values(
         &with_declared(include_str!("queries/queues.sql"), "queues.sql"),
@@ -16,7 +18,7 @@ pub fn queue_checks() -> Vec<String> {
     )
 }
 
-/// A check that a module defines as a function.
+/// A health check that a module implements as an SQL function, and the query that calls it.
 pub struct ModuleCheck {
     pub name: String,
     pub query: String,
@@ -30,7 +32,8 @@ pub fn module_checks() -> Vec<ModuleCheck> {
     })
 }
 
-/// Replaces `@declared@` by the rows of every module's `file`, after the module's name.
+/// Replaces `@declared@` in `query` with the UNION ALL of every module's `file`, such as
+/// `jobs.sql`. The module's name is added as the first column.
 fn with_declared(query: &str, file: &str) -> String {
     let rows = |module: String| {
         let rows = sql_files::text(&format!("{module}/recurring"), file)?;

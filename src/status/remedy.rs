@@ -1,4 +1,8 @@
-//! Gives all rows about one fault the same fixes. Several checks can see a fault, and the one that knows most supplies them.
+//! Gives all rows of `status()` that are about one problem the same fixes.
+//!
+//! A disabled rollup trigger on `likes` is reported by the checks `attachment`, `counter_problem`
+//! and `trigger_off`. All three rows get the fix of `trigger_off`, which enables the trigger and
+//! recounts. Rows are matched by their [`Cause`]s, here `DisabledTrigger`.
 
 use super::check::StatusRow;
 use crate::attachment::cause::{self, Cause};
@@ -6,7 +10,8 @@ use crate::attachment::finding::{Finding, FindingSubject, Severity};
 use crate::attachment::fix::Fix;
 use crate::state::restore;
 
-/// The checks that list an attachment's problems, the one with the best hint first.
+/// The checks that report a broken feature. If several report the same cause, the fixes of the
+/// earliest in this list are preferred.
 const ABOUT_ATTACHMENTS: [&str; 3] = ["counter_problem", "audit_protection", "attachment"];
 
 pub fn unify(rows: &mut [StatusRow]) {
@@ -23,7 +28,8 @@ pub fn unify(rows: &mut [StatusRow]) {
     }
 }
 
-/// Returns the fixes that replace all others while a state table lacks its primary key.
+/// Returns the fixes that replace all others during an unfinished restore, in which `table` of
+/// `community_state` still lacks its primary key.
 pub fn during_restore(table: &str) -> Vec<Fix> {
     vec![
         Fix::advice(restore::advice(table)),
@@ -34,7 +40,9 @@ pub fn during_restore(table: &str) -> Vec<Fix> {
     ]
 }
 
-/// Gives the rows of SQL checks their causes, and prefers the fixes of a cause to those of the check.
+/// Fills in the causes of `trigger_off` and `counter_problem`, whose SQL queries cannot return
+/// them. In any row, a cause with a specific fix, such as adding a unique key, then replaces the
+/// check's general fixes.
 fn complete_causes(rows: &mut [StatusRow]) {
     let rollups: Vec<_> = rows
         .iter()
@@ -43,6 +51,7 @@ fn complete_causes(rows: &mut [StatusRow]) {
             _ => None,
         })
         .collect();
+
     for StatusRow { check, finding, .. } in rows {
         if check.name == "trigger_off" {
             let triggers = finding.triggers.iter().cloned();
@@ -59,12 +68,14 @@ fn complete_causes(rows: &mut [StatusRow]) {
     }
 }
 
-/// Returns the row whose fixes remove the fault.
+/// Returns the row whose fixes `row` should show, which can be `row` itself. `None` also means that
+/// it keeps its own.
 fn row_with_best_fixes<'a>(row: &StatusRow, rows: &'a [StatusRow]) -> Option<&'a StatusRow> {
     let own = &row.finding;
     if own.causes.is_empty() {
         return None;
     }
+
     let of = |check: &'static str| {
         rows.iter()
             .filter(move |row| row.check.name == check && row.finding.level != Severity::Ok)
@@ -75,12 +86,16 @@ fn row_with_best_fixes<'a>(row: &StatusRow, rows: &'a [StatusRow]) -> Option<&'a
             .any(|cause| other.finding.causes.contains(cause))
     };
     let is_only_off = |finding: &Finding| finding.causes.iter().all(Cause::is_disabled_trigger);
+
+    // If all causes are triggers of a module, prefer the check `rules`, whose `install_module()`
+    // restores them.
     let of_module = of("rules").find(|StatusRow { finding: rules, .. }| {
         let mut triggers = own.causes.iter().map(Cause::trigger);
         matches!(rules.fixes[..], [Fix::Repair(_)])
             && triggers
                 .all(|trigger| trigger.is_some_and(|trigger| rules.triggers.contains(trigger)))
     });
+
     let of_subject = || match &own.subject {
         Some(FindingSubject::Benchmark(name)) => {
             of("benchmark_source").find(|other| other.finding.object == *name)
@@ -95,7 +110,10 @@ fn row_with_best_fixes<'a>(row: &StatusRow, rows: &'a [StatusRow]) -> Option<&'a
         }
         _ => None,
     };
-    // Enabling a trigger is no remedy for an engine that has lost its log, too.
+
+    // Enabling a trigger does not help a feature that has also lost its log. So `trigger_off` gets
+    // the fixes of a check that reports more damage. The general check `attachment` gets those of
+    // the feature's own check.
     let of_damage = || {
         let mut related = ABOUT_ATTACHMENTS.into_iter().flat_map(of).filter(shares);
         related.find(|StatusRow { check, finding, .. }| {
@@ -109,6 +127,7 @@ fn row_with_best_fixes<'a>(row: &StatusRow, rows: &'a [StatusRow]) -> Option<&'a
             }
         })
     };
+
     let of_disabled_trigger = || {
         if is_only_off(own) {
             of("trigger_off").find(shares)
@@ -116,6 +135,7 @@ fn row_with_best_fixes<'a>(row: &StatusRow, rows: &'a [StatusRow]) -> Option<&'a
             None
         }
     };
+
     of_module
         .or_else(of_subject)
         .or_else(of_damage)

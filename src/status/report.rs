@@ -1,4 +1,5 @@
-//! Writes the lines of `doctor()`: a section for each problem, and a verdict.
+//! Formats the output of `doctor()`: a section for each problem, and a summary. A finding is a
+//! health check's result for one object.
 
 use super::check::StatusRow;
 use crate::attachment::finding::{Finding, Severity};
@@ -19,6 +20,7 @@ pub fn lines(rows: &[StatusRow]) -> Vec<String> {
     let sections = sections(rows);
     let mut lines: Vec<_> = sections.iter().flat_map(Section::lines).collect();
     lines.extend(wrap_prose(&verdict(&sections), ""));
+
     let skipped: Vec<_> = rows
         .iter()
         .filter(|row| row.finding.is_unchecked && row.finding.level == Severity::Ok)
@@ -32,7 +34,9 @@ pub fn lines(rows: &[StatusRow]) -> Vec<String> {
     lines
 }
 
-/// Replaces the whole report, because the checks would offer to create triggers that the restore has yet to create.
+/// Returns the report for an unfinished restore, in which `table` of `community_state` still lacks
+/// its primary key. The usual checks would offer to create triggers that the restore has yet to
+/// create.
 pub fn during_restore(table: &str) -> Vec<String> {
     let heading = "Error: A restore is running or has failed. [maintenance]";
     let fixes = super::remedy::during_restore(table);
@@ -45,6 +49,7 @@ fn sections(rows: &[StatusRow]) -> Vec<Section<'_>> {
         .filter(|row| row.finding.level != Severity::Ok)
         .collect();
     problems.sort_by_key(|row| (row.is_symptom, Reverse(row.finding.level)));
+
     let mut sections = Vec::new();
     let mut index_by_hint = HashMap::new();
     for row in problems {
@@ -67,6 +72,7 @@ fn sections(rows: &[StatusRow]) -> Vec<Section<'_>> {
             section.findings.push((row, finding));
         }
     }
+
     sections.sort_by_key(|section| Reverse(section.level));
     sections
 }
@@ -80,6 +86,7 @@ impl Section<'_> {
         };
         let heading = first.heading.as_deref().unwrap_or(check.title);
         let mut lines = wrap_prose(&format!("{level}: {heading} [{}]", check.name), "");
+
         let mut explanations = vec![explanation(first)];
         let mut other_checks = BTreeSet::new();
         for (row, finding) in &self.findings[1..] {
@@ -94,6 +101,7 @@ impl Section<'_> {
             let names = Vec::from_iter(other_checks).join(", ");
             explanations.push(format!("The same fix applies to: {names}."));
         }
+
         lines.extend(
             explanations
                 .iter()
@@ -153,6 +161,7 @@ fn verdict(sections: &[Section]) -> String {
     if counts.is_empty() {
         return "No problems found.".to_owned();
     }
+
     let mut findings = sections.iter().flat_map(|section| &section.findings);
     let closing = findings.find_map(|(_, finding)| finding.closing);
     let closing = closing.unwrap_or("The runbook explains each [check].");

@@ -1,7 +1,12 @@
-//! One call of `maintain`: its lock, its deadline, and the order of its steps.
+//! One call of `maintain()`, a *run*: its lock, its deadline, and the order of its tasks.
 //!
-//! Each step is a transaction. A task with more to do goes to the end of the queue, so a backlog holds up no other task.
-//! The start of a task is committed before its first step, so even a cancelled call leaves a trace.
+//! A task, such as applying one retention policy, is done in *steps* of one transaction each. A
+//! task with more to do goes to the end of the queue, so its backlog delays no other task. The
+//! start of a task is committed before its first step, so even a cancelled call is recorded.
+//!
+//! Retention and verification steps start at 5,000 rows, or fewer under a short time limit or after
+//! an unfinished attempt. The size doubles while steps finish quickly, for retention up to 10,000
+//! rows.
 
 use super::outcome::TaskOutcome;
 use super::progress::{self, Obstacle};
@@ -19,9 +24,9 @@ use pgrx::prelude::*;
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 
-/// A step waits this long for a lock, or a quarter of the time that is left.
+/// A step's `lock_timeout`. It is reduced to a quarter of the run's remaining time if that is less.
 const LONGEST_WAIT: Duration = Duration::from_secs(2);
-/// Steps grow until they take about this long.
+/// A task's batch size doubles only if its last step took less than a quarter of this time.
 const LONGEST_STEP: Duration = Duration::from_secs(10);
 const FEWEST_ROWS: i64 = 100;
 
@@ -33,13 +38,14 @@ pub struct MaintenanceRun {
 
 struct QueuedTask {
     task: Task,
-    /// The size of the next step.
+    /// The number of rows that the task's next step should process.
     rows: i64,
     is_started: bool,
 }
 
 impl MaintenanceRun {
-    /// Returns `None` if another session is running.
+    /// Acquires the maintenance lock and lists the tasks. Returns `None` if another session is
+    /// running `maintain()`.
     pub fn begin(time_limit: Option<Interval>) -> Option<MaintenanceRun> {
         let clock = "SELECT gen_random_uuid(), now, now + $1 FROM clock_timestamp() AS now";
         let read = |row: &Record| {
@@ -48,6 +54,7 @@ impl MaintenanceRun {
             (RunIdentity { id, start }, Deadline::at(row.get(3)))
         };
         let (identity, deadline) = query::rows(clock, &[time_limit.into()], read).pop()?;
+
         if !as_state_owner(maintenance_lock::try_acquire) {
             notice!("maintain() is running in another session, so this call does nothing");
             return None;
@@ -55,6 +62,7 @@ impl MaintenanceRun {
         limit_waits(deadline);
         as_state_owner(restore::refuse_if_running);
         as_state_owner(crate::state::take_over);
+
         let queue = plan(deadline);
         let mut run = MaintenanceRun {
             identity,
@@ -65,7 +73,8 @@ impl MaintenanceRun {
         Some(run)
     }
 
-    /// Does the next step. Returns `None` in place of a step when the run is over.
+    /// Executes the next step, and returns the run to continue after the commit. If no task or no
+    /// time is left, releases the maintenance lock and returns `None`.
     pub fn step(mut self) -> Option<MaintenanceRun> {
         let Some(mut queued) = self.queue.pop_front() else {
             maintenance_lock::release();
@@ -79,6 +88,7 @@ impl MaintenanceRun {
             maintenance_lock::release();
             return None;
         }
+
         limit_waits(self.deadline);
         as_state_owner(restore::refuse_if_running);
         let identity = self.identity;
@@ -86,6 +96,7 @@ impl MaintenanceRun {
         let result = self
             .deadline
             .attempt(|| queued.task.step(identity, queued.rows));
+
         let statement = queued.task.statement.as_str();
         match result {
             Ok(TaskOutcome::HasMore) => {
@@ -106,10 +117,13 @@ impl MaintenanceRun {
                 None => as_state_owner(|| queued.task.record_error(&message(&failure))),
             },
         }
+
         self.start_next();
         Some(self)
     }
 
+    /// Records the start of the next task in the current transaction, which commits before that
+    /// task's first step.
     fn start_next(&mut self) {
         if let Some(queued) = self.queue.front_mut()
             && !queued.is_started
@@ -121,8 +135,10 @@ impl MaintenanceRun {
     }
 }
 
-/// Orders the tasks. Those that the last run did not reach come first. A task that did not finish comes last, and on every
-/// third try first, in case it needs the time of a whole run. Its steps shrink with each try.
+/// Orders the tasks by when they were last started, so those that the last run did not reach come
+/// first. Among those of one run, an unfinished task comes last, but first on every third attempt,
+/// in case it needs the time of a whole run. Each unfinished attempt halves its initial batch size,
+/// down to [`FEWEST_ROWS`].
 fn plan(deadline: Deadline) -> VecDeque<QueuedTask> {
     let mut is_complete = true;
     let tasks = as_state_owner(|| {
@@ -132,6 +148,7 @@ fn plan(deadline: Deadline) -> VecDeque<QueuedTask> {
         })
     });
     let mut tasks: Vec<_> = tasks.into_iter().flat_map(Task::split_by_policy).collect();
+
     let statements: Vec<_> = tasks.iter().map(|task| task.statement.clone()).collect();
     let known = as_state_owner(|| progress::list(statements, is_complete));
     let of = |task: &Task| known.get(&task.statement).copied().unwrap_or_default();
@@ -139,7 +156,9 @@ fn plan(deadline: Deadline) -> VecDeque<QueuedTask> {
         let progress::Tries { last, unfinished } = of(task);
         (last, unfinished % 3 != 2, unfinished > 0)
     });
-    // Even a slow server does five rows in a millisecond.
+
+    // Make the first batch fit into the time limit, assuming five rows per millisecond, which even
+    // a slow server achieves.
     let rows = (5 * deadline.time_left().as_millis()).min(SLICE as u128) as i64;
     let queued = |task: Task| QueuedTask {
         rows: (rows >> of(&task).unfinished.clamp(0, 8)).max(FEWEST_ROWS),

@@ -1,4 +1,5 @@
-//! The checks that read the application's rows. They read no large table in full, and check each table separately.
+//! The health checks `retention_due` and `counter_drift`, which read the application's rows. They
+//! read no large table in full, and check each table separately.
 
 use super::sql_check;
 use crate::attachment::finding::Finding;
@@ -8,7 +9,8 @@ use crate::engines::retention::policy;
 use crate::engines::rollup::repair::sample;
 
 const SAMPLED_PARENTS: i32 = 100;
-/// `retention_due.sql` has this number too.
+/// Counting a policy's expired rows stops here. `retention_due.sql` compares the count with the
+/// same number to print "at least", so change both together.
 const MOST_DUE_ROWS: i64 = 1000;
 
 pub fn retention() -> Vec<Finding> {

@@ -1,4 +1,5 @@
-//! Lists the side tables of the caller's tables, and repairs their protection.
+//! Lists side tables, and restores the dependency that protects them from DROP TABLE, which a dump
+//! omits. A side table is a feature's internal table, such as `audit_log_seal` for `audit_log`.
 
 use crate::attachment;
 use crate::pg::catalog::side_table;

@@ -1,12 +1,15 @@
 //! Reads findings from the queries in `queries/`.
 //!
-//! The first four columns are the object, the level, the value and the detail. The others are optional, and found by name:
+//! The first four columns are the object, the level, the value and the detail. The others are
+//! optional, and found by name:
 //!
-//! - `repair` and `purpose`: a statement that is safe to run unchanged, and the words that introduce it in `doctor()`.
+//! - `repair` and `purpose`: a statement that is safe to run unchanged, and the words that
+//!   introduce it in `doctor()`.
 //! - `advice`: sentences on a step without SQL.
 //! - `choices`: an array in which conditions alternate with their statements.
 //! - `hint`: all fixes in one text, as the functions of modules return them.
-//! - `heading`, `explanation` and `triggers`: the fields of [`Finding`]. A trigger is an array of schema, table and name.
+//! - `heading`, `explanation` and `triggers`: the fields of [`Finding`]. A trigger is an array of
+//!   schema, table and name.
 
 use crate::attachment::cause::TriggerName;
 use crate::attachment::finding::{Finding, Severity};
@@ -15,7 +18,8 @@ use crate::pg::catalog::lookup::RelationName;
 use crate::pg::query::{self, Query, Record};
 use pgrx::datum::DatumWithOid;
 
-/// Runs a query without caching its plan, which may contain the OIDs of roles and functions as constants.
+/// Runs a query without caching its plan, which may contain the OIDs of roles and functions as
+/// constants.
 pub fn once(query: &'static str) -> Vec<Finding> {
     findings(&query::with_triggers(query), &[])
 }

@@ -1,4 +1,8 @@
-//! Lists the tasks of `maintain`, and does one step of a task. A task is known by a statement that does its work by hand.
+//! Lists the tasks of `maintain()`, and executes one step (one transaction) of a task.
+//!
+//! A task is identified by the SQL statement with which a user could do its work, such as
+//! `SELECT * FROM community_core.verify_counters('public.posts')`. Tasks are listed in the order of
+//! a key `(phase, position)`. `tasks.sql` defines phases 1 to 3.
 
 use super::outcome::TaskOutcome;
 use super::verification::{self, chains::Chains, pages::Pages};
@@ -25,29 +29,33 @@ pub struct Task {
 
 enum Work {
     Statement,
-    /// The statement returns a row while work is left.
+    /// The statement processes one batch, and is repeated as long as it returns a row.
     Batches,
-    /// As `Batches`, for the work that an upgrade has left.
+    /// The backfills that an upgrade has queued in `community_state.catch_up`. The statement is
+    /// repeated as long as it returns a row, and an error is also recorded in
+    /// `community_state.module_run`.
     CatchUp,
-    /// The retention policies of all tables, which [`Task::parts`] splits.
+    /// The retention policies of all tables. [`Task::split_by_policy`] makes one task for each.
     AllRetention,
     Retention {
         table: Oid,
         policy: String,
-        /// The last row of the batch before.
+        /// The position of the previous batch's last row, after which the next batch continues.
         after: Option<String>,
     },
-    /// The rollups of a parent that were created with `validate => false`.
+    /// Backfills this parent table's rollups that were created with `validate => false`.
     Validation(Oid),
+    /// Compares the rollups of `parent` with a recount.
     Rollups {
         parent: String,
         children: Vec<String>,
     },
+    /// Verifies the hash chains of this audit log.
     Log(Oid),
     Daily(&'static DailyCheck, Oid),
 }
 
-/// The facts that all steps of a run share.
+/// The id and start time of one call of `maintain()`, which all its retention batches share.
 #[derive(Clone, Copy)]
 pub struct RunIdentity {
     pub id: Uuid,
@@ -56,7 +64,8 @@ pub struct RunIdentity {
 
 const RETENTION_BATCH: i64 = 10_000;
 const AFTER_CATCH_UP: (i32, i32) = (1, 1000);
-/// The daily checks come after the erasures, and so find only what these have left.
+/// The daily checks come after the erasures and retention policies of phase 3, so that they do not
+/// report data that the same call is about to erase.
 const DAILY_PHASE: (i32, i32) = (4, 0);
 const LAST_PHASE: (i32, i32) = (i32::MAX, 0);
 
@@ -69,16 +78,19 @@ WHERE (p.schemaname, p.tablename) = (part[1]::name, part[2]::name) AND pg_has_ro
 type OrderedTask = ((i32, i32), Task);
 
 impl Task {
-    /// Returns the tasks in their order. `skip` gets the error of each query that could not list its tasks.
+    /// Returns all tasks, sorted by phase and position. If listing some of them fails, as after a
+    /// lock timeout, they are omitted and `skip` gets the error.
     pub fn all(mut skip: impl FnMut(CaughtError)) -> Vec<Task> {
         let mut tasks = Vec::new();
         let mut add = |list: &dyn Fn() -> Vec<OrderedTask>| match attempt(list) {
             Ok(listed) => tasks.extend(listed),
-            // Before ALTER EXTENSION UPDATE, the functions of this release are missing.
+            // Silently omit tasks whose function is missing, as it is before ALTER EXTENSION
+            // UPDATE.
             Err(failure)
                 if sql_error_code(&failure) == PgSqlErrorCode::ERRCODE_UNDEFINED_FUNCTION => {}
             Err(failure) => skip(failure),
         };
+
         for query in parser::split(&recurring::task_queries()) {
             add(&|| statements(&query.text));
         }
@@ -88,11 +100,13 @@ impl Task {
         add(&validations);
         add(&counter_verifications);
         add(&log_verifications);
+
         tasks.sort_by(|(a, one), (b, other)| (a, &one.statement).cmp(&(b, &other.statement)));
         tasks.into_iter().map(|(_, task)| task).collect()
     }
 
-    /// Replaces the task of retention by one for each policy of the caller, so that no policy holds up another.
+    /// Splits the retention task into one task for each of the current user's policies, so that no
+    /// policy delays another. Any other task is returned unchanged.
     pub fn split_by_policy(self) -> Vec<Task> {
         if !matches!(self.work, Work::AllRetention) {
             return vec![self];
@@ -113,8 +127,8 @@ impl Task {
         })
     }
 
-    /// Finds the task with this statement. A daily check is also found by its title, even if it is not due. Any other
-    /// statement runs once.
+    /// Finds the task with this statement. A daily check is also found by `<check name> <table>`,
+    /// even if it is not due. An unknown statement becomes a task that executes it once.
     pub fn named(statement: &str) -> Task {
         for check in engines::daily_checks() {
             for table in check.own_subjects() {
@@ -123,6 +137,7 @@ impl Task {
                 }
             }
         }
+
         let mut failure = None;
         let mut all = Task::all(|skipped| failure = Some(skipped)).into_iter();
         match (all.find(|task| task.statement == statement), failure) {
@@ -135,7 +150,8 @@ impl Task {
         }
     }
 
-    /// Runs the statement as it stands, without slices.
+    /// Executes the task's statement once. Unlike in [`Task::step`], a verification covers the
+    /// whole table, however large.
     pub fn run_statement(&self) -> TaskOutcome {
         if matches!(self.work, Work::Rollups { .. } | Work::Log(_)) {
             return verify_whole(&self.statement);
@@ -152,7 +168,7 @@ impl Task {
         }
     }
 
-    /// Records the error that has ended the task. The caller acts as the state's owner.
+    /// Records the error that has ended the task. Must run as the owner of `community_state`.
     pub fn record_error(&self, error: &str) {
         progress::finish(&self.statement, Some(error));
         if matches!(self.work, Work::CatchUp) {
@@ -160,11 +176,13 @@ impl Task {
         }
     }
 
-    /// Does the task, or about `rows` rows of it if it works in batches.
+    /// Executes the task, or its next batch. `rows` limits the batches of retention policies and
+    /// verifications; other tasks choose their own batch size.
     pub fn step(&mut self, identity: RunIdentity, rows: i64) -> TaskOutcome {
         let statement = self.statement.as_str();
         let verify =
             |sliced: Option<TaskOutcome>| sliced.unwrap_or_else(|| verify_whole(statement));
+
         match &mut self.work {
             Work::Statement
             | Work::Batches
@@ -256,7 +274,7 @@ fn log_verifications() -> Vec<OrderedTask> {
     audit::slices::own_logs().into_iter().map(task).collect()
 }
 
-/// Runs a verifier, which returns one row for each fault.
+/// Runs a `verify_counters()` or `verify_audit()` statement. Each returned row counts as a fault.
 fn verify_whole(statement: &str) -> TaskOutcome {
     match count_rows(statement) {
         0 => TaskOutcome::Done,
@@ -276,7 +294,9 @@ fn validate_batch(parent: Oid) -> TaskOutcome {
     }
 }
 
-/// Runs as the caller: the engine changes to the owner of the table.
+/// Applies one batch of a retention policy, and advances `after`. Unlike other tasks, it runs as
+/// the caller of `maintain()`, because `apply_retention_batch()` switches to the table's owner
+/// itself.
 fn apply_retention(
     table: Oid,
     policy: &str,
@@ -298,12 +318,14 @@ fn apply_retention(
     let [last, failure, name] = query::rows(Uncached(batch), &arguments, read)
         .pop()
         .unwrap_or_default();
+
     if let (Some(failure), Some(name)) = (&failure, name) {
         warning!("retention policy {policy} of {name}: {failure}");
     }
     *after = last;
     match (after, failure) {
-        // Single rows that stay are a matter of the check retention_due.
+        // The batch has advanced, so continue even if some of its rows failed. The health check
+        // `retention_due` reports the rows that remain.
         (Some(_), _) => TaskOutcome::HasMore,
         (None, Some(failure)) => TaskOutcome::Problem(failure),
         (None, None) => TaskOutcome::Done,

@@ -1,9 +1,13 @@
--- The tasks of maintain(). Columns: phase, step, statement, and a kind unless the statement simply runs once.
--- A statement of the kinds 'batches' and 'catch_up' is committed and repeated while it returns a row. It cannot commit itself.
--- Each query runs by itself, so that one that meets a lock hides no other.
--- task.rs adds the validation of rollups, the daily checks that are due, and the verifications as the last phase.
+-- The tasks of maintain(). The columns are the phase, the position in it, the statement, and a kind
+-- unless the statement simply runs once. A statement of the kind 'batches' or 'catch_up' is
+-- committed and repeated while it returns a row. It cannot commit itself.
+--
+-- Each query runs separately, so that a lock timeout in one does not hide the tasks of the others.
+-- task.rs adds the validation of rollups, the daily checks that are due, and finally the
+-- verifications.
 
--- Functions of the modules that are for a job. A part that is not installed has none. One that returns boolean works in batches.
+-- The functions that modules list in recurring/jobs.sql. Those of an optional part that is not
+-- installed do not exist, and are skipped. A function that returns boolean works in batches.
 SELECT 1, w.step, format(CASE WHEN is_batch THEN 'SELECT FROM %I.%s WHERE has_more' ELSE 'SELECT count(*) FROM %I.%s' END, m.schema, w.call),
        CASE WHEN is_batch THEN 'batches' END
 FROM community_state.module m JOIN (@declared@) AS w (module, step, call) ON w.module = m.module
@@ -18,7 +22,7 @@ SELECT 1, 1000, 'SELECT community_core.protect_side_tables()';
 
 SELECT 2, 1, format('SELECT community_core.refresh_benchmark(%L)', b.name) FROM community_core.benchmarks() b;
 
--- A run replaces this by one task for each policy.
+-- maintain() replaces this with one task for each retention policy.
 SELECT 3, 1, 'CALL community_core.apply_retention()', 'retention';
 
 SELECT 3, 0, 'SELECT community_core.repeat_erasures()' WHERE community_core.has_due_erasures();

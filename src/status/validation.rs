@@ -1,5 +1,7 @@
-//! Takes the steps of a validation for `validate_rollups`, `catch_up` and `maintain`. Each step commits its place in
-//! `community_state.maintenance_progress`, so any of them goes on where the last one stopped.
+//! Backfills, in batches, the rollups that were created with `validate => false`.
+//!
+//! `validate_rollups()`, `catch_up()` and `maintain()` all use this. Each batch stores its position
+//! in `community_state.maintenance_progress.place`, so any of them continues where another stopped.
 
 use crate::engines::rollup::repair::validate::{PendingRollups, ValidationStep};
 use crate::error::{self, batch as errors, required};
@@ -19,16 +21,19 @@ const SAVE: &str = "
 INSERT INTO community_state.maintenance_progress (task, place) VALUES ($1, $2)
 ON CONFLICT (task) DO UPDATE SET place = excluded.place RETURNING true";
 
-/// `maintain` removes the rows of the tasks that it has begun.
+/// Deletes the progress row of a finished backfill, unless `maintain()` has started the task
+/// (`tried_at`). `maintain()` deletes such a row itself, once the task is no longer listed.
 const FORGET: &str = "DELETE FROM community_state.maintenance_progress WHERE task = $1 AND tried_at IS NULL RETURNING true";
 
-/// Returns the name of the task that validates a parent.
+/// Returns the statement that identifies the backfill of `parent` in `maintenance_progress.task`.
 pub fn task(parent: &str) -> String {
     let parent = quote_literal(parent);
     format!("CALL community_core.validate_rollups({parent})")
 }
 
-/// Takes the next step for `parent`, or for any parent of the caller's. Without `after`, it goes on at the stored place.
+/// Runs the next batch for `parent`, or for any of the current user's parent tables if it is
+/// `None`. Continues from the position `after`, or from the stored one if that is empty. Returns
+/// `None` if no rollup needs a backfill.
 pub fn step(parent: Option<Oid>, after: &[String]) -> Option<ValidationStep> {
     let pending = PendingRollups::next(parent)?;
     let task = task(pending.parent());
@@ -40,6 +45,7 @@ pub fn step(parent: Option<Oid>, after: &[String]) -> Option<ValidationStep> {
         [] => pending.step(&stored().unwrap_or_default()),
         after => pending.step(after),
     };
+
     as_progress_owner(|| {
         let place = JsonB(json!(step.next));
         query::execute(Uncached(SAVE), &[task.as_str().into(), place.into()]);
@@ -50,7 +56,8 @@ pub fn step(parent: Option<Oid>, after: &[String]) -> Option<ValidationStep> {
     Some(step)
 }
 
-/// Runs `work` as the owner of the table of places, unless an earlier release lacks it. The caller needs no right to it.
+/// Runs `work` as the owner of `community_state.maintenance_progress`, so that the caller needs no
+/// privilege on it. Does nothing if an older database lacks that table.
 fn as_progress_owner<T>(work: impl FnOnce() -> T) -> Option<T> {
     let table = catalog::find_named(c"community_state", c"maintenance_progress")?;
     Some(as_owner(lookup::owner(table)?, work))

@@ -1,4 +1,5 @@
--- ENABLE TRIGGER, as after a bulk load, does not bring ALWAYS back.
+-- Triggers that protect an audit log, but are no longer ENABLE ALWAYS. Disabling them for a bulk
+-- load and running a plain ENABLE TRIGGER leaves them in that state.
 SELECT t.table_id::regclass::text, 'warn', 1::numeric,
        format('trigger %s lets a session with session_replication_role = replica change entries', t.trigger_name),
        format('ALTER TABLE %s ENABLE ALWAYS TRIGGER %I', t.table_id::regclass, t.trigger_name) AS repair,

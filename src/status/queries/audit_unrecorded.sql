@@ -1,4 +1,5 @@
--- A partition that came later has no triggers: rows written into it by its own name are not recorded.
+-- Partitions of an audited table that lack its audit triggers. Statements that write directly to
+-- such a partition are not audited.
 SELECT t.table_id::regclass::text, CASE count(c.oid) WHEN 0 THEN 'ok' ELSE 'error' END, count(c.oid)::numeric,
        coalesce('not recorded by its own name: ' || string_agg(c.oid::regclass::text, ', ' ORDER BY c.oid), 'every partition is recorded'),
        CASE WHEN count(c.oid) > 0 THEN ARRAY['to audit these partitions too, with the same log, mapping and exclusions',

@@ -1,5 +1,6 @@
--- Logs whose writers wait for each other, and that can have more lanes.
--- A commit that waits for the head of a chain counts as a scan of the TOAST table of the heads.
+-- Audit logs whose writers wait for each other, and that can have more lanes (parallel hash
+-- chains). The extension counts each commit that waits for a row of the log's head table as a scan
+-- of that table's TOAST table, so pg_stat_get_numscans returns the number of waits.
 SELECT a.log, CASE WHEN w.waits < 10000 THEN 'ok' ELSE 'warn' END, w.waits::numeric,
        format('%s of %s commits waited for another writer of their chain', w.waits, w.commits),
        format('SELECT community_core.set_option(%L, ''lanes'', ''64'')', a.log) AS repair,

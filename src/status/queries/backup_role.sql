@@ -4,5 +4,5 @@ SELECT m.rolname::text, 'warn', 1::numeric, 'row security keeps rows from this r
        format('Row-level security hides rows from the role %I.', m.rolname) AS explanation
 FROM pg_roles m
 WHERE NOT m.rolbypassrls AND NOT m.rolsuper AND m.rolname NOT LIKE 'pg\_%' AND pg_has_role(m.oid, 'pg_read_all_data', 'MEMBER')
-  AND m.rolname NOT IN ('anon', 'authenticated') -- the check grant names these
+  AND m.rolname NOT IN ('anon', 'authenticated') -- grant.sql reports these two roles
   AND EXISTS (SELECT FROM pg_class WHERE relrowsecurity)

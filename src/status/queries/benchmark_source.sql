@@ -1,3 +1,4 @@
+-- Benchmarks whose published view still exists, but whose source view was dropped.
 SELECT DISTINCT c.oid::regclass::text, 'error', 1::numeric,
        'has lost its source or its consent table, and publishes nothing',
        'Restore the table, and repeat the call that created the benchmark.' AS advice,

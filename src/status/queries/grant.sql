@@ -1,9 +1,10 @@
--- Grants to app roles that the module did not make, and that row security does not limit.
+-- Grants to app roles that the module did not make, and that row-level security does not limit.
 SELECT found.schema, 'warn', count(*)::numeric,
        'these get around the module''s rules: ' || left(string_agg(found.what || ' TO ' || found.role, ', ' ORDER BY found.what, found.role), 1000),
        min(format('REVOKE %s FROM %s', found.what, found.role)) AS repair,
        'to revoke the first of them' AS purpose,
-       -- The registry's row on a closed table lists the grants that opening the table would make.
+       -- For an adopted table without module_access, module_object lists the grants that turning
+       -- the option on would make. Offer that if it covers a reported grant on a function.
        (SELECT array_agg(choice.part ORDER BY o.relation, choice.place)
         FROM community_state.module_object o, format('%I.%I', o.schema, o.relation) AS closed (name),
              unnest(ARRAY[format('if app roles may use all columns and functions of the closed table %s', closed.name),
@@ -46,7 +47,8 @@ FROM (
     SELECT p.schema, format('%s ON SCHEMA %I', g.privilege_type, p.nspname), a.role, NULL
     FROM place p, aclexplode(p.nspacl) g JOIN app_role a ON a.oid = g.grantee WHERE p.nspname <> p.schema
     UNION ALL
-    -- These roles reach every view and private schema.
+    -- Membership in the schema's owner, pg_read_all_data or pg_write_all_data gives access to every
+    -- view and private schema.
     SELECT p.schema, m.roleid::regrole::text, a.role, NULL
     FROM place p, pg_auth_members m JOIN app_role a ON a.oid = m.member
     WHERE p.nspname = p.schema AND m.roleid IN (p.nspowner, 'pg_read_all_data'::regrole, 'pg_write_all_data'::regrole)

@@ -1,10 +1,10 @@
--- The indexes that a large log lacks, one in each row.
+-- The indexes that a large audit log lacks, one in each row.
 SELECT concat_ws(' ', a.name, wanted.label), 'warn', 1::numeric, format(wanted.detail, l.reltuples::bigint),
        format('CREATE INDEX CONCURRENTLY ON %s (%s)%s', a.name, wanted.columns, ' WHERE ' || wanted.predicate) AS repair,
        'to create it' AS purpose
 FROM (SELECT table_id, spec FROM @triggers@ t WHERE own_function = 'audit_append' OFFSET 0) t
 JOIN pg_class l ON l.oid = t.table_id
--- A log without the ready-made columns gets no offer for the feed.
+-- The indexes for contexts and deletions are suggested only for a log with the default columns.
 LEFT JOIN LATERAL (
     SELECT l.relname FROM pg_attribute
     WHERE attrelid = l.oid AND (attname, atttypid::regtype) IN (
@@ -27,7 +27,8 @@ WHERE l.reltuples >= 100000 AND pg_has_role(l.relowner, 'USAGE')
   AND NOT EXISTS (SELECT FROM pg_index i JOIN pg_class x ON x.oid = i.indexrelid JOIN pg_am m ON m.oid = x.relam
                   WHERE i.indrelid = c.oid AND i.indkey[0] = f.attnum AND i.indisvalid AND m.amname = 'btree'
                     AND pg_get_expr(i.indpred, i.indrelid, true) IS NOT DISTINCT FROM wanted.predicate)
-  -- A new log indexes the hash of each context, which readers under row-level security cannot use.
+  -- A new log has an index on hashtext(context). That is enough unless the log has row-level
+  -- security, under which readers cannot use it.
   AND NOT EXISTS (SELECT FROM pg_index i
                   WHERE wanted.label = 'contexts' AND NOT l.relrowsecurity AND i.indrelid = c.oid AND i.indkey[0] = 0 AND i.indisvalid
                     AND pg_get_expr(i.indexprs, i.indrelid) = 'hashtext(context)')

@@ -1,4 +1,5 @@
--- An interrupted CREATE INDEX CONCURRENTLY leaves an invalid index behind.
+-- Optional indexes of a module that an upgrade has left for the owner to build. An interrupted
+-- CREATE INDEX CONCURRENTLY leaves an invalid index, which must be dropped first.
 SELECT format('%I.%I', n.nspname, o.name), 'warn', 1::numeric,
        format('the upgrade did not build this index, which makes requests on %I faster', o.relation),
        CASE WHEN i.indexrelid IS NOT NULL THEN format('DROP INDEX CONCURRENTLY %I.%I', n.nspname, o.name)

@@ -1,6 +1,9 @@
--- A task goes with its table, and never runs again to clear its problem. The list has no task for a single retention policy.
--- The problem is stored, so it remains until maintain() or run_maintenance_task() repeats the task.
--- The patterns match the statements of verification_of() in task.rs.
+-- Tasks whose last result was a problem. It is stored, so it remains until maintain() or
+-- run_maintenance_task() repeats the task.
+--
+-- The task of a dropped table never runs again, so tasks that maintenance_tasks() no longer lists
+-- are omitted. CALL tasks are always included, because that list has no task for a single retention
+-- policy. The patterns match the statements of verification_of() in task.rs.
 SELECT m.task, 'error', 1::numeric, m.problem,
        CASE WHEN counter_arguments IS NOT NULL THEN format(E'SELECT community_core.recount_counters%s;\n%s', counter_arguments, verify_again)
             WHEN NOT verifies_log THEN m.task END AS repair,

@@ -1,5 +1,6 @@
+-- Tasks that have not finished in three attempts, or for 26 hours. If no task at all has finished
+-- in that time, age alone is not reported here, because maintenance_age.sql reports it in one row.
 -- $1: the stored value of Obstacle::Lock.
--- If no task has finished for a day, the row "all" says so, and one row is enough.
 SELECT p.task, 'warn', 1::numeric,
        concat(coalesce('last finished at ' || m.finished_at, 'never finished'), CASE WHEN p.unfinished > 0 THEN
               format('; %s runs began it since, and %s', p.unfinished, coalesce(p.obstacle, 'the last one ended early or is still running')) END),

@@ -1,4 +1,6 @@
--- maintain() acts as the owner of the modules. Only retention acts as the caller, who may have more rights.
+-- Tables that maintain() skips, because it acts as the owner of community_state, who lacks their
+-- owner's privileges. Retention policies run as the caller of maintain(), who may have more
+-- privileges, so a table's policies are not reported once one has a stored result.
 SELECT 'tables of ' || quote_ident(o.rolname), 'warn', count(*)::numeric,
        format('maintain() acts as %I, and leaves out %s', current_user, string_agg(t.name, ', ' ORDER BY t.name)),
        CASE WHEN o.rolsuper THEN ARRAY['if that role may own them',

@@ -1,4 +1,5 @@
--- The latest installation, migration and catch-up of each module. $1: the name of one of three checks.
+-- The latest installation, migration and catch-up of each module.
+-- $1: the check, which is 'migration', 'migration_start' or 'migration_end'.
 WITH latest AS (
     SELECT DISTINCT ON (r.schema, r.kind) r.*, r.schema || ' ' || r.kind AS object,
            CASE WHEN r.error IS NULL THEN NULL

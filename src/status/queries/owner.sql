@@ -1,4 +1,6 @@
--- An owner who is no superuser inherits a registry without modules, which is open to pg_database_owner.
+-- Checks that community_state and the database have the same owner. While no module is installed,
+-- the schema is open to pg_database_owner, and a database owner who is no superuser takes it over
+-- automatically. That also counts as 'ok'.
 SELECT n.nspname::text, CASE WHEN is_owned THEN 'ok' ELSE 'error' END, 1::numeric,
        CASE WHEN is_open AND is_owned THEN format('no module is installed, and the database belongs to %s', r.rolname)
             ELSE format('modules belong to %s, the database to %s', pg_get_userbyid(n.nspowner), r.rolname) END,

@@ -1,4 +1,5 @@
--- Permissive policies add up. So one that a table had before its module opens rows that the module's policies hide.
+-- Permissive policies that a table had before a module adopted it. They are combined with the
+-- module's policies by OR, so they can expose rows that those hide.
 SELECT format('%I ON %s', p.polname, c.oid::regclass), 'warn', 1::numeric,
        'this policy from before the module opens rows that the module''s policies would hide or protect',
        ARRAY['if only the module''s policies should apply', format('DROP POLICY %I ON %s', p.polname, c.oid::regclass),

@@ -1,4 +1,5 @@
--- A publication needs a replica identity. Its column list must cover that identity, and its row filter must keep within it.
+-- Published tables on which UPDATE and DELETE fail. Such a table needs a replica identity. The
+-- column list must cover that identity, and the row filter may use only its columns.
 SELECT p.pubname::text, 'error', count(*)::numeric,
        'UPDATE and DELETE fail on ' || string_agg(c.oid::regclass::text, ', ' ORDER BY c.oid::regclass::text),
        string_agg(fault.repair, '; ' ORDER BY fault.repair) AS repair,

@@ -1,5 +1,6 @@
--- One check for each queue of an installed module: rows that wait for a worker now, and rows that it has given up. Counting
--- ends at 10,000. A time before 1970 counts as 1970, because '-infinity' has no age.
+-- Builds one query for each queue of an installed module. It counts the rows that are due and those
+-- that were abandoned, up to 10,000 each. A time before 1970 counts as 1970, because the age of
+-- '-infinity' cannot be computed.
 SELECT format(
     $check$SELECT %1$L, CASE WHEN age > 86400 THEN 'error' WHEN age > 900 OR failed > 0 THEN 'warn' ELSE 'ok' END, waiting::numeric,
         format('%%s wait, the oldest for %%s seconds; %%s were given up%%s', waiting, age, failed,
@@ -14,8 +15,10 @@ SELECT format(
          (SELECT count(*) FROM (SELECT FROM %1$s WHERE %3$s LIMIT 10000) AS f) AS f (failed)$check$,
     t.name, format(reading.query, w.view, t.name, q.is_open, q.open_since), q.failed, q.has_worker)
 FROM community_state.module m JOIN (@declared@) AS q (module, name, waiting, failed, has_worker, is_open, open_since) ON q.module = m.module
--- A view that holds rows back would read them all, so it is asked about some open rows only. Held rows gather at the front
--- of a queue. The rows that have just passed the age of a warning or an error show a backlog behind them.
+-- Some views of waiting rows omit unfinished rows that cannot be processed yet, and a LIMIT on the
+-- view would still read all of those. So the view is probed only for the 10,000 oldest unfinished
+-- rows. Blocked rows gather among these, and could hide a backlog, so it is also probed for the
+-- rows that have just passed the age of a warning or an error.
 CROSS JOIN LATERAL (SELECT CASE WHEN q.is_open IS NULL
     THEN $$SELECT greatest(due_at, 'epoch') FROM %1$s WHERE due_at <= now() LIMIT 10000$$
     ELSE $$SELECT (SELECT greatest(v.due_at, 'epoch') FROM %1$s v WHERE v.id = chosen.id AND v.due_at <= now())
@@ -23,7 +26,8 @@ CROSS JOIN LATERAL (SELECT CASE WHEN q.is_open IS NULL
                  UNION (SELECT id FROM %2$s WHERE %3$s AND %4$I < now() - interval '901 seconds' ORDER BY %4$I DESC LIMIT 1000)
                  UNION (SELECT id FROM %2$s WHERE %3$s AND %4$I < now() - interval '86401 seconds' ORDER BY %4$I DESC LIMIT 1000)) AS chosen
            OFFSET 0$$ END) AS reading (query)
--- A part that was removed leaves its tables, but no views.
+-- Require the view, because removing an optional part of a module drops its views but not its
+-- tables.
 CROSS JOIN LATERAL (
     SELECT format('%I.%I', m.schema || CASE WHEN o.is_private THEN '_private' ELSE '' END, o.relation)
     FROM (SELECT relation, (to_jsonb(o) -> 'is_private')::boolean AS is_private -- 0.2.0's registry lacks the column

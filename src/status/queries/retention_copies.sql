@@ -1,4 +1,4 @@
--- Retention policies whose rows leave copies in a log.
+-- Tables with a retention policy whose expired values remain in an audit log.
 WITH RECURSIVE argument AS MATERIALIZED (
     SELECT t.table_id AS relation, t.own_function AS engine, t.spec
     FROM @triggers@ t

@@ -1,4 +1,5 @@
--- The grants of the module in schema $1 that were revoked from objects that still exist. install_module would restore them.
+-- The grants of the module in schema $1 that were revoked from objects that still exist.
+-- install_module would restore them.
 WITH place AS (
     SELECT oid, nspname, nspacl FROM pg_namespace WHERE nspname IN ($1, $1 || '_private')
 ), object (kind, relation, columns, acl) AS (

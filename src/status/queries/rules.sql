@@ -1,4 +1,5 @@
--- Objects that are missing or off. A trigger that needs a missing table or column fails with every write.
+-- Objects of each module that are missing or disabled. Tables and columns are included, because a
+-- trigger that needs a missing one fails at every write.
 WITH place AS (
     SELECT m.schema, m.module, n.oid FROM community_state.module m JOIN pg_namespace n ON n.nspname IN (m.schema, m.schema || '_private')
     WHERE m.removed_at IS NULL

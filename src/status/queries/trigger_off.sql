@@ -1,4 +1,5 @@
--- remedy.rs gives this hint to the other checks that name the same triggers.
+-- Disabled triggers of the extension. remedy.rs copies the fix to the other checks that report
+-- them.
 SELECT t.table_id::regclass::text, 'error', count(*)::numeric,
        'off: ' || string_agg(t.trigger_name, ', ' ORDER BY t.trigger_name),
        concat('ALTER TABLE ', t.table_id::regclass,

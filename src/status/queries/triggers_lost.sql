@@ -1,11 +1,13 @@
--- DROP EXTENSION … CASCADE leaves tables of the application's without their triggers. Side tables, and comments on counters, tell.
+-- Application tables whose triggers DROP EXTENSION … CASCADE has removed. They are recognized by a
+-- remaining side table, or by the comment that the extension puts on a counter column.
 WITH counter AS (
     SELECT a.attrelid AS table_id, a.attname AS name,
            EXISTS (SELECT FROM @triggers@ t WHERE t.table_id = a.attrelid AND t.own_function IS NOT NULL) AS has_triggers
     FROM pg_description d JOIN pg_attribute a ON (a.attrelid, a.attnum) = (d.objoid, d.objsubid)
     WHERE d.classoid = 'pg_class'::regclass AND d.description = 'Maintained by community_core.'
 ), stopped AS (
-    -- LIKE copies the comment of a running counter to a table that is younger than the extension.
+    -- CREATE TABLE … LIKE can copy the comment of a working counter. So ignore a column that has
+    -- the name of a working counter, if its table is newer than the extension.
     SELECT * FROM counter WHERE table_id < (SELECT oid FROM pg_extension WHERE extname = 'community_core')
                              OR name NOT IN (SELECT name FROM counter WHERE has_triggers)
 )

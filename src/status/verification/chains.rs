@@ -1,4 +1,5 @@
-//! Walks through an audit log chain by chain, in the order of the seals.
+//! Verifies an audit log in slices. A log has one or more named hash chains, each a sequence of
+//! *seals* (hash records) numbered from 1. The chains are visited in the order of their names.
 
 use super::walk::{Faults, Walk};
 use crate::engines::audit::slices::{self, Range};
@@ -16,8 +17,8 @@ impl Chains {
         Chains { log, sizes }
     }
 
-    /// Takes up to `limit` seals, of each chain from `first` on those behind number `after(chain)`. Returns the ranges, and
-    /// whether seals are left.
+    /// Selects up to `limit` seals, beginning with the chain `first`. In each chain, it skips the
+    /// seals up to number `after(chain)`. Returns their ranges, and whether more seals remain.
     fn next_ranges(
         &self,
         first: &str,
@@ -50,7 +51,7 @@ impl Chains {
 }
 
 impl Walk for Chains {
-    /// The checked size of each chain.
+    /// For each chain, the number of the seal after which the new ones begin.
     type Marks = BTreeMap<String, i64>;
     /// A chain, and the last seal of it that was checked.
     type Place = (String, i64);
@@ -64,7 +65,8 @@ impl Walk for Chains {
     }
 
     fn check_new(&self, marks: &mut Self::Marks, limit: i64) -> Result<bool, Faults> {
-        // A log of the same name may have replaced the one that was marked.
+        // The log may have been dropped and created again. Discard the stored position of a chain
+        // that is now missing or shorter, so that it is verified from its start.
         marks.retain(|chain, checked| self.sizes.get(chain).is_some_and(|size| *checked <= *size));
         let (ranges, has_more) =
             self.next_ranges("", |chain| marks.get(chain).copied().unwrap_or(0), limit);

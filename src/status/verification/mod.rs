@@ -1,7 +1,16 @@
-//! Verifies a large table a slice at a time. Each run checks the new rows, and enough of the others to cover them in a day.
+//! Verifies a large audit log, or the rollups of a large table, a slice at a time. Each run of
+//! `maintain()` checks the new rows, and enough of the others to complete a *pass* over the table
+//! in a day. This file sizes the slices and stores the position. [`chains`] (logs) and [`pages`]
+//! (rollups) read the rows, through the trait in [`walk`].
 //!
-//! The first verification covers the whole table, in as many steps and runs as it needs. A slice with a fault is checked
-//! again in each run. Once it passes, the whole table must pass before the task is well again.
+//! The first verification covers the whole table, in as many steps and runs as it needs. A slice
+//! with a fault is checked again in each run. Once it is correct, a whole pass must succeed before
+//! `status()` stops reporting the task.
+//!
+//! The new rows are the parents at the end of a table, or the log entries committed since the last
+//! run. A parent that an UPDATE moves to an already verified page is verified in the next pass.
+//! Once per pass, the whole log is searched for entries without a seal (hash record). If a column
+//! with a volatile default was added to the log, the whole log is verified at that point.
 
 pub mod chains;
 pub mod pages;
@@ -15,7 +24,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use walk::Walk;
 
-/// The fewest rows that a run checks. A table of this size is checked whole.
+/// The fewest rows that a run aims to check. A table of up to this size is verified without slices.
 pub const SLICE: i64 = 5_000;
 const DAY_SECONDS: f64 = 86_400.0;
 
@@ -24,11 +33,13 @@ struct VerificationCursor<Place> {
     place: Place,
     /// The rows that slices covered since the task last finished.
     done: i64,
-    /// A whole round passed after the last fault.
+    /// A whole pass has succeeded, and no fault was found since. Until then, the task must cover
+    /// all rows to finish.
     has_passed: bool,
 }
 
-/// Checks up to `limit` new rows and `limit` others. Returns `None` for a table that is to be checked whole.
+/// Checks about `limit` new rows and `limit` others at most, and stores the position. Returns
+/// `None` for a table of up to [`SLICE`] rows, which the caller must verify in one query.
 pub fn step<W: Walk>(task: &str, walk: &W, limit: i64) -> Option<TaskOutcome> {
     // The size of the table and its slices must come from one snapshot.
     let _snapshot = Snapshot::Active.enter();
@@ -37,6 +48,7 @@ pub fn step<W: Walk>(task: &str, walk: &W, limit: i64) -> Option<TaskOutcome> {
         progress::forget_slices(task);
         return None;
     }
+
     let stored = progress::slices(task);
     let mut marks = read(&stored.marks).unwrap_or_else(|| walk.end());
     let mut cursor: VerificationCursor<W::Place> = read(&stored.place).unwrap_or_default();
@@ -55,6 +67,7 @@ pub fn step<W: Walk>(task: &str, walk: &W, limit: i64) -> Option<TaskOutcome> {
         Ok(has_more_new || cursor.done < due)
     };
     let result = check();
+
     let round = stored.seconds * rows as f64 / cursor.done.clamp(1, rows) as f64;
     let (outcome, round) = match result {
         Ok(true) => (TaskOutcome::HasMore, Some(round as i64)),
@@ -69,6 +82,7 @@ pub fn step<W: Walk>(task: &str, walk: &W, limit: i64) -> Option<TaskOutcome> {
             (TaskOutcome::faults(count), None)
         }
     };
+
     let marks = Some(json!(marks)).filter(|marks| Some(marks) != stored.marks.as_ref());
     progress::save_slices(task, marks, json!(cursor), round);
     Some(outcome)
@@ -78,7 +92,8 @@ fn read<T: DeserializeOwned>(stored: &Option<Value>) -> Option<T> {
     T::deserialize(stored.as_ref()?).ok()
 }
 
-/// Returns the rows that a run must check, if runs come every `seconds`.
+/// Returns how many rows each run must check to cover `rows` in a day, if runs are `seconds` apart.
+/// The result is at least [`SLICE`].
 fn rows_per_run(rows: i64, seconds: f64) -> i64 {
     let runs_a_day = (DAY_SECONDS / seconds).floor().max(1.0);
     ((rows as f64 / runs_a_day).ceil() as i64).max(SLICE)

@@ -1,7 +1,9 @@
-//! Walks through the parents of counters in the order of their pages, which needs neither a key nor an index.
+//! Verifies the rollups of a parent table in slices. A slice is a range of `ctid`s, which needs
+//! neither a key nor an index. In a partitioned table, it covers the same pages of each partition.
 //!
-//! A slice is the share of the pages that holds about so many parents, or whose parents have so many children. A range of
-//! a partitioned table takes the same pages of each partition.
+//! Slices are sized by the largest table involved. If `posts` has 1,000 pages and its child `likes`
+//! has a million rows, a slice of 5,000 rows is five pages of `posts`. A slice can be smaller than
+//! a page, so its start (the *place*) is a page number with a fraction.
 
 use super::walk::{Faults, Walk};
 use crate::attachment::table::Table;
@@ -9,7 +11,9 @@ use crate::engines::rollup;
 use crate::pg::context::with_settings;
 use crate::pg::query::{self, Record};
 
-/// Finds the pages of the largest partition and of all, the partitions with pages, and the rows of a page by the statistics.
+/// Returns, for table $1: the pages of its largest partition, its total pages, the number of
+/// partitions that have pages, and the rows per page according to the statistics. An unpartitioned
+/// table counts as one partition.
 const SIZE: &str = "
 SELECT coalesce(max(pages), 0), coalesce(sum(pages), 0)::bigint, count(*) FILTER (WHERE pages > 0),
        coalesce(sum(reltuples) FILTER (WHERE reltuples > 0) / nullif(sum(relpages), 0), 0)::float8
@@ -26,7 +30,8 @@ struct TableSize {
 }
 
 impl TableSize {
-    /// Estimates the rows. Statistics can be missing or old, so it also counts one page.
+    /// Estimates the table's size. Statistics can be missing or old, so this also counts the rows
+    /// of a middle page, and uses the higher number of rows per page.
     fn of(table: &Table) -> TableSize {
         let read = |row: &Record| {
             (
@@ -40,16 +45,18 @@ impl TableSize {
             query::rows(SIZE, &[table.oid.into()], read)
                 .pop()
                 .unwrap_or_default();
+
         let middle = all_pages / partitions.max(1) / 2;
         let range = between((middle, 0), Some((middle + 1, 0)));
         let count = format!("SELECT count(*) FROM {} AS p WHERE {range}", table.name);
         let counted = with_tid_scans(|| query::values::<i64>(&count, &[])).pop();
         let rows_of_page =
             by_statistics.max(counted.unwrap_or(0) as f64 / partitions.max(1) as f64);
+
         TableSize {
             pages,
             rows_of_page,
-            // The last page of a partition may be almost empty.
+            // Do not count the last page of each partition, which may be almost empty.
             rows: (rows_of_page * (all_pages - partitions).max(1) as f64) as i64,
         }
     }
@@ -58,12 +65,12 @@ impl TableSize {
 pub struct Pages {
     parent: Table,
     size: TableSize,
-    /// The rows of the largest table, be it the parent or a child.
+    /// The estimated row count of the largest table among the parent and its children.
     rows: i64,
 }
 
 impl Pages {
-    /// Returns `None` if the parent is gone.
+    /// Returns `None` if the parent table no longer exists.
     pub fn of(parent: &str, children: &[String]) -> Option<Pages> {
         let parent = Table::parse(parent)?;
         let size = TableSize::of(&parent);
@@ -79,7 +86,8 @@ impl Pages {
         self.size.pages.max(1) as f64 / self.rows as f64
     }
 
-    /// Maps a place to a `ctid`. A later place never has an earlier `ctid`, so slices leave no gaps.
+    /// Maps a place to a `ctid`. A later place never has an earlier `ctid`, so slices leave no
+    /// gaps.
     fn tid(&self, place: f64) -> Tid {
         (
             place as i64,
@@ -87,7 +95,8 @@ impl Pages {
         )
     }
 
-    /// Returns the `ctid` behind the last row of a range, if the range has rows.
+    /// Returns the `ctid` that follows the last row matching the SQL condition `range`, or `None`
+    /// if no row matches.
     fn after_last_row(&self, range: &str) -> Option<Tid> {
         let last = format!(
             "SELECT max(p.ctid)::text FROM {} AS p WHERE {range}",
@@ -107,7 +116,7 @@ impl Pages {
 
 impl Walk for Pages {
     type Marks = Tid;
-    /// A page with a fraction.
+    /// A page number with a fraction: 7.5 is the middle of page 7.
     type Place = f64;
 
     fn rows(&self) -> i64 {
@@ -122,9 +131,10 @@ impl Walk for Pages {
 
     fn check_new(&self, mark: &mut Tid, limit: i64) -> Result<bool, Faults> {
         if mark.0 >= self.size.pages {
-            // VACUUM has shortened the table.
+            // The table has shrunk, as after VACUUM, so new rows now begin at its current end.
             *mark = self.end();
         }
+
         let until = mark.0 + 1 + (limit as f64 * self.pages_per_row()) as i64;
         let until = (until < self.size.pages).then_some((until, 0));
         let range = between(*mark, until);
@@ -147,7 +157,7 @@ impl Walk for Pages {
     }
 }
 
-/// Returns the condition on row `p` for a range without its end.
+/// Returns the SQL condition `from <= p.ctid < until`. Without `until`, it has no upper bound.
 fn between(from: Tid, until: Option<Tid>) -> String {
     let until = until.map(|(page, item)| format!(" AND p.ctid < '({page},{item})'"));
     format!(

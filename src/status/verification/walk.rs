@@ -1,9 +1,13 @@
-//! The way through the rows of a table that is verified in slices.
+//! The interface through which `maintain()` verifies an audit log or a rollup's parent in slices.
+//!
+//! Two positions are stored between calls. The *marks* are where the newly added rows begin, which
+//! are verified first. The *place* cycles through the whole table, to verify older rows again.
 
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-/// The number of faults in a slice. A check that finds faults leaves its marks and its place as they were.
+/// The number of verification failures in a slice. A method that returns this does not advance its
+/// position, so the slice is checked again.
 pub struct Faults(pub usize);
 
 impl Faults {
@@ -23,12 +27,14 @@ pub trait Walk {
 
     fn rows(&self) -> i64;
 
-    /// Returns the marks behind which no row lies yet.
+    /// Returns marks at the current end of the table, so that only rows added later count as new.
     fn end(&self) -> Self::Marks;
 
-    /// Checks about `limit` rows behind the marks, and moves the marks. Returns whether more new rows follow.
+    /// Checks about `limit` rows after the marks, and advances the marks. Returns whether more new
+    /// rows follow.
     fn check_new(&self, marks: &mut Self::Marks, limit: i64) -> Result<bool, Faults>;
 
-    /// Checks about `limit` rows from `place` on, and returns how many. At the end, `place` goes back to the start.
+    /// Checks about `limit` rows from `place` on, and returns how many. At the end, `place` goes
+    /// back to the start.
     fn check_next(&self, place: &mut Self::Place, limit: i64) -> Result<i64, Faults>;
 }
