@@ -1,4 +1,4 @@
-//! Brings the registry of release 0.2.0 to the present format.
+//! Upgrades `community_state.module` and `module_object` from the format of release 0.2.0.
 
 use crate::pg::catalog;
 use crate::pg::query;

@@ -1,10 +1,16 @@
-//! Creates the tables of schema `community_state`, and decides who owns them. The installer and `maintain` fill them.
+//! Creates the tables of schema `community_state`, and decides who owns them. The installer, the
+//! features and `maintain()` fill them. [`module_tables`] looks up the tables of modules,
+//! [`module_run`] records installations and upgrades, and [`restore`] detects an unfinished
+//! restore.
 //!
-//! The schema belongs to the role that owned the database when it was created. A copy of a template can have another owner.
-//! While no module is installed, the schema is *open*: any owner of the database may read it, as `pg_dump` must, and the
-//! first call that writes to it transfers ownership. Once a module is installed, ownership changes only when a superuser calls
-//! `migrate_modules`. It is never transferred to a superuser, because the former owner's triggers would then run with a
-//! superuser's privileges.
+//! The schema belongs to the role that owned the database when it was created. A copy of a template
+//! can have another owner. While no module is installed, the schema is *open*: any owner of the
+//! database may read it, as `pg_dump` must, and the next installation or maintenance call transfers
+//! ownership. Once a module is installed, ownership changes only when a superuser calls
+//! `migrate_modules`. It is never transferred to a superuser, because the former owner's triggers
+//! would then run with a superuser's privileges.
+//!
+//! `as_state_owner` switches to the role that owns the schema by these rules, or is about to.
 
 mod compat;
 pub mod module_run;
@@ -17,7 +23,8 @@ use crate::pg::owner_rights::as_owner;
 use crate::pg::query::{self, Snapshot};
 use pgrx::pg_sys::Oid;
 
-/// Returns the schema and its tables, if their owner is not the current user.
+/// Returns an array with the OID of the schema and then those of its owner's tables. Returns no row
+/// if the current user already owns the schema.
 const OF_FORMER_OWNER: &str = "
 SELECT n.oid || ARRAY(
            SELECT c.oid FROM pg_depend d JOIN pg_class c ON (d.classid, d.objid) = ('pg_class'::regclass, c.oid)
@@ -36,18 +43,20 @@ const ADDED_TABLES: &[(&str, &str)] = &[
     ("rule", include_str!("rule.sql")),
 ];
 
-/// Checks whether a table exists. One of a later release is missing before the update, and in a restored dump.
+/// Checks whether `community_state` has the table. One that a newer release added is missing before
+/// ALTER EXTENSION UPDATE, and in a restored dump of an older release.
 pub fn has_table(table: &str) -> bool {
     catalog::find("community_state", table).is_some()
 }
 
-/// Runs `work` as the owner of one of the tables. Returns `None` if the table is missing.
+/// Runs `work` as the owner of `community_state.<table>`. Returns `None` if the table is missing.
 pub fn as_owner_of<T>(table: &str, work: impl FnOnce() -> T) -> Option<T> {
     let table = RelationName::new("community_state", table).find_table()?;
     Some(as_owner(lookup::owner(table)?, work))
 }
 
-/// Creates the tables, or brings them to the present format. The caller acts as the state's owner.
+/// Creates the missing tables, and upgrades those of release 0.2.0. Must run within
+/// `as_state_owner`.
 pub fn create() {
     take_over();
     if !has_table("module") {
@@ -63,14 +72,16 @@ pub fn create() {
     create_progress();
 }
 
-/// Creates the table that `maintain` needs even before the update.
+/// Creates `maintenance_progress` if it is missing. `maintain()` calls this itself, because it
+/// needs the table even before ALTER EXTENSION UPDATE.
 pub fn create_progress() {
     if !has_table("maintenance_progress") {
         query::execute_ddl(include_str!("progress.sql"));
     }
 }
 
-/// Gives an open schema to the state's owner, as whom the caller acts. No statement runs as the former owner.
+/// Transfers the schema and its tables to the current user, without running any statement as their
+/// previous owner. Must run within `as_state_owner`, so that only an open schema changes hands.
 pub fn take_over() {
     let state_owner = catalog::current_user();
     for found in Snapshot::Latest.run(|| query::values::<Vec<Oid>>(OF_FORMER_OWNER, &[])) {
@@ -83,7 +94,8 @@ pub fn take_over() {
     }
 }
 
-/// Opens the schema if it has no module, and closes it otherwise. The caller acts as the state's owner.
+/// Lets `pg_database_owner` read the schema if `community_state.module` is empty. Otherwise revokes
+/// that access and enables row-level security. Must run within `as_state_owner`.
 pub fn follow_modules() {
     if has_table("module") {
         let statements = query::values::<String>(include_str!("open.sql"), &[]);

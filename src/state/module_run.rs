@@ -1,4 +1,6 @@
-//! Records the start, end, row count and error of installations, migrations and catch-ups. The caller acts as the state's owner.
+//! Records each installation, migration and catch-up of a module in `community_state.module_run`,
+//! with its start, end, row count and error. A catch-up is the backfill that follows an upgrade, in
+//! batches of one transaction each. All functions must run as the owner of `community_state`.
 
 use crate::pg::catalog;
 use crate::pg::query::{self, Uncached};
@@ -12,18 +14,23 @@ pub enum RunKind {
 }
 
 pub enum RunOutcome<'a> {
-    /// A later batch continues the same record.
+    /// The catch-up has more batches. `finished_at` stays NULL, and the next batch updates the same
+    /// row.
     Paused,
     Finished,
     Failed(&'a str),
 }
 
-/// PostgreSQL resets these counts only between transactions, so their difference within one is exact.
+/// Sums this backend's pending counts of rows written in schema $1 and its private schema. They can
+/// include earlier transactions, but PostgreSQL resets them only between transactions, so the
+/// difference of two readings within one is exact.
 const WRITTEN_ROWS: &str = "
 SELECT sum(pg_stat_get_xact_tuples_inserted(d.objid) + pg_stat_get_xact_tuples_updated(d.objid) + pg_stat_get_xact_tuples_deleted(d.objid))::bigint
 FROM pg_namespace n JOIN pg_depend d ON (d.refclassid, d.refobjid, d.classid) = ('pg_namespace'::regclass, n.oid, 'pg_class'::regclass)
 WHERE n.nspname IN ($1, $1 || '_private')";
 
+/// Updates the unfinished row for schema $1 and kind $2, or inserts a new one. Keeps the 99 latest
+/// earlier rows.
 const RECORD: &str = "
 WITH earlier AS (SELECT started_at, finished_at FROM community_state.module_run WHERE (schema, kind) = ($1, $2)),
      outdated AS (DELETE FROM community_state.module_run WHERE (schema, kind) = ($1, $2)
@@ -33,7 +40,8 @@ SELECT $1, $2, $3, coalesce(max(started_at), $4), $5, $6, $7 FROM earlier WHERE 
 ON CONFLICT (schema, kind, started_at) DO UPDATE SET finished_at = $5, rows = r.rows + $6, error = $7
 RETURNING true";
 
-/// Work on one schema within one transaction.
+/// Measures an installation, a migration or one catch-up batch. It must start and end in the same
+/// transaction.
 pub struct ModuleRun {
     schema: String,
     kind: RunKind,
@@ -51,11 +59,13 @@ impl ModuleRun {
         }
     }
 
-    /// Records nothing before ALTER EXTENSION UPDATE, which creates the table.
+    /// Records the outcome. Does nothing if `community_state.module_run` is missing, as it can be
+    /// before ALTER EXTENSION UPDATE.
     pub fn end(self, ending: RunOutcome) {
         if catalog::find_named(c"community_state", c"module_run").is_none() {
             return;
         }
+
         let kind = match self.kind {
             RunKind::Installation => "installation",
             RunKind::Migration => "migration",
@@ -63,10 +73,12 @@ impl ModuleRun {
         };
         let (rows, error) = match ending {
             RunOutcome::Failed(error) => (0, Some(error)),
-            // The counts of a dropped table go with it.
+            // Dropping a table removes its counts from the sum, which could make the difference
+            // negative.
             _ => ((written_rows(&self.schema) - self.rows_before).max(0), None),
         };
         let finished_at = (!matches!(ending, RunOutcome::Paused)).then(clock_timestamp);
+
         let arguments = [
             self.schema.into(),
             kind.into(),
@@ -89,7 +101,8 @@ pub fn has_migration_failed(schema: &str) -> bool {
     query::is_true(latest, &[schema.into()])
 }
 
-/// Records the error of a batch of the catch-up, which always works on the first schema that has steps.
+/// Records the error of a catch-up batch. Batches always work on the first schema, by name, with
+/// rows in `community_state.catch_up`, so the error is attributed to that schema.
 pub fn fail_catch_up(error: &str) {
     let first = "SELECT min(schema) FROM community_state.catch_up JOIN community_state.module USING (schema) WHERE removed_at IS NULL";
     for schema in query::values::<String>(first, &[]) {

@@ -1,10 +1,11 @@
-//! Tells the tables of modules from those of the application.
+//! Distinguishes the tables of modules, such as `forum`, from those of the application.
 
 use super::as_owner_of;
 use crate::pg::catalog::lookup::RelationName;
 use crate::pg::query::{self, Snapshot};
 
-/// The modules have thousands of objects, so this reads only those of the table's schema.
+/// Returns the module that defines table $2 in schema $1. Removed modules count only if $3. The
+/// modules have thousands of objects, so the LATERAL subquery reads only those of that schema.
 const MODULE: &str = "
 SELECT m.module FROM community_state.module m, LATERAL (
     SELECT FROM community_state.module_object o
@@ -22,17 +23,19 @@ fn module(table: &RelationName, may_be_removed: bool) -> Option<String> {
     })?
 }
 
-/// Checks whether a module has the table, or has left it behind.
+/// Checks whether the table belongs to a module, even one that `remove_module()` has removed while
+/// keeping its tables.
 pub fn has(table: &RelationName) -> bool {
     module(table, true).is_some()
 }
 
-/// Returns the installed module that has the table.
+/// Returns the name of the module that defines the table, unless that module was removed.
 pub fn installed_module(table: &RelationName) -> Option<String> {
     module(table, false)
 }
 
-/// Returns the columns that a module defines in the table.
+/// Returns the columns that a module defines in a table of its main schema, without those that the
+/// application has added.
 pub fn columns(table: &RelationName) -> Vec<String> {
     let query = "SELECT name FROM community_state.module_object
                  WHERE (schema, origin, kind, relation) = ($1, 'module', 'column', $2) ORDER BY name";

@@ -1,5 +1,6 @@
--- Statements that open community_state to any owner of the database while it has no module, and close it otherwise.
--- pg_dump refuses a table whose row security applies to its role, whatever the policies allow.
+-- Returns the statements that let any owner of the database read community_state while it has no
+-- module, and that revoke this access otherwise. Row-level security is disabled for that time,
+-- because pg_dump refuses a table on which it applies, whatever the policies allow.
 WITH place AS (
     SELECT n.oid, n.nspowner, n.nspacl, NOT EXISTS (SELECT FROM community_state.module) AS is_open
     FROM pg_namespace n WHERE n.nspname = 'community_state'

@@ -1,5 +1,5 @@
 CREATE SCHEMA IF NOT EXISTS community_state;
--- Default privileges may have opened the schema.
+-- Revoke any access that ALTER DEFAULT PRIVILEGES has given the app roles to the new schema.
 DO $$
 BEGIN
     EXECUTE 'REVOKE ALL ON SCHEMA community_state FROM ' || array_to_string('PUBLIC'::name || ARRAY(

@@ -1,4 +1,5 @@
--- Brings the registry of release 0.2.0 to the present format. Its facts did not know their schema.
+-- Upgrades the tables of release 0.2.0, which did not record whether an object is in a module's
+-- main or private schema.
 ALTER TABLE community_state.module_object ADD COLUMN is_private boolean NOT NULL DEFAULT false;
 ALTER TABLE community_state.module ADD COLUMN fingerprint text;
 

@@ -1,11 +1,14 @@
-//! Keeps maintenance out of a database that is being restored. A row that it wrote into a state table would collide with the
-//! dump's row, and the restore would stop before it creates the application's constraints.
+//! Keeps `maintain()` from running in a database that is being restored. A row that it wrote into a
+//! table of `community_state` (a state table) would collide with the dump's row, and the restore
+//! would stop before it creates the application's constraints.
 
 use crate::error::{self, batch as errors};
 use crate::pg::catalog::{self, constraints};
 use crate::pg::query;
 
-/// Any role can choose its `application_name`, so only the owners count. A superuser is a member of every role.
+/// Finds the `pg_restore` sessions in this database. Any role could block maintenance by setting
+/// that `application_name`, so only superusers and members of the database's owner or of role $1
+/// count.
 const RESTORING: &str = "
 SELECT a.pid FROM pg_stat_get_activity(NULL) a JOIN pg_database d ON d.oid = a.datid
 WHERE d.datname = current_database() AND a.application_name = 'pg_restore'
@@ -36,7 +39,8 @@ fn missing_keys() -> impl Iterator<Item = (&'static str, &'static str)> {
     })
 }
 
-/// Returns a state table that lacks its primary key, as all do until the last section of a dump is restored.
+/// Returns a state table that lacks its primary key, as all do until the last section of a dump is
+/// restored.
 pub fn table_without_key() -> Option<&'static str> {
     missing_keys().next().map(|(name, _)| name)
 }
@@ -54,7 +58,7 @@ pub fn add_keys_sql() -> String {
     statements.collect::<Vec<_>>().join(";\n")
 }
 
-/// Returns what the health checks advise for the result of [`table_without_key`].
+/// Returns the advice that `status()` and `doctor()` print while `table` lacks its primary key.
 pub fn advice(table: &str) -> String {
     format!(
         "Table community_state.{table} has no primary key. Complete the restore, including its post-data section, \
@@ -62,12 +66,15 @@ pub fn advice(table: &str) -> String {
     )
 }
 
-/// Raises 55000 during a restore. The caller acts as the state's owner.
+/// Raises 55000 if a state table lacks its primary key, or `pg_restore` is connected. Must run as
+/// the owner of `community_state`.
 pub fn refuse_if_running() {
     if let Some(name) = table_without_key() {
         error::raise(errors::restore_is_incomplete(name, &add_keys_sql()));
     }
-    // The backend of pg_restore outlasts the program for a moment, and a script may call maintain() next.
+
+    // Wait up to half a second before failing. The backend of `pg_restore` outlasts the program for
+    // a moment, and a script may call `maintain()` right after it.
     let mut pauses = 0;
     while let Some(pid) = query::value::<i32>(RESTORING, &[catalog::current_user().into()]) {
         if pauses == 10 {
