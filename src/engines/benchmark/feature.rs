@@ -1,7 +1,7 @@
 //! Describes the triggers that a benchmark has on one table, and keeps its own relations in step with that table.
 
 use super::consent;
-use super::name::{BenchmarkName, CONSENTS_MARK, SOURCE, TABLES, with_part};
+use super::name::{BenchmarkName, CONSENTS_MARK, SOURCE, TABLES, fill_placeholder};
 use super::options::OPTIONS;
 use super::publish::refresh;
 use super::setup::search_path;
@@ -81,10 +81,10 @@ impl FeatureSpec for Benchmark {
     /// A benchmark stays in its schema when one of its tables moves.
     fn resolve_names(&mut self, names: &mut NameResolver) {
         let mut view = self.view(names.then);
-        if let Some(queue) = names.optional_table(&part(&view, "queue")) {
+        if let Some(queue) = names.optional_table(&with_suffix(&view, "queue")) {
             view.schema = queue.name.schema;
         }
-        for relation in [view.clone()].into_iter().chain(parts(&view)) {
+        for relation in [view.clone()].into_iter().chain(internal_relations(&view)) {
             names.fixed_relation(&relation, relation.find());
         }
         let is_elsewhere = view.schema != names.now.name.schema;
@@ -109,7 +109,8 @@ impl FeatureSpec for Benchmark {
 
     fn find_problems(&self, check: &mut ProblemCollector) -> Option<()> {
         let table = check.table;
-        for relation in parts(&self.view(table)).filter_map(|name| Table::named(&name)) {
+        for relation in internal_relations(&self.view(table)).filter_map(|name| Table::named(&name))
+        {
             check.expect_same_owner(&relation);
         }
         // The create call has checked its new view, while the source still names the former one.
@@ -147,7 +148,7 @@ impl FeatureSpec for Benchmark {
 
 impl FeatureHooks for Benchmark {
     fn partner_table(&self, table: &Table) -> Option<RelationName> {
-        Some(part(&self.view(table), "benchmark"))
+        Some(with_suffix(&self.view(table), "benchmark"))
     }
 
     fn label(&self, table: &Table) -> Option<String> {
@@ -174,7 +175,7 @@ impl FeatureHooks for Benchmark {
         let people = [rows(&self.subject).into()];
         let find = |statement, verb| {
             let action = format!("{verb} benchmark {}", name.view());
-            let statement = with_part(statement, "id", &name.id_type().name());
+            let statement = fill_placeholder(statement, "id", &name.id_type().name());
             name.owner_switch().run(|| {
                 name.rows(&statement, &people, |row| Consent {
                     action: action.clone(),
@@ -191,7 +192,7 @@ impl FeatureHooks for Benchmark {
     }
 
     fn source_view(&self, table: &Table) -> Option<Oid> {
-        part(&self.view(table), SOURCE).find()
+        with_suffix(&self.view(table), SOURCE).find()
     }
 
     fn check_replaced_view(&self, table: &Table, view: Oid) {
@@ -255,7 +256,7 @@ impl FeatureHooks for Benchmark {
         let view = self.view(table);
         if unseen == UnseenChange::Values && !done.contains(&view) {
             if !as_owner(table.owner, || refresh::refresh(&view.to_string(), true)) {
-                report_everybody(table, &part(&view, "withdrawn"));
+                report_everybody(table, &with_suffix(&view, "withdrawn"));
             }
             done.push(view);
         }
@@ -299,7 +300,7 @@ impl Benchmark {
     /// Returns the benchmark's relations that belong to the table's owner. A trigger gives no right to others.
     fn relations_of_owner(&self, table: &Table) -> Vec<Oid> {
         let view = self.view(table);
-        let all = parts(&view)
+        let all = internal_relations(&view)
             .chain([view.clone()])
             .filter_map(|name| name.find())
             .chain(self.benchmark(table).own_consent_view());
@@ -309,31 +310,31 @@ impl Benchmark {
 
     /// Follows a renamed schema, which the view names in a string.
     fn follow_schema(&self, former: &RelationName, table: &Table) {
-        let present = self.view(table);
-        let Some(view) = present.find().filter(|_| *former != present) else {
+        let current = self.view(table);
+        let Some(view) = current.find().filter(|_| *former != current) else {
             return;
         };
-        let [old, new] = [former, &present].map(|name| quote_literal(&name.to_string()));
+        let [old, new] = [former, &current].map(|name| quote_literal(&name.to_string()));
         for statement in Snapshot::Latest
             .run(|| query::values::<String>(RENAMED_VIEW, &[view.into(), old.into(), new.into()]))
         {
             as_owner(table.owner, || query::execute_ddl(&statement));
         }
         // The transaction's earlier writes are noted under the old name.
-        report_everybody(table, &part(&present, "queue"));
+        report_everybody(table, &with_suffix(&current, "queue"));
     }
 }
 
-fn part(view: &RelationName, suffix: &str) -> RelationName {
+fn with_suffix(view: &RelationName, suffix: &str) -> RelationName {
     RelationName::new(&view.schema, &format!("{}_{suffix}", view.relation))
 }
 
 /// Returns the relations beside the view.
-fn parts(view: &RelationName) -> impl Iterator<Item = RelationName> {
+fn internal_relations(view: &RelationName) -> impl Iterator<Item = RelationName> {
     [SOURCE]
         .into_iter()
         .chain(TABLES)
-        .map(|suffix| part(view, suffix))
+        .map(|suffix| with_suffix(view, suffix))
 }
 
 /// Puts everybody into the queue, or among the withdrawn.

@@ -37,7 +37,7 @@ use crate::pg::arguments::{Document, Regclass, Texts};
 use crate::pg::limited::Short;
 use crate::pg::query::Snapshot;
 use accuracy::{Accuracy, TruthSource};
-use changes::{report, rest};
+use changes::{cooldown, report};
 use name::BenchmarkName;
 use pgrx::prelude::*;
 use pgrx::{AllocatedByPostgres, AnyNumeric, JsonB};
@@ -56,12 +56,12 @@ mod from_table;
 mod name;
 mod once;
 mod options;
+mod person_id;
 pub mod publish;
 pub mod reading;
 mod series;
 pub mod setup;
 pub mod spec;
-mod subject;
 
 #[pg_extern(volatile, parallel_unsafe)]
 fn create_benchmark(
@@ -182,7 +182,7 @@ fn refresh_benchmark(name: &str, full: default!(bool, false)) -> bool {
 #[pg_extern(volatile, parallel_unsafe)]
 fn rest_benchmarks() -> i64 {
     let _snapshot = Snapshot::PerQuery.enter();
-    rest::rest_benchmarks()
+    cooldown::start_in_own_benchmarks()
 }
 
 #[pg_extern(stable, parallel_unsafe)]
@@ -210,7 +210,9 @@ type Day = Option<TimestampWithTimeZone>;
 /// The columns of `benchmark` and `benchmark_once`.
 type GroupRow = (JsonB, i64, Number, Number, Number, Number, Number, Day);
 
-fn as_rows(groups: impl Iterator<Item = (JsonB, read::Figures)>) -> impl Iterator<Item = GroupRow> {
+fn as_rows(
+    groups: impl Iterator<Item = (JsonB, read::GroupStatistics)>,
+) -> impl Iterator<Item = GroupRow> {
     // As numeric, 0.3 has one digit. The cast prints the number, which is slow, and rounded figures repeat.
     let mut known = FxHashMap::default();
     let mut numeric = move |value: f64| {

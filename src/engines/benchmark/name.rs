@@ -1,9 +1,9 @@
 //! The name of a benchmark, and the names of its tables and view.
 
 use super::consent::ConsentRelation;
+use super::person_id::IdType;
 use super::setup::tenant;
-use super::subject::IdType;
-use crate::engines::benchmark::compat::{Layout, OF_RELEASE};
+use crate::engines::benchmark::compat::{COLUMNS_SINCE_0_4, Layout};
 use crate::pg::catalog::lookup;
 use crate::pg::catalog::{self, quote_ident};
 use crate::pg::limited::MemoryGrowth;
@@ -39,7 +39,7 @@ pub const CONSENTS_MARK: &str = "created_by_benchmark_table";
 /// The fewest people of a figure.
 const K: &str = "greatest(k, current_setting('community_core.min_k')::bigint)";
 /// People whose figures were published rest this long before they enter a new block.
-const MEMORY: &str = "interval '30 days'";
+const COOLDOWN: &str = "interval '30 days'";
 /// The person in the table `memory`.
 const HASH: &str = "md5((SELECT salt FROM <benchmark>)::text || <identity>)::uuid";
 /// Puts the row of the source that counts first. The value never chooses between two groups.
@@ -57,7 +57,7 @@ const WITHOUT_REFUSALS: &str = "
 (SELECT * FROM <source> AS source WHERE NOT EXISTS (SELECT FROM <answers> AS answer WHERE person = subject AND NOT enabled))";
 
 /// Words with their meanings in a benchmark with series, and in one without.
-const OF_SERIES: [(&str, &str, &str); 5] = [
+const SERIES_PLACEHOLDERS: [(&str, &str, &str); 5] = [
     // The key of the table `people`.
     ("key", "subject, series", "subject"),
     ("identity", "subject::text || md5(series)", "subject::text"),
@@ -144,8 +144,8 @@ impl BenchmarkName {
                 self.consent()?
                     .answers(&self.sql("(SELECT category FROM <benchmark>)")),
             ),
-            part if [SOURCE, CONSENTS].contains(&part) || TABLES.contains(&part) => Some(
-                catalog::quote_qualified(&self.schema, &format!("{}_{part}", self.table)),
+            suffix if [SOURCE, CONSENTS].contains(&suffix) || TABLES.contains(&suffix) => Some(
+                catalog::quote_qualified(&self.schema, &format!("{}_{suffix}", self.table)),
             ),
             _ => Some(self.sql(self.expression(word)?)),
         })
@@ -162,13 +162,13 @@ impl BenchmarkName {
             "changed" => "($1 IS NULL OR subject = ANY ($1))",
             "k" => K,
             "hash" => HASH,
-            "memory_of" => MEMORY,
+            "cooldown" => COOLDOWN,
             "everybody" => EVERYBODY,
             "latest_first" => LATEST_FIRST,
             "consenting" if self.consent().is_none_or(|consent| consent.is_keyed()) => "<source>",
             "consenting" => WITHOUT_REFUSALS,
-            _ => choose(&OF_SERIES, &|| self.has_series())
-                .or_else(|| choose(&OF_RELEASE, &|| self.layout() >= Layout::V0_4))?,
+            _ => choose(&SERIES_PLACEHOLDERS, &|| self.has_series())
+                .or_else(|| choose(&COLUMNS_SINCE_0_4, &|| self.layout() >= Layout::V0_4))?,
         })
     }
 
@@ -204,13 +204,13 @@ impl BenchmarkName {
     }
 
     /// The OID of a part; "" is the view.
-    pub fn oid(&self, part: &str) -> Option<pg_sys::Oid> {
-        let underscore = if part.is_empty() { "" } else { "_" };
-        catalog::find(&self.schema, &format!("{}{underscore}{part}", self.table))
+    pub fn oid(&self, suffix: &str) -> Option<pg_sys::Oid> {
+        let underscore = if suffix.is_empty() { "" } else { "_" };
+        catalog::find(&self.schema, &format!("{}{underscore}{suffix}", self.table))
     }
 
     pub fn tables(&self) -> impl Iterator<Item = pg_sys::Oid> {
-        TABLES.iter().filter_map(|part| self.oid(part))
+        TABLES.iter().filter_map(|suffix| self.oid(suffix))
     }
 
     /// Checks whether the source and the tables exist. DROP with CASCADE of an application's table removes them.
@@ -219,15 +219,15 @@ impl BenchmarkName {
     }
 
     pub fn layout(&self) -> Layout {
-        Layout::of(|part, column| self.has_column(part, column))
+        Layout::of(|suffix, column| self.has_column(suffix, column))
     }
 
     pub fn has_series(&self) -> bool {
         self.has_column("people", "series")
     }
 
-    pub fn has_column(&self, part: &str, column: &str) -> bool {
-        let table = self.oid(part);
+    pub fn has_column(&self, suffix: &str, column: &str) -> bool {
+        let table = self.oid(suffix);
         table.is_some_and(|table| lookup::column_number(table, column).is_some())
     }
 
@@ -236,13 +236,13 @@ impl BenchmarkName {
         IdType::of(column.type_oid).unwrap_or_else(|| self.missing())
     }
 
-    fn open(&self, part: &str) -> PgRelation {
-        catalog::open(self.required(part))
+    fn open(&self, suffix: &str) -> PgRelation {
+        catalog::open(self.required(suffix))
     }
 
     /// Returns the OID of a part, or raises an error.
-    pub fn required(&self, part: &str) -> pg_sys::Oid {
-        self.oid(part).unwrap_or_else(|| self.missing())
+    pub fn required(&self, suffix: &str) -> pg_sys::Oid {
+        self.oid(suffix).unwrap_or_else(|| self.missing())
     }
 
     fn missing(&self) -> ! {
@@ -285,8 +285,10 @@ pub fn collect_rows(sql: &str, arguments: &[DatumWithOid], mut keep: impl FnMut(
 }
 
 /// Fills one hole of a statement with a part of ours, before [`BenchmarkName::sql`] fills the holes of both.
-pub fn with_part(statement: &str, hole: &str, part: &str) -> String {
-    template::fill(statement, |word| (word == hole).then(|| part.to_owned()))
+pub fn fill_placeholder(statement: &str, placeholder: &str, sql: &str) -> String {
+    template::fill(statement, |word| {
+        (word == placeholder).then(|| sql.to_owned())
+    })
 }
 
 /// Runs `work` with settings under which the text of a dimension does not depend on the session.

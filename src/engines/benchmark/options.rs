@@ -90,8 +90,8 @@ fn apply_unanimous(view: Oid, former: Option<&str>) {
                 ),
             );
         } else if let Some(blocks) = Blocks::open(&name, is_shown).filter(|_| !is_shown) {
-            renewal::retire_equal(&blocks);
-            query::execute_ddl(&name.sql(sql::date(&name)));
+            renewal::suppress_too_equal(&blocks);
+            query::execute_ddl(&name.sql(sql::update_dates(&name)));
         }
     });
 }

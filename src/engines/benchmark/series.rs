@@ -3,7 +3,7 @@
 //! The series is the first element of every stored label, and no group leaves it out. Only a benchmark with series has
 //! the columns `series` of `<name>_people`, which is part of its key, and `present` of `<name>_withdrawn`.
 
-use super::changes::rest;
+use super::changes::cooldown;
 use super::name::BenchmarkName;
 use crate::pg::catalog::constraints;
 use crate::pg::catalog::{self};
@@ -24,7 +24,7 @@ ALTER TABLE <withdrawn> DROP present";
 pub fn switch(name: &BenchmarkName) {
     // The memory's hashes contain the series, so they match nobody afterwards.
     if !name.rows("TABLE <memory> LIMIT 1", &[], |_| ()).is_empty() {
-        rest::rest_everybody(name);
+        cooldown::start_for_everybody(name);
     }
     if let Some(key) = constraints::primary_key(name.required("people")) {
         query::execute_ddl(

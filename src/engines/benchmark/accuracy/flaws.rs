@@ -3,10 +3,10 @@
 use super::totals::Published;
 use super::truth::{self, Truths};
 use crate::engines::benchmark::changes::hidden;
-use crate::engines::benchmark::name::{BenchmarkName, with_part};
+use crate::engines::benchmark::name::{BenchmarkName, fill_placeholder};
 use crate::engines::benchmark::options;
-use crate::engines::benchmark::reading::figures::Histogram;
 use crate::engines::benchmark::reading::read::PublishedBenchmark;
+use crate::engines::benchmark::reading::statistics::Histogram;
 use crate::error::benchmark as errors;
 use crate::pg::query::{self, Record};
 use pgrx::pg_sys::panic::ErrorReport;
@@ -87,7 +87,10 @@ fn distorting_blocks(
     tolerance: f64,
 ) -> Vec<i32> {
     let name = &benchmark.name;
-    let query = hidden::expand(name, &with_part(LARGE_CHANGES, "threefold", THREEFOLD));
+    let query = hidden::expand(
+        name,
+        &fill_placeholder(LARGE_CHANGES, "threefold", THREEFOLD),
+    );
     let read = |row: &Record| (row.value(1), row.numbers::<i32>(2), row.numbers::<f64>(3));
 
     let mut found = Vec::new();

@@ -173,9 +173,9 @@ fn compare(benchmark: &PublishedBenchmark, basis: TruthSource) -> Accuracy {
         if people <= 0 {
             continue;
         }
-        let figures = published.get(&label);
-        let [average, median, ..] = figures.map_or([None; 5], |group| group.values);
-        let percent_covered = 100 * figures.map_or(0, |group| group.people) / people;
+        let statistics = published.get(&label);
+        let [average, median, ..] = statistics.map_or([None; 5], |group| group.values);
+        let percent_covered = 100 * statistics.map_or(0, |group| group.people) / people;
         let is_far = |average| {
             if depth == 0 {
                 return wrong_totals.contains_key(&label);

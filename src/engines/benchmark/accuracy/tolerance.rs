@@ -1,8 +1,8 @@
 //! Measures how far a published average is from the true one. Makes no calls to PostgreSQL.
 
 use super::truth::Truth;
-use crate::engines::benchmark::publish::deal;
-use crate::engines::benchmark::reading::figures::{Histogram, Rules};
+use crate::engines::benchmark::publish::distribution;
+use crate::engines::benchmark::reading::statistics::{Histogram, Rules};
 
 /// Returns the smallest `max_error` that accepts a published average. The difference is relative to the mean of the absolute
 /// values, or to 100 rounding steps if that is less.
@@ -15,7 +15,7 @@ pub fn relative_error(average: f64, truth: &Truth, rules: Rules) -> f64 {
             return 0.0;
         }
         let largest_scale = rules.step.map_or(f64::MAX, |step| 100.0 * step);
-        difference / values.mean_size().min(largest_scale)
+        difference / values.mean_absolute().min(largest_scale)
     };
     let latest = truth.latest();
     error(&latest).min(error(&without_absurd(&latest, &truth.outside, rules)))
@@ -26,7 +26,7 @@ pub fn exceeds_group_tolerance(average: f64, values: &Histogram, rules: Rules) -
     let differs = |values: &Histogram| {
         let of_large_group = match rules.step {
             Some(step) => 5.0 * step,
-            None => 0.15 * values.mean_size(),
+            None => 0.15 * values.mean_absolute(),
         };
         let factor = if values.people() < 100 { 2.0 } else { 1.0 };
         (average - values.average()).abs() > factor * of_large_group
@@ -37,16 +37,16 @@ pub fn exceeds_group_tolerance(average: f64, values: &Histogram, rules: Rules) -
 /// Removes up to two values that would dominate any block of k people, because such a value can move the true average
 /// anywhere. With a range, only a value in `outside` can be absurd.
 fn without_absurd(values: &Histogram, outside: &[f64], rules: Rules) -> Histogram {
-    let mut rest = values.clone();
+    let mut remaining = values.clone();
     for _ in 0..2 {
-        let largest = rest.largest(rules.k.max(3) as usize);
-        if rest.people() <= rules.k
-            || deal::is_balanced(largest.iter().copied())
+        let largest = remaining.largest(rules.k.max(3) as usize);
+        if remaining.people() <= rules.k
+            || distribution::is_balanced(largest.iter().copied())
             || (rules.step.is_some() && !outside.contains(&largest[0]))
         {
             break;
         }
-        rest.add(&Histogram::new(vec![(largest[0], -1)]));
+        remaining.add(&Histogram::new(vec![(largest[0], -1)]));
     }
-    rest
+    remaining
 }

@@ -10,8 +10,8 @@ use crate::attachment::table::Table;
 use crate::engines::benchmark::name::BenchmarkName;
 use crate::engines::benchmark::options;
 use crate::engines::benchmark::publish::scan::OutsideRange;
-use crate::engines::benchmark::reading::figures::round;
-use crate::engines::benchmark::reading::read::{Figures, LabelTexts, PublishedBenchmark};
+use crate::engines::benchmark::reading::read::{GroupStatistics, LabelTexts, PublishedBenchmark};
+use crate::engines::benchmark::reading::statistics::round;
 use crate::error;
 use crate::pg::query;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
@@ -76,13 +76,15 @@ pub struct WrongTotal {
 }
 
 pub type WrongTotals = BTreeMap<LabelTexts, WrongTotal>;
-pub type Published = BTreeMap<LabelTexts, Figures>;
+pub type Published = BTreeMap<LabelTexts, GroupStatistics>;
 /// `None` means that the total is correct.
 type Verdicts = Vec<(LabelTexts, Option<WrongTotal>)>;
 
 pub fn published(benchmark: &PublishedBenchmark) -> Published {
-    let figures = benchmark.figures().into_iter();
-    figures.map(|group| (group.label.clone(), group)).collect()
+    let statistics = benchmark.statistics().into_iter();
+    statistics
+        .map(|group| (group.label.clone(), group))
+        .collect()
 }
 
 /// Returns the totals that exceed `max_error`, and those that are missing while k values are outside the range.
@@ -112,8 +114,8 @@ pub fn judge(
         };
         if error > max_error {
             let cause = average.map_or(ErrorCause::OutsideRange, |average| {
-                let present = of_published.get(label.first().unwrap_or(&None));
-                main_cause(truth, *present.unwrap_or(&average), average, rules.step)
+                let current = of_published.get(label.first().unwrap_or(&None));
+                main_cause(truth, *current.unwrap_or(&average), average, rules.step)
             });
             let permille = (1000.0 * error).ceil() as u32;
             wrong.insert(label.clone(), WrongTotal { cause, permille });

@@ -1,8 +1,8 @@
 //! Reads the true values of each group, from the source or from the tables of the last refresh.
 
 use crate::engines::benchmark::name::{SOURCE, collect_rows};
-use crate::engines::benchmark::reading::figures::Histogram;
 use crate::engines::benchmark::reading::read::{LabelTexts, PublishedBenchmark};
+use crate::engines::benchmark::reading::statistics::Histogram;
 use crate::engines::benchmark::setup::{anonymous, views};
 use crate::pg::limited::{MemoryGrowth, require_free_memory};
 use crate::pg::query::{self, Record};
@@ -65,7 +65,7 @@ pub fn from_source(benchmark: &PublishedBenchmark) -> Truths {
     let bins = format!(
         "SELECT dimensions, value, count(*) FROM ({LATEST} ORDER BY <key>, <latest_first>) AS latest GROUP BY 1, 2"
     );
-    let query = by_combination(&anonymous::leave_out(name, &bins));
+    let query = by_combination(&anonymous::exclude(name, &bins));
     rewrite::lock_and_read(&rewrite::relations_of_view(name.required(SOURCE)), || {
         let truths = by_group(benchmark, name.rows(&query, &[], combination));
         with_outside(benchmark, truths)
@@ -105,7 +105,7 @@ pub fn with_outside(benchmark: &PublishedBenchmark, mut truths: Truths) -> Truth
     if benchmark.rules.step.is_none() {
         return truths;
     }
-    let inside = name.sql(&anonymous::leave_out(name, LATEST));
+    let inside = name.sql(&anonymous::exclude(name, LATEST));
     let from_outside = format!("FROM ({}) AS", views::rows_outside_range(name));
     let outside = inside.replacen(&name.sql("FROM <source> AS"), &from_outside, 1);
     let [key, latest_first] = ["<key>", "<latest_first>"].map(|word| name.sql(word));

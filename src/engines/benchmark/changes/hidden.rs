@@ -1,7 +1,7 @@
 //! Finds the blocks that withdrawals hide. Readers subtract them, and the next refresh retires the same ones.
 
 use crate::engines::benchmark::compat::Layout;
-use crate::engines::benchmark::name::{BenchmarkName, with_part};
+use crate::engines::benchmark::name::{BenchmarkName, fill_placeholder};
 
 /// The withdrawals that concern a block, each with this block.
 const HIT: &str = "
@@ -23,7 +23,7 @@ hit AS (
 /// A withdrawal that began before the last refresh committed may have shown readers the old sum of its block. Then that
 /// block's changes no longer cover the other blocks of a joint renewal. These are hidden too, unless they have k changes
 /// of their own. Without a range one of these changes could dominate, so they are hidden in any case.
-const UNCOVERED: &str = "
+const JOINTLY_RENEWED: &str = "
 UNION
 SELECT unnest(renewed) FROM <benchmark> JOIN <groups> ON renewed_at = refreshed_at,
     (SELECT array_agg(block) FROM hit WHERE seen IS DISTINCT FROM (SELECT refreshed_at FROM <benchmark>)) AS early (blocks)
@@ -33,7 +33,7 @@ WHERE renewed && early.blocks
 /// Replaces `<hidden>` by the WITH queries `hit` and `hidden`. They read the statement's WITH query `withdrawn`.
 pub fn expand(name: &BenchmarkName, statement: &str) -> String {
     let uncovered = if name.layout() >= Layout::V0_3 {
-        UNCOVERED
+        JOINTLY_RENEWED
     } else {
         ""
     };
@@ -43,13 +43,13 @@ pub fn expand(name: &BenchmarkName, statement: &str) -> String {
         HIT
     };
     let queries = format!("{hit}, hidden AS (SELECT DISTINCT block FROM hit {uncovered})");
-    with_part(statement, "hidden", &queries)
+    fill_placeholder(statement, "hidden", &queries)
 }
 
 /// Replaces `<seen>` by the last column of a new withdrawal, with its comma.
-pub fn stamp(name: &BenchmarkName, statement: &str) -> String {
+pub fn fill_seen(name: &BenchmarkName, statement: &str) -> String {
     let seen = ", (SELECT refreshed_at FROM <benchmark>)";
-    with_part(
+    fill_placeholder(
         statement,
         "seen",
         if name.layout() >= Layout::V0_3 {

@@ -12,11 +12,11 @@ pub struct Relevance {
     /// The table is the consent table, and its rows show the answer.
     pub answers: Option<ConsentReader>,
     /// The columns whose change takes a query. `None` if no write does.
-    asked: Option<Vec<StoredColumn>>,
+    rechecked_columns: Option<Vec<StoredColumn>>,
     /// The columns that can take a value out of the source by becoming NULL. `None` if not even a deleted row can.
-    supplying: Option<Vec<StoredColumn>>,
+    value_columns: Option<Vec<StoredColumn>>,
     /// A new row can end a consent, or move a person to another group.
-    asks_at_insert: bool,
+    rechecks_inserts: bool,
 }
 
 /// The effect of a write on the people whom its row names.
@@ -99,9 +99,11 @@ impl Relevance {
         let answers = is_consent_table
             .then(|| ConsentReader::of(table, spec, is_keyed()))
             .flatten();
-        let asked = of_consent.filter(|_| answers.is_none()).into_iter();
-        let asked = asked.chain(of_source.clone()).reduce(|a, b| &a | &b);
-        let supplying =
+        let rechecked_columns = of_consent.filter(|_| answers.is_none()).into_iter();
+        let rechecked_columns = rechecked_columns
+            .chain(of_source.clone())
+            .reduce(|a, b| &a | &b);
+        let value_columns =
             of_source.filter(|_| is_unknown || !bears_on_consent || may_hold_values(oid, source));
         let stored = |names: BTreeSet<String>| {
             names
@@ -111,10 +113,10 @@ impl Relevance {
         };
         Relevance {
             answers,
-            asked: asked.map(stored),
-            supplying: supplying.map(stored),
+            rechecked_columns: rechecked_columns.map(stored),
+            value_columns: value_columns.map(stored),
             // With series, a new row is a new answer, which must stay cheap.
-            asks_at_insert: bears_on_consent || spec.holds == Holds::Group && !has_series,
+            rechecks_inserts: bears_on_consent || spec.holds == Holds::Group && !has_series,
         }
     }
 
@@ -124,25 +126,25 @@ impl Relevance {
         rows: &(Option<TriggerTuple>, Option<TriggerTuple>),
         is_same_person: bool,
     ) -> WriteEffect {
-        let Some(asked) = &self.asked else {
+        let Some(rechecked_columns) = &self.rechecked_columns else {
             return WriteEffect::Nothing;
         };
         match rows {
-            (None, _) if self.asks_at_insert => WriteEffect::Change,
+            (None, _) if self.rechecks_inserts => WriteEffect::Change,
             (None, _) => WriteEffect::Addition,
             (Some(old), Some(new)) if is_same_person => {
                 let is_kept = |one: &StoredColumn| is_same(*one, old.value(*one), new.value(*one));
                 let is_emptied =
                     |one: &StoredColumn| old.value(*one).is_some() && new.value(*one).is_none();
-                if asked.iter().all(is_kept) {
+                if rechecked_columns.iter().all(is_kept) {
                     WriteEffect::Nothing
-                } else if self.supplying.iter().flatten().any(is_emptied) {
+                } else if self.value_columns.iter().flatten().any(is_emptied) {
                     WriteEffect::Deletion
                 } else {
                     WriteEffect::Change
                 }
             }
-            _ if self.supplying.is_some() => WriteEffect::Deletion,
+            _ if self.value_columns.is_some() => WriteEffect::Deletion,
             _ => WriteEffect::Change,
         }
     }

@@ -5,8 +5,8 @@ use super::hidden;
 use super::relevance::{Relevance, WriteEffect};
 use crate::attachment::argument;
 use crate::engines::benchmark::name::{BenchmarkName, SOURCE, with_settings};
+use crate::engines::benchmark::person_id::{IdType, PersonId};
 use crate::engines::benchmark::spec;
-use crate::engines::benchmark::subject::{IdType, PersonId};
 use crate::pg::catalog;
 use crate::pg::catalog::trigger_cache::{Cacheable, TriggerCache};
 use crate::pg::query::{self, Statement, Unpinned};
@@ -86,7 +86,7 @@ type UnqueuedPeople = (
 
 backend_state! {
     static ATTACHMENTS: &'static TriggerCache<CachedTrigger> = TriggerCache::leak();
-    static NOTED: RefCell<UnqueuedPeople> = RefCell::default();
+    static UNQUEUED: RefCell<UnqueuedPeople> = RefCell::default();
 }
 
 /// Reports the row that fired the trigger.
@@ -120,7 +120,7 @@ fn report_row(reporter: &Reporter, trigger: &PgTrigger) {
         for person in old.into_iter().chain(new.filter(|_| new != old)) {
             match effect {
                 WriteEffect::Nothing => (),
-                WriteEffect::Addition => reporter.note(person),
+                WriteEffect::Addition => reporter.enqueue_at_commit(person),
                 // A deleted value must not stay published. A changed one may, until the block is released again.
                 WriteEffect::Change => reporter.hide_if_outdated(person, false),
                 WriteEffect::Deletion => reporter.hide_if_outdated(person, old == Some(person)),
@@ -130,10 +130,12 @@ fn report_row(reporter: &Reporter, trigger: &PgTrigger) {
 }
 
 /// Puts the noted people into the queues. In a subtransaction they stay noted, because a rollback would undo the INSERT.
-pub fn enqueue_noted() {
-    let (noted_by, noted) = NOTED.with_borrow(Clone::clone);
-    let noted = noted.into_iter().filter(|_| noted_by == transaction::id());
-    for ((owner, benchmark, id_type), people) in noted {
+pub fn flush_unqueued() {
+    let (buffered_by, unqueued) = UNQUEUED.with_borrow(Clone::clone);
+    let unqueued = unqueued
+        .into_iter()
+        .filter(|_| buffered_by == transaction::id());
+    for ((owner, benchmark, id_type), people) in unqueued {
         // The transaction may have dropped the benchmark, or converted its ids and queued all people.
         if benchmark.oid("queue").is_some() && benchmark.id_type() == id_type {
             let people = id_type.array(Some(&people));
@@ -142,7 +144,7 @@ pub fn enqueue_noted() {
         }
     }
     if transaction::id() == Some(transaction::current_subtransaction()) {
-        NOTED.take();
+        UNQUEUED.take();
     }
 }
 
@@ -181,7 +183,7 @@ impl Reporter {
         }
         let subject = catalog::stored_column(&catalog::column(table, &spec.subject));
         let id_type = IdType::of(subject.type_oid).filter(|found| *found == benchmark.id_type())?;
-        let sql = |statement| benchmark.sql(&hidden::stamp(benchmark, statement));
+        let sql = |statement| benchmark.sql(&hidden::fill_seen(benchmark, statement));
         Some(Reporter {
             benchmark: benchmark.clone(),
             relations,
@@ -215,11 +217,11 @@ impl Reporter {
         }
         match old {
             Some((person, true)) => self.hide(Some(person)),
-            Some((person, false)) => self.note(person),
+            Some((person, false)) => self.enqueue_at_commit(person),
             None => (),
         }
         match new {
-            Some((person, true)) => self.note(person),
+            Some((person, true)) => self.enqueue_at_commit(person),
             Some((person, false)) if old != Some((person, true)) => self.hide(Some(person)),
             _ => (),
         }
@@ -234,20 +236,20 @@ impl Reporter {
         let arguments = [self.id_type.one(Some(person)), is_deletion.into()];
         let run = || query::execute(&self.hide_if_outdated, &arguments);
         if with_settings(run) == 0 {
-            self.note(person);
+            self.enqueue_at_commit(person);
         }
     }
 
     /// Notes a person for the queue. One INSERT before the commit costs less than one per row.
-    fn note(&self, person: &PersonId) {
-        NOTED.with_borrow_mut(|(noted_by, noted)| {
-            if *noted_by != transaction::id() {
-                (*noted_by, *noted) = (transaction::id(), FxHashMap::default());
+    fn enqueue_at_commit(&self, person: &PersonId) {
+        UNQUEUED.with_borrow_mut(|(buffered_by, unqueued)| {
+            if *buffered_by != transaction::id() {
+                (*buffered_by, *unqueued) = (transaction::id(), FxHashMap::default());
             }
             let benchmark = (self.owner, self.benchmark.clone(), self.id_type);
-            noted.entry(benchmark).or_default().push(person.clone());
+            unqueued.entry(benchmark).or_default().push(person.clone());
         });
-        deferred::at_commit(Stage::BenchmarkQueues, enqueue_noted);
+        deferred::at_commit(Stage::BenchmarkQueues, flush_unqueued);
     }
 
     fn person(&self, row: &TriggerTuple) -> Option<PersonId> {

@@ -53,6 +53,6 @@ fn hide(name: &BenchmarkName) -> Option<i64> {
     let is_concerned = consent.source_inputs.columns_of(table.oid).is_some()
         || !table.virtual_columns().is_empty()
         || !consent.is_keyed() && !name.rows(HAS_REFUSAL, &[], |_| ()).is_empty();
-    let statement = is_concerned.then(|| name.sql(&hidden::stamp(name, HIDE)))?;
+    let statement = is_concerned.then(|| name.sql(&hidden::fill_seen(name, HIDE)))?;
     query::value(&statement, &[])
 }

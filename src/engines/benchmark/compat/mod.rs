@@ -31,14 +31,14 @@ pub const MIGRATIONS: [&str; 2] = [
 ];
 
 /// Columns that release 0.4.0 adds, and what stands for them in older tables.
-pub const OF_RELEASE: [(&str, &str, &str); 3] = [
+pub const COLUMNS_SINCE_0_4: [(&str, &str, &str); 3] = [
     ("tried", "tried", "NULL::float8"),
     ("depth", "depth", "NULL::integer"),
     ("deal_in", "deal_in", "NULL::interval"),
 ];
 
 /// Dates the changed labels in the tables of release 0.2.0.
-pub const DATE_WITHOUT_REVIEW: &str = "
+pub const UPDATE_DATES_WITHOUT_REVIEW: &str = "
 UPDATE <groups> SET released_at = oldest FROM (SELECT label, min(released_at) AS oldest FROM <blocks> GROUP BY label) AS block
 WHERE label = dimensions AND released_at IS NULL";
 

@@ -8,8 +8,8 @@ mod partition;
 mod source;
 
 use super::publish::labels::Label;
-use super::reading::figures::{Histogram, QUANTILES, Rules, round_finely};
-use super::reading::read::Figures;
+use super::reading::read::GroupStatistics;
+use super::reading::statistics::{Histogram, QUANTILES, Rules, round_finely};
 use super::series;
 use super::setup::create::refuse;
 use super::setup::measure::{self, Grouping, Measure};
@@ -51,7 +51,7 @@ pub fn publish(
     query: &str,
     grouping: Grouping,
     unanimous: &str,
-) -> impl Iterator<Item = (JsonB, Figures)> + use<> {
+) -> impl Iterator<Item = (JsonB, GroupStatistics)> + use<> {
     let unanimous = match unanimous.to_lowercase().as_str() {
         "hide" => Unanimous::Hide,
         "show" => Unanimous::Show,
@@ -121,7 +121,7 @@ impl Publication {
                             series,
                             label,
                             people: members.len() as i64,
-                            values: statistics(sum, &buckets, self.rules),
+                            values: average_and_quantiles(sum, &buckets, self.rules),
                         });
                     }
                     Err(reason) => self.hide(series, label, reason.text()),
@@ -175,7 +175,7 @@ impl Publication {
     }
 
     /// The reasons for hidden groups go into a notice, so that all returned rows and columns can be shown to readers.
-    fn into_rows(mut self) -> impl Iterator<Item = (JsonB, Figures)> {
+    fn into_rows(mut self) -> impl Iterator<Item = (JsonB, GroupStatistics)> {
         if self.hidden > 0 {
             error::benchmark::hidden_groups(self.hidden)
                 .set_detail(self.reasons.join("\n"))
@@ -184,13 +184,13 @@ impl Publication {
         let released_at = query::value("SELECT date_trunc('day', now(), 'UTC')", &[]);
         let published = std::mem::take(&mut self.published);
         published.into_iter().map(move |group| {
-            let figures = Figures {
+            let statistics = GroupStatistics {
                 contributors: group.people / self.rules.band * self.rules.band,
                 values: group.values,
                 released_at,
-                ..Figures::default()
+                ..GroupStatistics::default()
             };
-            (JsonB(self.object(group.series, group.label)), figures)
+            (JsonB(self.object(group.series, group.label)), statistics)
         })
     }
 }
@@ -204,9 +204,9 @@ fn is_too_coarse(people: &[Respondent], rules: Rules) -> bool {
 }
 
 /// Returns the average and the quantiles of a group, given the sum of its exact values.
-fn statistics(sum: f64, buckets: &Histogram, rules: Rules) -> [Option<f64>; 5] {
+fn average_and_quantiles(sum: f64, buckets: &Histogram, rules: Rules) -> [Option<f64>; 5] {
     // Values that cancel out, such as 0.1 + 0.2 - 0.3, leave a floating-point remainder.
-    let noise = 1e-13 * buckets.mean_size();
+    let noise = 1e-13 * buckets.mean_absolute();
     let round = |value: f64, digits| {
         let value = if value.abs() < noise { 0.0 } else { value };
         round_finely(value, rules.step, digits)

@@ -6,9 +6,9 @@
 //!
 //! A decision reads only the group's own members. The rest of a cell or a block follows by subtraction.
 
-use crate::engines::benchmark::publish::deal;
+use crate::engines::benchmark::publish::distribution;
 use crate::engines::benchmark::publish::labels::Label;
-use crate::engines::benchmark::reading::figures::{Histogram, Rules};
+use crate::engines::benchmark::reading::statistics::{Histogram, Rules};
 use rustc_hash::FxHashMap;
 
 pub struct Respondent {
@@ -53,7 +53,7 @@ struct Block {
     members: Vec<u32>,
     count: i64,
     /// The sum of the absolute values.
-    size: f64,
+    absolute_sum: f64,
     buckets: Histogram,
 }
 
@@ -64,7 +64,7 @@ impl Block {
         let bins = runs.map(|run| (person(&run[0]).bucket, run.len() as i64));
         Block {
             count: members.len() as i64,
-            size: members.iter().map(|one| person(one).value.abs()).sum(),
+            absolute_sum: members.iter().map(|one| person(one).value.abs()).sum(),
             buckets: Histogram::new(bins.collect()),
             members,
         }
@@ -121,18 +121,18 @@ impl<'a> Partition<'a> {
             return Err(Suppression::TooFew);
         }
         let mut parts = split(members, &self.cell_of);
-        parts.retain(|cell, part| part.len() < self.cell_sizes[*cell as usize]);
-        for (cell, part) in &parts {
-            if part.len() < k || self.cell_sizes[*cell as usize] - part.len() < k {
+        parts.retain(|cell, leaving| leaving.len() < self.cell_sizes[*cell as usize]);
+        for (cell, leaving) in &parts {
+            if leaving.len() < k || self.cell_sizes[*cell as usize] - leaving.len() < k {
                 return Err(Suppression::ProtectsOthers);
             }
         }
-        for (cell, part) in parts {
-            for member in &part {
+        for (cell, leaving) in parts {
+            for member in &leaving {
                 self.cell_of[*member as usize] = self.cell_sizes.len() as u32;
             }
-            self.cell_sizes[cell as usize] -= part.len();
-            self.cell_sizes.push(part.len());
+            self.cell_sizes[cell as usize] -= leaving.len();
+            self.cell_sizes.push(leaving.len());
         }
         Ok(())
     }
@@ -145,30 +145,30 @@ impl<'a> Partition<'a> {
             if former.is_some_and(|block| block.count == members.len() as i64) {
                 continue;
             }
-            let part = Block::new(self.people, members);
-            self.require_fit(&part)?;
+            let leaving = Block::new(self.people, members);
+            self.require_fit(&leaving)?;
             if number != UNPUBLISHED {
-                let largest = self.largest_without(number, &part);
-                self.require_fit_without(&self.blocks[number as usize], &part, &largest)?;
+                let largest = self.largest_without(number, &leaving);
+                self.require_fit_without(&self.blocks[number as usize], &leaving, &largest)?;
             }
-            parts.push((number, part));
+            parts.push((number, leaving));
         }
-        for (number, part) in parts {
+        for (number, leaving) in parts {
             if let Some(former) = self.blocks.get_mut(number as usize) {
-                former.count -= part.count;
-                former.size -= part.size;
-                former.buckets.subtract(&part.buckets);
+                former.count -= leaving.count;
+                former.absolute_sum -= leaving.absolute_sum;
+                former.buckets.subtract(&leaving.buckets);
             }
-            for member in &part.members {
+            for member in &leaving.members {
                 self.block_of[*member as usize] = self.blocks.len() as u32;
             }
-            self.blocks.push(part);
+            self.blocks.push(leaving);
         }
         Ok(())
     }
 
     /// Returns the last two members of a block who are not in `part`, in ascending order.
-    fn largest_without(&mut self, number: u32, part: &Block) -> Vec<u32> {
+    fn largest_without(&mut self, number: u32, leaving: &Block) -> Vec<u32> {
         let members = &mut self.blocks[number as usize].members;
         let (mut seen, mut largest) = (Vec::new(), Vec::new());
         while largest.len() < 2
@@ -176,7 +176,7 @@ impl<'a> Partition<'a> {
         {
             if self.block_of[member as usize] == number {
                 seen.push(member);
-                if part.members.binary_search(&member).is_err() {
+                if leaving.members.binary_search(&member).is_err() {
                     largest.insert(0, member);
                 }
             }
@@ -193,15 +193,15 @@ impl<'a> Partition<'a> {
     fn require_fit_without(
         &self,
         block: &Block,
-        part: &Block,
+        leaving: &Block,
         largest: &[u32],
     ) -> Result<(), Suppression> {
         let largest: &[u32; 2] = largest.last_chunk().ok_or(Suppression::TooFew)?;
         let [second, first] = largest.map(|member| &self.people[member as usize]);
         // If all people but one share a bucket, then one of any two people has it.
         let is_shared = |bucket| {
-            let sharing = block.buckets.count(bucket) - part.buckets.count(bucket);
-            Some(bucket) != self.usual && sharing + 1 >= block.count - part.count
+            let sharing = block.buckets.count(bucket) - leaving.buckets.count(bucket);
+            Some(bucket) != self.usual && sharing + 1 >= block.count - leaving.count
         };
         if self.unanimous == Unanimous::Hide
             && (is_shared(first.bucket) || is_shared(second.bucket))
@@ -209,7 +209,11 @@ impl<'a> Partition<'a> {
             return Err(Suppression::EqualValues);
         }
         if self.rules.step.is_none()
-            && deal::dominate(first.value, second.value, block.size - part.size)
+            && distribution::dominate(
+                first.value,
+                second.value,
+                block.absolute_sum - leaving.absolute_sum,
+            )
         {
             return Err(Suppression::DominantValue);
         }
@@ -221,8 +225,8 @@ impl<'a> Partition<'a> {
 fn split(members: &[u32], number_of: &[u32]) -> FxHashMap<u32, Vec<u32>> {
     let mut parts = FxHashMap::<u32, Vec<u32>>::default();
     for member in members {
-        let part = parts.entry(number_of[*member as usize]).or_default();
-        part.push(*member);
+        let leaving = parts.entry(number_of[*member as usize]).or_default();
+        leaving.push(*member);
     }
     parts
 }

@@ -2,7 +2,7 @@
 
 use super::partition::Respondent;
 use crate::engines::benchmark::publish::labels::Label;
-use crate::engines::benchmark::reading::figures::round_finely;
+use crate::engines::benchmark::reading::statistics::round_finely;
 use crate::engines::benchmark::series;
 use crate::engines::benchmark::setup::measure::{self, Measure};
 use crate::engines::benchmark::setup::source::SourceColumns;
@@ -118,8 +118,8 @@ impl AnswerReader<'_> {
         let names = &mut self.answers.names;
         let series = names.number(row.bytes(5), &mut self.memory);
         let mut label = Label::default();
-        for (place, number) in label.iter_mut().enumerate().take(self.dimensions) {
-            *number = names.number(row.bytes(6 + place), &mut self.memory);
+        for (index, number) in label.iter_mut().enumerate().take(self.dimensions) {
+            *number = names.number(row.bytes(6 + index), &mut self.memory);
         }
         let person = Respondent {
             value,

@@ -1,9 +1,9 @@
 //! The blocks of a benchmark during a refresh: judges their values, and keeps the groups' sums equal to theirs.
 
-use super::deal::{self, BucketedValue};
+use super::distribution::{self, BucketedValue};
 use super::statements as sql;
 use crate::engines::benchmark::name::BenchmarkName;
-use crate::engines::benchmark::subject::IdType;
+use crate::engines::benchmark::person_id::IdType;
 use crate::pg::query::Record;
 use pgrx::datum::DatumWithOid;
 use rustc_hash::FxHashMap;
@@ -42,7 +42,7 @@ impl Blocks<'_> {
 
     /// Checks whether a block with these values may be published.
     pub fn is_fit(&self, series: &Series, values: &[BucketedValue]) -> bool {
-        (self.is_bounded || deal::is_balanced(values.iter().map(|value| value.exact)))
+        (self.is_bounded || distribution::is_balanced(values.iter().map(|value| value.exact)))
             && !self.are_too_equal(series, values)
     }
 
@@ -53,12 +53,12 @@ impl Blocks<'_> {
             FxHashMap::from_iter(self.name.indexed_rows(sql::USUAL, &[], read))
         };
         let is_rare = |bucket| self.usual.get_or_init(find_usual).get(series) != Some(&bucket);
-        !self.shows_unanimous && deal::shared_bucket(values).is_some_and(is_rare)
+        !self.shows_unanimous && distribution::shared_bucket(values).is_some_and(is_rare)
     }
 
-    pub fn retire(&self, blocks: Vec<i32>) {
+    pub fn suppress(&self, blocks: Vec<i32>) {
         self.publish(&blocks, -1);
-        self.change(sql::RETIRE, &blocks);
+        self.change(sql::SUPPRESS, &blocks);
     }
 
     pub fn renew(&self, blocks: Vec<i32>) {

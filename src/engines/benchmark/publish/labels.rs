@@ -15,12 +15,16 @@ pub const MOST_DIMENSIONS: usize = 4;
 pub type Label = [u32; MOST_DIMENSIONS];
 
 /// A large group has this many times k people, and keeps as many while blocks retire for depth.
-const MANY: i64 = 10;
+const LARGE_GROUP_FACTOR: i64 = 10;
 
 /// Returns the fewest people from whom the label without dimensions is dealt. A small community keeps its people for
 /// the groups that they will fill as it grows. A series, such as a closed round, may never grow, and needs its total.
 pub fn least_for_total(k: i64, has_series: bool) -> i64 {
-    if has_series { k } else { MANY * k }
+    if has_series {
+        k
+    } else {
+        LARGE_GROUP_FACTOR * k
+    }
 }
 
 /// A person who has no block and does not rest.
@@ -28,7 +32,7 @@ pub struct Waiting {
     pub combination: Label,
     /// No failed deal has judged the person's present value.
     pub is_fresh: bool,
-    pub is_dealt: bool,
+    pub is_assigned: bool,
 }
 
 /// The people and the published people of one series.
@@ -67,10 +71,10 @@ fn depth(label: Label) -> usize {
 
 /// Returns the groups that a label counts in.
 fn groups_of(label: Label) -> impl Iterator<Item = Label> {
-    let named = (0..MOST_DIMENSIONS).filter(move |place| label[*place] != 0);
-    let named: u32 = named.map(|place| 1 << place).sum();
+    let named = (0..MOST_DIMENSIONS).filter(move |index| label[*index] != 0);
+    let named: u32 = named.map(|index| 1 << index).sum();
     let subsets = (0..=named).filter(move |kept| kept & !named == 0);
-    subsets.map(move |kept| std::array::from_fn(|place| label[place] * (kept >> place & 1)))
+    subsets.map(move |kept| std::array::from_fn(|index| label[index] * (kept >> index & 1)))
 }
 
 fn groups_at(label: Label, level: usize) -> impl Iterator<Item = Label> {
@@ -139,38 +143,41 @@ impl Census {
 
     /// Chooses among blocks that are too wide for a member, each given with its label and size, those that retire. The
     /// total and each group of one dimension keep half of their published people, or 10 × k if that is less.
-    pub fn retire<T>(&mut self, blocks: impl Iterator<Item = (T, Label, i64)>) -> Vec<T> {
-        let (before, mut retired) = (self.groups.clone(), Vec::new());
+    pub fn choose_suppressed<T>(
+        &mut self,
+        blocks: impl Iterator<Item = (T, Label, i64)>,
+    ) -> Vec<T> {
+        let (before, mut suppressed) = (self.groups.clone(), Vec::new());
         for (block, label, members) in blocks {
             let is_spare = groups_of(label).filter(|one| depth(*one) <= 1).all(|one| {
                 let left = self.group(one).published - members;
                 let had = before.get(&one).map_or(0, |group| group.published);
-                2 * left >= had || left >= MANY * self.k
+                2 * left >= had || left >= LARGE_GROUP_FACTOR * self.k
             });
             if is_spare {
                 self.count(label, 0, -members);
-                retired.push(block);
+                suppressed.push(block);
             }
         }
-        retired
+        suppressed
     }
 
     /// Gives labels to people who could not enter a block of their own combination. `form` gets each label with the
     /// indexes of its people, of whom k are fresh, and returns whether it made blocks of them.
-    pub fn deal(
+    pub fn assign(
         &mut self,
         people: &mut [Waiting],
         is_monthly: bool,
         mut form: impl FnMut(Label, &[usize]) -> bool,
     ) {
         for pass in self.passes(is_monthly) {
-            for (label, share) in self.shares(people, pass) {
-                let is_dealt = form(label, &share);
-                for one in &share {
-                    people[*one].is_dealt = is_dealt;
+            for (label, indexes) in self.people_by_label(people, pass) {
+                let is_assigned = form(label, &indexes);
+                for one in &indexes {
+                    people[*one].is_assigned = is_assigned;
                     people[*one].is_fresh = false;
                 }
-                self.count(label, 0, if is_dealt { share.len() as i64 } else { 0 });
+                self.count(label, 0, if is_assigned { indexes.len() as i64 } else { 0 });
             }
         }
     }
@@ -194,7 +201,7 @@ impl Census {
     }
 
     /// Hands k fresh people at a time to the label whose group has the smallest share of its people published.
-    fn shares(&self, people: &[Waiting], pass: Pass) -> BTreeMap<Label, Vec<usize>> {
+    fn people_by_label(&self, people: &[Waiting], pass: Pass) -> BTreeMap<Label, Vec<usize>> {
         let (level, takes_all) = match pass {
             Pass::Deserved(level) => (level, true),
             _ => (1, false),
@@ -205,7 +212,12 @@ impl Census {
             Pass::FirstBlocks => group.published == 0 && deserves_no_more(person),
             Pass::FirstBlocksFromAny(least) => group.published == 0 && group.people >= least,
         };
-        let waiting = || people.iter().enumerate().filter(|(_, one)| !one.is_dealt);
+        let waiting = || {
+            people
+                .iter()
+                .enumerate()
+                .filter(|(_, one)| !one.is_assigned)
+        };
         let mut candidates: FxHashMap<Label, Vec<usize>> = FxHashMap::default();
         for (index, person) in waiting().filter(|(_, one)| one.is_fresh) {
             for label in groups_at(person.combination, level) {
@@ -220,7 +232,7 @@ impl Census {
             Reverse((covered, label))
         };
         let mut turns = BinaryHeap::from_iter(candidates.keys().map(|label| turn(*label, 0)));
-        let mut shares: BTreeMap<Label, Vec<usize>> = BTreeMap::new();
+        let mut people_by_label: BTreeMap<Label, Vec<usize>> = BTreeMap::new();
         let mut is_taken = vec![false; people.len()];
         while let Some(Reverse((_, label))) = turns.pop() {
             let left = candidates.entry(label).or_default();
@@ -228,21 +240,22 @@ impl Census {
             let members: Vec<_> = free.take(self.k as usize).collect();
             if members.len() == self.k as usize {
                 members.iter().for_each(|one| is_taken[*one] = true);
-                let share = shares.entry(label).or_default();
-                share.extend(members);
-                turns.extend(takes_all.then(|| turn(label, share.len())));
+                let indexes = people_by_label.entry(label).or_default();
+                indexes.extend(members);
+                turns.extend(takes_all.then(|| turn(label, indexes.len())));
             }
         }
         // People of a failed deal join a first block, too. Otherwise it would leave them out for their values.
         let joins = |person: &Waiting| deserves_no_more(person) && (takes_all || !person.is_fresh);
         for (index, person) in waiting().filter(|(index, one)| !is_taken[*index] && joins(one)) {
             let labels = groups_at(person.combination, level);
-            let sizes = labels.filter_map(|label| Some((shares.get(&label)?.len(), label)));
+            let sizes =
+                labels.filter_map(|label| Some((people_by_label.get(&label)?.len(), label)));
             if let Some((_, smallest)) = sizes.min() {
-                shares.entry(smallest).or_default().push(index);
+                people_by_label.entry(smallest).or_default().push(index);
             }
         }
-        shares
+        people_by_label
     }
 }
 
@@ -264,11 +277,15 @@ mod tests {
 
     #[test]
     fn a_group_keeps_half_of_its_published_people_or_ten_times_k() {
-        for (blocks, retired) in [(1, 0), (2, 1), (5, 2), (100, 90)] {
+        for (blocks, suppressed) in [(1, 0), (2, 1), (5, 2), (100, 90)] {
             let mut census = Census::new(5, 2, false);
             census.add([1, 0, 0, 0], 0, 5 * blocks, 0);
             let all = (0..blocks).map(|block| (block, [1, 0, 0, 0], 5));
-            assert_eq!(census.retire(all).len(), retired, "of {blocks}");
+            assert_eq!(
+                census.choose_suppressed(all).len(),
+                suppressed,
+                "of {blocks}"
+            );
         }
     }
 }

@@ -1,13 +1,13 @@
 //! Refreshes a benchmark. [`refresh`] reads the changed people and suppresses the blocks that lost a member, and [`renewal`]
-//! publishes changed values. [`waiting`] then forms new blocks: [`labels`] chooses their groups, [`deal`] their members, and
-//! [`form`] stores them. [`first`] is a faster path for an empty benchmark, and [`scan`] finds the
+//! publishes changed values. [`waiting`] then forms new blocks: [`labels`] chooses their groups, [`distribution`] their members, and
+//! [`assignment`] stores them. [`first_build`] is a faster path for an empty benchmark, and [`scan`] finds the
 //! changed people for a full refresh.
 
+pub mod assignment;
 pub mod blocks;
 pub mod daily;
-pub mod deal;
-pub mod first;
-pub mod form;
+pub mod distribution;
+pub mod first_build;
 pub mod labels;
 pub mod refresh;
 pub mod renewal;

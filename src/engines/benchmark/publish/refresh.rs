@@ -5,14 +5,14 @@
 
 use super::blocks::{Blocks, Series};
 use super::scan::{OutsideRange, ScanPurpose, SourceScan};
-use super::{first, renewal, statements as sql, waiting};
+use super::{first_build, renewal, statements as sql, waiting};
 use crate::engines::benchmark::accuracy::totals;
 use crate::engines::benchmark::changes::{hidden, report};
 use crate::engines::benchmark::compat::Layout;
-use crate::engines::benchmark::name::{BenchmarkName, collect_rows, with_part};
+use crate::engines::benchmark::name::{BenchmarkName, collect_rows, fill_placeholder};
 use crate::engines::benchmark::options;
+use crate::engines::benchmark::person_id::{IdType, PersonId};
 use crate::engines::benchmark::setup::{anonymous, checks, definition, unwatched};
-use crate::engines::benchmark::subject::{IdType, PersonId};
 use crate::error;
 use crate::pg::query::{self, Record};
 use pgrx::prelude::*;
@@ -27,7 +27,7 @@ struct Refresh<'a> {
     /// `min_k` exceeds the benchmark's own k.
     is_k_raised: bool,
     /// The memory has an entry for all people.
-    is_resting: bool,
+    is_everybody_in_cooldown: bool,
     /// All series have their monthly deal.
     is_monthly: bool,
 }
@@ -68,9 +68,15 @@ impl Refresh<'_> {
             (row.value::<i32>(1), flags, row.get::<bool>(5))
         };
         let (dimensions, flags, is_due) = name.rows(sql::LOCK, &[], read).pop()?;
-        let [is_incremental, is_k_raised, is_resting, is_new_day] = flags;
-        let may_miss_changes =
-            is_incremental && (is_new_day || is_due == Some(true)) && unwatched::is_in_source(name);
+        let [
+            is_incremental,
+            is_k_raised,
+            is_everybody_in_cooldown,
+            is_new_day,
+        ] = flags;
+        let may_miss_changes = is_incremental
+            && (is_new_day || is_due == Some(true))
+            && unwatched::has_unwatched_input(name);
         // Tables of earlier releases cannot store a monthly deal.
         let is_first = is_due.is_none() && name.layout() >= Layout::V0_4;
         Some(Refresh {
@@ -79,16 +85,16 @@ impl Refresh<'_> {
             dimensions: dimensions as usize,
             is_incremental: is_incremental && !is_first && !may_miss_changes,
             is_k_raised,
-            is_resting,
+            is_everybody_in_cooldown,
             is_monthly: is_first || is_due == Some(true),
         })
     }
 
     fn run(self, full: bool) {
         let (name, blocks) = (self.name, &self.blocks);
-        report::enqueue_noted();
+        report::flush_unqueued();
         let reports = self.take_reports(full);
-        if anonymous::are_left_out(name) {
+        if anonymous::are_excluded(name) {
             blocks.execute(
                 anonymous::ENQUEUE,
                 &[blocks.id_type.array(reports.changed.as_ref())],
@@ -103,13 +109,13 @@ impl Refresh<'_> {
         }
         let mut doubled = self.doubled_since(&before);
         // An unwatched table may have brought a whole series, of which this refresh has met only the changed people.
-        if is_partial && !doubled.is_empty() && unwatched::is_in_source(name) {
+        if is_partial && !doubled.is_empty() && unwatched::has_unwatched_input(name) {
             outside = self.apply_whole_source(&Reports::default());
             doubled = self.doubled_since(&before);
         }
         let has_monthly = self.is_monthly || !doubled.is_empty();
         let is_monthly = |series: &Series| self.is_monthly || doubled.contains(series);
-        let has_unfit = waiting::deal(blocks, self.dimensions, has_monthly, is_monthly);
+        let has_unfit = waiting::assign(blocks, self.dimensions, has_monthly, is_monthly);
         if name.layout() >= Layout::V0_4 {
             if has_unfit {
                 renewal::free_members_for_unfit(blocks);
@@ -117,7 +123,7 @@ impl Refresh<'_> {
             blocks.execute(sql::SCHEDULE, &[self.is_monthly.into()]);
         }
         blocks.execute(sql::FINISH, &[]);
-        blocks.execute(sql::date(name), &[]);
+        blocks.execute(sql::update_dates(name), &[]);
         // A refresh that doubles the people, such as the first one after an import, has read most of the source too.
         if !is_partial || !doubled.is_empty() {
             totals::store_verdicts(name, outside);
@@ -163,7 +169,7 @@ impl Refresh<'_> {
 
     fn take_reports(&self, full: bool) -> Reports {
         let (mut changed, mut hidden, mut is_suspended) = (Vec::new(), Vec::new(), false);
-        let statement = self.name.sql(&hidden::expand(self.name, sql::TAKE));
+        let statement = self.name.sql(&hidden::expand(self.name, sql::TAKE_REPORTS));
         collect_rows(&statement, &[], |row| match row.get(2) {
             Some(block) => hidden.push(block),
             None => {
@@ -197,7 +203,7 @@ impl Refresh<'_> {
         if !self.name.has_series() && !has_row("<memory>") {
             let scan = SourceScan::read(&self.blocks, ScanPurpose::FirstBuild);
             let outside = scan.outside;
-            if let Some(ambiguous) = first::fill(&self.blocks, scan) {
+            if let Some(ambiguous) = first_build::fill(&self.blocks, scan) {
                 self.count_ambiguous(None, &ambiguous);
                 return outside;
             }
@@ -221,8 +227,8 @@ impl Refresh<'_> {
         } else {
             "subject"
         };
-        let statement = with_part(sql::READ, "source_id", source_id);
-        let statement = self.name.sql(&anonymous::leave_out(self.name, &statement));
+        let statement = fill_placeholder(sql::READ, "source_id", source_id);
+        let statement = self.name.sql(&anonymous::exclude(self.name, &statement));
         let (mut left, mut touched, mut ambiguous) = (Vec::new(), Vec::new(), Vec::new());
         collect_rows(&statement, &[changed()], |row| {
             let list = if row.value(3) {
@@ -234,9 +240,9 @@ impl Refresh<'_> {
             touched.extend(row.get::<i32>(2));
         });
         self.count_ambiguous(reports.changed.as_ref(), &ambiguous);
-        blocks.execute(sql::REMEMBER, &[changed()]);
-        if self.is_resting {
-            let statement = with_part(sql::REMEMBER, "hash", "<everybody>");
+        blocks.execute(sql::RESTORE_COOLDOWNS, &[changed()]);
+        if self.is_everybody_in_cooldown {
+            let statement = fill_placeholder(sql::RESTORE_COOLDOWNS, "hash", "<everybody>");
             blocks.execute(&statement, &[changed()]);
         }
 
@@ -248,8 +254,8 @@ impl Refresh<'_> {
             broken.extend(blocks.execute(sql::TOO_SMALL, &[blocks.k.into()]));
         }
         broken.extend(&reports.hidden);
-        blocks.retire(broken);
-        blocks.execute(sql::FORGET, &[left()]);
+        blocks.suppress(broken);
+        blocks.execute(sql::DELETE_DEPARTED, &[left()]);
 
         if is_full {
             touched = blocks.execute(sql::OUTDATED_BLOCKS, &[]);

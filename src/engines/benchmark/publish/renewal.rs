@@ -5,9 +5,9 @@
 //! day, at a time that follows from the label.
 
 use super::blocks::{Blocks, Series, buckets, values};
-use super::deal::{self, BucketedValue};
+use super::distribution::{self, BucketedValue};
 use crate::engines::benchmark::compat::{Layout, NONE_DUE};
-use crate::engines::benchmark::name::with_part;
+use crate::engines::benchmark::name::fill_placeholder;
 use crate::pg::query::Record;
 use std::iter::repeat_n;
 
@@ -30,7 +30,7 @@ found AS (
         SELECT block FROM <people> WHERE dimensions = label AND bucket <> released OFFSET 0) AS person),
 outdated AS MATERIALIZED (
     SELECT * FROM (
-        SELECT block.*, is_touched, reviewed_at, due.label IS NOT NULL AND released_at < now() - <memory_of> AS is_reviewed
+        SELECT block.*, is_touched, reviewed_at, due.label IS NOT NULL AND released_at < now() - <cooldown> AS is_reviewed
         FROM (SELECT block, bool_or(is_touched) AS is_touched FROM found GROUP BY block) AS one
         CROSS JOIN LATERAL (SELECT block, label, members, released_at FROM <blocks> WHERE block = one.block OFFSET 0) AS block
         LEFT JOIN due USING (label)) AS block
@@ -40,12 +40,12 @@ SELECT block, dense_rank() OVER (ORDER BY label), is_reviewed, present.*,
             THEN periods::integer END, label[<series>]
 FROM outdated, floor(date_part('epoch', now() - released_at) / (90 * 86400)) AS periods, LATERAL (
     SELECT array_agg(value), array_agg(bucket), array_agg(bucket - released) FILTER (WHERE bucket <> released),
-           count(*) FILTER (WHERE bucket <> released AND (released_at <= now() - <memory_of> OR bucket <> ALL (coalesce(former, '{}'))))
+           count(*) FILTER (WHERE bucket <> released AND (released_at <= now() - <cooldown> OR bucket <> ALL (coalesce(former, '{}'))))
     FROM <people> WHERE subject = ANY (members) <in_series>) AS present
 ORDER BY label, block";
 
 /// Records joint renewals for [`crate::engines::benchmark::changes::hidden`]. $1 has each block once per changed member.
-const RECORD: &str = "
+const RECORD_JOINT_RENEWAL: &str = "
 UPDATE <groups> SET (renewed_at, renewed) = (now(), joint.blocks)
 FROM (SELECT (SELECT label FROM <blocks> WHERE block = one), array_agg(one) AS blocks FROM unnest($1) AS one GROUP BY 1) AS joint
 WHERE dimensions = label";
@@ -60,7 +60,7 @@ SELECT block FROM <blocks> WHERE block = $1 AND NOT EXISTS (
 
 /// Finds due labels in which $1 people, and 5 % of all, wait after a failed deal although none rests. Returns the values of
 /// that deal, and the published values and blocks of the label's settled blocks. No later change of one person counts.
-const LEFT_OUT: &str = "
+const UNFIT_WAITING: &str = "
 WITH waiting AS MATERIALIZED (
     SELECT label, array_agg(tried) FILTER (WHERE tried IS NOT NULL) AS buckets
     FROM (<due> AND has_failed_deal) AS due JOIN <people> ON dimensions = label AND block IS NULL GROUP BY label
@@ -68,10 +68,10 @@ WITH waiting AS MATERIALIZED (
 SELECT label[<series>], waiting.buckets, member.* FROM waiting CROSS JOIN LATERAL (
     SELECT array_agg(bucket), array_agg(block) FROM (
         SELECT unnest(buckets) AS bucket, block FROM <blocks> AS block
-        WHERE block.label = waiting.label AND released_at < now() - <memory_of> ORDER BY block) AS member) AS member";
+        WHERE block.label = waiting.label AND released_at < now() - <cooldown> ORDER BY block) AS member) AS member";
 
 /// Notes that the blocks $1 are freed for their label's failed deal.
-const FREED: &str = "
+const CLEAR_FAILURE: &str = "
 UPDATE <groups> SET has_failed_deal = false WHERE dimensions = (SELECT label FROM <blocks> WHERE block = $1[1])";
 
 /// Finds the blocks that still publish an undone import, if one of the blocks $1 has a returned
@@ -85,7 +85,7 @@ UPDATE <groups> SET has_failed_deal = false WHERE dimensions = (SELECT label FRO
 const UNDONE: &str = "
 WITH returned AS NOT MATERIALIZED (
     SELECT block, label, bucket, released FROM <people> AS person CROSS JOIN LATERAL (
-        SELECT label FROM <blocks> WHERE block = person.block AND released_at > now() - <memory_of> OFFSET 0) AS recent
+        SELECT label FROM <blocks> WHERE block = person.block AND released_at > now() - <cooldown> OFFSET 0) AS recent
     WHERE bucket <> released AND bucket = ANY (former))
 SELECT unnest(array_agg(DISTINCT block)) FROM returned
 WHERE EXISTS (SELECT FROM returned WHERE block = ANY ($1))
@@ -111,7 +111,7 @@ struct Outdated {
 }
 
 fn with_due(blocks: &Blocks, statement: &str) -> String {
-    with_part(
+    fill_placeholder(
         statement,
         "due",
         if blocks.name.layout() >= Layout::V0_3 {
@@ -168,14 +168,14 @@ pub fn renew(blocks: &Blocks, touched: Vec<i32>) {
             }
         }
     }
-    blocks.retire(unfit);
+    blocks.suppress(unfit);
     blocks.renew(renewed);
-    blocks.change(RECORD, &joint);
+    blocks.change(RECORD_JOINT_RENEWAL, &joint);
     let (first_time, again): (Vec<&Outdated>, Vec<_>) =
         aged.into_iter().partition(|one| one.periods == 1);
-    blocks.retire(again.iter().map(|one| one.block).collect());
+    blocks.suppress(again.iter().map(|one| one.block).collect());
     for one in first_time {
-        blocks.retire(blocks.execute(SPARE, &[one.block.into()]));
+        blocks.suppress(blocks.execute(SPARE, &[one.block.into()]));
     }
 }
 
@@ -189,7 +189,7 @@ pub fn suppress_undone(blocks: &Blocks, touched: Vec<i32>) {
         let undone = blocks
             .name
             .indexed_rows(UNDONE, &arguments, |row| row.value(1));
-        blocks.retire(undone);
+        blocks.suppress(undone);
     }
 }
 
@@ -197,7 +197,7 @@ pub fn suppress_undone(blocks: &Blocks, touched: Vec<i32>) {
 fn may_renew(blocks: &Blocks, together: &[&Outdated]) -> bool {
     let differences = together.iter().flat_map(|one| &one.differences);
     together.iter().map(|one| one.changed).sum::<i64>() >= blocks.k
-        && (blocks.is_bounded || deal::is_balanced(differences.copied()))
+        && (blocks.is_bounded || distribution::is_balanced(differences.copied()))
 }
 
 /// Retires blocks whose members make their label's unfit candidates fit. All of them enter together after the rest.
@@ -207,9 +207,10 @@ pub fn free_members_for_unfit(blocks: &Blocks) {
         let numbers = row.value::<Vec<i32>>(4);
         (row.text(1), buckets(row, 2), buckets(row, 3), numbers)
     };
-    let labels = blocks
-        .name
-        .indexed_rows(&with_due(blocks, LEFT_OUT), &[blocks.k.into()], read);
+    let labels =
+        blocks
+            .name
+            .indexed_rows(&with_due(blocks, UNFIT_WAITING), &[blocks.k.into()], read);
     for (series, waiting, members, numbers) in labels {
         let mut count = 0;
         while count < members.len() {
@@ -217,8 +218,8 @@ pub fn free_members_for_unfit(blocks: &Blocks) {
             let last = numbers[(2 * count).clamp(1, members.len()) - 1];
             count = numbers.partition_point(|block| *block <= last);
             if blocks.is_fit(&series, &[&waiting[..], &members[..count]].concat()) {
-                blocks.change(FREED, &numbers);
-                blocks.retire(numbers[..count].to_vec());
+                blocks.change(CLEAR_FAILURE, &numbers);
+                blocks.suppress(numbers[..count].to_vec());
                 break;
             }
         }
@@ -226,10 +227,10 @@ pub fn free_members_for_unfit(blocks: &Blocks) {
 }
 
 /// Retires the blocks that publish equal values against the rules.
-pub fn retire_equal(blocks: &Blocks) {
+pub fn suppress_too_equal(blocks: &Blocks) {
     let all = "SELECT block, label[<series>], buckets FROM <blocks>";
     let read = |row: &Record| (row.value(1), row.text(2), buckets(row, 3));
     let all = blocks.name.rows(all, &[], read).into_iter();
     let equal = all.filter(|(_, series, values)| blocks.are_too_equal(series, values));
-    blocks.retire(equal.map(|(block, ..)| block).collect());
+    blocks.suppress(equal.map(|(block, ..)| block).collect());
 }

@@ -4,10 +4,10 @@
 //! `<name>_people`, and processes only the people who differ. Unlike DISTINCT ON, this needs no sort.
 
 use super::blocks::{Blocks, Series};
-use super::deal::BucketedValue;
-use crate::engines::benchmark::name::{BYTES_PER_PERSON, with_part};
+use super::distribution::BucketedValue;
+use crate::engines::benchmark::name::{BYTES_PER_PERSON, fill_placeholder};
+use crate::engines::benchmark::person_id::PersonId;
 use crate::engines::benchmark::setup::{anonymous, views};
-use crate::engines::benchmark::subject::PersonId;
 use crate::pg::context::with_settings;
 use crate::pg::limited::MemoryGrowth;
 use crate::pg::query::{self, Record};
@@ -74,8 +74,8 @@ impl SourceScan {
             ScanPurpose::FirstBuild => "bucket",
             ScanPurpose::Comparison => "NULL",
         };
-        let query = with_part(&anonymous::leave_out(name, FROM_SOURCE), "bucket", bucket);
-        let inside = name.sql(&with_part(&query, "is_outside", "NULL"));
+        let query = fill_placeholder(&anonymous::exclude(name, FROM_SOURCE), "bucket", bucket);
+        let inside = name.sql(&fill_placeholder(&query, "is_outside", "NULL"));
         let run = |query| with_settings(&[WITHOUT_ROW_COST], || Self::of_query(blocks, query));
         if !blocks.is_bounded {
             return run(&inside);
@@ -83,7 +83,7 @@ impl SourceScan {
 
         // Seeing that no value is outside the range spares the check of the totals another scan.
         // A source that fails only for such a value, such as 1e400, must not stop the refresh.
-        let marked = name.sql(&with_part(&query, "is_outside", "is_outside"));
+        let marked = name.sql(&fill_placeholder(&query, "is_outside", "is_outside"));
         let from_all = format!("FROM ({}) AS", views::rows_of_any_value(name));
         let all = marked.replacen(&name.sql("FROM <source> AS"), &from_all, 1);
         attempt_unless_locked(|| run(&all)).unwrap_or_else(|_| SourceScan {

@@ -1,7 +1,7 @@
 //! The statements of a refresh. Each `<name>` stands for a table of the benchmark, and the other words in angle
 //! brackets for an expression that [`crate::engines::benchmark::name`] knows.
 
-use crate::engines::benchmark::compat::{DATE_WITHOUT_REVIEW, Layout};
+use crate::engines::benchmark::compat::{Layout, UPDATE_DATES_WITHOUT_REVIEW};
 use crate::engines::benchmark::name::BenchmarkName;
 
 /// Reads the state. The last column says that this is the first refresh of the day. A row that another refresh has locked
@@ -20,7 +20,7 @@ pub const SIZES: &str = "SELECT dimensions[<series>], sum(people)::bigint FROM <
 
 /// Takes the changes that are known now. A row has a changed person or a hidden block. With neither it is about all
 /// people, and the last column says whether all figures are hidden. Later commits stay for the next refresh.
-pub const TAKE: &str = "
+pub const TAKE_REPORTS: &str = "
 WITH queued AS (DELETE FROM <queue> WHERE true RETURNING subject),
      withdrawn AS (DELETE FROM <withdrawn> WHERE true RETURNING *), <hidden>
 SELECT subject, NULL::integer, false FROM queued
@@ -69,7 +69,7 @@ UPDATE <benchmark> SET ambiguous_people = cardinality($2) + CASE WHEN $1 IS NULL
 WHERE one";
 
 /// Lets people who come back rest as long as if they had stayed.
-pub const REMEMBER: &str = "
+pub const RESTORE_COOLDOWNS: &str = "
 UPDATE <people> AS person SET rests_until = memory.rests_until FROM <memory> AS memory
 WHERE <changed> AND memory.person = <hash> AND person.rests_until < memory.rests_until";
 
@@ -87,7 +87,7 @@ pub const OUTDATED_BLOCKS: &str = "SELECT DISTINCT block FROM <people> WHERE buc
 /// Finds the blocks of fewer than $1 people. Reads all blocks.
 pub const TOO_SMALL: &str = "SELECT block FROM <blocks> WHERE cardinality(members) < $1";
 
-/// Adds the blocks $1 to the histograms of their labels ($2 = 1), or subtracts them ($2 = -1). [`DATE`] dates these labels.
+/// Adds the blocks $1 to the histograms of their labels ($2 = 1), or subtracts them ($2 = -1). [`UPDATE_DATES`] dates these labels.
 pub const PUBLISH: &str = "
 INSERT INTO <groups> AS old (dimensions, buckets, counts, total, released_at)
 SELECT label, coalesce(histogram.buckets, '{}'), coalesce(counts, '{}'), $2 * total, NULL
@@ -103,14 +103,14 @@ ON CONFLICT (dimensions) DO UPDATE SET (buckets, counts, total, released_at)
 
 /// Deletes the blocks $1 and starts their members' rest. An empty `former` marks the members of a unanimous block, whom
 /// [`crate::engines::benchmark::reading::coverage`] does not count for readers.
-pub const RETIRE: &str = "
+pub const SUPPRESS: &str = "
 WITH retired AS (DELETE FROM <blocks> WHERE block = ANY ($1) RETURNING label, members, buckets[1] = ALL (buckets) AS is_unanimous)
 UPDATE <people> SET (block, released, former, rests_until)
-    = (NULL, NULL, CASE WHEN is_unanimous THEN '{}'::float8[] END, now() + <memory_of>)
+    = (NULL, NULL, CASE WHEN is_unanimous THEN '{}'::float8[] END, now() + <cooldown>)
 FROM retired CROSS JOIN unnest(members) AS member WHERE subject = member <in_series>";
 
 /// Deletes people who left the source. Keeps a salted hash of each until the rest ends.
-pub const FORGET: &str = "
+pub const DELETE_DEPARTED: &str = "
 WITH expired AS (DELETE FROM <memory> WHERE rests_until <= now()),
 gone AS (DELETE FROM <people> WHERE <changed> AND value IS NULL RETURNING <key>, rests_until)
 INSERT INTO <memory> AS old SELECT <hash>, rests_until FROM gone WHERE rests_until > now()
@@ -129,7 +129,7 @@ pub const RENEW: &str = "
 WITH changed AS (
     UPDATE <people> AS person SET released = bucket,
         former = CASE WHEN former IS NULL THEN NULL
-                      WHEN (SELECT released_at FROM <blocks> WHERE block = person.block) > now() - <memory_of> THEN former END
+                      WHEN (SELECT released_at FROM <blocks> WHERE block = person.block) > now() - <cooldown> THEN former END
                  || CASE WHEN bucket <> released THEN ARRAY[released] END
     WHERE subject = ANY (ARRAY(SELECT unnest(members) FROM <blocks> WHERE block = ANY ($1)))
       AND (bucket <> released OR former IS NOT NULL) AND block = ANY ($1))
@@ -139,7 +139,7 @@ WHERE block = ANY ($1)";
 
 /// Sets the time until the next monthly deal. $1 says that this refresh was one. Runs before [`FINISH`].
 pub const SCHEDULE: &str = "
-UPDATE <benchmark> SET deal_in = CASE WHEN $1 THEN <memory_of> ELSE deal_in - (now() - refreshed_at) END WHERE one";
+UPDATE <benchmark> SET deal_in = CASE WHEN $1 THEN <cooldown> ELSE deal_in - (now() - refreshed_at) END WHERE one";
 
 /// Forgets groups without people and figures, and notes when the refresh was.
 pub const FINISH: &str = "
@@ -150,19 +150,19 @@ UPDATE <benchmark> SET refreshed_at = now() WHERE one";
 /// not. So the date moves only with published blocks, and never with one person's value.
 ///
 /// Also records the review of the due labels. A new label gets its time of day from its hash.
-const DATE: &str = "
+const UPDATE_DATES: &str = "
 UPDATE <groups> SET reviewed_at = date_bin('1 day', greatest(now(), reviewed_at),
                                            coalesce(reviewed_at, now() - abs(hashtext(dimensions::text) % 86400) * interval '1 s')),
     released_at = least(
-    (SELECT min(released_at) FROM <blocks> WHERE label = dimensions AND released_at >= coalesce(renewed_at - <memory_of>, '-infinity')),
+    (SELECT min(released_at) FROM <blocks> WHERE label = dimensions AND released_at >= coalesce(renewed_at - <cooldown>, '-infinity')),
     CASE WHEN (SELECT min(released_at) FROM <blocks> WHERE label = dimensions) < renewed_at THEN renewed_at END)
 WHERE buckets <> '{}' AND (released_at IS NULL OR reviewed_at IS NULL OR reviewed_at <= now() - interval '1 day')";
 
 /// Returns the statement that dates the changed labels of a benchmark.
-pub fn date(name: &BenchmarkName) -> &'static str {
+pub fn update_dates(name: &BenchmarkName) -> &'static str {
     if name.layout() >= Layout::V0_3 {
-        DATE
+        UPDATE_DATES
     } else {
-        DATE_WITHOUT_REVIEW
+        UPDATE_DATES_WITHOUT_REVIEW
     }
 }

@@ -1,9 +1,9 @@
 //! Deals the people who have no block and do not rest: first by their own combinations, then by the wider labels that
 //! [`super::labels`] chooses. Each series is dealt as if it were another benchmark.
 
+use super::assignment::{BlockAssigner, Candidate, array};
 use super::blocks::{Blocks, Series};
-use super::deal::{self, BucketedValue};
-use super::form::{Candidate, Dealer, array};
+use super::distribution::{self, BucketedValue};
 use super::labels::{Census, Label, Waiting};
 use crate::engines::benchmark::name::collect_rows;
 use crate::pg::query::Record;
@@ -47,7 +47,7 @@ struct WaitingPeople {
 
 /// Deals all series. `is_monthly` says which of them have their monthly deal, and `has_monthly` whether any has. Returns
 /// true if people wait because a deal has failed.
-pub fn deal(
+pub fn assign(
     blocks: &Blocks,
     dimensions: usize,
     has_monthly: bool,
@@ -58,15 +58,15 @@ pub fn deal(
         dimensions,
         ..Dictionary::default()
     };
-    let mut dealer = Dealer::new(blocks);
-    let mut queues = read_queues(blocks, &mut dictionary, dealer.seed);
+    let mut assigner = BlockAssigner::new(blocks);
+    let mut queues = read_queues(blocks, &mut dictionary, assigner.seed);
     for (series, queue) in &mut queues {
-        for (label, share) in queue.by_combination(blocks.k) {
+        for (label, indexes) in queue.by_combination(blocks.k) {
             let label = dictionary.literal(series, label);
-            dealer.deal((series, &label), &mut queue.people, &share);
+            assigner.assign((series, &label), &mut queue.people, &indexes);
         }
     }
-    dealer.publish();
+    assigner.publish();
 
     // With one dimension, only the monthly deal has a wider label.
     let has_enough = |queue: &WaitingPeople| {
@@ -77,25 +77,29 @@ pub fn deal(
         let mut censuses = read_censuses(blocks, &mut dictionary);
         if has_monthly {
             let due = censuses.iter_mut().filter(|(series, _)| is_monthly(series));
-            review(blocks, &mut dictionary, due.collect(), dealer.seed);
+            update_depths(blocks, &mut dictionary, due.collect(), assigner.seed);
         }
         for (series, queue) in &mut queues {
             let Some(census) = censuses.get_mut(series) else {
                 continue;
             };
-            census.deal(&mut queue.waiting(), is_monthly(series), |label, share| {
-                let label = dictionary.literal(series, label);
-                dealer.deal((series, &label), &mut queue.people, share)
-            });
+            census.assign(
+                &mut queue.waiting(),
+                is_monthly(series),
+                |label, indexes| {
+                    let label = dictionary.literal(series, label);
+                    assigner.assign((series, &label), &mut queue.people, indexes)
+                },
+            );
         }
-        dealer.publish();
+        assigner.publish();
     }
     let mut people = queues.values().flat_map(|queue| &queue.people);
     people.any(|one| one.tried.is_some())
 }
 
 /// Stores the depths that the combinations deserve, and retires blocks that are too wide for a member.
-fn review(
+fn update_depths(
     blocks: &Blocks,
     dictionary: &mut Dictionary,
     mut censuses: BTreeMap<&Series, &mut Census>,
@@ -112,18 +116,18 @@ fn review(
 
     let read = |row: &Record| (row.text(1), row.value::<i32>(2), row.value::<i32>(3));
     let mut too_wide = blocks.name.indexed_rows(TOO_WIDE, &[], read);
-    too_wide.sort_by_cached_key(|(_, block, _)| deal::lot(seed, block));
+    too_wide.sort_by_cached_key(|(_, block, _)| distribution::shuffle_key(seed, block));
     let mut by_series: BTreeMap<Series, Vec<_>> = BTreeMap::new();
     for (label, block, members) in too_wide {
         let (series, label) = dictionary.parse(label);
         let all = by_series.entry(series).or_default();
         all.push((block, label, members.into()));
     }
-    let mut retired = Vec::new();
+    let mut suppressed = Vec::new();
     for (series, census) in censuses {
-        retired.extend(census.retire(by_series.remove(series).into_iter().flatten()));
+        suppressed.extend(census.choose_suppressed(by_series.remove(series).into_iter().flatten()));
     }
-    blocks.retire(retired);
+    blocks.suppress(suppressed);
 }
 
 /// Returns the people of each series in a random order. With setseed(), it does not depend on the query's plan.
@@ -132,11 +136,11 @@ fn read_queues(
     dictionary: &mut Dictionary,
     seed: u64,
 ) -> BTreeMap<Series, WaitingPeople> {
-    let (mut people, mut places, mut texts) = (Vec::new(), FxHashMap::default(), Vec::new());
+    let (mut people, mut indexes, mut texts) = (Vec::new(), FxHashMap::default(), Vec::new());
     collect_rows(&blocks.name.sql(WAITING), &[], |row| {
         let stored = row.bytes(5).unwrap_or_default();
-        let place = places.get(stored).copied().unwrap_or_else(|| {
-            places.insert(stored.to_vec(), texts.len());
+        let index = indexes.get(stored).copied().unwrap_or_else(|| {
+            indexes.insert(stored.to_vec(), texts.len());
             texts.push(row.text(6));
             texts.len() - 1
         });
@@ -149,14 +153,16 @@ fn read_queues(
             tried: row.get(4),
             block: None,
         });
-        people.extend(candidate.map(|one| (one, place)));
+        people.extend(candidate.map(|one| (one, index)));
     });
-    people.sort_by_cached_key(|(one, place)| deal::lot(seed, (&one.subject, &texts[*place])));
+    people.sort_by_cached_key(|(one, index)| {
+        distribution::shuffle_key(seed, (&one.subject, &texts[*index]))
+    });
     let mut parsed = vec![None; texts.len()];
     let mut queues: BTreeMap<Series, WaitingPeople> = BTreeMap::new();
-    for (one, place) in people {
+    for (one, index) in people {
         let (series, label) =
-            parsed[place].get_or_insert_with(|| dictionary.parse(texts[place].take()));
+            parsed[index].get_or_insert_with(|| dictionary.parse(texts[index].take()));
         let queue = queues.entry(series.clone()).or_default();
         queue.people.push(one);
         queue.combinations.push(*label);
@@ -179,13 +185,13 @@ fn read_censuses(blocks: &Blocks, dictionary: &mut Dictionary) -> BTreeMap<Serie
 impl WaitingPeople {
     /// Returns the combinations with k fresh people, each with the indexes of all its people.
     fn by_combination(&self, k: i64) -> BTreeMap<Label, Vec<usize>> {
-        let mut shares: BTreeMap<Label, Vec<usize>> = BTreeMap::new();
+        let mut by_label: BTreeMap<Label, Vec<usize>> = BTreeMap::new();
         for (index, combination) in self.combinations.iter().enumerate() {
-            shares.entry(*combination).or_default().push(index);
+            by_label.entry(*combination).or_default().push(index);
         }
         let is_fresh = |one: &&usize| self.people[**one].is_fresh();
-        shares.retain(|_, share| share.iter().filter(is_fresh).count() as i64 >= k);
-        shares
+        by_label.retain(|_, indexes| indexes.iter().filter(is_fresh).count() as i64 >= k);
+        by_label
     }
 
     fn waiting(&self) -> Vec<Waiting> {
@@ -193,7 +199,7 @@ impl WaitingPeople {
         let all = all.map(|(one, combination)| Waiting {
             combination: *combination,
             is_fresh: one.block.is_none() && one.is_fresh(),
-            is_dealt: one.block.is_some(),
+            is_assigned: one.block.is_some(),
         });
         all.collect()
     }

@@ -1,6 +1,6 @@
 //! The `k_anonymous` aggregates. They compute figures in any query, and return NULL for fewer than k people.
 
-use super::figures::windows;
+use super::statistics::windows;
 use crate::error::{self, required};
 use crate::pg::aggregate::{state, with_state};
 use crate::pg::limited::{self, MB};
@@ -167,10 +167,10 @@ fn k_anonymous_percentile_result(people: Internal) -> Option<AnyNumeric> {
     });
     let mut windows = windows(values.len() as i64, people.fraction?, people.k as i64)?.to_vec();
     windows.dedup();
-    let places = windows.into_iter().flatten();
+    let indexes = windows.into_iter().flatten();
     Some(mean(
-        &places
-            .map(|place| values[place as usize])
+        &indexes
+            .map(|index| values[index as usize])
             .collect::<Vec<_>>(),
     ))
 }

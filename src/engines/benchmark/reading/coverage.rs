@@ -1,7 +1,7 @@
 //! Tells why a group has no figure, and which share of a group its figure contains.
 
-use super::read::{Figures, Hidden, LabelTexts, PublishedBenchmark, as_reader};
-use crate::engines::benchmark::publish::deal::{self, BucketedValue};
+use super::read::{GroupStatistics, HiddenReason, LabelTexts, PublishedBenchmark, as_reader};
+use crate::engines::benchmark::publish::distribution::{self, BucketedValue};
 use crate::engines::benchmark::publish::labels::least_for_total;
 use crate::pg::catalog;
 use crate::pg::query;
@@ -19,7 +19,7 @@ SELECT dimensions, people, NULL::date AS day, 0::bigint, NULL::float8[] FROM <gr
 UNION ALL
 SELECT dimensions, 0, CASE WHEN rests_until > now() THEN rests_until::date END AS day, count(*),
        array_agg(tried) FILTER (WHERE tried IS NOT NULL) FROM (
-    SELECT dimensions, CASE WHEN block IS NULL THEN rests_until ELSE now() + <memory_of> END AS rests_until, <tried> AS tried
+    SELECT dimensions, CASE WHEN block IS NULL THEN rests_until ELSE now() + <cooldown> END AS rests_until, <tried> AS tried
     FROM <people> AS one
     WHERE (block IS NULL OR EXISTS (SELECT FROM <withdrawn> WHERE subject IS NULL) OR block IN (TABLE hidden))
       AND ($1 OR CASE WHEN block IS NULL THEN former IS NULL
@@ -55,12 +55,12 @@ pub fn coverage(name: &str) -> Vec<Coverage> {
     as_reader(name, |benchmark| {
         let k = benchmark.rules.k;
         let is_owner = benchmark.name.is_owned_by(caller);
-        let mut figures = BTreeMap::from_iter(benchmark.all_figures(false));
+        let mut statistics = BTreeMap::from_iter(benchmark.all_statistics(false));
         let groups = groups(&benchmark, is_owner || benchmark.shows_unanimous).into_iter();
         let groups = groups.filter_map(|(label, group)| {
-            let figure = figures.remove(&label);
-            let published = figure.as_ref().and_then(|figure| figure.as_ref().ok());
-            let published = published.map_or(0, |figure| figure.people);
+            let found = statistics.remove(&label);
+            let published = found.as_ref().and_then(|found| found.as_ref().ok());
+            let published = published.map_or(0, |found| found.people);
             let back_on = group
                 .back_on
                 .filter(|_| published < k && group.waiting >= k);
@@ -68,7 +68,7 @@ pub fn coverage(name: &str) -> Vec<Coverage> {
                 _ if published >= k => None,
                 Some(_) => Some("people rest"),
                 None if is_owner => {
-                    Some(group.reason(&benchmark, &label, figure.and_then(Result::err)))
+                    Some(group.reason(&benchmark, &label, found.and_then(Result::err)))
                 }
                 None => return None,
             };
@@ -110,22 +110,24 @@ impl CoveredGroup {
         &self,
         benchmark: &PublishedBenchmark,
         label: &LabelTexts,
-        hidden: Option<Hidden>,
+        hidden: Option<HiddenReason>,
     ) -> &'static str {
         let k = benchmark.rules.k;
         let is_small_total = label.iter().all(Option::is_none)
             && self.people < least_for_total(k, benchmark.has_series);
         let has_fresh = self.waiting - self.tried.len() as i64 >= k;
         match hidden {
-            Some(Hidden::Unanimous) => EQUAL_VALUES,
-            Some(Hidden::LowCoverage) => "below min_coverage",
-            Some(Hidden::Withheld) => "this transaction has withdrawn a member",
+            Some(HiddenReason::Unanimous) => EQUAL_VALUES,
+            Some(HiddenReason::LowCoverage) => "below min_coverage",
+            Some(HiddenReason::Withheld) => "this transaction has withdrawn a member",
             None if self.people < k => "too few people",
             None if self.waiting < k => "people are in wider groups",
             None if has_fresh && is_small_total => "too few people for a total",
             None if has_fresh => "waiting for the monthly deal",
             None if benchmark.rules.step.is_some() => EQUAL_VALUES,
-            None if benchmark.shows_unanimous || deal::shared_bucket(&self.tried).is_none() => {
+            None if benchmark.shows_unanimous
+                || distribution::shared_bucket(&self.tried).is_none() =>
+            {
                 "a value dominates"
             }
             None => EQUAL_VALUES,
@@ -136,13 +138,13 @@ impl CoveredGroup {
 /// Returns the share of each published group that is in its figure, rounded down to tenths.
 pub fn shares(name: &str) -> Vec<(JsonB, AnyNumeric)> {
     as_reader(name, |benchmark| {
-        let share = |group: Figures| {
+        let share = |group: GroupStatistics| {
             let tenths = 10 * group.people / (group.people + group.missing);
             let share = format!("{}.{}", tenths / 10, tenths % 10).parse().ok()?;
             Some((benchmark.object(&group.label), share))
         };
-        let figures = benchmark.all_figures(true).into_iter();
-        let figures = figures.filter_map(|(_, figures)| share(figures.ok()?));
-        figures.collect()
+        let statistics = benchmark.all_statistics(true).into_iter();
+        let statistics = statistics.filter_map(|(_, statistics)| share(statistics.ok()?));
+        statistics.collect()
     })
 }

@@ -1,7 +1,7 @@
 //! Tells members their own place among the published figures.
 
-use super::figures::round;
-use super::read::{Figures, LabelTexts, as_reader};
+use super::read::{GroupStatistics, LabelTexts, as_reader};
+use super::statistics::round;
 use crate::pg::query::Record;
 use pgrx::JsonB;
 use std::cell::LazyCell;
@@ -20,7 +20,7 @@ SELECT dimensions, bucket, released, count(*) FROM <people> WHERE bucket <> rele
 /// People with the same dimensions, present value and published value.
 struct Standing {
     label: LabelTexts,
-    present: f64,
+    current: f64,
     released: Option<f64>,
 }
 
@@ -28,20 +28,20 @@ impl Standing {
     fn read(row: &Record, step: Option<f64>) -> Option<Standing> {
         Some(Standing {
             label: row.get(1)?,
-            present: round(row.get(2)?, step),
+            current: round(row.get(2)?, step),
             released: row.get(3).map(|released| round(released, step)),
         })
     }
 
     /// Returns the outer quarter that the present value lies in and the published one does not.
-    fn new_quarter(&self, group: &Figures) -> Option<&'static str> {
+    fn new_quarter(&self, group: &GroupStatistics) -> Option<&'static str> {
         let before = self.released.and_then(|value| quarter(group, value));
-        quarter(group, self.present).filter(|now| before != Some(now))
+        quarter(group, self.current).filter(|now| before != Some(now))
     }
 }
 
 /// Most of a group can equal a quartile, so a quarter lies strictly beyond it.
-fn quarter(group: &Figures, value: f64) -> Option<&'static str> {
+fn quarter(group: &GroupStatistics, value: f64) -> Option<&'static str> {
     match group.values {
         [.., Some(p75), _] if value > p75 => Some("top quarter"),
         [_, _, Some(p25), ..] if value < p25 => Some("bottom quarter"),
@@ -50,7 +50,7 @@ fn quarter(group: &Figures, value: f64) -> Option<&'static str> {
 }
 
 /// The average decides the half of those who equal the median, and of everybody if there is no median.
-fn half(group: &Figures, value: f64) -> &'static str {
+fn half(group: &GroupStatistics, value: f64) -> &'static str {
     let [average, median, ..] = group.values;
     if (Some(value), Some(value)) >= (median.or(average), average) {
         "upper half"
@@ -79,7 +79,7 @@ pub fn position(name: &str) -> Vec<(JsonB, &'static str)> {
             let counted = |row: &Record| Some((read(row)?, row.value::<i64>(4)));
             benchmark.name.indexed_rows(OUTDATED, &[], counted)
         });
-        let is_crowded = |group: &Figures, quarter: &str| {
+        let is_crowded = |group: &GroupStatistics, quarter: &str| {
             let entered = outdated.iter().flatten().filter(|(people, _)| {
                 people.new_quarter(group) == Some(quarter)
                     && benchmark.groups_of(&people.label).contains(&group.label)
@@ -88,15 +88,15 @@ pub fn position(name: &str) -> Vec<(JsonB, &'static str)> {
             // More than k, so that the answer is about k people besides the caller.
             entered > benchmark.rules.k && 4 * entered >= group.people
         };
-        let places = benchmark.figures().into_iter().filter_map(|group| {
+        let positions = benchmark.statistics().into_iter().filter_map(|group| {
             let caller = own.get(&group.label)?;
-            let place = match caller.new_quarter(&group) {
+            let position = match caller.new_quarter(&group) {
                 Some(quarter) if is_crowded(&group, quarter) => None,
-                _ => quarter(&group, caller.present),
+                _ => quarter(&group, caller.current),
             };
-            let place = place.unwrap_or_else(|| half(&group, caller.present));
-            Some((benchmark.object(&group.label), place))
+            let position = position.unwrap_or_else(|| half(&group, caller.current));
+            Some((benchmark.object(&group.label), position))
         });
-        places.collect()
+        positions.collect()
     })
 }

@@ -1,11 +1,11 @@
 //! Reads the published figures. A reader needs SELECT on the benchmark's view; the tables are read as their owner.
 
-use super::figures::{Histogram, QUANTILES, Rules, round};
+use super::statistics::{Histogram, QUANTILES, Rules, round};
 use crate::engines::benchmark::changes::hidden;
 use crate::engines::benchmark::compat::Layout;
 use crate::engines::benchmark::name::BenchmarkName;
+use crate::engines::benchmark::person_id::IdType;
 use crate::engines::benchmark::setup::{definition, triggers};
-use crate::engines::benchmark::subject::IdType;
 use crate::engines::benchmark::{options, series};
 use crate::pg::query::{self, Record};
 use crate::pg::{catalog, owner_rights, transaction};
@@ -49,14 +49,14 @@ impl Sum {
 }
 
 /// The reason why a group with enough people in its blocks has no figure.
-pub enum Hidden {
+pub enum HiddenReason {
     Withheld,
     Unanimous,
     LowCoverage,
 }
 
 #[derive(Default)]
-pub struct Figures {
+pub struct GroupStatistics {
     pub label: LabelTexts,
     pub people: i64,
     /// The sum of the published values before rounding, which readers must not see.
@@ -152,13 +152,16 @@ impl PublishedBenchmark {
     }
 
     /// Returns the published groups, those with the most dimensions first.
-    pub fn figures(&self) -> Vec<Figures> {
-        let all = self.all_figures(false).into_iter();
-        all.filter_map(|(_, figures)| figures.ok()).collect()
+    pub fn statistics(&self) -> Vec<GroupStatistics> {
+        let all = self.all_statistics(false).into_iter();
+        all.filter_map(|(_, statistics)| statistics.ok()).collect()
     }
 
     /// Returns the groups with k people in their blocks, those with the most dimensions first.
-    pub fn all_figures(&self, counts_missing: bool) -> Vec<(LabelTexts, Result<Figures, Hidden>)> {
+    pub fn all_statistics(
+        &self,
+        counts_missing: bool,
+    ) -> Vec<(LabelTexts, Result<GroupStatistics, HiddenReason>)> {
         let Rules { k, band, step } = self.rules;
         let mut groups = self.groups(SUMS);
         if groups.is_empty() {
@@ -173,17 +176,17 @@ impl PublishedBenchmark {
             let size = sizes.as_ref().and_then(|sizes| sizes.get(&label));
             let missing = size.map_or(0, |size| (size - people).max(0));
             let hidden = if sum.is_withheld {
-                Some(Hidden::Withheld)
+                Some(HiddenReason::Withheld)
             } else if histogram.is_unanimous() && !self.shows_unanimous {
-                Some(Hidden::Unanimous)
+                Some(HiddenReason::Unanimous)
             } else {
                 let share = people as f64 / (people + missing) as f64;
-                (share < self.min_coverage).then_some(Hidden::LowCoverage)
+                (share < self.min_coverage).then_some(HiddenReason::LowCoverage)
             };
             let average = Some(f64::try_from(sum.total / people).ok()?);
             let [median, p25, p75, p90] = QUANTILES.map(|at| histogram.quantile(at, k));
             let median = median.or(average.filter(|_| !is_current));
-            let figures = Figures {
+            let statistics = GroupStatistics {
                 label: label.clone(),
                 people,
                 sum: average? * people as f64,
@@ -192,11 +195,11 @@ impl PublishedBenchmark {
                 values: [average, median, p25, p75, p90].map(|value| Some(round(value?, step))),
                 released_at: sum.released_at,
             };
-            Some((label, hidden.map_or(Ok(figures), Err)))
+            Some((label, hidden.map_or(Ok(statistics), Err)))
         });
-        let mut figures: Vec<_> = groups.collect();
-        figures.sort_by_key(|(label, _)| Reverse(label.iter().flatten().count()));
-        figures
+        let mut statistics: Vec<_> = groups.collect();
+        statistics.sort_by_key(|(label, _)| Reverse(label.iter().flatten().count()));
+        statistics
     }
 
     /// Counts the people of each group at the last refresh.
@@ -228,7 +231,7 @@ impl PublishedBenchmark {
         let group = |kept: u32| {
             let values = label.iter().enumerate();
             let values =
-                values.map(|(place, value)| value.clone().filter(|_| kept >> place & 1 == 1));
+                values.map(|(index, value)| value.clone().filter(|_| kept >> index & 1 == 1));
             values.collect()
         };
         kept.map(group).collect()
@@ -247,9 +250,9 @@ pub fn as_reader<T>(name: &str, work: impl FnOnce(PublishedBenchmark) -> Vec<T>)
     PublishedBenchmark::open(&name, work)
 }
 
-pub fn groups(name: &str) -> Vec<(JsonB, Figures)> {
+pub fn groups(name: &str) -> Vec<(JsonB, GroupStatistics)> {
     as_reader(name, |benchmark| {
-        let groups = benchmark.figures().into_iter();
+        let groups = benchmark.statistics().into_iter();
         groups
             .map(|group| (benchmark.object(&group.label), group))
             .collect()

@@ -1,7 +1,7 @@
 //! Leaves out the accounts of anonymous sign-ins. A reader could create k - 1 of them and learn one member's value.
 
-use crate::engines::benchmark::name::{BenchmarkName, with_part};
-use crate::engines::benchmark::subject::IdType;
+use crate::engines::benchmark::name::{BenchmarkName, fill_placeholder};
+use crate::engines::benchmark::person_id::IdType;
 use crate::pg::catalog;
 use crate::pg::query;
 use crate::settings;
@@ -18,7 +18,7 @@ INSERT INTO <queue> SELECT DISTINCT subject FROM <consenting> AS source
 WHERE <changed> AND EXISTS (SELECT FROM auth.users AS account WHERE account.id = subject AND account.is_anonymous)";
 
 /// Checks whether the benchmark has to leave out anonymous accounts, and its owner can recognize them.
-pub fn are_left_out(name: &BenchmarkName) -> bool {
+pub fn are_excluded(name: &BenchmarkName) -> bool {
     let are_marked = |users| {
         [("id", UUIDOID), ("is_anonymous", BOOLOID)]
             .into_iter()
@@ -33,9 +33,9 @@ pub fn are_left_out(name: &BenchmarkName) -> bool {
 }
 
 /// Makes `<consenting>` in a statement stand for the people who count.
-pub fn leave_out(name: &BenchmarkName, statement: &str) -> String {
-    if are_left_out(name) {
-        with_part(statement, "consenting", PERMANENT)
+pub fn exclude(name: &BenchmarkName, statement: &str) -> String {
+    if are_excluded(name) {
+        fill_placeholder(statement, "consenting", PERMANENT)
     } else {
         statement.to_owned()
     }

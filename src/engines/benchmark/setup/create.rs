@@ -10,10 +10,12 @@ use crate::engines::benchmark::accuracy::totals;
 use crate::engines::benchmark::changes::report;
 use crate::engines::benchmark::compat::{Layout, MIGRATIONS};
 use crate::engines::benchmark::consent;
-use crate::engines::benchmark::name::{BenchmarkName, SOURCE, TABLES, with_part, with_settings};
+use crate::engines::benchmark::name::{
+    BenchmarkName, SOURCE, TABLES, fill_placeholder, with_settings,
+};
+use crate::engines::benchmark::person_id::IdType;
 use crate::engines::benchmark::publish::labels::MOST_DIMENSIONS;
 use crate::engines::benchmark::spec::Holds;
-use crate::engines::benchmark::subject::IdType;
 use crate::pg::catalog::side_table;
 use crate::pg::catalog::{self, lookup, quote_ident};
 use crate::pg::query::{self, Unpinned};
@@ -45,7 +47,7 @@ pub fn create(definition: &BenchmarkDefinition) {
     let tables = if is_view {
         tables_under_view(definition, &consent, id_type)
     } else {
-        tables_beside(definition, &consent, &columns.subject, id_type)
+        tables_with_consent_table(definition, &consent, &columns.subject, id_type)
     };
     let is_unqualified = schema.is_none();
     let name = BenchmarkName {
@@ -77,7 +79,7 @@ pub fn create(definition: &BenchmarkDefinition) {
         let gains_series = definition.has_series && !name.has_series();
         with_settings(|| {
             if !exists {
-                query::execute_ddl(&name.sql(&with_part(
+                query::execute_ddl(&name.sql(&fill_placeholder(
                     include_str!("tables.sql"),
                     "id",
                     &id_type.name(),
@@ -113,7 +115,7 @@ pub fn create(definition: &BenchmarkDefinition) {
             if let Some(former) = &former_schemas {
                 tenant::require_same(&name.view(), former, &schemas());
             }
-            search_path::require_none(&name);
+            search_path::require_independent(&name);
             views::keep_private(name.tables().chain(name.oid(SOURCE)).collect());
             if is_new {
                 // The next refresh reads everything again.
@@ -135,8 +137,8 @@ pub fn create(definition: &BenchmarkDefinition) {
         // Dropping a view must not forget who was published, and neither must dropping a former consent table.
         name.tables().for_each(side_table::release);
     } else if name.schema == consent.namespace() {
-        for part in name.tables() {
-            side_table::bind(part, consent.oid());
+        for own_table in name.tables() {
+            side_table::bind(own_table, consent.oid());
         }
     }
 }
@@ -151,7 +153,7 @@ pub fn locks(name: &BenchmarkName, watched: &[pg_sys::Oid]) -> SetupLocks {
 
     let mut no_longer_watched = triggers::tables(name);
     no_longer_watched.retain(|table| !watched.contains(table));
-    let replaced = ["", SOURCE, "benchmark"].map(|part| name.oid(part));
+    let replaced = ["", SOURCE, "benchmark"].map(|suffix| name.oid(suffix));
     locks
         .block_everybody(no_longer_watched)
         .block_everybody(replaced.into_iter().flatten())
@@ -245,7 +247,7 @@ fn require_one_spelling(relation: pg_sys::Oid, column: &str) {
 }
 
 /// Returns the consent table, and then the other watched tables.
-fn tables_beside(
+fn tables_with_consent_table(
     definition: &BenchmarkDefinition,
     consent: &PgRelation,
     subject: &str,

@@ -2,11 +2,11 @@
 //! outlast TRUNCATE and a schema-only dump.
 
 use super::triggers::CreatePurpose;
-use crate::engines::benchmark::changes::rest;
-use crate::engines::benchmark::name::{BenchmarkName, with_part};
-use crate::engines::benchmark::reading::figures;
+use crate::engines::benchmark::changes::cooldown;
+use crate::engines::benchmark::name::{BenchmarkName, fill_placeholder};
+use crate::engines::benchmark::person_id::IdType;
+use crate::engines::benchmark::reading::statistics;
 use crate::engines::benchmark::series;
-use crate::engines::benchmark::subject::IdType;
 use crate::error;
 use crate::pg::catalog::{self};
 use crate::pg::query;
@@ -34,7 +34,7 @@ pub struct BenchmarkDefinition<'a> {
     pub purpose: CreatePurpose,
 }
 
-const IS_OTHER: &str = "
+const NEEDS_NEW_BLOCKS: &str = "
 SELECT (dimensions, category, step) IS DISTINCT FROM ($1, $2, $4) OR k < $3 FROM <benchmark> WHERE one";
 
 /// Writes the row, and returns the clauses that make it the default.
@@ -54,7 +54,7 @@ ALTER TABLE <withdrawn> ALTER subject TYPE <id> USING subject::text::<id>";
 impl BenchmarkDefinition<'_> {
     /// Returns to what the values of a bounded measure are rounded.
     pub fn step(&self) -> Option<f64> {
-        Some(figures::step(self.minimum?, self.maximum?))
+        Some(statistics::step(self.minimum?, self.maximum?))
     }
 
     /// Returns the source's columns that make up a label: the series, then the dimensions.
@@ -63,7 +63,7 @@ impl BenchmarkDefinition<'_> {
         series.into_iter().chain(self.dimensions.clone()).collect()
     }
 
-    /// Returns the arguments of [`IS_OTHER`] and [`WRITE`].
+    /// Returns the arguments of [`NEEDS_NEW_BLOCKS`] and [`WRITE`].
     fn arguments(&self) -> [DatumWithOid<'_>; 6] {
         [
             self.dimensions.clone().into(),
@@ -77,7 +77,9 @@ impl BenchmarkDefinition<'_> {
 
     /// Checks whether the existing blocks of a benchmark contradict this definition.
     pub fn invalidates_blocks(&self, name: &BenchmarkName) -> bool {
-        let mut stored = name.rows(IS_OTHER, &self.arguments(), |row| row.value::<bool>(1));
+        let mut stored = name.rows(NEEDS_NEW_BLOCKS, &self.arguments(), |row| {
+            row.value::<bool>(1)
+        });
         stored
             .pop()
             .is_some_and(|is_other| is_other || self.has_series != name.has_series())
@@ -88,7 +90,7 @@ impl BenchmarkDefinition<'_> {
         // Under REPEATABLE READ, this raises 40001 if a refresh has committed since the snapshot.
         query::execute_ddl(&name.sql("SELECT FROM <benchmark> FOR UPDATE"));
         if self.invalidates_blocks(name) {
-            rest::start_over(name);
+            cooldown::suppress_all_blocks(name);
             let name = name.view();
             notice!("benchmark {name} has a new definition: its published people rest for 30 days");
         }
@@ -99,7 +101,7 @@ impl BenchmarkDefinition<'_> {
             query::execute_ddl(&(name.sql("ALTER TABLE <benchmark> ") + &clauses));
         }
         let convert =
-            || query::execute_ddl(&name.sql(&with_part(CONVERT_IDS, "id", &id_type.name())));
+            || query::execute_ddl(&name.sql(&fill_placeholder(CONVERT_IDS, "id", &id_type.name())));
         if name.id_type() != id_type && attempt_unless_locked(convert).is_err() {
             error::raise(error::benchmark::other_ids(&name.view(), &id_type.name()));
         }

@@ -1,7 +1,7 @@
 //! Checks the arguments and types that `benchmark_table` and `benchmark_once` have in common.
 
 use super::create::{check_grouping, check_range, refuse};
-use crate::engines::benchmark::reading::figures;
+use crate::engines::benchmark::reading::statistics;
 use crate::error::{self, benchmark as errors};
 use crate::pg::catalog::{self, types::PgType};
 use pgrx::pg_sys::{BOOLOID, FLOAT8OID, INT2OID, INT4OID, INT8OID, Oid};
@@ -26,8 +26,8 @@ impl Grouping {
                 refuse(argument, &limit, "a number from -1e30 to 1e30");
             }
         }
-        for (place, name) in self.dimensions.iter().enumerate() {
-            if reserved.contains(&name.as_str()) || self.dimensions[..place].contains(name) {
+        for (index, name) in self.dimensions.iter().enumerate() {
+            if reserved.contains(&name.as_str()) || self.dimensions[..index].contains(name) {
                 let wanted = format!("each column once, and none of: {}", reserved.join(", "));
                 refuse("dimensions", &self.dimensions.join(", "), &wanted);
             }
@@ -56,7 +56,7 @@ impl Measure {
 
     pub fn step(&self) -> Option<f64> {
         let (minimum, maximum) = self.range?;
-        Some(figures::step(minimum, maximum))
+        Some(statistics::step(minimum, maximum))
     }
 
     /// Converts the SQL expression of the value to a numeric type.

@@ -27,12 +27,12 @@ pub fn check_replaced(name: &BenchmarkName, view: Oid) {
         .oid(SOURCE)
         .is_some_and(|source| source != view && rewrite::relations_of_view(source).contains(&view))
     {
-        name.owner_switch().run(|| require_none(name));
+        name.owner_switch().run(|| require_independent(name));
     }
 }
 
 /// Reads one row of each. The caller has the role and the settings of the triggers.
-pub fn require_none(name: &BenchmarkName) {
+pub fn require_independent(name: &BenchmarkName) {
     let views = name
         .oid(SOURCE)
         .map(rewrite::relations_of_view)

@@ -116,7 +116,7 @@ pub fn create(
             stands_for_view: is_first && !is_consent_table,
             category: category.to_owned(),
             side_tables: side_tables
-                .map(|part| format!("{}_{part}", name.table))
+                .map(|suffix| format!("{}_{suffix}", name.table))
                 .collect(),
             category_column: renamed(&consent.category, "category"),
             enabled_column: renamed(&consent.enabled, "enabled"),

@@ -22,7 +22,7 @@ SELECT object, NULL FROM used JOIN pg_proc f ON (f.tableoid, f.oid) = (class, ob
 
 /// Checks whether the source reads a table without the benchmark's triggers, a function that may read one, or the clock.
 /// The clock as `observed_at` changes no figure. A consent view always counts, because it can be replaced.
-pub fn is_in_source(name: &BenchmarkName) -> bool {
+pub fn has_unwatched_input(name: &BenchmarkName) -> bool {
     if name.consent().is_some_and(|consent| consent.is_view()) {
         return true;
     }

@@ -5,7 +5,7 @@ use crate::attachment::options::{self, OptionDefinition};
 use crate::engines::benchmark::consent;
 use crate::engines::benchmark::name::{BenchmarkName, SOURCE};
 use crate::engines::benchmark::options::OPTIONS;
-use crate::engines::benchmark::subject::IdType;
+use crate::engines::benchmark::person_id::IdType;
 use crate::error;
 use crate::pg::catalog::{self, quote_ident, quote_literal};
 use crate::pg::query::{self, Unpinned};
@@ -185,13 +185,13 @@ fn nullable_type(type_oid: pg_sys::Oid) -> String {
 }
 
 /// Takes back what default privileges grant, and keeps everybody but the owner out by row security, too.
-pub fn keep_private(parts: Vec<pg_sys::Oid>) {
+pub fn keep_private(relations: Vec<pg_sys::Oid>) {
     let statements: Vec<String> = query::values("SELECT format('REVOKE ALL ON %s FROM %s', c.oid::regclass,
                        CASE acl.grantee WHEN 0 THEN 'PUBLIC' ELSE acl.grantee::regrole::text END)
          FROM pg_class c, aclexplode(c.relacl) acl WHERE c.oid = ANY ($1) AND acl.grantee <> c.relowner
          UNION SELECT format('ALTER TABLE %s ENABLE ROW LEVEL SECURITY', c.oid::regclass)
          FROM pg_class c WHERE c.oid = ANY ($1) AND c.relkind = 'r' AND NOT c.relrowsecurity",
-        &[parts.into()],
+        &[relations.into()],
     );
     statements
         .iter()

@@ -20,12 +20,12 @@ impl BucketedValue {
 }
 
 /// Returns a sort key that orders items at random.
-pub fn lot(seed: u64, item: impl Hash) -> u64 {
+pub fn shuffle_key(seed: u64, item: impl Hash) -> u64 {
     BuildHasherDefault::<DefaultHasher>::default().hash_one((seed, item))
 }
 
 /// Returns the most blocks of at least `k` that are all fit, as indexes of `values`. All values enter, or none.
-pub fn evenly(
+pub fn split_evenly(
     values: &[BucketedValue],
     k: usize,
     seed: u64,
@@ -52,7 +52,7 @@ pub fn evenly(
 /// Gives each block one of every `count` neighbours in `order`, at random.
 fn spread(mut order: Vec<usize>, count: usize, seed: u64) -> Vec<Vec<usize>> {
     for neighbours in order.chunks_mut(count) {
-        neighbours.sort_by_cached_key(|index| lot(seed, index));
+        neighbours.sort_by_cached_key(|index| shuffle_key(seed, index));
     }
     let block = |first: usize| order[first..].iter().step_by(count).copied().collect();
     (0..count).map(block).collect()
@@ -95,11 +95,11 @@ mod tests {
         for rare in 0..=50 {
             let answers = (0..100).map(|person| f64::from(person < rare));
             let values: Vec<_> = answers.map(BucketedValue::rounded).collect();
-            let blocks = evenly(&values, 5, 7, |block| shared_bucket(block).is_none());
+            let blocks = split_evenly(&values, 5, 7, |block| shared_bucket(block).is_none());
             assert_eq!(blocks.len(), (rare / 2).min(20), "{rare} rare answers");
-            let mut dealt = blocks.concat();
-            dealt.sort_unstable();
-            assert_eq!(dealt, Vec::from_iter(0..if rare < 2 { 0 } else { 100 }));
+            let mut assigned = blocks.concat();
+            assigned.sort_unstable();
+            assert_eq!(assigned, Vec::from_iter(0..if rare < 2 { 0 } else { 100 }));
         }
     }
 }

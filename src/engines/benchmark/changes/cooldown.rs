@@ -9,9 +9,9 @@ use crate::pg::query;
 use std::collections::BTreeSet;
 
 /// Retires all blocks, and keeps only the time until which each person rests.
-const START_OVER: &str = "
+const SUPPRESS_ALL_BLOCKS: &str = "
 INSERT INTO <memory> AS old
-SELECT <hash>, CASE WHEN block IS NULL THEN rests_until ELSE now() + <memory_of> END
+SELECT <hash>, CASE WHEN block IS NULL THEN rests_until ELSE now() + <cooldown> END
 FROM <people> WHERE block IS NOT NULL OR rests_until > now()
 ON CONFLICT (person) DO UPDATE SET rests_until = greatest(old.rests_until, excluded.rests_until);
 DELETE FROM <people> WHERE true;
@@ -20,13 +20,13 @@ DELETE FROM <groups> WHERE true;
 INSERT INTO <queue> VALUES (NULL)";
 
 /// Lets all people rest, including those whom the benchmark does not know yet.
-const REST_EVERYBODY: &str = "
-INSERT INTO <memory> VALUES (<everybody>, now() + <memory_of>)
+const START_FOR_EVERYBODY: &str = "
+INSERT INTO <memory> VALUES (<everybody>, now() + <cooldown>)
 ON CONFLICT (person) DO UPDATE SET rests_until = excluded.rests_until";
 
 /// Retires all blocks. The caller has locked the benchmark against refreshes.
-pub fn start_over(name: &BenchmarkName) {
-    query::execute_ddl(&name.sql(START_OVER));
+pub fn suppress_all_blocks(name: &BenchmarkName) {
+    query::execute_ddl(&name.sql(SUPPRESS_ALL_BLOCKS));
     if name.layout() >= Layout::V0_4 {
         // The monthly deal then falls on the end of the rest.
         query::execute_ddl(&name.sql("UPDATE <benchmark> SET deal_in = NULL WHERE one"));
@@ -34,12 +34,12 @@ pub fn start_over(name: &BenchmarkName) {
 }
 
 /// Forms no block for 30 days, because the benchmark cannot tell which people it has published.
-pub fn rest_everybody(name: &BenchmarkName) {
-    query::execute_ddl(&name.sql(REST_EVERYBODY));
+pub fn start_for_everybody(name: &BenchmarkName) {
+    query::execute_ddl(&name.sql(START_FOR_EVERYBODY));
 }
 
 /// Lets the caller's benchmarks publish nothing for 30 days, and returns their number.
-pub fn rest_benchmarks() -> i64 {
+pub fn start_in_own_benchmarks() -> i64 {
     let mut names = BTreeSet::from_iter(triggers::benchmarks());
     names.retain(|name| {
         name.oid("benchmark").is_some() && name.is_owned_by(catalog::current_user())
@@ -47,8 +47,8 @@ pub fn rest_benchmarks() -> i64 {
     for name in &names {
         name.owner_switch().run(|| {
             query::execute_ddl(&name.sql(sql::WAIT_FOR_REFRESH));
-            start_over(name);
-            rest_everybody(name);
+            suppress_all_blocks(name);
+            start_for_everybody(name);
         });
     }
     names.len() as i64

@@ -1,10 +1,10 @@
 //! Fills an empty benchmark and deals each combination. This is faster than a refresh, because it writes each person once.
 
+use super::assignment::{BlockAssigner, Candidate, array};
 use super::blocks::Blocks;
-use super::deal;
-use super::form::{Candidate, Dealer, array};
+use super::distribution;
 use super::scan::SourceScan;
-use crate::engines::benchmark::subject::PersonId;
+use crate::engines::benchmark::person_id::PersonId;
 use crate::pg::direct::bulk_insert::insert_all;
 use crate::pg::rows::typed_datum;
 use rustc_hash::FxHashMap;
@@ -36,21 +36,21 @@ pub fn fill(blocks: &Blocks, scan: SourceScan) -> Option<Vec<PersonId>> {
     let (mut combinations, tied) = by_combination(scan)?;
     blocks.usual.get_or_init(|| {
         let people = combinations.iter().flat_map(|(_, people)| people);
-        let usual = deal::majority(&people.map(|one| one.value).collect::<Vec<_>>());
+        let usual = distribution::majority(&people.map(|one| one.value).collect::<Vec<_>>());
         FxHashMap::from_iter(usual.map(|(bucket, _)| (None, bucket)))
     });
 
-    let mut dealer = Dealer::new(blocks);
+    let mut assigner = BlockAssigner::new(blocks);
     for (label, candidates) in &mut combinations {
         let everybody: Vec<_> = (0..candidates.len()).collect();
-        candidates.sort_by_cached_key(|one| deal::lot(dealer.seed, &one.subject));
-        dealer.form((&None, label), candidates, &everybody);
+        candidates.sort_by_cached_key(|one| distribution::shuffle_key(assigner.seed, &one.subject));
+        assigner.form((&None, label), candidates, &everybody);
     }
     insert_groups(blocks, &combinations);
 
     let mut people = Vec::new();
-    for (place, (_, candidates)) in combinations.iter_mut().enumerate() {
-        people.extend(candidates.drain(..).map(|one| (one, place)));
+    for (index, (_, candidates)) in combinations.iter_mut().enumerate() {
+        people.extend(candidates.drain(..).map(|one| (one, index)));
     }
     // Sorts by primary key, which speeds up the index inserts.
     people.sort_unstable_by(|a, b| a.0.subject.order(&b.0.subject));
@@ -62,10 +62,10 @@ pub fn fill(blocks: &Blocks, scan: SourceScan) -> Option<Vec<PersonId>> {
         blocks.name.required("people"),
         PERSON_COLUMNS,
         &people,
-        |(one, place)| {
+        |(one, index)| {
             [
                 blocks.id_type.one(Some(&one.subject)),
-                typed_datum::shared(&labels[*place]),
+                typed_datum::shared(&labels[*index]),
                 one.value.exact.into(),
                 one.value.bucket.into(),
                 one.block.into(),
@@ -80,8 +80,8 @@ fn insert_groups(blocks: &Blocks, combinations: &[CombinationPeople]) {
     let mut bins = Vec::new();
     let mut slices = Vec::new();
     for (_, candidates) in combinations {
-        let dealt = candidates.iter().filter(|one| one.block.is_some());
-        let mut buckets: Vec<_> = dealt.map(|one| one.value.bucket).collect();
+        let assigned = candidates.iter().filter(|one| one.block.is_some());
+        let mut buckets: Vec<_> = assigned.map(|one| one.value.bucket).collect();
         buckets.sort_unstable_by(f64::total_cmp);
 
         let first = bins.len() as i32 + 1;

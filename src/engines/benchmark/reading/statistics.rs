@@ -72,17 +72,17 @@ impl Histogram {
         if self.0.is_empty() {
             return self.0.clone_from(&other.0);
         }
-        let mut place = 0;
+        let mut index = 0;
         for &(value, people) in &other.0 {
-            let is_at = |place: usize| self.0.get(place).is_some_and(|bin| bin.0 == value);
-            if !is_at(place) {
-                place = self.0.partition_point(|bin| bin.0 < value);
-                if !is_at(place) {
-                    self.0.insert(place, (value, 0));
+            let is_at = |index: usize| self.0.get(index).is_some_and(|bin| bin.0 == value);
+            if !is_at(index) {
+                index = self.0.partition_point(|bin| bin.0 < value);
+                if !is_at(index) {
+                    self.0.insert(index, (value, 0));
                 }
             }
-            self.0[place].1 += people;
-            place += 1;
+            self.0[index].1 += people;
+            index += 1;
         }
     }
 
@@ -99,7 +99,7 @@ impl Histogram {
     /// Returns the number of people with this value.
     pub fn count(&self, value: f64) -> i64 {
         let found = self.0.binary_search_by(|bin| bin.0.total_cmp(&value));
-        found.map_or(0, |place| self.0[place].1)
+        found.map_or(0, |index| self.0[index].1)
     }
 
     pub fn people(&self) -> i64 {
@@ -139,7 +139,7 @@ impl Histogram {
 
     /// Returns the step to which two significant digits round a typical value, such as 100 for years.
     pub fn two_digit_step(&self) -> f64 {
-        10f64.powf(self.mean_size().log10().floor() - 1.0)
+        10f64.powf(self.mean_absolute().log10().floor() - 1.0)
     }
 
     /// Checks whether the values differ, but by less than a rounding step in their standard deviation.
@@ -152,7 +152,7 @@ impl Histogram {
     }
 
     /// Returns the mean of the absolute values.
-    pub fn mean_size(&self) -> f64 {
+    pub fn mean_absolute(&self) -> f64 {
         let sizes = self
             .0
             .iter()
@@ -211,7 +211,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn figures_are_rounded_to_at_most_one_percent_of_the_range() {
+    fn statistics_are_rounded_to_at_most_one_percent_of_the_range() {
         for (range, expected) in [
             ((0.0, 100.0), 1.0),
             ((0.0, 200_000.0), 2000.0),
@@ -265,7 +265,7 @@ mod tests {
             let mut halves = vec![0; people as usize];
             for window in published.into_iter().flatten().flatten() {
                 assert!(window.end - window.start >= k);
-                window.for_each(|place| halves[place as usize] += 1);
+                window.for_each(|index| halves[index as usize] += 1);
             }
             assert!(
                 halves.iter().all(|weight| *weight <= 2),

@@ -1,9 +1,9 @@
 //! Makes blocks of the people whom a deal has given one label, and remembers the deals that fail.
 
 use super::blocks::{Blocks, Series};
-use super::deal::{self, BucketedValue};
+use super::distribution::{self, BucketedValue};
 use crate::engines::benchmark::compat::Layout;
-use crate::engines::benchmark::subject::PersonId;
+use crate::engines::benchmark::person_id::PersonId;
 use crate::pg::direct::bulk_insert::insert_all;
 use crate::pg::query::Record;
 use crate::pg::rows::{self, typed_datum};
@@ -22,12 +22,12 @@ const BLOCK_COLUMNS: &[&str; 6] = &[
 ];
 
 /// Puts known people into the blocks $1.
-const PLACE: &str = "
+const ASSIGN_MEMBERS: &str = "
 UPDATE <people> SET (block, released) = (formed.block, bucket)
 FROM <blocks> AS formed CROSS JOIN unnest(members) AS member WHERE formed.block = ANY ($1) AND subject = member <in_series>";
 
 /// Stores the values of the people $2 if their deal with label $1 has failed, $3, and forgets them otherwise.
-const JUDGE: &str = "
+const RECORD_OUTCOME: &str = "
 WITH deal AS (SELECT convert_from($1, 'UTF8')::text[] AS label),
 flagged AS (UPDATE <groups> SET has_failed_deal = $3 WHERE dimensions = (TABLE deal))
 UPDATE <people> SET tried = CASE WHEN $3 THEN bucket END FROM deal WHERE subject = ANY ($2) <in_series>";
@@ -48,7 +48,7 @@ impl Candidate {
     }
 }
 
-pub struct Dealer<'a> {
+pub struct BlockAssigner<'a> {
     blocks: &'a Blocks<'a>,
     pub seed: u64,
     /// The number of the last block.
@@ -57,11 +57,11 @@ pub struct Dealer<'a> {
     formed: Vec<i32>,
 }
 
-impl<'a> Dealer<'a> {
-    pub fn new(blocks: &'a Blocks<'a>) -> Dealer<'a> {
+impl<'a> BlockAssigner<'a> {
+    pub fn new(blocks: &'a Blocks<'a>) -> BlockAssigner<'a> {
         let read = |row: &Record| (row.value(1), row.value::<f64>(2).to_bits());
         let (last, seed) = blocks.name.rows(LAST_BLOCK, &[], read)[0];
-        Dealer {
+        BlockAssigner {
             blocks,
             seed,
             last,
@@ -70,22 +70,24 @@ impl<'a> Dealer<'a> {
     }
 
     /// Deals the known people at these indexes, and returns whether they have entered blocks.
-    pub fn deal(
+    pub fn assign(
         &mut self,
         (series, label): (&Series, &str),
         people: &mut [Candidate],
-        share: &[usize],
+        indexes: &[usize],
     ) -> bool {
-        let has_failed = !self.form((series, label), people, share);
-        let were_tried = share.iter().any(|one| people[*one].tried.is_some());
-        for one in share {
+        let has_failed = !self.form((series, label), people, indexes);
+        let were_tried = indexes.iter().any(|one| people[*one].tried.is_some());
+        for one in indexes {
             people[*one].tried = has_failed.then_some(people[*one].value.bucket);
         }
         if (has_failed || were_tried) && self.blocks.name.layout() >= Layout::V0_4 {
-            let subjects = share.iter().map(|one| &people[*one].subject);
+            let subjects = indexes.iter().map(|one| &people[*one].subject);
             let subjects = self.blocks.id_type.array(Some(subjects));
             let arguments = [label.as_bytes().into(), subjects, has_failed.into()];
-            self.blocks.name.indexed_rows(JUDGE, &arguments, |_| ());
+            self.blocks
+                .name
+                .indexed_rows(RECORD_OUTCOME, &arguments, |_| ());
         }
         !has_failed
     }
@@ -95,23 +97,23 @@ impl<'a> Dealer<'a> {
         &mut self,
         (series, label): (&Series, &str),
         people: &mut [Candidate],
-        share: &[usize],
+        indexes: &[usize],
     ) -> bool {
         let blocks = self.blocks;
-        let values: Vec<_> = share.iter().map(|one| people[*one].value).collect();
+        let values: Vec<_> = indexes.iter().map(|one| people[*one].value).collect();
         let is_fit = |block: &[BucketedValue]| blocks.is_fit(series, block);
-        let dealt = deal::evenly(&values, blocks.k as usize, self.seed, is_fit);
-        if dealt.is_empty() {
+        let assigned = distribution::split_evenly(&values, blocks.k as usize, self.seed, is_fit);
+        if assigned.is_empty() {
             return false;
         }
-        for block in &dealt {
+        for block in &assigned {
             self.last += 1;
             self.formed.push(self.last);
             for i in block {
-                people[share[*i]].block = Some(self.last);
+                people[indexes[*i]].block = Some(self.last);
             }
         }
-        self.store(label, &dealt, |i| &people[share[i]]);
+        self.store(label, &assigned, |i| &people[indexes[i]]);
         true
     }
 
@@ -119,14 +121,14 @@ impl<'a> Dealer<'a> {
     fn store<'p>(
         &self,
         label: &str,
-        dealt: &[Vec<usize>],
+        assigned: &[Vec<usize>],
         person: impl Fn(usize) -> &'p Candidate,
     ) {
         let (table, label) = (
             self.blocks.name.required("blocks"),
             typed_datum::text_array(label),
         );
-        insert_all(table, BLOCK_COLUMNS, dealt, |block| {
+        insert_all(table, BLOCK_COLUMNS, assigned, |block| {
             let members = || block.iter().map(|i| person(*i));
             [
                 person(block[0]).block.into(),
@@ -144,7 +146,7 @@ impl<'a> Dealer<'a> {
     /// Puts the known people into the new blocks, and adds these to their labels' sums.
     pub fn publish(&mut self) {
         let formed = std::mem::take(&mut self.formed);
-        self.blocks.change(PLACE, &formed);
+        self.blocks.change(ASSIGN_MEMBERS, &formed);
         self.blocks.publish(&formed, 1);
     }
 }
