@@ -207,9 +207,9 @@ impl FeatureHooks for Benchmark {
             self.follow_schema(&former.view(step.former_table), step.table);
             // The consent table has left the benchmark's schema.
             if former.side_tables != self.side_tables {
-                self.relations_of_owner(step.table)
-                    .into_iter()
-                    .for_each(side_table::release);
+                for relation in self.relations_of_owner(step.table) {
+                    side_table::release(relation);
+                }
             }
         }
         if self.reads_rewritten_column(step) {
@@ -285,9 +285,11 @@ impl Benchmark {
         else {
             return false;
         };
-        let consent = self.benchmark(step.table).consent().into_iter();
-        let inputs = consent.flat_map(|consent| [consent.inputs, consent.source_inputs]);
-        let mut read = inputs
+        let Some(consent) = self.benchmark(step.table).consent() else {
+            return false;
+        };
+        let mut read = [consent.inputs, consent.source_inputs]
+            .into_iter()
             .filter_map(|inputs| inputs.columns_of(*table))
             .flatten();
         read.any(|column| rewritten.contains(&column))
@@ -311,9 +313,12 @@ impl Benchmark {
     /// Follows a renamed schema, which the view names in a string.
     fn follow_schema(&self, former: &RelationName, table: &Table) {
         let current = self.view(table);
-        let Some(view) = current.find().filter(|_| *former != current) else {
+        let Some(view) = current.find() else {
             return;
         };
+        if *former == current {
+            return;
+        }
         let [old, new] = [former, &current].map(|name| quote_literal(&name.to_string()));
         for statement in Snapshot::Latest
             .run(|| query::values::<String>(RENAMED_VIEW, &[view.into(), old.into(), new.into()]))

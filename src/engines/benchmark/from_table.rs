@@ -47,7 +47,8 @@ struct TableBenchmark {
 
 /// Returns the number of people in each state.
 pub fn create(request: TableRequest) -> Vec<(String, i64)> {
-    let (given_name, is_dry_run) = (request.name, request.is_dry_run);
+    let given_name = request.name;
+    let is_dry_run = request.is_dry_run;
     let benchmark = TableBenchmark::check(request);
     if is_dry_run {
         return run_and_roll_back(|| benchmark.dry_run(&benchmark.choose_name(given_name)));
@@ -65,7 +66,8 @@ pub fn create(request: TableRequest) -> Vec<(String, i64)> {
 
 impl TableBenchmark {
     fn check(request: TableRequest) -> TableBenchmark {
-        let (relation, grouping) = (catalog::open(request.target), request.grouping);
+        let relation = catalog::open(request.target);
+        let grouping = request.grouping;
         catalog::require_owner(&relation);
         grouping.check(&source::FIXED);
         let table = Table::existing(request.target);
@@ -178,7 +180,8 @@ impl TableBenchmark {
             table: format!("benchmark_dry_run_{}", std::process::id()),
         };
         as_owner(self.table.owner, || {
-            let (view, consent) = (trial.view(), self.create_consent_view(&trial));
+            let view = trial.view();
+            let consent = self.create_consent_view(&trial);
             let definition = self.definition(&view, consent, CreatePurpose::DryRun);
             create::create(&definition);
             if let Some(existing) = name.oid("") {

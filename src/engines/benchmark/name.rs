@@ -86,7 +86,8 @@ impl BenchmarkName {
     pub fn parse(text: &str) -> (Option<String>, String) {
         let parts: Vec<Vec<String>> = query::values("SELECT parse_ident($1)", &[text.into()]);
         let mut parts = parts.into_iter().flatten().rev();
-        let (table, schema) = (parts.next().unwrap_or_default(), parts.next());
+        let table = parts.next().unwrap_or_default();
+        let schema = parts.next();
         if table.len() > LONGEST || parts.next().is_some() {
             let wanted = format!("name or schema.name, the name with at most {LONGEST} bytes");
             error::raise(error::benchmark::bad_argument("name", text, &wanted));
@@ -97,7 +98,11 @@ impl BenchmarkName {
     /// Finds a benchmark, without a schema along the search path and then in the side schema.
     pub fn find(text: &str) -> BenchmarkName {
         let (schema, table) = BenchmarkName::parse(text);
-        let shared = settings::side_schema().filter(|_| schema.is_none());
+        let shared = if schema.is_none() {
+            settings::side_schema()
+        } else {
+            None
+        };
         let usual = || {
             search_path()
                 .into_iter()

@@ -89,7 +89,7 @@ fn apply_unanimous(view: Oid, former: Option<&str>) {
                     "UPDATE <people> SET tried = NULL WHERE block IS NULL AND tried IS NOT NULL",
                 ),
             );
-        } else if let Some(blocks) = Blocks::open(&name, is_shown).filter(|_| !is_shown) {
+        } else if !is_shown && let Some(blocks) = Blocks::open(&name, is_shown) {
             renewal::suppress_too_equal(&blocks);
             query::execute_ddl(&name.sql(sql::update_dates(&name)));
         }

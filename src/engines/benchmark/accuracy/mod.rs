@@ -85,10 +85,8 @@ pub fn findings() -> Vec<Finding> {
 
 fn finding(name: &BenchmarkName) -> Option<Finding> {
     let (view, _, category, _, refreshed_at) = read::listed(name)?;
-    let (accuracy, literal) = (
-        Accuracy::of(name, TruthSource::LastRefresh),
-        catalog::quote_literal(&view),
-    );
+    let accuracy = Accuracy::of(name, TruthSource::LastRefresh);
+    let literal = catalog::quote_literal(&view);
     let groups = &accuracy.groups;
     // Small combinations of several dimensions differ by chance.
     let is_reported =
@@ -137,7 +135,8 @@ fn finding(name: &BenchmarkName) -> Option<Finding> {
         format!("SELECT * FROM community_core.benchmark_accuracy({literal}) WHERE {rows}"),
     )];
     for cause in accuracy.causes.iter().collect::<BTreeSet<_>>() {
-        let (text, remedy) = (cause.text(), cause.remedy());
+        let text = cause.text();
+        let remedy = cause.remedy();
         fixes.push(Fix::advice(format!(
             "A total is wrong or missing, because {text}. {remedy}"
         )));
@@ -155,7 +154,8 @@ fn finding(name: &BenchmarkName) -> Option<Finding> {
 }
 
 fn compare(benchmark: &PublishedBenchmark, basis: TruthSource) -> Accuracy {
-    let (rules, max_error) = (benchmark.rules, options::max_error(&benchmark.name));
+    let rules = benchmark.rules;
+    let max_error = options::max_error(&benchmark.name);
     let published = totals::published(benchmark);
     let truths = match basis {
         TruthSource::Source => truth::from_source(benchmark),
@@ -169,7 +169,8 @@ fn compare(benchmark: &PublishedBenchmark, basis: TruthSource) -> Accuracy {
     let mut groups = Vec::new();
     for (label, truth) in truths {
         let latest = truth.latest();
-        let (people, depth) = (latest.people(), benchmark.depth(&label));
+        let people = latest.people();
+        let depth = benchmark.depth(&label);
         if people <= 0 {
             continue;
         }

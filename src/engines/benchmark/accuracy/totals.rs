@@ -93,7 +93,8 @@ pub fn judge(
     published: &Published,
     truths: &Truths,
 ) -> WrongTotals {
-    let (rules, max_error) = (benchmark.rules, options::max_error(&benchmark.name));
+    let rules = benchmark.rules;
+    let max_error = options::max_error(&benchmark.name);
     let of_published = LazyCell::new(|| {
         let mut averages = BTreeMap::<Option<String>, f64>::new();
         query::for_each(&benchmark.sql(OF_PUBLISHED), &[], |row| {
@@ -126,7 +127,8 @@ pub fn judge(
 
 /// Splits the difference between the true and the published average into four parts, and returns the largest.
 fn main_cause(truth: &Truth, of_published: f64, published: f64, step: Option<f64>) -> ErrorCause {
-    let (latest, in_range) = (truth.latest().average(), truth.in_range.average());
+    let latest = truth.latest().average();
+    let in_range = truth.in_range.average();
     let rounded = round(of_published, step);
     let mut parts = [
         (ErrorCause::OutsideRange, latest - in_range),

@@ -58,7 +58,10 @@ impl ConsentReader {
 
     /// Returns the row's yes or no, if it counts.
     pub fn read(&self, row: &TriggerTuple) -> Option<bool> {
-        let answer = row.get(self.enabled).filter(|yes| *yes || !self.is_keyed)?;
+        let answer: bool = row.get(self.enabled)?;
+        if !answer && self.is_keyed {
+            return None;
+        }
         (row.text(self.category)?.trim_end() == self.wanted).then_some(answer)
     }
 }
@@ -96,15 +99,20 @@ impl Relevance {
             of_source = Some(all());
         }
         let is_keyed = || consent.is_some_and(ConsentRelation::is_keyed);
-        let answers = is_consent_table
-            .then(|| ConsentReader::of(table, spec, is_keyed()))
-            .flatten();
-        let rechecked_columns = of_consent.filter(|_| answers.is_none()).into_iter();
-        let rechecked_columns = rechecked_columns
-            .chain(of_source.clone())
-            .reduce(|a, b| &a | &b);
-        let value_columns =
-            of_source.filter(|_| is_unknown || !bears_on_consent || may_hold_values(oid, source));
+        let answers = if is_consent_table {
+            ConsentReader::of(table, spec, is_keyed())
+        } else {
+            None
+        };
+        let mut rechecked_columns = of_source.clone();
+        if answers.is_none()
+            && let Some(of_consent) = of_consent
+        {
+            rechecked_columns.get_or_insert_default().extend(of_consent);
+        }
+        let supplies_values = of_source.is_some()
+            && (is_unknown || !bears_on_consent || may_hold_values(oid, source));
+        let value_columns = if supplies_values { of_source } else { None };
         let stored = |names: BTreeSet<String>| {
             names
                 .iter()

@@ -111,13 +111,15 @@ fn report_row(reporter: &Reporter, trigger: &PgTrigger) {
             return reporter.hide(None);
         }
         let [old, new] = [&rows.0, &rows.1].map(|row| reporter.person(row.as_ref()?));
-        let (old, new) = (old.as_ref(), new.as_ref());
+        let old = old.as_ref();
+        let new = new.as_ref();
         if let Some(answers) = &reporter.relevance.answers {
             let answer = |row: &Option<TriggerTuple>| answers.read(row.as_ref()?);
             reporter.report_answer(old.zip(answer(&rows.0)), new.zip(answer(&rows.1)));
         }
         let effect = reporter.relevance.effect(&rows, old == new);
-        for person in old.into_iter().chain(new.filter(|_| new != old)) {
+        let other = if new == old { None } else { new };
+        for person in [old, other].into_iter().flatten() {
             match effect {
                 WriteEffect::Nothing => (),
                 WriteEffect::Addition => reporter.enqueue_at_commit(person),
@@ -131,10 +133,10 @@ fn report_row(reporter: &Reporter, trigger: &PgTrigger) {
 
 /// Puts the noted people into the queues. In a subtransaction they stay noted, because a rollback would undo the INSERT.
 pub fn flush_unqueued() {
-    let (buffered_by, unqueued) = UNQUEUED.with_borrow(Clone::clone);
-    let unqueued = unqueued
-        .into_iter()
-        .filter(|_| buffered_by == transaction::id());
+    let (buffered_by, mut unqueued) = UNQUEUED.with_borrow(Clone::clone);
+    if buffered_by != transaction::id() {
+        unqueued.clear();
+    }
     for ((owner, benchmark, id_type), people) in unqueued {
         // The transaction may have dropped the benchmark, or converted its ids and queued all people.
         if benchmark.oid("queue").is_some() && benchmark.id_type() == id_type {
@@ -244,7 +246,8 @@ impl Reporter {
     fn enqueue_at_commit(&self, person: &PersonId) {
         UNQUEUED.with_borrow_mut(|(buffered_by, unqueued)| {
             if *buffered_by != transaction::id() {
-                (*buffered_by, *unqueued) = (transaction::id(), FxHashMap::default());
+                *buffered_by = transaction::id();
+                *unqueued = FxHashMap::default();
             }
             let benchmark = (self.owner, self.benchmark.clone(), self.id_type);
             unqueued.entry(benchmark).or_default().push(person.clone());

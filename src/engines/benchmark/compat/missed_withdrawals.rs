@@ -53,6 +53,9 @@ fn hide(name: &BenchmarkName) -> Option<i64> {
     let is_concerned = consent.source_inputs.columns_of(table.oid).is_some()
         || !table.virtual_columns().is_empty()
         || !consent.is_keyed() && !name.rows(HAS_REFUSAL, &[], |_| ()).is_empty();
-    let statement = is_concerned.then(|| name.sql(&hidden::fill_seen(name, HIDE)))?;
+    if !is_concerned {
+        return None;
+    }
+    let statement = name.sql(&hidden::fill_seen(name, HIDE));
     query::value(&statement, &[])
 }

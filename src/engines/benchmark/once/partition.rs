@@ -170,7 +170,8 @@ impl<'a> Partition<'a> {
     /// Returns the last two members of a block who are not in `part`, in ascending order.
     fn largest_without(&mut self, number: u32, leaving: &Block) -> Vec<u32> {
         let members = &mut self.blocks[number as usize].members;
-        let (mut seen, mut largest) = (Vec::new(), Vec::new());
+        let mut seen = Vec::new();
+        let mut largest = Vec::new();
         while largest.len() < 2
             && let Some(member) = members.pop()
         {

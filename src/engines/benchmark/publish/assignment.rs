@@ -124,10 +124,8 @@ impl<'a> BlockAssigner<'a> {
         assigned: &[Vec<usize>],
         person: impl Fn(usize) -> &'p Candidate,
     ) {
-        let (table, label) = (
-            self.blocks.name.required("blocks"),
-            typed_datum::text_array(label),
-        );
+        let table = self.blocks.name.required("blocks");
+        let label = typed_datum::text_array(label);
         insert_all(table, BLOCK_COLUMNS, assigned, |block| {
             let members = || block.iter().map(|i| person(*i));
             [

@@ -31,11 +31,12 @@ pub fn split_evenly(
     seed: u64,
     is_fit: impl Fn(&[BucketedValue]) -> bool,
 ) -> Vec<Vec<usize>> {
-    let mut order = Vec::from_iter(0..values.len());
+    let mut order: Vec<_> = (0..values.len()).collect();
     order.sort_by(|a, b| values[*b].exact.total_cmp(&values[*a].exact));
     let fits = |block: &Vec<usize>| is_fit(&block.iter().map(|i| values[*i]).collect::<Vec<_>>());
     // Larger blocks are fit more easily, so this bisects. The first attempt usually succeeds.
-    let (mut best, mut count) = (Vec::new(), values.len() / k);
+    let mut best = Vec::new();
+    let mut count = values.len() / k;
     let mut too_many = count + 1;
     while count > best.len() {
         let blocks = spread(order.clone(), count, seed);

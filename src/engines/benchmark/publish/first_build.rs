@@ -37,7 +37,11 @@ pub fn fill(blocks: &Blocks, scan: SourceScan) -> Option<Vec<PersonId>> {
     blocks.usual.get_or_init(|| {
         let people = combinations.iter().flat_map(|(_, people)| people);
         let usual = distribution::majority(&people.map(|one| one.value).collect::<Vec<_>>());
-        FxHashMap::from_iter(usual.map(|(bucket, _)| (None, bucket)))
+        let mut by_series = FxHashMap::default();
+        if let Some((bucket, _)) = usual {
+            by_series.insert(None, bucket);
+        }
+        by_series
     });
 
     let mut assigner = BlockAssigner::new(blocks);
@@ -113,7 +117,9 @@ fn by_combination(scan: SourceScan) -> Option<(Vec<CombinationPeople>, Vec<Perso
         if latest.has_several_groups {
             return None;
         }
-        tied.extend(latest.is_tied.then(|| subject.clone()));
+        if latest.is_tied {
+            tied.push(subject.clone());
+        }
         combinations[latest.combination as usize].1.push(Candidate {
             subject,
             value: latest.value,

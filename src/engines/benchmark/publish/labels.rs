@@ -114,7 +114,8 @@ impl Census {
 
     /// Computes the depth that each combination deserves, and returns those that differ from the stored ones.
     pub fn compute_depths(&mut self) -> Vec<(Label, usize)> {
-        let (mut left, mut changed) = (self.combinations.clone(), Vec::new());
+        let mut left = self.combinations.clone();
+        let mut changed = Vec::new();
         for level in (0..=self.dimensions).rev() {
             let mut sharing: FxHashMap<Label, i64> = FxHashMap::default();
             for (combination, people) in &left {
@@ -147,7 +148,8 @@ impl Census {
         &mut self,
         blocks: impl Iterator<Item = (T, Label, i64)>,
     ) -> Vec<T> {
-        let (before, mut suppressed) = (self.groups.clone(), Vec::new());
+        let before = self.groups.clone();
+        let mut suppressed = Vec::new();
         for (block, label, members) in blocks {
             let is_spare = groups_of(label).filter(|one| depth(*one) <= 1).all(|one| {
                 let left = self.group(one).published - members;
@@ -239,10 +241,14 @@ impl Census {
             let free = std::iter::from_fn(|| left.pop()).filter(|one| !is_taken[*one]);
             let members: Vec<_> = free.take(self.k as usize).collect();
             if members.len() == self.k as usize {
-                members.iter().for_each(|one| is_taken[*one] = true);
+                for one in &members {
+                    is_taken[*one] = true;
+                }
                 let indexes = people_by_label.entry(label).or_default();
                 indexes.extend(members);
-                turns.extend(takes_all.then(|| turn(label, indexes.len())));
+                if takes_all {
+                    turns.push(turn(label, indexes.len()));
+                }
             }
         }
         // People of a failed deal join a first block, too. Otherwise it would leave them out for their values.

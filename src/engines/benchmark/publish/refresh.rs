@@ -51,12 +51,13 @@ pub fn refresh(name: &str, full: bool) -> bool {
         return false;
     }
     name.owner_switch().run(|| {
-        let refresh = Refresh::begin(&name);
-        if refresh.is_none() {
+        let Some(refresh) = Refresh::begin(&name) else {
             let name = name.view();
             notice!("benchmark {name} is being refreshed by another session");
-        }
-        refresh.map(|refresh| refresh.run(full)).is_some()
+            return false;
+        };
+        refresh.run(full);
+        true
     })
 }
 
@@ -91,7 +92,8 @@ impl Refresh<'_> {
     }
 
     fn run(self, full: bool) {
-        let (name, blocks) = (self.name, &self.blocks);
+        let name = self.name;
+        let blocks = &self.blocks;
         report::flush_unqueued();
         let reports = self.take_reports(full);
         if anonymous::are_excluded(name) {
@@ -100,7 +102,8 @@ impl Refresh<'_> {
                 &[blocks.id_type.array(reports.changed.as_ref())],
             );
         }
-        let (before, is_partial) = (self.sizes(), reports.changed.is_some());
+        let before = self.sizes();
+        let is_partial = reports.changed.is_some();
         let mut outside = OutsideRange::Possible;
         if is_partial {
             self.apply(&reports, reports.changed.as_ref());
@@ -148,7 +151,8 @@ impl Refresh<'_> {
 
     /// Notes which of the changed people are ambiguous, and tells the caller how many such people there are.
     fn count_ambiguous(&self, changed: Option<&Vec<PersonId>>, found: &[PersonId]) {
-        let (name, id_type) = (self.name, self.blocks.id_type);
+        let name = self.name;
+        let id_type = self.blocks.id_type;
         if name.layout() < Layout::V0_4 || (found.is_empty() && checks::ambiguous_people(name) == 0)
         {
             return;
@@ -168,7 +172,9 @@ impl Refresh<'_> {
     }
 
     fn take_reports(&self, full: bool) -> Reports {
-        let (mut changed, mut hidden, mut is_suspended) = (Vec::new(), Vec::new(), false);
+        let mut changed = Vec::new();
+        let mut hidden = Vec::new();
+        let mut is_suspended = false;
         let statement = self.name.sql(&hidden::expand(self.name, sql::TAKE_REPORTS));
         collect_rows(&statement, &[], |row| match row.get(2) {
             Some(block) => hidden.push(block),
@@ -177,9 +183,13 @@ impl Refresh<'_> {
                 is_suspended |= row.value::<bool>(3);
             }
         });
-        let changed: Option<Vec<PersonId>> = changed.into_iter().collect();
+        let changed: Option<Vec<PersonId>> = if self.is_incremental && !full {
+            changed.into_iter().collect()
+        } else {
+            None
+        };
         Reports {
-            changed: changed.filter(|_| self.is_incremental && !full),
+            changed,
             hidden,
             is_suspended,
         }
@@ -215,7 +225,8 @@ impl Refresh<'_> {
 
     /// Reads the values of `people`, and retires or renews blocks. `None` means all people.
     fn apply(&self, reports: &Reports, people: Option<&Vec<PersonId>>) {
-        let (blocks, id_type) = (&self.blocks, self.blocks.id_type);
+        let blocks = &self.blocks;
+        let id_type = blocks.id_type;
         let is_full = reports.changed.is_none();
         let changed = || id_type.array(people);
 
@@ -229,7 +240,9 @@ impl Refresh<'_> {
         };
         let statement = fill_placeholder(sql::READ, "source_id", source_id);
         let statement = self.name.sql(&anonymous::exclude(self.name, &statement));
-        let (mut left, mut touched, mut ambiguous) = (Vec::new(), Vec::new(), Vec::new());
+        let mut left = Vec::new();
+        let mut touched = Vec::new();
+        let mut ambiguous = Vec::new();
         collect_rows(&statement, &[changed()], |row| {
             let list = if row.value(3) {
                 &mut ambiguous

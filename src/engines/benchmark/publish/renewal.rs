@@ -138,8 +138,10 @@ pub fn renew(blocks: &Blocks, touched: Vec<i32>) {
     let outdated = blocks
         .name
         .indexed_rows(&with_due(blocks, OUTDATED), &arguments, read);
-    let (mut renewed, mut joint) = (Vec::new(), Vec::new());
-    let (mut unfit, mut aged) = (Vec::new(), Vec::new());
+    let mut renewed = Vec::new();
+    let mut joint = Vec::new();
+    let mut unfit = Vec::new();
+    let mut aged = Vec::new();
     for label in outdated.chunk_by(|a, b| a.label == b.label) {
         let is_fit = |one: &Outdated| blocks.is_fit(&one.series, &one.values);
         let settled = || label.iter().filter(|one| one.is_reviewed);

@@ -136,7 +136,9 @@ fn read_queues(
     dictionary: &mut Dictionary,
     seed: u64,
 ) -> BTreeMap<Series, WaitingPeople> {
-    let (mut people, mut indexes, mut texts) = (Vec::new(), FxHashMap::default(), Vec::new());
+    let mut people = Vec::new();
+    let mut indexes = FxHashMap::default();
+    let mut texts = Vec::new();
     collect_rows(&blocks.name.sql(WAITING), &[], |row| {
         let stored = row.bytes(5).unwrap_or_default();
         let index = indexes.get(stored).copied().unwrap_or_else(|| {
@@ -144,7 +146,10 @@ fn read_queues(
             texts.push(row.text(6));
             texts.len() - 1
         });
-        let candidate = blocks.id_type.read(row).map(|subject| Candidate {
+        let Some(subject) = blocks.id_type.read(row) else {
+            return;
+        };
+        let candidate = Candidate {
             subject,
             value: BucketedValue {
                 exact: row.value(2),
@@ -152,8 +157,8 @@ fn read_queues(
             },
             tried: row.get(4),
             block: None,
-        });
-        people.extend(candidate.map(|one| (one, index)));
+        };
+        people.push((candidate, index));
     });
     people.sort_by_cached_key(|(one, index)| {
         distribution::shuffle_key(seed, (&one.subject, &texts[*index]))
@@ -210,7 +215,11 @@ impl Dictionary {
     fn parse(&mut self, json: Option<String>) -> (Series, Label) {
         let values = serde_json::from_str::<Vec<Option<String>>>(&json.unwrap_or_default());
         let mut values = values.unwrap_or_default().into_iter();
-        let series = self.has_series.then(|| values.next()).flatten().flatten();
+        let series = if self.has_series {
+            values.next().flatten()
+        } else {
+            None
+        };
         let mut number = |text: String| {
             *self.numbers.entry(text).or_insert_with_key(|text| {
                 self.texts.push(text.clone());
@@ -230,6 +239,6 @@ impl Dictionary {
             series.iter().map(Some).chain(values).map(|value| {
                 value.map_or("NULL".to_owned(), |text| format!("\"{}\"", quoted(text)))
             });
-        format!("{{{}}}", Vec::from_iter(items).join(","))
+        format!("{{{}}}", items.collect::<Vec<_>>().join(","))
     }
 }

@@ -61,9 +61,11 @@ pub fn coverage(name: &str) -> Vec<Coverage> {
             let found = statistics.remove(&label);
             let published = found.as_ref().and_then(|found| found.as_ref().ok());
             let published = published.map_or(0, |found| found.people);
-            let back_on = group
-                .back_on
-                .filter(|_| published < k && group.waiting >= k);
+            let back_on = if published < k && group.waiting >= k {
+                group.back_on
+            } else {
+                None
+            };
             let reason = match back_on {
                 _ if published >= k => None,
                 Some(_) => Some("people rest"),

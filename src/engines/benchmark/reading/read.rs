@@ -100,7 +100,8 @@ impl PublishedBenchmark {
         }
         name.owner_switch().run(|| {
             let definition = "SELECT dimensions, <k>, band::bigint, step FROM <benchmark>";
-            let (has_series, shows_unanimous) = (name.has_series(), options::shows_unanimous(name));
+            let has_series = name.has_series();
+            let shows_unanimous = options::shows_unanimous(name);
             let min_coverage = options::min_coverage(name);
             let series = has_series.then(|| series::COLUMN.to_owned());
             let mut found = name.rows(definition, &[], |row| PublishedBenchmark {
@@ -134,7 +135,7 @@ impl PublishedBenchmark {
             !owner_rights::is_service(catalog::current_user()) || IdType::Text.caller().is_some();
         let mut groups: BTreeMap<LabelTexts, Sum> = BTreeMap::new();
         query::for_each(&self.sql(sums), &[], |row| {
-            let bins = Vec::from_iter(zip(row.numbers::<f64>(2), row.numbers::<i64>(3)));
+            let bins = zip(row.numbers::<f64>(2), row.numbers::<i64>(3)).collect();
             let mut writers = row.value::<Vec<i64>>(6).into_iter();
             let is_own = writers.any(|writer| transaction::is_own((writer as u32).into()));
             let part = Sum {
@@ -172,7 +173,10 @@ impl PublishedBenchmark {
         let is_current = self.name.layout() >= Layout::V0_4;
         let groups = groups.into_iter().filter_map(|(label, sum)| {
             let histogram = sum.histogram;
-            let people = Some(histogram.people()).filter(|people| *people >= k)?;
+            let people = histogram.people();
+            if people < k {
+                return None;
+            }
             let size = sizes.as_ref().and_then(|sizes| sizes.get(&label));
             let missing = size.map_or(0, |size| (size - people).max(0));
             let hidden = if sum.is_withheld {
@@ -185,7 +189,11 @@ impl PublishedBenchmark {
             };
             let average = Some(f64::try_from(sum.total / people).ok()?);
             let [median, p25, p75, p90] = QUANTILES.map(|at| histogram.quantile(at, k));
-            let median = median.or(average.filter(|_| !is_current));
+            let median = if is_current {
+                median
+            } else {
+                median.or(average)
+            };
             let statistics = GroupStatistics {
                 label: label.clone(),
                 people,
@@ -230,8 +238,13 @@ impl PublishedBenchmark {
         let kept = (0..1u32 << label.len()).filter(|kept| !self.has_series || kept & 1 == 1);
         let group = |kept: u32| {
             let values = label.iter().enumerate();
-            let values =
-                values.map(|(index, value)| value.clone().filter(|_| kept >> index & 1 == 1));
+            let values = values.map(|(index, value)| {
+                if kept >> index & 1 == 1 {
+                    value.clone()
+                } else {
+                    None
+                }
+            });
             values.collect()
         };
         kept.map(group).collect()

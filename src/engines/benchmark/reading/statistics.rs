@@ -112,7 +112,8 @@ impl Histogram {
 
     /// Returns the mean of the values at these places in the ordered values.
     pub fn mean(&self, window: Range<i64>) -> f64 {
-        let (mut sum, mut before) = (0.0, 0);
+        let mut sum = 0.0;
+        let mut before = 0;
         for (value, people) in &self.0 {
             let within = (before + people).min(window.end) - before.max(window.start);
             if within > 0 {

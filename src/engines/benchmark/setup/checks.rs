@@ -72,8 +72,9 @@ fn of_consent(name: &BenchmarkName) -> Option<Finding> {
 pub fn in_cooldown() -> Vec<Finding> {
     let end = "SELECT to_char(rests_until AT TIME ZONE 'UTC', 'YYYY-MM-DD HH24:MI \"UTC\"') FROM <memory> WHERE person = <everybody>";
     let finding = |name: BenchmarkName| {
-        name.oid("memory")
-            .filter(|table| lookup::owner(*table) == Some(catalog::current_user()))?;
+        if lookup::owner(name.oid("memory")?) != Some(catalog::current_user()) {
+            return None;
+        }
         let end: String = name.rows(end, &[], |row| row.value(1)).pop()?;
         let view = catalog::quote_literal(&name.view());
         let detail = format!(
@@ -89,12 +90,11 @@ pub fn in_cooldown() -> Vec<Finding> {
 
 /// Returns the number of people who were in several groups, or had several latest rows, at the last refresh.
 pub fn ambiguous_people(name: &BenchmarkName) -> i64 {
+    if name.layout() < Layout::V0_4 {
+        return 0;
+    }
     let count = "SELECT ambiguous_people FROM <benchmark>";
-    let read = || name.rows(count, &[], |row| row.value(1)).pop();
-    (name.layout() >= Layout::V0_4)
-        .then(read)
-        .flatten()
-        .unwrap_or(0)
+    name.rows(count, &[], |row| row.value(1)).pop().unwrap_or(0)
 }
 
 /// Warns if another benchmark with a trigger on one of these tables publishes the same column, or if they lack one of the

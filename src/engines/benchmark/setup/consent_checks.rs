@@ -70,19 +70,18 @@ fn sequence_column(table: Oid) -> Option<String> {
         [pg_sys::TIMESTAMPOID, pg_sys::TIMESTAMPTZOID].contains(&one.type_oid)
             && (one.not_null || one.has_default)
     });
-    Some(key.or(times.pop().filter(|_| times.is_empty()))?.name)
+    let only_time = if times.len() == 1 { times.pop() } else { None };
+    Some(key.or(only_time)?.name)
 }
 
 /// Warns of a table that `watch` leaves out, although the consent view reads a person's id in it.
 pub fn unwatched_table(name: &BenchmarkName, consent: &ConsentRelation) -> Option<ErrorReport> {
+    if !consent.is_view() {
+        return None;
+    }
     let is_unwatched =
         |table: &Oid| lookup::is_table(*table) && triggers::subject_in(*table, name).is_none();
-    let mut tables = consent
-        .inputs
-        .relations()
-        .into_iter()
-        .filter(|_| consent.is_view())
-        .filter(is_unwatched);
+    let mut tables = consent.inputs.relations().into_iter().filter(is_unwatched);
     tables.find_map(|table| {
         let mut keys = constraints::foreign_keys(table);
         keys.retain(|key| {
@@ -125,7 +124,12 @@ pub fn nobody_consents(
     let mut tables = values
         .iter()
         .filter_map(|(table, _)| RelationName::of((*table).into()));
-    (!holds(&|| query::values(IS_OF_MODULE, &names)) && tables.any(has_rows)).then(|| {
-        errors::nobody_consents(&name.view(), &consent.relation.name.to_string(), &category)
-    })
+    if holds(&|| query::values(IS_OF_MODULE, &names)) || !tables.any(has_rows) {
+        return None;
+    }
+    Some(errors::nobody_consents(
+        &name.view(),
+        &consent.relation.name.to_string(),
+        &category,
+    ))
 }

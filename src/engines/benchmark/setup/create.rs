@@ -29,8 +29,11 @@ pub fn create(definition: &BenchmarkDefinition) {
     check(definition);
     let (schema, table) = BenchmarkName::parse(definition.name);
     let consent = definition.consent.unwrap_or_else(|| {
-        let schema = schema.iter().map(|schema| quote_ident(schema) + ".");
-        find_table(&(schema.collect::<String>() + "consent_preferences"))
+        let prefix = match &schema {
+            Some(schema) => quote_ident(schema) + ".",
+            None => String::new(),
+        };
+        find_table(&(prefix + "consent_preferences"))
             .unwrap_or_else(|| error::raise(error::benchmark::no_consent_table(&table)))
     });
     let is_view = lookup::is_view(consent);
@@ -228,10 +231,8 @@ fn find_table(name: &str) -> Option<pg_sys::Oid> {
 pub fn id_type(consent: &PgRelation, column: &str) -> IdType {
     let found = catalog::column(consent, column).type_oid;
     IdType::of(found).unwrap_or_else(|| {
-        let (table, found) = (
-            catalog::qualified_name(consent),
-            catalog::type_name(found, -1),
-        );
+        let table = catalog::qualified_name(consent);
+        let found = catalog::type_name(found, -1);
         error::raise(error::benchmark::wrong_id_type(&table, column, &found))
     })
 }

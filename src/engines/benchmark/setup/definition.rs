@@ -112,8 +112,12 @@ impl BenchmarkDefinition<'_> {
 pub fn defaults(name: &BenchmarkName) -> Option<String> {
     let table = name.oid("benchmark")?;
     let all = catalog::columns::all(table);
-    all.iter()
-        .find(|column| column.name == "k" && column.has_default)?;
+    if !all
+        .iter()
+        .any(|column| column.name == "k" && column.has_default)
+    {
+        return None;
+    }
     let item = |column: &catalog::Column| {
         let null = || format!("NULL::{}", catalog::type_name(column.type_oid, -1));
         let value = catalog::defaults::own(table, column).unwrap_or_else(null);

@@ -86,8 +86,10 @@ impl SourceColumns {
                 .iter()
                 .map(|(name, _)| quote_ident(name))
                 .collect();
-            let label =
-                String::from_iter(label.iter().map(|name| format!(", {}", quote_ident(name))));
+            let label: String = label
+                .iter()
+                .map(|name| format!(", {}", quote_ident(name)))
+                .collect();
             error::raise(lacks_columns(&missing, &found.join(", "), &label));
         }
         needed.filter_map(|name| self.type_of(name)).collect()

@@ -27,7 +27,8 @@ pub fn schemas(source: Option<Oid>, watched: Vec<Oid>) -> BTreeSet<String> {
 /// Raises an error if the benchmark now reads another schema in place of a former one. Tenants may share further schemas,
 /// such as that of the consent table.
 pub fn require_same(view: &str, former: &BTreeSet<String>, current: &BTreeSet<String>) {
-    let (left, entered) = (former.difference(current), current.difference(former));
+    let left = former.difference(current);
+    let entered = current.difference(former);
     if let Some((left, entered)) = left.zip(entered).next() {
         error::raise(error::benchmark::other_tenant(view, left, entered));
     }

@@ -46,7 +46,8 @@ impl Watched {
 fn benchmark_of(attachment: &Attachment) -> Option<(BenchmarkName, &Benchmark)> {
     let spec = attachment.typed::<Benchmark>()?;
     let view = attachment.table.name_in_schema(&spec.schema, &spec.name);
-    let (schema, table) = (view.schema, view.relation);
+    let schema = view.schema;
+    let table = view.relation;
     Some((BenchmarkName { schema, table }, spec))
 }
 
@@ -104,7 +105,11 @@ pub fn create(
         let is_home = watched.schema == name.schema && !watched.is_partitioned;
         let is_first = watched.oid == tables[0].oid;
         let is_consent_table = is_first && tables[0].holds == Holds::Consent;
-        let side_tables = TABLES.iter().filter(|_| is_home && is_consent_table);
+        let side_tables: &[&str] = if is_home && is_consent_table {
+            &TABLES
+        } else {
+            &[]
+        };
         let renamed = |column: &str, default: &str| {
             (is_consent_table && column != default).then(|| column.to_owned())
         };
@@ -116,6 +121,7 @@ pub fn create(
             stands_for_view: is_first && !is_consent_table,
             category: category.to_owned(),
             side_tables: side_tables
+                .iter()
                 .map(|suffix| format!("{}_{suffix}", name.table))
                 .collect(),
             category_column: renamed(&consent.category, "category"),

@@ -43,8 +43,8 @@ pub fn create_source(
         )
     });
     let series = "source.series::pg_catalog.text COLLATE pg_catalog.\"C\"";
-    let dimensions =
-        (definition.has_series.then(|| series.to_owned()).into_iter()).chain(dimensions);
+    let series_element = definition.has_series.then(|| series.to_owned());
+    let dimensions = series_element.into_iter().chain(dimensions);
     let (series, is_valid) = if definition.has_series {
         (
             format!(", {series} AS series"),
@@ -171,7 +171,9 @@ pub fn create_published(
         }
         let grants = former_readers.unwrap_or_else(|| readers(false));
         keep_private(vec![view]);
-        grants.iter().for_each(|grant| query::execute_ddl(grant));
+        for grant in &grants {
+            query::execute_ddl(grant);
+        }
     }
 }
 
@@ -193,7 +195,7 @@ pub fn keep_private(relations: Vec<pg_sys::Oid>) {
          FROM pg_class c WHERE c.oid = ANY ($1) AND c.relkind = 'r' AND NOT c.relrowsecurity",
         &[relations.into()],
     );
-    statements
-        .iter()
-        .for_each(|statement| query::execute_ddl(statement));
+    for statement in &statements {
+        query::execute_ddl(statement);
+    }
 }
