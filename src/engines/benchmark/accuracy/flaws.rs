@@ -1,4 +1,10 @@
-//! Finds misleading statistics that a comparison of averages within their tolerances would accept.
+//! Finds misleading or missing statistics that the comparison of published and true averages would
+//! accept, such as a mistyped salary that is still published after its correction.
+//!
+//! A *block* is a fixed set of at least k people who are published and suppressed together. A
+//! block's *label* is the dimension values that its members share, such as `{Oslo,NULL}` for Oslo
+//! and any job. In `<name>_people`, `bucket` is a person's current rounded value, and `released`
+//! the published one.
 
 use super::totals::Published;
 use super::truth::{self, Truths};
@@ -13,29 +19,32 @@ use pgrx::pg_sys::panic::ErrorReport;
 use std::cell::LazyCell;
 use std::iter::zip;
 
-/// A person's current value and the published one differ at least threefold, or in their signs.
+/// True if a person's current and published values differ at least threefold, or in their signs.
 const THREEFOLD: &str =
     "bucket <> released AND abs(bucket - released) >= 2 * least(abs(bucket), abs(released))";
 
-/// Lists the block and the size of each such change, by label.
+/// Lists by label the block and the difference for each person whose current and published values
+/// differ at least threefold. Skips the blocks that a withdrawal already hides.
 const LARGE_CHANGES: &str = "
 WITH withdrawn AS (TABLE <withdrawn>), <hidden>
 SELECT (SELECT label FROM <blocks> WHERE block = person.block), array_agg(block), array_agg(bucket - released)
 FROM <people> AS person WHERE <threefold> AND block NOT IN (TABLE hidden) GROUP BY 1";
 
-/// Checks whether the last refresh had $1 people of one series outside any cooldown. While
-/// withdrawals are pending, only the next refresh can tell.
+/// Checks for each series, such as a survey question, whether at least $1 people were outside their
+/// 30-day cooldown at the last refresh. Members of blocks do not count while any withdrawal is
+/// pending, because the next refresh may start their cooldown.
 const HAS_AVAILABLE_PEOPLE: &str = "
 SELECT count(*) >= $1 FROM <people>
 WHERE rests_until <= (SELECT refreshed_at FROM <benchmark>)
   AND (block IS NULL OR NOT EXISTS (TABLE <withdrawn>))
 GROUP BY dimensions[<series>]";
 
-/// A hint lists at most this many blocks.
+/// The hint for an unpublished large change lists at most this many block numbers.
 const MOST_LISTED: usize = 20;
 
 pub enum Flaw {
-    /// Each of these blocks publishes an outdated value that alone distorts an average.
+    /// The numbers of the blocks in which one person's published value is so far from the current
+    /// one that it alone distorts an average.
     UnpublishedChange(Vec<i32>),
     NothingPublished,
     CoarseRounding,
@@ -80,7 +89,8 @@ pub fn find(benchmark: &PublishedBenchmark, published: &Published, truths: &Trut
     flaws
 }
 
-/// Returns the blocks in which one large change would move an average by more than `tolerance`.
+/// Returns up to [`MOST_LISTED`] blocks in which one person's unpublished, at least threefold
+/// change would move a group's average by more than the fraction `tolerance`.
 fn distorting_blocks(
     benchmark: &PublishedBenchmark,
     published: &Published,
@@ -111,10 +121,13 @@ fn distorting_blocks(
     found
 }
 
-/// Includes hidden totals, because a group is hidden if all its values are rounded to one.
+/// Checks whether the values of a total differ by less than a rounding step in their standard
+/// deviation, as birth years do that are all rounded to 2000. Unpublished totals count too, because
+/// a group is hidden if all its rounded values are equal.
 fn is_too_coarse(benchmark: &PublishedBenchmark, truths: &Truths) -> bool {
     let step = |values: &Histogram| benchmark.rules.step.unwrap_or(values.two_digit_step());
-    // The `truths` of a large benchmark are rounded, so they can only rule the flaw out.
+    // The `truths` of a large benchmark are already rounded, so they can only show that the spread
+    // is wide enough. Read the exact values only if they do not.
     let exact = LazyCell::new(|| truth::exact_totals(benchmark));
     truths.iter().any(|(label, truth)| {
         let rounded = &truth.in_range;

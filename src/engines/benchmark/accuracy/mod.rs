@@ -1,8 +1,11 @@
-//! Compares the published statistics with the true ones, for `benchmark_accuracy`, `status()` and a full refresh.
+//! Compares the published statistics with the true ones, for `benchmark_accuracy()`, `status()` and
+//! a full refresh.
 //!
-//! [`truth`] reads people's values, and [`tolerance`] measures the difference of one average. Totals have a stricter limit
-//! than groups, and [`totals`] also finds the cause of a wrong one. Warnings reach logs and monitoring, so they contain no
-//! value, group or number of people. [`flaws`] finds the problems that these tolerances miss.
+//! [`truth`] reads people's values, and [`tolerance`] measures the difference of one average. A
+//! *total*, the average over all groups, has a stricter limit than a group, and [`totals`] also
+//! finds the cause of a wrong one. [`flaws`] finds the problems that these tolerances miss, such as
+//! coarse rounding. Warnings reach logs and monitoring, so they contain no value, group or number
+//! of people.
 
 mod flaws;
 mod tolerance;
@@ -23,14 +26,15 @@ use pgrx::{JsonB, PgLogLevel};
 use std::collections::BTreeSet;
 use totals::ErrorCause;
 
-/// Where the true values come from.
+/// Where the true values are read: from the benchmark's source query, or more cheaply from what the
+/// last refresh stored.
 #[derive(Clone, Copy, PartialEq)]
 pub enum TruthSource {
     Source,
     LastRefresh,
 }
 
-/// A row of `benchmark_accuracy`.
+/// A row of `benchmark_accuracy()`, which compares one group's published and true statistics.
 pub struct GroupAccuracy {
     pub dimensions: JsonB,
     pub people: i64,
@@ -40,14 +44,14 @@ pub struct GroupAccuracy {
     pub published_median: Option<f64>,
     pub true_median: f64,
     pub is_far: bool,
-    /// The number of dimensions that the group specifies.
+    /// The number of dimensions that the group specifies: 0 for a total, and 2 for nurses in Oslo.
     depth: usize,
 }
 
 #[derive(Default)]
 pub struct Accuracy {
     pub groups: Vec<GroupAccuracy>,
-    /// One cause for each total that is wrong or missing.
+    /// The main cause, such as outdated values, for each total that is wrong or missing.
     causes: Vec<ErrorCause>,
     flaws: Vec<Flaw>,
 }
@@ -61,7 +65,8 @@ impl Accuracy {
     }
 }
 
-/// Warns the caller of a full refresh of wrong totals and of flaws. The message calls the benchmark `shown`.
+/// Raises a WARNING for each cause of a wrong total and for each flaw, after a full refresh. The
+/// messages use the name `shown`, which differs from `name` for a dry run's temporary benchmark.
 pub fn warn(name: &BenchmarkName, shown: &BenchmarkName) {
     let Accuracy { causes, flaws, .. } = Accuracy::of(name, TruthSource::LastRefresh);
     for cause in causes.iter().collect::<BTreeSet<_>>() {
@@ -73,7 +78,8 @@ pub fn warn(name: &BenchmarkName, shown: &BenchmarkName) {
     }
 }
 
-/// The check `benchmark_accuracy` of `status()`, for the current user's benchmarks.
+/// Runs the check `benchmark_accuracy` of `status()`, with one result for each of the current
+/// user's benchmarks.
 pub fn findings() -> Vec<Finding> {
     let mut names: BTreeSet<_> = triggers::benchmarks().into_iter().collect();
     names.retain(|name| {
@@ -88,12 +94,14 @@ fn finding(name: &BenchmarkName) -> Option<Finding> {
     let accuracy = Accuracy::of(name, TruthSource::LastRefresh);
     let literal = catalog::quote_literal(&view);
     let groups = &accuracy.groups;
-    // Small combinations of several dimensions differ by chance.
+    // Do not report a group of several dimensions with fewer than 100 people, such as the nurses of
+    // Oslo, because its average often differs by chance.
     let is_reported =
         |group: &&GroupAccuracy| group.is_far && (group.people >= 100 || group.depth <= 1);
     let far = groups.iter().filter(is_reported).count();
 
-    // These remedies reveal data or start a cooldown, so the unchanged hint must not run them.
+    // The remedies for flaws reveal data or exclude people for 30 days. So offer them as advice,
+    // and not as SQL that runs when a user pastes the hint.
     let flaws: Vec<_> = accuracy
         .flaws
         .iter()
@@ -107,6 +115,7 @@ fn finding(name: &BenchmarkName) -> Option<Finding> {
                 .with_heading("The statistics of a benchmark are misleading or missing.");
             return Some(finding.with_value(flaws.len() as i64).with_fixes(remedies));
         }
+
         let detail = if groups.iter().any(|group| group.published_average.is_some()) {
             "the published averages are near the true ones".to_owned()
         } else if refreshed_at.is_none() {
@@ -122,6 +131,7 @@ fn finding(name: &BenchmarkName) -> Option<Finding> {
         };
         return Some(Finding::new(Severity::Ok, view, detail).with_value(0));
     }
+
     let (detail, rows) = if far > 0 {
         ("a published average is far from the true one", "is_far")
     } else {
@@ -145,6 +155,7 @@ fn finding(name: &BenchmarkName) -> Option<Finding> {
     fixes.push(Fix::advice(
         "To accept the difference, raise the option max_error with set_option.",
     ));
+
     let count = far.max(accuracy.causes.len()) as i64;
     Some(
         Finding::warning(view, detail)
@@ -161,11 +172,13 @@ fn compare(benchmark: &PublishedBenchmark, basis: TruthSource) -> Accuracy {
         TruthSource::Source => truth::from_source(benchmark),
         TruthSource::LastRefresh => truth::at_last_refresh(benchmark),
     };
+
     let mut wrong_totals = totals::judge(benchmark, &published, &truths);
     if basis == TruthSource::LastRefresh {
         totals::apply_verdicts(&benchmark.name, &mut wrong_totals);
     }
     let flaws = flaws::find(benchmark, &published, &truths);
+
     let mut groups = Vec::new();
     for (label, truth) in truths {
         let latest = truth.latest();
@@ -174,6 +187,7 @@ fn compare(benchmark: &PublishedBenchmark, basis: TruthSource) -> Accuracy {
         if people <= 0 {
             continue;
         }
+
         let statistics = published.get(&label);
         let [average, median, ..] = statistics.map_or([None; 5], |group| group.values);
         let percent_covered = 100 * statistics.map_or(0, |group| group.people) / people;
@@ -184,6 +198,7 @@ fn compare(benchmark: &PublishedBenchmark, basis: TruthSource) -> Accuracy {
             tolerance::exceeds_group_tolerance(average, &truth.in_range, rules)
                 && tolerance::relative_error(average, &truth, rules) > max_error
         };
+
         groups.push(GroupAccuracy {
             dimensions: benchmark.object(&label),
             people,
@@ -196,6 +211,7 @@ fn compare(benchmark: &PublishedBenchmark, basis: TruthSource) -> Accuracy {
             depth,
         });
     }
+
     let causes = wrong_totals.values().map(|total| total.cause).collect();
     Accuracy {
         groups,

@@ -1,15 +1,20 @@
 //! Measures how far a published average is from the true one. Makes no calls to PostgreSQL.
+//!
+//! A benchmark with a *range* (`minimum` and `maximum`) rounds to a *step* of at most 1 % of it. k
+//! is the fewest people that a statistic may describe.
 
 use super::truth::Truth;
 use crate::engines::benchmark::publish::distribution;
 use crate::engines::benchmark::reading::statistics::{Histogram, Rules};
 
-/// Returns the smallest `max_error` that accepts a published average. The difference is relative to the mean of the absolute
-/// values, or to 100 rounding steps if that is less.
+/// Returns the error of a published average, to compare with the option `max_error`. It is the
+/// difference from the true average, divided by the mean absolute value or by 100 steps, whichever
+/// is less. Up to two extreme outliers are ignored if that reduces the error.
 pub fn relative_error(average: f64, truth: &Truth, rules: Rules) -> f64 {
     let error = |values: &Histogram| {
         let difference = (average - values.average()).abs();
-        // One step is tolerated if it is small against the spread: no range publishes a rate of 5.4 % better than as 5 %.
+        // Tolerate one step, up to a tenth of the standard deviation. With yes-or-no answers, a
+        // rate of 5.4 % is published as 5 %, and no choice of range could improve that.
         let unavoidable = rules.step.unwrap_or(0.0).min(0.1 * values.deviation());
         if difference <= unavoidable {
             return 0.0;
@@ -21,7 +26,9 @@ pub fn relative_error(average: f64, truth: &Truth, rules: Rules) -> f64 {
     error(&latest).min(error(&without_absurd(&latest, &truth.outside, rules)))
 }
 
-/// Checks whether a group differs by more than rounding, cooldowns and pending renewals usually explain.
+/// Checks whether a group's published average is off by more than five steps, or 15 % without a
+/// range, both with and without extreme outliers. The limit doubles below 100 people. Rounding,
+/// excluded people and outdated values usually explain smaller differences.
 pub fn exceeds_group_tolerance(average: f64, values: &Histogram, rules: Rules) -> bool {
     let differs = |values: &Histogram| {
         let of_large_group = match rules.step {
@@ -34,8 +41,9 @@ pub fn exceeds_group_tolerance(average: f64, values: &Histogram, rules: Rules) -
     differs(values) && differs(&without_absurd(values, &[], rules))
 }
 
-/// Removes up to two values that would dominate any block of k people, because such a value can move the true average
-/// anywhere. With a range, only a value in `outside` can be absurd.
+/// Removes up to two outliers that dominate the sum of even the k largest values, such as a salary
+/// with six extra zeros, because they can move the true average anywhere. With a range, it removes
+/// only values that are `outside` it.
 fn without_absurd(values: &Histogram, outside: &[f64], rules: Rules) -> Histogram {
     let mut remaining = values.clone();
     for _ in 0..2 {

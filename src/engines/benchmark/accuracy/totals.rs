@@ -1,7 +1,10 @@
-//! Finds the wrong totals of a benchmark, and the cause of each.
+//! Finds the wrong totals of a benchmark, and the cause of each. A *total* is the published average
+//! of all people, or of one series such as a survey question. It is wrong if its relative error
+//! exceeds the option `max_error`.
 //!
-//! `status()` reads no source, so it misses the values outside the range. Each full refresh therefore judges the totals
-//! too, and stores its verdict for those that `status()` would judge differently. A verdict contains nobody's value.
+//! `status()` does not read the source query, so it misses the values outside the *range* from
+//! `minimum` to `maximum`. Each full refresh therefore checks the totals too, and stores a
+//! *verdict* for those that `status()` would judge differently. A verdict contains nobody's value.
 
 use super::tolerance::relative_error;
 use super::truth::{self, Truth, Truths};
@@ -20,14 +23,16 @@ use serde::{Deserialize, Serialize};
 use std::cell::LazyCell;
 use std::collections::BTreeMap;
 
-/// Stores the verdicts. It needs no schedule, because the check `benchmark_in_full` runs a full refresh daily.
+/// Stores the verdicts in `community_state.daily_check`. It runs nothing itself, because the check
+/// `benchmark_in_full` already runs a full refresh daily.
 pub static VERDICTS: DailyCheck = DailyCheck {
     name: "benchmark_totals",
     subjects: Vec::new,
     run: |_| (),
 };
 
-/// The present average of the published people of each series.
+/// Averages the exact values at the last refresh for each series, over only those people whom the
+/// published total includes.
 const OF_PUBLISHED: &str = "
 WITH withdrawn AS (TABLE <withdrawn>), <hidden>
 SELECT dimensions[<series>], avg(value) FROM <people> AS person
@@ -71,13 +76,15 @@ impl ErrorCause {
 #[derive(Clone, Copy, PartialEq, Serialize, Deserialize)]
 pub struct WrongTotal {
     pub cause: ErrorCause,
-    /// The smallest `max_error` that accepts the total, in thousandths and rounded up.
+    /// The total's relative error in thousandths, rounded up. It lets `status()` ignore a stored
+    /// verdict once `max_error` is raised to that value.
     permille: u32,
 }
 
 pub type WrongTotals = BTreeMap<LabelTexts, WrongTotal>;
 pub type Published = BTreeMap<LabelTexts, GroupStatistics>;
-/// `None` means that the total is correct.
+/// Each total with its verdict. `None` means that it is correct, although `status()` would report
+/// it.
 type Verdicts = Vec<(LabelTexts, Option<WrongTotal>)>;
 
 pub fn published(benchmark: &PublishedBenchmark) -> Published {
@@ -87,7 +94,8 @@ pub fn published(benchmark: &PublishedBenchmark) -> Published {
         .collect()
 }
 
-/// Returns the totals that exceed `max_error`, and those that are missing while k values are outside the range.
+/// Returns the totals whose error exceeds `max_error`. An unpublished total has an error of 100 %
+/// if enough values for a statistic (k) are outside the range.
 pub fn judge(
     benchmark: &PublishedBenchmark,
     published: &Published,
@@ -102,6 +110,7 @@ pub fn judge(
         });
         averages
     });
+
     let mut wrong = WrongTotals::new();
     for (label, truth) in truths {
         if benchmark.depth(label) > 0 {
@@ -113,6 +122,7 @@ pub fn judge(
             None if truth.outside.len() as i64 >= rules.k => 1.0,
             None => 0.0,
         };
+
         if error > max_error {
             let cause = average.map_or(ErrorCause::OutsideRange, |average| {
                 let current = of_published.get(label.first().unwrap_or(&None));
@@ -125,7 +135,12 @@ pub fn judge(
     wrong
 }
 
-/// Splits the difference between the true and the published average into four parts, and returns the largest.
+/// Returns the cause of the largest of four steps that lead from the true average to `published`:
+///
+/// 1. dropping the values outside the range;
+/// 2. dropping the unpublished people, which gives the average `of_published`;
+/// 3. rounding that average;
+/// 4. using the published people's outdated values instead of their current ones.
 fn main_cause(truth: &Truth, of_published: f64, published: f64, step: Option<f64>) -> ErrorCause {
     let latest = truth.latest().average();
     let in_range = truth.in_range.average();
@@ -140,7 +155,8 @@ fn main_cause(truth: &Truth, of_published: f64, published: f64, step: Option<f64
     parts[0].0
 }
 
-/// Corrects a result of [`judge`] that did not read the source by the verdicts of the last full refresh.
+/// Corrects `wrong`, which was computed without reading the source: adds the totals that a stored
+/// verdict found wrong, and removes those that it found within `max_error`.
 pub fn apply_verdicts(name: &BenchmarkName, wrong: &mut WrongTotals) {
     let max_error = options::max_error(name);
     for (label, verdict) in stored(name) {
@@ -153,7 +169,8 @@ pub fn apply_verdicts(name: &BenchmarkName, wrong: &mut WrongTotals) {
     }
 }
 
-/// Runs at the end of a full refresh. A source that fails only for rows outside the range does not stop the refresh.
+/// Computes and stores the verdicts at the end of a full refresh. An error, as from a source that
+/// fails for a row outside the range, becomes a warning and does not stop the refresh.
 pub fn store_verdicts(name: &BenchmarkName, outside: OutsideRange) {
     let found = attempt_unless_locked(|| {
         PublishedBenchmark::open(name, |benchmark| verdicts(benchmark, outside))
@@ -169,7 +186,8 @@ pub fn store_verdicts(name: &BenchmarkName, outside: OutsideRange) {
 
 fn verdicts(benchmark: PublishedBenchmark, outside: OutsideRange) -> Verdicts {
     let truths = match outside {
-        // `status()` sees every exact value, so there is nothing to correct.
+        // No value is outside the range, and `status()` reads the exact values of a small benchmark
+        // itself. So it needs no verdicts.
         OutsideRange::Absent if truth::is_small(&benchmark) => return Verdicts::new(),
         OutsideRange::Absent => truth::exact_totals(&benchmark),
         OutsideRange::Possible => truth::with_outside(&benchmark, truth::exact_totals(&benchmark)),

@@ -1,4 +1,9 @@
-//! Reads the true values of each group, from the source or from the tables of the last refresh.
+//! Reads the true values of each group, to compare them with the published statistics. They come
+//! from the benchmark's source query, or from what the last refresh stored in `<name>_people`.
+//!
+//! A *combination* is a person's values in all dimensions, such as `{Oslo,nurse}`. Each *series*,
+//! such as a survey question, has separate statistics. The *range* is the optional `minimum` and
+//! `maximum`; the benchmark ignores rows outside it.
 
 use crate::engines::benchmark::name::{SOURCE, collect_rows};
 use crate::engines::benchmark::reading::read::{LabelTexts, PublishedBenchmark};
@@ -10,12 +15,13 @@ use crate::pg::transaction::rewrite;
 use std::collections::BTreeMap;
 use std::iter::zip;
 
-/// Each person's latest row in the source.
+/// Selects each consenting person's latest row in the source, once the caller appends the ORDER BY.
 const LATEST: &str = "
 SELECT DISTINCT ON (<key>) <key>, observed_at, dimensions COLLATE \"C\", value FROM <consenting> AS source";
 
-/// The number of people per combination and rounded value at the last refresh. Members of a block with a wider label move
-/// to their own combination.
+/// Counts the people per combination and rounded value at the last refresh, mostly from the
+/// published histograms (`<present>`). These count a nurse who is published only for her city under
+/// `{Oslo,NULL}`, so the second SELECT moves her to `{Oslo,nurse}`.
 const ROUNDED: &str = "
 <present>
 UNION ALL
@@ -24,14 +30,16 @@ FROM <groups> AS wider JOIN <blocks> ON label = wider.dimensions JOIN <people> A
     LATERAL (VALUES (label, -1), (person.dimensions, 1)) AS moved (dimensions, count)
 WHERE num_nulls(VARIADIC wider.dimensions) > 0 AND person.dimensions <> label";
 
-/// The same per exact value, which requires reading every person.
+/// Counts the people per combination and exact value, which requires reading every person.
 const EXACT: &str = "SELECT dimensions, value, count(*) FROM <people> GROUP BY 1, 2";
 
-/// The same for whole series. Grouping by one element is much faster than grouping by the array.
+/// Counts the people per series and exact value. Grouping by one element of `dimensions` is much
+/// faster than grouping by the array.
 const EXACT_BY_SERIES: &str = "
 SELECT ARRAY[dimensions[<series>]], value, count(*) FROM <people> GROUP BY dimensions[<series>], 2";
 
-/// [`at_last_refresh`] reads at most this many rows of `<name>_people`.
+/// For a benchmark with more people, [`at_last_refresh`] uses the rounded values of the published
+/// histograms instead of reading all of `<name>_people`.
 const MOST_EXACT_PEOPLE: i64 = 20_000;
 
 /// The memory for one distinct value of a group, including the copies that a comparison makes.
@@ -39,12 +47,12 @@ const BYTES_PER_BIN: usize = 80;
 
 pub type Truths = BTreeMap<LabelTexts, Truth>;
 
-/// The values of one group.
+/// The true values of one group's consenting people, whether or not they are published.
 #[derive(Default)]
 pub struct Truth {
     /// Each person's latest value within the range, which is the value that the benchmark uses.
     pub in_range: Histogram,
-    /// The latest values that are outside the range.
+    /// The latest value of each person for whom that value is outside the range.
     pub outside: Vec<f64>,
     /// The values of `in_range` whose people have a later value in `outside`.
     superseded: Vec<f64>,
@@ -59,7 +67,7 @@ impl Truth {
     }
 }
 
-/// Reads the whole source.
+/// Reads each group's exact values from the whole source, including those outside the range.
 pub fn from_source(benchmark: &PublishedBenchmark) -> Truths {
     let name = &benchmark.name;
     let bins = format!(
@@ -72,7 +80,8 @@ pub fn from_source(benchmark: &PublishedBenchmark) -> Truths {
     })
 }
 
-/// Gives the exact values of each total at the last refresh, without those outside the range.
+/// Returns the exact values at the last refresh for the total of each series, and for no smaller
+/// group. Values outside the range are missing.
 pub fn exact_totals(benchmark: &PublishedBenchmark) -> Truths {
     let query = by_combination(EXACT_BY_SERIES);
     let mut combinations = benchmark.name.rows(&query, &[], combination);
@@ -82,13 +91,15 @@ pub fn exact_totals(benchmark: &PublishedBenchmark) -> Truths {
     by_group(benchmark, combinations)
 }
 
-/// Checks whether [`at_last_refresh`] returns exact values.
+/// Checks whether the benchmark has at most [`MOST_EXACT_PEOPLE`], so that [`at_last_refresh`]
+/// returns exact values instead of rounded ones.
 pub fn is_small(benchmark: &PublishedBenchmark) -> bool {
     let is_large = benchmark.name.sql("SELECT sum(people) > $1 FROM <groups>");
     !query::is_true(&is_large, &[MOST_EXACT_PEOPLE.into()])
 }
 
-/// Reads no source, and so lacks the values outside the range. The values of a large benchmark are rounded.
+/// Returns each group's values as the last refresh stored them, so without those outside the range.
+/// They are rounded if the benchmark has more than [`MOST_EXACT_PEOPLE`].
 pub fn at_last_refresh(benchmark: &PublishedBenchmark) -> Truths {
     let name = &benchmark.name;
     let combinations = if is_small(benchmark) {
@@ -99,12 +110,14 @@ pub fn at_last_refresh(benchmark: &PublishedBenchmark) -> Truths {
     by_group(benchmark, combinations)
 }
 
-/// Adds the people whose latest value is outside the range.
+/// Reads the source, and adds to `truths` the people whose latest value is outside the range. Their
+/// earlier value within the range, if any, is marked as superseded.
 pub fn with_outside(benchmark: &PublishedBenchmark, mut truths: Truths) -> Truths {
     let name = &benchmark.name;
     if benchmark.rules.step.is_none() {
         return truths;
     }
+
     let inside = name.sql(&anonymous::exclude(name, LATEST));
     let from_outside = format!("FROM ({}) AS", views::rows_outside_range(name));
     let outside = inside.replacen(&name.sql("FROM <source> AS"), &from_outside, 1);
@@ -117,6 +130,7 @@ pub fn with_outside(benchmark: &PublishedBenchmark, mut truths: Truths) -> Truth
              FROM (SELECT *, true AS is_outside FROM outside UNION ALL SELECT *, false FROM inside) AS candidate) AS ranked
          WHERE ends_outside"
     );
+
     collect_rows(&query, &[], |row| {
         for group in benchmark.groups_of(&row.value(1)) {
             let truth = truths.entry(group).or_default();
@@ -153,6 +167,7 @@ fn by_group(benchmark: &PublishedBenchmark, combinations: Vec<CombinationCounts>
             groups.entry(group).or_default().extend_from_slice(&bins);
         }
     }
+
     let mut truths = Truths::new();
     for (label, bins) in groups {
         truths.entry(label).or_default().in_range = Histogram::new(bins);
