@@ -1,4 +1,8 @@
-//! Retires all blocks of a benchmark at once.
+//! Suppresses all blocks of a benchmark at once, after a change of its definition or lost commits.
+//!
+//! A *block* is a fixed set of at least k people who are published and suppressed together. The
+//! members of a suppressed block are excluded for a *cooldown* of 30 days. `<name>_memory` stores
+//! the cooldowns of people who have no row in `<name>_people`, under a salted hash of the id.
 
 use crate::engines::benchmark::compat::Layout;
 use crate::engines::benchmark::name::BenchmarkName;
@@ -8,7 +12,8 @@ use crate::pg::catalog::{self};
 use crate::pg::query;
 use std::collections::BTreeSet;
 
-/// Retires all blocks, and keeps only the time until which each person rests.
+/// Empties the benchmark, and keeps only the end of each cooldown, which is in 30 days for the
+/// people who are published now. The queued NULL makes the next refresh read the whole source.
 const SUPPRESS_ALL_BLOCKS: &str = "
 INSERT INTO <memory> AS old
 SELECT <hash>, CASE WHEN block IS NULL THEN rests_until ELSE now() + <cooldown> END
@@ -19,31 +24,36 @@ DELETE FROM <blocks> WHERE true;
 DELETE FROM <groups> WHERE true;
 INSERT INTO <queue> VALUES (NULL)";
 
-/// Lets all people rest, including those whom the benchmark does not know yet.
+/// Starts a cooldown for all people, including those who first appear in the source during it.
 const START_FOR_EVERYBODY: &str = "
 INSERT INTO <memory> VALUES (<everybody>, now() + <cooldown>)
 ON CONFLICT (person) DO UPDATE SET rests_until = excluded.rests_until";
 
-/// Retires all blocks. The caller has locked the benchmark against refreshes.
+/// Deletes all blocks, and starts their members' cooldown. The caller must have locked the row of
+/// `<name>_benchmark` against refreshes.
 pub fn suppress_all_blocks(name: &BenchmarkName) {
     query::execute_ddl(&name.sql(SUPPRESS_ALL_BLOCKS));
     if name.layout() >= Layout::V0_4 {
-        // The monthly deal then falls on the end of the rest.
+        // Restart the 30-day schedule on which people of small groups are regrouped into wider
+        // ones, so that a regrouping coincides with the end of the cooldown.
         query::execute_ddl(&name.sql("UPDATE <benchmark> SET deal_in = NULL WHERE one"));
     }
 }
 
-/// Forms no block for 30 days, because the benchmark cannot tell which people it has published.
+/// Prevents new blocks for 30 days, for a benchmark that no longer knows whom it has published.
+/// Call it after `<name>_people` was emptied.
 pub fn start_for_everybody(name: &BenchmarkName) {
     query::execute_ddl(&name.sql(START_FOR_EVERYBODY));
 }
 
-/// Lets the caller's benchmarks publish nothing for 30 days, and returns their number.
+/// Makes the current user's benchmarks publish nothing for 30 days, and returns their number.
+/// `note_lost_commits()` needs this, because the lost commits may have published other blocks.
 pub fn start_in_own_benchmarks() -> i64 {
     let mut names = BTreeSet::from_iter(triggers::benchmarks());
     names.retain(|name| {
         name.oid("benchmark").is_some() && name.is_owned_by(catalog::current_user())
     });
+
     for name in &names {
         name.owner_switch().run(|| {
             query::execute_ddl(&name.sql(sql::WAIT_FOR_REFRESH));

@@ -1,16 +1,27 @@
-//! Finds the blocks that withdrawals hide. Readers subtract them, and the next refresh retires the same ones.
+//! Finds the blocks that withdrawals hide. Readers subtract them from the statistics, and the next
+//! refresh suppresses the same blocks permanently.
+//!
+//! A *block* is a fixed set of at least k people who are published and suppressed together. A
+//! *withdrawal* is a row of `<name>_withdrawn`, which a trigger inserts when a person revokes a
+//! consent, loses a value or changes group. A *joint renewal* publishes the current values of
+//! several blocks that have k changed members between them. The *range* is the benchmark's optional
+//! `minimum` and `maximum`.
 
 use crate::engines::benchmark::compat::Layout;
 use crate::engines::benchmark::name::{BenchmarkName, fill_placeholder};
 
-/// The withdrawals that concern a block, each with this block.
+/// Joins each withdrawal with the person's block. Skips it if the person's published value
+/// (`released`) is among those that the source still has for the person (`kept`).
 const HIT: &str = "
 hit AS (
     SELECT withdrawn.*, block FROM withdrawn CROSS JOIN LATERAL (
         SELECT block FROM <people> AS person
         WHERE person.subject = withdrawn.subject AND block IS NOT NULL AND released <> ALL (kept) OFFSET 0) AS person)";
 
-/// The same with series. `present` describes the person in each series after the change, and is NULL without consent.
+/// Joins each withdrawal with the blocks that it hides, if the person can have a block in each of
+/// several series, such as survey questions. `present` has the person's dimensions per series after
+/// the write, and after a deletion also the remaining rounded values. A block that contradicts it
+/// is hidden. Without consent, `present` is NULL, which hides all the person's blocks.
 const HIT_IN_SERIES: &str = "
 hit AS (
     SELECT withdrawn.*, block FROM (SELECT DISTINCT * FROM withdrawn) AS withdrawn CROSS JOIN LATERAL (
@@ -20,9 +31,10 @@ hit AS (
             WHERE label[place] IS NOT NULL AND label[place] IS DISTINCT FROM present -> series -> 'dimensions' ->> (place - 1)))
         OFFSET 0) AS person)";
 
-/// A withdrawal that began before the last refresh committed may have shown readers the old sum of its block. Then that
-/// block's changes no longer cover the other blocks of a joint renewal. These are hidden too, unless they have k changes
-/// of their own. Without a range one of these changes could dominate, so they are hidden in any case.
+/// Also hides the other blocks of a joint renewal that was concurrent with a withdrawal. Readers
+/// may have seen the withdrawn block's old sum disappear, and could then isolate the changes of the
+/// others. These stay visible only if they have k changes of their own, and the benchmark has a
+/// range (`step`). Without a range, one of their changes could dominate.
 const JOINTLY_RENEWED: &str = "
 UNION
 SELECT unnest(renewed) FROM <benchmark> JOIN <groups> ON renewed_at = refreshed_at,
@@ -30,7 +42,8 @@ SELECT unnest(renewed) FROM <benchmark> JOIN <groups> ON renewed_at = refreshed_
 WHERE renewed && early.blocks
   AND (step IS NULL OR (SELECT count(*) FROM unnest(renewed) AS block WHERE block <> ALL (early.blocks)) < greatest(<k>, 3))";
 
-/// Replaces `<hidden>` by the WITH queries `hit` and `hidden`. They read the statement's WITH query `withdrawn`.
+/// Replaces `<hidden>` by two WITH queries: `hit` joins withdrawals with their blocks, and `hidden`
+/// lists the hidden blocks. `statement` must define the WITH query `withdrawn` before them.
 pub fn expand(name: &BenchmarkName, statement: &str) -> String {
     let uncovered = if name.layout() >= Layout::V0_3 {
         JOINTLY_RENEWED
@@ -46,7 +59,9 @@ pub fn expand(name: &BenchmarkName, statement: &str) -> String {
     fill_placeholder(statement, "hidden", &queries)
 }
 
-/// Replaces `<seen>` by the last column of a new withdrawal, with its comma.
+/// Replaces `<seen>` in an INSERT of a withdrawal by a comma and the time of the last visible
+/// refresh, which later reveals a concurrent refresh. Tables of release 0.2.0 lack the column
+/// `seen`, so the placeholder is removed for them.
 pub fn fill_seen(name: &BenchmarkName, statement: &str) -> String {
     let seen = ", (SELECT refreshed_at FROM <benchmark>)";
     fill_placeholder(

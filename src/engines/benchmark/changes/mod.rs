@@ -1,6 +1,7 @@
-//! Reacts to the application's writes between two refreshes. The triggers run [`report`], which queues the changed people
-//! if [`relevance`] finds that the write can affect them. [`hidden`] finds the blocks that withdrawals suppress, and [`cooldown`]
-//! starts a cooldown for everybody.
+//! Reacts to the application's writes between two refreshes. The triggers run [`report`], which
+//! queues the changed people if [`relevance`] finds that the write can affect them. [`hidden`]
+//! finds the blocks of published people that a withdrawal removes from the statistics, and
+//! [`cooldown`] suppresses all blocks at once.
 
 pub mod cooldown;
 pub mod hidden;

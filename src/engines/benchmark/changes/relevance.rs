@@ -1,4 +1,9 @@
-//! Decides what a write to one watched table can mean for a benchmark, from the columns that its views read.
+//! Decides how a write to one watched table can affect a benchmark, from the columns that its
+//! source query and its consent table or view read.
+//!
+//! If the source reads `salary` and `city` of `users`, an update of `last_login` is irrelevant.
+//! After an update of `city`, the trigger must *recheck* the person: it queries the source to see
+//! whether the published statistics still describe them.
 
 use crate::engines::benchmark::consent::{Columns, ConsentRelation};
 use crate::engines::benchmark::spec::{Benchmark, Holds};
@@ -9,39 +14,47 @@ use pgrx::{PgRelation, pg_sys::Oid};
 use std::collections::BTreeSet;
 
 pub struct Relevance {
-    /// The table is the consent table, and its rows show the answer.
+    /// Set if this is the consent table, and the trigger can read the yes or no directly from the
+    /// row.
     pub answers: Option<ConsentReader>,
-    /// The columns whose change takes a query. `None` if no write does.
+    /// An UPDATE that changes one of these columns requires a recheck. `None` if no write to the
+    /// table does, as for a consent table that the source does not read.
     rechecked_columns: Option<Vec<StoredColumn>>,
-    /// The columns that can take a value out of the source by becoming NULL. `None` if not even a deleted row can.
+    /// Setting one of these columns to NULL counts as deleting the person's value. `None` if the
+    /// table supplies no values, so that not even a DELETE counts as that.
     value_columns: Option<Vec<StoredColumn>>,
-    /// A new row can end a consent, or move a person to another group.
+    /// An INSERT requires a recheck, because a new row can end a consent or move a person to
+    /// another group.
     rechecks_inserts: bool,
 }
 
-/// The effect of a write on the people whom its row names.
+/// How a write can affect the people whose ids are in its OLD and NEW rows.
 #[derive(Clone, Copy, PartialEq)]
 pub enum WriteEffect {
     Nothing,
-    /// The row can only add a value, so the next refresh is early enough.
+    /// The inserted row needs no recheck, as for a new salary. The person is only queued for the
+    /// next refresh.
     Addition,
-    /// The person may have withdrawn or left the group.
+    /// The person may have withdrawn or left the group, and must be rechecked.
     Change,
-    /// As `Change`, and the former person of the row may have lost a value.
+    /// The OLD row's person may have lost a value, as after a DELETE. The recheck must also verify
+    /// that the published value still exists.
     Deletion,
 }
 
-/// Reads the rows of a consent table.
+/// Reads the yes or no for the benchmark's category from a trigger's row of the consent table.
 pub struct ConsentReader {
     enabled: StoredColumn,
     category: StoredColumn,
     wanted: String,
-    /// A key allows one row per person and category, so a no never stands beside a yes.
+    /// A unique key allows one row per person and category. A no then cannot override another row's
+    /// yes, and is treated like a missing row.
     is_keyed: bool,
 }
 
 impl ConsentReader {
-    /// Returns `None` if a trigger cannot see the answer.
+    /// Returns `None` if `enabled` or `category` is a virtual generated column, whose value a
+    /// trigger cannot see.
     fn of(table: &PgRelation, spec: &Benchmark, is_keyed: bool) -> Option<ConsentReader> {
         let names = Columns::of(table, Some(spec));
         let stored = |name: &str| {
@@ -56,7 +69,8 @@ impl ConsentReader {
         })
     }
 
-    /// Returns the row's yes or no, if it counts.
+    /// Returns the row's `enabled`. Returns `None` if that is NULL, if the row has another
+    /// category, or for a no in a table that allows only one row per person and category.
     pub fn read(&self, row: &TriggerTuple) -> Option<bool> {
         let answer: bool = row.get(self.enabled)?;
         if !answer && self.is_keyed {
@@ -91,13 +105,16 @@ impl Relevance {
             }
         });
         let bears_on_consent = of_consent.is_some();
-        // `watch` can name a table that the source reads in a way that its query does not show.
+
+        // The source may read a watched table invisibly, for example inside a function. Assume then
+        // that it reads all columns.
         let is_unknown = !is_consent_table
             && (consent.is_none_or(|consent| consent.source_inputs.is_opaque)
                 || of_source.is_none() && !bears_on_consent);
         if is_unknown {
             of_source = Some(all());
         }
+
         let is_keyed = || consent.is_some_and(ConsentRelation::is_keyed);
         let answers = if is_consent_table {
             ConsentReader::of(table, spec, is_keyed())
@@ -113,6 +130,7 @@ impl Relevance {
         let supplies_values = of_source.is_some()
             && (is_unknown || !bears_on_consent || may_hold_values(oid, source));
         let value_columns = if supplies_values { of_source } else { None };
+
         let stored = |names: BTreeSet<String>| {
             names
                 .iter()
@@ -123,12 +141,14 @@ impl Relevance {
             answers,
             rechecked_columns: rechecked_columns.map(stored),
             value_columns: value_columns.map(stored),
-            // With series, a new row is a new answer, which must stay cheap.
+            // In a benchmark with series, such as survey questions, each answer is an INSERT and
+            // must stay cheap. A change of group by an INSERT then waits for the next refresh.
             rechecks_inserts: bears_on_consent || spec.holds == Holds::Group && !has_series,
         }
     }
 
-    /// A WHEN clause could compare the rows, but PostgreSQL parses it for each statement.
+    /// Classifies a write by its OLD and NEW `rows`. A WHEN clause on the trigger could skip the
+    /// irrelevant updates too, but PostgreSQL would parse it again for each statement.
     pub fn effect(
         &self,
         rows: &(Option<TriggerTuple>, Option<TriggerTuple>),
@@ -137,6 +157,7 @@ impl Relevance {
         let Some(rechecked_columns) = &self.rechecked_columns else {
             return WriteEffect::Nothing;
         };
+
         match rows {
             (None, _) if self.rechecks_inserts => WriteEffect::Change,
             (None, _) => WriteEffect::Addition,
@@ -158,7 +179,8 @@ impl Relevance {
     }
 }
 
-/// Checks whether the source computes its value from the table, or from no column at all, as a count does.
+/// Checks whether the source computes its `value` from a column of `table` or of a parent table, or
+/// from no column at all, as `count(*)` does.
 fn may_hold_values(table: Oid, source: Oid) -> bool {
     let value = lookup::column_number(source, "value");
     let origins = value

@@ -1,5 +1,10 @@
-//! The trigger function of benchmarks. It reports people whose rows changed to the next refresh, and hides the blocks of
-//! people who withdrew. It only inserts into tables without keys: writers wait neither for each other nor for a refresh.
+//! The trigger function of benchmarks. It adds the people whose rows changed to `<name>_queue`, for
+//! the next refresh. If a person withdraws, it *hides* their block with a row in
+//! `<name>_withdrawn`, which readers respect at once. Both tables have no keys, so writers wait
+//! neither for each other nor for a refresh.
+//!
+//! A *block* is a fixed set of at least k people who are published and suppressed together. The
+//! *source* is the query that returns each consenting person's value and dimensions.
 
 use super::hidden;
 use super::relevance::{Relevance, WriteEffect};
@@ -18,30 +23,35 @@ use pgrx::prelude::*;
 use rustc_hash::FxHashMap;
 use std::cell::RefCell;
 
-/// The cache entry of a trigger.
+/// What a session caches for each trigger, to avoid parsing its argument for every row.
 enum CachedTrigger {
     Complete(Box<Reporter>),
-    /// The benchmark has lost its source or its tables, or the ids have another type by now.
+    /// The benchmark's source view or tables were dropped, or the id column has an incompatible
+    /// type now. A write then succeeds, and hides all statistics if `<name>_withdrawn` exists.
     Broken(BenchmarkName),
 }
 
-/// Reports the changes of one table to one benchmark.
+/// Queues or hides people in one benchmark when their rows in one watched table change.
 struct Reporter {
     benchmark: BenchmarkName,
-    /// The table, and the relations that the statements depend on.
+    /// The watched table, and the relations that the prepared statements use. A change to the
+    /// definition of one of them invalidates this cache entry.
     relations: Vec<pg_sys::Oid>,
     id_type: IdType,
     owner: pg_sys::Oid,
-    /// The column with the person's id.
+    /// The watched table's column with the person's id, such as `user_id`.
     subject: StoredColumn,
     relevance: Relevance,
     hide: Statement,
     hide_if_outdated: Statement,
 }
 
-/// Hides the block of person $1 unless it still describes the person, who must be in the source and in the group. After
-/// a deletion, $2, the block must also publish one of the values that are left. The row lists these in `kept`, because a
-/// refresh may be publishing the deleted value now. A person without a block is hidden, too: a refresh may be forming one.
+/// Hides the block of person $1 unless the source still has the person in the block's group. After
+/// a deletion ($2), the person's published value must also be among the remaining ones.
+///
+/// Two cases guard against a concurrent refresh. A deletion always inserts a row, with the
+/// remaining rounded values in `kept`, because the refresh may be publishing the deleted one. A
+/// person without a block gets a row too, because the refresh may be forming one.
 const HIDE_IF_OUTDATED: &str = "
 INSERT INTO <withdrawn> SELECT *<seen> FROM (SELECT $1, coalesce((
     SELECT (SELECT array_agg(source.bucket) FROM (
@@ -53,8 +63,10 @@ INSERT INTO <withdrawn> SELECT *<seen> FROM (SELECT $1, coalesce((
     FROM <people> AS person JOIN <blocks> AS block USING (block) WHERE person.subject = $1), '{}') OFFSET 0) AS person (subject, kept)
 WHERE $2 OR kept = '{}'";
 
-/// The same with series. The trigger cannot tell the series of its row, and a refresh may be forming blocks in any of them.
-/// So this describes the person in all series, and [`hidden`] compares the blocks with that.
+/// Handles a change of person $1 in a benchmark with series, such as survey questions. The trigger
+/// does not know the series of its row, and a refresh may be forming blocks in any of them. So this
+/// stores the person's dimensions in every series, and after a deletion ($2) the remaining rounded
+/// values. [`hidden`] hides the blocks that contradict them.
 const HIDE_IF_OUTDATED_IN_SERIES: &str = "
 INSERT INTO <withdrawn> (subject, seen, present)
 SELECT $1<seen>, jsonb_object_agg(series, present) FROM (
@@ -65,7 +77,7 @@ SELECT $1<seen>, jsonb_object_agg(series, present) FROM (
 
 const HIDE: &str = "INSERT INTO <withdrawn> VALUES ($1, '{}'<seen>)";
 
-/// Hides all figures until a refresh has read the whole source.
+/// Hides all statistics until a refresh has read the whole source. A NULL stands for everybody.
 pub const SUSPEND: &str = "
 INSERT INTO <withdrawn> SELECT NULL WHERE NOT EXISTS (SELECT FROM <withdrawn> WHERE subject IS NULL)";
 
@@ -78,7 +90,8 @@ impl Cacheable for CachedTrigger {
     }
 }
 
-/// A transaction and the people whom it has yet to put into queues, by the owner of the changed table and the benchmark.
+/// A transaction's id, and the people whom it must insert into `<name>_queue` before it commits.
+/// They are grouped by the owner of the changed table, the benchmark and the type of their ids.
 type UnqueuedPeople = (
     Option<pg_sys::TransactionId>,
     FxHashMap<(pg_sys::Oid, BenchmarkName, IdType), Vec<PersonId>>,
@@ -89,7 +102,7 @@ backend_state! {
     static UNQUEUED: RefCell<UnqueuedPeople> = RefCell::default();
 }
 
-/// Reports the row that fired the trigger.
+/// Queues or hides the person whose row fired the trigger. TRUNCATE hides all statistics.
 pub fn report(trigger: &PgTrigger) {
     let identity = catalog::trigger_identity(trigger);
     let attachment =
@@ -110,6 +123,7 @@ fn report_row(reporter: &Reporter, trigger: &PgTrigger) {
         if matches!(trigger.op(), Ok(PgTriggerOperation::Truncate)) {
             return reporter.hide(None);
         }
+
         let [old, new] = [&rows.0, &rows.1].map(|row| reporter.person(row.as_ref()?));
         let old = old.as_ref();
         let new = new.as_ref();
@@ -117,13 +131,15 @@ fn report_row(reporter: &Reporter, trigger: &PgTrigger) {
             let answer = |row: &Option<TriggerTuple>| answers.read(row.as_ref()?);
             reporter.report_answer(old.zip(answer(&rows.0)), new.zip(answer(&rows.1)));
         }
+
         let effect = reporter.relevance.effect(&rows, old == new);
         let other = if new == old { None } else { new };
         for person in [old, other].into_iter().flatten() {
             match effect {
                 WriteEffect::Nothing => (),
                 WriteEffect::Addition => reporter.enqueue_at_commit(person),
-                // A deleted value must not stay published. A changed one may, until the block is released again.
+                // A changed value may stay published until the block gets new values, but a deleted
+                // one must not. So pass `is_deletion` only for the person who lost a value.
                 WriteEffect::Change => reporter.hide_if_outdated(person, false),
                 WriteEffect::Deletion => reporter.hide_if_outdated(person, old == Some(person)),
             }
@@ -131,20 +147,23 @@ fn report_row(reporter: &Reporter, trigger: &PgTrigger) {
     });
 }
 
-/// Puts the noted people into the queues. In a subtransaction they stay noted, because a rollback would undo the INSERT.
+/// Inserts the people buffered in [`UNQUEUED`] into their benchmarks' queues. In a subtransaction
+/// they also stay in the buffer, because a rollback would undo the INSERT.
 pub fn flush_unqueued() {
     let (buffered_by, mut unqueued) = UNQUEUED.with_borrow(Clone::clone);
     if buffered_by != transaction::id() {
         unqueued.clear();
     }
     for ((owner, benchmark, id_type), people) in unqueued {
-        // The transaction may have dropped the benchmark, or converted its ids and queued all people.
+        // Skip a benchmark that this transaction has dropped since, or whose id type it has
+        // changed. Changing the type has queued all people anyway.
         if benchmark.oid("queue").is_some() && benchmark.id_type() == id_type {
             let people = id_type.array(Some(&people));
             let statement = benchmark.sql("INSERT INTO <queue> SELECT pg_catalog.unnest($1)");
             RoleSwitch::restricted(owner).run(|| query::execute(Unpinned(&statement), &[people]));
         }
     }
+
     if transaction::id() == Some(transaction::current_subtransaction()) {
         UNQUEUED.take();
     }
@@ -183,6 +202,7 @@ impl Reporter {
             relations.extend(consent.inputs.relations());
             relations.extend(consent.source_inputs.relations());
         }
+
         let subject = catalog::stored_column(&catalog::column(table, &spec.subject));
         let id_type = IdType::of(subject.type_oid).filter(|found| *found == benchmark.id_type())?;
         let sql = |statement| benchmark.sql(&hidden::fill_seen(benchmark, statement));
@@ -211,8 +231,9 @@ impl Reporter {
         })
     }
 
-    /// Reports a row of the consent table. A lost yes or a new no hides without a query: asking again would cost three times
-    /// as much, and miss two concurrent deletions.
+    /// Handles a changed row of the consent table, given as its person and `enabled`. A removed yes
+    /// or a new no hides the block without checking the person's other rows. That query would cost
+    /// three times as much, and two transactions that each delete one yes would both see the other.
     fn report_answer(&self, old: Option<(&PersonId, bool)>, new: Option<(&PersonId, bool)>) {
         if old == new {
             return;
@@ -229,7 +250,7 @@ impl Reporter {
         }
     }
 
-    /// Hides the block of a person, or all blocks.
+    /// Hides the block of a person, or all blocks for `None`.
     fn hide(&self, person: Option<&PersonId>) {
         query::connect(|connection| connection.execute(&self.hide, &[self.id_type.one(person)]));
     }
@@ -242,7 +263,8 @@ impl Reporter {
         }
     }
 
-    /// Notes a person for the queue. One INSERT before the commit costs less than one per row.
+    /// Buffers a person for `<name>_queue`. One INSERT before the commit costs less than one per
+    /// row.
     fn enqueue_at_commit(&self, person: &PersonId) {
         UNQUEUED.with_borrow_mut(|(buffered_by, unqueued)| {
             if *buffered_by != transaction::id() {
