@@ -1,5 +1,6 @@
-//! Applies the withdrawals that releases before 0.6.0 did not see: a no beside a yes, a virtual answer, and a column of the
-//! consent table that the source reads.
+//! Applies, during an upgrade, the withdrawals of consent that releases before 0.6.0 missed: a
+//! refusal added while a consenting row remains, a consent in a virtual generated column, and a
+//! change of a consent table's column that the source query reads, such as `revoked_at`.
 
 use crate::engines::benchmark::changes::{hidden, report};
 use crate::engines::benchmark::name::BenchmarkName;
@@ -11,7 +12,8 @@ use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::PgLogLevel;
 use std::collections::BTreeSet;
 
-/// Hides the blocks of the people who no longer count, and counts those who were published.
+/// Inserts a withdrawal for each stored person who no longer consents or has left the source,
+/// unless one is pending. Returns how many of these people were published.
 const HIDE: &str = "
 WITH gone AS (
     SELECT subject, bool_or(block IS NOT NULL) AS is_published FROM <people> AS person
@@ -24,7 +26,8 @@ SELECT count(*) FROM gone WHERE is_published";
 const HAS_REFUSAL: &str = "
 SELECT true FROM <answers> AS answer JOIN <people> ON subject = person WHERE NOT enabled LIMIT 1";
 
-/// Applies them to the caller's benchmarks. A second call finds nothing.
+/// Applies the missed withdrawals to the current user's benchmarks, and warns if published people
+/// were affected. A second call finds nothing.
 pub fn apply() {
     for name in BTreeSet::from_iter(triggers::benchmarks()) {
         if name.is_complete() && name.is_owned_by(catalog::current_user()) {
@@ -35,7 +38,8 @@ pub fn apply() {
                         error::benchmark::missed_withdrawals(&name.view(), people)
                             .report(PgLogLevel::WARNING);
                     }
-                    // A failing source must neither stop the upgrade nor stay published.
+                    // A source query that fails must not stop the upgrade. Its withdrawals are
+                    // unknown, so hide all statistics until the next refresh, and warn.
                     Err(reason) => {
                         query::execute_ddl(&name.sql(report::SUSPEND));
                         error::benchmark::unreadable_source(&name.view(), &reason)
@@ -46,13 +50,15 @@ pub fn apply() {
     }
 }
 
-/// Reads the source only if the benchmark can have missed a withdrawal.
+/// Records the missed withdrawals, and returns how many published people they affect. Returns
+/// `None`, without reading the source, if none of the three cases can apply to the benchmark.
 fn hide(name: &BenchmarkName) -> Option<i64> {
     let consent = name.consent().filter(|consent| !consent.is_view())?;
     let table = &consent.relation;
     let is_concerned = consent.source_inputs.columns_of(table.oid).is_some()
         || !table.virtual_columns().is_empty()
         || !consent.is_keyed() && !name.rows(HAS_REFUSAL, &[], |_| ()).is_empty();
+
     if !is_concerned {
         return None;
     }
