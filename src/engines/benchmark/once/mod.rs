@@ -1,8 +1,11 @@
-//! `benchmark_once` publishes the statistics of one query, and stores nothing.
+//! `benchmark_once()` publishes the statistics of one query, and stores nothing. Each statistic
+//! describes at least k people.
 //!
-//! [`source`] reads the answers into memory. Each series then offers its groups to [`partition`]: the total first, then
-//! groups of fewer dimensions before those of more, and larger groups before smaller ones. A group is published with all of
-//! its people, or hidden. The time grows with people × 2^dimensions, whatever the number of groups.
+//! [`source`] reads the answers into memory. For each series, such as a survey question,
+//! [`partition`] then decides on one group after another: the total first, then groups of fewer
+//! dimensions before those of more, and larger groups before smaller ones. A group is published
+//! with all of its people, or hidden. The time grows with people × 2^dimensions, whatever the
+//! number of groups.
 
 mod partition;
 mod source;
@@ -25,9 +28,10 @@ use rustc_hash::FxHashMap;
 use source::NameDictionary;
 use std::iter::zip;
 
-/// The notice lists at most this many hidden groups.
+/// The NOTICE about hidden groups gives the reason for at most this many of them.
 const MOST_LISTED: usize = 50;
-/// The most memory per person that the groups of one set of dimensions can add, which is reached with blocks of three.
+/// The most memory per person that one grouping, such as by city and job, can add. The worst case
+/// splits the people into sets of three. This much must be free before the groups are processed.
 const WORKING_BYTES: usize = 128;
 
 struct PublishedGroup {
@@ -66,8 +70,10 @@ pub fn publish(
     measure::require_boolean_consent(types[1]);
     let measure = Measure::new(types[2], &grouping);
     columns.warn_if_case_insensitive(query, &grouping.dimensions);
+
     let answers = source::read(query, &columns, &grouping.dimensions, &measure);
-    // Two people could each derive the other's value.
+    // Use a k of at least 3, because two people could each derive the other's value from their
+    // average.
     let k = grouping.k.max(3).into();
     let mut publication = Publication {
         dimensions: grouping.dimensions,
@@ -82,6 +88,7 @@ pub fn publish(
         hidden: 0,
         reasons: Vec::new(),
     };
+
     let mut all_series: Vec<_> = answers.series.into_iter().collect();
     all_series.sort_unstable_by_key(|(series, _)| publication.names.text(*series));
     if all_series
@@ -90,6 +97,7 @@ pub fn publish(
     {
         error::benchmark::coarse_quantiles().report(PgLogLevel::WARNING);
     }
+
     for (series, people) in all_series {
         publication.add_series(series, people);
     }
@@ -98,11 +106,14 @@ pub fn publish(
 
 impl Publication {
     fn add_series(&mut self, series: u32, mut people: Vec<Respondent>) {
-        // The rotation makes the sign the last criterion. A fixed order keeps the sums independent of who gave which value.
+        // Sort by absolute value, as `Partition` requires, and then by sign: the rotation moves the
+        // sign bit to the end. This also keeps floating-point sums independent of who gave which
+        // value.
         people.sort_unstable_by_key(|person| person.value.to_bits().rotate_left(1));
         let working_memory = WORKING_BYTES * people.len() + MB;
         limited::require_free_memory(working_memory);
         let mut partition = Partition::new(&people, self.rules, self.unanimous);
+
         let mut masks: Vec<u32> = (0..1 << self.dimensions.len()).collect();
         masks.sort_by_key(|mask| mask.count_ones());
         for mask in masks {
@@ -112,6 +123,7 @@ impl Publication {
                 error::raise(error::out_of_memory(most * size_of::<PublishedGroup>()));
             }
             limited::require_free_memory(working_memory);
+
             for (label, members) in groups {
                 check_for_interrupts!();
                 match partition.publish(&members) {
@@ -130,7 +142,8 @@ impl Publication {
         }
     }
 
-    /// Groups the people by the dimensions whose bits are set in `mask`. The largest group comes first.
+    /// Groups the people by the dimensions whose bits are set in `mask`. The largest group comes
+    /// first.
     fn groups(&self, people: &[Respondent], mask: u32) -> Vec<(Label, Vec<u32>)> {
         let mut groups = FxHashMap::<Label, Vec<u32>>::default();
         for (index, person) in zip(0.., people) {
@@ -138,11 +151,13 @@ impl Publication {
                 limited::require_free_memory(256 * groups.len() + 16 * people.len() + MB);
             }
             let label: Label = std::array::from_fn(|i| person.label[i] * (mask >> i & 1));
-            // A person with NULL in one of these dimensions is only in wider groups.
+            // Skip a person who has NULL (0) in a dimension of `mask`. Somebody without a city is
+            // in no city's group, but still in the total.
             if label.iter().filter(|name| **name > 0).count() as u32 == mask.count_ones() {
                 groups.entry(label).or_default().push(index);
             }
         }
+
         let mut groups: Vec<_> = groups.into_iter().collect();
         let texts = |label: Label| label.map(|number| self.names.text(number));
         groups.sort_unstable_by(|a, b| {
@@ -166,7 +181,8 @@ impl Publication {
         let mut object = serde_json::Map::new();
         for (key, number) in [(series::COLUMN, series)].into_iter().chain(dimensions) {
             if let Some(text) = self.names.text(number) {
-                // Printing JSON copies the text, and escapes a byte with up to six.
+                // Require a multiple of the text's length, because printing JSON copies it, and can
+                // escape one byte as six (`\u0001`).
                 limited::require_free_memory(16 * text.len());
                 object.insert(key.to_owned(), text.into());
             }
@@ -174,13 +190,15 @@ impl Publication {
         object.into()
     }
 
-    /// The reasons for hidden groups go into a notice, so that all returned rows and columns can be shown to readers.
+    /// Returns the published groups. The hidden ones and their reasons go into a NOTICE, so that
+    /// the whole result can be shown to readers.
     fn into_rows(mut self) -> impl Iterator<Item = (JsonB, GroupStatistics)> {
         if self.hidden > 0 {
             error::benchmark::hidden_groups(self.hidden)
                 .set_detail(self.reasons.join("\n"))
                 .report(PgLogLevel::NOTICE);
         }
+
         let released_at = query::value("SELECT date_trunc('day', now(), 'UTC')", &[]);
         let published = std::mem::take(&mut self.published);
         published.into_iter().map(move |group| {
@@ -195,7 +213,8 @@ impl Publication {
     }
 }
 
-/// Checks whether the rounding of the quantiles conceals how the values of a series differ.
+/// Checks whether the values of a series differ, but their standard deviation is less than the
+/// rounding step of the quantiles, as for birth years that are all rounded to 2000.
 fn is_too_coarse(people: &[Respondent], rules: Rules) -> bool {
     limited::require_free_memory(WORKING_BYTES * people.len());
     let values = Histogram::new(people.iter().map(|person| (person.value, 1)).collect());
@@ -203,9 +222,11 @@ fn is_too_coarse(people: &[Respondent], rules: Rules) -> bool {
     values.people() >= rules.k && values.is_blurred_by(step)
 }
 
-/// Returns the average and the quantiles of a group, given the sum of its exact values.
+/// Returns a group's rounded average, median, p25, p75 and p90. The average comes from the `sum` of
+/// the exact values, and the quantiles from the rounded values in `buckets`.
 fn average_and_quantiles(sum: f64, buckets: &Histogram, rules: Rules) -> [Option<f64>; 5] {
-    // Values that cancel out, such as 0.1 + 0.2 - 0.3, leave a floating-point remainder.
+    // Values that cancel out, such as 0.1 + 0.2 - 0.3, leave a floating-point remainder. Publish a
+    // result below this threshold as 0.
     let noise = 1e-13 * buckets.mean_absolute();
     let round = |value: f64, digits| {
         let value = if value.abs() < noise { 0.0 } else { value };

@@ -1,10 +1,15 @@
-//! Decides whether a group can be published in addition to the earlier groups of its series.
+//! Decides whether `benchmark_once()` can publish a group in addition to the earlier ones. With k =
+//! 5 and a published total of 12 people, a team of 9 is hidden, because subtracting it would reveal
+//! the average of the other 3.
 //!
-//! Sizes decide first. A group is a *candidate* if every *cell*, the people who are in the same candidates, keeps k people.
-//! Values decide second. A candidate is published if every *block*, the people who are in the same published groups, stays
-//! fit. So swapping values within a cell changes nothing, not even which groups are hidden.
+//! Sizes decide first. A group is a *candidate* if every *cell*, the people who are in exactly the
+//! same candidates, keeps k people. Values decide second. A candidate is published if every
+//! *block*, the people who are in exactly the same published groups, stays *fit*: its rounded
+//! values (*buckets*) are not nearly all equal, and no one or two values dominate its sum. So
+//! swapping values within a cell changes nothing, not even which groups are hidden.
 //!
-//! A decision reads only the group's own members. The rest of a cell or a block follows by subtraction.
+//! A decision reads only the group's own members. The remainder of a cell or a block is computed by
+//! subtraction.
 
 use crate::engines::benchmark::publish::distribution;
 use crate::engines::benchmark::publish::labels::Label;
@@ -13,7 +18,8 @@ use rustc_hash::FxHashMap;
 
 pub struct Respondent {
     pub value: f64,
-    /// The rounded value.
+    /// `value` rounded to two significant digits, or to the step of the given range if that is
+    /// finer.
     pub bucket: f64,
     pub label: Label,
 }
@@ -44,15 +50,17 @@ impl Suppression {
     }
 }
 
-/// The block of the people who are in no published group.
+/// The value of `block_of` for a person who is in no published group yet.
 const UNPUBLISHED: u32 = u32::MAX;
 
 #[derive(Default)]
 struct Block {
-    /// Indexes of people, in ascending order. People who have moved to another block are removed when they reach the end.
+    /// Indexes of people, in ascending order of absolute value. People who have moved to another
+    /// block stay listed until `largest_without` finds them at the end, so the length can exceed
+    /// `count`.
     members: Vec<u32>,
     count: i64,
-    /// The sum of the absolute values.
+    /// The sum of the current members' absolute values, to test whether the largest two dominate.
     absolute_sum: f64,
     buckets: Histogram,
 }
@@ -71,12 +79,14 @@ impl Block {
     }
 }
 
-/// The cells and blocks of one series.
+/// Tracks each person's cell and block while the groups of one series, such as a survey question,
+/// are published one by one.
 pub struct Partition<'a> {
     people: &'a [Respondent],
     rules: Rules,
     unanimous: Unanimous,
-    /// The bucket of more than half of the people.
+    /// The bucket that more than half of all people have, if any. A block may share this bucket and
+    /// still be fit.
     usual: Option<f64>,
     cell_of: Vec<u32>,
     cell_sizes: Vec<usize>,
@@ -85,7 +95,8 @@ pub struct Partition<'a> {
 }
 
 impl<'a> Partition<'a> {
-    /// `people` are sorted by their absolute values, and k is at least 3.
+    /// Starts with everybody in one cell, and nobody published. `people` must be in ascending order
+    /// of absolute value, and k must be at least 3.
     pub fn new(people: &'a [Respondent], rules: Rules, unanimous: Unanimous) -> Partition<'a> {
         let everybody = Block::new(people, (0..people.len() as u32).collect());
         let mut bins = everybody.buckets.bins();
@@ -102,7 +113,8 @@ impl<'a> Partition<'a> {
         }
     }
 
-    /// Publishes the group of the people at these ascending indexes, and returns their rounded values.
+    /// Tries to publish the group of `members`, which are ascending indexes of people. Returns the
+    /// histogram of their buckets, or the reason to hide the group.
     pub fn publish(&mut self, members: &[u32]) -> Result<Histogram, Suppression> {
         self.split_cells(members)?;
         let whole = Block::new(self.people, members.to_vec());
@@ -120,6 +132,7 @@ impl<'a> Partition<'a> {
         if members.len() < k {
             return Err(Suppression::TooFew);
         }
+
         let mut parts = split(members, &self.cell_of);
         parts.retain(|cell, leaving| leaving.len() < self.cell_sizes[*cell as usize]);
         for (cell, leaving) in &parts {
@@ -127,6 +140,7 @@ impl<'a> Partition<'a> {
                 return Err(Suppression::ProtectsOthers);
             }
         }
+
         for (cell, leaving) in parts {
             for member in &leaving {
                 self.cell_of[*member as usize] = self.cell_sizes.len() as u32;
@@ -137,7 +151,8 @@ impl<'a> Partition<'a> {
         Ok(())
     }
 
-    /// Moves the members into new blocks, unless a new block or the rest of an old one would be unfit.
+    /// Splits `members` off their current blocks. Fails, and moves nobody, if a new block or the
+    /// remainder of an old one would be unfit.
     fn split_blocks(&mut self, members: &[u32]) -> Result<(), Suppression> {
         let mut parts = Vec::new();
         for (number, members) in split(members, &self.block_of) {
@@ -153,6 +168,7 @@ impl<'a> Partition<'a> {
             }
             parts.push((number, leaving));
         }
+
         for (number, leaving) in parts {
             if let Some(former) = self.blocks.get_mut(number as usize) {
                 former.count -= leaving.count;
@@ -167,7 +183,8 @@ impl<'a> Partition<'a> {
         Ok(())
     }
 
-    /// Returns the last two members of a block who are not in `part`, in ascending order.
+    /// Returns the two members of block `number` with the largest absolute values who are not in
+    /// `leaving`, the larger one last.
     fn largest_without(&mut self, number: u32, leaving: &Block) -> Vec<u32> {
         let members = &mut self.blocks[number as usize].members;
         let mut seen = Vec::new();
@@ -190,7 +207,9 @@ impl<'a> Partition<'a> {
         self.require_fit_without(block, &Block::default(), &block.members)
     }
 
-    /// Applies the rules of `Blocks::is_fit` to the rest of a block. `largest` ends with the last two people of that rest.
+    /// Fails if `block` would be unfit without the members of `leaving`. `largest` must end with
+    /// the two remaining people who have the largest absolute values. Keep the rules equal to
+    /// `Blocks::is_fit`.
     fn require_fit_without(
         &self,
         block: &Block,
@@ -199,7 +218,9 @@ impl<'a> Partition<'a> {
     ) -> Result<(), Suppression> {
         let largest: &[u32; 2] = largest.last_chunk().ok_or(Suppression::TooFew)?;
         let [second, first] = largest.map(|member| &self.people[member as usize]);
-        // If all people but one share a bucket, then one of any two people has it.
+
+        // If all people but one share a bucket, then one of any two people has it. So it is enough
+        // to test the buckets of `first` and `second`.
         let is_shared = |bucket| {
             let sharing = block.buckets.count(bucket) - leaving.buckets.count(bucket);
             Some(bucket) != self.usual && sharing + 1 >= block.count - leaving.count
@@ -209,6 +230,7 @@ impl<'a> Partition<'a> {
         {
             return Err(Suppression::EqualValues);
         }
+
         if self.rules.step.is_none()
             && distribution::dominate(
                 first.value,
@@ -222,7 +244,7 @@ impl<'a> Partition<'a> {
     }
 }
 
-/// Groups people by their cell or block, and keeps their order.
+/// Groups `members` by `number_of[member]`, which is their cell or block, and keeps their order.
 fn split(members: &[u32], number_of: &[u32]) -> FxHashMap<u32, Vec<u32>> {
     let mut parts = FxHashMap::<u32, Vec<u32>>::default();
     for member in members {

@@ -1,4 +1,6 @@
-//! Runs the source of `benchmark_once`, and keeps the answers of the people who consent.
+//! Runs the source query of `benchmark_once()`, and keeps the answers of the people who consent.
+//! The column `subject` is the person's id. Each *series*, such as a survey question, has separate
+//! statistics.
 
 use super::partition::Respondent;
 use crate::engines::benchmark::publish::labels::Label;
@@ -18,12 +20,13 @@ pub const COLUMNS: [&str; 3] = ["subject", "consent", "value"];
 
 #[derive(Default)]
 pub struct Answers {
-    /// The people of each series, by the number of its name. A source without series has only the number 0.
+    /// The people of each series, by the series' number in `names`. A source without series has
+    /// only the number 0.
     pub series: BTreeMap<u32, Vec<Respondent>>,
     pub names: NameDictionary,
 }
 
-/// Numbers the names of groups and series from 1. The number 0 stands for NULL.
+/// Encodes dimension values and series, such as `Oslo`, as numbers from 1. The number 0 is NULL.
 #[derive(Default)]
 pub struct NameDictionary {
     numbers: FxHashMap<Vec<u8>, u32>,
@@ -50,7 +53,8 @@ impl NameDictionary {
     }
 }
 
-/// Collects the rows of one subject at a time, because one refusal excludes all of them.
+/// Collects the rows of one person at a time, because one row with `consent = false` excludes all
+/// of that person's rows.
 struct AnswerReader<'a> {
     measure: &'a Measure,
     step: Option<f64>,
@@ -60,11 +64,12 @@ struct AnswerReader<'a> {
     memory: MemoryGrowth,
     subject: i64,
     refuses: bool,
-    /// The subject's rows so far, each with its series.
+    /// The current person's consenting rows so far, each with the number of its series.
     rows: Vec<(u32, Respondent)>,
 }
 
-/// Reads the source as the caller. PostgreSQL sorts and numbers the subjects, so their type decides which ids are equal.
+/// Runs the source with the caller's privileges and search path. PostgreSQL sorts and numbers the
+/// ids, so their type decides which are equal: as `citext`, `Ann` and `ann` are one person.
 pub fn read(
     source: &str,
     columns: &SourceColumns,
@@ -83,6 +88,7 @@ pub fn read(
          FROM (\n{source}\n) AS source ORDER BY source.subject",
         value = measure.as_float("source.value"),
     );
+
     let mut reader = AnswerReader {
         measure,
         step: measure.step(),
@@ -106,6 +112,7 @@ impl AnswerReader<'_> {
             self.finish_subject();
             self.subject = subject;
         }
+
         let consent = row.get(3);
         self.refuses |= consent == Some(false);
         let (Some(true), Some(value)) = (consent, row.get::<f64>(4)) else {
@@ -114,6 +121,7 @@ impl AnswerReader<'_> {
         if row.value(2) {
             error::raise(errors::null_in_source("subject"));
         }
+
         self.memory.add(size_of::<(u32, Respondent)>());
         let names = &mut self.answers.names;
         let series = names.number(row.bytes(5), &mut self.memory);
@@ -133,6 +141,7 @@ impl AnswerReader<'_> {
         if std::mem::take(&mut self.refuses) {
             self.rows.clear();
         }
+
         self.rows.sort_unstable_by_key(|(series, _)| *series);
         let mut previous = None;
         for (series, person) in self.rows.drain(..) {
