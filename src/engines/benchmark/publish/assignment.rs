@@ -1,4 +1,9 @@
-//! Makes blocks of the people whom a deal has given one label, and remembers the deals that fail.
+//! Assigns waiting people to new blocks, and records the assignments that fail.
+//!
+//! A *block* is a fixed set of at least k people who are published and suppressed together. A
+//! block's *label* is the dimension values that its members share, such as `{Oslo,NULL}` for Oslo
+//! and any job. A *bucket* is a rounded value. An assignment *fails* if the blocks would reveal
+//! their members' values, for example because nearly all are equal.
 
 use super::blocks::{Blocks, Series};
 use super::distribution::{self, BucketedValue};
@@ -9,7 +14,7 @@ use crate::pg::query::Record;
 use crate::pg::rows::{self, typed_datum};
 use pgrx::datum::DatumWithOid;
 
-/// The number of the last block, and a seed for dealing.
+/// Returns the highest block number in use, and a random seed for shuffling people.
 const LAST_BLOCK: &str = "SELECT coalesce(max(block), 0), random() FROM <blocks>";
 
 const BLOCK_COLUMNS: &[&str; 6] = &[
@@ -21,12 +26,14 @@ const BLOCK_COLUMNS: &[&str; 6] = &[
     "released_at",
 ];
 
-/// Puts known people into the blocks $1.
+/// Updates the members of the new blocks $1 in `<name>_people`: stores each one's block, and the
+/// current bucket as the published one (`released`).
 const ASSIGN_MEMBERS: &str = "
 UPDATE <people> SET (block, released) = (formed.block, bucket)
 FROM <blocks> AS formed CROSS JOIN unnest(members) AS member WHERE formed.block = ANY ($1) AND subject = member <in_series>";
 
-/// Stores the values of the people $2 if their deal with label $1 has failed, $3, and forgets them otherwise.
+/// Records whether assigning the people $2 to the label $1 has failed ($3). A failure stores each
+/// person's bucket in `tried`, and a success clears that column.
 const RECORD_OUTCOME: &str = "
 WITH deal AS (SELECT convert_from($1, 'UTF8')::text[] AS label),
 flagged AS (UPDATE <groups> SET has_failed_deal = $3 WHERE dimensions = (TABLE deal))
@@ -35,14 +42,15 @@ UPDATE <people> SET tried = CASE WHEN $3 THEN bucket END FROM deal WHERE subject
 pub struct Candidate {
     pub subject: PersonId,
     pub value: BucketedValue,
-    /// The person's bucket at the last failed deal.
+    /// The person's bucket at the last assignment, if that failed.
     pub tried: Option<f64>,
     pub block: Option<i32>,
 }
 
 impl Candidate {
-    /// Checks whether the person counts towards the k whom a deal needs. Otherwise a deal could be repeated for one
-    /// person, and its success would tell that person's value.
+    /// Checks whether the person counts towards the k people that an assignment needs. After a
+    /// failed assignment, that requires a changed bucket. Otherwise one new person could cause
+    /// another attempt, and its success would reveal something about that person's value.
     pub fn is_fresh(&self) -> bool {
         self.tried != Some(self.value.bucket)
     }
@@ -51,9 +59,10 @@ impl Candidate {
 pub struct BlockAssigner<'a> {
     blocks: &'a Blocks<'a>,
     pub seed: u64,
-    /// The number of the last block.
+    /// The highest block number in use. The next block gets this number plus one.
     last: i32,
-    /// The blocks that are not published yet.
+    /// The blocks that are inserted into `<name>_blocks`, but not yet added to the sums in
+    /// `<name>_groups`, which readers see.
     formed: Vec<i32>,
 }
 
@@ -69,7 +78,8 @@ impl<'a> BlockAssigner<'a> {
         }
     }
 
-    /// Deals the known people at these indexes, and returns whether they have entered blocks.
+    /// Tries to form blocks of the `people` at `indexes`, and returns whether it succeeded. A
+    /// failure is recorded in their rows of `<name>_people`, which must exist.
     pub fn assign(
         &mut self,
         (series, label): (&Series, &str),
@@ -81,6 +91,7 @@ impl<'a> BlockAssigner<'a> {
         for one in indexes {
             people[*one].tried = has_failed.then_some(people[*one].value.bucket);
         }
+
         if (has_failed || were_tried) && self.blocks.name.layout() >= Layout::V0_4 {
             let subjects = indexes.iter().map(|one| &people[*one].subject);
             let subjects = self.blocks.id_type.array(Some(subjects));
@@ -92,7 +103,8 @@ impl<'a> BlockAssigner<'a> {
         !has_failed
     }
 
-    /// Stores blocks of all people at these indexes, or of none. `label` is an array literal.
+    /// Inserts blocks that contain all the `people` at `indexes`. Returns false, and inserts
+    /// nothing, if the assignment fails. `label` is an array literal, such as `{"Oslo",NULL}`.
     pub fn form(
         &mut self,
         (series, label): (&Series, &str),
@@ -106,6 +118,7 @@ impl<'a> BlockAssigner<'a> {
         if assigned.is_empty() {
             return false;
         }
+
         for block in &assigned {
             self.last += 1;
             self.formed.push(self.last);
@@ -117,7 +130,8 @@ impl<'a> BlockAssigner<'a> {
         true
     }
 
-    /// Inserts blocks. Each is a list of indexes, which `person` resolves.
+    /// Inserts a row into `<name>_blocks` for each list in `assigned`. The lists contain the
+    /// members' indexes, which `person` resolves.
     fn store<'p>(
         &self,
         label: &str,
@@ -141,7 +155,8 @@ impl<'a> BlockAssigner<'a> {
         });
     }
 
-    /// Puts the known people into the new blocks, and adds these to their labels' sums.
+    /// Publishes the blocks formed since the last call: stores each member's block in
+    /// `<name>_people`, and adds the blocks to their labels' sums in `<name>_groups`.
     pub fn publish(&mut self) {
         let formed = std::mem::take(&mut self.formed);
         self.blocks.change(ASSIGN_MEMBERS, &formed);

@@ -1,4 +1,11 @@
-//! The blocks of a benchmark during a refresh: judges their values, and keeps the groups' sums equal to theirs.
+//! Checks, renews and suppresses blocks during a refresh, and keeps the sums in `<name>_groups`
+//! equal to those of `<name>_blocks`.
+//!
+//! A *block* is a fixed set of at least k people who are published and suppressed together. A
+//! block's *label* is the dimension values that its members share, such as `{Oslo,NULL}` for Oslo
+//! and any job. A *bucket* is a rounded value. The *usual answer* is the bucket that more than half
+//! of all people have. Each *series*, such as a survey question, has separate statistics. The
+//! *range* is the benchmark's optional `minimum` and `maximum`.
 
 use super::distribution::{self, BucketedValue};
 use super::statements as sql;
@@ -10,22 +17,27 @@ use rustc_hash::FxHashMap;
 use std::cell::OnceCell;
 use std::iter::zip;
 
-/// The question or round, in a benchmark with series.
+/// The source's column `series`, such as a survey question, or `None` if the benchmark has none.
 pub type Series = Option<String>;
 
 pub struct Blocks<'a> {
     pub name: &'a BenchmarkName,
     pub id_type: IdType,
-    /// The minimum block size. It is at least 3, because two people could each derive the other's value.
+    /// The minimum block size. It is at least 3, because two people could each derive the other's
+    /// value.
     pub k: i64,
+    /// The benchmark has a `minimum` and a `maximum`, which disables the rule against dominant
+    /// values.
     pub is_bounded: bool,
     shows_unanimous: bool,
-    /// The bucket of more than half of the people of each series. Most refreshes never need it.
+    /// The usual answer of each series that has one. It is computed on first use, because most
+    /// refreshes never need it.
     pub usual: OnceCell<FxHashMap<Series, f64>>,
 }
 
 impl Blocks<'_> {
-    /// Reads the rules of a benchmark that the transaction has locked against other refreshes.
+    /// Reads k and the rounding from `<name>_benchmark`, or returns `None` if that table is empty.
+    /// The caller must have locked its row against other refreshes.
     pub fn open(name: &BenchmarkName, shows_unanimous: bool) -> Option<Blocks<'_>> {
         let rules = "SELECT greatest(<k>, 3), step IS NOT NULL FROM <benchmark>";
         let read = |row: &Record| (row.value(1), row.value(2));
@@ -40,13 +52,15 @@ impl Blocks<'_> {
         })
     }
 
-    /// Checks whether a block with these values may be published.
+    /// Checks whether a block with these values is safe to publish. It is not if nearly all share
+    /// an unusual bucket, or if the benchmark has no range and one or two values dominate the sum.
     pub fn is_fit(&self, series: &Series, values: &[BucketedValue]) -> bool {
         (self.is_bounded || distribution::is_balanced(values.iter().map(|value| value.exact)))
             && !self.are_too_equal(series, values)
     }
 
-    /// Checks whether all values, or all but one, are equal and not the usual answer, and the options forbid that.
+    /// Checks whether all values, or all but one, share a bucket other than the usual answer.
+    /// Always false if the option `unanimous` is `show`.
     pub fn are_too_equal(&self, series: &Series, values: &[BucketedValue]) -> bool {
         let find_usual = || {
             let read = |row: &Record| (row.text(1), row.value(2));
@@ -75,7 +89,7 @@ impl Blocks<'_> {
         }
     }
 
-    /// Runs a statement about the blocks $1, if there are any.
+    /// Runs `statement` with the block numbers as $1. Does nothing if `blocks` is empty.
     pub fn change(&self, statement: &str, blocks: &[i32]) {
         if !blocks.is_empty() {
             self.name
@@ -89,7 +103,7 @@ impl Blocks<'_> {
     }
 }
 
-/// Reads an array of exact values in `column`, and their buckets in the next one.
+/// Pairs the array of exact values in `column` with the array of their buckets in the next column.
 pub fn values(row: &Record, column: usize) -> Vec<BucketedValue> {
     let pairs = zip(
         row.value::<Vec<f64>>(column),
@@ -100,7 +114,7 @@ pub fn values(row: &Record, column: usize) -> Vec<BucketedValue> {
         .collect()
 }
 
-/// Reads an array of buckets.
+/// Reads an array of buckets, and uses each as its own exact value.
 pub fn buckets(row: &Record, column: usize) -> Vec<BucketedValue> {
     let buckets = row.value::<Vec<f64>>(column).into_iter();
     buckets.map(BucketedValue::rounded).collect()

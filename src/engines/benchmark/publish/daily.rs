@@ -1,4 +1,5 @@
-//! Reads each benchmark's consents and source in full once a day, which finds the withdrawals that no trigger saw.
+//! Makes `maintain()` run a full refresh of each benchmark once a day. That finds the withdrawals
+//! that no trigger saw, such as those of a bulk load with disabled triggers.
 
 use super::refresh::refresh;
 use crate::attachment::daily::DailyCheck;

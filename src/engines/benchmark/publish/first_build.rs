@@ -1,4 +1,9 @@
-//! Fills an empty benchmark and deals each combination. This is faster than a refresh, because it writes each person once.
+//! Fills an empty benchmark, and forms the blocks of each combination. This is faster than the
+//! general refresh, because it writes each row of `<name>_people` once, with its block.
+//!
+//! A *block* is a fixed set of at least k people who are published and suppressed together. A
+//! *combination* is a person's values in all dimensions, such as `{Oslo,nurse}`. A *bucket* is a
+//! rounded value. Each *series*, such as a survey question, has separate statistics.
 
 use super::assignment::{BlockAssigner, Candidate, array};
 use super::blocks::Blocks;
@@ -9,8 +14,9 @@ use crate::pg::direct::bulk_insert::insert_all;
 use crate::pg::rows::typed_datum;
 use rustc_hash::FxHashMap;
 
-/// Stores the groups with the labels $1, which have $2 people. The arrays $5 and $6 contain the
-/// histograms of all groups, and each group's slice of them is from $3 to $4.
+/// Inserts a row for each combination in $1, with its number of people from $2. The arrays $5
+/// (buckets) and $6 (counts) contain all histograms one after another, and $3 and $4 have the first
+/// and last position of each.
 const FIRST_GROUPS: &str = "
 INSERT INTO <groups>
 SELECT dimensions, people, $5[first:last], $6[first:last],
@@ -27,13 +33,17 @@ const PERSON_COLUMNS: &[&str; 6] = &[
     "released",
 ];
 
-/// A combination as an array literal, with its people.
+/// A combination as an array literal, such as `{Oslo,nurse}`, with the people who have it.
 type CombinationPeople = (String, Vec<Candidate>);
 
-/// Fills a benchmark that has no series, no people and no cooldowns. Returns the people with several
-/// latest rows. Returns None, and writes nothing, if a person is in several groups.
+/// Fills a benchmark that has no series, no people and no cooldowns. Returns the people who have
+/// several source rows with their latest time. Returns `None`, and writes nothing, if a person's
+/// rows have different combinations.
 pub fn fill(blocks: &Blocks, scan: SourceScan) -> Option<Vec<PersonId>> {
     let (mut combinations, tied) = by_combination(scan)?;
+
+    // Compute the majority's bucket from the scan. `Blocks` would otherwise query the benchmark's
+    // tables for it, which are still empty.
     blocks.usual.get_or_init(|| {
         let people = combinations.iter().flat_map(|(_, people)| people);
         let usual = distribution::majority(&people.map(|one| one.value).collect::<Vec<_>>());
@@ -56,8 +66,9 @@ pub fn fill(blocks: &Blocks, scan: SourceScan) -> Option<Vec<PersonId>> {
     for (index, (_, candidates)) in combinations.iter_mut().enumerate() {
         people.extend(candidates.drain(..).map(|one| (one, index)));
     }
-    // Sorts by primary key, which speeds up the index inserts.
+    // Sort by primary key, which speeds up the index inserts.
     people.sort_unstable_by(|a, b| a.0.subject.order(&b.0.subject));
+
     let labels: Vec<_> = combinations
         .iter()
         .map(|(label, _)| typed_datum::text_array(label))
@@ -106,8 +117,8 @@ fn insert_groups(blocks: &Blocks, combinations: &[CombinationPeople]) {
     blocks.name.indexed_rows(FIRST_GROUPS, &arguments, |_| ());
 }
 
-/// Returns each combination with the latest values of its people, and the people with several latest rows. Returns None if
-/// a person has several combinations.
+/// Returns each combination with the latest values of its people, and the people who have several
+/// rows with their latest time. Returns `None` if a person's rows have different combinations.
 fn by_combination(scan: SourceScan) -> Option<(Vec<CombinationPeople>, Vec<PersonId>)> {
     let labels = scan.combinations.into_iter();
     let mut combinations: Vec<CombinationPeople> =
@@ -127,7 +138,8 @@ fn by_combination(scan: SourceScan) -> Option<(Vec<CombinationPeople>, Vec<Perso
             block: None,
         });
     }
-    // With setseed(), the result does not depend on the query's plan.
+
+    // The scan's order depends on the query plan. Sort, so that `setseed()` reproduces the blocks.
     combinations.sort_by(|a, b| a.0.cmp(&b.0));
     Some((combinations, tied))
 }

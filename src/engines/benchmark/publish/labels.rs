@@ -1,24 +1,44 @@
-//! Chooses the labels that are wider than a person's own combination. The choice depends on who is there, and never on
-//! values or on the order of arrival. Makes no calls to PostgreSQL.
+//! Chooses wider groups for people whose own group is too small. It works with numbers of people,
+//! never with their values or their order of arrival. Makes no calls to PostgreSQL.
 //!
-//! A label's depth is the number of dimensions that it names. A combination deserves the greatest depth at which it
-//! shares a label with k people who deserve no greater one.
+//! A *block* is a fixed set of at least k people who are published and suppressed together. A
+//! *combination* is a person's values in all dimensions, such as (Oslo, nurse). A block's *label*
+//! is the values that its members share, such as (Oslo, any), and its *depth* is their number. That
+//! block has depth 1, and counts in the groups Oslo and total, but in no job.
+//!
+//! A combination *deserves* the greatest depth at which it shares a label with k people who deserve
+//! no greater one, whether they are published, in a cooldown or waiting. With k = 5, three nurses
+//! and two cooks in Oslo deserve depth 1.
+//!
+//! An *assignment* of waiting people to new blocks fails if the blocks would reveal their values.
+//! It needs k *fresh* people, whose current rounded value was not in their last failed assignment.
+//!
+//! - Every refresh first assigns each combination with k fresh people, in [`super::waiting`].
+//! - The *monthly regrouping* happens at the first refresh, every 30 days, and in a refresh that
+//!   doubles the number of people. It computes the depths and fills the wider labels: the deepest
+//!   first, and at equal depth the group with the smallest published share first.
+//! - A group of one dimension without a block can get one at any refresh. If the group has 2 × k
+//!   people, that block may use people who deserve more depth. With three dimensions or more, the
+//!   monthly regrouping allows this for smaller groups too. No other wider block uses such people.
 
 use rustc_hash::FxHashMap;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BinaryHeap};
 
-/// More dimensions would mean more than sixteen groups around each person.
+/// Limits the work per person, who counts in 2^dimensions groups: sixteen with four dimensions.
 pub const MOST_DIMENSIONS: usize = 4;
 
-/// A number for the value of each dimension, or 0 where it can be any.
+/// A label or a combination. Each dimension's value is encoded as a number, and 0 means any value.
 pub type Label = [u32; MOST_DIMENSIONS];
 
-/// A large group has this many times k people, and keeps as many while blocks retire for depth.
+/// A group is large if it has this many times k people. Without series (such as survey rounds),
+/// only a large total gets blocks of depth 0. A regrouping may always reduce a group's published
+/// people to this size.
 const LARGE_GROUP_FACTOR: i64 = 10;
 
-/// Returns the fewest people from whom the label without dimensions is dealt. A small community keeps its people for
-/// the groups that they will fill as it grows. A series, such as a closed round, may never grow, and needs its total.
+/// Returns how many people a benchmark needs before it forms blocks of depth 0, which count only in
+/// the total. A small community saves its people for the groups that they will fill as it grows. A
+/// series, such as a closed survey round, may never grow, so k people are enough there.
 pub fn least_for_total(k: i64, has_series: bool) -> i64 {
     if has_series {
         k
@@ -27,23 +47,25 @@ pub fn least_for_total(k: i64, has_series: bool) -> i64 {
     }
 }
 
-/// A person who has no block and does not rest.
+/// A person who had no block and was in no cooldown when this refresh began to assign people.
 pub struct Waiting {
     pub combination: Label,
-    /// No failed deal has judged the person's present value.
+    /// The person counts towards the k fresh people that an assignment needs. False once an
+    /// assignment has been attempted with the person's current rounded value.
     pub is_fresh: bool,
     pub is_assigned: bool,
 }
 
-/// The people and the published people of one series.
+/// Counts how many people each group has, and how many of them are published in it. A benchmark
+/// with several series, such as survey questions, has one census for each.
 #[derive(Default)]
 pub struct Census {
     k: i64,
     dimensions: usize,
     has_series: bool,
-    /// The people of each combination.
+    /// The number of people who have each combination.
     combinations: FxHashMap<Label, i64>,
-    /// The depth that each combination deserved at the last monthly deal.
+    /// The depth that each combination deserved at the last monthly regrouping.
     depths: FxHashMap<Label, usize>,
     groups: FxHashMap<Label, LabelGroup>,
 }
@@ -54,14 +76,16 @@ struct LabelGroup {
     published: i64,
 }
 
-/// One pass over the labels of one depth.
+/// One round of assigning waiting people. It selects the labels to fill, and who may enter them.
 #[derive(Clone, Copy)]
 enum Pass {
-    /// Deals all people who deserve no more than this depth.
+    /// Fills the labels of this depth with the waiting people who deserve this depth or less.
     Deserved(usize),
-    /// Gives each group of one dimension without a block one, from people who deserve no more.
+    /// Gives a first block to each group of one dimension, such as Oslo, that has none. Uses only
+    /// people who deserve depth 1 or 0.
     FirstBlocks,
-    /// The same from any people, for the groups of at least this size.
+    /// Gives a first block to each group of one dimension that has none and has at least this many
+    /// people. Also uses people who deserve a greater depth.
     FirstBlocksFromAny(i64),
 }
 
@@ -69,7 +93,8 @@ fn depth(label: Label) -> usize {
     label.iter().filter(|value| **value != 0).count()
 }
 
-/// Returns the groups that a label counts in.
+/// Returns the groups in which a label counts. For (Oslo, nurse), these are the total, Oslo, all
+/// nurses, and the nurses of Oslo.
 fn groups_of(label: Label) -> impl Iterator<Item = Label> {
     let named = (0..MOST_DIMENSIONS).filter(move |index| label[*index] != 0);
     let named: u32 = named.map(|index| 1 << index).sum();
@@ -91,7 +116,8 @@ impl Census {
         }
     }
 
-    /// Counts the people who have this combination, and the members of the blocks that have it as their label.
+    /// Adds a row of `<name>_groups` to the counts. `people` have `label` as their combination, and
+    /// `published` people are in blocks with exactly that label.
     pub fn add(&mut self, label: Label, people: i64, published: i64, stored_depth: usize) {
         if people > 0 {
             self.combinations.insert(label, people);
@@ -112,7 +138,8 @@ impl Census {
         self.groups.get(&label).copied().unwrap_or_default()
     }
 
-    /// Computes the depth that each combination deserves, and returns those that differ from the stored ones.
+    /// Computes the depth that each combination deserves, and returns those that differ from the
+    /// stored ones.
     pub fn compute_depths(&mut self) -> Vec<(Label, usize)> {
         let mut left = self.combinations.clone();
         let mut changed = Vec::new();
@@ -123,6 +150,7 @@ impl Census {
                     *sharing.entry(label).or_default() += people;
                 }
             }
+
             left.retain(|combination, _| {
                 let mut labels = groups_at(*combination, level);
                 let deserves = level == 0 || labels.any(|label| sharing[&label] >= self.k);
@@ -142,8 +170,9 @@ impl Census {
         }
     }
 
-    /// Chooses among blocks that are too wide for a member, each given with its label and size, those that retire. The
-    /// total and each group of one dimension keep half of their published people, or 10 × k if that is less.
+    /// Chooses which `blocks` to suppress so that their members can enter deeper ones. Each is
+    /// given as its id, label and size. The total and each group of one dimension keep at least
+    /// half of their published people, or 10 × k if that is less.
     pub fn choose_suppressed<T>(
         &mut self,
         blocks: impl Iterator<Item = (T, Label, i64)>,
@@ -164,8 +193,9 @@ impl Census {
         suppressed
     }
 
-    /// Gives labels to people who could not enter a block of their own combination. `form` gets each label with the
-    /// indexes of its people, of whom k are fresh, and returns whether it made blocks of them.
+    /// Chooses labels for the people who could not enter a block of their own combination. `form`
+    /// gets each label with indexes of `people`, of whom at least k are fresh, and returns whether
+    /// it made blocks of them.
     pub fn assign(
         &mut self,
         people: &mut [Waiting],
@@ -202,7 +232,8 @@ impl Census {
         passes
     }
 
-    /// Hands k fresh people at a time to the label whose group has the smallest share of its people published.
+    /// Returns the indexes of the `people` whom `pass` gives to each label. Hands k fresh people at
+    /// a time to the label whose group has the smallest share of its people published.
     fn people_by_label(&self, people: &[Waiting], pass: Pass) -> BTreeMap<Label, Vec<usize>> {
         let (level, takes_all) = match pass {
             Pass::Deserved(level) => (level, true),
@@ -214,6 +245,7 @@ impl Census {
             Pass::FirstBlocks => group.published == 0 && deserves_no_more(person),
             Pass::FirstBlocksFromAny(least) => group.published == 0 && group.people >= least,
         };
+
         let waiting = || {
             people
                 .iter()
@@ -228,12 +260,16 @@ impl Census {
                 }
             }
         }
+
+        // The heap yields the label with the smallest published share first, including the people
+        // planned here. The share is a fixed-point number, because floats are not `Ord`.
         let turn = |label: Label, planned: usize| {
             let LabelGroup { people, published } = self.group(label);
             let covered = ((published + planned as i64) << 24) / people.max(1);
             Reverse((covered, label))
         };
         let mut turns = BinaryHeap::from_iter(candidates.keys().map(|label| turn(*label, 0)));
+
         let mut people_by_label: BTreeMap<Label, Vec<usize>> = BTreeMap::new();
         let mut is_taken = vec![false; people.len()];
         while let Some(Reverse((_, label))) = turns.pop() {
@@ -251,7 +287,10 @@ impl Census {
                 }
             }
         }
-        // People of a failed deal join a first block, too. Otherwise it would leave them out for their values.
+
+        // Add leftover people to the smallest chosen label that matches them. A pass for first
+        // blocks adds only the people of a failed assignment, because omitting people for their
+        // values would bias the group's statistics.
         let joins = |person: &Waiting| deserves_no_more(person) && (takes_all || !person.is_fresh);
         for (index, person) in waiting().filter(|(index, one)| !is_taken[*index] && joins(one)) {
             let labels = groups_at(person.combination, level);

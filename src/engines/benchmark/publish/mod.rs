@@ -1,7 +1,13 @@
-//! Refreshes a benchmark. [`refresh`] reads the changed people and suppresses the blocks that lost a member, and [`renewal`]
-//! publishes changed values. [`waiting`] then forms new blocks: [`labels`] chooses their groups, [`distribution`] their members, and
-//! [`assignment`] stores them. [`first_build`] is a faster path for an empty benchmark, and [`scan`] finds the
-//! changed people for a full refresh.
+//! Refreshes a benchmark. A *block* is a fixed set of at least k people who are published and
+//! suppressed together.
+//!
+//! [`refresh`] reads the changed people and suppresses the blocks that lost a member, and
+//! [`renewal`] publishes changed values. [`waiting`] then forms new blocks: [`labels`] chooses
+//! their groups, [`distribution`] their members, and [`assignment`] stores them. All steps share
+//! [`blocks`] and the SQL in [`statements`].
+//!
+//! [`scan`] finds the changed people for a full refresh, which [`daily`] schedules. [`first_build`]
+//! is a faster path for an empty benchmark.
 
 pub mod assignment;
 pub mod blocks;

@@ -1,7 +1,10 @@
-//! Refreshes a benchmark: reads the changed values, retires or renews the affected blocks, and forms new blocks.
+//! Refreshes a benchmark: reads the changed people from its source query, suppresses or renews
+//! their blocks, and forms new blocks.
 //!
-//! A block is a fixed set of at least k people who enter and leave the published figures together.
-//! `docs/details/benchmark-privacy.md` defines the other terms.
+//! A *block* is a fixed set of at least k people who are published and suppressed together. To
+//! *renew* it is to publish its members' current values. The *monthly regrouping* puts people from
+//! groups that are too small into wider ones, such as their city without their job. Each *series*,
+//! such as a survey question, has separate statistics.
 
 use super::blocks::{Blocks, Series};
 use super::scan::{OutsideRange, ScanPurpose, SourceScan};
@@ -22,27 +25,35 @@ struct Refresh<'a> {
     name: &'a BenchmarkName,
     blocks: Blocks<'a>,
     dimensions: usize,
-    /// The queue names all people who changed.
+    /// The triggers have queued everybody who changed, so the refresh need not read the whole
+    /// source.
     is_incremental: bool,
-    /// `min_k` exceeds the benchmark's own k.
+    /// The setting `community_core.min_k` exceeds the benchmark's own k, so existing blocks may be
+    /// too small and must be checked.
     is_k_raised: bool,
-    /// The memory has an entry for all people.
+    /// `<name>_memory` has the row that excludes everybody from new blocks for 30 days, as it does
+    /// after `note_lost_commits()`.
     is_everybody_in_cooldown: bool,
-    /// All series have their monthly deal.
+    /// This refresh does the monthly regrouping in every series, because it is due or was never
+    /// scheduled.
     is_monthly: bool,
 }
 
-/// The triggers' reports since the last refresh.
+/// What the triggers have written to `<name>_queue` and `<name>_withdrawn` since the last refresh.
 #[derive(Default)]
 struct Reports {
-    /// None means all people.
+    /// The people to read from the source again. `None` means all people.
     changed: Option<Vec<PersonId>>,
+    /// The blocks that readers already subtract because of a withdrawal. The refresh suppresses
+    /// them.
     hidden: Vec<i32>,
-    /// All figures are hidden, because any value may have been deleted.
+    /// All statistics are hidden because any value may have been deleted, as after a TRUNCATE. The
+    /// refresh then suppresses every block in which a member's rounded value has changed.
     is_suspended: bool,
 }
 
-/// Refreshes the benchmark. Returns false, with a message, if another session is refreshing it or its source is gone.
+/// Refreshes the benchmark. Returns false, with a message, if another session is refreshing it or
+/// its source view was dropped.
 pub fn refresh(name: &str, full: bool) -> bool {
     let name = BenchmarkName::find(name);
     name.require_owner();
@@ -50,6 +61,7 @@ pub fn refresh(name: &str, full: bool) -> bool {
         error::benchmark::no_source(&name.view()).report(PgLogLevel::WARNING);
         return false;
     }
+
     name.owner_switch().run(|| {
         let Some(refresh) = Refresh::begin(&name) else {
             let name = name.view();
@@ -75,10 +87,12 @@ impl Refresh<'_> {
             is_everybody_in_cooldown,
             is_new_day,
         ] = flags;
+
         let may_miss_changes = is_incremental
             && (is_new_day || is_due == Some(true))
             && unwatched::has_unwatched_input(name);
-        // Tables of earlier releases cannot store a monthly deal.
+        // A NULL `deal_in` means that no regrouping is scheduled yet, so do the first one now.
+        // Tables older than 0.4.0 lack that column and always yield NULL, so they never regroup.
         let is_first = is_due.is_none() && name.layout() >= Layout::V0_4;
         Some(Refresh {
             name,
@@ -102,6 +116,7 @@ impl Refresh<'_> {
                 &[blocks.id_type.array(reports.changed.as_ref())],
             );
         }
+
         let before = self.sizes();
         let is_partial = reports.changed.is_some();
         let mut outside = OutsideRange::Possible;
@@ -110,12 +125,15 @@ impl Refresh<'_> {
         } else {
             outside = self.apply_whole_source(&reports);
         }
+
         let mut doubled = self.doubled_since(&before);
-        // An unwatched table may have brought a whole series, of which this refresh has met only the changed people.
+        // A doubled series is about to be regrouped, which needs all its people. If a table without
+        // our triggers has added them, the queue had only some, so read the whole source first.
         if is_partial && !doubled.is_empty() && unwatched::has_unwatched_input(name) {
             outside = self.apply_whole_source(&Reports::default());
             doubled = self.doubled_since(&before);
         }
+
         let has_monthly = self.is_monthly || !doubled.is_empty();
         let is_monthly = |series: &Series| self.is_monthly || doubled.contains(series);
         let has_unfit = waiting::assign(blocks, self.dimensions, has_monthly, is_monthly);
@@ -125,15 +143,19 @@ impl Refresh<'_> {
             }
             blocks.execute(sql::SCHEDULE, &[self.is_monthly.into()]);
         }
+
         blocks.execute(sql::FINISH, &[]);
         blocks.execute(sql::update_dates(name), &[]);
-        // A refresh that doubles the people, such as the first one after an import, has read most of the source too.
+        // Comparing the published totals with the true ones can require reading the source. Do it
+        // only if this refresh has read all of it anyway, or has doubled a series, as after an
+        // import.
         if !is_partial || !doubled.is_empty() {
             totals::store_verdicts(name, outside);
         }
     }
 
-    /// Counts the people of each series, if doubling them would bring a monthly deal forward.
+    /// Counts the people of each series, because a series that doubles is regrouped early. Returns
+    /// an empty map if this refresh regroups anyway, or if the tables are too old for regrouping.
     fn sizes(&self) -> BTreeMap<Series, i64> {
         if self.is_monthly || self.name.layout() < Layout::V0_4 {
             return BTreeMap::new();
@@ -142,14 +164,16 @@ impl Refresh<'_> {
         BTreeMap::from_iter(self.name.rows(sql::SIZES, &[], read))
     }
 
-    /// Returns the series that are new, or have at least twice their former people.
+    /// Returns the series that are new, or have at least twice as many people as in `before`.
     fn doubled_since(&self, before: &BTreeMap<Series, i64>) -> BTreeSet<Series> {
         let mut sizes = self.sizes();
         sizes.retain(|series, now| *now > 0 && *now >= 2 * before.get(series).unwrap_or(&0));
         sizes.into_keys().collect()
     }
 
-    /// Notes which of the changed people are ambiguous, and tells the caller how many such people there are.
+    /// Records that among the `changed` people, those in `found` have several groups or several
+    /// latest rows in the source. Sends the client the benchmark's total of such people, unless it
+    /// is 0.
     fn count_ambiguous(&self, changed: Option<&Vec<PersonId>>, found: &[PersonId]) {
         let name = self.name;
         let id_type = self.blocks.id_type;
@@ -157,11 +181,13 @@ impl Refresh<'_> {
         {
             return;
         }
+
         let arguments = [id_type.array(changed), id_type.array(Some(found))];
         self.blocks.execute(sql::MARK_AMBIGUOUS, &arguments);
         let people = checks::ambiguous_people(name);
         if people > 0 {
-            // A warning at every refresh would fill the server's log.
+            // Warn only if this refresh has read an ambiguous person. Repeating the warning at
+            // every refresh would fill the server's log.
             let level = if found.is_empty() {
                 PgLogLevel::NOTICE
             } else {
@@ -183,6 +209,8 @@ impl Refresh<'_> {
                 is_suspended |= row.value::<bool>(3);
             }
         });
+
+        // A queued NULL stands for all people, and makes `collect` return `None`.
         let changed: Option<Vec<PersonId>> = if self.is_incremental && !full {
             changed.into_iter().collect()
         } else {
@@ -195,7 +223,8 @@ impl Refresh<'_> {
         }
     }
 
-    /// Fills an empty benchmark, or finds the changed people without relying on the triggers.
+    /// Reads the whole source without relying on the triggers' queue, and fills an empty benchmark
+    /// or applies the differences. Returns whether values may be outside `minimum` and `maximum`.
     fn apply_whole_source(&self, reports: &Reports) -> OutsideRange {
         let has_row = |table| {
             query::is_true(
@@ -223,15 +252,17 @@ impl Refresh<'_> {
         OutsideRange::Possible
     }
 
-    /// Reads the values of `people`, and retires or renews blocks. `None` means all people.
+    /// Reads the values of `people` from the source, and suppresses or renews their blocks. `None`
+    /// means all people.
     fn apply(&self, reports: &Reports, people: Option<&Vec<PersonId>>) {
         let blocks = &self.blocks;
         let id_type = blocks.id_type;
         let is_full = reports.changed.is_none();
         let changed = || id_type.array(people);
 
-        // A source without `watch` may have no index. PostgreSQL then compares each `integer` id with
-        // every element of a `bigint[]`, because it hashes the array only if the types are equal.
+        // Cast integer ids in a full refresh, because a source without `watch` may have no index.
+        // PostgreSQL would then compare each `integer` id with every element of the `bigint[]` of
+        // changed people, since it hashes the array only if the types are equal.
         let needs_cast = is_full && id_type == IdType::Integer;
         let source_id = if needs_cast {
             "subject::bigint"
@@ -240,6 +271,7 @@ impl Refresh<'_> {
         };
         let statement = fill_placeholder(sql::READ, "source_id", source_id);
         let statement = self.name.sql(&anonymous::exclude(self.name, &statement));
+
         let mut left = Vec::new();
         let mut touched = Vec::new();
         let mut ambiguous = Vec::new();
@@ -253,13 +285,16 @@ impl Refresh<'_> {
             touched.extend(row.get::<i32>(2));
         });
         self.count_ambiguous(reports.changed.as_ref(), &ambiguous);
+
         blocks.execute(sql::RESTORE_COOLDOWNS, &[changed()]);
         if self.is_everybody_in_cooldown {
             let statement = fill_placeholder(sql::RESTORE_COOLDOWNS, "hash", "<everybody>");
             blocks.execute(&statement, &[changed()]);
         }
 
-        // Checks only people who left or changed group. A changed value alone does not break a block.
+        // To find the blocks that lost a member, it is usually enough to check the people who left
+        // or changed group. After a TRUNCATE (`is_suspended`), a changed value counts as a loss
+        // too.
         let checks_everybody = people.is_none() || reports.is_suspended;
         let left = || id_type.array((!checks_everybody).then_some(&left));
         let mut broken = blocks.execute(sql::BROKEN, &[left(), reports.is_suspended.into()]);

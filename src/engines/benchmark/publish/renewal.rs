@@ -1,8 +1,19 @@
-//! Keeps published values near the present ones: renews outdated blocks alone or jointly, and retires those that stay
-//! outdated.
+//! Keeps published values near the current ones: renews outdated blocks, and suppresses those that
+//! cannot be renewed.
 //!
-//! A block is settled if its last release is more than 30 days old. A refresh reviews a label's settled blocks once a
-//! day, at a time that follows from the label.
+//! A *block* is a fixed set of at least k people who are published and suppressed together. A
+//! block's *label* is the dimension values that its members share, such as `{Oslo,NULL}` for Oslo
+//! and any job. A *bucket* is a rounded value. A block is *outdated* if a member's `bucket` in
+//! `<name>_people` differs from the published one, `released`. It is *unfit* if its sum would
+//! reveal values, because nearly all are equal or one or two dominate.
+//!
+//! A *renewal* publishes a block's current values. It needs k changed members, since readers can
+//! subtract the old sum from the new one. Blocks last published over 30 days ago are *settled*, and
+//! those of one label can reach k *jointly*: with k = 5, two Oslo blocks with three and two changed
+//! salaries are renewed together. Each label is *due* for that review once a day.
+//!
+//! Each *series*, such as a survey question, has separate statistics. The *range* is the
+//! benchmark's optional `minimum` and `maximum`.
 
 use super::blocks::{Blocks, Series, buckets, values};
 use super::distribution::{self, BucketedValue};
@@ -11,13 +22,14 @@ use crate::engines::benchmark::name::fill_placeholder;
 use crate::pg::query::Record;
 use std::iter::repeat_n;
 
-/// The labels whose time of day has passed since their last review.
+/// Lists the due labels: those with blocks whose last review was at least a day ago, or never.
 const DUE: &str = "
 SELECT dimensions AS label, reviewed_at FROM <groups>
 WHERE buckets <> '{}' AND (reviewed_at <= now() - interval '1 day' OR reviewed_at IS NULL)";
 
-/// Finds the outdated, settled blocks of due labels, and those of the blocks $1 in which $2 members are outdated. A label
-/// with a NULL has its members in several combinations.
+/// Finds the outdated, settled blocks of due labels, and those of the blocks $1 in which at least
+/// $2 members have a new bucket. A label such as `{Oslo,NULL}` has members with any job, so
+/// `combination` lists the values of `dimensions` under which to look for them.
 const OUTDATED: &str = "
 WITH due AS MATERIALIZED (<due>),
 combination AS (
@@ -44,13 +56,15 @@ FROM outdated, floor(date_part('epoch', now() - released_at) / (90 * 86400)) AS 
     FROM <people> WHERE subject = ANY (members) <in_series>) AS present
 ORDER BY label, block";
 
-/// Records joint renewals for [`crate::engines::benchmark::changes::hidden`]. $1 has each block once per changed member.
+/// Stores the time and the blocks of each label's joint renewal, because a concurrent withdrawal
+/// from one of them may have to hide the others. $1 has each block once per changed member.
 const RECORD_JOINT_RENEWAL: &str = "
 UPDATE <groups> SET (renewed_at, renewed) = (now(), joint.blocks)
 FROM (SELECT (SELECT label FROM <blocks> WHERE block = one), array_agg(one) AS blocks FROM unnest($1) AS one GROUP BY 1) AS joint
 WHERE dimensions = label";
 
-/// Returns the block $1 if the total, and the group of each of its dimensions, has another block.
+/// Returns the block $1 if suppressing it would empty no main group. For the label `{Oslo,nurse}`,
+/// Oslo, the nurses and the total must each have another block.
 const SPARE: &str = "
 SELECT block FROM <blocks> WHERE block = $1 AND NOT EXISTS (
     SELECT FROM generate_series(<series>, cardinality(label)) AS place
@@ -58,8 +72,12 @@ SELECT block FROM <blocks> WHERE block = $1 AND NOT EXISTS (
         SELECT sum(count) FROM <groups> CROSS JOIN unnest(counts) AS count
         WHERE dimensions[:<series>] = label[:<series>] AND (place = 0 OR dimensions[place] = label[place])))";
 
-/// Finds due labels in which $1 people, and 5 % of all, wait after a failed deal although none rests. Returns the values of
-/// that deal, and the published values and blocks of the label's settled blocks. No later change of one person counts.
+/// Finds the due labels in which at least $1 people, and 5 % of all, have no block because their
+/// values were unfit, and nobody is in a cooldown. Returns the series, these people's buckets, and
+/// the published bucket and the block of each member of the label's settled blocks.
+///
+/// It reads the buckets of the failed attempt (`tried`) instead of the current ones, so that one
+/// person's later change cannot affect the outcome.
 const UNFIT_WAITING: &str = "
 WITH waiting AS MATERIALIZED (
     SELECT label, array_agg(tried) FILTER (WHERE tried IS NOT NULL) AS buckets
@@ -70,7 +88,8 @@ SELECT label[<series>], waiting.buckets, member.* FROM waiting CROSS JOIN LATERA
         SELECT unnest(buckets) AS bucket, block FROM <blocks> AS block
         WHERE block.label = waiting.label AND released_at < now() - <cooldown> ORDER BY block) AS member) AS member";
 
-/// Notes that the blocks $1 are freed for their label's failed deal.
+/// Clears `has_failed_deal` for the label of the blocks $1, so that one failed attempt to form
+/// blocks causes older blocks to be suppressed only once.
 const CLEAR_FAILURE: &str = "
 UPDATE <groups> SET has_failed_deal = false WHERE dimensions = (SELECT label FROM <blocks> WHERE block = $1[1])";
 
@@ -80,8 +99,8 @@ UPDATE <groups> SET has_failed_deal = false WHERE dimensions = (SELECT label FRO
 /// factor of two, and the returns must amount to more than a quarter of the published sum.
 ///
 /// Each condition is needed. In simulations, judging single blocks missed partial imports, omitting
-/// the thresholds excluded up to half of the people, and counting zeros excluded up to 29 % of those
-/// who answered a yes-or-no question.
+/// the thresholds excluded up to half of the people, and counting zeros excluded up to 29 % of
+/// those who answered a yes-or-no question.
 const UNDONE: &str = "
 WITH returned AS NOT MATERIALIZED (
     SELECT block, label, bucket, released FROM <people> AS person CROSS JOIN LATERAL (
@@ -99,14 +118,17 @@ struct Outdated {
     block: i32,
     label: i64,
     series: Series,
-    /// The block is settled, and its label is due.
+    /// The block is settled and its label is due, so it can take part in a joint renewal.
     is_reviewed: bool,
     values: Vec<BucketedValue>,
-    /// The present bucket less the published one, where they differ.
+    /// The current bucket minus the published one, for each member for whom they differ.
     differences: Vec<f64>,
-    /// The members with a bucket that the block did not show for them in the last 30 days.
+    /// The number of members whose current bucket the block did not publish for them in the last 30
+    /// days. Only they count towards the k changes of a renewal.
     changed: i64,
-    /// The block's age in periods of 90 days if one has just ended, or else 0.
+    /// The number of whole 90-day periods since the block was last published, if one has ended
+    /// since the label's previous review, or else 0. Outdated blocks are suppressed for age only
+    /// then.
     periods: i32,
 }
 
@@ -122,7 +144,8 @@ fn with_due(blocks: &Blocks, statement: &str) -> String {
     )
 }
 
-/// Renews or retires outdated blocks. `touched` are the blocks of the people whom this refresh has read.
+/// Renews or suppresses the outdated blocks among `touched`, in which a member may have changed,
+/// and among the settled blocks of due labels.
 pub fn renew(blocks: &Blocks, touched: Vec<i32>) {
     let read = |row: &Record| Outdated {
         block: row.value(1),
@@ -138,6 +161,7 @@ pub fn renew(blocks: &Blocks, touched: Vec<i32>) {
     let outdated = blocks
         .name
         .indexed_rows(&with_due(blocks, OUTDATED), &arguments, read);
+
     let mut renewed = Vec::new();
     let mut joint = Vec::new();
     let mut unfit = Vec::new();
@@ -150,9 +174,11 @@ pub fn renew(blocks: &Blocks, touched: Vec<i32>) {
             blocks,
             &settled().filter(|one| is_fit(one)).collect::<Vec<_>>(),
         );
+
         for one in label {
             let is_fit = is_fit(one);
-            // An unfit block that retired for fewer changes would tell their values.
+            // Suppress an unfit block only after k changes, which settled blocks can reach jointly.
+            // If one change made it disappear, readers would learn about that value.
             let changes = if one.is_reviewed {
                 settled_changes
             } else {
@@ -170,9 +196,13 @@ pub fn renew(blocks: &Blocks, touched: Vec<i32>) {
             }
         }
     }
+
     blocks.suppress(unfit);
     blocks.renew(renewed);
     blocks.change(RECORD_JOINT_RENEWAL, &joint);
+
+    // Suppress the blocks that are still outdated after 90 days. The last block of the total, or of
+    // a dimension's value such as Oslo, gets another 90 days.
     let (first_time, again): (Vec<&Outdated>, Vec<_>) =
         aged.into_iter().partition(|one| one.periods == 1);
     blocks.suppress(again.iter().map(|one| one.block).collect());
@@ -181,10 +211,12 @@ pub fn renew(blocks: &Blocks, touched: Vec<i32>) {
     }
 }
 
-/// Suppresses the blocks that publish a mistaken bulk change, such as amounts in cents, after its undo.
+/// Suppresses the blocks that publish a mistaken bulk change, such as amounts in cents, after its
+/// undo.
 ///
-/// These blocks cannot be renewed for 30 days, because their new sum could differ from the one before
-/// the mistake in a single person. Republishing the earlier release would break the guarantee too.
+/// These blocks cannot be renewed for 30 days, because their new sum could differ from the one
+/// before the mistake in a single person. Republishing the earlier release would break the
+/// guarantee too.
 pub fn suppress_undone(blocks: &Blocks, touched: Vec<i32>) {
     if !touched.is_empty() {
         let arguments = [touched.into(), blocks.k.into()];
@@ -195,15 +227,18 @@ pub fn suppress_undone(blocks: &Blocks, touched: Vec<i32>) {
     }
 }
 
-/// Checks whether the difference between the old and the new sum of these blocks may be published.
+/// Checks whether the blocks `together` may be renewed. They need k changed members in all. If the
+/// benchmark has no range, no one or two changes may dominate the sum of all changes.
 fn may_renew(blocks: &Blocks, together: &[&Outdated]) -> bool {
     let differences = together.iter().flat_map(|one| &one.differences);
     together.iter().map(|one| one.changed).sum::<i64>() >= blocks.k
         && (blocks.is_bounded || distribution::is_balanced(differences.copied()))
 }
 
-/// Retires blocks whose members make their label's unfit candidates fit. All of them enter together after the rest.
-/// Otherwise the label's figure would leave the candidates out for their values. This happens once per failed deal.
+/// Helps people who have no block because their values are unfit, such as ten equal answers.
+/// Suppresses enough settled blocks of their label that all values together are fit, so that all
+/// can enter new blocks after the 30-day cooldown. The label's statistics would otherwise stay
+/// biased. This happens once per failed attempt to form blocks.
 pub fn free_members_for_unfit(blocks: &Blocks) {
     let read = |row: &Record| {
         let numbers = row.value::<Vec<i32>>(4);
@@ -213,10 +248,12 @@ pub fn free_members_for_unfit(blocks: &Blocks) {
         blocks
             .name
             .indexed_rows(&with_due(blocks, UNFIT_WAITING), &[blocks.k.into()], read);
+
     for (series, waiting, members, numbers) in labels {
         let mut count = 0;
         while count < members.len() {
-            // Doubles the number of members, up to the end of a block.
+            // Try twice as many members as before, rounded up to whole blocks. `numbers` has each
+            // member's block, in ascending order.
             let last = numbers[(2 * count).clamp(1, members.len()) - 1];
             count = numbers.partition_point(|block| *block <= last);
             if blocks.is_fit(&series, &[&waiting[..], &members[..count]].concat()) {
@@ -228,7 +265,8 @@ pub fn free_members_for_unfit(blocks: &Blocks) {
     }
 }
 
-/// Retires the blocks that publish equal values against the rules.
+/// Suppresses each block whose members all have one published bucket, or all but one do, unless
+/// most people of the series have that bucket. Runs when the option `unanimous` returns to `hide`.
 pub fn suppress_too_equal(blocks: &Blocks) {
     let all = "SELECT block, label[<series>], buckets FROM <blocks>";
     let read = |row: &Record| (row.value(1), row.text(2), buckets(row, 3));

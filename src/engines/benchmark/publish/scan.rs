@@ -1,7 +1,12 @@
-//! Reads the whole source of a benchmark into memory, and keeps each person's latest row.
+//! Reads the whole source query of a benchmark into memory, and keeps each person's latest row.
+//! Unlike DISTINCT ON, this needs no sort.
 //!
-//! The first refresh builds its blocks from this scan. A later full refresh compares the scan with
-//! `<name>_people`, and processes only the people who differ. Unlike DISTINCT ON, this needs no sort.
+//! The first refresh fills the benchmark from this scan. A later full refresh compares the scan
+//! with `<name>_people`, and processes only the people who differ.
+//!
+//! A *combination* is a person's values in all dimensions, such as `{Oslo,nurse}`. Each *series*,
+//! such as a survey question, has separate statistics. The *range* is the benchmark's optional
+//! `minimum` and `maximum`.
 
 use super::blocks::{Blocks, Series};
 use super::distribution::BucketedValue;
@@ -22,17 +27,20 @@ FROM <consenting> AS source";
 
 const STORED: &str = "SELECT subject, value, dimensions FROM <people>";
 
-/// The planner charges this cost for each row of a join, but hardly for a join with a unique key. So it would look up the
-/// consent once for each row of the source, where once for each person is enough.
+/// Makes the planner look up the consent once per person instead of once per source row. It would
+/// otherwise prefer the latter, because it charges `cpu_tuple_cost` for each row of a join, but
+/// hardly for a join with a unique key.
 const WITHOUT_ROW_COST: (&CStr, &str) = (c"cpu_tuple_cost", "0");
 
 pub enum ScanPurpose {
     FirstBuild,
-    /// Omits the buckets, because rounding to significant digits is slow.
+    /// The scan is only compared with the exact values in `<name>_people`. It omits the rounded
+    /// values, because rounding to significant digits is slow.
     Comparison,
 }
 
-/// Whether the source has rows whose value is outside the benchmark's range.
+/// Whether the source may have values outside the range. If it has none, the accuracy check after
+/// the refresh need not scan the source for them.
 #[derive(Clone, Copy, Default, PartialEq)]
 pub enum OutsideRange {
     #[default]
@@ -40,29 +48,30 @@ pub enum OutsideRange {
     Possible,
 }
 
-/// A row of the source.
+/// A row of the source. In [`SourceScan::people`], it has the person's latest time and value.
 #[derive(Clone, Copy)]
 pub struct Observation {
     at: i64,
     pub value: BucketedValue,
-    /// An index into [`SourceScan::combinations`].
+    /// The row's combination, as an index into [`SourceScan::combinations`].
     pub combination: u32,
-    /// Another row of the person has the same time.
+    /// Another row of the person has the same `observed_at`, so the latest value is ambiguous.
     pub is_tied: bool,
     /// Another row of the person has another combination.
     pub has_several_groups: bool,
 }
 
-/// A person, and the number of a series.
+/// A person, and the number that the scan gave to the series. A person has one value per series.
 type PersonKey = (PersonId, u32);
 
 #[derive(Default)]
 pub struct SourceScan {
     pub people: FxHashMap<PersonKey, Observation>,
-    /// Each combination of dimensions, as an array literal.
+    /// Each distinct combination as an array literal, such as `{Oslo,nurse}`.
     pub combinations: Vec<String>,
     pub outside: OutsideRange,
-    /// The numbers of each combination and of its series, by the bytes of its `text[]`.
+    /// Maps the bytes of a row's `dimensions` array to its index in `combinations` and the number
+    /// of its series, so that each distinct array is converted to text only once.
     numbers: FxHashMap<Vec<u8>, (u32, u32)>,
     series: FxHashMap<Series, u32>,
 }
@@ -81,8 +90,9 @@ impl SourceScan {
             return run(&inside);
         }
 
-        // Seeing that no value is outside the range spares the check of the totals another scan.
-        // A source that fails only for such a value, such as 1e400, must not stop the refresh.
+        // Also read the rows outside the range, with a flag. If there are none, the accuracy check
+        // needs no scan of its own. If this query fails, as it does for 1e400, fall back to the
+        // rows within the range, because an excluded value must not stop the refresh.
         let marked = name.sql(&fill_placeholder(&query, "is_outside", "is_outside"));
         let from_all = format!("FROM ({}) AS", views::rows_of_any_value(name));
         let all = marked.replacen(&name.sql("FROM <source> AS"), &from_all, 1);
@@ -102,7 +112,7 @@ impl SourceScan {
                 return;
             }
 
-            // Updates the hash map in batches, so that the processor can overlap the cache misses.
+            // Update the hash map in batches, so that the processor can overlap the cache misses.
             if batch.len() == 1_000 {
                 let known = scan.people.len();
                 scan.keep_latest(&mut batch);
@@ -129,7 +139,8 @@ impl SourceScan {
         scan
     }
 
-    /// Returns the numbers of a row's combination and series, and assigns them if they are new.
+    /// Returns the index of a row's combination in `combinations`, and the number of its series. A
+    /// new combination or series gets the next free number.
     fn number_combination(&mut self, row: &Record) -> (u32, u32) {
         let bytes = row.bytes(5).unwrap_or_default();
         if let Some(numbers) = self.numbers.get(bytes) {
@@ -144,7 +155,8 @@ impl SourceScan {
         numbers
     }
 
-    /// Drains `batch` into `people`. If two rows have the same time, the larger value is kept.
+    /// Drains `batch` into `people`, and keeps each person's latest value. If two rows have the
+    /// same time, the larger value is kept.
     fn keep_latest(&mut self, batch: &mut Vec<(PersonKey, Observation)>) {
         for (key, new) in batch.drain(..) {
             let compare = |known: &mut Observation| {
@@ -161,10 +173,12 @@ impl SourceScan {
         }
     }
 
-    /// Returns the people who are new, gone or changed since `<name>_people` was written. Ambiguous
-    /// people are always included, because the refresh must choose their row and count them.
+    /// Returns the people who were added, removed or changed since `<name>_people` was written.
+    /// People with several combinations or several latest rows are always included, because the
+    /// refresh must choose their row and count them.
     ///
-    /// Returns `None`, which means everybody, if a lookup of each would be slower than another scan.
+    /// Returns `None`, which means everybody, if more than a quarter differ. Looking up each of
+    /// them would be slower than another scan.
     pub fn differing_people(mut self, blocks: &Blocks) -> Option<Vec<PersonId>> {
         let most = self.people.len() / 4;
         let mut differing = Vec::new();
@@ -181,7 +195,8 @@ impl SourceScan {
         Some(differing)
     }
 
-    /// Removes the person of a row of [`STORED`], and returns whether the row is up to date.
+    /// Removes the person of a `<name>_people` row from the scan, and returns whether the row is up
+    /// to date and unambiguous. Returns `None` if the scan lacks the person or the combination.
     fn take_and_compare(&mut self, blocks: &Blocks, row: &Record) -> Option<bool> {
         let (combination, series) = *self.numbers.get(row.bytes(3)?)?;
         let latest = self.people.remove(&(blocks.id_type.read(row)?, series))?;

@@ -1,25 +1,38 @@
-//! The statements of a refresh. Each `<name>` stands for a table of the benchmark, and the other words in angle
-//! brackets for an expression that [`crate::engines::benchmark::name`] knows.
+//! The SQL of a refresh. [`BenchmarkName::sql`] fills the placeholders: for a benchmark `pay`,
+//! `<people>` is the table `pay_people`. `<changed>` selects the people in $1, or all for NULL.
+//!
+//! A *block* is a fixed set of at least k people who are published and suppressed together. A
+//! block's *label* is the dimension values that its members share, such as `{Oslo,NULL}` for Oslo
+//! and any job. `<groups>` has each label's sum and histogram. A *bucket* is a rounded value. A
+//! block is *outdated* if a member's `bucket` differs from the published one, `released`. The
+//! members of a suppressed block are excluded for a *cooldown* of 30 days. Each *series*, such as a
+//! survey question, has separate statistics.
 
 use crate::engines::benchmark::compat::{Layout, UPDATE_DATES_WITHOUT_REVIEW};
 use crate::engines::benchmark::name::BenchmarkName;
 
-/// Reads the state. The last column says that this is the first refresh of the day. A row that another refresh has locked
-/// is left out.
+/// Locks the benchmark for a refresh, or returns no row if another session has locked it. Returns
+/// the number of dimensions, and whether: the triggers report all changes, `min_k` exceeds the
+/// benchmark's k, everybody is in a cooldown, the monthly regrouping is due, and this is the day's
+/// first refresh.
 pub const LOCK: &str = "
 SELECT cardinality(dimensions), is_watched AND refreshed_at IS NOT NULL, <k> > k,
        EXISTS (SELECT FROM <memory> WHERE person = <everybody>), refreshed_at + <deal_in> <= now(),
        refreshed_at < current_date
 FROM <benchmark> WHERE one FOR UPDATE SKIP LOCKED";
 
-/// Waits for a running refresh, and keeps others out. Under REPEATABLE READ, it fails if the snapshot misses one.
+/// Waits for a running refresh, and prevents others until the transaction ends. Under REPEATABLE
+/// READ, it fails if a refresh has committed since the snapshot.
 pub const WAIT_FOR_REFRESH: &str = "UPDATE <benchmark> SET one = true WHERE one";
 
 /// Counts the people of each series.
 pub const SIZES: &str = "SELECT dimensions[<series>], sum(people)::bigint FROM <groups> GROUP BY 1";
 
-/// Takes the changes that are known now. A row has a changed person or a hidden block. With neither it is about all
-/// people, and the last column says whether all figures are hidden. Later commits stay for the next refresh.
+/// Deletes and returns what the triggers have reported. Later commits remain for the next refresh.
+///
+/// A row has either a changed person or a block that a withdrawal hides. A row with neither means
+/// that anybody may have changed. Its last column is true if all statistics are hidden too, as they
+/// are after a TRUNCATE.
 pub const TAKE_REPORTS: &str = "
 WITH queued AS (DELETE FROM <queue> WHERE true RETURNING subject),
      withdrawn AS (DELETE FROM <withdrawn> WHERE true RETURNING *), <hidden>
@@ -27,9 +40,13 @@ SELECT subject, NULL::integer, false FROM queued
 UNION SELECT subject, NULL, subject IS NULL FROM withdrawn
 UNION ALL SELECT NULL, block, false FROM hidden";
 
-/// Reads the latest value of each changed person, and counts the people of each group. The value of a person who is gone
-/// becomes NULL. Returns the people who are gone or have moved, the blocks of all changed people, and, marked in the last
-/// column, the changed people who are ambiguous: the source has them in several groups, or in several rows that are the latest.
+/// Copies the latest value of the people $1 from the source to `<people>`, and updates the numbers
+/// of people in `<groups>`. A person who left the source gets the value NULL. Returns these rows:
+///
+/// - `(person, NULL, false)` if the person left, or has other dimension values now;
+/// - `(NULL, block, false)` for each block with one of the people $1;
+/// - `(person, NULL, true)` if the person is ambiguous: the source has them in several groups, or
+///   in several rows with the latest time.
 ///
 /// The INSERT excludes unchanged people, because ON CONFLICT would lock their rows even without
 /// updating them, and each lock writes a WAL record.
@@ -59,7 +76,8 @@ SELECT subject, NULL::integer, false FROM (SELECT subject, dimensions FROM forme
 UNION ALL SELECT NULL, block, false FROM former WHERE block IS NOT NULL GROUP BY block
 UNION ALL SELECT subject, NULL, true FROM latest WHERE is_ambiguous GROUP BY subject";
 
-/// Notes that of the changed people, $2 are ambiguous. Keeps the number of all such people.
+/// Sets `is_ambiguous` for the people $2, who have several groups or several latest rows in the
+/// source, and clears it for the others in $1. Updates the benchmark's count of ambiguous people.
 pub const MARK_AMBIGUOUS: &str = "
 WITH marked AS (
     UPDATE <people> SET is_ambiguous = subject = ANY ($2)
@@ -68,13 +86,14 @@ UPDATE <benchmark> SET ambiguous_people = cardinality($2) + CASE WHEN $1 IS NULL
     ambiguous_people - (SELECT count(DISTINCT subject) FROM <people> WHERE <changed> AND is_ambiguous) END
 WHERE one";
 
-/// Lets people who come back rest as long as if they had stayed.
+/// Restores the cooldown of people who left the source and have returned, from their hashes in
+/// `<memory>`. Otherwise withdrawing and consenting again would end a cooldown early.
 pub const RESTORE_COOLDOWNS: &str = "
 UPDATE <people> AS person SET rests_until = memory.rests_until FROM <memory> AS memory
 WHERE <changed> AND memory.person = <hash> AND person.rests_until < memory.rests_until";
 
-/// Finds the blocks with a member who is gone or has moved out of the group, and all outdated blocks if $2 says that any
-/// value may have been deleted.
+/// Finds the blocks in which one of the people $1 has left the source, or no longer matches the
+/// label. If $2 is true, any value may have been deleted, so a changed bucket counts too.
 pub const BROKEN: &str = "
 SELECT DISTINCT block FROM <people> JOIN <blocks> USING (block)
 WHERE <changed> AND (value IS NULL OR $2 AND bucket <> released
@@ -87,7 +106,8 @@ pub const OUTDATED_BLOCKS: &str = "SELECT DISTINCT block FROM <people> WHERE buc
 /// Finds the blocks of fewer than $1 people. Reads all blocks.
 pub const TOO_SMALL: &str = "SELECT block FROM <blocks> WHERE cardinality(members) < $1";
 
-/// Adds the blocks $1 to the histograms of their labels ($2 = 1), or subtracts them ($2 = -1). [`UPDATE_DATES`] dates these labels.
+/// Adds the blocks $1 to the sums and histograms of their labels ($2 = 1), or subtracts them ($2 =
+/// -1). Sets the labels' `released_at` to NULL, so that [`UPDATE_DATES`] computes it again.
 pub const PUBLISH: &str = "
 INSERT INTO <groups> AS old (dimensions, buckets, counts, total, released_at)
 SELECT label, coalesce(histogram.buckets, '{}'), coalesce(counts, '{}'), $2 * total, NULL
@@ -101,30 +121,33 @@ CROSS JOIN LATERAL (
 ON CONFLICT (dimensions) DO UPDATE SET (buckets, counts, total, released_at)
     = (excluded.buckets, excluded.counts, old.total + excluded.total, excluded.released_at)";
 
-/// Deletes the blocks $1 and starts their members' rest. An empty `former` marks the members of a unanimous block, whom
-/// [`crate::engines::benchmark::reading::coverage`] does not count for readers.
+/// Deletes the blocks $1, and starts their members' cooldown. If all members of a block had one
+/// bucket, they are marked by an empty `former`, so that `benchmark_coverage()` can conceal their
+/// cooldown from readers.
 pub const SUPPRESS: &str = "
 WITH retired AS (DELETE FROM <blocks> WHERE block = ANY ($1) RETURNING label, members, buckets[1] = ALL (buckets) AS is_unanimous)
 UPDATE <people> SET (block, released, former, rests_until)
     = (NULL, NULL, CASE WHEN is_unanimous THEN '{}'::float8[] END, now() + <cooldown>)
 FROM retired CROSS JOIN unnest(members) AS member WHERE subject = member <in_series>";
 
-/// Deletes people who left the source. Keeps a salted hash of each until the rest ends.
+/// Deletes the people who left the source. For those in a cooldown, stores its end in `<memory>`
+/// under a salted hash of the id. Also deletes the expired rows of `<memory>`.
 pub const DELETE_DEPARTED: &str = "
 WITH expired AS (DELETE FROM <memory> WHERE rests_until <= now()),
 gone AS (DELETE FROM <people> WHERE <changed> AND value IS NULL RETURNING <key>, rests_until)
 INSERT INTO <memory> AS old SELECT <hash>, rests_until FROM gone WHERE rests_until > now()
 ON CONFLICT (person) DO UPDATE SET rests_until = greatest(old.rests_until, excluded.rests_until)";
 
-/// Finds the bucket of more than half of the people of each series.
+/// Finds each series' usual answer: the bucket that more than half of its people have, if any.
 pub const USUAL: &str = "
 SELECT series, bucket FROM (
     SELECT dimensions[<series>] AS series, bucket, sum(count) AS people, sum(sum(count)) OVER (PARTITION BY dimensions[<series>]) AS everybody
     FROM (<present>) AS bin GROUP BY 1, 2) AS answer
 WHERE 2 * people > everybody";
 
-/// Replaces the values that the blocks $1 publish by the present ones. Forgets the former values of a block whose last
-/// release is older than the memory.
+/// Replaces the values that the blocks $1 publish by their members' current ones. A replaced bucket
+/// is appended to the member's `former`, which is cleared first if the block's values were last
+/// published more than 30 days ago.
 pub const RENEW: &str = "
 WITH changed AS (
     UPDATE <people> AS person SET released = bucket,
@@ -137,19 +160,24 @@ UPDATE <blocks> SET (buckets, total, released_at)
     = (SELECT array_agg(bucket), sum(value)::numeric, now() FROM <people> WHERE subject = ANY (members) <in_series>)
 WHERE block = ANY ($1)";
 
-/// Sets the time until the next monthly deal. $1 says that this refresh was one. Runs before [`FINISH`].
+/// Sets `deal_in`, the time until the next monthly regrouping: 30 days if this refresh regrouped
+/// ($1), or else the remaining time. Must run before [`FINISH`] overwrites `refreshed_at`.
 pub const SCHEDULE: &str = "
 UPDATE <benchmark> SET deal_in = CASE WHEN $1 THEN <cooldown> ELSE deal_in - (now() - refreshed_at) END WHERE one";
 
-/// Forgets groups without people and figures, and notes when the refresh was.
+/// Deletes the rows of `<groups>` that have neither people nor blocks, and stores the time of this
+/// refresh.
 pub const FINISH: &str = "
 WITH empty AS (DELETE FROM <groups> WHERE people = 0 AND buckets = '{}')
 UPDATE <benchmark> SET refreshed_at = now() WHERE one";
 
-/// Dates each changed label by its oldest block. A joint renewal confirms all blocks that were settled then, changed or
-/// not. So the date moves only with published blocks, and never with one person's value.
+/// Sets each changed label's `released_at`, which readers see, to that of its oldest block. If the
+/// label's blocks older than 30 days were renewed jointly (`renewed_at`), all of them count as
+/// published at that time, changed or not. So the date never reveals that one person's value
+/// changed.
 ///
-/// Also records the review of the due labels. A new label gets its time of day from its hash.
+/// Also advances `reviewed_at`, which schedules the daily check for outdated blocks, by whole days.
+/// A new label gets its time of day from its hash.
 const UPDATE_DATES: &str = "
 UPDATE <groups> SET reviewed_at = date_bin('1 day', greatest(now(), reviewed_at),
                                            coalesce(reviewed_at, now() - abs(hashtext(dimensions::text) % 86400) * interval '1 s')),
@@ -158,7 +186,8 @@ UPDATE <groups> SET reviewed_at = date_bin('1 day', greatest(now(), reviewed_at)
     CASE WHEN (SELECT min(released_at) FROM <blocks> WHERE label = dimensions) < renewed_at THEN renewed_at END)
 WHERE buckets <> '{}' AND (released_at IS NULL OR reviewed_at IS NULL OR reviewed_at <= now() - interval '1 day')";
 
-/// Returns the statement that dates the changed labels of a benchmark.
+/// Returns the statement that sets `released_at` for the labels whose blocks have changed. Tables
+/// of release 0.2.0 need a variant without `reviewed_at` and `renewed_at`.
 pub fn update_dates(name: &BenchmarkName) -> &'static str {
     if name.layout() >= Layout::V0_3 {
         UPDATE_DATES

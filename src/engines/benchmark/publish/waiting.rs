@@ -1,5 +1,12 @@
-//! Deals the people who have no block and do not rest: first by their own combinations, then by the wider labels that
-//! [`super::labels`] chooses. Each series is dealt as if it were another benchmark.
+//! Assigns the *waiting* people, who have no block and are in no cooldown, to new blocks: first
+//! within their own combinations, then under the wider labels that [`super::labels`] chooses.
+//!
+//! A *block* is a fixed set of at least k people who are published and suppressed together. A
+//! *combination* is a person's values in all dimensions, such as `{Oslo,nurse}`. A block's *label*
+//! is the dimension values that its members share, such as `{Oslo,NULL}` for Oslo and any job. The
+//! label's *depth* is the number of values that are not NULL. The *monthly regrouping* computes the
+//! depth that each combination *deserves*: the greatest at which enough people share a label. Each
+//! *series*, such as a survey question, has separate statistics.
 
 use super::assignment::{BlockAssigner, Candidate, array};
 use super::blocks::{Blocks, Series};
@@ -13,7 +20,8 @@ use std::collections::BTreeMap;
 const WAITING: &str = "
 SELECT subject, value, bucket, <tried>, dimensions, to_json(dimensions) FROM <people> WHERE block IS NULL AND rests_until <= now()";
 
-/// The combinations and the labels of blocks, with their people, published people and stored depth.
+/// Lists each combination or label with the number of people who have it as their combination, the
+/// histogram counts of the blocks that have it as their label, and the depth that it deserves.
 const CENSUS: &str = "
 SELECT to_json(dimensions), people, counts, <depth> FROM <groups> ORDER BY dimensions";
 
@@ -21,14 +29,16 @@ const STORE_DEPTHS: &str = "
 UPDATE <groups> SET depth = deserved FROM unnest($1, $2) AS found (label, deserved)
 WHERE dimensions = convert_from(label, 'UTF8')::text[]";
 
-/// Finds the blocks with a member who deserves more depth.
+/// Finds the blocks with a member who deserves more depth than the label has, such as a nurse in an
+/// `{Oslo,NULL}` block once Oslo has k nurses.
 const TOO_WIDE: &str = "
 SELECT to_json(label), block, cardinality(members) FROM <groups> AS wider JOIN <blocks> ON label = wider.dimensions
 WHERE num_nulls(VARIADIC wider.dimensions) > 0 AND EXISTS (
     SELECT FROM <people> AS person JOIN <groups> AS own USING (dimensions)
     WHERE subject = ANY (members) <in_series> AND own.depth > num_nonnulls(VARIADIC label) - <series> OFFSET 0)";
 
-/// Gives each value of a dimension a number, because labels of numbers are compared much faster.
+/// Encodes each dimension value, such as `Oslo`, as a number from 1, because labels of numbers are
+/// compared much faster.
 #[derive(Default)]
 struct Dictionary {
     has_series: bool,
@@ -37,16 +47,17 @@ struct Dictionary {
     texts: Vec<String>,
 }
 
-/// The people who wait in one series.
+/// The waiting people of one series.
 #[derive(Default)]
 struct WaitingPeople {
     people: Vec<Candidate>,
-    /// The combination of each person.
+    /// The combination of each person, at the person's index in `people`.
     combinations: Vec<Label>,
 }
 
-/// Deals all series. `is_monthly` says which of them have their monthly deal, and `has_monthly` whether any has. Returns
-/// true if people wait because a deal has failed.
+/// Assigns the waiting people of all series. `is_monthly` says which series have their monthly
+/// regrouping now, and `has_monthly` whether any has. Returns true if people are still waiting
+/// because blocks of their values would not be safe to publish.
 pub fn assign(
     blocks: &Blocks,
     dimensions: usize,
@@ -60,6 +71,7 @@ pub fn assign(
     };
     let mut assigner = BlockAssigner::new(blocks);
     let mut queues = read_queues(blocks, &mut dictionary, assigner.seed);
+
     for (series, queue) in &mut queues {
         for (label, indexes) in queue.by_combination(blocks.k) {
             let label = dictionary.literal(series, label);
@@ -68,7 +80,8 @@ pub fn assign(
     }
     assigner.publish();
 
-    // With one dimension, only the monthly deal has a wider label.
+    // Between monthly regroupings, look for wider labels only if k people are left and there are
+    // several dimensions. With one, the only wider label is the total, which is filled monthly.
     let has_enough = |queue: &WaitingPeople| {
         let fresh = queue.waiting().into_iter().filter(|one| one.is_fresh);
         dimensions > 1 && fresh.count() as i64 >= blocks.k
@@ -79,6 +92,7 @@ pub fn assign(
             let due = censuses.iter_mut().filter(|(series, _)| is_monthly(series));
             update_depths(blocks, &mut dictionary, due.collect(), assigner.seed);
         }
+
         for (series, queue) in &mut queues {
             let Some(census) = censuses.get_mut(series) else {
                 continue;
@@ -94,11 +108,13 @@ pub fn assign(
         }
         assigner.publish();
     }
+
     let mut people = queues.values().flat_map(|queue| &queue.people);
     people.any(|one| one.tried.is_some())
 }
 
-/// Stores the depths that the combinations deserve, and retires blocks that are too wide for a member.
+/// Stores the depth that each combination deserves. Then suppresses blocks with a member who
+/// deserves more depth, in random order, as long as their groups keep enough published people.
 fn update_depths(
     blocks: &Blocks,
     dictionary: &mut Dictionary,
@@ -123,6 +139,7 @@ fn update_depths(
         let all = by_series.entry(series).or_default();
         all.push((block, label, members.into()));
     }
+
     let mut suppressed = Vec::new();
     for (series, census) in censuses {
         suppressed.extend(census.choose_suppressed(by_series.remove(series).into_iter().flatten()));
@@ -130,7 +147,8 @@ fn update_depths(
     blocks.suppress(suppressed);
 }
 
-/// Returns the people of each series in a random order. With setseed(), it does not depend on the query's plan.
+/// Returns the waiting people of each series, shuffled. The order depends on `seed` and not on the
+/// query plan, so `setseed()` reproduces it.
 fn read_queues(
     blocks: &Blocks,
     dictionary: &mut Dictionary,
@@ -160,6 +178,7 @@ fn read_queues(
         };
         people.push((candidate, index));
     });
+
     people.sort_by_cached_key(|(one, index)| {
         distribution::shuffle_key(seed, (&one.subject, &texts[*index]))
     });
@@ -188,7 +207,8 @@ fn read_censuses(blocks: &Blocks, dictionary: &mut Dictionary) -> BTreeMap<Serie
 }
 
 impl WaitingPeople {
-    /// Returns the combinations with k fresh people, each with the indexes of all its people.
+    /// Returns the indexes of each combination's people. Omits the combinations with fewer than k
+    /// people, not counting those whose rounded value is unchanged since a failed assignment.
     fn by_combination(&self, k: i64) -> BTreeMap<Label, Vec<usize>> {
         let mut by_label: BTreeMap<Label, Vec<usize>> = BTreeMap::new();
         for (index, combination) in self.combinations.iter().enumerate() {
@@ -211,7 +231,8 @@ impl WaitingPeople {
 }
 
 impl Dictionary {
-    /// Reads a stored label from its JSON array. Unlike a `text[]`, that text arrives as UTF-8 in any database.
+    /// Splits a stored label, such as `["q1","Oslo",null]`, into its series and its encoded values.
+    /// It is read as JSON because that text, unlike a `text[]`, arrives as UTF-8 in any database.
     fn parse(&mut self, json: Option<String>) -> (Series, Label) {
         let values = serde_json::from_str::<Vec<Option<String>>>(&json.unwrap_or_default());
         let mut values = values.unwrap_or_default().into_iter();
@@ -230,7 +251,8 @@ impl Dictionary {
         (series, label)
     }
 
-    /// Returns a label as it is stored, as an array literal.
+    /// Decodes a label into an array literal that begins with the series, if there is one, such as
+    /// `{"q1","Oslo",NULL}`.
     fn literal(&self, series: &Series, label: Label) -> String {
         let values = label[..self.dimensions].iter();
         let values = values.map(|number| self.texts.get(number.checked_sub(1)? as usize));
