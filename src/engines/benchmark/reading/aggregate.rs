@@ -1,4 +1,5 @@
-//! The `k_anonymous` aggregates. They compute figures in any query, and return NULL for fewer than k people.
+//! The aggregates `k_anonymous_count`, `k_anonymous_avg` and `k_anonymous_percentile`. They work in
+//! any query, use one value per person, and return NULL for fewer than k people.
 
 use super::statistics::windows;
 use crate::error::{self, required};
@@ -11,8 +12,9 @@ use pgrx::{AnyNumeric, Internal, pg_sys};
 use rustc_hash::FxHashMap;
 use std::cell::Cell;
 
-/// A value and when it was observed. Of two values of a person the larger pair counts: the latest value, or the largest
-/// without a time. So the order of rows does not matter.
+/// The time of a value, and the value. Of a person's rows, the one with the largest pair is used:
+/// the latest, or the largest value if the times are equal or missing. So row order does not
+/// matter.
 type Observed = (Option<TimestampWithTimeZone>, AnyNumeric);
 
 #[derive(Default)]
@@ -22,7 +24,8 @@ struct AggregateState {
     observed: FxHashMap<Uuid, Observed>,
 }
 
-/// Looks for free memory after every so many rows, of whichever group. A `numeric` has at most 72 kB.
+/// At every 512th call in the session, raises 53200 unless 48 MB can be allocated. That is enough
+/// for the next 512 rows, because a `numeric` has at most 72 kB.
 fn require_room_for_next_rows() {
     const ROWS: usize = 512;
     backend_state! {
@@ -45,18 +48,21 @@ fn add(
     if k < settings::min_k() {
         error::raise(error::benchmark::below_min_k(k, settings::min_k()));
     }
+
     with_state(people, call, |people: &mut AggregateState| {
         people.k = people.k.max(k as usize);
         let value = value.filter(|value| !value.is_nan());
         let (Some(subject), Some(value)) = (subject, value) else {
             return;
         };
+
         require_room_for_next_rows();
         if people.observed.try_reserve(1).is_err() {
             error::raise(error::out_of_memory(
                 people.observed.len() * size_of::<Observed>(),
             ));
         }
+
         let observed = (observed_at, value);
         let known = people.observed.entry(subject);
         let known = known.or_insert_with(|| observed.clone());
@@ -156,7 +162,8 @@ fn k_anonymous_avg_result(people: Internal) -> Option<AnyNumeric> {
     Some(mean(&values(state(&people)?)?))
 }
 
-/// The mean of the k values around the percentile, NULL if fewer than k people lie beyond it or outside the median's window.
+/// Returns the mean of the k values around the percentile (k + 1 where that centres the median).
+/// Returns NULL if fewer than k people are beyond the percentile, or outside the median's values.
 #[pg_extern(immutable, parallel_safe)]
 fn k_anonymous_percentile_result(people: Internal) -> Option<AnyNumeric> {
     let people: &AggregateState = state(&people)?;
@@ -165,6 +172,7 @@ fn k_anonymous_percentile_result(people: Internal) -> Option<AnyNumeric> {
         pgrx::check_for_interrupts!();
         a.cmp(b)
     });
+
     let mut windows = windows(values.len() as i64, people.fraction?, people.k as i64)?.to_vec();
     windows.dedup();
     let indexes = windows.into_iter().flatten();

@@ -1,4 +1,9 @@
-//! Tells why a group has no figure, and which share of a group its figure contains.
+//! `benchmark_coverage()` explains why a group, such as Oslo, has no statistics.
+//! `benchmark_shares()` returns the share of a group's people that its statistics include.
+//!
+//! A *block* is a fixed set of at least k people who are published and suppressed together. The
+//! members of a suppressed block are excluded for a *cooldown* of 30 days. An assignment to new
+//! blocks *fails* if their values would be too equal, or one or two would dominate.
 
 use super::read::{GroupStatistics, HiddenReason, LabelTexts, PublishedBenchmark, as_reader};
 use crate::engines::benchmark::publish::distribution::{self, BucketedValue};
@@ -9,10 +14,13 @@ use pgrx::prelude::*;
 use pgrx::{AnyNumeric, JsonB};
 use std::collections::BTreeMap;
 
-/// Counts the people of each combination of dimensions and, by the day on which they have rested, those who are in no
-/// figure. People whose block is hidden rest from the next refresh on. The members of a unanimous block count only if $1:
-/// their rest would show readers that a group without a figure had blocks, and so equal values. The last column has the
-/// values of failed deals.
+/// Returns two kinds of rows for each set of dimension values: one with the number of all its
+/// people, and others that count its unpublished people by the day on which their cooldown ends.
+/// The last column has the values of failed assignments. A block with a pending withdrawal counts
+/// as suppressed now.
+///
+/// Members of a block with only one value count as unpublished only if $1 is true. Their cooldown
+/// would show readers that a group without statistics had blocks, and so that its values are equal.
 const PEOPLE: &str = "
 WITH withdrawn AS (TABLE <withdrawn>), <hidden>
 SELECT dimensions, people, NULL::date AS day, 0::bigint, NULL::float8[] FROM <groups> WHERE people > 0
@@ -28,8 +36,8 @@ GROUP BY dimensions, day ORDER BY day NULLS FIRST";
 
 const EQUAL_VALUES: &str = "equal values";
 
-/// The dimensions, the reason why nothing is published, the day from which on enough people have rested, the number of
-/// people and how many are published.
+/// A row of `benchmark_coverage()`: the dimensions, the reason why nothing is published, the day on
+/// which k people are out of their cooldown, the number of people, and how many are published.
 pub type Coverage = (
     JsonB,
     Option<&'static str>,
@@ -41,15 +49,18 @@ pub type Coverage = (
 #[derive(Default)]
 struct CoveredGroup {
     people: i64,
-    /// Those in no figure, and the day on which k of them have rested.
+    /// The number of the group's people who are in no visible block, including those in a cooldown.
     waiting: i64,
+    /// The day on which k of the unpublished people are out of their cooldown. `None` if they
+    /// already are. Meaningless if there are fewer than k.
     back_on: Option<Date>,
-    /// The values of those whose deal has failed.
+    /// The rounded values that the group's people had when their assignment failed.
     tried: Vec<BucketedValue>,
 }
 
-/// Returns which groups are published. Only the owner gets the numbers, and rows for groups that are neither published
-/// nor resting. Such a row would tell a reader that the group has k people, and so that their values are equal.
+/// Lists the groups, each with the reason if it is unpublished. Only the owner gets the numbers of
+/// people, and the groups that are neither published nor in a cooldown. Such a row could tell a
+/// reader that the group has k people, and so that their values are equal.
 pub fn coverage(name: &str) -> Vec<Coverage> {
     let caller = catalog::current_user();
     as_reader(name, |benchmark| {
@@ -57,6 +68,7 @@ pub fn coverage(name: &str) -> Vec<Coverage> {
         let is_owner = benchmark.name.is_owned_by(caller);
         let mut statistics = BTreeMap::from_iter(benchmark.all_statistics(false));
         let groups = groups(&benchmark, is_owner || benchmark.shows_unanimous).into_iter();
+
         let groups = groups.filter_map(|(label, group)| {
             let found = statistics.remove(&label);
             let published = found.as_ref().and_then(|found| found.as_ref().ok());
@@ -74,6 +86,7 @@ pub fn coverage(name: &str) -> Vec<Coverage> {
                 }
                 None => return None,
             };
+
             let [people, published] =
                 [group.people, published].map(|count| is_owner.then_some(count));
             Some((benchmark.object(&label), reason, back_on, people, published))
@@ -93,6 +106,7 @@ fn groups(
             .into_iter()
             .map(BucketedValue::rounded)
             .collect();
+
         for group in benchmark.groups_of(&row.value(1)) {
             let group = groups.entry(group).or_default();
             group.people += row.value::<i64>(2);
@@ -107,7 +121,8 @@ fn groups(
 }
 
 impl CoveredGroup {
-    /// Returns the owner's reason for a missing figure.
+    /// Returns the reason, such as `too few people`, that the owner sees for a group that is
+    /// unpublished and not in a cooldown.
     fn reason(
         &self,
         benchmark: &PublishedBenchmark,
@@ -118,6 +133,7 @@ impl CoveredGroup {
         let is_small_total = label.iter().all(Option::is_none)
             && self.people < least_for_total(k, benchmark.has_series);
         let has_fresh = self.waiting - self.tried.len() as i64 >= k;
+
         match hidden {
             Some(HiddenReason::Unanimous) => EQUAL_VALUES,
             Some(HiddenReason::LowCoverage) => "below min_coverage",
@@ -137,7 +153,8 @@ impl CoveredGroup {
     }
 }
 
-/// Returns the share of each published group that is in its figure, rounded down to tenths.
+/// Returns the share of each published group's people that its statistics include, rounded down to
+/// tenths.
 pub fn shares(name: &str) -> Vec<(JsonB, AnyNumeric)> {
     as_reader(name, |benchmark| {
         let share = |group: GroupStatistics| {

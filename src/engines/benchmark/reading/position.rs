@@ -1,4 +1,8 @@
-//! Tells members their own place among the published figures.
+//! `benchmark_position()` tells members in which quarter or half of each group their value is.
+//!
+//! It compares the member's *current* rounded value (`bucket`, as of the last refresh) with the
+//! published quartiles. These lag behind, because they use each person's *published* value
+//! (`released`), which is replaced only when at least k people have changed.
 
 use super::read::{GroupStatistics, LabelTexts, as_reader};
 use super::statistics::round;
@@ -7,17 +11,20 @@ use pgrx::JsonB;
 use std::cell::LazyCell;
 use std::collections::BTreeMap;
 
-/// The caller in each series, unless a withdrawal concerns that series.
+/// Returns the row of person $1 in each series, such as a survey question. A pending withdrawal
+/// excludes a row, unless its column `present` shows the person with unchanged dimensions in that
+/// series. `to_jsonb` is needed because only a benchmark with series has that column.
 const PERSON: &str = "
 SELECT dimensions, bucket, released FROM <people> AS person WHERE subject = $1 AND NOT EXISTS (
     SELECT FROM <withdrawn> AS withdrawn WHERE (withdrawn.subject = $1 OR withdrawn.subject IS NULL)
        AND (to_jsonb(withdrawn) -> 'present' -> dimensions[<series>] -> 'dimensions') IS DISTINCT FROM to_jsonb(dimensions))";
 
-/// Counts the people whose present value differs from the published one.
+/// Counts the people whose current value differs from the published one.
 const OUTDATED: &str = "
 SELECT dimensions, bucket, released, count(*) FROM <people> WHERE bucket <> released GROUP BY dimensions, bucket, released";
 
-/// People with the same dimensions, present value and published value.
+/// The dimension values, current value and published value of the caller, or of several people for
+/// whom all three are equal.
 struct Standing {
     label: LabelTexts,
     current: f64,
@@ -33,14 +40,16 @@ impl Standing {
         })
     }
 
-    /// Returns the outer quarter that the present value lies in and the published one does not.
+    /// Returns the top or bottom quarter if the current value is in it and the published one is
+    /// not.
     fn new_quarter(&self, group: &GroupStatistics) -> Option<&'static str> {
         let before = self.released.and_then(|value| quarter(group, value));
         quarter(group, self.current).filter(|now| before != Some(now))
     }
 }
 
-/// Most of a group can equal a quartile, so a quarter lies strictly beyond it.
+/// Returns the top quarter for a value above p75, and the bottom quarter for one below p25. A value
+/// that equals the quartile is in neither, because most of a group can have that value.
 fn quarter(group: &GroupStatistics, value: f64) -> Option<&'static str> {
     match group.values {
         [.., Some(p75), _] if value > p75 => Some("top quarter"),
@@ -49,7 +58,8 @@ fn quarter(group: &GroupStatistics, value: f64) -> Option<&'static str> {
     }
 }
 
-/// The average decides the half of those who equal the median, and of everybody if there is no median.
+/// Returns the upper or lower half, by comparing `value` with the median. If it equals the median,
+/// or there is none, it is in the upper half if it is at least the average.
 fn half(group: &GroupStatistics, value: f64) -> &'static str {
     let [average, median, ..] = group.values;
     if (Some(value), Some(value)) >= (median.or(average), average) {
@@ -59,14 +69,17 @@ fn half(group: &GroupStatistics, value: f64) -> &'static str {
     }
 }
 
-/// Returns the caller's place in each published group. It compares the caller's value with the published figures, so
-/// trying out values finds no other person's. A quartile that many people have crossed since its release counts for none of them.
+/// Returns the caller's quarter or half in each of their published groups. It compares with
+/// published statistics, so trying out values reveals no other person's. If a quarter of a group,
+/// and more than k people, have crossed a published quartile, these people are only told their
+/// half.
 pub fn position(name: &str) -> Vec<(JsonB, &'static str)> {
     as_reader(name, |benchmark| {
         let read = |row: &Record| Standing::read(row, benchmark.rules.step);
         let id_type = benchmark.name.id_type();
         let caller = id_type.one(id_type.caller().as_ref());
         let standings = benchmark.name.rows(PERSON, &[caller], read);
+
         let mut own = BTreeMap::new();
         for standing in standings.iter().flatten() {
             let groups = benchmark.groups_of(&standing.label).into_iter();
@@ -75,6 +88,7 @@ pub fn position(name: &str) -> Vec<(JsonB, &'static str)> {
         if own.is_empty() {
             return Vec::new();
         }
+
         let outdated = LazyCell::new(|| {
             let counted = |row: &Record| Some((read(row)?, row.value::<i64>(4)));
             benchmark.name.indexed_rows(OUTDATED, &[], counted)
@@ -85,9 +99,11 @@ pub fn position(name: &str) -> Vec<(JsonB, &'static str)> {
                     && benchmark.groups_of(&people.label).contains(&group.label)
             });
             let entered: i64 = entered.map(|(_, count)| count).sum();
-            // More than k, so that the answer is about k people besides the caller.
+            // Require more than k people to have entered the quarter. The caller is one of them,
+            // and what the result reveals must describe at least k others.
             entered > benchmark.rules.k && 4 * entered >= group.people
         };
+
         let positions = benchmark.statistics().into_iter().filter_map(|group| {
             let caller = own.get(&group.label)?;
             let position = match caller.new_quarter(&group) {

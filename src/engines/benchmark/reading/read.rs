@@ -1,4 +1,12 @@
-//! Reads the published figures. A reader needs SELECT on the benchmark's view; the tables are read as their owner.
+//! Reads the published statistics. A reader needs SELECT on the benchmark's view; the tables are
+//! read as their owner.
+//!
+//! A *block* is a fixed set of at least k people who are published and suppressed together. A
+//! block's *label* is the dimension values that its members share, such as `{Oslo,NULL}` for Oslo
+//! and any job. `<name>_groups` has the sum of each label's blocks. A *group* is a row of the view:
+//! Oslo adds up `{Oslo,NULL}`, `{Oslo,nurse}` and so on. A block with a withdrawal in
+//! `<name>_withdrawn` is *hidden*, and is subtracted. Each *series*, such as a survey question, has
+//! separate statistics.
 
 use super::statistics::{Histogram, QUANTILES, Rules, round};
 use crate::engines::benchmark::changes::hidden;
@@ -15,12 +23,13 @@ use pgrx::{AnyNumeric, JsonB};
 use std::collections::{BTreeMap, BTreeSet};
 use std::{cmp::Reverse, iter::zip};
 
-/// The series, if the benchmark has them, and the value of each dimension, or None where it can be any.
+/// A label or a group: the series, if the benchmark has series, and then each dimension's value, or
+/// `None` for any value.
 pub type LabelTexts = Vec<Option<String>>;
 
 pub struct PublishedBenchmark {
     pub name: BenchmarkName,
-    /// The names of a label's elements.
+    /// The column name for each element of a label, such as `series`, `city` and `job`.
     pub columns: Vec<String>,
     pub has_series: bool,
     pub rules: Rules,
@@ -34,7 +43,8 @@ struct Sum {
     histogram: Histogram,
     total: AnyNumeric,
     released_at: Option<TimestampWithTimeZone>,
-    /// The reading transaction has hidden one of the blocks, and could still roll back.
+    /// The reading transaction has itself hidden one of the blocks, so the group is not shown. A
+    /// member could otherwise withdraw, learn the block's sum from the difference, and roll back.
     is_withheld: bool,
 }
 
@@ -48,8 +58,9 @@ impl Sum {
     }
 }
 
-/// The reason why a group with enough people in its blocks has no figure.
+/// The reason why a group is not shown although its blocks have at least k people.
 pub enum HiddenReason {
+    /// The reading transaction has withdrawn a member of the group, and has not committed yet.
     Withheld,
     Unanimous,
     LowCoverage,
@@ -59,24 +70,27 @@ pub enum HiddenReason {
 pub struct GroupStatistics {
     pub label: LabelTexts,
     pub people: i64,
-    /// The sum of the published values before rounding, which readers must not see.
+    /// The unrounded sum of the published values, for the accuracy checks. Readers must not see it.
     pub sum: f64,
-    /// The group's people outside of the figure at the last refresh. It is 0 unless they were counted.
+    /// How many of the group's people at the last refresh are not in its statistics. It is 0 unless
+    /// the caller asked for it with `counts_missing`, or the option `min_coverage` is set.
     pub missing: i64,
-    /// The people, rounded down for readers.
+    /// The number of people that readers see, rounded down to a multiple of `band` (k by default).
     pub contributors: i64,
     /// The average, the median and the quantiles 0.25, 0.75 and 0.9.
     pub values: [Option<f64>; 5],
     pub released_at: Option<TimestampWithTimeZone>,
 }
 
-/// The sums of the labels, unless a withdrawal is pending. This takes less time to plan than [`SUMS_LESS_HIDDEN`].
+/// Returns each label's sums, or no rows if any withdrawal is pending. It is tried first, because
+/// it takes less time to plan than [`SUMS_LESS_HIDDEN`].
 const SUMS: &str = "
 SELECT dimensions, buckets, counts, total, date_trunc('day', released_at), NULL::bigint[] FROM <groups>
 WHERE buckets <> '{}' AND NOT EXISTS (TABLE <withdrawn>)";
 
-/// The sums of the labels, and the negated sums of the hidden blocks with the transactions that hid them. One statement,
-/// and so one snapshot: a refresh that commits meanwhile changes both parts.
+/// Returns each label's sums, and the negated sums of the hidden blocks with the ids of the
+/// transactions that hid them. Both must come from one snapshot, and so from one statement, because
+/// a concurrent refresh subtracts the same blocks from the labels' sums.
 const SUMS_LESS_HIDDEN: &str = "
 WITH withdrawn AS (SELECT DISTINCT xmin::text::bigint AS writer, * FROM <withdrawn>), <hidden>
 SELECT dimensions, buckets, counts, total, date_trunc('day', released_at), NULL::bigint[] FROM <groups>
@@ -90,7 +104,8 @@ LEFT JOIN (SELECT block, array_agg(writer) AS writers FROM hit GROUP BY block) A
 const SIZES: &str = "SELECT dimensions, people FROM <groups> WHERE people > 0";
 
 impl PublishedBenchmark {
-    /// Runs `work` as the owner. A benchmark without a source, or with emptied tables, gives no rows.
+    /// Reads the definition, and runs `work` as the benchmark's owner. Returns no rows if
+    /// `<name>_source` was dropped, or if `<name>_benchmark` is missing or empty.
     pub fn open<T>(
         name: &BenchmarkName,
         work: impl FnOnce(PublishedBenchmark) -> Vec<T>,
@@ -98,6 +113,7 @@ impl PublishedBenchmark {
         if !name.is_complete() {
             return Vec::new();
         }
+
         name.owner_switch().run(|| {
             let definition = "SELECT dimensions, <k>, band::bigint, step FROM <benchmark>";
             let has_series = name.has_series();
@@ -128,11 +144,15 @@ impl PublishedBenchmark {
         self.name.sql(&hidden::expand(&self.name, statement))
     }
 
-    /// Returns what the blocks of each group add up to. Every group is the sum of whole blocks.
+    /// Runs the query `sums`, which returns sums by label, and adds each row to every group in
+    /// which its label counts.
     fn groups(&self, sums: &str) -> BTreeMap<LabelTexts, Sum> {
-        // The owner and the service can read the values themselves, unless they act for a person.
+        // A member sees no group from which their own uncommitted transaction has withdrawn
+        // somebody. The owner and `service_role` can read the values anyway, so they count as
+        // members only if the request has the claim `sub`.
         let is_member =
             !owner_rights::is_service(catalog::current_user()) || IdType::Text.caller().is_some();
+
         let mut groups: BTreeMap<LabelTexts, Sum> = BTreeMap::new();
         query::for_each(&self.sql(sums), &[], |row| {
             let bins = zip(row.numbers::<f64>(2), row.numbers::<i64>(3)).collect();
@@ -144,6 +164,7 @@ impl PublishedBenchmark {
                 released_at: row.get(5),
                 is_withheld: is_member && is_own,
             };
+
             for group in self.groups_of(&row.value(1)) {
                 let sum = groups.entry(group).and_modify(|sum| sum.add(&part));
                 sum.or_insert_with(|| part.clone());
@@ -158,7 +179,9 @@ impl PublishedBenchmark {
         all.filter_map(|(_, statistics)| statistics.ok()).collect()
     }
 
-    /// Returns the groups with k people in their blocks, those with the most dimensions first.
+    /// Returns each group with at least k people in its blocks, with its statistics or the reason
+    /// for not showing them. Groups with more dimensions come first. `counts_missing` also counts
+    /// each group's unpublished people.
     pub fn all_statistics(
         &self,
         counts_missing: bool,
@@ -169,7 +192,9 @@ impl PublishedBenchmark {
             groups = self.groups(SUMS_LESS_HIDDEN);
         }
         let sizes = (counts_missing || self.min_coverage > 0.0).then(|| self.sizes());
-        // Before the update, the founders' views cannot put the average in place of a missing median themselves.
+
+        // With tables older than 0.4.0, a group that is too small for a median reports its average
+        // instead, because the `founders` views of those releases expect a median.
         let is_current = self.name.layout() >= Layout::V0_4;
         let groups = groups.into_iter().filter_map(|(label, sum)| {
             let histogram = sum.histogram;
@@ -179,6 +204,7 @@ impl PublishedBenchmark {
             }
             let size = sizes.as_ref().and_then(|sizes| sizes.get(&label));
             let missing = size.map_or(0, |size| (size - people).max(0));
+
             let hidden = if sum.is_withheld {
                 Some(HiddenReason::Withheld)
             } else if histogram.is_unanimous() && !self.shows_unanimous {
@@ -187,6 +213,7 @@ impl PublishedBenchmark {
                 let share = people as f64 / (people + missing) as f64;
                 (share < self.min_coverage).then_some(HiddenReason::LowCoverage)
             };
+
             let average = Some(f64::try_from(sum.total / people).ok()?);
             let [median, p25, p75, p90] = QUANTILES.map(|at| histogram.quantile(at, k));
             let median = if is_current {
@@ -205,12 +232,13 @@ impl PublishedBenchmark {
             };
             Some((label, hidden.map_or(Ok(statistics), Err)))
         });
+
         let mut statistics: Vec<_> = groups.collect();
         statistics.sort_by_key(|(label, _)| Reverse(label.iter().flatten().count()));
         statistics
     }
 
-    /// Counts the people of each group at the last refresh.
+    /// Counts the people of each group at the last refresh, whether or not they are published.
     fn sizes(&self) -> BTreeMap<LabelTexts, i64> {
         let mut sizes = BTreeMap::new();
         query::for_each(&self.name.sql(SIZES), &[], |row| {
@@ -221,7 +249,8 @@ impl PublishedBenchmark {
         sizes
     }
 
-    /// Returns the series and the dimensions that a group names, as a JSON object.
+    /// Returns a group as a JSON object, such as `{"city": "Oslo"}`, without the dimensions that
+    /// can have any value.
     pub fn object(&self, label: &LabelTexts) -> JsonB {
         let named = self.columns.iter().zip(label);
         let named = named.filter_map(|(name, value)| Some((name.clone(), value.clone()?.into())));
@@ -233,7 +262,8 @@ impl PublishedBenchmark {
         label.iter().skip(self.has_series.into()).flatten().count()
     }
 
-    /// Returns the groups that a block with this label counts in. No group spans two series.
+    /// Returns the groups in which a label counts: for `{Oslo,nurse}`, the total, Oslo, all nurses,
+    /// and the nurses of Oslo. Each group keeps the label's series.
     pub fn groups_of(&self, label: &LabelTexts) -> BTreeSet<LabelTexts> {
         let kept = (0..1u32 << label.len()).filter(|kept| !self.has_series || kept & 1 == 1);
         let group = |kept: u32| {
@@ -251,7 +281,8 @@ impl PublishedBenchmark {
     }
 }
 
-/// Runs `work` as the owner, for a role that may SELECT from the view.
+/// Runs `work` as the benchmark's owner. Raises an error if the current user lacks SELECT on the
+/// view, and returns no rows to an anonymous sign-in, unless those are allowed.
 pub fn as_reader<T>(name: &str, work: impl FnOnce(PublishedBenchmark) -> Vec<T>) -> Vec<T> {
     let name = BenchmarkName::find(name);
     if !name.oid("").is_some_and(catalog::may_select) {
@@ -272,7 +303,8 @@ pub fn groups(name: &str) -> Vec<(JsonB, GroupStatistics)> {
     })
 }
 
-/// The name, k, the category, the dimensions and the time of the last refresh.
+/// A row of `benchmarks()`: the name, k, the consent category, the dimensions and the time of the
+/// last refresh.
 pub type ListedBenchmark = (
     String,
     i64,

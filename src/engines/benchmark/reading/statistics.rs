@@ -1,4 +1,10 @@
-//! Computes the figures of a group from the histogram of its people's values. Contains no calls to PostgreSQL.
+//! Computes and rounds the statistics of a group from the histogram of its people's values. Makes
+//! no calls to PostgreSQL.
+//!
+//! No statistic may describe fewer than k people. So a quantile is the mean of a *window* of at
+//! least k neighbouring values: with k = 5, the median of 11 people is the mean of the 4th to 8th.
+//! The *range* is a benchmark's optional `minimum` and `maximum`, which determine its rounding
+//! *step*.
 
 use std::ops::Range;
 
@@ -8,9 +14,9 @@ pub const QUANTILES: [f64; 4] = [0.5, 0.25, 0.75, 0.9];
 #[derive(Clone, Copy, Debug)]
 pub struct Rules {
     pub k: i64,
-    /// Contributors are rounded down to a multiple of this.
+    /// The published number of contributors is rounded down to a multiple of this.
     pub band: i64,
-    /// Figures of a bounded measure are rounded to multiples of this.
+    /// Statistics are rounded to multiples of this. `None` if the benchmark has no range.
     pub step: Option<f64>,
 }
 
@@ -22,16 +28,19 @@ pub fn round(value: f64, step: Option<f64>) -> f64 {
     }
 }
 
-/// Rounds to a multiple of the step or to significant digits, whichever is finer, so that a generous range distorts nothing.
+/// Rounds to a multiple of `step` or to `digits` significant digits, whichever is finer. So a range
+/// that is much too wide does not round small values to 0.
 pub fn round_finely(value: f64, step: Option<f64>, digits: i32) -> f64 {
-    // A continuous benchmark keeps 40 decimal places, too.
+    // Never round to more than 40 decimal places, which is also what `create_benchmark()` keeps.
     const FINEST: f64 = 1e-40;
     let of_digits = 10f64.powf(value.abs().log10().floor() + f64::from(1 - digits));
     let unit = of_digits.min(step.unwrap_or(f64::MAX)).max(FINEST);
-    // A decimal half such as 0.285 can be slightly smaller in binary, and must still round away from zero.
+    // A decimal half such as 0.285 can be slightly smaller in binary, so add 1e-9 to round it away
+    // from zero. Adding 0.0 turns -0 into 0.
     let units = (value / unit + 1e-9f64.copysign(value)).round() + 0.0;
     if unit < 1.0 {
-        // Dividing by a whole number gives equal results for equal decimals, whatever their unit.
+        // Divide by a whole number instead of multiplying by `unit`, so that equal decimals are
+        // equal floats: 3 / 10 equals 30 / 100, but 3 × 0.1 differs from 30 × 0.01.
         units / unit.recip().round()
     } else {
         units * unit
@@ -45,18 +54,20 @@ pub fn step(minimum: f64, maximum: f64) -> f64 {
     let factor = [5.0, 2.0]
         .into_iter()
         .find(|factor| factor * power <= limit);
-    // Parsed again, because 5 times 0.001 is not what SQL reads as 0.005.
+    // Print and parse the product to get the float that SQL reads for that decimal. For example,
+    // 5 × 1e-6 is slightly less than 5e-6.
     format!("{:.0e}", factor.unwrap_or(1.0) * power)
         .parse()
         .unwrap_or(power)
 }
 
-/// The number of people per rounded value.
+/// Pairs of a value and the number of people who have it, sorted by value.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Histogram(Vec<(f64, i64)>);
 
 impl Histogram {
-    /// Sums up bins; a negative number of people takes them away.
+    /// Sorts pairs of a value and a number of people, and merges those with equal values. A
+    /// negative number subtracts people.
     pub fn new(mut bins: Vec<(f64, i64)>) -> Histogram {
         bins.sort_by(|a, b| a.0.total_cmp(&b.0));
         bins.dedup_by(|next, bin| {
@@ -67,7 +78,8 @@ impl Histogram {
         Histogram(bins)
     }
 
-    /// Adds the people of another histogram. This sorts nothing, and is fastest if both have the same values.
+    /// Adds the people of another histogram. This sorts nothing, and is fastest if both have the
+    /// same values.
     pub fn add(&mut self, other: &Histogram) {
         if self.0.is_empty() {
             return self.0.clone_from(&other.0);
@@ -110,7 +122,8 @@ impl Histogram {
         self.0.iter().filter(|bin| bin.1 > 0).count() == 1
     }
 
-    /// Returns the mean of the values at these places in the ordered values.
+    /// Returns the mean of the people at the positions `window`, counted from 0 in ascending order
+    /// of value.
     pub fn mean(&self, window: Range<i64>) -> f64 {
         let mut sum = 0.0;
         let mut before = 0;
@@ -138,13 +151,15 @@ impl Histogram {
         (self.bins().map(square).sum::<f64>() / (self.people() - 1) as f64).sqrt()
     }
 
-    /// Returns the step to which two significant digits round a typical value, such as 100 for years.
+    /// Returns the step that rounding to two significant digits has at the mean absolute value. For
+    /// birth years around 1990, it is 100.
     pub fn two_digit_step(&self) -> f64 {
         10f64.powf(self.mean_absolute().log10().floor() - 1.0)
     }
 
-    /// Checks whether the values differ, but by less than a rounding step in their standard deviation.
-    /// Values that span 100 steps, as a very rare yes among noes does, allow no finer range.
+    /// Checks whether rounding to `step` conceals how the values differ, because their standard
+    /// deviation is smaller. False if all are equal. Also false if they span 100 steps, as a very
+    /// rare 1 among zeros does, because no narrower range could contain them.
     pub fn is_blurred_by(&self, step: f64) -> bool {
         let [(lowest, _), .., (highest, _)] = self.0[..] else {
             return false;
@@ -152,7 +167,6 @@ impl Histogram {
         self.deviation() < step && highest - lowest < 100.0 * step
     }
 
-    /// Returns the mean of the absolute values.
     pub fn mean_absolute(&self) -> f64 {
         let sizes = self
             .0
@@ -169,7 +183,8 @@ impl Histogram {
         bins.into_iter().flat_map(values).take(count).collect()
     }
 
-    /// Returns the mean of the values around a quantile.
+    /// Returns the mean of the window around the quantile `fraction`, or `None` if there are too
+    /// few people for it.
     pub fn quantile(&self, fraction: f64, k: i64) -> Option<f64> {
         let [one, other] = windows(self.people(), fraction, k)?;
         Some(if one == other {
@@ -180,23 +195,29 @@ impl Histogram {
     }
 }
 
-/// Returns two ranges of places in the ordered values, whose mean is the quantile. They are the same but in one case:
-/// among 4k people, a median of k + 1 and both quartiles would leave k - 1 over. The median's ends then count half.
+/// Returns two windows, as positions in the sorted values. The quantile is the mean of their means.
+///
+/// They are identical except in one case. Among 4k people, a median of k + 1 values and two
+/// quartiles of k would leave k - 1 people, whose sum the average would reveal. The median then
+/// uses two windows of k that are one position apart, so that its outermost values count half.
 pub fn windows(people: i64, fraction: f64, k: i64) -> Option<[Range<i64>; 2]> {
     let Range { start, end } = window(people, fraction, k)?;
     let shift = i64::from(people == 4 * k && end - start > k);
     Some([start..end - shift, start + shift..end])
 }
 
-/// Returns the places of the k values around a quantile. The median has one more if k cannot lie evenly around the
-/// middle, and none if fewer than k would lie outside. Another quantile has none if fewer than k people lie beyond it.
-/// Its window moves outward until it is clear of the median's.
+/// Returns the positions of the k sorted values around a quantile. The median gets k + 1 if k
+/// cannot be centred, and other windows move outward until they do not overlap the median's.
+///
+/// Returns `None` if fewer than k people would be outside the median's window, or beyond the
+/// quantile, or if the moved window does not fit.
 fn window(people: i64, fraction: f64, k: i64) -> Option<Range<i64>> {
     let outside = (people - k) / 2;
     let median = (2 * outside >= k).then_some(outside..people - outside)?;
     if fraction == 0.5 {
         return Some(median);
     }
+
     let centred = ((people - 1) as f64 * fraction - (k - 1) as f64 / 2.0) as i64;
     let start = if fraction < 0.5 {
         centred.min(median.start - k)
