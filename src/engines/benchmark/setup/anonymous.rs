@@ -1,4 +1,5 @@
-//! Leaves out the accounts of anonymous sign-ins. A reader could create k - 1 of them and learn one member's value.
+//! Excludes Supabase's anonymous sign-ins from benchmarks. A statistic describes at least k people,
+//! so a reader could create k - 1 such accounts and learn one member's value.
 
 use crate::engines::benchmark::name::{BenchmarkName, fill_placeholder};
 use crate::engines::benchmark::person_id::IdType;
@@ -12,12 +13,14 @@ const MAY_READ: &str =
 
 const PERMANENT: &str = "(SELECT * FROM <consenting> AS source WHERE NOT EXISTS (SELECT FROM auth.users AS account WHERE account.id = subject AND account.is_anonymous))";
 
-/// Keeps anonymous accounts in the queue, because no trigger reports that an account has become permanent.
+/// Queues the anonymous accounts again for the next refresh, because no trigger reports that an
+/// account has become permanent.
 pub const ENQUEUE: &str = "
 INSERT INTO <queue> SELECT DISTINCT subject FROM <consenting> AS source
 WHERE <changed> AND EXISTS (SELECT FROM auth.users AS account WHERE account.id = subject AND account.is_anonymous)";
 
-/// Checks whether the benchmark has to leave out anonymous accounts, and its owner can recognize them.
+/// Checks whether anonymous accounts are excluded: `community_core.allow_anonymous_sign_ins` is
+/// off, the ids are uuids, and the current user can read `id` and `is_anonymous` of `auth.users`.
 pub fn are_excluded(name: &BenchmarkName) -> bool {
     let are_marked = |users| {
         [("id", UUIDOID), ("is_anonymous", BOOLOID)]
@@ -32,7 +35,8 @@ pub fn are_excluded(name: &BenchmarkName) -> bool {
         && catalog::find("auth", "users").is_some_and(are_marked)
 }
 
-/// Makes `<consenting>` in a statement stand for the people who count.
+/// Adds a filter against anonymous accounts to the placeholder `<consenting>`, which stands for the
+/// consenting people's rows. Returns `statement` unchanged if such accounts are not excluded.
 pub fn exclude(name: &BenchmarkName, statement: &str) -> String {
     if are_excluded(name) {
         fill_placeholder(statement, "consenting", PERMANENT)

@@ -1,4 +1,6 @@
-//! Finds sources that give wrong or revealing figures. `status()` reports them, and so does the call that meets them.
+//! The health checks for benchmarks whose set-up gives wrong, missing or revealing statistics. A
+//! *finding* is one result that `status()` and `doctor()` print. `create_benchmark()` and the
+//! refresh raise some of them as warnings too.
 
 use super::{consent_checks, triggers};
 use crate::attachment::finding::Finding;
@@ -13,11 +15,12 @@ use pgrx::pg_sys::panic::ErrorReport;
 use pgrx::prelude::*;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Turns a warning whose hint is prose into a finding.
+/// Converts a warning to a finding. Its hint becomes advice to read, not SQL to run.
 fn finding(name: &BenchmarkName, report: &ErrorReport) -> Finding {
     Finding::warning(name.view(), report.message()).with_fixes(report.hint().map(Fix::advice))
 }
 
+/// Finds the benchmarks whose source has a person in several groups, or in several latest rows.
 pub fn groups() -> Vec<Finding> {
     guard::each(own(triggers::benchmarks()), |name| {
         let people = ambiguous_people(&name);
@@ -26,6 +29,7 @@ pub fn groups() -> Vec<Finding> {
     })
 }
 
+/// Finds the benchmarks that publish the same column as another one of the current user's.
 pub fn overlaps() -> Vec<Finding> {
     let origins = own_origins(triggers::benchmarks());
     let of = |name| {
@@ -42,7 +46,8 @@ pub fn unwatched_consents() -> Vec<Finding> {
     })
 }
 
-/// Finds benchmarks with contradictory consents, or without any.
+/// Finds the benchmarks in which a person has both a consent and a refusal, or in which nobody
+/// consents although there are values to publish.
 pub fn consents() -> Vec<Finding> {
     guard::each(own(triggers::benchmarks()), |name| {
         name.owner_switch().run(|| of_consent(&name))
@@ -64,11 +69,13 @@ fn of_consent(name: &BenchmarkName) -> Option<Finding> {
         let finding = Finding::warning(name.view(), report.message());
         return Some(finding.with_value(people).with_fixes(fixes));
     }
+
     let report = consent_checks::nobody_consents(name, &consent, &value_origins(name)?)?;
     Some(finding(name, &report).with_value(0))
 }
 
-/// Returns the current user's benchmarks in which all people rest, as after `note_lost_commits`.
+/// Finds the current user's benchmarks that exclude everybody for 30 days, as they do after
+/// `note_lost_commits()`.
 pub fn in_cooldown() -> Vec<Finding> {
     let end = "SELECT to_char(rests_until AT TIME ZONE 'UTC', 'YYYY-MM-DD HH24:MI \"UTC\"') FROM <memory> WHERE person = <everybody>";
     let finding = |name: BenchmarkName| {
@@ -76,6 +83,7 @@ pub fn in_cooldown() -> Vec<Finding> {
             return None;
         }
         let end: String = name.rows(end, &[], |row| row.value(1)).pop()?;
+
         let view = catalog::quote_literal(&name.view());
         let detail = format!(
             "publishes nothing until the first refresh after {end}, because it cannot tell whom it has published"
@@ -88,7 +96,8 @@ pub fn in_cooldown() -> Vec<Finding> {
     guard::each(BTreeSet::from_iter(triggers::benchmarks()), finding)
 }
 
-/// Returns the number of people who were in several groups, or had several latest rows, at the last refresh.
+/// Returns how many people the source had in several groups, or in several rows with their latest
+/// time, at the last refresh. Returns 0 for tables older than 0.4.0.
 pub fn ambiguous_people(name: &BenchmarkName) -> i64 {
     if name.layout() < Layout::V0_4 {
         return 0;
@@ -97,8 +106,8 @@ pub fn ambiguous_people(name: &BenchmarkName) -> i64 {
     name.rows(count, &[], |row| row.value(1)).pop().unwrap_or(0)
 }
 
-/// Warns if another benchmark with a trigger on one of these tables publishes the same column, or if they lack one of the
-/// consent view.
+/// Warns if the consent view reads people's ids in a table that `watch` omits. Also warns if
+/// another benchmark with triggers on one of `tables` publishes the same column.
 pub fn warn_at_creation(name: &BenchmarkName, tables: impl Iterator<Item = pg_sys::Oid>) {
     if let Some(report) = name
         .consent()
@@ -112,7 +121,8 @@ pub fn warn_at_creation(name: &BenchmarkName, tables: impl Iterator<Item = pg_sy
     }
 }
 
-/// Returns those of the benchmarks that belong to the current user and have a source.
+/// Keeps the benchmarks that belong to the current user, and whose view `<name>_source` still
+/// exists.
 fn own(names: Vec<BenchmarkName>) -> BTreeSet<BenchmarkName> {
     let is_own = |name: &BenchmarkName| {
         name.oid("benchmark").and_then(lookup::owner) == Some(catalog::current_user())
@@ -121,7 +131,7 @@ fn own(names: Vec<BenchmarkName>) -> BTreeSet<BenchmarkName> {
     names.into_iter().filter(is_own).collect()
 }
 
-/// Returns the columns from which a benchmark reads its value.
+/// Returns the table columns from which a benchmark computes its value, such as `users.salary`.
 fn value_origins(name: &BenchmarkName) -> Option<BTreeSet<ColumnOrigin>> {
     let source = name.oid(SOURCE)?;
     Some(column_origin::of(
@@ -135,7 +145,8 @@ fn own_origins(names: Vec<BenchmarkName>) -> BTreeMap<BenchmarkName, BTreeSet<Co
     own(names).into_iter().filter_map(with_origins).collect()
 }
 
-/// Returns the number of other benchmarks that publish the same column, and the warning.
+/// Returns how many other benchmarks compute their value from a column that `name` uses too, and
+/// the warning about them. Returns `None` if there are none.
 fn overlap(
     name: &BenchmarkName,
     origins: &BTreeMap<BenchmarkName, BTreeSet<ColumnOrigin>>,

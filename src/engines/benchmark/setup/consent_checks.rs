@@ -1,4 +1,6 @@
-//! Finds consents that do not work as the owner will expect: contradictory, unwatched or missing ones.
+//! Finds consents that do not work as a benchmark's owner expects: contradictory ones, ones in a
+//! table without the benchmark's triggers, or none at all. An *answer* is a row of the consent
+//! table or view, with a yes or a no in `enabled`.
 
 use super::triggers;
 use crate::engines::benchmark::consent::ConsentRelation;
@@ -16,7 +18,8 @@ const CONTRADICTORY: &str = "
 SELECT count(DISTINCT person) FROM <answers> AS refusal
 WHERE NOT enabled AND person IN (SELECT person FROM <answers> AS consent WHERE enabled)";
 
-/// Returns the category and k if no person has a yes.
+/// Returns the benchmark's consent category and minimum group size k if nobody has a yes. The CASE
+/// avoids reading the consents if the benchmark already has people.
 const WITHOUT_CONSENT: &str = "
 SELECT category, <k> FROM <benchmark>
 WHERE CASE WHEN NOT EXISTS (TABLE <groups>) THEN NOT EXISTS (SELECT FROM <answers> AS consent WHERE enabled) END";
@@ -24,7 +27,8 @@ WHERE CASE WHEN NOT EXISTS (TABLE <groups>) THEN NOT EXISTS (SELECT FROM <answer
 const IS_OF_MODULE: &str = "
 SELECT true FROM community_state.module_object WHERE origin = 'module' AND schema = $1 AND relation = $2 LIMIT 1";
 
-/// Returns the number of people with both a yes and a no, and the warning.
+/// Returns the number of people with both a yes and a no, and the warning about them. Returns
+/// `None` if there are none.
 pub fn contradictions(
     name: &BenchmarkName,
     consent: &ConsentRelation,
@@ -32,6 +36,7 @@ pub fn contradictions(
     if consent.is_keyed() {
         return None;
     }
+
     let people = name.rows(CONTRADICTORY, &[], |row| row.value(1)).pop();
     let people: i64 = people.filter(|people| *people > 0)?;
     let relation = consent.relation.name.to_string();
@@ -41,7 +46,8 @@ pub fn contradictions(
     ))
 }
 
-/// Returns the statement for a view of each person's latest answer. Among equally late ones, a no comes first.
+/// Returns a CREATE VIEW of each person's latest answer, for a hint. Of two answers with the same
+/// time, the view chooses the no.
 pub fn latest_answers(consent: &ConsentRelation) -> String {
     let table = &consent.relation;
     let view = RelationName::new(
@@ -61,7 +67,8 @@ pub fn latest_answers(consent: &ConsentRelation) -> String {
     )
 }
 
-/// Returns the table's integer key, or else its only time that every row gets.
+/// Guesses the column that orders the answers in time: an integer primary key, or else the table's
+/// only timestamp column that is NOT NULL or has a default.
 fn sequence_column(table: Oid) -> Option<String> {
     let key = constraints::single_key_column(table).and_then(|key| columns::named(table, &key));
     let key = key.filter(|key| [pg_sys::INT4OID, pg_sys::INT8OID].contains(&key.type_oid));
@@ -74,7 +81,9 @@ fn sequence_column(table: Oid) -> Option<String> {
     Some(key.or(only_time)?.name)
 }
 
-/// Warns of a table that `watch` leaves out, although the consent view reads a person's id in it.
+/// Returns a warning if the consent view reads people's ids in a table that `watch` omits, where no
+/// trigger would see a withdrawal. An id column is recognized by a foreign key to a watched id
+/// column, or by the name `user_id` or `userId`.
 pub fn unwatched_table(name: &BenchmarkName, consent: &ConsentRelation) -> Option<ErrorReport> {
     if !consent.is_view() {
         return None;
@@ -82,6 +91,7 @@ pub fn unwatched_table(name: &BenchmarkName, consent: &ConsentRelation) -> Optio
     let is_unwatched =
         |table: &Oid| lookup::is_table(*table) && triggers::subject_in(*table, name).is_none();
     let mut tables = consent.inputs.relations().into_iter().filter(is_unwatched);
+
     tables.find_map(|table| {
         let mut keys = constraints::foreign_keys(table);
         keys.retain(|key| {
@@ -100,8 +110,9 @@ pub fn unwatched_table(name: &BenchmarkName, consent: &ConsentRelation) -> Optio
     })
 }
 
-/// Warns if no person consents, although a table with the values has enough rows for a figure. An application need not
-/// offer the benchmark of a module.
+/// Returns a warning if nobody consents, although a table with the values has enough rows for a
+/// statistic. Benchmarks that a module such as `founders` installed are exempt, because the
+/// application may not use them.
 pub fn nobody_consents(
     name: &BenchmarkName,
     consent: &ConsentRelation,
@@ -111,7 +122,9 @@ pub fn nobody_consents(
     let (category, k): (String, i64) = name
         .rows(WITHOUT_CONSENT, &[], |row| (row.value(1), row.value(2)))
         .pop()?;
-    // The owner may have no right to read the registry, or a table behind a view.
+
+    // Treat a failing query as false. The benchmark's owner may lack the privilege to read
+    // `community_state.module_object`, or a table behind a view.
     let holds = |find: &dyn Fn() -> Vec<bool>| attempt(find).is_ok_and(|found| found == [true]);
     let has_rows = |table: RelationName| {
         holds(&|| {
@@ -121,6 +134,7 @@ pub fn nobody_consents(
             )
         })
     };
+
     let mut tables = values
         .iter()
         .filter_map(|(table, _)| RelationName::of((*table).into()));

@@ -1,4 +1,7 @@
-//! Creates a benchmark: its tables, its definition, its triggers, and the view that readers use.
+//! Creates, changes and drops a benchmark: its tables, its definition, its triggers and its views.
+//!
+//! The *source* is the user's query for people's values. The *watched* tables get triggers: those
+//! in the argument `watch`, and the consent table unless the consents come from a view.
 
 use super::definition::BenchmarkDefinition;
 use super::source::{FIXED, SourceColumns};
@@ -42,6 +45,7 @@ pub fn create(definition: &BenchmarkDefinition) {
     } else {
         catalog::open(consent)
     };
+
     catalog::require_owner(&consent);
     let columns = triggers::consent_columns(&consent);
     columns.require(&consent);
@@ -52,6 +56,7 @@ pub fn create(definition: &BenchmarkDefinition) {
     } else {
         tables_with_consent_table(definition, &consent, &columns.subject, id_type)
     };
+
     let is_unqualified = schema.is_none();
     let name = BenchmarkName {
         schema: schema.unwrap_or_else(|| default_schema(&table, &consent)),
@@ -76,6 +81,7 @@ pub fn create(definition: &BenchmarkDefinition) {
         );
         require_source_types(&types, &name, id_type);
         source.warn_if_case_insensitive(definition.source, &definition.dimensions);
+
         let exists = name.oid("benchmark").is_some();
         let schemas = || tenant::schemas(name.oid(SOURCE), triggers::tables(&name));
         let former_schemas = (exists && is_unqualified).then(|| with_settings(schemas));
@@ -91,6 +97,7 @@ pub fn create(definition: &BenchmarkDefinition) {
                 MIGRATIONS.into_iter().for_each(query::execute_ddl);
             }
         });
+
         let missed_changes = with_settings(|| {
             triggers::create(
                 definition.category,
@@ -104,7 +111,9 @@ pub fn create(definition: &BenchmarkDefinition) {
             views::create_published(&name, definition, &types[FIXED.len()..]);
             definition.store(&name, id_type);
         });
-        // The author's search path applies to the source and to nothing else.
+
+        // This runs outside `with_settings`, which pins the search path, because the names in the
+        // user's source must be resolved under the caller's path.
         let is_new = views::create_source(
             definition,
             &name,
@@ -114,20 +123,25 @@ pub fn create(definition: &BenchmarkDefinition) {
         if let Some(source) = name.oid(SOURCE) {
             require_one_spelling(source, "subject");
         }
+
         with_settings(|| {
             if let Some(former) = &former_schemas {
                 tenant::require_same(&name.view(), former, &schemas());
             }
             search_path::require_independent(&name);
             views::keep_private(name.tables().chain(name.oid(SOURCE)).collect());
+
             if is_new {
-                // The next refresh reads everything again.
+                // The source is new or has changed. Queue NULL, which makes the next refresh read
+                // all people.
                 query::execute_ddl(&name.sql("INSERT INTO <queue> VALUES (NULL)"));
             }
             if missed_changes && exists {
-                // People may have withdrawn while a trigger was missing.
+                // People may have withdrawn while a trigger was missing, so hide all statistics
+                // until the next refresh.
                 query::execute_ddl(&name.sql(report::SUSPEND));
             }
+
             if definition.purpose == CreatePurpose::Publish {
                 checks::warn_at_creation(&name, tables.iter().map(|table| table.oid));
             }
@@ -136,8 +150,10 @@ pub fn create(definition: &BenchmarkDefinition) {
             error::benchmark::has_series(&name.view()).report(PgLogLevel::NOTICE);
         }
     });
+
     if is_view {
-        // Dropping a view must not forget who was published, and neither must dropping a former consent table.
+        // The benchmark's tables record who was published, and must survive dropping the consent
+        // view. So do not bind them to it, and remove their dependency on an earlier consent table.
         name.tables().for_each(side_table::release);
     } else if name.schema == consent.namespace() {
         for own_table in name.tables() {
@@ -146,8 +162,9 @@ pub fn create(definition: &BenchmarkDefinition) {
     }
 }
 
-/// Returns the locks for giving a benchmark triggers on the tables `watched`, and on no others. An
-/// existing benchmark also has its views and its definition replaced.
+/// Returns the locks for creating the benchmark's triggers on `watched`, which block writers. For
+/// an existing benchmark, it adds exclusive locks on the tables that lose their triggers, on the
+/// two views and on `<name>_benchmark`.
 pub fn locks(name: &BenchmarkName, watched: &[pg_sys::Oid]) -> SetupLocks {
     let locks = SetupLocks::default().block_writers(watched.iter().copied());
     if !name.is_owned_by(catalog::current_user()) {
@@ -162,7 +179,7 @@ pub fn locks(name: &BenchmarkName, watched: &[pg_sys::Oid]) -> SetupLocks {
         .block_everybody(replaced.into_iter().flatten())
 }
 
-/// Raises 42P07 if one of the benchmark's views would replace a view of the user's.
+/// Raises 42P07 if `<name>` or `<name>_source` exists and does not belong to a benchmark.
 pub fn require_available(name: &BenchmarkName) {
     if name.oid("").is_some() && name.owner().is_none() {
         error::raise(error::benchmark::relation_exists(&name.view()));
@@ -174,7 +191,8 @@ pub fn require_available(name: &BenchmarkName) {
     }
 }
 
-/// Returns the schema of a benchmark whose name has none. An existing benchmark stays beside its consent table.
+/// Returns the schema for an unqualified benchmark name. That is the consent table's schema if the
+/// benchmark exists there or `community_core.side_schema` is unset, and that setting otherwise.
 pub fn default_schema(name: &str, consent: &PgRelation) -> String {
     let beside = BenchmarkName {
         schema: consent.namespace().to_owned(),
@@ -227,7 +245,8 @@ fn find_table(name: &str) -> Option<pg_sys::Oid> {
     query::value(Unpinned(find), &[name.into()])
 }
 
-/// Returns the type of the ids in the consent table.
+/// Returns the type in which to store the person ids of `column`. Raises an error unless they are
+/// uuids, integers or texts.
 pub fn id_type(consent: &PgRelation, column: &str) -> IdType {
     let found = catalog::column(consent, column).type_oid;
     IdType::of(found).unwrap_or_else(|| {
@@ -237,7 +256,8 @@ pub fn id_type(consent: &PgRelation, column: &str) -> IdType {
     })
 }
 
-/// Refuses ids that are equal in several spellings. A withdrawal finds the person's block by the id's bytes.
+/// Refuses an id column with a nondeterministic collation, under which `Ann` can equal `ann`. The
+/// benchmark compares ids by their bytes, and would miss a withdrawal under the other spelling.
 fn require_one_spelling(relation: pg_sys::Oid, column: &str) {
     let find =
         "SELECT $1::regclass::text FROM pg_collation WHERE oid = $2 AND NOT collisdeterministic";
@@ -278,7 +298,8 @@ fn tables_under_view(
     tables
 }
 
-/// Finds a table of `watch` by its name in SQL, or else by its name as it is stored, such as `User`.
+/// Finds a table of `watch`. Tries the name as SQL reads it, and then quoted, so that `User` also
+/// finds the table `"User"`.
 fn find_watched(name: &str) -> Option<pg_sys::Oid> {
     let quoted = || {
         name.splitn(2, '.')
@@ -289,7 +310,8 @@ fn find_watched(name: &str) -> Option<pg_sys::Oid> {
     find_table(name).or_else(|| find_table(&quoted()))
 }
 
-/// Returns the tables that `watch` names.
+/// Returns the tables listed in `watch`. Raises an error if one is missing, or differs from
+/// `consent` in its owner or its kind of person id.
 fn watched(
     definition: &BenchmarkDefinition,
     consent: &PgRelation,
@@ -306,6 +328,7 @@ fn watched(
         }
         let found = catalog::column(&table, subject).type_oid;
         require_id(name, subject, found, id_type);
+
         let mut dimensions = definition.dimensions.iter();
         let holds = if dimensions.any(|column| catalog::has_column(&table, column)) {
             Holds::Group
@@ -330,7 +353,8 @@ fn require_type(table: &str, column: &str, found: pg_sys::Oid, wanted: pg_sys::O
     }
 }
 
-/// Checks the types of the source's subject, time and value.
+/// Requires that the source's `subject` is an id of `id_type`, `observed_at` a timestamp or date,
+/// and `value` a number. `types` has them in this order.
 fn require_source_types(types: &[pg_sys::Oid], name: &BenchmarkName, id_type: IdType) {
     let source = format!("the source of benchmark {}", name.view());
     require_id(&source, "subject", types[0], id_type);
@@ -356,6 +380,7 @@ pub fn drop(name: &str) {
         triggers::drop_all(&name, |_| true);
         let definition = format!("{}_benchmark", name.table);
         stored_rules::forget_partner(&lookup::RelationName::new(&name.schema, &definition));
+
         let view = name.oid("").and_then(Table::of);
         query::execute_ddl(&name.sql("DROP VIEW IF EXISTS <view>, <source>"));
         if name.own_consent_view().is_some() {

@@ -1,5 +1,8 @@
-//! The definition of a benchmark. It is the one row of `<name>_benchmark`, and also that table's column defaults, which
-//! outlast TRUNCATE and a schema-only dump.
+//! Stores the definition of a benchmark as the one row of `<name>_benchmark`. It is also stored as
+//! that table's column defaults, which survive TRUNCATE and a schema-only dump.
+//!
+//! A *block* is a fixed set of at least k people who are published and suppressed together. Each
+//! *series*, such as a survey question, has separate statistics.
 
 use super::triggers::CreatePurpose;
 use crate::engines::benchmark::changes::cooldown;
@@ -24,12 +27,14 @@ pub struct BenchmarkDefinition<'a> {
     pub category: &'a str,
     pub k: i32,
     pub consent: Option<pg_sys::Oid>,
-    /// The column with the person's id, by table.
+    /// Maps each table that gets triggers to its column with the person's id, such as `users` to
+    /// `id`.
     pub watch: Option<BTreeMap<String, String>>,
     pub minimum: Option<f64>,
     pub maximum: Option<f64>,
     pub band: i32,
-    /// The source has the column `series`.
+    /// The source has a column `series`, such as a survey question, that is not a dimension.
+    /// Callers pass false, and `create::create` sets it after parsing the source.
     pub has_series: bool,
     pub purpose: CreatePurpose,
 }
@@ -37,14 +42,16 @@ pub struct BenchmarkDefinition<'a> {
 const NEEDS_NEW_BLOCKS: &str = "
 SELECT (dimensions, category, step) IS DISTINCT FROM ($1, $2, $4) OR k < $3 FROM <benchmark> WHERE one";
 
-/// Writes the row, and returns the clauses that make it the default.
+/// Inserts or updates the definition's row, and returns the ALTER TABLE clauses that make its
+/// values the column defaults.
 const WRITE: &str = "
 INSERT INTO <benchmark> (dimensions, category, k, step, band, is_watched) VALUES ($1, $2, $3, $4, $5, $6)
 ON CONFLICT (one) DO UPDATE SET (dimensions, category, k, step, band, is_watched) = ($1, $2, $3, $4, $5, $6)
 RETURNING format('ALTER dimensions SET DEFAULT %L, ALTER category SET DEFAULT %L, ALTER k SET DEFAULT %L,
                   ALTER step SET DEFAULT %L, ALTER band SET DEFAULT %L, ALTER is_watched SET DEFAULT %L', $1, $2, $3, $4, $5, $6)";
 
-/// The memory has hashes of the ids' texts, so it stays valid.
+/// Converts the stored person ids to another type, such as from `text` to `uuid`. `<name>_memory`
+/// needs no conversion, because it has hashes of the ids as text.
 const CONVERT_IDS: &str = "
 ALTER TABLE <people> ALTER subject TYPE <id> USING subject::text::<id>;
 ALTER TABLE <blocks> ALTER members TYPE <id>[] USING members::text[]::<id>[];
@@ -52,18 +59,21 @@ ALTER TABLE <queue> ALTER subject TYPE <id> USING subject::text::<id>;
 ALTER TABLE <withdrawn> ALTER subject TYPE <id> USING subject::text::<id>";
 
 impl BenchmarkDefinition<'_> {
-    /// Returns to what the values of a bounded measure are rounded.
+    /// Returns the step to which values are rounded, such as 1 for a range from 0 to 100. Returns
+    /// `None` without `minimum` and `maximum`.
     pub fn step(&self) -> Option<f64> {
         Some(statistics::step(self.minimum?, self.maximum?))
     }
 
-    /// Returns the source's columns that make up a label: the series, then the dimensions.
+    /// Returns the source's columns to group by: `series` if the benchmark has series, and then the
+    /// dimensions.
     pub fn label_columns(&self) -> Vec<String> {
         let series = self.has_series.then(|| series::COLUMN.to_owned());
         series.into_iter().chain(self.dimensions.clone()).collect()
     }
 
-    /// Returns the arguments of [`NEEDS_NEW_BLOCKS`] and [`WRITE`].
+    /// Returns the definition as the query arguments $1 to $6 of [`NEEDS_NEW_BLOCKS`] and
+    /// [`WRITE`].
     fn arguments(&self) -> [DatumWithOid<'_>; 6] {
         [
             self.dimensions.clone().into(),
@@ -75,7 +85,9 @@ impl BenchmarkDefinition<'_> {
         ]
     }
 
-    /// Checks whether the existing blocks of a benchmark contradict this definition.
+    /// Checks whether all blocks must be suppressed because this definition differs from the stored
+    /// one: in the dimensions, the consent category, the rounding step, having series, or a larger
+    /// k.
     pub fn invalidates_blocks(&self, name: &BenchmarkName) -> bool {
         let mut stored = name.rows(NEEDS_NEW_BLOCKS, &self.arguments(), |row| {
             row.value::<bool>(1)
@@ -85,9 +97,11 @@ impl BenchmarkDefinition<'_> {
             .is_some_and(|is_other| is_other || self.has_series != name.has_series())
     }
 
-    /// Stores the definition. Blocks that were formed under another one retire.
+    /// Stores the definition, and adapts the tables to its series and id type. Suppresses all
+    /// blocks if they are invalid under it, as after a change of the dimensions.
     pub fn store(&self, name: &BenchmarkName, id_type: IdType) {
-        // Under REPEATABLE READ, this raises 40001 if a refresh has committed since the snapshot.
+        // Lock out refreshes. Under REPEATABLE READ, this raises 40001 if one has committed since
+        // the snapshot, whose blocks this transaction would miss.
         query::execute_ddl(&name.sql("SELECT FROM <benchmark> FOR UPDATE"));
         if self.invalidates_blocks(name) {
             cooldown::suppress_all_blocks(name);
@@ -97,9 +111,11 @@ impl BenchmarkDefinition<'_> {
         if self.has_series != name.has_series() {
             series::switch(name);
         }
+
         for clauses in name.rows(WRITE, &self.arguments(), |row| row.value::<String>(1)) {
             query::execute_ddl(&(name.sql("ALTER TABLE <benchmark> ") + &clauses));
         }
+
         let convert =
             || query::execute_ddl(&name.sql(&fill_placeholder(CONVERT_IDS, "id", &id_type.name())));
         if name.id_type() != id_type && attempt_unless_locked(convert).is_err() {
@@ -108,7 +124,8 @@ impl BenchmarkDefinition<'_> {
     }
 }
 
-/// Returns a select list of the definition's defaults. Tables of release 0.2.0 have none.
+/// Returns the column defaults of `<name>_benchmark` as a select list, such as `5 AS k, …`. Returns
+/// `None` for a table of release 0.2.0, whose defaults do not contain the definition.
 pub fn defaults(name: &BenchmarkName) -> Option<String> {
     let table = name.oid("benchmark")?;
     let all = catalog::columns::all(table);
@@ -118,6 +135,7 @@ pub fn defaults(name: &BenchmarkName) -> Option<String> {
     {
         return None;
     }
+
     let item = |column: &catalog::Column| {
         let null = || format!("NULL::{}", catalog::type_name(column.type_oid, -1));
         let value = catalog::defaults::own(table, column).unwrap_or_else(null);
@@ -126,7 +144,8 @@ pub fn defaults(name: &BenchmarkName) -> Option<String> {
     Some(all.iter().map(item).collect::<Vec<_>>().join(", "))
 }
 
-/// Inserts the definition's row if it is missing.
+/// Inserts the definition's row from the column defaults if it is missing, as after TRUNCATE.
+/// Raises an error if the defaults do not contain the definition.
 pub fn restore(name: &BenchmarkName) {
     if name
         .rows("SELECT one FROM <benchmark>", &[], |_| ())

@@ -6,7 +6,8 @@ use crate::error::{self, benchmark as errors};
 use crate::pg::catalog::{self, types::PgType};
 use pgrx::pg_sys::{BOOLOID, FLOAT8OID, INT2OID, INT4OID, INT8OID, Oid};
 
-/// The limits of a value without a range. Sums of larger values could overflow.
+/// The limits for values if the user gives no `minimum` and `maximum`. Sums of larger values could
+/// overflow.
 pub const WIDEST_RANGE: (f64, f64) = (-1e30, 1e30);
 
 pub struct Grouping {
@@ -17,7 +18,8 @@ pub struct Grouping {
 }
 
 impl Grouping {
-    /// Raises 22023 for an invalid argument. No dimension may have a `reserved` name.
+    /// Raises 22023 for an invalid argument, such as a dimension that is repeated or is in
+    /// `reserved`.
     pub fn check(&self, reserved: &[&str]) {
         check_grouping(&self.dimensions, self.k);
         check_range(self.minimum, self.maximum);
@@ -35,7 +37,8 @@ impl Grouping {
     }
 }
 
-/// The type and the range of the published value. A boolean counts as 0 or 1, which is also its default range.
+/// The type and the range of the published value. A boolean counts as 0 or 1, which is also its
+/// default range.
 pub struct Measure {
     base_type: Oid,
     pub range: Option<(f64, f64)>,
@@ -59,7 +62,8 @@ impl Measure {
         Some(statistics::step(minimum, maximum))
     }
 
-    /// Converts the SQL expression of the value to a numeric type.
+    /// Casts the SQL expression `value` to `integer` if it is boolean, and otherwise returns it as
+    /// is.
     pub fn as_number(&self, value: &str) -> String {
         if self.base_type == BOOLOID {
             format!("({value})::integer")
@@ -68,7 +72,8 @@ impl Measure {
         }
     }
 
-    /// Converts it to `float8`. A value that is too large becomes NaN, because the error of a cast would print it.
+    /// Casts the SQL expression `value` to `float8`. A `numeric` beyond ±1e30 becomes NaN, because
+    /// the error of an overflowing cast would print the person's value.
     pub fn as_float(&self, value: &str) -> String {
         let value = self.as_number(value);
         if [BOOLOID, INT2OID, INT4OID, INT8OID, FLOAT8OID].contains(&self.base_type) {

@@ -1,4 +1,11 @@
 //! Checks the definition of a benchmark, and creates its tables, views and triggers.
+//!
+//! [`create`] runs the steps. [`source`], [`measure`], [`search_path`] and [`tenant`] refuse
+//! unusable arguments. `tables.sql`, [`triggers`] and [`views`] create the objects, and
+//! [`definition`] stores the arguments.
+//!
+//! Later, [`checks`] and [`consent_checks`] report doubtful set-ups to `status()`. A refresh asks
+//! [`unwatched`] whether it can rely on the triggers, and [`anonymous`] which accounts to exclude.
 
 pub mod anonymous;
 pub mod checks;

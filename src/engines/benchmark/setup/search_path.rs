@@ -1,4 +1,5 @@
-//! Refuses a consent view or a source with a function that needs its caller's search path. The triggers read both under
+//! Refuses a benchmark's consent view or source query if it calls a function that needs its
+//! caller's search path, for example to find `users` without a schema. The triggers read both under
 //! `pg_catalog, pg_temp`, so such a function would make the application's writes fail.
 
 use crate::engines::benchmark::name::{BenchmarkName, SOURCE};
@@ -10,7 +11,8 @@ use pgrx::PgSqlErrorCode::{
 };
 use pgrx::pg_sys::Oid;
 
-/// Returns a statement for each function of the views $1 that has no search path of its own.
+/// Returns an ALTER FUNCTION for the error's hint, for each function that the views $1 call and
+/// that has no `SET search_path`. Functions written in C are skipped.
 const REMEDIES: &str = "
 SELECT DISTINCT format('ALTER FUNCTION %s SET search_path FROM CURRENT', f.oid::regprocedure)
 FROM pg_rewrite r JOIN pg_depend d ON (d.classid, d.objid) = (r.tableoid, r.oid)
@@ -21,7 +23,8 @@ WHERE r.ev_class = ANY ($1) AND f.prokind = 'f' AND f.probin IS NULL
 const ONE_ROW: &str = "
 SELECT (SELECT answer FROM <answers> AS answer LIMIT 1), (SELECT source FROM <source> AS source LIMIT 1)";
 
-/// Checks a view of the application that has a new definition. `create_benchmark` replaces and checks the source itself.
+/// Repeats the check after CREATE OR REPLACE VIEW of a `view` that the benchmark reads. Skips
+/// `<name>_source` itself, which `create_benchmark()` replaces and checks.
 pub fn check_replaced(name: &BenchmarkName, view: Oid) {
     if name
         .oid(SOURCE)
@@ -31,7 +34,8 @@ pub fn check_replaced(name: &BenchmarkName, view: Oid) {
     }
 }
 
-/// Reads one row of each. The caller has the role and the settings of the triggers.
+/// Reads one row of the consents and one of the source, and raises an error if a function cannot
+/// find an object. The caller must have switched to the benchmark's owner and the triggers' path.
 pub fn require_independent(name: &BenchmarkName) {
     let views = name
         .oid(SOURCE)
@@ -41,12 +45,15 @@ pub fn require_independent(name: &BenchmarkName) {
     if remedies.is_empty() {
         return;
     }
+
     let Err(failure) =
         subtransaction::attempt(|| query::execute_on_latest(&name.sql(ONE_ROW), &[]))
     else {
         return;
     };
-    // Another error depends on the row, and the refresh reports it.
+
+    // Only a missing object points to the search path. Ignore other errors, such as a division by
+    // zero, which depend on the row and which the refresh reports.
     if matches!(
         subtransaction::sql_error_code(&failure),
         ERRCODE_UNDEFINED_TABLE | ERRCODE_UNDEFINED_FUNCTION | ERRCODE_UNDEFINED_OBJECT

@@ -1,4 +1,5 @@
-//! Checks the argument `source` of `create_benchmark` and `benchmark_once`.
+//! Checks the columns of the query that `create_benchmark()` or `benchmark_once()` gets as
+//! `source`. It must return three fixed columns, and the columns to group by, such as `city`.
 
 use crate::engines::benchmark::series;
 use crate::error::{self, benchmark as errors};
@@ -8,21 +9,25 @@ use crate::pg::transaction::subtransaction::{attempt, sql_error_code};
 use pgrx::pg_sys::panic::ErrorReport;
 use pgrx::prelude::*;
 
-/// The columns that the source of a continuous benchmark has before those of its label.
+/// The fixed columns for `create_benchmark()`: the person's id, the time of the value, and the
+/// value.
 pub const FIXED: [&str; 3] = ["subject", "observed_at", "value"];
 
 /// The names and types of the columns that a source returns.
 pub struct SourceColumns {
     found: Vec<(String, pg_sys::Oid)>,
-    /// The columns that are required before those of the label: `subject`, then `observed_at` or `consent`, then `value`.
+    /// The required columns besides those to group by: `subject`, then `observed_at` (or `consent`
+    /// for `benchmark_once()`), then `value`.
     fixed: [&'static str; 3],
 }
 
 impl SourceColumns {
-    /// Parses the source under the caller's search path.
+    /// Finds the source's columns under the caller's search path, without reading a row. If
+    /// `source` is a table's name instead of a query, raises an error that suggests a query.
     pub fn of(source: &str, fixed: [&'static str; 3]) -> SourceColumns {
         let statement = format!("SELECT * FROM (\n{source}\n) AS source LIMIT 0");
         let describe = || query::columns(Unpinned(&statement));
+
         let is_name = RelationName::parse(source)
             .or(RelationName::parse(&format!("schema.{source}")))
             .is_some();
@@ -34,18 +39,21 @@ impl SourceColumns {
             );
             error::raise(errors::source_is_no_query(source, &query));
         }
+
         let found = describe();
         SourceColumns { found, fixed }
     }
 
-    /// Checks whether the source has a column `series` that is not an ordinary dimension.
+    /// Checks whether the source has a column `series` that `dimensions` does not list. Each of its
+    /// values, such as a survey question, then gets separate statistics.
     pub fn has_series(&self, dimensions: &[String]) -> bool {
         self.type_of(series::COLUMN).is_some()
             && !dimensions.iter().any(|name| name == series::COLUMN)
     }
 
-    /// Warns of each dimension or series for which `Oslo` equals `oslo`, because groups are compared
-    /// byte by byte. UNION applies the column's own type and collation, and the source is not run.
+    /// Warns of each dimension or series for which `Oslo` equals `oslo`, because groups are
+    /// compared byte by byte. UNION applies the column's own type and collation, and the source is
+    /// not run.
     pub fn warn_if_case_insensitive(&self, source: &str, dimensions: &[String]) {
         for (name, type_oid) in &self.found {
             let is_label = dimensions.contains(name) || name == series::COLUMN;
@@ -68,7 +76,8 @@ impl SourceColumns {
         found.map(|(_, type_oid)| *type_oid)
     }
 
-    /// Returns the types of the fixed columns, and then those of the label. Raises 42703 with all that are missing.
+    /// Returns the types of the fixed columns, and then those of `label`, the columns to group by.
+    /// If any are missing, raises the error of `lacks_columns`, which lists them all.
     pub fn require(
         &self,
         label: &[String],
@@ -92,6 +101,7 @@ impl SourceColumns {
                 .collect();
             error::raise(lacks_columns(&missing, &found.join(", "), &label));
         }
+
         needed.filter_map(|name| self.type_of(name)).collect()
     }
 }

@@ -1,4 +1,8 @@
--- The tables of a benchmark, beside its view. Each <name> stands for the table of that name, and <id> for the type of ids.
+-- The tables of a benchmark. For a benchmark "pay", the placeholders become pay_benchmark,
+-- pay_people and so on, and the type of person ids. A block is a fixed set of at least k people who
+-- are published together, and its label is the dimension values that they share. A bucket is a
+-- rounded value. An assignment to new blocks fails if the blocks would reveal their members'
+-- values.
 
 CREATE TABLE <benchmark> (
     one boolean PRIMARY KEY DEFAULT true CHECK (one),
@@ -10,7 +14,8 @@ CREATE TABLE <benchmark> (
     is_watched boolean NOT NULL,
     salt uuid NOT NULL DEFAULT gen_random_uuid(),
     refreshed_at timestamptz,
-    -- The monthly deal is due this long after refreshed_at. NULL makes the next refresh one that reads the whole source.
+    -- The monthly regrouping is due this long after refreshed_at. If NULL, the next refresh
+    -- regroups and reads the whole source.
     deal_in interval,
     ambiguous_people bigint NOT NULL DEFAULT 0);
 COMMENT ON TABLE <benchmark> IS
@@ -24,10 +29,11 @@ CREATE TABLE <people> (
     block integer,
     released float8,
     former float8[],
+    -- The end of the 30-day cooldown that began when the person's last block was suppressed.
     rests_until timestamptz NOT NULL DEFAULT '-infinity',
-    -- The bucket at the person's last failed deal.
+    -- The person's bucket at the last assignment, if that failed.
     tried float8,
-    -- The source has the person in several groups, or in several rows that are the latest.
+    -- The source has the person in several groups, or in several rows with the latest time.
     is_ambiguous boolean);
 CREATE INDEX ON <people> (rests_until) WHERE block IS NULL;
 CREATE INDEX ON <people> (block) WHERE bucket <> released;
@@ -53,14 +59,17 @@ CREATE TABLE <groups> (
     counts bigint[] NOT NULL DEFAULT '{}',
     total numeric NOT NULL DEFAULT 0,
     released_at timestamptz,
-    -- The label's daily review is due a day after this time.
+    -- A day after this time, a refresh checks the label's older blocks for changed values again.
     reviewed_at timestamptz,
-    -- The label's last joint renewal, and its blocks, each once per changed member.
+    -- When the label's blocks last published new values jointly, and their numbers, each repeated
+    -- once per changed member.
     renewed_at timestamptz,
     renewed integer[],
-    -- The depth that the combination deserved at the last monthly deal.
+    -- How many dimensions the labels of this row's people should specify, according to the last
+    -- monthly regrouping.
     depth integer,
-    -- The label's last deal has failed, and no block was freed for it yet.
+    -- The label's last assignment failed, and no older block was suppressed yet to supply more
+    -- people.
     has_failed_deal boolean);
 COMMENT ON TABLE <groups> IS
     'Benchmark: for each combination of dimensions its people, and the histogram and the sum of the blocks with this label.';
@@ -70,7 +79,7 @@ CREATE TABLE <memory> (
     rests_until timestamptz NOT NULL);
 COMMENT ON TABLE <memory> IS 'Benchmark: salted hashes of people who left a block in the last 30 days and are gone.';
 
--- Without a key, so that no writer waits for another one.
+-- The queue has no unique key, so that two writers who insert the same person never wait.
 CREATE TABLE <queue> (subject <id>);
 ALTER TABLE <queue> REPLICA IDENTITY FULL;
 COMMENT ON TABLE <queue> IS 'Benchmark: people whom the next refresh looks up again. NULL is everybody.';

@@ -1,4 +1,6 @@
-//! Creates, finds and drops the triggers of a benchmark. They run [`crate::engines::benchmark::changes::report`].
+//! Creates, finds and drops the triggers that report changed people to a benchmark. They run
+//! [`crate::engines::benchmark::changes::report`]. An *attachment* is one benchmark's triggers on
+//! one *watched* table, with their JSON argument.
 
 use crate::attachment::check;
 use crate::attachment::store::{self, Attachment};
@@ -9,22 +11,23 @@ use crate::error;
 use crate::pg::catalog;
 use pgrx::{PgRelation, pg_sys};
 
-/// Why a benchmark is created.
+/// Whether a benchmark is created to stay, or only for `benchmark_table(dry_run => true)`.
 #[derive(Clone, Copy, PartialEq)]
 pub enum CreatePurpose {
     Publish,
-    /// The caller rolls the benchmark back. It gets no triggers, because creating them would block writers.
+    /// The caller rolls the benchmark back. It gets no triggers, because creating them would block
+    /// writers.
     DryRun,
 }
 
-/// A table whose changes the benchmark follows.
+/// A table that gets the benchmark's triggers: the consent table, or one listed in `watch`.
 pub struct Watched {
     pub oid: pg_sys::Oid,
     pub schema: String,
-    /// The qualified name.
+    /// The table's name with its schema, such as `public.users`, for error messages.
     pub table: String,
     is_partitioned: bool,
-    /// The column with the person's id.
+    /// The column with the person's id, such as `user_id`.
     pub subject: String,
     holds: Holds,
 }
@@ -42,7 +45,7 @@ impl Watched {
     }
 }
 
-/// Returns the benchmark that an attachment reports to.
+/// Returns the name of an attachment's benchmark, and its parsed trigger argument.
 fn benchmark_of(attachment: &Attachment) -> Option<(BenchmarkName, &Benchmark)> {
     let spec = attachment.typed::<Benchmark>()?;
     let view = attachment.table.name_in_schema(&spec.schema, &spec.name);
@@ -51,7 +54,7 @@ fn benchmark_of(attachment: &Attachment) -> Option<(BenchmarkName, &Benchmark)> 
     Some((BenchmarkName { schema, table }, spec))
 }
 
-/// Returns the benchmarks that have a trigger.
+/// Returns the benchmarks that have triggers in this database. A name is repeated for each table.
 pub fn benchmarks() -> Vec<BenchmarkName> {
     names(&store::all::<Benchmark>())
 }
@@ -83,15 +86,17 @@ fn names(attachments: &[Attachment]) -> Vec<BenchmarkName> {
     all.filter_map(|one| Some(benchmark_of(one)?.0)).collect()
 }
 
-/// Returns the columns of a consent table, under the names that the triggers of its benchmarks know.
+/// Returns the current names of a consent table's `user_id`, `category` and `enabled`. If they were
+/// renamed, the triggers of an existing benchmark on the table have the new names.
 pub fn consent_columns(table: &PgRelation) -> consent::Columns {
     let all = store::attachments::<Benchmark>(table.oid());
     let mut specs = all.iter().filter_map(Attachment::typed::<Benchmark>);
     consent::Columns::of(table, specs.find(|spec| spec.holds == Holds::Consent))
 }
 
-/// Creates the triggers on the tables, and drops those on tables that are watched no longer. Returns true if a trigger
-/// was missing, disabled or about another column. The first table is the consent table, or one behind the consent view.
+/// Creates the triggers on `tables`, and drops those on tables that are no longer watched. The
+/// first table must be the consent table, or one that the consent view reads. Returns true if
+/// changes may have been missed, because a trigger was missing, disabled or used another id column.
 pub fn create(
     category: &str,
     purpose: CreatePurpose,
@@ -101,7 +106,8 @@ pub fn create(
 ) -> bool {
     let mut has_missed = false;
     for watched in tables {
-        // A partition may lie in another schema.
+        // The argument omits the benchmark's schema if it is the table's. A partitioned table
+        // always stores it, because its triggers also fire on partitions in other schemas.
         let is_home = watched.schema == name.schema && !watched.is_partitioned;
         let is_first = watched.oid == tables[0].oid;
         let is_consent_table = is_first && tables[0].holds == Holds::Consent;
@@ -110,6 +116,7 @@ pub fn create(
         } else {
             &[]
         };
+
         let renamed = |column: &str, default: &str| {
             (is_consent_table && column != default).then(|| column.to_owned())
         };
@@ -127,19 +134,22 @@ pub fn create(
             category_column: renamed(&consent.category, "category"),
             enabled_column: renamed(&consent.enabled, "enabled"),
         };
+
         has_missed |= !has_reported(watched, name);
         check::require_valid(watched.oid, &spec);
         if purpose == CreatePurpose::Publish {
             store::write(watched.oid, &spec);
         }
     }
+
     drop_all(name, |table| {
         !tables.iter().any(|watched| watched.oid == table)
     });
     has_missed
 }
 
-/// Checks whether the table has reported all its changes to the benchmark.
+/// Checks whether the table already has all the benchmark's triggers, enabled and for the same id
+/// column. Raises an error if a benchmark of the same name in another schema watches it.
 fn has_reported(watched: &Watched, name: &BenchmarkName) -> bool {
     store::attachments::<Benchmark>(watched.oid)
         .iter()
@@ -156,7 +166,7 @@ fn has_reported(watched: &Watched, name: &BenchmarkName) -> bool {
         })
 }
 
-/// Drops the triggers on the tables for which `is_obsolete` holds.
+/// Drops the benchmark's triggers from each table for which `is_obsolete` returns true.
 pub fn drop_all(name: &BenchmarkName, is_obsolete: impl Fn(pg_sys::Oid) -> bool) {
     for attachment in store::all::<Benchmark>() {
         if let Some((benchmark, spec)) = benchmark_of(&attachment)

@@ -1,5 +1,6 @@
-//! Finds out whether a source can change without a trigger's report. Such a source is read in full once a day,
-//! and before each monthly deal.
+//! Determines whether the result of a benchmark's source query can change without firing one of its
+//! triggers, as when it joins a table `teams` that `watch` omits. Such a source is read in full
+//! once a day, and before each monthly regrouping.
 
 use super::triggers;
 use crate::engines::benchmark::name::{BenchmarkName, SOURCE};
@@ -7,8 +8,8 @@ use crate::pg::query::Record;
 use crate::pg::trees::clock;
 use pgrx::pg_sys::Oid;
 
-/// Lists the view $1 and what it reads, also through other views. The second column is true for a view, false for a table,
-/// and NULL for a function that is not immutable.
+/// Lists the view $1 and what it reads, also through other views. The second column is true for a
+/// view, false for a table, and NULL for a function that is not immutable.
 const INPUTS: &str = "
 WITH RECURSIVE used (class, object) AS (
     SELECT 'pg_class'::regclass::oid, $1
@@ -20,8 +21,9 @@ SELECT object, relkind = 'v' FROM used JOIN pg_class c ON (c.tableoid, c.oid) = 
 UNION ALL
 SELECT object, NULL FROM used JOIN pg_proc f ON (f.tableoid, f.oid) = (class, object) WHERE provolatile <> 'i'";
 
-/// Checks whether the source reads a table without the benchmark's triggers, a function that may read one, or the clock.
-/// The clock as `observed_at` changes no figure. A consent view always counts, because it can be replaced.
+/// Checks whether the source reads a table without the benchmark's triggers, a function that may
+/// read one, or the clock. `now() AS observed_at` is exempt, because it changes no statistic.
+/// Always true if the consents come from a view, because that view can be replaced.
 pub fn has_unwatched_input(name: &BenchmarkName) -> bool {
     if name.consent().is_some_and(|consent| consent.is_view()) {
         return true;

@@ -1,4 +1,6 @@
-//! Creates the two views of a benchmark: its source, and the published figures.
+//! Creates the two views of a benchmark. `<name>_source` wraps the user's source query, and keeps
+//! the rows that have a consent and a value within the *range* from `minimum` to `maximum`.
+//! `<name>` shows the published statistics to readers.
 
 use super::definition::BenchmarkDefinition;
 use crate::attachment::options::{self, OptionDefinition};
@@ -12,22 +14,24 @@ use crate::pg::query::{self, Unpinned};
 use crate::pg::transaction::subtransaction::{attempt, sql_error_code};
 use pgrx::prelude::*;
 
-/// The statements that give the readers of view $1 their grants again. Guests are left out unless $2.
+/// Returns a GRANT for each role other than the owner that has SELECT on the view $1. Omits PUBLIC
+/// and `anon` unless $2 is true.
 const READERS: &str = "
 SELECT format('GRANT SELECT ON %s TO %s%s', c.oid::regclass, reader, CASE WHEN acl.is_grantable THEN ' WITH GRANT OPTION' END)
 FROM pg_class c, aclexplode(c.relacl) acl, coalesce(nullif(acl.grantee, 0)::regrole::text, 'PUBLIC') AS reader
 WHERE c.oid = $1 AND acl.privilege_type = 'SELECT' AND acl.grantee <> c.relowner AND ($2 OR reader NOT IN ('PUBLIC', 'anon'))";
 
-/// Creates `<name>_source`, the values of people who consent. A view, so that PostgreSQL resolves every name and
-/// operator once, follows renames and dumps it. `types` are those of the subject, the time and the value. Returns true
-/// if the view is new or has changed.
+/// Creates `<name>_source`, and returns true if it is new or has changed. The query is stored as a
+/// view so that PostgreSQL resolves its names and operators once, tracks renames, and dumps it.
+/// `types` begins with the types of `subject`, `observed_at` and `value`.
 pub fn create_source(
     definition: &BenchmarkDefinition,
     name: &BenchmarkName,
     (consent, columns): (&str, &consent::Columns),
     types: &[pg_sys::Oid],
 ) -> bool {
-    // An integer keeps its type, so that the source's indexes serve. A longer text could break the benchmark's index.
+    // An integer id keeps its type, so that lookups can use the application's indexes. A text id of
+    // more than 1,000 bytes is excluded, because it might not fit into the benchmark's index.
     let (subject_type, is_valid) = match IdType::of(types[0]) {
         Some(IdType::Text) => (
             pg_sys::TEXTOID,
@@ -35,8 +39,10 @@ pub fn create_source(
         ),
         _ => (catalog::base_type(types[0]), "source.subject IS NOT NULL"),
     };
+
     let dimensions = definition.dimensions.iter().map(|dimension| {
-        // A longer text could break an index, and with it every refresh.
+        // A dimension value of more than 256 bytes becomes NULL. It might not fit into an index
+        // entry, which would make every refresh fail.
         format!(
             "CASE WHEN pg_catalog.octet_length(source.{0}::text) OPERATOR(pg_catalog.<=) 256 THEN source.{0}::text END",
             quote_ident(dimension)
@@ -53,7 +59,10 @@ pub fn create_source(
     } else {
         (String::new(), is_valid.to_owned())
     };
-    // A numeric that is too large or too small for float8 must not stop the refresh. Integers compare faster as float8.
+
+    // A `numeric` that overflows or underflows `float8` must not stop the refresh. So test the
+    // range as `numeric`, and round to 40 places before the cast. `smallint` and `integer` always
+    // fit, and compare faster as `float8`.
     let rounded = "pg_catalog.round(source.value::pg_catalog.numeric, 40)::pg_catalog.float8";
     let (number, value) = match types[2] {
         pg_sys::INT2OID | pg_sys::INT4OID => ("float8", "source.value::pg_catalog.float8"),
@@ -65,8 +74,10 @@ pub fn create_source(
         ),
         None => format!("pg_catalog.to_char({value}, '9.9EEEE')::pg_catalog.float8"),
     };
+
     let former = name.oid(SOURCE).and_then(view_text);
-    // The planner believes that few values lie between two bounds, and that nearly all are not NULL.
+    // The test of the range is written as `CASE … END IS NOT NULL` for a realistic row estimate.
+    // The planner assumes that few values are between two bounds, but that nearly all are not NULL.
     let query = format!(
         "SELECT source.subject::{subject_type}, {value} AS value, {bucket} AS bucket,
                 source.observed_at::pg_catalog.timestamptz, ARRAY[{dimensions}]::pg_catalog.text[] AS dimensions{series}
@@ -88,25 +99,28 @@ pub fn create_source(
         category_column = quote_ident(&columns.category),
         enabled = quote_ident(&columns.enabled),
     );
+
     replace(&name.sql("<source>"), &query);
     name.oid(SOURCE).and_then(view_text) != former
 }
 
-/// Returns the query of `<name>_source` with the test of the range reversed. Values that `float8`
-/// cannot sum up remain excluded.
+/// Returns the query of `<name>_source`, changed to select the values outside the range. Values
+/// beyond ±1e30 remain excluded, so that sums cannot overflow.
 pub fn rows_outside_range(name: &BenchmarkName) -> String {
     let [before, test, after] = split_at_range_test(name);
     format!("SELECT {before} {test} IS NULL AND abs(source.value::numeric) <= 1e30 {after}")
 }
 
-/// Returns the query of `<name>_source` with a column `is_outside` instead of the test of the range.
+/// Returns the query of `<name>_source`, changed to include the values outside the range, and to
+/// flag them in a new column `is_outside`.
 pub fn rows_of_any_value(name: &BenchmarkName) -> String {
     let [before, test, after] = split_at_range_test(name);
     format!("SELECT {test} IS NULL AS is_outside, {before} source.value IS NOT NULL {after}")
 }
 
-/// Splits the query of `<name>_source` into the three parts of `SELECT before test IS NOT NULL after`.
-/// Every release has written the test of the range as the last CASE of the view.
+/// Splits the query of `<name>_source` into the three variable texts of
+/// `SELECT {before} {test} IS NOT NULL {after}`. `test` is the CASE that tests the range, which
+/// every release has written as the view's last CASE.
 fn split_at_range_test(name: &BenchmarkName) -> [String; 3] {
     let split = |query: String| {
         let (_, query) = query.trim_end_matches(';').split_once("SELECT")?;
@@ -118,7 +132,8 @@ fn split_at_range_test(name: &BenchmarkName) -> [String; 3] {
     parts.unwrap_or_else(|| error::raise(error::benchmark::no_source(&name.view())))
 }
 
-/// Creates or replaces a view. A view with other columns is dropped first, which fails if another view reads it.
+/// Creates or replaces a view. If its columns are incompatible with the new query, it is dropped
+/// first, which fails if another view reads it.
 fn replace(view: &str, query: &str) {
     let statement = format!("CREATE OR REPLACE VIEW {view} AS {query}");
     let create = || query::execute(Unpinned(&statement), &[]);
@@ -135,8 +150,12 @@ fn view_text(view: pg_sys::Oid) -> Option<String> {
     query::value("SELECT pg_get_viewdef($1)", &[view.into()])
 }
 
-/// Creates the view that is read. It calls a function, so that neither EXPLAIN nor a condition of a reader's own sees
-/// the tables, and so that it goes when the extension goes. Its readers and options stay. Default privileges admit no guests.
+/// Creates or replaces the readers' view. It calls `benchmark()` instead of reading the tables, so
+/// that neither EXPLAIN nor a reader's WHERE clause can see their rows, and so that it is dropped
+/// with the extension.
+///
+/// A replaced view keeps its SELECT grants and options. A new one keeps the SELECT grants from
+/// default privileges, except those to PUBLIC and `anon`.
 pub fn create_published(
     name: &BenchmarkName,
     definition: &BenchmarkDefinition,
@@ -157,6 +176,7 @@ pub fn create_published(
         columns.collect::<String>(),
         quote_literal(&name.view()),
     );
+
     let readers = |with_guests: bool| {
         query::values::<String>(READERS, &[name.oid("").into(), with_guests.into()])
     };
@@ -164,6 +184,7 @@ pub fn create_published(
     let former_readers = former.map(|_| readers(true));
     let stored = |option: &OptionDefinition| options::stored(former?, option.name);
     let former_options = OPTIONS.each_ref().map(stored);
+
     replace(&name.view(), &query);
     if let Some(view) = name.oid("").filter(|view| Some(*view) != former) {
         for (option, value) in OPTIONS.iter().zip(former_options) {
@@ -177,7 +198,8 @@ pub fn create_published(
     }
 }
 
-/// Returns the name of a dimension's type, or of its base type if a domain rejects the NULL of a total.
+/// Returns the name of a dimension's type, or of its base type if it is a domain that rejects NULL.
+/// The row of the total has NULL in every dimension.
 fn nullable_type(type_oid: pg_sys::Oid) -> String {
     let name = catalog::type_name(type_oid, -1);
     match attempt(|| query::execute(&format!("SELECT NULL::{name}"), &[])) {
@@ -186,7 +208,8 @@ fn nullable_type(type_oid: pg_sys::Oid) -> String {
     }
 }
 
-/// Takes back what default privileges grant, and keeps everybody but the owner out by row security, too.
+/// Revokes the privileges of everybody but the owner, such as those from default privileges. Also
+/// enables row-level security on the tables, so that a later GRANT shows no rows.
 pub fn keep_private(relations: Vec<pg_sys::Oid>) {
     let statements: Vec<String> = query::values("SELECT format('REVOKE ALL ON %s FROM %s', c.oid::regclass,
                        CASE acl.grantee WHEN 0 THEN 'PUBLIC' ELSE acl.grantee::regrole::text END)
