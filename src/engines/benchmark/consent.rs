@@ -1,7 +1,10 @@
-//! The consent of a benchmark, which is a table or a view. A person consents who has a yes in the category, and no refusal.
+//! The table or view from which a benchmark reads consents, with the columns `user_id`, `category`
+//! and `enabled`. A person consents who has a yes in the benchmark's category, and no refusal.
 //!
-//! The view `<name>_source` tests for the yes, and so remembers the relation and its columns through renames and dumps.
-//! Each statement adds the test for a no, unless a key of the table rules out a second answer at that time.
+//! The view `<name>_source` wraps the user's source query and tests for the yes. So its definition
+//! identifies the consent relation and its columns, even after renames and dumps. The placeholder
+//! `<consenting>` adds the test for a refusal, unless a unique key currently rules out a second
+//! row.
 
 use super::spec;
 use crate::attachment::cause::Cause;
@@ -20,13 +23,14 @@ use pgrx::pg_sys::{self, Oid};
 pub struct ConsentRelation {
     pub relation: Table,
     pub columns: Columns,
-    /// The columns from which the relation takes its answers.
+    /// The tables and columns that the test for a yes reads, including those behind a consent view.
     pub inputs: ViewInputs,
-    /// The columns that the author's source reads.
+    /// The tables and columns that the user's source query reads, such as `users.salary`.
     pub source_inputs: ViewInputs,
 }
 
-/// Finds an app role that has a right on the view $1, and would use it with the owner's rights.
+/// Returns `anon` or `authenticated` if it has a privilege on the view $1, and the view lacks
+/// `security_invoker`. That role could access the tables behind it with the owner's privileges.
 const OPEN_TO: &str = "
 SELECT rolname::text FROM pg_class c, pg_roles r WHERE c.oid = $1 AND rolname IN ('anon', 'authenticated')
   AND (has_any_column_privilege(r.oid, c.oid, 'SELECT, INSERT, UPDATE') OR has_table_privilege(r.oid, c.oid, 'DELETE'))
@@ -34,7 +38,7 @@ SELECT rolname::text FROM pg_class c, pg_roles r WHERE c.oid = $1 AND rolname IN
 ORDER BY 1 LIMIT 1";
 
 impl ConsentRelation {
-    /// Reads the view `<name>_source`. Takes no lock.
+    /// Finds the consent relation in the definition of the view `<name>_source`. Acquires no lock.
     pub fn of_source(source: Oid) -> Option<ConsentRelation> {
         let view = FilteredView::read(source)?;
         let names = lookup::column_names(view.filter_relation, &view.filter_columns);
@@ -55,7 +59,7 @@ impl ConsentRelation {
         lookup::is_view(self.relation.oid)
     }
 
-    /// Checks whether a person can have only one row in a category.
+    /// Checks whether a unique key limits each person to one row per category.
     pub fn is_keyed(&self) -> bool {
         let is_of_answer =
             |column| [&self.columns.subject, &self.columns.category].contains(&column);
@@ -63,7 +67,8 @@ impl ConsentRelation {
         keys.iter().any(|key| key.iter().all(is_of_answer)) && !self.relation.inherits()
     }
 
-    /// Returns a subquery of the columns `person` and `enabled`, for the category that the expression `wanted` gives.
+    /// Returns a subquery with the columns `person` and `enabled`, for the rows whose category
+    /// equals the SQL expression `wanted`.
     pub fn answers(&self, wanted: &str) -> String {
         let [subject, category, enabled] = self.columns.all().map(quote_ident);
         format!(
@@ -73,7 +78,9 @@ impl ConsentRelation {
     }
 }
 
-/// Checks that row security hides no refusal from a consent view, and that the view opens no table to app roles.
+/// Refuses a consent view that reads another owner's relation, where row-level security could hide
+/// a refusal. Also reports a view that `anon` or `authenticated` can use with its owner's
+/// privileges.
 pub fn check_view(check: &mut ProblemCollector, view: &Table) {
     let name = view.name.to_string();
     for read in rewrite::relations_of_view(view.oid)
@@ -87,6 +94,7 @@ pub fn check_view(check: &mut ProblemCollector, view: &Table) {
             ));
         }
     }
+
     if check.wants_warnings
         && let Some(role) =
             Snapshot::Latest.run(|| query::value::<String>(OPEN_TO, &[view.oid.into()]))
@@ -101,20 +109,23 @@ pub fn check_view(check: &mut ProblemCollector, view: &Table) {
     }
 }
 
-/// The names of the consent's columns. They differ from the defaults after a rename.
+/// The current names of the columns `user_id`, `category` and `enabled`, which a migration may have
+/// renamed.
 pub struct Columns {
     pub subject: String,
     pub category: String,
     pub enabled: String,
 }
 
-/// The table's CHECK constraints on the category $2, and perhaps on the column $3.
+/// Returns an ` AND …` clause for each CHECK constraint of table $1 that uses the category column
+/// $2, and no other column except `enabled` ($3).
 const CHECKS: &str = "
 SELECT format(' AND (%s) IS NOT FALSE', pg_get_expr(conbin, conrelid)) FROM pg_constraint
 WHERE conrelid = $1 AND contype = 'c' AND $2 = ANY (conkey) AND conkey <@ ARRAY[$2, $3]";
 
 impl Columns {
-    /// Returns the names in the argument of the table's trigger, as far as these columns exist, or else the defaults.
+    /// Returns the column names stored in the trigger argument `spec`. Uses the default, such as
+    /// `user_id`, where none is stored or the stored column does not exist.
     pub fn of(table: &PgRelation, spec: Option<&spec::Benchmark>) -> Columns {
         let name = |stored: Option<&str>, default: &str| {
             stored
@@ -139,7 +150,7 @@ impl Columns {
         [&self.subject, &self.category, &self.enabled]
     }
 
-    /// Raises 42703 with all missing columns, or 42804 if the answer is no boolean.
+    /// Raises 42703, which lists all missing columns, or 42804 if `enabled` is not boolean.
     pub fn require(&self, relation: &PgRelation) {
         let name = catalog::qualified_name(relation);
         let mut missing = self.all().to_vec();
@@ -150,6 +161,7 @@ impl Columns {
                 &missing.join(", "),
             ));
         }
+
         let found = catalog::column(relation, &self.enabled).type_oid;
         if catalog::base_type(found) != pg_sys::BOOLOID {
             let found = catalog::short_type_name(found, -1);
@@ -157,7 +169,8 @@ impl Columns {
         }
     }
 
-    /// Raises 22023 if the column's type or a constraint refuses the category. Runs the table owner's expressions.
+    /// Raises 22023 if nobody could consent in the category `wanted`, because the column's type or
+    /// a CHECK rejects it. This evaluates the table's constraints, so call it as the table's owner.
     pub fn require_category(&self, table: &PgRelation, wanted: &str) {
         let [category, enabled] =
             [&self.category, &self.enabled].map(|name| catalog::column(table, name));
@@ -174,6 +187,7 @@ impl Columns {
             column_type = catalog::type_name(category.type_oid, category.type_mod),
             enabled = quote_ident(&enabled.name),
         );
+
         if !attempt_unless_locked(|| query::values::<bool>(&query, &[]))
             .is_ok_and(|fits| fits == [true])
         {

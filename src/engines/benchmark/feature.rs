@@ -1,4 +1,8 @@
-//! Describes the triggers that a benchmark has on one table, and keeps its own relations in step with that table.
+//! Describes the triggers that a benchmark has on one watched table, and adapts the benchmark when
+//! a migration changes that table.
+//!
+//! A benchmark `pay` consists of the view `pay`, the view `pay_source` around the user's source
+//! query, and tables such as `pay_people`. It reads consents from a table or view of the user's.
 
 use super::consent;
 use super::name::{BenchmarkName, CONSENTS_MARK, SOURCE, TABLES, fill_placeholder};
@@ -27,11 +31,12 @@ const FUNCTION: &str = "benchmark_changed";
 
 const HAS_LABEL: &str = "SELECT bool_or(enumlabel = $2) FROM pg_enum WHERE enumtypid = $1";
 
-/// Lists those of the people $1 who consent. NULL is everybody.
+/// Lists those of the people $1 who have a yes and no refusal. A NULL $1 means everybody.
 const CONSENTING: &str = "
 SELECT person::text FROM <answers> AS answer WHERE $1 IS NULL OR person = ANY ($1::<id>[]) GROUP BY person HAVING bool_and(enabled)";
 
-/// The same for those who also meet the conditions of the source.
+/// Lists those of the people $1 who consent and also have a row in the source. A NULL $1 means
+/// everybody.
 const COUNTING: &str = "
 SELECT DISTINCT subject::text FROM <consenting> AS source WHERE $1 IS NULL OR subject = ANY ($1::<id>[])";
 
@@ -78,7 +83,8 @@ impl FeatureSpec for Benchmark {
         ]
     }
 
-    /// A benchmark stays in its schema when one of its tables moves.
+    /// Updates the stored schema and column names after a migration. If the watched table moves to
+    /// another schema, the benchmark stays where it is, and `schema` records where.
     fn resolve_names(&mut self, names: &mut NameResolver) {
         let mut view = self.view(names.then);
         if let Some(queue) = names.optional_table(&with_suffix(&view, "queue")) {
@@ -87,6 +93,7 @@ impl FeatureSpec for Benchmark {
         for relation in [view.clone()].into_iter().chain(internal_relations(&view)) {
             names.fixed_relation(&relation, relation.find());
         }
+
         let is_elsewhere = view.schema != names.now.name.schema;
         if is_elsewhere {
             self.side_tables.clear();
@@ -94,6 +101,7 @@ impl FeatureSpec for Benchmark {
         if is_elsewhere || self.schema.is_some() {
             self.schema = Some(view.schema);
         }
+
         names.own_column(&mut self.subject);
         if self.holds == Holds::Consent {
             for (renamed, usual) in [
@@ -113,13 +121,16 @@ impl FeatureSpec for Benchmark {
         {
             check.expect_same_owner(&relation);
         }
-        // The create call has checked its new view, while the source still names the former one.
+
+        // Skip the consent view during `create_benchmark()`, which has checked the new view itself.
+        // At that point, `<name>_source` still references the previous one.
         if self.stands_for_view
             && !check.is_creating
             && let Some(consent) = self.benchmark(table).consent()
         {
             consent::check_view(check, &consent.relation);
         }
+
         check.expect_stored_columns(|name, _| name == self.subject);
         if self.holds == Holds::Consent {
             let column = table.column(self.category_column.as_deref().unwrap_or("category"))?;
@@ -172,6 +183,7 @@ impl FeatureHooks for Benchmark {
         }) else {
             return Vec::new();
         };
+
         let people = [rows(&self.subject).into()];
         let find = |statement, verb| {
             let action = format!("{verb} benchmark {}", name.view());
@@ -183,8 +195,10 @@ impl FeatureHooks for Benchmark {
                 })
             })
         };
+
         let mut all = find(CONSENTING, "consent to");
-        // A condition of the source on the consent table, such as `revoked_at IS NULL`, is a part of the consent.
+        // If the source filters on the consent table, as with `revoked_at IS NULL`, clearing that
+        // column restores a consent. So also list the people in the source, for an undo to compare.
         if !consent.is_view() && consent.source_inputs.columns_of(table.oid).is_some() {
             all.extend(find(COUNTING, "consent again to"));
         }
@@ -205,30 +219,36 @@ impl FeatureHooks for Benchmark {
     fn follow_ddl(&self, step: &DdlChange) -> UnseenChange {
         if let Some(former) = step.former.downcast_ref::<Benchmark>() {
             self.follow_schema(&former.view(step.former_table), step.table);
-            // The consent table has left the benchmark's schema.
+            // `side_tables` is cleared when the consent table leaves the benchmark's schema. Remove
+            // the dependencies that would drop the benchmark's tables together with it.
             if former.side_tables != self.side_tables {
                 for relation in self.relations_of_owner(step.table) {
                     side_table::release(relation);
                 }
             }
         }
+
         if self.reads_rewritten_column(step) {
             return UnseenChange::Values;
         }
         let DdlAction::RenameLabel(label) = &step.command.action else {
             return UnseenChange::Nothing;
         };
-        // Blocks store a label as text, so they retire.
+
+        // Dimension values are stored as text, so renaming an enum label moves its people to a new
+        // group, which excludes them for 30 days. Send a notice if a dimension has that enum type.
         let view = self.view(step.table);
         if let [DdlTarget::Type(enum_type)] = &step.command.targets[..]
             && self.is_main()
-            // A renamed series is a new series, in which nobody rests.
+            // No notice for the column `series`: a renamed series is published as a new one,
+            // without the 30-day cooldown.
             && view.find().into_iter().flat_map(columns::all).any(|column| column.type_oid == *enum_type && column.name != "series")
         {
             pgrx::notice!(
                 "people whom benchmark {view} published under \"{label}\" rest for 30 days"
             );
         }
+
         if step
             .uses
             .relations
@@ -241,12 +261,15 @@ impl FeatureHooks for Benchmark {
         }
     }
 
-    /// The benchmark keeps its memory and its other triggers for a later `create_benchmark`.
+    /// After DROP with CASCADE of a table that the benchmark reads, keep its other triggers and its
+    /// record of who was published, for a later `create_benchmark()`.
     fn on_cascade(&self, _table: &Table) -> CascadeAction {
         CascadeAction::Keep("it publishes nothing")
     }
 
-    /// Reads the source again. Hides all figures if another session is refreshing.
+    /// Runs a full refresh after values changed without a trigger, as when a partition is detached.
+    /// If it cannot, as when another session is refreshing, hides all statistics until the next
+    /// one.
     fn apply_unseen_change(
         &self,
         table: &Table,
@@ -264,7 +287,8 @@ impl FeatureHooks for Benchmark {
 }
 
 impl Benchmark {
-    /// Checks whether this is the one attachment that acts for the whole benchmark.
+    /// Checks whether this is the consent table, or the table chosen to represent a consent view.
+    /// Work that is needed once per benchmark, such as changing its owner, is done for that table.
     fn is_main(&self) -> bool {
         self.holds == Holds::Consent || self.stands_for_view
     }
@@ -277,7 +301,8 @@ impl Benchmark {
         }
     }
 
-    /// SET EXPRESSION changes the values of a generated column under a view, and fires no trigger.
+    /// Checks whether the statement rewrote a column that the source or the consent reads. SET
+    /// EXPRESSION changes a generated column's values even under a view, and fires no trigger.
     fn reads_rewritten_column(&self, step: &DdlChange) -> bool {
         let rewritten = &step.command.rewritten;
         let ([DdlTarget::Relation(table), ..], [_, ..]) =
@@ -299,7 +324,8 @@ impl Benchmark {
         table.name_in_schema(&self.schema, &self.name)
     }
 
-    /// Returns the benchmark's relations that belong to the table's owner. A trigger gives no right to others.
+    /// Returns the benchmark's tables and views that belong to the owner of `table`. Others are
+    /// excluded, because naming them in a trigger's argument must give no control over them.
     fn relations_of_owner(&self, table: &Table) -> Vec<Oid> {
         let view = self.view(table);
         let all = internal_relations(&view)
@@ -310,7 +336,8 @@ impl Benchmark {
             .collect()
     }
 
-    /// Follows a renamed schema, which the view names in a string.
+    /// Rewrites the benchmark's view after its schema was renamed. The view calls
+    /// `benchmark('old_schema.pay')`, and PostgreSQL does not update that string.
     fn follow_schema(&self, former: &RelationName, table: &Table) {
         let current = self.view(table);
         let Some(view) = current.find() else {
@@ -319,13 +346,16 @@ impl Benchmark {
         if *former == current {
             return;
         }
+
         let [old, new] = [former, &current].map(|name| quote_literal(&name.to_string()));
         for statement in Snapshot::Latest
             .run(|| query::values::<String>(RENAMED_VIEW, &[view.into(), old.into(), new.into()]))
         {
             as_owner(table.owner, || query::execute_ddl(&statement));
         }
-        // The transaction's earlier writes are noted under the old name.
+
+        // People whom this transaction changed earlier are buffered under the benchmark's old name,
+        // and would never reach its queue. So queue everybody.
         report_everybody(table, &with_suffix(&current, "queue"));
     }
 }
@@ -334,7 +364,7 @@ fn with_suffix(view: &RelationName, suffix: &str) -> RelationName {
     RelationName::new(&view.schema, &format!("{}_{suffix}", view.relation))
 }
 
-/// Returns the relations beside the view.
+/// Returns the names of `<name>_source` and of the benchmark's tables.
 fn internal_relations(view: &RelationName) -> impl Iterator<Item = RelationName> {
     [SOURCE]
         .into_iter()
@@ -342,7 +372,8 @@ fn internal_relations(view: &RelationName) -> impl Iterator<Item = RelationName>
         .map(|suffix| with_suffix(view, suffix))
 }
 
-/// Puts everybody into the queue, or among the withdrawn.
+/// Inserts NULL, which stands for everybody, into `list`. In `<name>_queue`, it makes the next
+/// refresh read the whole source. In `<name>_withdrawn`, it also hides all statistics until then.
 fn report_everybody(table: &Table, list: &RelationName) {
     as_owner(table.owner, || {
         query::execute_ddl(&format!("INSERT INTO {list} VALUES (NULL)"))

@@ -1,6 +1,11 @@
-//! `benchmark_table` derives the source and the consent view of a benchmark from one table, and refreshes the benchmark.
+//! `benchmark_table()` derives a benchmark's source query and its consent view from one table, such
+//! as `users (id, salary, city, shares_salary)`. It then creates and refreshes the benchmark.
 //!
-//! A dry run builds a second benchmark without triggers, and rolls it back. So it locks the table only for reading.
+//! A dry run builds a second, *trial* benchmark without triggers, and rolls it back. So it locks
+//! the table only for reading.
+//!
+//! A *block* is a fixed set of at least k people who are published and suppressed together. The
+//! members of a suppressed block are excluded for a *cooldown* of 30 days.
 
 use super::accuracy;
 use super::name::{BenchmarkName, CONSENTS, CONSENTS_MARK, with_settings};
@@ -34,7 +39,8 @@ pub struct TableRequest<'a> {
     pub is_dry_run: bool,
 }
 
-/// A checked request. Its SQL refers to the table as `t`, and needs no search path.
+/// The validated arguments of `benchmark_table()`. The SQL in `value`, `consent` and `source`
+/// refers to the table as `t`, and does not depend on the search path.
 struct TableBenchmark {
     table: Table,
     subject: Column,
@@ -45,7 +51,8 @@ struct TableBenchmark {
     measure: Measure,
 }
 
-/// Returns the number of people in each state.
+/// Creates and refreshes the benchmark, or does a dry run. Returns the number of people in each
+/// state, such as `included` or `no consent`.
 pub fn create(request: TableRequest) -> Vec<(String, i64)> {
     let given_name = request.name;
     let is_dry_run = request.is_dry_run;
@@ -53,6 +60,7 @@ pub fn create(request: TableRequest) -> Vec<(String, i64)> {
     if is_dry_run {
         return run_and_roll_back(|| benchmark.dry_run(&benchmark.choose_name(given_name)));
     }
+
     let name = benchmark.choose_name(given_name);
     create::locks(&name, &[benchmark.table.oid])
         .block_everybody(name.own_consent_view())
@@ -70,6 +78,7 @@ impl TableBenchmark {
         let grouping = request.grouping;
         catalog::require_owner(&relation);
         grouping.check(&source::FIXED);
+
         let table = Table::existing(request.target);
         let subject = catalog::column(&relation, request.subject);
         let key = [subject.name.clone()].into();
@@ -80,10 +89,12 @@ impl TableBenchmark {
             error::raise(errors::subject_is_not_unique(&table, &subject.name));
         }
         create::id_type(&relation, &subject.name);
+
         let value = resolve("value", request.value, &relation);
         let consent = resolve("consent", request.consent, &relation);
         measure::require_boolean_consent(consent.type_oid);
         let measure = Measure::new(value.type_oid, &grouping);
+
         let dimensions: String = grouping
             .dimensions
             .iter()
@@ -107,7 +118,8 @@ impl TableBenchmark {
         }
     }
 
-    /// Qualifies the name, and checks that it is available. A benchmark that the table already has keeps its schema.
+    /// Qualifies the name, and raises an error if it is taken by another relation or owner. If the
+    /// table already has a benchmark of that unqualified name, its schema is used.
     fn choose_name(&self, given: &str) -> BenchmarkName {
         let (schema, table) = BenchmarkName::parse(given);
         let mut existing = triggers::benchmarks_of(self.table.oid).into_iter();
@@ -115,6 +127,7 @@ impl TableBenchmark {
             .or_else(|| Some(existing.find(|name| name.table == table)?.schema))
             .unwrap_or_else(|| create::default_schema(&table, &catalog::open(self.table.oid)));
         let name = BenchmarkName { schema, table };
+
         create::require_available(&name);
         if name.owner().is_some_and(|owner| owner != self.table.owner) {
             error::raise(errors::of_other_owner(
@@ -128,8 +141,9 @@ impl TableBenchmark {
         name
     }
 
-    /// NULL counts as a refusal. Otherwise, once the unique index is dropped, one row's consent would publish another row's
-    /// value. The view does not read the value, so a change of the value's type does not affect it.
+    /// Creates the view `<name>_consents`, in which a NULL consent is a refusal. Otherwise, if the
+    /// id's unique index were dropped, one row's consent would publish another row's value. The
+    /// view omits the value's column, so a change of that column's type does not affect it.
     fn create_consent_view(&self, name: &BenchmarkName) -> Oid {
         let id_type = |column: &Column| (column.type_oid, column.type_mod, column.collation);
         if let Some(view) = name.oid(CONSENTS)
@@ -137,6 +151,7 @@ impl TableBenchmark {
         {
             query::execute_ddl(&name.sql("DROP VIEW IF EXISTS <source>, <consents>"));
         }
+
         query::execute_ddl(&format!(
             "CREATE OR REPLACE VIEW {} WITH (security_invoker) AS
              SELECT t.{} AS user_id, '{CATEGORY}' AS category, ({}) IS TRUE AS enabled, true AS {CONSENTS_MARK} FROM {} AS t",
@@ -173,7 +188,8 @@ impl TableBenchmark {
         }
     }
 
-    /// Returns the states that people would have after all cooldowns. The caller rolls this back.
+    /// Builds the trial benchmark, and returns the number of people that each state, such as
+    /// `included`, would have after all cooldowns. The caller must roll this back.
     fn dry_run(&self, name: &BenchmarkName) -> Vec<(String, i64)> {
         let trial = BenchmarkName {
             schema: name.schema.clone(),
@@ -190,6 +206,7 @@ impl TableBenchmark {
                     options::store_without_hook(trial.required(""), option.name, value);
                 }
             }
+
             let states = self.refresh_and_count(&trial, name);
             if name.oid("benchmark").is_none() {
                 return states;
@@ -204,10 +221,13 @@ impl TableBenchmark {
         })
     }
 
-    /// A warning calls the benchmark `shown`.
+    /// Refreshes the benchmark `name`, and counts the people in each state, such as `included`.
+    /// Accuracy warnings use the name `shown`, so that a dry run does not mention its trial
+    /// benchmark.
     fn refresh_and_count(&self, name: &BenchmarkName, shown: &BenchmarkName) -> Vec<(String, i64)> {
         refresh(&name.view(), true);
         accuracy::warn(name, shown);
+
         let query = format!(
             "SELECT CASE WHEN own.subject IS NULL THEN 'not eligible'
                          WHEN consent IS NOT TRUE THEN 'no consent'
@@ -227,6 +247,7 @@ impl TableBenchmark {
             self.table.name,
             name.sql("<people>")
         );
+
         let (minimum, maximum) = self.measure.range.unwrap_or(measure::WIDEST_RANGE);
         let mut states = Vec::new();
         with_settings(|| {
@@ -238,7 +259,8 @@ impl TableBenchmark {
     }
 }
 
-/// Resolves a column name or an expression under the caller's search path. No trigger would report a change of another row.
+/// Resolves a column name or an expression under the caller's search path. Refuses one that may
+/// read other rows, such as a subquery, because no trigger would report the affected people.
 fn resolve(argument: &str, sql: &str, table: &PgRelation) -> Expression {
     let sql = if catalog::has_column(table, sql) {
         quote_ident(sql)
@@ -252,7 +274,9 @@ fn resolve(argument: &str, sql: &str, table: &PgRelation) -> Expression {
     }
 }
 
-/// Checks whether the definition suppresses all blocks of a benchmark, or excludes a person who is published now.
+/// Checks whether applying `definition` would suppress a block of the existing benchmark: because
+/// it invalidates all blocks, as other dimensions do, or because the trial lacks a published
+/// person.
 fn starts_cooldown(
     name: &BenchmarkName,
     trial: &BenchmarkName,
@@ -264,7 +288,9 @@ fn starts_cooldown(
     !query::values::<String>(&query, &[definition.invalidates_blocks(name).into()]).is_empty()
 }
 
-/// Checks whether the trial publishes a person of a failed deal, which only the real benchmark remembers.
+/// Checks whether the trial publishes a person whom the existing benchmark could not put into a
+/// block because of equal or dominant values. Only the existing one has recorded that failure, so
+/// the real call may publish fewer people than the dry run.
 fn includes_withheld(name: &BenchmarkName, trial: &BenchmarkName) -> bool {
     let query = name.sql("SELECT subject::text FROM <people> WHERE <tried> IS NOT NULL")
         + &trial

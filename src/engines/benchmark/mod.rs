@@ -1,36 +1,49 @@
-//! Benchmarks: group statistics that remain close to the truth, and that each describe at least k consenting people.
+//! Benchmarks: group statistics, such as the average salary by city, that remain close to the truth
+//! and that each describe at least k consenting people.
 //!
-//! People enter the statistics in blocks. A block's members never change. They are at least k people who were in no
-//! published statistic during the last 30 days. Every published count and average is a sum over whole blocks. So no linear
-//! combination of those that were readable within 30 days describes fewer than k people. `docs/details/benchmark-privacy.md` has the proof.
+//! People enter the statistics in blocks. A block's members never change. They are at least k
+//! people who were in no published statistic during the last 30 days. Every published count and
+//! average is a sum over whole blocks. So no linear combination of those that were readable within
+//! 30 days describes fewer than k people. `docs/details/benchmark-privacy.md` has the proof.
 //!
 //! # The phases of a continuous benchmark
 //!
-//! 1. **Set up.** [`setup`] checks the definition, and creates the benchmark's tables, its two views and the triggers on the
-//!    watched tables. [`name`] finds these relations again.
-//! 2. **Report.** The triggers run [`changes::report`], which queues changed people for the next refresh. A withdrawal also
-//!    hides the person's block in the writer's transaction. [`consent`] says who consents, and [`changes::relevance`] which
-//!    writes can change that.
-//! 3. **Retire.** [`publish::refresh`] reads the queued people from the source, and retires the blocks that lost a member.
-//! 4. **Renew.** [`publish::renewal`] publishes a block's present values once enough of them have changed.
-//! 5. **Deal.** [`publish::waiting`] puts people without a block into new ones, under the labels that [`publish::labels`] chooses.
+//! 1. **Set up.** [`setup`] checks the definition, and creates the benchmark's tables, its two
+//!    views and the triggers on the watched tables. [`name`] finds these relations again.
+//! 2. **Report.** The triggers run [`changes::report`], which queues changed people for the next
+//!    refresh. A withdrawal also hides the person's block in the writer's transaction. [`consent`]
+//!    defines who consents, and [`changes::relevance`] which writes can change that.
+//! 3. **Suppress.** [`publish::refresh`] reads the queued people from the source, and permanently
+//!    suppresses the blocks that lost a member.
+//! 4. **Renew.** [`publish::renewal`] publishes a block's current values once enough of them have
+//!    changed.
+//! 5. **Assign.** [`publish::waiting`] puts people without a block into new ones. For people with
+//!    rare dimension values, [`publish::labels`] chooses a wider group.
 //! 6. **Read.** [`reading`] adds the blocks up, and subtracts those that [`changes::hidden`] finds.
 //! 7. **Check.** [`accuracy`] compares the published averages with the true ones.
 //!
-//! [`from_table`] sets up and refreshes a benchmark in one call. [`once`] publishes a single query, without any stored state.
+//! [`from_table`] sets up and refreshes a benchmark in one call. [`once`] publishes a single query,
+//! without any stored state.
 //!
 //! # States
 //!
-//! - A person **waits** for a block, is **published** in one, or **rests** (the cooldown) for 30 days after that block is
-//!   **retired** (suppressed permanently).
-//! - A block is **outdated** when a member's value has changed, and **hidden** from a withdrawal until a refresh retires it.
-//! - Tables of an earlier release lack some columns until their upgrade. [`compat`] has what stands in for them.
+//! - A person is **waiting** for a block, **published** in one, or in a **cooldown** for 30 days
+//!   after that block is **suppressed**.
+//! - A block is **outdated** when a member's rounded value has changed, and **hidden** from a
+//!   withdrawal until a refresh suppresses it.
+//! - Tables of an earlier release lack some columns until their upgrade. [`compat`] has the
+//!   substitutes.
+//!
+//! Stored names use older words: `rests_until` is the end of a cooldown, `<name>_memory` has the
+//! cooldowns of people who left, and a `deal` is an assignment to new blocks.
 //!
 //! # Locks
 //!
 //! - A refresh locks the one row of `<name>_benchmark`. A second refresh returns at once.
-//! - The application's writers only insert into the queues, so they never wait for a refresh.
-//! - The create call locks the application's tables and the view before the benchmark's tables, as writers and readers do.
+//! - The application's writers only insert into `<name>_queue` and `<name>_withdrawn`, so they
+//!   never wait for a refresh.
+//! - `create_benchmark()` locks the application's tables and the view before the benchmark's
+//!   tables, as writers and readers do.
 
 use crate::error::required;
 use crate::pg::arguments::{Document, Regclass, Texts};
@@ -83,6 +96,7 @@ fn create_benchmark(
         let parsed = serde_json::from_value(watch.clone());
         parsed.unwrap_or_else(|_| create::refuse("watch", &watch, wanted))
     });
+
     create::create(&definition::BenchmarkDefinition {
         name: required(name, "name"),
         source: required(source, "source").trim().trim_end_matches(';'),
@@ -207,18 +221,21 @@ fn benchmark(
 
 type Number = Option<AnyNumeric>;
 type Day = Option<TimestampWithTimeZone>;
-/// The columns of `benchmark` and `benchmark_once`.
+/// A row of `benchmark()` or `benchmark_once()`: the dimensions, contributors, average, median,
+/// p25, p75, p90 and `released_at`.
 type GroupRow = (JsonB, i64, Number, Number, Number, Number, Number, Day);
 
 fn as_rows(
     groups: impl Iterator<Item = (JsonB, read::GroupStatistics)>,
 ) -> impl Iterator<Item = GroupRow> {
-    // As numeric, 0.3 has one digit. The cast prints the number, which is slow, and rounded figures repeat.
+    // Cache the casts to `numeric`, because they print the number, which is slow, and rounded
+    // statistics repeat. The results are `numeric` so that 0.3 is shown with exactly one decimal.
     let mut known = FxHashMap::default();
     let mut numeric = move |value: f64| {
         let cast = || AnyNumeric::try_from(value).ok();
         known.entry(value.to_bits()).or_insert_with(cast).clone()
     };
+
     groups.map(move |(dimensions, group)| {
         let values = group.values.map(|value| numeric(value?));
         let [average, median, p25, p75, p90] = values;
@@ -307,6 +324,7 @@ fn benchmark_accuracy(
         TruthSource::LastRefresh
     };
     let groups = Accuracy::of(&BenchmarkName::find(name), basis).groups;
+
     TableIterator::new(groups.into_iter().map(|group| {
         let number = |value: f64| AnyNumeric::try_from(value).ok();
         (
@@ -322,7 +340,8 @@ fn benchmark_accuracy(
     }))
 }
 
-/// Trigger of `create_benchmark`: notes the person whose row changed, and hides the person's block where it must.
+/// The trigger on a benchmark's watched tables. Queues the person whose row changed for the next
+/// refresh, and hides the person's block after a withdrawal, a deletion or a change of group.
 #[pg_trigger]
 fn benchmark_changed<'a>(
     trigger: &'a PgTrigger<'a>,

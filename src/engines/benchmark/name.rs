@@ -1,4 +1,11 @@
-//! The name of a benchmark, and the names of its tables and view.
+//! Finds a benchmark's tables and views by its name, and fills the placeholders of its SQL.
+//!
+//! A benchmark `pay` has the view `pay` for readers, the view `pay_source` around the user's query,
+//! and tables with a *suffix*, such as `pay_people`, which statements write as `<people>`.
+//!
+//! A *block* is a fixed set of at least k people who are published and suppressed together. The
+//! members of a suppressed block are excluded for a *cooldown* of 30 days. A *bucket* is a rounded
+//! value. Each *series*, such as a survey question, has separate statistics.
 
 use super::consent::ConsentRelation;
 use super::person_id::IdType;
@@ -14,13 +21,14 @@ use crate::{error, pg, settings};
 use pgrx::prelude::*;
 use pgrx::{PgRelation, datum::DatumWithOid};
 
-/// The longest name made from it is `benchmark_<name>_<event>`, which must have at most 63 bytes.
+/// The most bytes in a benchmark's name. The longest name derived from it, that of the trigger
+/// `benchmark_<name>_truncate`, must fit into PostgreSQL's 63 bytes.
 const LONGEST: usize = 40;
 
-/// The memory that a refresh needs for each person whom it reads.
+/// The estimated memory that a refresh needs per person, for raising an error before it runs out.
 pub const BYTES_PER_PERSON: usize = 256;
 
-/// The relations beside the view: `<name>_people` and so on.
+/// The suffixes of a benchmark's tables.
 pub const TABLES: [&str; 7] = [
     "benchmark",
     "people",
@@ -31,44 +39,54 @@ pub const TABLES: [&str; 7] = [
     "withdrawn",
 ];
 pub const SOURCE: &str = "source";
-/// The consent view that `benchmark_table` creates.
+/// The suffix of the consent view that `benchmark_table()` creates.
 pub const CONSENTS: &str = "consents";
-/// The column that distinguishes this view from one of the user's. Unlike a comment, it survives every kind of dump.
+/// A column that marks `<name>_consents` as created by `benchmark_table()`, so that a user's view
+/// of that name is never replaced or dropped. Unlike a comment, it survives every kind of dump.
 pub const CONSENTS_MARK: &str = "created_by_benchmark_table";
 
-/// The fewest people of a figure.
+/// The fewest people that a statistic may describe: the benchmark's k, or `min_k` if that is
+/// larger.
 const K: &str = "greatest(k, current_setting('community_core.min_k')::bigint)";
-/// People whose figures were published rest this long before they enter a new block.
+/// The members of a suppressed block can enter a new one only after this time.
 const COOLDOWN: &str = "interval '30 days'";
-/// The person in the table `memory`.
+/// The salted hash under which `<name>_memory` stores the cooldown of a person who left, without
+/// the id.
 const HASH: &str = "md5((SELECT salt FROM <benchmark>)::text || <identity>)::uuid";
-/// Puts the row of the source that counts first. The value never chooses between two groups.
+/// Sorts a person's source rows so that the one to publish comes first. At equal times the
+/// dimensions decide before the value, so that the person's group never depends on the value.
 const LATEST_FIRST: &str = "observed_at DESC NULLS LAST, dimensions COLLATE \"C\", value DESC";
-/// The entry of the table `memory` that stands for all people.
+/// The key of the row in `<name>_memory` that puts all people into a cooldown.
 const EVERYBODY: &str = "'00000000-0000-0000-0000-000000000000'::uuid";
-/// Counts all people by their bucket at the last refresh. It corrects the published histograms, and so reads few people.
+/// Counts all people by their bucket at the last refresh, as rows to be summed. To read few people,
+/// it starts from the published histograms, adds the people without a block, and moves those whose
+/// bucket differs from the published one (`released`).
 const PRESENT: &str = "
 SELECT dimensions, bucket, count FROM <groups> CROSS JOIN unnest(buckets, counts) AS bin (bucket, count)
 UNION ALL SELECT dimensions, bucket, 1 FROM <people> WHERE block IS NULL
 UNION ALL SELECT dimensions, unnest(ARRAY[bucket, released]), unnest(ARRAY[1, -1]) FROM <people> WHERE bucket <> released";
 
-/// The rows of the source without the people who have a no beside their yes.
+/// The rows of `<name>_source`, which only requires a consenting row, without the people who also
+/// have a row with `enabled = false`.
 const WITHOUT_REFUSALS: &str = "
 (SELECT * FROM <source> AS source WHERE NOT EXISTS (SELECT FROM <answers> AS answer WHERE person = subject AND NOT enabled))";
 
-/// Words with their meanings in a benchmark with series, and in one without.
+/// Each placeholder with its SQL for a benchmark with series, and its SQL for one without.
 const SERIES_PLACEHOLDERS: [(&str, &str, &str); 5] = [
-    // The key of the table `people`.
+    // The primary key of `<name>_people`.
     ("key", "subject, series", "subject"),
     ("identity", "subject::text || md5(series)", "subject::text"),
-    // The place of the series in a label. The element at 0 is NULL.
+    // The subscript of the series in an array of dimension values. Without series, `dimensions[0]`
+    // yields NULL.
     ("series", "1", "0"),
     ("series_name", "series", "NULL"),
-    // Restricts people to the series of `label`.
+    // A person has a row in `<name>_people` for each series. This selects the row for a block's
+    // series, which is the first element of the block's `label`.
     ("in_series", "AND series = label[1]", ""),
 ];
 
-/// The owner of a benchmark's view, which outlasts the tables if the consent table is dropped.
+/// Returns the owner of the view $1 if it calls `community_core.benchmark()`. This identifies a
+/// benchmark whose tables were dropped together with the consent table.
 const VIEW_OWNER: &str = "
 SELECT c.relowner FROM pg_class c JOIN pg_rewrite r ON r.ev_class = c.oid
 JOIN pg_depend d ON (d.classid, d.objid, d.refclassid) = ('pg_rewrite'::regclass, r.oid, 'pg_proc'::regclass)
@@ -82,7 +100,8 @@ pub struct BenchmarkName {
 }
 
 impl BenchmarkName {
-    /// Reads `name` or `schema.name` as SQL does.
+    /// Splits `name` or `schema.name`, with SQL's rules for quotes and case. Raises an error if the
+    /// name is too long.
     pub fn parse(text: &str) -> (Option<String>, String) {
         let parts: Vec<Vec<String>> = query::values("SELECT parse_ident($1)", &[text.into()]);
         let mut parts = parts.into_iter().flatten().rev();
@@ -95,7 +114,8 @@ impl BenchmarkName {
         (schema, table)
     }
 
-    /// Finds a benchmark, without a schema along the search path and then in the side schema.
+    /// Finds a benchmark, or raises an error. An unqualified name is looked up along the search
+    /// path, and then in the schema of the setting `community_core.side_schema`.
     pub fn find(text: &str) -> BenchmarkName {
         let (schema, table) = BenchmarkName::parse(text);
         let shared = if schema.is_none() {
@@ -110,6 +130,7 @@ impl BenchmarkName {
                 .collect::<Vec<_>>()
         };
         let schemas = schema.map_or_else(usual, |schema| vec![schema]);
+
         let names = schemas.into_iter().map(|schema| BenchmarkName {
             schema,
             table: table.clone(),
@@ -118,13 +139,14 @@ impl BenchmarkName {
         let name = found
             .next()
             .unwrap_or_else(|| error::raise(error::benchmark::no_such_benchmark(text)));
+
         if shared.as_ref() == Some(&name.schema) {
             tenant::require_own(&name.view(), name.oid(SOURCE), &search_path());
         }
         name
     }
 
-    /// Returns the benchmark whose view a relation is.
+    /// Returns the benchmark that readers query through `view`, or `None` for any other relation.
     pub fn of_view(view: pg_sys::Oid) -> Option<BenchmarkName> {
         let lookup::RelationName { schema, relation } = lookup::RelationName::of(view)?;
         let name = BenchmarkName {
@@ -135,13 +157,14 @@ impl BenchmarkName {
         (name.oid("benchmark").is_some() && is_view()).then_some(name)
     }
 
-    /// The view that is read, as SQL writes its name.
+    /// Returns the qualified name of the readers' view, quoted for SQL, such as `public."Pay"`.
     pub fn view(&self) -> String {
         format!("{}.{}", quote_ident(&self.schema), quote_ident(&self.table))
     }
 
-    /// Replaces each `<part>` of a statement by the benchmark's relation of that name, for example `<people>` by
-    /// `founders.irs_people`, and the other words in angle brackets by their expressions.
+    /// Fills the placeholders of a statement. A suffix such as `<people>` becomes
+    /// `public.pay_people`, and a word such as `<cooldown>` becomes its SQL expression. Unknown
+    /// words are unchanged.
     pub fn sql(&self, statement: &str) -> String {
         template::fill(statement, |word| match word {
             "view" => Some(self.view()),
@@ -156,7 +179,7 @@ impl BenchmarkName {
         })
     }
 
-    /// Returns the meaning of a word in angle brackets, which can contain further ones.
+    /// Returns the SQL for a placeholder such as `<hash>`. It can contain further placeholders.
     fn expression(&self, word: &str) -> Option<&'static str> {
         let choose = |words: &[(&str, &'static str, &'static str)], holds: &dyn Fn() -> bool| {
             let (_, with, without) = words.iter().find(|(known, ..)| *known == word)?;
@@ -187,14 +210,17 @@ impl BenchmarkName {
         self.has_column(CONSENTS, CONSENTS_MARK).then_some(view)
     }
 
-    /// Runs a statement about the benchmark's tables, and returns what `read` makes of each row.
+    /// Fills the placeholders of `sql`, runs it with the arguments `with`, and maps each row with
+    /// `read`.
     pub fn rows<T>(&self, sql: &str, with: &[DatumWithOid], read: impl Fn(&Record) -> T) -> Vec<T> {
         let mut rows = Vec::new();
         collect_rows(&self.sql(sql), with, |row| rows.push(read(row)));
         rows
     }
 
-    /// As [`BenchmarkName::rows`], for a statement about few people. The planner believes that nearly all people are outdated.
+    /// Runs a statement about few people, with sequential and parallel scans disabled. The planner
+    /// estimates that `bucket <> released` is true for nearly all rows of `<name>_people`, and
+    /// would ignore the partial indexes on that condition.
     pub fn indexed_rows<T>(
         &self,
         sql: &str,
@@ -208,7 +234,7 @@ impl BenchmarkName {
         pg::context::with_settings(&settings, || self.rows(sql, with, read))
     }
 
-    /// The OID of a part; "" is the view.
+    /// Returns the OID of `<name>_<suffix>`, or of the readers' view if `suffix` is empty.
     pub fn oid(&self, suffix: &str) -> Option<pg_sys::Oid> {
         let underscore = if suffix.is_empty() { "" } else { "_" };
         catalog::find(&self.schema, &format!("{}{underscore}{suffix}", self.table))
@@ -218,7 +244,8 @@ impl BenchmarkName {
         TABLES.iter().filter_map(|suffix| self.oid(suffix))
     }
 
-    /// Checks whether the source and the tables exist. DROP with CASCADE of an application's table removes them.
+    /// Checks whether `<name>_source` and `<name>_benchmark` exist. Dropping an application's table
+    /// with CASCADE can remove them.
     pub fn is_complete(&self) -> bool {
         self.oid(SOURCE).is_some() && self.oid("benchmark").is_some()
     }
@@ -245,7 +272,7 @@ impl BenchmarkName {
         catalog::open(self.required(suffix))
     }
 
-    /// Returns the OID of a part, or raises an error.
+    /// Returns the OID of `<name>_<suffix>`, or raises the error that the benchmark does not exist.
     pub fn required(&self, suffix: &str) -> pg_sys::Oid {
         self.oid(suffix).unwrap_or_else(|| self.missing())
     }
@@ -254,7 +281,8 @@ impl BenchmarkName {
         error::raise(error::benchmark::no_such_benchmark(&self.view()))
     }
 
-    /// Returns the role that the benchmark acts as, if the benchmark exists.
+    /// Returns the owner of `<name>_benchmark`, or of the readers' view if that table was dropped.
+    /// Returns `None` if there is no such benchmark.
     pub fn owner(&self) -> Option<pg_sys::Oid> {
         match self.oid("benchmark") {
             Some(table) => Some(catalog::owner(&catalog::open(table))),
@@ -273,14 +301,16 @@ impl BenchmarkName {
         }
     }
 
-    /// Returns the switch to the benchmark's owner, with the settings of [`with_settings`].
+    /// Returns a switch for running code as the benchmark's owner, with a fixed search path, time
+    /// zone and output formats ([`SETTINGS`]).
     pub fn owner_switch(&self) -> RoleSwitch<'static> {
         let owner = self.owner().unwrap_or_else(|| self.missing());
         RoleSwitch::restricted(owner).with_settings(&SETTINGS)
     }
 }
 
-/// As [`each_row`], for a caller that keeps each row until the end of the refresh. Raises 53200 if memory is short.
+/// Passes each row of a query to `keep`, which is expected to store it. Raises 53200 if there is
+/// not enough memory for [`BYTES_PER_PERSON`] per row.
 pub fn collect_rows(sql: &str, arguments: &[DatumWithOid], mut keep: impl FnMut(&Record)) {
     let mut growth = MemoryGrowth::default();
     query::for_each(Uncached(sql), arguments, |row| {
@@ -289,14 +319,16 @@ pub fn collect_rows(sql: &str, arguments: &[DatumWithOid], mut keep: impl FnMut(
     });
 }
 
-/// Fills one hole of a statement with a part of ours, before [`BenchmarkName::sql`] fills the holes of both.
+/// Replaces one placeholder, such as `<due>`, by `sql`. [`BenchmarkName::sql`] later fills the
+/// placeholders in `sql` too, so it must not contain a user's text.
 pub fn fill_placeholder(statement: &str, placeholder: &str, sql: &str) -> String {
     template::fill(statement, |word| {
         (word == placeholder).then(|| sql.to_owned())
     })
 }
 
-/// Runs `work` with settings under which the text of a dimension does not depend on the session.
+/// Runs `work` with a fixed search path, time zone and output formats. Dimension values are stored
+/// as text, so a date would otherwise be another group in a session with another `DateStyle`.
 pub fn with_settings<T>(work: impl FnOnce() -> T) -> T {
     pg::context::with_settings(&SETTINGS, work)
 }
@@ -309,7 +341,8 @@ const SETTINGS: [(&std::ffi::CStr, &str); 8] = [
     (c"bytea_output", "hex"),
     (c"extra_float_digits", "1"),
     (c"array_nulls", "on"),
-    // Rows from parallel workers cost less than the planner believes.
+    // Encourage parallel scans of the source. Passing rows from workers costs less than the planner
+    // assumes.
     (c"parallel_tuple_cost", "0"),
 ];
 

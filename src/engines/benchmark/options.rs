@@ -1,4 +1,6 @@
-//! The options of a benchmark. Its view stores them.
+//! The options that `set_option()` accepts for a benchmark. They are stored with its view.
+//!
+//! A *block* is a fixed set of at least k people who are published and suppressed together.
 
 use super::name::BenchmarkName;
 use super::publish::blocks::Blocks;
@@ -53,7 +55,8 @@ const MAX_ERROR: OptionDefinition = OptionDefinition {
     changed: |_, _| (),
 };
 
-/// Checks whether the rules on equal values are off.
+/// Checks whether the option `unanimous` is `show`, which allows publishing people who all gave the
+/// same answer.
 pub fn shows_unanimous(name: &BenchmarkName) -> bool {
     value(name, &UNANIMOUS).as_deref() == Some(SHOW)
 }
@@ -72,7 +75,9 @@ fn value(name: &BenchmarkName, option: &OptionDefinition) -> Option<String> {
     option.value(name.oid("")?)
 }
 
-/// Lets the people of failed deals be dealt again, or retires the blocks that only `show` has allowed.
+/// Applies a change of the option `unanimous`. After a change to `show`, the next refresh tries
+/// again to form blocks of the people whose values were too equal. A change to `hide` suppresses
+/// the blocks that only `show` allowed.
 fn apply_unanimous(view: Oid, former: Option<&str>) {
     let Some(name) = BenchmarkName::of_view(view) else {
         return;
@@ -81,6 +86,7 @@ fn apply_unanimous(view: Oid, former: Option<&str>) {
     if is_shown == (former == Some(SHOW)) {
         return;
     }
+
     name.owner_switch().run(|| {
         query::execute_ddl(&name.sql(sql::WAIT_FOR_REFRESH));
         if is_shown && name.layout() >= Layout::V0_4 {

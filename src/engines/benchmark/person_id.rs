@@ -12,11 +12,12 @@ use serde_json::Value;
 pub enum PersonId {
     Uuid(Uuid),
     Integer(i64),
-    /// In the database's encoding.
+    /// The id's bytes in the database's encoding, which need not be UTF-8.
     Text(Box<[u8]>),
 }
 
-/// The type in which a benchmark stores ids. All integers are `bigint`, so that a key can be widened.
+/// The type in which a benchmark stores ids. All integers are stored as `bigint`, so that the
+/// application can widen its key from `integer` without a change to the benchmark's tables.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub enum IdType {
     Uuid,
@@ -46,7 +47,7 @@ impl IdType {
         catalog::type_name(self.oid(), -1)
     }
 
-    /// Reads the first column of a query's row.
+    /// Reads an id from the first column of a query's row. Returns `None` for NULL.
     pub fn read(self, row: &Record) -> Option<PersonId> {
         match self {
             IdType::Uuid => row.get(1).map(PersonId::Uuid),
@@ -55,7 +56,7 @@ impl IdType {
         }
     }
 
-    /// Reads a column of a trigger's row.
+    /// Reads an id from a column of a trigger's OLD or NEW row. Returns `None` for NULL.
     pub fn read_stored(self, row: &TriggerTuple, column: StoredColumn) -> Option<PersonId> {
         match self {
             IdType::Uuid => row.get(column).map(PersonId::Uuid),
@@ -64,7 +65,7 @@ impl IdType {
         }
     }
 
-    /// Returns the claim `sub` of the request, if it is an id of this type.
+    /// Returns the claim `sub` of `request.jwt.claims`, if it is a valid id of this type.
     pub fn caller(self) -> Option<PersonId> {
         let claim = match claims::claims()?.remove("sub")? {
             Value::String(text) => text,
@@ -78,7 +79,7 @@ impl IdType {
         }
     }
 
-    /// Returns a statement's argument for a person, or NULL.
+    /// Converts an id to a query argument. `None` becomes NULL.
     pub fn one(self, person: Option<&PersonId>) -> DatumWithOid<'static> {
         match self {
             IdType::Uuid => person.and_then(PersonId::uuid).into(),
@@ -87,7 +88,7 @@ impl IdType {
         }
     }
 
-    /// Returns a statement's argument for an array of people, or NULL.
+    /// Converts ids to a query argument, such as a `uuid[]`. `None` becomes a NULL array.
     pub fn array<'a>(
         self,
         people: Option<impl IntoIterator<Item = &'a PersonId>>,
@@ -104,7 +105,7 @@ impl IdType {
 }
 
 impl PersonId {
-    /// Compares as `cmp` does, but two uuids as numbers, which is faster.
+    /// Gives the result of `Ord::cmp`, but compares two uuids as 128-bit numbers, which is faster.
     pub fn order(&self, other: &PersonId) -> std::cmp::Ordering {
         let number = |id: &Uuid| u128::from_be_bytes(*id.as_bytes());
         match (self, other) {
@@ -135,7 +136,7 @@ impl PersonId {
     }
 }
 
-/// A `text` that need not be UTF-8.
+/// A `text` argument in the database's encoding. Unlike a `String`, it need not be UTF-8.
 struct StoredText(Vec<u8>);
 
 impl IntoDatum for StoredText {

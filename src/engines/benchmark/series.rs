@@ -1,7 +1,9 @@
-//! Lets one benchmark hold many questions or rounds. Each series has values, blocks and totals of its own.
+//! Lets one benchmark contain many series, such as the questions of a survey. Each series has its
+//! own values and totals.
 //!
-//! The series is the first element of every stored label, and no group leaves it out. Only a benchmark with series has
-//! the columns `series` of `<name>_people`, which is part of its key, and `present` of `<name>_withdrawn`.
+//! The series is the first element of every stored array of dimension values, and is never NULL
+//! there. Only a benchmark with series has the column `series` in the key of `<name>_people`, and
+//! the column `present` in `<name>_withdrawn`.
 
 use super::changes::cooldown;
 use super::name::BenchmarkName;
@@ -9,7 +11,7 @@ use crate::pg::catalog::constraints;
 use crate::pg::catalog::{self};
 use crate::pg::query;
 
-/// The name of the column in the source and in the view.
+/// The column that identifies the series, in the user's source query and in the benchmark's view.
 pub const COLUMN: &str = "series";
 
 const ADD: &str = "
@@ -20,12 +22,15 @@ const REMOVE: &str = "
 ALTER TABLE <people> DROP series, ADD PRIMARY KEY (subject);
 ALTER TABLE <withdrawn> DROP present";
 
-/// Gives the tables of a benchmark without people their columns for series, or takes them away.
+/// Adds the columns `series` and `present` if the benchmark's tables lack them, and drops them
+/// otherwise. `<name>_people` must be empty.
 pub fn switch(name: &BenchmarkName) {
-    // The memory's hashes contain the series, so they match nobody afterwards.
+    // `<name>_memory` identifies recently published people by a hash that includes the series, if
+    // there is one. After the switch these hashes match nobody, so exclude everybody for 30 days.
     if !name.rows("TABLE <memory> LIMIT 1", &[], |_| ()).is_empty() {
         cooldown::start_for_everybody(name);
     }
+
     if let Some(key) = constraints::primary_key(name.required("people")) {
         query::execute_ddl(
             &(name.sql("ALTER TABLE <people> DROP CONSTRAINT ") + &catalog::quote_ident(&key.name)),

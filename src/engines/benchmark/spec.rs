@@ -1,38 +1,42 @@
-//! The argument of a benchmark's triggers.
+//! The JSON argument of the triggers that a benchmark has on each table that it watches.
 
 use serde::{Deserialize, Serialize};
 
-/// A trigger of a benchmark.
 #[derive(Clone, Default, Serialize, Deserialize)]
 pub struct Benchmark {
-    /// The benchmark's schema, unless it is the table's.
+    /// The schema of the benchmark's view and tables. `None` means the watched table's schema.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub schema: Option<String>,
     pub name: String,
-    /// The column with the person's id.
+    /// The watched table's column with the person's id, such as `user_id`.
     pub subject: String,
     pub holds: Holds,
-    /// The consent is a view, and this is the one table behind it whose owner the benchmark follows.
+    /// If the consents come from a view, this is true for one of the tables that the view reads.
+    /// When that table gets a new owner, the benchmark's tables and views get that owner too.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub stands_for_view: bool,
-    /// The category of the consent that counts.
+    /// The benchmark only uses the consent rows of this category, such as `benchmarks`.
     pub category: String,
+    /// The benchmark's tables, such as `pay_people`, for `side_tables()`. Only the triggers of an
+    /// unpartitioned consent table in the benchmark's schema list them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub side_tables: Vec<String>,
-    /// The consent table's column `category`, if it was renamed.
+    /// The current name of the consent table's column `category`, if it was renamed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub category_column: Option<String>,
-    /// The consent table's column `enabled`, if it was renamed.
+    /// The current name of the consent table's column `enabled`, if it was renamed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub enabled_column: Option<String>,
 }
 
-/// The kind of data about a person that a table of a benchmark's source holds.
+/// What a watched table stores about a person: the consent, a dimension such as the city, or
+/// neither (`Value`).
 #[derive(Clone, Copy, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Holds {
     Consent,
-    /// The group, and perhaps the value.
+    /// The table has a column with the name of a dimension, such as `city`, so an inserted row can
+    /// move a person to another group. It may have the published value too.
     Group,
     #[default]
     Value,
