@@ -146,7 +146,7 @@ fn added_columns() -> Vec<Finding> {
             all.extend(open_columns::describe(usage, own).map(|detail| {
                 Finding::warning(quote_qualified(schema, usage.table), detail).with_fix(Fix::choice(
 "move private and server-only columns to a separate table, and then accept the others",
-table_access::choice(usage, Access::On)))
+table_access::set_option_call(usage, Access::On)))
             }));
         }
     }
@@ -173,7 +173,7 @@ pub fn findings() -> AdoptionFindings {
                 Some(Access::Given) => {
                     if let Some(detail) = table_access::exposure(usage, &before) {
                         let [close, accept] = [Access::Off, Access::On]
-                            .map(|access| table_access::choice(usage, access));
+                            .map(|access| table_access::set_option_call(usage, access));
                         all.access
                             .push(Finding::warning(&table, detail).with_fixes([
                                 Fix::repair("to close the table", close),

@@ -1,7 +1,7 @@
 //! Code that serves only the databases and dumps of earlier releases.
 
 use super::registry;
-use super::upgrading::migration::{grant_to_successors, numbers};
+use super::upgrading::migration::{grant_to_successors, version_numbers};
 use crate::attachment::secrets;
 use crate::pg::catalog::{self, quote_qualified};
 use crate::pg::context::with_settings;
@@ -10,7 +10,7 @@ use crate::{engines, error, state};
 use pgrx::PgLogLevel;
 
 /// Functions and views that only the dumps of earlier releases have.
-pub const RETIRED: [&str; 12] = [
+pub const REMOVED_NAMES: [&str; 12] = [
     "erase_from_texts",
     "forget_guest",
     "is_server",
@@ -26,26 +26,26 @@ pub const RETIRED: [&str; 12] = [
 ];
 
 /// Checks whether the steps of [`run`] are due. Call it before the tables of `community_state` are brought up to date.
-pub fn are_due() -> bool {
+pub fn is_before_0_5_0() -> bool {
     state::has_table("module") && !state::has_table("erasure")
 }
 
 /// Accepts the secrets of a database from before 0.5.0, and names its changed defaults.
-pub fn run() {
+pub fn migrate_to_0_5_0() {
     secrets::accept_existing(&engines::all());
     engines::person::compat::warn_of_new_defaults();
 }
 
 /// Checks whether all due steps keep to the rule that an upgrade does not grow with the data.
-pub fn can_be_brief(schema: &str) -> bool {
+pub fn can_avoid_scans(schema: &str) -> bool {
     registry::installed(schema)
-        .is_some_and(|installed| numbers(&installed.version) >= numbers("0.3.0"))
+        .is_some_and(|installed| version_numbers(&installed.version) >= version_numbers("0.3.0"))
 }
 
 /// Checks whether the schema has a module that was last installed or upgraded before `release`.
 pub fn is_older_than(schema: &str, release: &str) -> bool {
     registry::installed(schema)
-        .is_some_and(|installed| numbers(&installed.version) < numbers(release))
+        .is_some_and(|installed| version_numbers(&installed.version) < version_numbers(release))
 }
 
 /// Expires tenancy's open invitations to a role such as `superadmin`, which any organization's admin

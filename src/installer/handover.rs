@@ -28,7 +28,7 @@ WHERE (n.nspname, c.relname) = ('auth', 'users')
 pub fn hand_over() {
     let read = |row: &Record| (row.required(1), row.required(2));
     let owners: Option<(Oid, String)> = query::rows(OWNERS, &[], read).pop();
-    let Some((former, heir)) = owners.filter(|_| state::has_table("module")) else {
+    let Some((previous_owner, new_owner)) = owners.filter(|_| state::has_table("module")) else {
         return;
     };
     let all = "SELECT schema FROM community_state.module";
@@ -36,17 +36,21 @@ pub fn hand_over() {
     if schemas.is_empty() {
         return;
     }
-    let role = quote_ident(&heir);
+    let role = quote_ident(&new_owner);
     if as_state_owner(|| registry::installed("auth")).is_none()
-        && query::is_true(UNREADABLE_ACCOUNTS, &[heir.as_str().into()])
+        && query::is_true(UNREADABLE_ACCOUNTS, &[new_owner.as_str().into()])
     {
         return errors::unreadable_accounts(&role).report(PgLogLevel::WARNING);
     }
-    if let Some(table) = joined_outsider(&schemas, former) {
+    if let Some(table) = attached_outside_table(&schemas, previous_owner) {
         return errors::joined_to_modules(&table.name.to_string(), &role)
             .report(PgLogLevel::WARNING);
     }
-    let arguments = [schemas.into(), former.into(), heir.as_str().into()];
+    let arguments = [
+        schemas.into(),
+        previous_owner.into(),
+        new_owner.as_str().into(),
+    ];
     for statement in query::values::<String>(include_str!("handover.sql"), &arguments) {
         query::execute_ddl(&statement);
     }
@@ -56,7 +60,7 @@ pub fn hand_over() {
 }
 
 /// Finds a table of the former owner outside the modules' schemas that an engine joins with one inside.
-fn joined_outsider(schemas: &[String], former: Oid) -> Option<Table> {
+fn attached_outside_table(schemas: &[String], previous_owner: Oid) -> Option<Table> {
     let is_inside = |table: &Table| {
         let schema = &table.name.schema;
         schemas
@@ -74,6 +78,6 @@ fn joined_outsider(schemas: &[String], former: Oid) -> Option<Table> {
             let (inside, outside): (Vec<_>, Vec<_>) =
                 used.chain([attachment.table.clone()]).partition(is_inside);
             let mut outside = outside.into_iter();
-            outside.find(|table| table.owner == former && !inside.is_empty())
+            outside.find(|table| table.owner == previous_owner && !inside.is_empty())
         })
 }

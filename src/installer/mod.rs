@@ -25,7 +25,7 @@
 //!
 //! # Locks
 //!
-//! - A rehearsal refers to a copy of `auth.users` ([`topics::stand_in`]), so it blocks no sign-in.
+//! - A rehearsal refers to a copy of `auth.users` ([`topics::auth_users_copy`]), so it blocks no sign-in.
 //! - An upgrade plans all modules and acquires all locks before its first change ([`upgrading::locks`]). Its waits share one
 //!   `lock_timeout` ([`upgrading::lock_budget`]).
 
@@ -72,7 +72,7 @@ fn install_module(
 ) -> String {
     let _snapshot = Snapshot::PerQuery.enter();
     let module = definition::find(required(module, "module"));
-    let schema = schema.unwrap_or(module.home());
+    let schema = schema.unwrap_or(module.default_schema());
     let is_due = as_state_owner(|| migration::is_due(schema));
     migration::require_updated_extension();
     if is_due {
@@ -100,7 +100,7 @@ fn plan_module(
     let _snapshot = Snapshot::PerQuery.enter();
     let module = definition::find(required(module, "module"));
     migration::require_updated_extension();
-    let findings = plan::plan(module, schema.unwrap_or(module.home()), part);
+    let findings = plan::plan(module, schema.unwrap_or(module.default_schema()), part);
     TableIterator::new(findings.into_iter().map(
         |finding::InstallFinding {
              effect,
@@ -110,15 +110,15 @@ fn plan_module(
             (
                 effect.name(),
                 key.kind.to_string(),
-                filled(key.relation),
-                filled(key.name),
-                filled(detail),
+                none_if_empty(key.relation),
+                none_if_empty(key.name),
+                none_if_empty(detail),
             )
         },
     ))
 }
 
-fn filled(text: String) -> Option<String> {
+fn none_if_empty(text: String) -> Option<String> {
     (!text.is_empty()).then_some(text)
 }
 
@@ -196,7 +196,7 @@ fn verify_module(
             let defined = registry::objects(&schema, registry::ObjectOrigin::Module);
             let mut found = difference::compare(&defined, &describe::describe(&schema));
             let pending = catch_up::pending(&schema);
-            found.retain(|difference| !pending.contains(&scope::validation(&difference.key)));
+            found.retain(|difference| !pending.contains(&scope::validation_step(&difference.key)));
             found
                 .into_iter()
                 .map(move |difference| (schema.clone(), difference))
@@ -208,8 +208,8 @@ fn verify_module(
             (
                 schema,
                 key.kind.to_string(),
-                filled(key.relation),
-                filled(key.name),
+                none_if_empty(key.relation),
+                none_if_empty(key.name),
                 what,
                 expected,
                 actual,
@@ -234,7 +234,7 @@ fn migrate_modules() -> TableIterator<
     let _snapshot = Snapshot::PerQuery.enter();
     handover::hand_over();
     let mut budget = lock_budget::LockBudget::of_caller();
-    let is_earlier = compat::are_due();
+    let is_before_0_5_0 = compat::is_before_0_5_0();
     let upgrades = as_state_owner(|| {
         state::create();
         state::follow_modules();
@@ -251,7 +251,7 @@ fn migrate_modules() -> TableIterator<
     let planned = upgrades
         .iter()
         .filter_map(|(_, upgrade)| upgrade.as_ref().ok());
-    let of_engines = upgrade::engine_locks(is_earlier);
+    let of_engines = upgrade::engine_locks(is_before_0_5_0);
     budget.lock(&upgrade::all_locks(planned, &of_engines));
     budget.within(|| {
         migration::migrate_engines();
@@ -260,7 +260,7 @@ fn migrate_modules() -> TableIterator<
         if rows.iter().all(|(.., failure)| failure.is_none()) {
             add_later_triggers(&engines::all());
         }
-        is_earlier.then(compat::run);
+        is_before_0_5_0.then(compat::migrate_to_0_5_0);
         lost_rules::remember_existing(&engines::all());
         TableIterator::new(rows)
     })

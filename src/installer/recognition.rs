@@ -1,6 +1,6 @@
 //! Recognizes the objects of modules without the registry, whose rows a restore brings late or not at all.
 
-use super::compat::RETIRED;
+use super::compat::REMOVED_NAMES;
 use super::topics::definition::{IDENTITY, IDENTITY_SCHEMA, MODULES, Module};
 use super::topics::placeholders::{SchemaNames, fill_types};
 use crate::pg::query::{self, Snapshot};
@@ -18,13 +18,13 @@ backend_state! {
 }
 
 /// Checks whether a function of this name shows that its schema holds a module.
-pub fn is_landmark(name: &str) -> bool {
-    modules().any(|module| module.landmark == name)
+pub fn is_marker_function(name: &str) -> bool {
+    modules().any(|module| module.marker_function == name)
 }
 
 /// Checks whether the schema is the registry's, or the private schema of a module.
 pub fn is_private_schema(schema: &str) -> bool {
-    let has_module = |home| MODULES.iter().any(|module| holds(home, module));
+    let has_module = |home| MODULES.iter().any(|module| has_marker_of(home, module));
     schema == "community_state" || schema.strip_suffix("_private").is_some_and(has_module)
 }
 
@@ -33,7 +33,7 @@ pub fn defines(schema: &str, name: &str) -> bool {
     NAMES.with(|all| {
         let all = all.get_or_init(|| modules().map(|module| (module, names(module))).collect());
         all.iter()
-            .any(|(module, names)| names.contains(name) && holds(schema, module))
+            .any(|(module, names)| names.contains(name) && has_marker_of(schema, module))
     })
 }
 
@@ -41,10 +41,14 @@ fn modules() -> impl Iterator<Item = &'static Module> {
     MODULES.iter().chain([&IDENTITY])
 }
 
-fn holds(schema: &str, module: &Module) -> bool {
+fn has_marker_of(schema: &str, module: &Module) -> bool {
     (module.name != IDENTITY.name || schema == IDENTITY_SCHEMA)
-        && Snapshot::Latest
-            .run(|| query::is_true(HAS_FUNCTION, &[schema.into(), module.landmark.into()]))
+        && Snapshot::Latest.run(|| {
+            query::is_true(
+                HAS_FUNCTION,
+                &[schema.into(), module.marker_function.into()],
+            )
+        })
 }
 
 fn names(module: &Module) -> HashSet<String> {
@@ -59,5 +63,5 @@ fn names(module: &Module) -> HashSet<String> {
         | StatementKind::CreateFunction { function: name, .. } => Some(name),
         _ => None,
     });
-    names.chain(RETIRED.map(str::to_owned)).collect()
+    names.chain(REMOVED_NAMES.map(str::to_owned)).collect()
 }

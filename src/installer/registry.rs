@@ -124,7 +124,7 @@ pub fn set_removed(schema: &str) {
     );
 }
 
-pub fn forget(schema: &str) {
+pub fn delete(schema: &str) {
     notify_postgrest();
     run(
         "DELETE FROM community_state.module WHERE schema = $1",

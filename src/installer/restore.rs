@@ -21,7 +21,7 @@ const HAS_DEFAULTS: &str = "SELECT true FROM pg_default_acl LIMIT 1";
 const SCHEMA: &str = "n";
 
 /// A row of `created.sql`.
-struct Object {
+struct RestoredObject {
     kind: String,
     oid: Oid,
     namespace: Oid,
@@ -32,7 +32,7 @@ struct Object {
 
 backend_state! {
     /// The objects that this session has restored and left open. A module's landmark may come after them.
-    static LEFT_OPEN: RefCell<Vec<Object>> = const { RefCell::new(Vec::new()) };
+    static UNRECOGNIZED: RefCell<Vec<RestoredObject>> = const { RefCell::new(Vec::new()) };
 }
 
 #[pg_extern(
@@ -47,20 +47,20 @@ fn after_create(call: pg_sys::FunctionCallInfo) {
     }
     as_owner(user, || {
         for object in created() {
-            if recognition::is_landmark(&object.name) {
-                let is_near = |other: &mut Object| other.schema.starts_with(&object.schema);
-                let earlier = LEFT_OPEN
+            if recognition::is_marker_function(&object.name) {
+                let is_near = |other: &mut RestoredObject| other.schema.starts_with(&object.schema);
+                let earlier = UNRECOGNIZED
                     .with_borrow_mut(|all| all.extract_if(.., is_near).collect::<Vec<_>>());
-                earlier.into_iter().for_each(close_if_ours);
+                earlier.into_iter().for_each(revoke_if_ours);
             }
-            close_if_ours(object);
+            revoke_if_ours(object);
         }
     });
 }
 
-fn created() -> Vec<Object> {
+fn created() -> Vec<RestoredObject> {
     Snapshot::Latest.run(|| {
-        query::rows(include_str!("created.sql"), &[], |row| Object {
+        query::rows(include_str!("created.sql"), &[], |row| RestoredObject {
             kind: row.required(1),
             oid: row.required(2),
             namespace: row.required(3),
@@ -71,18 +71,18 @@ fn created() -> Vec<Object> {
     })
 }
 
-fn close_if_ours(object: Object) {
-    let Object { schema, name, .. } = &object;
+fn revoke_if_ours(object: RestoredObject) {
+    let RestoredObject { schema, name, .. } = &object;
     if recognition::is_private_schema(schema) {
         // A dump creates its schemas before the extension, so no event trigger has seen this one.
-        close(SCHEMA, object.namespace);
+        revoke_default_privileges(SCHEMA, object.namespace);
     } else if !engines::create(name, &object.columns) && !recognition::defines(schema, name) {
-        return LEFT_OPEN.with_borrow_mut(|all| all.push(object));
+        return UNRECOGNIZED.with_borrow_mut(|all| all.push(object));
     }
-    close(&object.kind, object.oid);
+    revoke_default_privileges(&object.kind, object.oid);
 }
 
-fn close(kind: &str, oid: Oid) {
+fn revoke_default_privileges(kind: &str, oid: Oid) {
     let arguments = [kind.into(), oid.into()];
     for statement in Snapshot::Latest
         .run(|| query::values::<String>(include_str!("revoke_defaults.sql"), &arguments))

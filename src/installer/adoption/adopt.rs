@@ -1,7 +1,7 @@
 //! Adopts tables that existed before a module, with their rows. Roles keep their access to them, and removing the
 //! module takes its rules off them. Added columns go only together with the module's data.
 
-use super::dangers::Adoption;
+use super::dangers::NewAdoption;
 use super::finding::{InstallEffect, InstallFinding};
 use super::table_access::{self, Access};
 use super::usage::TableUsage;
@@ -23,10 +23,10 @@ use pgrx::prelude::*;
 use std::collections::HashSet;
 
 /// The tables of the module in `schema` that were there before it, as they were.
-pub struct Former {
-    pub facts: SchemaDescription,
+pub struct AdoptionState {
+    pub before: SchemaDescription,
     /// Tables that this installation adopts.
-    pub adopted: Vec<String>,
+    pub new_tables: Vec<String>,
     /// The objects that the registry knew before.
     known: HashSet<FactKey>,
     /// Those of them that the module had defined.
@@ -37,12 +37,12 @@ pub struct Former {
     left_to_owner: HashSet<FactKey>,
 }
 
-impl Former {
+impl AdoptionState {
     /// Returns the tables that were adopted so far.
-    pub fn recorded(schema: &str) -> Former {
-        Former {
-            facts: objects(schema, ObjectOrigin::Before),
-            adopted: Vec::new(),
+    pub fn recorded(schema: &str) -> AdoptionState {
+        AdoptionState {
+            before: objects(schema, ObjectOrigin::Before),
+            new_tables: Vec::new(),
             known: HashSet::new(),
             made: HashSet::new(),
             withheld: HashSet::new(),
@@ -51,7 +51,11 @@ impl Former {
     }
 
     /// Finds the tables to adopt.
-    pub fn of(schema: &str, expected: &SchemaDescription, found: &SchemaDescription) -> Former {
+    pub fn of(
+        schema: &str,
+        expected: &SchemaDescription,
+        found: &SchemaDescription,
+    ) -> AdoptionState {
         let (made, kept) = (
             objects(schema, ObjectOrigin::Module),
             objects(schema, ObjectOrigin::Kept),
@@ -65,11 +69,11 @@ impl Former {
         let tables = found
             .of_kind(ObjectKind::Table)
             .filter(|(key, _)| wanted.contains_key(key) && !ours.contains(key));
-        let adopted: Vec<String> = tables.map(|(key, _)| key.relation.clone()).collect();
+        let new_tables: Vec<String> = tables.map(|(key, _)| key.relation.clone()).collect();
         let theirs = found
             .facts
             .iter()
-            .filter(|(key, _)| adopted.contains(&key.relation));
+            .filter(|(key, _)| new_tables.contains(&key.relation));
         facts.facts.extend(theirs.cloned());
 
         let before = facts.clone();
@@ -78,18 +82,18 @@ impl Former {
             .flat_map(|usage| table_access::decide(usage, &mut facts, &made, found))
             .collect();
 
-        let mut former = Former {
-            facts,
-            adopted,
+        let mut state = AdoptionState {
+            before: facts,
+            new_tables,
             known: ours,
             made: made.facts.into_iter().map(|(key, _)| key).collect(),
             withheld,
             left_to_owner: HashSet::new(),
         };
         if compat::is_older_than(schema, "0.9.0") {
-            former.leave_grants_to_owner(schema, expected, found);
+            state.leave_grants_to_owner(schema, expected, found);
         }
-        former
+        state
     }
 
     /// Treats the grants that are withheld only since 0.9.0 as the owner's, so that the upgrade does
@@ -101,8 +105,8 @@ impl Former {
         found: &SchemaDescription,
     ) {
         let mut grants = &self.withheld & &self.made;
-        for usage in table_access::adopted(schema, &self.facts, expected) {
-            if !Access::recorded(&self.facts, usage.table).is_some_and(Access::is_open) {
+        for usage in table_access::adopted(schema, &self.before, expected) {
+            if !Access::recorded(&self.before, usage.table).is_some_and(Access::is_open) {
                 for key in usage.basic_openings() {
                     grants.remove(key);
                 }
@@ -115,7 +119,7 @@ impl Former {
     }
 
     /// Returns the obstacles to an installation, and then its dangers.
-    pub fn survey(
+    pub fn findings(
         &self,
         module: &Module,
         schema: &str,
@@ -126,9 +130,9 @@ impl Former {
         let mut findings = obstacles::among_objects(schema, expected, found, &self.known);
         // The owner may copy a withheld policy under its name.
         findings.retain(|one| {
-            !self.withheld.contains(&one.key) || self.adopted.contains(&one.key.relation)
+            !self.withheld.contains(&one.key) || self.new_tables.contains(&one.key.relation)
         });
-        for usage in table_access::adopted(schema, &self.facts, expected) {
+        for usage in table_access::adopted(schema, &self.before, expected) {
             findings.extend(self.open_addresses(module, usage, found));
             findings.extend(self.access_warnings(usage));
         }
@@ -136,27 +140,27 @@ impl Former {
         if self.known.is_empty() {
             findings.extend(clashes::all(schema, expected, found));
         }
-        if self.adopted.is_empty() {
+        if self.new_tables.is_empty() {
             return findings;
         }
-        let ours = self.without_theirs(expected.clone());
+        let ours = self.applicable_definition(expected.clone());
         // With its columns in place, a comparison lists their rules, too.
         let mut with_columns = found.clone();
         with_columns
             .facts
             .extend(ours.of_kind(ObjectKind::Column).cloned());
         let mut new = compare(&ours, &with_columns);
-        new.retain(|difference| self.adopted.contains(&difference.key.relation));
+        new.retain(|difference| self.new_tables.contains(&difference.key.relation));
         findings.extend(obstacles::in_rows(schema, &ours, found, &new));
-        let adoption = Adoption {
+        let adoption = NewAdoption {
             schema,
-            tables: &self.adopted,
+            tables: &self.new_tables,
             withheld: &self.withheld,
-            before: &self.facts,
+            before: &self.before,
             expected,
             found,
         };
-        findings.extend(adoption.unfit_shapes(&new));
+        findings.extend(adoption.structure_obstacles(&new));
         findings.extend(adoption.keys_that_write_logs(&module.topics(parts).concat()));
         findings.extend(adoption.dangers(&new));
         findings
@@ -195,14 +199,14 @@ impl Former {
 
     /// Says what a new adoption leaves out, what an upgrade takes from a closed table, or what an open table exposes.
     fn access_warnings(&self, usage: TableUsage) -> Vec<InstallFinding> {
-        match Access::recorded(&self.facts, usage.table) {
+        match Access::recorded(&self.before, usage.table) {
             Some(Access::Withheld) if self.is_new(usage) => table_access::omissions(usage),
             Some(Access::Withheld | Access::Off) => {
                 let warnings = [self.lost_functions(usage), self.retained_functions(usage)];
                 warnings.into_iter().flatten().collect()
             }
             Some(Access::Given) => {
-                Vec::from_iter(table_access::exposure(usage, &self.facts).map(|exposure| {
+                Vec::from_iter(table_access::exposure(usage, &self.before).map(|exposure| {
                     let detail = format!(
                         "{exposure}; close it: {}",
                         table_access::both_choices(usage)
@@ -231,7 +235,7 @@ impl Former {
                 .collect::<Vec<_>>()
                 .join(", "),
             table_access::admin_warning(usage),
-            table_access::choice(usage, Access::On)
+            table_access::set_option_call(usage, Access::On)
         );
         Some(InstallEffect::Warn.of(&FactKey::of(ObjectKind::Access, usage.table, ""), detail))
     }
@@ -249,22 +253,22 @@ impl Former {
             "table {} is closed, but app roles can still write it through {}; a new installation does not grant these functions; revoke them as doctor() shows, or open the table with {}",
             quote_qualified(usage.schema, usage.table),
             functions.join(", "),
-            table_access::choice(usage, Access::On)
+            table_access::set_option_call(usage, Access::On)
         );
         Some(InstallEffect::Warn.of(&FactKey::of(ObjectKind::Access, usage.table, ""), detail))
     }
 
     fn is_new(&self, usage: TableUsage) -> bool {
-        self.adopted.iter().any(|table| table == usage.table)
+        self.new_tables.iter().any(|table| table == usage.table)
     }
 
     /// Drops the withheld objects that the module has made, because one GRANT of a topic file covers several objects.
     /// `found` describes the schema before the files ran. The owner's own grants and policies stay.
-    pub fn withdraw(&self, schema: &str, found: &SchemaDescription) {
+    pub fn drop_withheld(&self, schema: &str, found: &SchemaDescription) {
         let names = self.withheld.iter().map(|key| key.bare_name().to_owned());
         let now = SchemaDescription::default().refreshed(schema, &Touched::Named(names.collect()));
         let is_owners = |key: &FactKey| {
-            found.get(key).is_some() && (!self.made.contains(key) || self.facts.get(key).is_some())
+            found.get(key).is_some() && (!self.made.contains(key) || self.before.get(key).is_some())
         };
         for (key, definition) in &now.facts {
             if self.withheld.contains(key)
@@ -277,8 +281,8 @@ impl Former {
     }
 
     /// Returns `expected` without the withheld objects, an adopted table's own triggers, and the objects that it defines differently.
-    pub fn without_theirs(&self, expected: SchemaDescription) -> SchemaDescription {
-        let theirs = self.facts.index();
+    pub fn applicable_definition(&self, expected: SchemaDescription) -> SchemaDescription {
+        let theirs = self.before.index();
         let is_theirs = |key: &FactKey, definition: &str| match key.kind {
             ObjectKind::Table
             | ObjectKind::Default
@@ -316,7 +320,7 @@ pub fn require_own_schema(schema: &str) {
 }
 
 /// Gives an adopted table the columns, defaults and keys that later statements need.
-pub fn complete(table: &str, expected: &SchemaDescription, repairs: &[FactKey]) {
+pub fn complete_table(table: &str, expected: &SchemaDescription, repairs: &[FactKey]) {
     let missing = repairs.iter().filter(|key| key.relation == table);
     for key in missing.clone().filter(|key| key.kind == ObjectKind::Column) {
         let fact = |kind: ObjectKind| expected.get(&key.as_kind(kind)).unwrap_or_default();
@@ -369,7 +373,7 @@ pub fn complete(table: &str, expected: &SchemaDescription, repairs: &[FactKey]) 
     }
     for key in constraints {
         let definition = expected.get(key).unwrap_or_default();
-        if leads_to_parent(table, definition, expected) {
+        if is_personal_data_parent_key(table, definition, expected) {
             let (table, name) = (quote_ident(table), quote_ident(&key.name));
             let statement = format!("ALTER TABLE {table} ADD CONSTRAINT {name} {definition}");
             attempt_unless_locked(|| run(&statement, &[])).ok();
@@ -378,7 +382,11 @@ pub fn complete(table: &str, expected: &SchemaDescription, repairs: &[FactKey]) 
 }
 
 /// Checks whether a `parent` entry of the map of personal data needs the constraint.
-fn leads_to_parent(table: &str, constraint: &str, expected: &SchemaDescription) -> bool {
+fn is_personal_data_parent_key(
+    table: &str,
+    constraint: &str,
+    expected: &SchemaDescription,
+) -> bool {
     let rest = constraint.strip_prefix("FOREIGN KEY (");
     let Some((column, _)) = rest.and_then(|rest| rest.split_once(')')) else {
         return false;

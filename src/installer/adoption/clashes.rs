@@ -3,7 +3,7 @@
 use super::finding::{InstallEffect, InstallFinding};
 use crate::engines;
 use crate::installer::compare::describe::{FactKey, SchemaDescription};
-use crate::installer::compare::difference::holds;
+use crate::installer::compare::difference::has_object;
 use crate::installer::compare::kind::ObjectKind;
 use crate::pg::query;
 use pgrx::PgSqlErrorCode::{ERRCODE_DUPLICATE_OBJECT, ERRCODE_DUPLICATE_TABLE};
@@ -63,7 +63,7 @@ impl SchemaObject {
         let is_of_other_kind = || {
             let there = found.index();
             let is_index = what == "index" && key.kind == ObjectKind::Constraint;
-            is_index && !there.contains_key(key) && !holds(key, definition, &there, found)
+            is_index && !there.contains_key(key) && !has_object(key, definition, &there, found)
         };
         !may_stay || is_of_other_kind()
     }
@@ -99,7 +99,7 @@ pub fn all(
             return Some(InstallEffect::Stop(ERRCODE_DUPLICATE_TABLE).of(key, detail));
         }
         let detail = match key.kind {
-            ObjectKind::Table => unfit_for_engine(key, expected, found),
+            ObjectKind::Table => unfit_side_table(key, expected, found),
             ObjectKind::EnumType => lacking_labels(key, expected, found),
             _ => None,
         };
@@ -109,7 +109,7 @@ pub fn all(
 }
 
 /// An engine takes over a table that it has left behind, but completes no other.
-fn unfit_for_engine(
+fn unfit_side_table(
     table: &FactKey,
     expected: &SchemaDescription,
     found: &SchemaDescription,

@@ -9,7 +9,7 @@ use crate::installer::compare::difference::Difference;
 use crate::installer::compare::facts::{Grant, admits_app_role};
 use crate::installer::compare::kind::ObjectKind;
 use crate::installer::compare::rollup_list;
-use crate::installer::compare::wording::mentions;
+use crate::installer::compare::sql_names::mentions;
 use crate::pg::catalog::{self, quote_ident, unpinned};
 use std::collections::HashSet;
 
@@ -78,7 +78,7 @@ impl MovedColumn {
 }
 
 /// Tables that a module adopts.
-pub struct Adoption<'a> {
+pub struct NewAdoption<'a> {
     pub schema: &'a str,
     pub tables: &'a [String],
     pub withheld: &'a HashSet<FactKey>,
@@ -87,7 +87,7 @@ pub struct Adoption<'a> {
     pub before: &'a SchemaDescription,
 }
 
-impl Adoption<'_> {
+impl NewAdoption<'_> {
     /// `new` is what the module adds to the tables.
     pub fn dangers(&self, new: &[Difference]) -> Vec<InstallFinding> {
         let theirs = self

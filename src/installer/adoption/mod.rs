@@ -11,7 +11,7 @@ pub mod finding;
 pub mod obstacles;
 pub mod open_columns;
 pub mod plan;
-pub mod shapes;
 pub mod superseded;
 pub mod table_access;
+pub mod table_structure;
 pub mod usage;

@@ -7,7 +7,7 @@ use crate::installer::compare::difference::Difference;
 use crate::installer::compare::facts::DefaultFact;
 use crate::installer::compare::kind::ObjectKind;
 use crate::installer::compare::rollup_list;
-use crate::installer::compare::wording::mentions;
+use crate::installer::compare::sql_names::mentions;
 use crate::installer::topics::definition::Module;
 use crate::installer::topics::placeholders::in_schema;
 use crate::pg::catalog::{self, lookup, quote_ident};
@@ -140,8 +140,8 @@ pub fn in_rows(
         if is_rewritten(table, rule) || is_widened(key, found) || rule.ends_with(" NOT VALID") {
             return None;
         }
-        let (code, breaking) = breaking_rows(key, rule, expected, found)?;
-        let rows = completed(table, rule, expected, found)?;
+        let (code, breaking) = violating_rows(key, rule, expected, found)?;
+        let rows = with_missing_columns(table, rule, expected, found)?;
         let count = count(schema, &format!("SELECT FROM {rows} {breaking}"))?;
         let detail = match key.kind {
             ObjectKind::NotNull => format!(
@@ -183,7 +183,7 @@ fn orders_pairs(expected: &SchemaDescription, table: &str) -> bool {
 }
 
 /// Returns the end of a query for the rows that break a rule, with the rule's SQLSTATE.
-fn breaking_rows(
+fn violating_rows(
     key: &FactKey,
     rule: &str,
     expected: &SchemaDescription,
@@ -215,7 +215,7 @@ fn breaking_rows(
             let mut rows = format!("WHERE ROW({columns}) IS NOT NULL");
             if found.get(&table).is_some() || expected.get(&table).is_none() {
                 let aliases = (0..keys.split(',').count())
-                    .map(|place| format!("\"key {place}\""))
+                    .map(|position| format!("\"key {position}\""))
                     .collect::<Vec<_>>()
                     .join(", ");
                 rows += &format!(
@@ -232,7 +232,7 @@ fn breaking_rows(
 }
 
 /// Returns the table as a subquery, with the defaults of those missing columns that the rule names.
-fn completed(
+fn with_missing_columns(
     table: &str,
     rule: &str,
     expected: &SchemaDescription,

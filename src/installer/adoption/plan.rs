@@ -1,10 +1,10 @@
 //! Lists what an installation would do, and changes nothing.
 
-use super::adopt::Former;
+use super::adopt::AdoptionState;
 use super::finding::{InstallEffect, InstallFinding};
 use super::{obstacles, superseded};
 use crate::installer::apply::install::{
-    check_schema_name, defined, prepare, schema_exists, wanted_parts,
+    check_schema_name, expected_definition, prepare, schema_exists, wanted_parts,
 };
 use crate::installer::compare::describe::{FactKey, describe};
 use crate::installer::compare::difference::compare;
@@ -46,7 +46,7 @@ fn findings(module: &'static Module, schema: &str, wanted: Option<usize>) -> Vec
         }
     };
     let parts = wanted_parts(module, installed, wanted);
-    let expected = defined(module, schema, parts);
+    let expected = expected_definition(module, schema, parts);
     // The inner rollback gives the locks back before rows are read.
     let (mut superseded, found) = run_and_roll_back(|| {
         let superseded = installed
@@ -54,9 +54,9 @@ fn findings(module: &'static Module, schema: &str, wanted: Option<usize>) -> Vec
             .then(|| superseded::drop_all(module.name, schema));
         (superseded.unwrap_or_default(), describe(schema))
     });
-    let former = Former::of(schema, &expected, &found);
-    let mut findings = former.survey(module, schema, parts, &expected, &found);
-    let mut differences = compare(&former.without_theirs(expected.clone()), &found);
+    let adoption = AdoptionState::of(schema, &expected, &found);
+    let mut findings = adoption.findings(module, schema, parts, &expected, &found);
+    let mut differences = compare(&adoption.applicable_definition(expected.clone()), &found);
     differences.retain(|one| {
         one.expected.is_some()
             && !findings
@@ -66,7 +66,7 @@ fn findings(module: &'static Module, schema: &str, wanted: Option<usize>) -> Vec
     if installed.is_some() {
         let new_rules: Vec<_> = differences
             .iter()
-            .filter(|one| !former.adopted.contains(&one.key.relation))
+            .filter(|one| !adoption.new_tables.contains(&one.key.relation))
             .cloned()
             .collect();
         findings.splice(
@@ -77,9 +77,9 @@ fn findings(module: &'static Module, schema: &str, wanted: Option<usize>) -> Vec
     let until_removal = |(key, _): &(FactKey, String)| {
         InstallEffect::Replace.of(key, "until the module is removed".to_owned())
     };
-    superseded
-        .facts
-        .retain(|(key, definition)| !superseded::stays(key, definition, &former.facts));
+    superseded.facts.retain(|(key, definition)| {
+        !superseded::stays_on_closed_table(key, definition, &adoption.before)
+    });
     findings.extend(superseded.facts.iter().map(until_removal));
     findings.extend(new_schemas);
     findings.extend(differences.into_iter().map(|difference| {

@@ -53,7 +53,7 @@ fn drop_matching(
 }
 
 /// Checks whether the object is a working policy of a table that is closed according to `before`.
-pub fn stays(key: &FactKey, definition: &str, before: &SchemaDescription) -> bool {
+pub fn stays_on_closed_table(key: &FactKey, definition: &str, before: &SchemaDescription) -> bool {
     let access = policy_table(key).and_then(|table| Access::recorded(before, table));
     access.is_some_and(|access| !access.is_open()) && !is_recursive(key, definition)
 }
@@ -78,7 +78,7 @@ fn is_recursive(policy: &FactKey, definition: &str) -> bool {
 
 pub fn announce(module: &str, dropped: &SchemaDescription, before: &SchemaDescription) {
     for (key, definition) in dropped.of_kind(ObjectKind::Superseded) {
-        if !stays(key, definition, before) {
+        if !stays_on_closed_table(key, definition, before) {
             notice!("module {module} replaces {} until it is removed", key.name);
         }
     }
@@ -88,7 +88,7 @@ pub fn announce(module: &str, dropped: &SchemaDescription, before: &SchemaDescri
 pub fn restore_on_closed_table(schema: &str, before: &SchemaDescription) {
     let facts: Vec<_> = before
         .of_kind(ObjectKind::Superseded)
-        .filter(|(key, definition)| stays(key, definition, before))
+        .filter(|(key, definition)| stays_on_closed_table(key, definition, before))
         .cloned()
         .collect();
     // The superseded policies of a module all belong to one table.

@@ -141,7 +141,7 @@ pub fn with_openings(before: &SchemaDescription) -> Vec<&str> {
 }
 
 /// Returns the statement that makes a choice.
-pub fn choice(usage: TableUsage, access: Access) -> String {
+pub fn set_option_call(usage: TableUsage, access: Access) -> String {
     let table = quote_literal(&quote_qualified(usage.schema, usage.table));
     format!(
         "SELECT community_core.set_option({table}, '{OPTION}', '{}')",
@@ -153,8 +153,8 @@ pub fn choice(usage: TableUsage, access: Access) -> String {
 pub fn both_choices(usage: TableUsage) -> String {
     format!(
         "{} -- or accept it: {}",
-        choice(usage, Access::Off),
-        choice(usage, Access::On)
+        set_option_call(usage, Access::Off),
+        set_option_call(usage, Access::On)
     )
 }
 
@@ -225,7 +225,7 @@ pub fn omissions(usage: TableUsage) -> Vec<InstallFinding> {
     detail += admin_warning(usage);
     detail += &format!(
         "; if they may read and write your columns too, run {}",
-        choice(usage, Access::On)
+        set_option_call(usage, Access::On)
     );
     let warning = InstallEffect::Warn.of(&FactKey::of(ObjectKind::Table, table, ""), detail);
     let basic = usage.basic_openings();

@@ -4,7 +4,7 @@ use crate::attachment::trigger_text::TriggerText;
 use crate::installer::compare::describe::{FactKey, SchemaDescription};
 use crate::installer::compare::facts::{FunctionHead, Grant, admits_app_role};
 use crate::installer::compare::kind::ObjectKind;
-use crate::installer::compare::wording::{called_in, mentions, names_in};
+use crate::installer::compare::sql_names::{called_in, mentions, names_in};
 use crate::installer::topics::definition;
 use crate::pg::catalog::quote_ident;
 use crate::pg::catalog::unpinned::{self, PathWarning, TableWrite};
@@ -116,7 +116,7 @@ pub struct TableUsage<'a> {
 impl<'a> TableUsage<'a> {
     /// Returns the columns that the module defines.
     pub fn columns(self) -> Vec<String> {
-        self.parts(ObjectKind::Column)
+        self.table_facts(ObjectKind::Column)
             .map(|(key, _)| key.name.clone())
             .collect()
     }
@@ -179,9 +179,9 @@ impl<'a> TableUsage<'a> {
     }
 
     pub fn is_of_module(self, module: &str) -> bool {
-        let landmark = definition::find(module).landmark;
+        let marker_function = definition::find(module).marker_function;
         let mut functions = self.definition.of_kind(ObjectKind::Function);
-        functions.any(|(key, _)| key.bare_name() == landmark)
+        functions.any(|(key, _)| key.bare_name() == marker_function)
     }
 
     /// Returns the logs that get copies of all columns.
@@ -200,7 +200,9 @@ impl<'a> TableUsage<'a> {
                     .map(|(_, log)| log.to_owned())
             }
         };
-        self.parts(ObjectKind::Trigger).filter_map(log).collect()
+        self.table_facts(ObjectKind::Trigger)
+            .filter_map(log)
+            .collect()
     }
 
     /// Returns the functions, views, and other tables with policies, that use the table with the caller's rights.
@@ -282,7 +284,7 @@ impl<'a> TableUsage<'a> {
         targets.any(|rest| names_in(rest).next() == Some(self.table))
     }
 
-    fn parts(self, kind: ObjectKind) -> impl Iterator<Item = &'a (FactKey, String)> {
+    fn table_facts(self, kind: ObjectKind) -> impl Iterator<Item = &'a (FactKey, String)> {
         self.definition
             .of_kind(kind)
             .filter(move |(key, _)| key.relation == self.table)

@@ -3,7 +3,7 @@
 
 use super::statements;
 use crate::error;
-use crate::installer::adoption::adopt::{self, Former};
+use crate::installer::adoption::adopt::{self, AdoptionState};
 use crate::installer::adoption::finding::{self, InstallFinding, refuse_obstacles};
 use crate::installer::adoption::superseded;
 use crate::installer::compare::comments::Comments;
@@ -20,7 +20,7 @@ use crate::installer::topics::placeholders::in_schema;
 use crate::installer::topics::run_scripts::ScriptRun;
 use crate::installer::topics::script::Script;
 use crate::installer::upgrading::scope::ChangeScope;
-use crate::installer::upgrading::{migration, recount};
+use crate::installer::upgrading::{migration, rollup_triggers};
 use crate::pg::catalog::quote_ident;
 use crate::pg::transaction::subtransaction::{attempt, message, sql_error_code};
 use pgrx::prelude::*;
@@ -54,7 +54,7 @@ pub struct Goal<'a> {
 pub struct ModuleChange {
     /// The schema as the plan saw it.
     pub found: SchemaDescription,
-    pub former: Former,
+    pub adoption: AdoptionState,
     findings: Vec<InstallFinding>,
     /// The definition, without the objects that adopted tables keep.
     pub ours: SchemaDescription,
@@ -78,16 +78,16 @@ impl ModuleChange {
             expected,
             scope,
         } = goal;
-        let former = Former::of(schema, expected, &found);
-        let mut findings = former.survey(module, schema, parts, expected, &found);
-        findings.retain(|finding| scope.is_concerned_by(&finding.key));
+        let adoption = AdoptionState::of(schema, expected, &found);
+        let mut findings = adoption.findings(module, schema, parts, expected, &found);
+        findings.retain(|finding| scope.reports_on(&finding.key));
         let is_current = scope.is_upgrade && registry::is_of_this_release(module, schema, parts);
         if is_current {
             // The choice for one table does not repeat the warnings about all others.
             findings.retain(|finding| finding.key.kind != ObjectKind::Access);
         }
-        let ours = former.without_theirs(expected.clone());
-        let obsolete = obsolete(goal, &ours, &found, &former);
+        let ours = adoption.applicable_definition(expected.clone());
+        let obsolete = obsolete(goal, &ours, &found, &adoption);
         let differences = scope.differences(&ours, &after_first_drops(&found, &obsolete));
         let repairs: Vec<_> = differences
             .into_iter()
@@ -102,7 +102,7 @@ impl ModuleChange {
         let unchanged = comments.unchanged(&repairs);
         script
             .statements
-            .retain(|one| !existing.has(one) && !unchanged.contains(one));
+            .retain(|one| !existing.can_skip(one) && !unchanged.contains(one));
         if is_current && repairs.is_empty() {
             script.statements.clear();
         }
@@ -110,7 +110,7 @@ impl ModuleChange {
         let record = record.filter(|new| new.facts != objects(schema, ObjectOrigin::Module).facts);
         ModuleChange {
             found,
-            former,
+            adoption,
             findings,
             ours,
             obsolete,
@@ -135,10 +135,10 @@ impl ModuleChange {
         let is_new = registry::installed(schema).is_none();
         migration::queue_catch_up(schema);
         compat::expire_invitations_to_other_roles(module.name, schema);
-        registry::record(module, schema, parts, &self.former.adopted);
-        record_objects(schema, ObjectOrigin::Before, &self.former.facts);
-        adopt::keep_access(schema, &self.former.adopted);
-        let look = || self.found.refreshed(schema, touched);
+        registry::record(module, schema, parts, &self.adoption.new_tables);
+        record_objects(schema, ObjectOrigin::Before, &self.adoption.before);
+        adopt::keep_access(schema, &self.adoption.new_tables);
+        let describe_now = || self.found.refreshed(schema, touched);
         let has_work =
             !scope.is_upgrade || !self.repairs.is_empty() || !self.script.statements.is_empty();
         self.drop_obsolete(schema, &DROPPED_FIRST, || self.found.clone());
@@ -151,31 +151,31 @@ impl ModuleChange {
             ScriptRun {
                 schema,
                 existing,
-                is_rehearsal: false,
+                is_trial: false,
             }
             .run(&self.script);
-            if scope.is_brief
+            if scope.avoids_scans
                 && self
                     .repairs
                     .iter()
                     .any(|key| key.kind == ObjectKind::Trigger)
             {
-                recount::replace_triggers(schema, &self.ours, &look(), scope);
+                rollup_triggers::replace_triggers(schema, &self.ours, &describe_now(), scope);
             }
-            scope.own.put_back(schema, &self.ours, look);
+            scope.own.restore_kept(schema, &self.ours, describe_now);
         }
-        self.drop_obsolete(schema, &DROPPED_LAST, look);
+        self.drop_obsolete(schema, &DROPPED_LAST, describe_now);
         if has_work {
-            self.comments.keep(schema);
+            self.comments.record_and_restore(schema);
         }
         if is_new {
             grant_usage(schema);
         }
         if has_work {
-            repair(schema, &self.ours, scope, look);
+            repair_remaining(schema, &self.ours, scope, describe_now);
         }
-        self.former.withdraw(schema, &self.found);
-        superseded::restore_on_closed_table(schema, &self.former.facts);
+        self.adoption.drop_withheld(schema, &self.found);
+        superseded::restore_on_closed_table(schema, &self.adoption.before);
         scope.queue_validations(schema);
         scope.own.warn(module.name, schema);
         if let Some(record) = &self.record {
@@ -189,7 +189,7 @@ impl ModuleChange {
         &self,
         schema: &str,
         kinds: &[ObjectKind],
-        look: impl Fn() -> SchemaDescription,
+        describe_now: impl Fn() -> SchemaDescription,
     ) {
         let obsolete: Vec<_> = self
             .obsolete
@@ -199,7 +199,7 @@ impl ModuleChange {
         if obsolete.is_empty() {
             return;
         }
-        let found = look();
+        let found = describe_now();
         let kept = found.clone().without(&SchemaDescription {
             facts: self.obsolete.clone(),
         });
@@ -232,9 +232,9 @@ fn obsolete(
     goal: Goal,
     ours: &SchemaDescription,
     found: &SchemaDescription,
-    former: &Former,
+    adoption: &AdoptionState,
 ) -> Vec<(FactKey, String)> {
-    let (wanted, there, theirs) = (ours.index(), found.index(), former.facts.index());
+    let (wanted, there, theirs) = (ours.index(), found.index(), adoption.before.index());
     let has_column = |key: &FactKey| wanted.contains_key(&key.as_kind(ObjectKind::Column));
     let mut obsolete = goal.scope.obsolete(goal.schema, ours);
     obsolete.retain(|(key, definition)| {
@@ -286,23 +286,23 @@ pub fn grant_usage(schema: &str) {
 
 /// Ends the differences that running the files leaves: on tables that were there, disabled triggers, lost grants.
 /// Raises an error that names every rule that existing rows break.
-fn repair(
+fn repair_remaining(
     schema: &str,
     expected: &SchemaDescription,
     scope: &ChangeScope,
-    look: impl Fn() -> SchemaDescription,
+    describe_now: impl Fn() -> SchemaDescription,
 ) {
-    let differences = scope.differences(expected, &look());
+    let differences = scope.differences(expected, &describe_now());
     let failures: Vec<_> = differences
         .iter()
-        .filter_map(|one| mend(schema, one, scope))
+        .filter_map(|one| try_repair(schema, one, scope))
         .collect();
     if let Some((code, _)) = failures.first() {
         let all: Vec<_> = failures.iter().map(|(_, text)| text.as_str()).collect();
         error::raise(error::module::obstacles(*code, schema, &all));
     }
     if !differences.is_empty() {
-        let left = scope.differences(expected, &look()).into_iter();
+        let left = scope.differences(expected, &describe_now()).into_iter();
         let left = left.filter(|difference| !scope.is_unvalidated(&difference.key));
         let names: Vec<_> = left.map(|difference| difference.key.to_string()).collect();
         if !names.is_empty() {
@@ -316,12 +316,12 @@ fn repair(
 }
 
 /// Runs the statement that ends a difference. Returns the error if PostgreSQL refuses it.
-fn mend(
+fn try_repair(
     schema: &str,
     difference: &Difference,
     scope: &ChangeScope,
 ) -> Option<(PgSqlErrorCode, String)> {
-    let mut statement = statements::mend(difference)?;
+    let mut statement = statements::repair(difference)?;
     if scope.is_unvalidated(&difference.key) {
         statement += " NOT VALID";
     }

@@ -14,7 +14,7 @@ use crate::installer::topics::definition::{self, IDENTITY, IDENTITY_SCHEMA, Modu
 use crate::installer::topics::placeholders::SchemaNames;
 use crate::installer::topics::run_scripts::ScriptRun;
 use crate::installer::topics::script::Script;
-use crate::installer::topics::{defaults, stand_in};
+use crate::installer::topics::{auth_users_copy, defaults};
 use crate::installer::upgrading::migration;
 use crate::installer::upgrading::scope::ChangeScope;
 use crate::pg::catalog::quote_ident;
@@ -42,7 +42,7 @@ pub fn install(module: &'static Module, schema: &str, part: Option<&str>) {
         } else {
             Some(ModuleRun::start(schema, RunKind::Installation))
         };
-        bring_about(module, schema, parts);
+        install_parts(module, schema, parts);
         if let Some(module_run) = module_run {
             module_run.end(RunOutcome::Finished);
         }
@@ -94,7 +94,7 @@ fn require_usable_auth() {
 }
 
 /// Makes `schema` hold the first `parts` parts of the module.
-pub fn bring_about(module: &'static Module, schema: &str, parts: usize) {
+pub fn install_parts(module: &'static Module, schema: &str, parts: usize) {
     let mut was_there = SchemaDescription::default();
     if schema_exists(schema) && registry::installed(schema).is_none_or(|found| found.is_removed) {
         was_there = superseded::drop_all(module.name, schema);
@@ -117,14 +117,14 @@ pub fn bring_about(module: &'static Module, schema: &str, parts: usize) {
             refuse_obstacles(schema, &obstacles::in_auth(module, parts));
         }
         registry::record(module, schema, parts, &[]);
-        let (existing, is_rehearsal) = (None, false);
+        let (existing, is_trial) = (None, false);
         ScriptRun {
             schema,
             existing,
-            is_rehearsal,
+            is_trial,
         }
         .run(&Script::of(module, parts, schema));
-        Comments::default().keep(schema);
+        Comments::default().record_and_restore(schema);
         grant_usage(schema);
         record_objects(schema, ObjectOrigin::Module, &describe(schema));
         record_objects(schema, ObjectOrigin::Before, &was_there);
@@ -137,23 +137,32 @@ pub fn bring_about(module: &'static Module, schema: &str, parts: usize) {
         module,
         schema,
         parts,
-        expected: &defined(module, schema, parts),
+        expected: &expected_definition(module, schema, parts),
         scope: &ChangeScope::default(),
     };
     let found = migration::migrate(schema, goal.expected, found);
     let mut change = ModuleChange::plan(goal, found);
-    superseded::announce(module.name, &was_there, &change.former.facts);
-    change.former.facts.facts.extend(was_there.facts);
+    superseded::announce(module.name, &was_there, &change.adoption.before);
+    change.adoption.before.facts.extend(was_there.facts);
     change.apply(goal, &Touched::All);
 }
 
 /// Returns what the first `parts` parts define.
-pub fn defined(module: &'static Module, schema: &str, parts: usize) -> SchemaDescription {
-    intact(module, schema, parts).unwrap_or_else(|| rehearsed(module, schema, parts))
+pub fn expected_definition(
+    module: &'static Module,
+    schema: &str,
+    parts: usize,
+) -> SchemaDescription {
+    recorded_if_intact(module, schema, parts)
+        .unwrap_or_else(|| trial_definition(module, schema, parts))
 }
 
 /// Returns the recorded definition of an intact schema. It needs no rehearsal.
-pub fn intact(module: &'static Module, schema: &str, parts: usize) -> Option<SchemaDescription> {
+pub fn recorded_if_intact(
+    module: &'static Module,
+    schema: &str,
+    parts: usize,
+) -> Option<SchemaDescription> {
     // The record lacks the objects that the module withholds from a closed table.
     let is_complete =
         table_access::with_openings(&objects(schema, ObjectOrigin::Before)).is_empty();
@@ -171,22 +180,22 @@ pub fn intact(module: &'static Module, schema: &str, parts: usize) -> Option<Sch
 
 /// Returns what the first `parts` parts define, found by installing them in a scratch schema and undoing that. Only
 /// PostgreSQL knows how it writes a definition.
-pub fn rehearsed(module: &'static Module, schema: &str, parts: usize) -> SchemaDescription {
+pub fn trial_definition(module: &'static Module, schema: &str, parts: usize) -> SchemaDescription {
     let scratch = SchemaNames::of(SCRATCH);
     let description = run_and_roll_back(|| {
         run(&format!("CREATE SCHEMA {}", scratch.identifier), &[]);
-        stand_in::create();
+        auth_users_copy::create();
         ScriptRun {
             schema: SCRATCH,
             existing: None,
-            is_rehearsal: true,
+            is_trial: true,
         }
-        .run(&Script::for_rehearsal(module, parts, SCRATCH, schema));
+        .run(&Script::for_trial(module, parts, SCRATCH, schema));
         grant_usage(SCRATCH);
         describe(SCRATCH)
     });
     let mut description = description.renamed(&scratch, &SchemaNames::of(schema));
-    stand_in::take_out_of(&mut description);
+    auth_users_copy::restore_real_name(&mut description);
     // The type of an adopted column may lie in the schema itself, whose name `describe` leaves out.
     let own = format!("{}.", quote_ident(schema));
     for (key, definition) in &mut description.facts {

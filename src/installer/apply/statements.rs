@@ -8,7 +8,7 @@ use crate::installer::compare::value_list;
 use crate::pg::catalog::quote_ident;
 
 /// The statement that ends a difference; None where running the topic files does it, or nothing can.
-pub fn mend(difference: &Difference) -> Option<String> {
+pub fn repair(difference: &Difference) -> Option<String> {
     let key = &difference.key;
     let (relation, name) = (qualified(&key.relation), quote_ident(&key.name));
     let definition = difference.expected.as_deref().unwrap_or_default();
@@ -90,7 +90,7 @@ pub fn removal(key: &FactKey, definition: &str) -> Option<String> {
         ObjectKind::ReplicaIdentity => change("REPLICA IDENTITY DEFAULT"),
         ObjectKind::Grant | ObjectKind::FunctionGrant => format!(
             "REVOKE {} FROM {}",
-            right(key),
+            privilege_on_object(key),
             Grant::decode(&key.name).role
         ),
         _ => return None,
@@ -148,11 +148,15 @@ pub fn callable(signature: &str) -> String {
 }
 
 fn grant(key: &FactKey) -> String {
-    format!("GRANT {} TO {}", right(key), Grant::decode(&key.name).role)
+    format!(
+        "GRANT {} TO {}",
+        privilege_on_object(key),
+        Grant::decode(&key.name).role
+    )
 }
 
 /// Returns the privilege and the object of a grant, as GRANT and REVOKE write them.
-fn right(key: &FactKey) -> String {
+fn privilege_on_object(key: &FactKey) -> String {
     let Grant {
         privilege, column, ..
     } = Grant::decode(&key.name);

@@ -50,7 +50,7 @@ impl Comments {
     }
 
     /// Records the module's comments, and puts back those that the application wrote.
-    pub fn keep(&self, schema: &str) {
+    pub fn record_and_restore(&self, schema: &str) {
         let (recorded, found) = (self.recorded.index(), self.found.index());
         let mut now = comments(schema);
         for (key, text) in &mut now.facts {

@@ -35,7 +35,7 @@ pub struct Difference {
 }
 
 /// Facts of these kinds are about a relation's parts, and go without saying when it is missing.
-const PARTS: &[ObjectKind] = &[
+const OF_A_RELATION: &[ObjectKind] = &[
     ObjectKind::Column,
     ObjectKind::Default,
     ObjectKind::NotNull,
@@ -54,7 +54,7 @@ pub fn compare(expected: &SchemaDescription, actual: &SchemaDescription) -> Vec<
     let mut missing: HashSet<(ObjectKind, &str, &str)> = HashSet::new();
     let mut differences = Vec::new();
     for (key, definition) in &expected.facts {
-        let relation_missing = PARTS.contains(&key.kind)
+        let relation_missing = OF_A_RELATION.contains(&key.kind)
             && (missing.contains(&(ObjectKind::Table, &key.relation, ""))
                 || missing.contains(&(ObjectKind::View, &key.relation, "")));
         let implied = match key.kind {
@@ -73,7 +73,7 @@ pub fn compare(expected: &SchemaDescription, actual: &SchemaDescription) -> Vec<
             ObjectKind::UsefulIndex => true,
             _ => false,
         };
-        if relation_missing || implied || holds(key, definition, &there, actual) {
+        if relation_missing || implied || has_object(key, definition, &there, actual) {
             continue;
         }
         let what = match there.get(key) {
@@ -96,7 +96,7 @@ pub fn compare(expected: &SchemaDescription, actual: &SchemaDescription) -> Vec<
 }
 
 /// Checks whether `actual`, whose index is `there`, has the object as `definition` describes it.
-pub fn holds(
+pub fn has_object(
     key: &FactKey,
     definition: &str,
     there: &HashMap<&FactKey, &str>,

@@ -7,5 +7,5 @@ pub mod difference;
 pub mod facts;
 pub mod kind;
 pub mod rollup_list;
+pub mod sql_names;
 pub mod value_list;
-pub mod wording;

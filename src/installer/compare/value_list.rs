@@ -50,15 +50,15 @@ impl<'a> ValueList<'a> {
             None => return None,
         };
         let (mut values, mut first, mut is_quoted) = (Vec::new(), start, false);
-        for (place, character) in definition[start..].char_indices() {
-            let place = start + place;
+        for (position, character) in definition[start..].char_indices() {
+            let position = start + position;
             match character {
                 '\'' => is_quoted = !is_quoted,
                 ',' | ']' if !is_quoted => {
-                    values.push(definition[first..place].trim());
-                    first = place + 1;
+                    values.push(definition[first..position].trim());
+                    first = position + 1;
                     if character == ']' {
-                        let (before, after) = (&definition[..start], &definition[place..]);
+                        let (before, after) = (&definition[..start], &definition[position..]);
                         return Some(ValueList {
                             before,
                             values,

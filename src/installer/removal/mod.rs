@@ -1,4 +1,4 @@
 //! Removes a module, with or without its data.
 
-pub mod leave;
+pub mod kept_tables;
 pub mod remove;

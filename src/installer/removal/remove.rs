@@ -1,9 +1,9 @@
 //! Removes a module or its last parts, with or without the data. It drops only objects that the module made, and never
 //! with CASCADE. So PostgreSQL names everything that the application built on them.
 
-use super::leave;
+use super::kept_tables;
 use crate::installer::adoption::{adopt, dangers, superseded};
-use crate::installer::apply::install::{bring_about, rehearsed, schema_exists};
+use crate::installer::apply::install::{install_parts, schema_exists, trial_definition};
 use crate::installer::apply::statements;
 use crate::installer::compare::describe::{FactKey, SchemaDescription, describe};
 use crate::installer::compare::kind::ObjectKind;
@@ -54,10 +54,10 @@ pub fn remove(schema: &str, drop_data: bool, part: Option<&str>) {
         own.facts.extend(kept.clone().facts);
         if staying > 0 {
             migration::require_updated_extension();
-            own = own.without(&rehearsed(module, schema, staying));
+            own = own.without(&trial_definition(module, schema, staying));
             if !kept.facts.is_empty() {
                 // Tables of a later part that was removed without its data are not this part's.
-                let through = rehearsed(module, schema, staying + 1);
+                let through = trial_definition(module, schema, staying + 1);
                 let through = through.index();
                 own.facts.retain(|(key, _)| through.contains_key(key));
             }
@@ -68,24 +68,24 @@ pub fn remove(schema: &str, drop_data: bool, part: Option<&str>) {
                 ));
             }
         }
-        let set_aside = defaults::in_force(module, schema, &own);
+        let set_aside = defaults::existing_triggers(module, schema, &own);
         own.facts.extend(set_aside.clone());
         drop_objects(schema, &own, drop_data);
         let left = describe(schema);
         superseded::restore_all(schema);
         if staying == 0 && drop_data {
             drop_schema(schema);
-            registry::forget(schema);
+            registry::delete(schema);
             return;
         }
         let left = left.index();
         let adopted = &installed.adopted;
-        let mut stands = own.clone();
-        stands
+        let mut remaining = own.clone();
+        remaining
             .facts
             .retain(|(key, _)| !adopted.contains(&key.relation) && left.contains_key(key));
         let mut kept = kept.without(&own);
-        kept.facts.extend(stands.facts);
+        kept.facts.extend(remaining.facts);
         if !drop_data {
             kept.facts.extend(set_aside);
         }
@@ -95,7 +95,7 @@ pub fn remove(schema: &str, drop_data: bool, part: Option<&str>) {
             record_objects(schema, ObjectOrigin::Before, &SchemaDescription::default());
         } else if !installed.is_removed {
             // Functions get the definition again that they had without the part.
-            bring_about(module, schema, staying);
+            install_parts(module, schema, staying);
         }
         record_objects(schema, ObjectOrigin::Kept, &kept);
     });
@@ -141,8 +141,8 @@ fn drop_objects(schema: &str, own: &SchemaDescription, drop_data: bool) {
                 run(&moved.reversal(), &[]);
             }
         }
-        leave::drop_options(schema, own);
-        engines::person::map::migrations::unwatched(|| leave::drop_calls(own, &ours));
+        kept_tables::drop_options(schema, own);
+        engines::person::map::migrations::unwatched(|| kept_tables::drop_calls(own, &ours));
         // A function may return rows of a view or a table, and be called by a view or a default.
         let mut functions = of_kinds(&[ObjectKind::Function]);
         functions.retain(|statement| !drop_unless_needed(statement));
@@ -153,7 +153,7 @@ fn drop_objects(schema: &str, own: &SchemaDescription, drop_data: bool) {
         functions.retain(|statement| !drop_unless_needed(statement));
         if drop_data {
             // An adopted table may refer to one that goes.
-            give_back(
+            drop_additions(
                 &ours,
                 &theirs,
                 &|key| is_adopted(key) && key.kind == ObjectKind::Constraint,
@@ -166,7 +166,7 @@ fn drop_objects(schema: &str, own: &SchemaDescription, drop_data: bool) {
                 .for_each(side_table::release);
             drop_together("TABLE", tables.iter());
         }
-        give_back(&ours, &theirs, &|key| is_adopted(key), drop_data);
+        drop_additions(&ours, &theirs, &|key| is_adopted(key), drop_data);
         functions.retain(|statement| !drop_unless_needed(statement));
         if drop_data {
             for statement in of_kinds(&[ObjectKind::EnumType]) {
@@ -205,7 +205,7 @@ fn drop_together<'a>(kind: &str, relations: impl Iterator<Item = &'a &'a (FactKe
 }
 
 /// Takes from adopted tables what the module added to them. Columns hold data, and go only with it.
-fn give_back(
+fn drop_additions(
     ours: &[&(FactKey, String)],
     theirs: &SchemaDescription,
     is_adopted: &dyn Fn(&FactKey) -> bool,

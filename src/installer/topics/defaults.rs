@@ -34,7 +34,11 @@ pub fn apply(module: &Module, schema: &str, before: &SchemaDescription) {
 }
 
 /// Returns the triggers of the defaults that are in force on the tables of `own`. Adopted tables have none.
-pub fn in_force(module: &Module, schema: &str, own: &SchemaDescription) -> Vec<(FactKey, String)> {
+pub fn existing_triggers(
+    module: &Module,
+    schema: &str,
+    own: &SchemaDescription,
+) -> Vec<(FactKey, String)> {
     let (defaults, adopted) = (defaults(module), objects(schema, ObjectOrigin::Before));
     let tables = defaults.iter().map(|(trigger, _)| trigger.relation.clone());
     let mut facts = SchemaDescription::default()

@@ -12,32 +12,32 @@ pub struct Module {
     /// The parts in order, each a folder. A part needs those before it and none after it. Empty: the module is one whole.
     parts: &'static [&'static str],
     /// A function of the first part that every release has, and no other module. A restore recognizes the module by it.
-    pub landmark: &'static str,
+    pub marker_function: &'static str,
 }
 
-const fn whole(name: &'static str, landmark: &'static str) -> Module {
+const fn without_parts(name: &'static str, marker_function: &'static str) -> Module {
     Module {
         name,
         parts: &[],
-        landmark,
+        marker_function,
     }
 }
 
 pub static MODULES: [Module; 5] = [
-    whole("founders", "keep_cohort_size"),
-    whole("forum", "keep_goal_metrics"),
-    whole("tenancy", "keep_an_admin"),
-    whole("linkup", "admit_linkup"),
+    without_parts("founders", "keep_cohort_size"),
+    without_parts("forum", "keep_goal_metrics"),
+    without_parts("tenancy", "keep_an_admin"),
+    without_parts("linkup", "admit_linkup"),
     Module {
         name: "spaces",
         parts: &["spaces", "content", "commerce"],
-        landmark: "appeal_sanction",
+        marker_function: "appeal_sanction",
     },
 ];
 
 /// Accounts and the request's user. Installed before the first module, in a schema of its own, where the
 /// database has no schema `auth`.
-pub static IDENTITY: Module = whole("identity", "uid");
+pub static IDENTITY: Module = without_parts("identity", "uid");
 pub const IDENTITY_SCHEMA: &str = "auth";
 
 impl Module {
@@ -79,7 +79,7 @@ impl Module {
     }
 
     /// The schema that it is installed in by default.
-    pub fn home(&self) -> &'static str {
+    pub fn default_schema(&self) -> &'static str {
         if self.name == IDENTITY.name {
             IDENTITY_SCHEMA
         } else {

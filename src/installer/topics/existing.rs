@@ -5,14 +5,14 @@ use crate::engines;
 use crate::installer::apply::statements::qualified;
 use crate::installer::compare::describe::{FactKey, SchemaDescription};
 use crate::installer::compare::kind::ObjectKind;
-use crate::installer::compare::wording::{mentions, names_in, stems};
+use crate::installer::compare::sql_names::{mentions, names_in, prefixes};
 use crate::installer::upgrading::scope::ChangeScope;
 use crate::pg::catalog::quote_ident;
 use crate::pg::trees::parser::{ParsedStatement, StatementKind};
 use rustc_hash::FxHashSet;
 
 /// Starts of the names of the functions that attach an engine. They lock the tables that they name.
-const ATTACHING: &[&str] = &[
+const CREATE_CALLS: &[&str] = &[
     "create_",
     "audit_changes(",
     "protect_columns(",
@@ -20,7 +20,7 @@ const ATTACHING: &[&str] = &[
 ];
 
 /// The calls that read all rows of their tables, each with the engine whose triggers it makes.
-const READING: &[(&str, &str)] = &[
+const SCANNING_CALLS: &[(&str, &str)] = &[
     ("create_counter(", "counter"),
     ("create_sum(", "counter"),
     ("create_average(", "counter"),
@@ -32,7 +32,7 @@ const READING: &[(&str, &str)] = &[
 ];
 
 /// Kinds of facts that a table has beside its structure.
-pub const RULES: &[ObjectKind] = &[
+pub const ACCESS_AND_TRIGGERS: &[ObjectKind] = &[
     ObjectKind::Policy,
     ObjectKind::RowSecurity,
     ObjectKind::Grant,
@@ -49,10 +49,10 @@ pub struct Existing<'a> {
 
 impl Existing<'_> {
     /// Checks whether a repair concerns the table, named as SQL names it: the whole of it, or `part` of it.
-    pub fn concerns(&self, table: &str, part: impl Fn(&FactKey) -> bool) -> bool {
+    pub fn repairs_table(&self, table: &str, matches: impl Fn(&FactKey) -> bool) -> bool {
         let mut repairs = self.repairs.iter();
         repairs.any(|key| {
-            (key.kind == ObjectKind::Table || part(key)) && qualified(&key.relation) == table
+            (key.kind == ObjectKind::Table || matches(key)) && qualified(&key.relation) == table
         })
     }
 
@@ -62,14 +62,14 @@ impl Existing<'_> {
     }
 
     /// Checks whether a statement has nothing to do.
-    pub fn has(&self, statement: &ParsedStatement) -> bool {
+    pub fn can_skip(&self, statement: &ParsedStatement) -> bool {
         let code = code(statement);
         match &statement.kind {
             StatementKind::CreateTable { table, .. } => {
                 self.keeps(|key| key.kind == ObjectKind::Table && key.relation == *table)
-                    && !self.concerns(&quote_ident(table), |_| true)
+                    && !self.repairs_table(&quote_ident(table), |_| true)
             }
-            StatementKind::CreateView(view) => !self.concerns(&quote_ident(view), |key| {
+            StatementKind::CreateView(view) => !self.repairs_table(&quote_ident(view), |key| {
                 key.kind == ObjectKind::View || !self.scope.is_upgrade
             }),
             StatementKind::CreateFunction { function, .. } => {
@@ -78,25 +78,25 @@ impl Existing<'_> {
             }
             StatementKind::ChangeTable(table) => {
                 // Skipping the statement loses nothing: the later comparison repairs each missing change.
-                let is_structure = |key: &FactKey| !RULES.contains(&key.kind);
-                let is_safe = !self.scope.is_brief
+                let is_structure = |key: &FactKey| !ACCESS_AND_TRIGGERS.contains(&key.kind);
+                let is_safe = !self.scope.avoids_scans
                     && !self.keeps(|key| key.relation == *table && is_structure(key));
-                !self.concerns(&quote_ident(table), |key| is_safe && is_structure(key))
+                !self.repairs_table(&quote_ident(table), |key| is_safe && is_structure(key))
             }
             StatementKind::CreatePolicy { policy, table } => !self
-                .concerns(&quote_ident(table), |key| {
+                .repairs_table(&quote_ident(table), |key| {
                     key.kind == ObjectKind::Policy && key.name == *policy
                 }),
-            StatementKind::CreateTrigger { trigger, table } => !self.concerns(table, |key| {
+            StatementKind::CreateTrigger { trigger, table } => !self.repairs_table(table, |key| {
                 matches!(key.kind, ObjectKind::Trigger | ObjectKind::TriggerState)
                     && key.name == *trigger
             }),
             StatementKind::Call
-                if self.scope.is_brief && engine_read_by(code) == Some("counter") =>
+                if self.scope.avoids_scans && scanning_feature(code) == Some("counter") =>
             {
                 !self.creates_table_of(code)
             }
-            StatementKind::Call if ATTACHING.iter().any(|function| calls(code, function)) => {
+            StatementKind::Call if CREATE_CALLS.iter().any(|function| calls(code, function)) => {
                 let names = FxHashSet::from_iter(names_in(code));
                 !self
                     .repairs
@@ -120,7 +120,7 @@ impl Existing<'_> {
             }
             // These fill, prepare and publish tables that the module adopts or creates.
             StatementKind::Call | StatementKind::Other => {
-                self.scope.is_brief && !self.creates_table_of(code)
+                self.scope.avoids_scans && !self.creates_table_of(code)
             }
         }
     }
@@ -134,10 +134,10 @@ impl Existing<'_> {
     /// fills columns that the call names. A description does not contain `k` and `band` of a benchmark: if they alone change,
     /// the benchmark needs another name.
     fn may_repair(&self, call: &str, names: &FxHashSet<&str>, key: &FactKey) -> bool {
-        let is_named = || stems(&key.relation).any(|stem| names.contains(stem));
+        let is_named = || prefixes(&key.relation).any(|prefix| names.contains(prefix));
         match key.kind {
             ObjectKind::Trigger | ObjectKind::TriggerState => {
-                is_named() && !self.is_of_other_engine(call, key)
+                is_named() && !self.is_of_other_feature(call, key)
             }
             ObjectKind::Table | ObjectKind::View | ObjectKind::RowSecurity => is_named(),
             ObjectKind::Column => names.contains(key.name.as_str()) && call.contains(&key.relation),
@@ -146,8 +146,8 @@ impl Existing<'_> {
     }
 
     /// Checks whether the call would read its tables for a trigger that it does not make.
-    fn is_of_other_engine(&self, call: &str, trigger: &FactKey) -> bool {
-        let Some(engine) = engine_read_by(call) else {
+    fn is_of_other_feature(&self, call: &str, trigger: &FactKey) -> bool {
+        let Some(engine) = scanning_feature(call) else {
             return false;
         };
         let definition = self.expected.get(&trigger.as_kind(ObjectKind::Trigger));
@@ -166,8 +166,8 @@ impl Existing<'_> {
     }
 }
 
-pub fn engine_read_by(call: &str) -> Option<&'static str> {
-    READING
+pub fn scanning_feature(call: &str) -> Option<&'static str> {
+    SCANNING_CALLS
         .iter()
         .find(|(function, _)| calls(call, function))
         .map(|(_, engine)| *engine)

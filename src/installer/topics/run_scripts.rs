@@ -1,7 +1,7 @@
 //! Runs the topic files of a module in a schema, statement by statement. Gives each table the grants, policies and
 //! triggers that all tables of modules have. Existing objects stay, unless they differ from the definition.
 
-use super::existing::{Existing, RULES, code};
+use super::existing::{ACCESS_AND_TRIGGERS, Existing, code};
 use super::placeholders::{self, SchemaNames, search_path};
 use super::script::Script;
 use crate::engines::rollup::setup::exact::ExactCalls;
@@ -24,7 +24,7 @@ pub struct ScriptRun<'a> {
     pub schema: &'a str,
     /// None where the schema is new.
     pub existing: Option<Existing<'a>>,
-    pub is_rehearsal: bool,
+    pub is_trial: bool,
 }
 
 impl ScriptRun<'_> {
@@ -51,20 +51,20 @@ impl ScriptRun<'_> {
                     &format!("CREATE SCHEMA IF NOT EXISTS {}", names.private),
                     &[],
                 );
-                close("SCHEMA", &names.private);
+                revoke_default_privileges("SCHEMA", &names.private);
             }
             for statement in &script.statements {
                 self.run_statement(statement, &mut routines);
             }
-            let is_open = |table: &&String| {
+            let needs_row_security = |table: &&String| {
                 let existing = self.existing.as_ref();
                 existing.is_none_or(|existing| {
-                    existing.concerns(&quote_ident(table), |key| {
+                    existing.repairs_table(&quote_ident(table), |key| {
                         key.kind == ObjectKind::RowSecurity
                     })
                 })
             };
-            for table in script.private_tables.iter().filter(is_open) {
+            for table in script.private_tables.iter().filter(needs_row_security) {
                 run(
                     &format!(
                         "ALTER TABLE {} ENABLE ROW LEVEL SECURITY",
@@ -82,8 +82,10 @@ impl ScriptRun<'_> {
     /// Gives a table the rules that all tables have, but for those that the owner has changed.
     fn add_table_rules(&self, table: &str) {
         let (existing, name) = (self.existing.as_ref(), quote_ident(table));
-        let is_rule = |key: &FactKey| RULES.contains(&key.kind) || key.kind == ObjectKind::Column;
-        if existing.is_some_and(|existing| !existing.concerns(&name, is_rule)) {
+        let is_rule = |key: &FactKey| {
+            ACCESS_AND_TRIGGERS.contains(&key.kind) || key.kind == ObjectKind::Column
+        };
+        if existing.is_some_and(|existing| !existing.repairs_table(&name, is_rule)) {
             return;
         }
         let policies = existing.map(|existing| {
@@ -114,19 +116,19 @@ impl ScriptRun<'_> {
     fn run_statement(&self, statement: &ParsedStatement, routines: &mut HashSet<String>) {
         match &statement.kind {
             StatementKind::CreateTable { table, .. } => match &self.existing {
-                Some(existing) if is_there(self.schema, table) => {
-                    adopt::complete(table, existing.expected, existing.repairs)
+                Some(existing) if relation_exists(self.schema, table) => {
+                    adopt::complete_table(table, existing.expected, existing.repairs)
                 }
                 _ => {
                     run(&statement.text, &[]);
-                    close("TABLE", &quote_ident(table));
+                    revoke_default_privileges("TABLE", &quote_ident(table));
                 }
             },
             StatementKind::CreateView(view) => {
-                let is_new = !is_there(self.schema, view);
+                let is_new = !relation_exists(self.schema, view);
                 run(&statement.text, &[]);
                 if is_new {
-                    close("TABLE", &quote_ident(view));
+                    revoke_default_privileges("TABLE", &quote_ident(view));
                 }
             }
             StatementKind::CreateFunction { schema, function } => {
@@ -149,7 +151,7 @@ impl ScriptRun<'_> {
                     self.signatures(function)
                 };
                 for signature in after.iter().filter(|signature| !before.contains(signature)) {
-                    close("ROUTINE", signature);
+                    revoke_default_privileges("ROUTINE", signature);
                 }
             }
             StatementKind::CreatePolicy { policy, table } => {
@@ -159,7 +161,7 @@ impl ScriptRun<'_> {
                 }
                 run(&statement.text, &[]);
             }
-            _ if self.is_rehearsal && code(statement).starts_with("COMMENT ON ") => {}
+            _ if self.is_trial && code(statement).starts_with("COMMENT ON ") => {}
             _ if self.existing.is_none() => run(&statement.text, &[]),
             _ => {
                 let is_upgrade = self
@@ -200,20 +202,20 @@ impl ScriptRun<'_> {
 }
 
 /// Takes back what default privileges of the database have granted on a new object.
-fn close(kind: &str, object: &str) {
+fn revoke_default_privileges(kind: &str, object: &str) {
     run(
         &format!("REVOKE ALL ON {kind} {object} FROM PUBLIC, {APP_ROLES}"),
         &[],
     );
 }
 
-fn is_there(schema: &str, relation: &str) -> bool {
+fn relation_exists(schema: &str, relation: &str) -> bool {
     let private = || catalog::find(&format!("{schema}_private"), relation);
     catalog::find(schema, relation).or_else(private).is_some()
 }
 
 /// Runs a statement, unless its object exists already. An upgrade does not create every object, so it `may_miss` one.
-fn run_if_possible(statement: &str, may_miss: bool) {
+fn run_if_possible(statement: &str, ignore_missing: bool) {
     if let Err(failure) = attempt(|| run(statement, &[])) {
         match sql_error_code(&failure) {
             PgSqlErrorCode::ERRCODE_DUPLICATE_TABLE
@@ -223,7 +225,7 @@ fn run_if_possible(statement: &str, may_miss: bool) {
             PgSqlErrorCode::ERRCODE_UNDEFINED_TABLE
             | PgSqlErrorCode::ERRCODE_UNDEFINED_OBJECT
             | PgSqlErrorCode::ERRCODE_UNDEFINED_FUNCTION
-                if may_miss => {}
+                if ignore_missing => {}
             _ => failure.rethrow(),
         }
     }

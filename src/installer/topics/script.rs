@@ -1,8 +1,8 @@
 //! Reads the topic files of a module as a list of statements for one schema.
 
+use super::auth_users_copy;
 use super::definition::Module;
 use super::placeholders::{self, SchemaNames};
-use super::stand_in;
 use crate::pg::catalog::quote_ident;
 use crate::pg::context::with_standard_sql;
 use crate::pg::query;
@@ -22,16 +22,19 @@ impl Script {
     }
 
     /// As [`Script::of`], for a rehearsal in `scratch`. The tables of `home` decide the types that depend on the application.
-    pub fn for_rehearsal(module: &Module, parts: usize, scratch: &str, home: &str) -> Script {
+    pub fn for_trial(module: &Module, parts: usize, scratch: &str, real_schema: &str) -> Script {
         let topics = module.topics(parts);
-        let topics = topics.iter().map(|text| stand_in::put_into(text));
-        Script::read(topics.collect(), scratch, home)
+        let topics = topics
+            .iter()
+            .map(|text| auth_users_copy::redirect_to_copy(text));
+        Script::read(topics.collect(), scratch, real_schema)
     }
 
-    fn read(topics: Vec<String>, schema: &str, home: &str) -> Script {
+    fn read(topics: Vec<String>, schema: &str, real_schema: &str) -> Script {
         let names = SchemaNames::of(schema);
         let statements = |text: &String| {
-            let text = placeholders::fill_types(text, |table, name| column_type(home, table, name));
+            let text =
+                placeholders::fill_types(text, |table, name| column_type(real_schema, table, name));
             with_standard_sql(|| split(&names.fill(&text)))
         };
         let statements: Vec<_> = topics.iter().flat_map(statements).collect();

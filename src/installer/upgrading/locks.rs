@@ -8,8 +8,8 @@ use crate::installer::apply::statements::qualified;
 use crate::installer::compare::comments;
 use crate::installer::compare::describe::{FactKey, Touched};
 use crate::installer::compare::kind::ObjectKind;
-use crate::installer::compare::wording::{is_or_serves, mentions, names_in};
-use crate::installer::topics::existing::{code, engine_read_by};
+use crate::installer::compare::sql_names::{is_named_after, mentions, names_in};
+use crate::installer::topics::existing::{code, scanning_feature};
 use crate::installer::topics::placeholders::in_schema;
 use crate::pg::query::{self, Unpinned};
 use crate::pg::trees::parser::{ParsedStatement, StatementKind};
@@ -21,7 +21,7 @@ const COMMENT: u32 = pg_sys::ShareUpdateExclusiveLock;
 const ATTACH: u32 = pg_sys::ShareRowExclusiveLock;
 const ALTER: u32 = pg_sys::AccessExclusiveLock;
 
-pub fn stops_requests(mode: LOCKMODE) -> bool {
+pub fn blocks_requests(mode: LOCKMODE) -> bool {
     mode > COMMENT as LOCKMODE
 }
 
@@ -171,15 +171,15 @@ impl Locks {
             for policy in policies {
                 let beside = relations
                     .iter()
-                    .filter(|one| is_or_serves(one, &policy.log));
+                    .filter(|one| is_named_after(one, &policy.log));
                 beside.for_each(|one| self.add(one, ALTER));
             }
         }
-        if engine_read_by(code).is_none() {
+        if scanning_feature(code).is_none() {
             return;
         }
         for name in named {
-            let beside = relations.iter().filter(|one| is_or_serves(one, name));
+            let beside = relations.iter().filter(|one| is_named_after(one, name));
             beside.for_each(|one| self.add(one, ALTER));
             for (key, trigger) in change.ours.of_kind(ObjectKind::Trigger) {
                 if TriggerText::parse(trigger).is_some_and(|call| mentions(call.literal, name)) {

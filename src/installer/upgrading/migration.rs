@@ -74,8 +74,8 @@ pub fn outdated_extension() -> Option<String> {
     let installed =
         "SELECT extversion FROM pg_catalog.pg_extension WHERE extname = 'community_core'";
     let version = query::value::<String>(installed, &[])?;
-    let release = numbers(&version);
-    (!release.is_empty() && release < numbers(VERSION)).then_some(version)
+    let release = version_numbers(&version);
+    (!release.is_empty() && release < version_numbers(VERSION)).then_some(version)
 }
 
 /// Raises an error before ALTER EXTENSION UPDATE, because this library's modules need the extension's new functions.
@@ -186,14 +186,14 @@ fn moves(
             ObjectKind::EnumType => ("TYPE", quote_ident(&key.name)),
             _ => return None,
         };
-        let twin = FactKey {
+        let in_other_schema = FactKey {
             is_private: !key.is_private,
             ..key.clone()
         };
-        let is_misplaced = there.contains_key(&twin)
-            && !wanted.contains_key(&twin)
-            && (ours.contains_key(key) || ours.contains_key(&twin));
-        let (from, to) = (schema(&twin), schema(key));
+        let is_misplaced = there.contains_key(&in_other_schema)
+            && !wanted.contains_key(&in_other_schema)
+            && (ours.contains_key(key) || ours.contains_key(&in_other_schema));
+        let (from, to) = (schema(&in_other_schema), schema(key));
         is_misplaced.then(|| format!("ALTER {kind} {from}.{name} SET SCHEMA {to}"))
     };
     let keys = expected.facts.iter().map(|(key, _)| key);
@@ -211,7 +211,7 @@ fn due_files(schema: &str, folder: &str) -> Vec<String> {
     let Some(installed) = registry::installed(schema) else {
         return Vec::new();
     };
-    if numbers(&installed.version) > numbers(VERSION) {
+    if version_numbers(&installed.version) > version_numbers(VERSION) {
         error::raise(error::module::later_release(schema, &installed.version));
     }
     steps(
@@ -223,13 +223,13 @@ fn due_files(schema: &str, folder: &str) -> Vec<String> {
 /// Returns the steps of the releases after `version`, in order.
 fn steps(folder: &str, version: &str) -> Vec<String> {
     let mut releases = Vec::from_iter(sql_files::subfolders(folder));
-    releases.retain(|release| numbers(release) > numbers(version));
-    releases.sort_by_cached_key(|release| numbers(release));
+    releases.retain(|release| version_numbers(release) > version_numbers(version));
+    releases.sort_by_cached_key(|release| version_numbers(release));
     let files = |release: &String| sql_files::below(&format!("{folder}/{release}"));
     releases.iter().flat_map(files).collect()
 }
 
-pub fn numbers(version: &str) -> Vec<u32> {
+pub fn version_numbers(version: &str) -> Vec<u32> {
     version
         .split('.')
         .map_while(|number| number.parse().ok())

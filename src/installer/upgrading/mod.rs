@@ -7,6 +7,6 @@ pub mod locks;
 pub mod migration;
 pub mod old_sessions;
 pub mod own_changes;
-pub mod recount;
+pub mod rollup_triggers;
 pub mod scope;
 pub mod upgrade;

@@ -8,9 +8,9 @@ use crate::attachment::trigger_text::TriggerText;
 use crate::error;
 use crate::installer::apply::statements;
 use crate::installer::compare::describe::{FactKey, SchemaDescription};
-use crate::installer::compare::difference::{Deviation, Difference, holds};
+use crate::installer::compare::difference::{Deviation, Difference, has_object};
 use crate::installer::compare::kind::ObjectKind;
-use crate::installer::compare::wording::mentions;
+use crate::installer::compare::sql_names::mentions;
 use crate::installer::registry::{ObjectOrigin, objects, run};
 use crate::installer::topics::placeholders::{in_schema, without_directive};
 use crate::pg::catalog::quote_ident;
@@ -19,7 +19,7 @@ use std::collections::HashSet;
 
 /// The differences between the recorded definition and this library's.
 #[derive(Clone, Copy)]
-pub struct Gap {
+pub struct VersionChange {
     /// The version or the topic files differ.
     pub is_other_release: bool,
     /// Another major version of PostgreSQL may write the same definition differently.
@@ -40,13 +40,13 @@ impl OwnChanges {
         schema: &str,
         expected: &SchemaDescription,
         found: SchemaDescription,
-        gap: Gap,
+        version_change: VersionChange,
     ) -> OwnChanges {
         let recorded = objects(schema, ObjectOrigin::Module);
         let (before, there) = (recorded.index(), found.index());
         let is_changed = |key: &FactKey, wanted: &str| {
             let is_same = |old: &&str| without_directive(old) == without_directive(wanted);
-            gap.is_other_release && !before.get(key).is_some_and(is_same)
+            version_change.is_other_release && !before.get(key).is_some_and(is_same)
         };
         let release: Vec<_> = expected
             .facts
@@ -54,7 +54,9 @@ impl OwnChanges {
             .filter(|(key, wanted)| is_changed(key, wanted))
             .collect();
         let is_needed = |key: &FactKey| match key.kind {
-            ObjectKind::Table | ObjectKind::Column | ObjectKind::EnumType => gap.is_other_release,
+            ObjectKind::Table | ObjectKind::Column | ObjectKind::EnumType => {
+                version_change.is_other_release
+            }
             ObjectKind::Function | ObjectKind::View => release
                 .iter()
                 .any(|(other, text)| other != key && mentions(text, key.bare_name())),
@@ -63,11 +65,11 @@ impl OwnChanges {
         let (mut changes, mut restored) = (OwnChanges::default(), Vec::<&FactKey>::new());
         for (key, wanted) in &expected.facts {
             let is_part = |whole: &&FactKey| is_part_of(whole, key, wanted);
-            if holds(key, wanted, &there, &found) || restored.iter().any(is_part) {
+            if has_object(key, wanted, &there, &found) || restored.iter().any(is_part) {
                 continue;
             }
             let is_own = match before.get(key) {
-                Some(old) => !holds(key, old, &there, &found),
+                Some(old) => !has_object(key, old, &there, &found),
                 None => there
                     .get(key)
                     .is_some_and(|own| TriggerText::parse(own).is_some()),
@@ -84,7 +86,7 @@ impl OwnChanges {
                 _ => {
                     is_changed
                         && is_there
-                        && gap.is_other_server
+                        && version_change.is_other_server
                         && before.contains_key(key)
                         && key.kind == ObjectKind::Policy
                 }
@@ -127,11 +129,11 @@ impl OwnChanges {
     }
 
     /// Undoes what engine calls and replaced triggers have done to the kept objects.
-    pub fn put_back(
+    pub fn restore_kept(
         &self,
         schema: &str,
         expected: &SchemaDescription,
-        look: impl Fn() -> SchemaDescription,
+        describe_now: impl Fn() -> SchemaDescription,
     ) {
         let is_at_risk = |key: &&FactKey| {
             matches!(
@@ -160,7 +162,7 @@ impl OwnChanges {
         let before = self.found.index();
         // Replacing a trigger enables it, so the states come last.
         for is_state in [false, true] {
-            let now = look();
+            let now = describe_now();
             let now = now.index();
             for key in keys
                 .iter()
@@ -207,7 +209,7 @@ fn reversal(key: &FactKey, before: Option<&str>, now: Option<&str>) -> Option<St
             "CREATE OR REPLACE TRIGGER {}{definition}",
             quote_ident(&key.name)
         )),
-        (Some(definition), now) => statements::mend(&Difference {
+        (Some(definition), now) => statements::repair(&Difference {
             key: key.clone(),
             what: Deviation::Changed,
             expected: Some(definition.to_owned()),

@@ -23,7 +23,7 @@ WHERE (relkind = 'p' OR relkind = 'r' AND pg_relation_size(oid) > 256 * 1024)";
 pub struct ChangeScope {
     pub is_upgrade: bool,
     /// The work must not grow with the data. Steps of releases before 0.4.0 did not keep to that.
-    pub is_brief: bool,
+    pub avoids_scans: bool,
     pub own: OwnChanges,
     /// New indexes of large tables, which `status()` recommends.
     unbuilt: HashSet<FactKey>,
@@ -43,13 +43,13 @@ impl ChangeScope {
     }
 
     /// Puts off the work that would read a large table.
-    pub fn make_brief(
+    pub fn postpone_scans(
         &mut self,
         schema: &str,
         expected: &SchemaDescription,
         found: &SchemaDescription,
     ) {
-        self.is_brief = true;
+        self.avoids_scans = true;
         let mut costly = self.differences(expected, found);
         costly.retain(|difference| {
             let definition = difference.expected.as_deref().unwrap_or_default();
@@ -104,7 +104,7 @@ impl ChangeScope {
     }
 
     /// Checks whether a finding about the object counts. A function of `auth` is the owner's matter in an upgrade.
-    pub fn is_concerned_by(&self, object: &FactKey) -> bool {
+    pub fn reports_on(&self, object: &FactKey) -> bool {
         !(self.own.kept.contains(object) || self.is_upgrade && object.name.starts_with("auth."))
     }
 
@@ -126,12 +126,12 @@ impl ChangeScope {
         for key in &self.unvalidated {
             let (table, name) = (quote_ident(&key.relation), quote_ident(&key.name));
             let statement = format!("ALTER TABLE {table} VALIDATE CONSTRAINT {name}");
-            catch_up::queue(schema, &validation(key), &statement);
+            catch_up::queue(schema, &validation_step(key), &statement);
         }
     }
 }
 
 /// Returns the name of the step that validates a constraint.
-pub fn validation(constraint: &FactKey) -> String {
+pub fn validation_step(constraint: &FactKey) -> String {
     format!("Validates {constraint}.")
 }

@@ -3,15 +3,15 @@
 
 use super::last_indexes::LastIndexes;
 use super::lock_budget::LockBudget;
-use super::locks::{Locks, stops_requests};
-use super::own_changes::{Gap, OwnChanges};
+use super::locks::{Locks, blocks_requests};
+use super::own_changes::{OwnChanges, VersionChange};
 use super::scope::ChangeScope;
 use super::{migration, old_sessions};
 use crate::attachment::compat::{add_later_triggers, later_trigger_locks};
 use crate::attachment::{lost_rules, secrets};
-use crate::installer::adoption::adopt::Former;
+use crate::installer::adoption::adopt::AdoptionState;
 use crate::installer::apply::change::{Goal, ModuleChange};
-use crate::installer::apply::install::{defined, prepare};
+use crate::installer::apply::install::{expected_definition, prepare};
 use crate::installer::compare::describe::{SchemaDescription, Touched, describe};
 use crate::installer::topics::definition::Module;
 use crate::installer::{compat, registry};
@@ -40,16 +40,20 @@ impl Upgrade {
         registry::lock(schema);
         let module = registry::require(schema).module;
         let parts = prepare(module, schema).unwrap_or_default();
-        let (expected, found) = (defined(module, schema, parts), describe(schema));
-        let ours = Former::recorded(schema).without_theirs(expected.clone());
-        let gap = Gap {
+        let (expected, found) = (expected_definition(module, schema, parts), describe(schema));
+        let ours = AdoptionState::recorded(schema).applicable_definition(expected.clone());
+        let version_change = VersionChange {
             is_other_release: !registry::is_of_this_release(module, schema, parts),
             is_other_server: !registry::is_of_this_server(schema),
         };
-        let mut scope =
-            ChangeScope::of_upgrade(OwnChanges::find(schema, &ours, found.clone(), gap));
-        if compat::can_be_brief(schema) {
-            scope.make_brief(schema, &ours, &found);
+        let mut scope = ChangeScope::of_upgrade(OwnChanges::find(
+            schema,
+            &ours,
+            found.clone(),
+            version_change,
+        ));
+        if compat::can_avoid_scans(schema) {
+            scope.postpone_scans(schema, &ours, &found);
         }
         let has_steps = migration::has_work(schema, &expected, &found);
         let change = ModuleChange::plan(
@@ -77,7 +81,7 @@ impl Upgrade {
     }
 
     /// Plans again without these indexes.
-    fn leave_out(&mut self, indexes: &LastIndexes) {
+    fn plan_without(&mut self, indexes: &LastIndexes) {
         self.scope.built_last = indexes.keys.clone();
         let goal = Goal {
             module: self.module,
@@ -136,10 +140,10 @@ pub fn all_locks<'a>(
 }
 
 /// Returns the locks of the engines' steps and new triggers. `is_earlier` is [`compat::are_due`].
-pub fn engine_locks(is_earlier: bool) -> Vec<(Oid, LOCKMODE)> {
+pub fn engine_locks(is_before_0_5_0: bool) -> Vec<(Oid, LOCKMODE)> {
     let mut locks = later_trigger_locks(&engines::all());
     locks.extend(migration::locks_of_engines());
-    if is_earlier {
+    if is_before_0_5_0 {
         locks.extend(secrets::locks(&engines::all()));
     }
     locks
@@ -147,20 +151,20 @@ pub fn engine_locks(is_earlier: bool) -> Vec<(Oid, LOCKMODE)> {
 
 /// Takes the new indexes out of the plans, if only their `locks` would stop requests. No request waits for the upgrade
 /// when it then takes these, so the late locks cannot deadlock.
-fn put_off_indexes(upgrades: &mut [Upgrade], locks: &[(Oid, LOCKMODE)]) -> Vec<LastIndexes> {
+fn postpone_indexes(upgrades: &mut [Upgrade], locks: &[(Oid, LOCKMODE)]) -> Vec<LastIndexes> {
     let indexes: Vec<_> = upgrades
         .iter()
         .map(|upgrade| LastIndexes::of(&upgrade.schema, &upgrade.change))
         .collect();
     let stops_for_more = locks.iter().any(|(table, mode)| {
-        stops_requests(*mode) && !indexes.iter().any(|of_module| of_module.has_table(*table))
+        blocks_requests(*mode) && !indexes.iter().any(|of_module| of_module.has_table(*table))
     });
     if stops_for_more || upgrades.iter().any(|upgrade| upgrade.has_steps) {
         return Vec::new();
     }
     for (upgrade, of_module) in upgrades.iter_mut().zip(&indexes) {
         if !of_module.keys.is_empty() {
-            upgrade.leave_out(of_module);
+            upgrade.plan_without(of_module);
         }
     }
     indexes
@@ -169,7 +173,7 @@ fn put_off_indexes(upgrades: &mut [Upgrade], locks: &[(Oid, LOCKMODE)]) -> Vec<L
 /// Brings the engines and every installed module to this version.
 pub fn upgrade() {
     let mut budget = LockBudget::of_caller();
-    let is_earlier = compat::are_due();
+    let is_before_0_5_0 = compat::is_before_0_5_0();
     let had_wider_defaults = !state::has_table("former_link");
     as_state_owner(state::create);
     let mut upgrades = as_state_owner(|| {
@@ -180,15 +184,15 @@ pub fn upgrade() {
             .collect::<Vec<_>>()
     });
     old_sessions::warn();
-    let of_engines = engine_locks(is_earlier);
+    let of_engines = engine_locks(is_before_0_5_0);
     let locks = all_locks(upgrades.iter(), &of_engines);
-    let indexes = as_state_owner(|| put_off_indexes(&mut upgrades, &locks));
+    let indexes = as_state_owner(|| postpone_indexes(&mut upgrades, &locks));
     budget.lock(&all_locks(upgrades.iter(), &of_engines));
     budget.within(|| {
         migration::migrate_engines();
         as_state_owner(|| upgrades.into_iter().for_each(Upgrade::run));
         add_later_triggers(&engines::all());
-        is_earlier.then(compat::run);
+        is_before_0_5_0.then(compat::migrate_to_0_5_0);
         had_wider_defaults.then(engines::person::compat::warn_of_narrower_defaults);
         lost_rules::remember_existing(&engines::all());
     });

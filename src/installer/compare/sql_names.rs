@@ -18,12 +18,12 @@ pub fn names_in(code: &str) -> impl Iterator<Item = &str> {
 }
 
 /// Checks whether the relation is `name`, or is named like one that an engine keeps beside it.
-pub fn is_or_serves(relation: &str, name: &str) -> bool {
-    relation.starts_with(name) && stems(relation).any(|stem| stem == name)
+pub fn is_named_after(relation: &str, name: &str) -> bool {
+    relation.starts_with(name) && prefixes(relation).any(|prefix| prefix == name)
 }
 
 /// Returns a relation's name, and each beginning of it that an underscore follows.
-pub fn stems(relation: &str) -> impl Iterator<Item = &str> {
+pub fn prefixes(relation: &str) -> impl Iterator<Item = &str> {
     let ends = relation.match_indices('_').map(|(end, _)| end);
     ends.map(|end| &relation[..end]).chain([relation])
 }

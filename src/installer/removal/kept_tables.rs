@@ -6,7 +6,7 @@ use crate::installer::apply::statements;
 use crate::installer::compare::describe::{FactKey, SchemaDescription};
 use crate::installer::compare::facts::DefaultFact;
 use crate::installer::compare::kind::ObjectKind;
-use crate::installer::compare::wording::called_in;
+use crate::installer::compare::sql_names::called_in;
 use crate::installer::registry::{self, run};
 use crate::installer::topics::definition::IDENTITY_SCHEMA;
 use crate::pg::catalog::{self, quote_ident};

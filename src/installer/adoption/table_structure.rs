@@ -1,6 +1,6 @@
 //! Finds adopted tables whose shape an engine or a key of the module would refuse.
 
-use super::dangers::Adoption;
+use super::dangers::NewAdoption;
 use super::finding::{InstallEffect, InstallFinding};
 use crate::attachment::table::Table;
 use crate::attachment::trigger_text::TriggerText;
@@ -10,7 +10,7 @@ use crate::installer::compare::difference::Difference;
 use crate::installer::compare::facts::DefaultFact;
 use crate::installer::compare::kind::ObjectKind;
 use crate::installer::compare::rollup_list;
-use crate::installer::compare::wording::mentions;
+use crate::installer::compare::sql_names::mentions;
 use crate::pg::catalog::{self, lookup};
 use crate::pg::query;
 use pgrx::PgSqlErrorCode::*;
@@ -24,9 +24,9 @@ const PARTITION_KEY: &str = "
 SELECT coalesce(a.attname::text, 'an expression') FROM pg_partitioned_table p CROSS JOIN unnest(p.partattrs::int2[]) AS k (number)
 LEFT JOIN pg_attribute a ON (a.attrelid, a.attnum) = (p.partrelid, k.number) WHERE p.partrelid = $1";
 
-impl Adoption<'_> {
+impl NewAdoption<'_> {
     /// `new` is what the module adds to the tables.
-    pub fn unfit_shapes(&self, new: &[Difference]) -> Vec<InstallFinding> {
+    pub fn structure_obstacles(&self, new: &[Difference]) -> Vec<InstallFinding> {
         let mut findings = Vec::new();
         for name in self.tables {
             let Some(table) = catalog::find(self.schema, name).and_then(Table::of) else {

@@ -29,9 +29,9 @@ pub fn replace_triggers(
         }) else {
             continue;
         };
-        let [former, present] =
-            [&*recorded, found].map(|all| twin(all, &key.relation, wanted.function));
-        let Some(definition) = rollup_list::merged(wanted, former, present) else {
+        let [former, current] =
+            [&*recorded, found].map(|all| trigger_calling(all, &key.relation, wanted.function));
+        let Some(definition) = rollup_list::merged(wanted, former, current) else {
             continue;
         };
         let (known, ours) = (
@@ -57,7 +57,7 @@ pub fn replace_triggers(
 }
 
 /// Returns one of the table's triggers that call the function. They all have the same argument.
-fn twin<'a>(
+fn trigger_calling<'a>(
     description: &'a SchemaDescription,
     table: &str,
     function: &str,

@@ -20,7 +20,7 @@ pub fn create() {
 }
 
 /// Points the foreign keys and triggers of a topic file at the copy. Reading the real table blocks nobody.
-pub fn put_into(topic: &str) -> String {
+pub fn redirect_to_copy(topic: &str) -> String {
     let replace = |text: &str, word: &str| {
         text.replace(&format!("{word} {REAL}"), &format!("{word} {SCHEMA}.users"))
     };
@@ -28,7 +28,7 @@ pub fn put_into(topic: &str) -> String {
 }
 
 /// Gives the facts of a rehearsal the name of the real table.
-pub fn take_out_of(description: &mut SchemaDescription) {
+pub fn restore_real_name(description: &mut SchemaDescription) {
     let copy = format!("{SCHEMA}.users");
     for (key, definition) in &mut description.facts {
         key.relation = key.relation.replace(&copy, REAL);
