@@ -38,8 +38,10 @@ fn parse(value: &str) -> Option<Access> {
 
 /// Returns the name of a table that a module of the caller has created or adopted.
 fn module_table(table: Oid) -> Option<RelationName> {
-    let name = RelationName::of(table)
-        .filter(|_| crate::state::has_table("module_run") && is_state_owner())?;
+    let name = RelationName::of(table)?;
+    if !crate::state::has_table("module_run") || !is_state_owner() {
+        return None;
+    }
     (!module_tables::columns(&name).is_empty()).then_some(name)
 }
 
@@ -143,11 +145,15 @@ fn added_columns() -> Vec<Finding> {
                 definition,
                 before: &SchemaDescription::default(),
             };
-            all.extend(open_columns::describe(usage, own).map(|detail| {
-                Finding::warning(quote_qualified(schema, usage.table), detail).with_fix(Fix::choice(
-"move private and server-only columns to a separate table, and then accept the others",
-table_access::set_option_call(usage, Access::On)))
-            }));
+            if let Some(detail) = open_columns::describe(usage, own) {
+                let fix = Fix::choice(
+                    "move private and server-only columns to a separate table, and then accept the others",
+                    table_access::set_option_call(usage, Access::On),
+                );
+                all.push(
+                    Finding::warning(quote_qualified(schema, usage.table), detail).with_fix(fix),
+                );
+            }
         }
     }
     all

@@ -28,9 +28,12 @@ WHERE (n.nspname, c.relname) = ('auth', 'users')
 pub fn hand_over() {
     let read = |row: &Record| (row.required(1), row.required(2));
     let owners: Option<(Oid, String)> = query::rows(OWNERS, &[], read).pop();
-    let Some((previous_owner, new_owner)) = owners.filter(|_| state::has_table("module")) else {
+    let Some((previous_owner, new_owner)) = owners else {
         return;
     };
+    if !state::has_table("module") {
+        return;
+    }
     let all = "SELECT schema FROM community_state.module";
     let schemas = as_state_owner(|| query::values::<String>(all, &[]));
     if schemas.is_empty() {

@@ -51,7 +51,7 @@ use crate::error::{self, required};
 use crate::pg::context::with_ordinary_objects;
 use crate::pg::owner_rights::as_state_owner;
 use crate::pg::query::{self, Snapshot};
-use crate::pg::transaction::subtransaction;
+use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use crate::settings;
 use crate::state;
 use crate::state::module_run::{ModuleRun, RunKind, RunOutcome};
@@ -203,8 +203,9 @@ fn verify_module(
         });
         let rows = differences.map(|(schema, found)| {
             let key = found.key;
-            let (what, expected, actual) =
-                (found.what.name().to_owned(), found.expected, found.actual);
+            let what = found.what.name().to_owned();
+            let expected = found.expected;
+            let actual = found.actual;
             (
                 schema,
                 key.kind.to_string(),
@@ -240,7 +241,7 @@ fn migrate_modules() -> TableIterator<
         state::follow_modules();
         migration::require_updated_extension();
         let plan = |schema: String| {
-            let upgrade = attempt(|| Upgrade::plan(&schema));
+            let upgrade = attempt_unless_locked(|| Upgrade::plan(&schema));
             (schema, upgrade)
         };
         registry::schemas()
@@ -260,20 +261,12 @@ fn migrate_modules() -> TableIterator<
         if rows.iter().all(|(.., failure)| failure.is_none()) {
             add_later_triggers(&engines::all());
         }
-        is_before_0_5_0.then(compat::migrate_to_0_5_0);
+        if is_before_0_5_0 {
+            compat::migrate_to_0_5_0();
+        }
         lost_rules::remember_existing(&engines::all());
         TableIterator::new(rows)
     })
-}
-
-/// Runs `work`, and returns the message of an ERROR. Raises a lock timeout, which is about the whole call.
-fn attempt<T>(work: impl FnOnce() -> T) -> Result<T, String> {
-    let work = || {
-        // Until a subtransaction has an id, its queries do not see the earlier changes of this statement.
-        registry::run("SELECT", &[]);
-        work()
-    };
-    subtransaction::attempt_unless_locked(work)
 }
 
 fn migrate(
@@ -283,7 +276,7 @@ fn migrate(
         module, version, ..
     } = registry::require(&schema);
     let module_run = ModuleRun::start(&schema, RunKind::Migration);
-    let outcome = upgrade.and_then(|upgrade| attempt(|| upgrade.run()));
+    let outcome = upgrade.and_then(|upgrade| attempt_unless_locked(|| upgrade.run()));
     let failure = outcome.err();
     let now = if let Some(error) = &failure {
         module_run.end(RunOutcome::Failed(error));

@@ -56,10 +56,8 @@ impl AdoptionState {
         expected: &SchemaDescription,
         found: &SchemaDescription,
     ) -> AdoptionState {
-        let (made, kept) = (
-            objects(schema, ObjectOrigin::Module),
-            objects(schema, ObjectOrigin::Kept),
-        );
+        let made = objects(schema, ObjectOrigin::Module);
+        let kept = objects(schema, ObjectOrigin::Kept);
         let mut facts = objects(schema, ObjectOrigin::Before);
         let ours: HashSet<FactKey> = [&made, &kept, &facts]
             .into_iter()
@@ -206,14 +204,15 @@ impl AdoptionState {
                 warnings.into_iter().flatten().collect()
             }
             Some(Access::Given) => {
-                Vec::from_iter(table_access::exposure(usage, &self.before).map(|exposure| {
-                    let detail = format!(
-                        "{exposure}; close it: {}",
-                        table_access::both_choices(usage)
-                    );
-                    InstallEffect::Warn
-                        .of(&FactKey::of(ObjectKind::Access, usage.table, ""), detail)
-                }))
+                let Some(exposure) = table_access::exposure(usage, &self.before) else {
+                    return Vec::new();
+                };
+                let detail = format!(
+                    "{exposure}; close it: {}",
+                    table_access::both_choices(usage)
+                );
+                let key = FactKey::of(ObjectKind::Access, usage.table, "");
+                vec![InstallEffect::Warn.of(&key, detail)]
             }
             _ => Vec::new(),
         }
@@ -362,7 +361,8 @@ pub fn complete_table(table: &str, expected: &SchemaDescription, repairs: &[Fact
     for key in constraints.clone() {
         let definition = expected.get(key).unwrap_or_default();
         if definition.starts_with("UNIQUE") || definition.starts_with("PRIMARY KEY") {
-            let (table, name) = (quote_ident(table), quote_ident(&key.name));
+            let table = quote_ident(table);
+            let name = quote_ident(&key.name);
             run(
                 &format!(
                     "ALTER TABLE {table} DROP CONSTRAINT IF EXISTS {name}, ADD CONSTRAINT {name} {definition}"
@@ -374,7 +374,8 @@ pub fn complete_table(table: &str, expected: &SchemaDescription, repairs: &[Fact
     for key in constraints {
         let definition = expected.get(key).unwrap_or_default();
         if is_personal_data_parent_key(table, definition, expected) {
-            let (table, name) = (quote_ident(table), quote_ident(&key.name));
+            let table = quote_ident(table);
+            let name = quote_ident(&key.name);
             let statement = format!("ALTER TABLE {table} ADD CONSTRAINT {name} {definition}");
             attempt_unless_locked(|| run(&statement, &[])).ok();
         }
@@ -408,10 +409,9 @@ pub fn keep_access(schema: &str, tables: &[String]) {
         |row| (row.get::<Vec<String>>(1), row.get::<String>(2)),
     );
     for (policies, effect) in access {
-        policies
-            .unwrap_or_default()
-            .iter()
-            .for_each(|policy| run(policy, &[]));
+        for policy in policies.unwrap_or_default() {
+            run(&policy, &[]);
+        }
         notice!("{}", effect.unwrap_or_default());
     }
 }

@@ -141,7 +141,8 @@ fn lacking_labels(
     expected: &SchemaDescription,
     found: &SchemaDescription,
 ) -> Option<String> {
-    let (present, name) = (found.get(of_type)?, &of_type.name);
+    let present = found.get(of_type)?;
+    let name = &of_type.name;
     let is_used = |label: &str| {
         let constant = format!("{label}::{name}");
         let mut facts = expected.facts.iter();

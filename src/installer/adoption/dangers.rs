@@ -130,10 +130,11 @@ impl NewAdoption<'_> {
     }
 
     fn unpinned_triggers(&self, table: &str) -> Vec<InstallFinding> {
-        let oid = catalog::find(self.schema, table).into_iter();
-        let triggers =
-            oid.flat_map(|oid| self.usage(table).unpinned_triggers(oid, unpinned::find_all));
-        let warnings = triggers.map(|found| {
+        let Some(oid) = catalog::find(self.schema, table) else {
+            return Vec::new();
+        };
+        let triggers = self.usage(table).unpinned_triggers(oid, unpinned::find_all);
+        let warnings = triggers.into_iter().map(|found| {
             InstallEffect::Warn.of(
                 &FactKey::of(ObjectKind::Trigger, table, &found.trigger),
                 found.to_string(),
@@ -212,8 +213,10 @@ impl NewAdoption<'_> {
 
     /// Describes a rule for columns that the application writes already, or a column that it must write from now on.
     fn new_rule(&self, rule: &Difference) -> Option<String> {
-        let (key, definition) = (&rule.key, rule.expected.as_deref()?);
-        let (name, table) = (&key.name, &key.relation);
+        let key = &rule.key;
+        let definition = rule.expected.as_deref()?;
+        let name = &key.name;
+        let table = &key.relation;
         let is_about_theirs = |text: &str| {
             let mut columns = self.found.of_kind(ObjectKind::Column);
             columns.any(|(column, _)| column.relation == *table && mentions(text, &column.name))
@@ -258,7 +261,9 @@ impl NewAdoption<'_> {
 
     fn moved(&self) -> Vec<InstallFinding> {
         let moved = |moved: MovedColumn| {
-            let (table, column, secrets) = (moved.table, moved.column, moved.store);
+            let table = moved.table;
+            let column = moved.column;
+            let secrets = moved.store;
             let mut tables = self.expected.of_kind(ObjectKind::Table);
             tables.find(|(key, _)| key.relation == secrets)?;
             let key = FactKey::of(ObjectKind::Column, table, column);
@@ -273,10 +278,11 @@ impl NewAdoption<'_> {
 
     /// Counts the rows of an adopted table whose column passes `test`.
     fn rows_with(&self, column: &FactKey, test: &str) -> Option<i64> {
-        self.found
-            .get(column)
-            .filter(|_| self.tables.contains(&column.relation))?;
-        let (table, column) = (quote_ident(&column.relation), quote_ident(&column.name));
+        if self.found.get(column).is_none() || !self.tables.contains(&column.relation) {
+            return None;
+        }
+        let table = quote_ident(&column.relation);
+        let column = quote_ident(&column.name);
         count(
             self.schema,
             &format!("SELECT FROM {table} WHERE {column} {test}"),

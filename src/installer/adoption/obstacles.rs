@@ -132,7 +132,8 @@ pub fn in_rows(
             || orders_pairs(expected, table) && rule.starts_with("CHECK")
     };
     let obstacle = |difference: &Difference| {
-        let (key, table) = (&difference.key, difference.key.relation.as_str());
+        let key = &difference.key;
+        let table = difference.key.relation.as_str();
         let rule = match key.kind {
             ObjectKind::NotNull => &key.name,
             _ => difference.expected.as_ref()?,

@@ -6,10 +6,9 @@ use super::{obstacles, superseded};
 use crate::installer::apply::install::{
     check_schema_name, expected_definition, prepare, schema_exists, wanted_parts,
 };
-use crate::installer::compare::describe::{FactKey, describe};
+use crate::installer::compare::describe::{FactKey, SchemaDescription, describe};
 use crate::installer::compare::difference::compare;
 use crate::installer::compare::kind::ObjectKind;
-use crate::installer::registry;
 use crate::installer::topics::definition::{IDENTITY_SCHEMA, Module};
 use crate::pg::context::with_settings;
 use crate::pg::owner_rights::as_state_owner;
@@ -35,8 +34,6 @@ fn findings(module: &'static Module, schema: &str, wanted: Option<usize>) -> Vec
     let add =
         |name| InstallEffect::Add.of(&FactKey::of(ObjectKind::Schema, "", name), String::new());
     let new_schemas: Vec<_> = new_schemas.map(add).collect();
-    // Until a subtransaction has an id, its queries do not see its earlier changes.
-    registry::run("SELECT", &[]);
     let installed = match attempt(|| prepare(module, schema)) {
         Ok(installed) => installed,
         Err(failure) if sql_error_code(&failure) == ERRCODE_LOCK_NOT_AVAILABLE => failure.rethrow(),
@@ -49,10 +46,12 @@ fn findings(module: &'static Module, schema: &str, wanted: Option<usize>) -> Vec
     let expected = expected_definition(module, schema, parts);
     // The inner rollback gives the locks back before rows are read.
     let (mut superseded, found) = run_and_roll_back(|| {
-        let superseded = installed
-            .is_none()
-            .then(|| superseded::drop_all(module.name, schema));
-        (superseded.unwrap_or_default(), describe(schema))
+        let superseded = if installed.is_none() {
+            superseded::drop_all(module.name, schema)
+        } else {
+            SchemaDescription::default()
+        };
+        (superseded, describe(schema))
     });
     let adoption = AdoptionState::of(schema, &expected, &found);
     let mut findings = adoption.findings(module, schema, parts, &expected, &found);
@@ -89,10 +88,11 @@ fn findings(module: &'static Module, schema: &str, wanted: Option<usize>) -> Vec
             InstallEffect::Add
         };
         // The body of a function or view would drown the list.
-        let definition = difference
-            .expected
-            .filter(|_| !matches!(difference.key.kind, ObjectKind::Function | ObjectKind::View));
-        effect.of(&difference.key, definition.unwrap_or_default())
+        let definition = match difference.key.kind {
+            ObjectKind::Function | ObjectKind::View => String::new(),
+            _ => difference.expected.unwrap_or_default(),
+        };
+        effect.of(&difference.key, definition)
     }));
     findings.sort_by_key(|finding| match finding.effect {
         InstallEffect::Stop(_) => 0,

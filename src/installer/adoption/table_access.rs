@@ -124,9 +124,9 @@ pub fn decide(
     for grant in openings {
         if grant.kind == ObjectKind::Grant && made.get(grant).is_none() {
             before.facts.retain(|(key, _)| key != grant);
-            before
-                .facts
-                .extend(found.get(grant).map(|_| (grant.clone(), String::new())));
+            if found.get(grant).is_some() {
+                before.facts.push((grant.clone(), String::new()));
+            }
         }
     }
     Vec::new()
@@ -164,7 +164,10 @@ pub fn exposure(usage: TableUsage, before: &SchemaDescription) -> Option<String>
     if openings.is_empty() {
         return None;
     }
-    let mut details = Vec::from_iter(open_columns::describe(usage, &own_columns(usage)));
+    let mut details = Vec::new();
+    if let Some(detail) = open_columns::describe(usage, &own_columns(usage)) {
+        details.push(detail);
+    }
     let row_security = FactKey::of(ObjectKind::RowSecurity, usage.table, "");
     if before.get(&row_security).is_some() {
         let ways: BTreeSet<_> = openings
@@ -195,7 +198,8 @@ pub fn admin_warning(usage: TableUsage) -> &'static str {
 
 /// Returns a warning that says what does not work while the table is closed, and a finding for each object that is left out.
 pub fn omissions(usage: TableUsage) -> Vec<InstallFinding> {
-    let (table, openings) = (usage.table, usage.openings());
+    let table = usage.table;
+    let openings = usage.openings();
     if openings.is_empty() {
         return Vec::new();
     }

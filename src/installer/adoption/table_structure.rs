@@ -66,7 +66,8 @@ impl NewAdoption<'_> {
                 && !mentions(topics, &key.name)
         };
         let obstacle = |(key, _): &(FactKey, String)| {
-            let (name, table) = (&key.name, &key.relation);
+            let name = &key.name;
+            let table = &key.relation;
             let detail =
                 format!("foreign key {name} would change or delete entries of the log {table}");
             InstallEffect::Stop(ERRCODE_INVALID_TABLE_DEFINITION).of(key, detail)
@@ -146,7 +147,8 @@ impl NewAdoption<'_> {
         } else {
             return None;
         };
-        let (name, table) = (&column.name, &column.relation);
+        let name = &column.name;
+        let table = &column.relation;
         let detail = format!("column {name} of table {table} {reason}, and a counter needs it");
         (self.tables.contains(table))
             .then(|| InstallEffect::Stop(ERRCODE_INVALID_PARAMETER_VALUE).of(&key, detail))

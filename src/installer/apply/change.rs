@@ -93,7 +93,8 @@ impl ModuleChange {
             .into_iter()
             .map(|difference| difference.key)
             .collect();
-        let (mut script, comments) = (Script::of(module, parts, schema), Comments::of(schema));
+        let mut script = Script::of(module, parts, schema);
+        let comments = Comments::of(schema);
         let existing = Existing {
             expected: &ours,
             repairs: &repairs,
@@ -234,7 +235,9 @@ fn obsolete(
     found: &SchemaDescription,
     adoption: &AdoptionState,
 ) -> Vec<(FactKey, String)> {
-    let (wanted, there, theirs) = (ours.index(), found.index(), adoption.before.index());
+    let wanted = ours.index();
+    let there = found.index();
+    let theirs = adoption.before.index();
     let has_column = |key: &FactKey| wanted.contains_key(&key.as_kind(ObjectKind::Column));
     let mut obsolete = goal.scope.obsolete(goal.schema, ours);
     obsolete.retain(|(key, definition)| {

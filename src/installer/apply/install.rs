@@ -117,11 +117,10 @@ pub fn install_parts(module: &'static Module, schema: &str, parts: usize) {
             refuse_obstacles(schema, &obstacles::in_auth(module, parts));
         }
         registry::record(module, schema, parts, &[]);
-        let (existing, is_trial) = (None, false);
         ScriptRun {
             schema,
-            existing,
-            is_trial,
+            existing: None,
+            is_trial: false,
         }
         .run(&Script::of(module, parts, schema));
         Comments::default().record_and_restore(schema);

@@ -10,7 +10,8 @@ use crate::pg::catalog::quote_ident;
 /// The statement that ends a difference; None where running the topic files does it, or nothing can.
 pub fn repair(difference: &Difference) -> Option<String> {
     let key = &difference.key;
-    let (relation, name) = (qualified(&key.relation), quote_ident(&key.name));
+    let relation = qualified(&key.relation);
+    let name = quote_ident(&key.name);
     let definition = difference.expected.as_deref().unwrap_or_default();
     let actual = difference.actual.as_deref().unwrap_or_default();
     Some(match (key.kind, difference.what) {
@@ -56,7 +57,8 @@ pub fn repair(difference: &Difference) -> Option<String> {
 
 /// Returns None for a generated or identity column.
 pub fn set_default(key: &FactKey, definition: &str) -> Option<String> {
-    let (relation, name) = (qualified(&key.relation), quote_ident(&key.name));
+    let relation = qualified(&key.relation);
+    let name = quote_ident(&key.name);
     let expression = DefaultFact::decode(definition).expression()?;
     Some(format!(
         "ALTER TABLE {relation} ALTER {name} SET DEFAULT {expression}"
@@ -65,7 +67,8 @@ pub fn set_default(key: &FactKey, definition: &str) -> Option<String> {
 
 /// The statement that drops what a fact describes; None where it goes with something else.
 pub fn removal(key: &FactKey, definition: &str) -> Option<String> {
-    let (relation, name) = (qualified(&key.relation), quote_ident(&key.name));
+    let relation = qualified(&key.relation);
+    let name = quote_ident(&key.name);
     let change = |change: &str| format!("ALTER TABLE {relation} {change}");
     Some(match key.kind {
         ObjectKind::Trigger if key.relation.contains('.') => {
@@ -124,9 +127,10 @@ pub fn removal_keeping(
 /// Returns the function of a trigger on a table outside the schema. Only with that function can the module's owner drop it.
 pub fn function_of_outer_trigger<'a>(key: &FactKey, definition: &'a str) -> Option<&'a str> {
     let is_outer = key.kind == ObjectKind::Trigger && key.relation.contains('.');
-    let (_, call) = definition
-        .rsplit_once("EXECUTE FUNCTION ")
-        .filter(|_| is_outer)?;
+    if !is_outer {
+        return None;
+    }
+    let (_, call) = definition.rsplit_once("EXECUTE FUNCTION ")?;
     call.split('(').next()
 }
 

@@ -30,7 +30,8 @@ impl Comments {
 
     /// Leaves out the functions among `repairs`, which may get other arguments.
     pub fn unchanged(&self, repairs: &[FactKey]) -> Unchanged<'_> {
-        let (found, mut all) = (self.found.index(), HashMap::<_, Vec<_>>::new());
+        let found = self.found.index();
+        let mut all = HashMap::<_, Vec<_>>::new();
         for (key, text) in self
             .recorded
             .facts
@@ -51,7 +52,8 @@ impl Comments {
 
     /// Records the module's comments, and puts back those that the application wrote.
     pub fn record_and_restore(&self, schema: &str) {
-        let (recorded, found) = (self.recorded.index(), self.found.index());
+        let recorded = self.recorded.index();
+        let found = self.found.index();
         let mut now = comments(schema);
         for (key, text) in &mut now.facts {
             let Some(own) = found.get(key).filter(|own| recorded.get(key) != Some(own)) else {

@@ -49,7 +49,9 @@ impl<'a> ValueList<'a> {
             None if definition.starts_with('\'') => 0,
             None => return None,
         };
-        let (mut values, mut first, mut is_quoted) = (Vec::new(), start, false);
+        let mut values = Vec::new();
+        let mut first = start;
+        let mut is_quoted = false;
         for (position, character) in definition[start..].char_indices() {
             let position = start + position;
             match character {
@@ -58,7 +60,8 @@ impl<'a> ValueList<'a> {
                     values.push(definition[first..position].trim());
                     first = position + 1;
                     if character == ']' {
-                        let (before, after) = (&definition[..start], &definition[position..]);
+                        let before = &definition[..start];
+                        let after = &definition[position..];
                         return Some(ValueList {
                             before,
                             values,

@@ -32,7 +32,8 @@ pub fn drop_calls(own: &SchemaDescription, ours: &[&(FactKey, String)]) {
             kind => kind == ObjectKind::Index,
         };
         if key.kind == ObjectKind::Default && definition.ends_with("uuid_v7()") {
-            let (table, column) = (quote_ident(&key.relation), quote_ident(&key.name));
+            let table = quote_ident(&key.relation);
+            let column = quote_ident(&key.name);
             run(
                 &format!(
                     "ALTER TABLE {table} ALTER {column} SET DEFAULT pg_catalog.gen_random_uuid()"

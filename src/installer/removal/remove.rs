@@ -46,10 +46,8 @@ pub fn remove(schema: &str, drop_data: bool, part: Option<&str>) {
                 later,
             ));
         }
-        let (made, kept) = (
-            objects(schema, ObjectOrigin::Module),
-            objects(schema, ObjectOrigin::Kept),
-        );
+        let made = objects(schema, ObjectOrigin::Module);
+        let kept = objects(schema, ObjectOrigin::Kept);
         let mut own = made.clone();
         own.facts.extend(kept.clone().facts);
         if staying > 0 {
@@ -103,8 +101,10 @@ pub fn remove(schema: &str, drop_data: bool, part: Option<&str>) {
 
 /// Drops what `own` describes and is there. An adopted table loses what the module added to it.
 fn drop_objects(schema: &str, own: &SchemaDescription, drop_data: bool) {
-    let (found, before) = (describe(schema), objects(schema, ObjectOrigin::Before));
-    let (there, former) = (found.index(), before.index());
+    let found = describe(schema);
+    let before = objects(schema, ObjectOrigin::Before);
+    let there = found.index();
+    let former = before.index();
     let adopted: Vec<&str> = before
         .of_kind(ObjectKind::Table)
         .map(|(key, _)| key.relation.as_str())
@@ -131,9 +131,9 @@ fn drop_objects(schema: &str, own: &SchemaDescription, drop_data: bool) {
     let theirs = found.clone().without(own);
     announce(schema, &ours, &tables, drop_data);
     in_schema(schema, || {
-        of_kinds(&[ObjectKind::Trigger, ObjectKind::Policy])
-            .iter()
-            .for_each(|statement| run(statement, &[]));
+        for statement in of_kinds(&[ObjectKind::Trigger, ObjectKind::Policy]) {
+            run(&statement, &[]);
+        }
         for moved in dangers::MOVED_COLUMNS {
             if adopted.contains(&moved.table)
                 && tables.iter().any(|(key, _)| key.relation == moved.store)
@@ -176,14 +176,13 @@ fn drop_objects(schema: &str, own: &SchemaDescription, drop_data: bool) {
         for statement in query::values::<String>(UNUSED_TRIGGER, &[]) {
             drop_unless_needed(&statement);
         }
-        for (policy, table) in adopt::KEPT_ACCESS
-            .iter()
-            .flat_map(|policy| adopted.iter().map(move |table| (policy, table)))
-        {
-            run(
-                &format!("DROP POLICY IF EXISTS {policy} ON {}", quote_ident(table)),
-                &[],
-            );
+        for policy in adopt::KEPT_ACCESS {
+            for table in &adopted {
+                run(
+                    &format!("DROP POLICY IF EXISTS {policy} ON {}", quote_ident(table)),
+                    &[],
+                );
+            }
         }
     });
 }

@@ -39,7 +39,8 @@ pub fn existing_triggers(
     schema: &str,
     own: &SchemaDescription,
 ) -> Vec<(FactKey, String)> {
-    let (defaults, adopted) = (defaults(module), objects(schema, ObjectOrigin::Before));
+    let defaults = defaults(module);
+    let adopted = objects(schema, ObjectOrigin::Before);
     let tables = defaults.iter().map(|(trigger, _)| trigger.relation.clone());
     let mut facts = SchemaDescription::default()
         .refreshed(schema, &Touched::Named(tables.collect()))

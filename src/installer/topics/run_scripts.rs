@@ -81,7 +81,8 @@ impl ScriptRun<'_> {
 
     /// Gives a table the rules that all tables have, but for those that the owner has changed.
     fn add_table_rules(&self, table: &str) {
-        let (existing, name) = (self.existing.as_ref(), quote_ident(table));
+        let existing = self.existing.as_ref();
+        let name = quote_ident(table);
         let is_rule = |key: &FactKey| {
             ACCESS_AND_TRIGGERS.contains(&key.kind) || key.kind == ObjectKind::Column
         };
@@ -156,7 +157,8 @@ impl ScriptRun<'_> {
             }
             StatementKind::CreatePolicy { policy, table } => {
                 if self.existing.is_some() {
-                    let (policy, table) = (quote_ident(policy), quote_ident(table));
+                    let policy = quote_ident(policy);
+                    let table = quote_ident(table);
                     run(&format!("DROP POLICY IF EXISTS {policy} ON {table}"), &[]);
                 }
                 run(&statement.text, &[]);

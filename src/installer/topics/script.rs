@@ -38,7 +38,8 @@ impl Script {
             with_standard_sql(|| split(&names.fill(&text)))
         };
         let statements: Vec<_> = topics.iter().flat_map(statements).collect();
-        let (mut tables, mut private_tables) = (Vec::new(), Vec::new());
+        let mut tables = Vec::new();
+        let mut private_tables = Vec::new();
         for statement in &statements {
             if let StatementKind::CreateTable { table, schema } = &statement.kind {
                 if quote_ident(schema) == names.private {

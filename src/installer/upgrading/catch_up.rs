@@ -53,9 +53,10 @@ pub fn run_batch() -> bool {
 }
 
 fn first_batch() -> bool {
-    let Some((schema, ordinal, statement, position)) =
-        crate::state::has_table("catch_up").then(next).flatten()
-    else {
+    if !crate::state::has_table("catch_up") {
+        return false;
+    }
+    let Some((schema, ordinal, statement, position)) = next() else {
         return false;
     };
     let module_run = ModuleRun::start(&schema, RunKind::CatchUp);

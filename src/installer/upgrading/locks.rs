@@ -32,7 +32,8 @@ pub struct Locks(BTreeMap<String, u32>);
 impl Locks {
     pub fn of(schema: &str, change: &ModuleChange) -> Locks {
         let mut locks = Locks::default();
-        let (wanted, there) = (change.ours.index(), change.found.index());
+        let wanted = change.ours.index();
+        let there = change.found.index();
         for key in &change.repairs {
             locks.add_object(
                 key,
@@ -112,8 +113,9 @@ impl Locks {
                 .split(['(', ' ', ',', ')', '\n'])
                 .next()
                 .unwrap_or_default();
-            let is_outside = name.starts_with("auth.");
-            if let Some(table) = is_outside.then_some(name).or(names_in(name).next()) {
+            if name.starts_with("auth.") {
+                self.add(name, mode);
+            } else if let Some(table) = names_in(name).next() {
                 self.add(table, mode);
             }
         }

@@ -136,10 +136,8 @@ pub fn migrate(
 ) -> SchemaDescription {
     let mut recorded = objects(schema, ObjectOrigin::Module);
     let names = SchemaNames::of(schema);
-    let (moves, steps) = (
-        moves(&names, expected, &recorded, &found),
-        due_steps(schema),
-    );
+    let moves = moves(&names, expected, &recorded, &found);
+    let steps = due_steps(schema);
     if moves.is_empty() && steps.is_empty() {
         return found;
     }
@@ -156,7 +154,8 @@ pub fn migrate(
         }
     });
     // Objects that got their present name just now are the module's, and no obstacles.
-    let (now, wanted) = (describe(schema), expected.index());
+    let now = describe(schema);
+    let wanted = expected.index();
     let new = now.clone().without(&found).without(&recorded).facts;
     recorded
         .facts
@@ -171,7 +170,9 @@ fn moves(
     recorded: &SchemaDescription,
     found: &SchemaDescription,
 ) -> Vec<String> {
-    let (wanted, ours, there) = (expected.index(), recorded.index(), found.index());
+    let wanted = expected.index();
+    let ours = recorded.index();
+    let there = found.index();
     let schema = |key: &FactKey| {
         if key.is_private {
             &names.private
@@ -193,7 +194,8 @@ fn moves(
         let is_misplaced = there.contains_key(&in_other_schema)
             && !wanted.contains_key(&in_other_schema)
             && (ours.contains_key(key) || ours.contains_key(&in_other_schema));
-        let (from, to) = (schema(&in_other_schema), schema(key));
+        let from = schema(&in_other_schema);
+        let to = schema(key);
         is_misplaced.then(|| format!("ALTER {kind} {from}.{name} SET SCHEMA {to}"))
     };
     let keys = expected.facts.iter().map(|(key, _)| key);

@@ -43,7 +43,8 @@ impl OwnChanges {
         version_change: VersionChange,
     ) -> OwnChanges {
         let recorded = objects(schema, ObjectOrigin::Module);
-        let (before, there) = (recorded.index(), found.index());
+        let before = recorded.index();
+        let there = found.index();
         let is_changed = |key: &FactKey, wanted: &str| {
             let is_same = |old: &&str| without_directive(old) == without_directive(wanted);
             version_change.is_other_release && !before.get(key).is_some_and(is_same)
@@ -62,7 +63,8 @@ impl OwnChanges {
                 .any(|(other, text)| other != key && mentions(text, key.bare_name())),
             _ => false,
         };
-        let (mut changes, mut restored) = (OwnChanges::default(), Vec::<&FactKey>::new());
+        let mut changes = OwnChanges::default();
+        let mut restored = Vec::<&FactKey>::new();
         for (key, wanted) in &expected.facts {
             let is_part = |whole: &&FactKey| is_part_of(whole, key, wanted);
             if has_object(key, wanted, &there, &found) || restored.iter().any(is_part) {
@@ -77,7 +79,8 @@ impl OwnChanges {
             if !is_own || key.kind == ObjectKind::SchemaGrant {
                 continue;
             }
-            let (is_there, is_changed) = (there.contains_key(key), is_changed(key, wanted));
+            let is_there = there.contains_key(key);
+            let is_changed = is_changed(key, wanted);
             let is_replaced = match key.kind {
                 ObjectKind::EnumType | ObjectKind::Column => is_changed,
                 ObjectKind::Function | ObjectKind::View | ObjectKind::Constraint => {
@@ -146,7 +149,8 @@ impl OwnChanges {
             return;
         }
         // An own engine call may have made more triggers than the module's call.
-        let (wanted, recorded) = (expected.index(), objects(schema, ObjectOrigin::Module));
+        let wanted = expected.index();
+        let recorded = objects(schema, ObjectOrigin::Module);
         let tables: Vec<_> = keys
             .iter()
             .filter(|key| key.kind == ObjectKind::Trigger)

@@ -23,7 +23,8 @@ pub fn replace_triggers(
     let recorded = std::cell::LazyCell::new(|| objects(schema, ObjectOrigin::Module));
     let mut parents = BTreeSet::new();
     for difference in scope.differences(expected, found) {
-        let (key, wanted) = (&difference.key, difference.expected.unwrap_or_default());
+        let key = &difference.key;
+        let wanted = difference.expected.unwrap_or_default();
         let Some(wanted) = TriggerText::parse(&wanted).filter(|call| {
             key.kind == ObjectKind::Trigger && [CHILD, PARENT].contains(&call.function)
         }) else {
@@ -34,10 +35,8 @@ pub fn replace_triggers(
         let Some(definition) = rollup_list::merged(wanted, former, current) else {
             continue;
         };
-        let (known, ours) = (
-            rollup_list::counters(former),
-            rollup_list::counters(Some(wanted)),
-        );
+        let known = rollup_list::counters(former);
+        let ours = rollup_list::counters(Some(wanted));
         parents.extend(
             ours.into_iter()
                 .filter(|one| !known.contains(one))

@@ -67,7 +67,9 @@ impl ChangeScope {
         let large = query::values::<String>(LARGE_TABLES, &[schema.into(), tables.into()]);
         for Difference { key, .. } in costly {
             if !large.contains(&key.relation) {
-            } else if key.kind == ObjectKind::Index {
+                continue;
+            }
+            if key.kind == ObjectKind::Index {
                 self.unbuilt.insert(key);
             } else {
                 self.unvalidated.push(key);
@@ -124,7 +126,8 @@ impl ChangeScope {
 
     pub fn queue_validations(&self, schema: &str) {
         for key in &self.unvalidated {
-            let (table, name) = (quote_ident(&key.relation), quote_ident(&key.name));
+            let table = quote_ident(&key.relation);
+            let name = quote_ident(&key.name);
             let statement = format!("ALTER TABLE {table} VALIDATE CONSTRAINT {name}");
             catch_up::queue(schema, &validation_step(key), &statement);
         }

@@ -40,7 +40,8 @@ impl Upgrade {
         registry::lock(schema);
         let module = registry::require(schema).module;
         let parts = prepare(module, schema).unwrap_or_default();
-        let (expected, found) = (expected_definition(module, schema, parts), describe(schema));
+        let expected = expected_definition(module, schema, parts);
+        let found = describe(schema);
         let ours = AdoptionState::recorded(schema).applicable_definition(expected.clone());
         let version_change = VersionChange {
             is_other_release: !registry::is_of_this_release(module, schema, parts),
@@ -114,7 +115,8 @@ impl Upgrade {
 
     /// Plans again if the schema has changed since, by a step or by another session.
     fn apply(self) {
-        let (schema, found) = (self.schema.as_str(), &self.change.found);
+        let schema = self.schema.as_str();
+        let found = &self.change.found;
         let goal = Goal {
             module: self.module,
             schema,
@@ -192,8 +194,12 @@ pub fn upgrade() {
         migration::migrate_engines();
         as_state_owner(|| upgrades.into_iter().for_each(Upgrade::run));
         add_later_triggers(&engines::all());
-        is_before_0_5_0.then(compat::migrate_to_0_5_0);
-        had_wider_defaults.then(engines::person::compat::warn_of_narrower_defaults);
+        if is_before_0_5_0 {
+            compat::migrate_to_0_5_0();
+        }
+        if had_wider_defaults {
+            engines::person::compat::warn_of_narrower_defaults();
+        }
         lost_rules::remember_existing(&engines::all());
     });
     let late_locks = indexes.iter().flat_map(|of_module| &of_module.locks);
