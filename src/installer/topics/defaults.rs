@@ -1,8 +1,9 @@
-//! Gives a table that a module creates its defaults, such as a retention policy. An existing table gets none.
+//! Gives the tables that a module creates their *defaults*, such as the retention policy that
+//! deletes `notifications` after 12 months. A table that already existed gets none.
 //!
 //! A default is a file of `sql/<module>/defaults/` that creates one trigger, named in a line
-//! `-- Trigger: <name> ON <table>`. It is no part of the module's definition, so the owner may change or drop it, and
-//! no repair or upgrade brings it back. It leaves with `remove_module`, and returns as it was with `install_module`.
+//! `-- Trigger: <name> ON <table>`. The owner may change or drop it, and no repair or upgrade
+//! undoes that. `remove_module` stores the trigger and drops it, and `install_module` restores it.
 
 use super::definition::Module;
 use super::placeholders::in_schema;
@@ -12,7 +13,8 @@ use crate::installer::registry::{ObjectOrigin, objects, run};
 use crate::pg::catalog::{self, quote_ident};
 use crate::sql_files;
 
-/// Applies the defaults of the tables that `before` lacks, and restores those that a removal has set aside.
+/// Applies the defaults of new tables, and restores those that `remove_module` has stored. `before`
+/// describes the schema before this installation.
 pub fn apply(module: &Module, schema: &str, before: &SchemaDescription) {
     let kept = objects(schema, ObjectOrigin::Kept);
     for (trigger, script) in defaults(module) {
@@ -33,7 +35,8 @@ pub fn apply(module: &Module, schema: &str, before: &SchemaDescription) {
     }
 }
 
-/// Returns the triggers of the defaults that are in force on the tables of `own`. Adopted tables have none.
+/// Returns the current triggers of the defaults on the tables in `own`. Excludes tables that
+/// existed before the module, where a trigger of that name is the application's.
 pub fn existing_triggers(
     module: &Module,
     schema: &str,

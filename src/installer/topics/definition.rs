@@ -1,4 +1,8 @@
-//! Lists the modules. Each is a folder of topic files in `sql/`, which run in the order of their names.
+//! Lists the modules. Each is a folder of SQL files (*topics*) in `sql/`, which run in the order of
+//! their names.
+//!
+//! A module can have *parts*, each of which needs the preceding ones: `spaces`, `content` and
+//! `commerce` in the module `spaces`.
 
 use crate::error;
 use crate::sql_files;
@@ -7,11 +11,12 @@ use sha2::{Digest, Sha256};
 pub const VERSION: &str = env!("CARGO_PKG_VERSION");
 
 pub struct Module {
-    /// Also the name of its folder.
+    /// The module's name, which is also that of its folder in `sql/`.
     pub name: &'static str,
-    /// The parts in order, each a folder. A part needs those before it and none after it. Empty: the module is one whole.
+    /// The parts in order, each a subfolder. Empty if the module can only be installed as a whole.
     parts: &'static [&'static str],
-    /// A function of the first part that every release has, and no other module. A restore recognizes the module by it.
+    /// A function by which a restore recognizes the module's schema. It must exist in the first
+    /// part of every release, and in no other module.
     pub marker_function: &'static str,
 }
 
@@ -35,13 +40,14 @@ pub static MODULES: [Module; 5] = [
     },
 ];
 
-/// Accounts and the request's user. Installed before the first module, in a schema of its own, where the
-/// database has no schema `auth`.
+/// A minimal version of Supabase's schema `auth`, with `auth.users` and `auth.uid()`. It is
+/// installed before the first module if the database has no schema `auth`.
 pub static IDENTITY: Module = without_parts("identity", "uid");
 pub const IDENTITY_SCHEMA: &str = "auth";
 
 impl Module {
-    /// Returns the texts of the topic files of the first `parts` parts, after those that all modules have in common.
+    /// Returns the texts of the SQL files in the order in which they run: `sql/common/` (except for
+    /// `identity`), the module's own folder, and then its first `parts` parts.
     pub fn topics(&self, parts: usize) -> Vec<String> {
         let folder = self.name;
         let parts = self.parts.iter().take(parts);
@@ -59,7 +65,8 @@ impl Module {
         hex::encode(Sha256::digest(self.topics(parts).concat()))
     }
 
-    /// Returns how many parts there are up to and including `part`, or raises an error that lists them.
+    /// Returns how many parts there are up to and including `part`, or raises an error that lists
+    /// them.
     pub fn parts_through(&self, part: &str) -> usize {
         let position = self.parts.iter().position(|name| *name == part);
         position.map_or_else(
@@ -78,7 +85,6 @@ impl Module {
         self.parts.to_vec()
     }
 
-    /// The schema that it is installed in by default.
     pub fn default_schema(&self) -> &'static str {
         if self.name == IDENTITY.name {
             IDENTITY_SCHEMA
@@ -99,8 +105,8 @@ pub fn find(name: &str) -> &'static Module {
         })
 }
 
-/// Returns the modules that the setting `community_core.modules` names: `all`, `none`, or a list, in which
-/// a colon precedes the last part wanted.
+/// Parses the setting `community_core.modules`: `all`, `none`, or a list such as
+/// `founders, spaces:content`. Returns each module with the last part to install, if one is given.
 pub fn chosen(words: &[String]) -> Vec<(&'static Module, Option<&str>)> {
     match words {
         [] => Vec::new(),

@@ -1,4 +1,9 @@
-//! Decides which statements of the topic files have work to do in a schema that held something before.
+//! Decides which statements of a module's SQL files have work to do in a schema that already has
+//! objects. Skipping the others avoids their locks and table scans.
+//!
+//! A *repair* is an object that is missing or differs from the module's definition. If the only
+//! repair is the policy `community_posts_insert_own`, its CREATE POLICY runs, but no CREATE INDEX
+//! does. A *create call* configures a feature on a table, such as `create_counter()`.
 
 use crate::attachment::trigger_text::TriggerText;
 use crate::engines;
@@ -11,7 +16,8 @@ use crate::pg::catalog::quote_ident;
 use crate::pg::trees::parser::{ParsedStatement, StatementKind};
 use rustc_hash::FxHashSet;
 
-/// Starts of the names of the functions that attach an engine. They lock the tables that they name.
+/// The prefixes by which create calls are recognized. They lock the tables in their arguments, so
+/// they run only if a repair needs them.
 const CREATE_CALLS: &[&str] = &[
     "create_",
     "audit_changes(",
@@ -19,7 +25,7 @@ const CREATE_CALLS: &[&str] = &[
     "declare_personal_data(",
 ];
 
-/// The calls that read all rows of their tables, each with the engine whose triggers it makes.
+/// The create calls that scan whole tables, each with the name of its feature.
 const SCANNING_CALLS: &[(&str, &str)] = &[
     ("create_counter(", "counter"),
     ("create_sum(", "counter"),
@@ -31,7 +37,8 @@ const SCANNING_CALLS: &[(&str, &str)] = &[
     ("create_mutual_choice(", "mutual choice"),
 ];
 
-/// Kinds of facts that a table has beside its structure.
+/// The kinds of objects that control access to a table or react to its writes, as opposed to its
+/// structure, such as columns and indexes.
 pub const ACCESS_AND_TRIGGERS: &[ObjectKind] = &[
     ObjectKind::Policy,
     ObjectKind::RowSecurity,
@@ -42,13 +49,14 @@ pub const ACCESS_AND_TRIGGERS: &[ObjectKind] = &[
 
 pub struct Existing<'a> {
     pub expected: &'a SchemaDescription,
-    /// Facts of `expected` that are missing or changed, and within the scope.
+    /// The objects of `expected` that are missing or different, and that `scope` allows to change.
     pub repairs: &'a [FactKey],
     pub scope: &'a ChangeScope,
 }
 
 impl Existing<'_> {
-    /// Checks whether a repair concerns the table, named as SQL names it: the whole of it, or `part` of it.
+    /// Checks whether the table itself is a repair, or one of its objects for which `matches` is
+    /// true. `table` must be quoted as in SQL.
     pub fn repairs_table(&self, table: &str, matches: impl Fn(&FactKey) -> bool) -> bool {
         let mut repairs = self.repairs.iter();
         repairs.any(|key| {
@@ -56,12 +64,12 @@ impl Existing<'_> {
         })
     }
 
-    /// Checks whether the owner's version of some object stays.
+    /// Checks whether `is_meant` matches an object that the owner has changed or dropped, and that
+    /// the upgrade must leave that way.
     pub fn keeps(&self, is_meant: impl Fn(&FactKey) -> bool) -> bool {
         self.scope.own.kept.iter().any(is_meant)
     }
 
-    /// Checks whether a statement has nothing to do.
     pub fn can_skip(&self, statement: &ParsedStatement) -> bool {
         let code = code(statement);
         match &statement.kind {
@@ -77,7 +85,9 @@ impl Existing<'_> {
                 !repairs.any(|key| key.kind == ObjectKind::Function && key.bare_name() == function)
             }
             StatementKind::ChangeTable(table) => {
-                // Skipping the statement loses nothing: the later comparison repairs each missing change.
+                // Skip an ALTER TABLE or CREATE INDEX on an existing table if the upgrade must
+                // avoid scans, or must keep the owner's changes to the table's structure. A later
+                // comparison still adds each missing constraint or index that is allowed.
                 let is_structure = |key: &FactKey| !ACCESS_AND_TRIGGERS.contains(&key.kind);
                 let is_safe = !self.scope.avoids_scans
                     && !self.keeps(|key| key.relation == *table && is_structure(key));
@@ -91,6 +101,8 @@ impl Existing<'_> {
                 matches!(key.kind, ObjectKind::Trigger | ObjectKind::TriggerState)
                     && key.name == *trigger
             }),
+            // A counter's create call recounts its tables, so an upgrade runs it only if one of
+            // them is new. `rollup_triggers` updates the other counters.
             StatementKind::Call
                 if self.scope.avoids_scans && scanning_feature(code) == Some("counter") =>
             {
@@ -118,7 +130,8 @@ impl Existing<'_> {
             StatementKind::Other if !code.starts_with("UPDATE ") && !code.starts_with("DO ") => {
                 false
             }
-            // These fill, prepare and publish tables that the module adopts or creates.
+            // UPDATE, DO and the remaining SELECTs backfill, prepare or publish tables. An upgrade
+            // that avoids scans runs them only if they mention a table that it creates.
             StatementKind::Call | StatementKind::Other => {
                 self.scope.avoids_scans && !self.creates_table_of(code)
             }
@@ -130,9 +143,12 @@ impl Existing<'_> {
         repairs.any(|key| key.kind == ObjectKind::Table && mentions(code, &key.relation))
     }
 
-    /// Checks whether attaching an engine again may repair the object. An engine makes triggers, views and side tables, and
-    /// fills columns that the call names. A description does not contain `k` and `band` of a benchmark: if they alone change,
-    /// the benchmark needs another name.
+    /// Checks whether repeating the create call, whose words are `names`, may repair the object
+    /// `key`. A call creates triggers, views and internal tables, and fills the columns in its
+    /// arguments.
+    ///
+    /// The arguments `k` and `band` of `create_benchmark()` appear in no compared object. A release
+    /// that changes only them causes no repair, and must give the benchmark another name.
     fn may_repair(&self, call: &str, names: &FxHashSet<&str>, key: &FactKey) -> bool {
         let is_named = || prefixes(&key.relation).any(|prefix| names.contains(prefix));
         match key.kind {
@@ -145,11 +161,13 @@ impl Existing<'_> {
         }
     }
 
-    /// Checks whether the call would read its tables for a trigger that it does not make.
+    /// Checks whether `call` would scan its tables in vain, because it does not create `trigger`.
+    /// For example, `create_counter()` cannot repair an audit trigger on the same table.
     fn is_of_other_feature(&self, call: &str, trigger: &FactKey) -> bool {
         let Some(engine) = scanning_feature(call) else {
             return false;
         };
+
         let definition = self.expected.get(&trigger.as_kind(ObjectKind::Trigger));
         match definition
             .and_then(TriggerText::parse)

@@ -1,19 +1,22 @@
-//! Replaces the placeholders of topic files.
+//! Replaces placeholders such as `@schema@` in the SQL files of a module, and provides the search
+//! path and the PL/pgSQL directive that these files rely on.
 
 use crate::pg::catalog::quote_ident;
 use crate::pg::context::with_settings;
 use crate::text::template;
 
-/// `text ~ '@visible@'`: a character that can be seen. White space, controls and what Unicode lets a
-/// program leave out (zero-width characters, fillers, marks of direction, tags) are not.
+/// Replaces `@visible@`: a regular expression that matches one visible character. It excludes white
+/// space, control characters and Unicode's ignorable characters (zero-width characters, fillers,
+/// direction marks, tags).
 const VISIBLE: &str = concat!(
     r"[^\s\u0001-\u001F\u007F-\u00A0\u00AD\u034F\u061C\u115F\u1160\u1680\u17B4\u17B5\u180B-\u180F",
     r"\u2000-\u200F\u2028-\u202F\u205F-\u206F\u2800\u3000\u3164\uFE00-\uFE0F\uFEFF\uFFA0",
     r"\uFFF0-\uFFFB\U000E0000-\U000E0FFF]",
 );
 
-/// `EXCEPTION WHEN integrity_constraint_violation THEN @raise_without_row@;` raises the error again, without the row or key
-/// in its detail. This is no function, because only the handler itself can read the error's fields.
+/// `EXCEPTION WHEN integrity_constraint_violation THEN @raise_without_row@;` raises the error
+/// again, without the row or key in its detail. This cannot be a function, because only the handler
+/// itself can read the error's fields.
 const RAISE_WITHOUT_ROW: &str = "DECLARE
         failed_schema text; failed_table text; failed_column text; failed_constraint text; failed_detail text; failed_hint text;
     BEGIN
@@ -24,13 +27,13 @@ const RAISE_WITHOUT_ROW: &str = "DECLARE
         RAISE;
     END";
 
-/// A schema's name as the topic files use it: `@schema@` is the identifier, quoted where it must be,
-/// `@schema:raw@` its bare text for use inside a quoted identifier. `@private@` is the schema beside it that app roles
-/// cannot name.
 #[derive(Clone)]
 pub struct SchemaNames {
+    /// Replaces `@schema@`: the schema's name, quoted if necessary.
     pub identifier: String,
+    /// Replaces `@private@`: the module's internal schema `<schema>_private`, quoted if necessary.
     pub private: String,
+    /// Replaces `@schema:raw@`: the unquoted name, as in `"@schema:raw@_erase_account"`.
     pub raw: String,
 }
 
@@ -59,13 +62,13 @@ impl SchemaNames {
     }
 }
 
-/// The search path along which the names of a module's objects need no schema, private ones included.
+/// Returns a search path that finds a module's objects, such as `forum, forum_private, pg_temp`.
 pub fn search_path(schema: &str) -> String {
     let names = SchemaNames::of(schema);
     format!("{}, {}, pg_temp", names.identifier, names.private)
 }
 
-/// Runs `work` where the names of the schema's objects need no schema, and in silence.
+/// Runs `work` with `schema` and `<schema>_private` as the search path, and hides its notices.
 pub fn in_schema<T>(schema: &str, work: impl FnOnce() -> T) -> T {
     let path = search_path(schema);
     with_settings(
@@ -80,7 +83,8 @@ pub fn in_schema<T>(schema: &str, work: impl FnOnce() -> T) -> T {
 /// Makes a name in PL/pgSQL mean the variable, even if the application adds a column of that name.
 const DIRECTIVE: &str = "#variable_conflict use_variable";
 
-/// Gives a CREATE FUNCTION in PL/pgSQL the directive, unless it has one. The lines keep their numbers.
+/// Adds `#variable_conflict use_variable` to a CREATE FUNCTION in PL/pgSQL, unless it has its own
+/// `#variable_conflict`. Adds no line break, so errors report the same line numbers.
 pub fn with_directive(function: &str) -> String {
     match function.split_once(" $$") {
         Some((head, body))
@@ -92,7 +96,8 @@ pub fn with_directive(function: &str) -> String {
     }
 }
 
-/// Returns a definition without any such directive, which alone is no reason to replace the owner's function.
+/// Strips `#variable_conflict` from a function's definition before two releases are compared. If
+/// only that directive has changed, an upgrade must not overwrite the owner's customized function.
 pub fn without_directive(definition: &str) -> String {
     let definition = definition.replace(&format!("{DIRECTIVE} "), "");
     definition.replace("\n#variable_conflict use_column", "")
@@ -100,8 +105,8 @@ pub fn without_directive(definition: &str) -> String {
 
 const TYPE_OF: &str = "@type_of:";
 
-/// Fills in `@type_of:table.column:default@`: the column's type where the table is there already,
-/// the default where it is not. `existing` looks the type up.
+/// Replaces `@type_of:table.column:default@` with the column's type if `existing` finds the column,
+/// and otherwise with the default.
 pub fn fill_types(text: &str, existing: impl Fn(&str, &str) -> Option<String>) -> String {
     let mut filled = String::with_capacity(text.len());
     let mut rest = text;
@@ -111,9 +116,11 @@ pub fn fill_types(text: &str, existing: impl Fn(&str, &str) -> Option<String>) -
             .split_once('@')
             .and_then(|(inside, tail)| Some((inside.split_once(':')?, tail)))
             .and_then(|((column, default), tail)| Some((column.split_once('.')?, default, tail)));
+
         match parts {
             Some(((table, column), default, tail)) => {
-                // Keeps a clause after the default type, as in `uuid DEFAULT …`, unless the column has another type.
+                // The default may include a clause, as in `uuid DEFAULT gen_random_uuid()`. Keep
+                // it, unless the existing column has another type.
                 match existing(table, column) {
                     Some(actual) if !default.starts_with(&actual) => filled.push_str(&actual),
                     _ => filled.push_str(default),
@@ -126,6 +133,7 @@ pub fn fill_types(text: &str, existing: impl Fn(&str, &str) -> Option<String>) -
             }
         }
     }
+
     filled + rest
 }
 

@@ -1,5 +1,6 @@
-//! Runs the topic files of a module in a schema, statement by statement. Gives each table the grants, policies and
-//! triggers that all tables of modules have. Existing objects stay, unless they differ from the definition.
+//! Runs the statements of a module's SQL files in a schema. Then adds what every table of a module
+//! has: row-level security and, outside `<schema>_private`, full access for `service_role`, the
+//! grants that its policies need and a trigger for `updated_at`. These are the *table rules*.
 
 use super::existing::{ACCESS_AND_TRIGGERS, Existing, code};
 use super::placeholders::{self, SchemaNames, search_path};
@@ -19,32 +20,35 @@ use std::collections::HashSet;
 
 const APP_ROLES: &str = "anon, authenticated, service_role";
 
-/// A run of the files in one schema.
 pub struct ScriptRun<'a> {
     pub schema: &'a str,
-    /// None where the schema is new.
+    /// The objects to repair in a schema that already has some. `None` if the schema is empty.
     pub existing: Option<Existing<'a>>,
+    /// True for a trial installation that will be rolled back. It skips COMMENT statements.
     pub is_trial: bool,
 }
 
 impl ScriptRun<'_> {
-    /// Runs the statements, and then adds the rules of the tables.
+    /// Runs the statements, and then adds the table rules.
     pub fn run(&self, script: &Script) {
         let names = SchemaNames::of(self.schema);
         let path = search_path(self.schema);
         let settings = [
             (c"search_path", path.as_str()),
             (c"client_min_messages", "warning"),
-            // PL/pgSQL keeps each function that it checks for as long as the connection lives. A test checks the bodies.
+            // PL/pgSQL would cache each function that it checks until the connection ends. A test
+            // checks the bodies instead.
             (c"check_function_bodies", "off"),
             (c"standard_conforming_strings", "on"),
             (c"default_tablespace", ""),
             (c"default_table_access_method", "heap"),
             (c"row_security", "on"),
         ];
+
         let _exact = ExactCalls::begin();
         let mut routines = self.routine_names();
         let _running = crate::attachment::module_script::RunningScript::start();
+
         with_settings(&settings, || {
             if script.has_private_schema {
                 run(
@@ -53,9 +57,11 @@ impl ScriptRun<'_> {
                 );
                 revoke_default_privileges("SCHEMA", &names.private);
             }
+
             for statement in &script.statements {
                 self.run_statement(statement, &mut routines);
             }
+
             let needs_row_security = |table: &&String| {
                 let existing = self.existing.as_ref();
                 existing.is_none_or(|existing| {
@@ -73,13 +79,15 @@ impl ScriptRun<'_> {
                     &[],
                 );
             }
+
             for table in &script.tables {
                 self.add_table_rules(table);
             }
         });
     }
 
-    /// Gives a table the rules that all tables have, but for those that the owner has changed.
+    /// Adds the table rules to one table, unless it needs no repair. An upgrade skips each rule
+    /// that the owner has changed, such as a dropped policy.
     fn add_table_rules(&self, table: &str) {
         let existing = self.existing.as_ref();
         let name = quote_ident(table);
@@ -89,6 +97,7 @@ impl ScriptRun<'_> {
         if existing.is_some_and(|existing| !existing.repairs_table(&name, is_rule)) {
             return;
         }
+
         let policies = existing.map(|existing| {
             let policies = existing.expected.of_kind(ObjectKind::Policy);
             let policies = policies.filter(|(key, _)| key.relation == table);
@@ -102,6 +111,7 @@ impl ScriptRun<'_> {
             &[qualified.into(), policies.into()],
             |row| (row.required(1), row.get(2), row.required(3)),
         );
+
         for (kind, name, statement) in rules {
             let is_changed = |key: &FactKey| {
                 key.relation == table
@@ -133,7 +143,9 @@ impl ScriptRun<'_> {
                 }
             }
             StatementKind::CreateFunction { schema, function } => {
-                // The only function of its name needs no arguments to be told from others.
+                // The REVOKE of default privileges needs no argument list if the function's name is
+                // unique. Otherwise, compare the signatures before and after the statement to find
+                // the new function.
                 let is_only = routines.insert(function.clone());
                 let before = if is_only {
                     Vec::new()
@@ -141,6 +153,7 @@ impl ScriptRun<'_> {
                     self.signatures(function)
                 };
                 run(&placeholders::with_directive(&statement.text), &[]);
+
                 let schema = if schema.is_empty() {
                     self.schema
                 } else {
@@ -178,8 +191,9 @@ impl ScriptRun<'_> {
         }
     }
 
-    /// The names of the schema's routines, found by what depends on the schema: each of many schemas that hold
-    /// a module has routines of the same names, and to look for a name reads them all.
+    /// Returns the names of the routines in the schema and its private schema. It reads
+    /// `pg_depend`, because a lookup by name in `pg_proc` would visit every schema that has the
+    /// same module.
     fn routine_names(&self) -> HashSet<String> {
         let names = query::values::<String>(
             "SELECT DISTINCT p.proname::text
@@ -192,8 +206,8 @@ impl ScriptRun<'_> {
         names.into_iter().collect()
     }
 
-    /// The routines called `name`, as GRANT and REVOKE write them. Not as regprocedure does, which reads all
-    /// routines of that name in the database.
+    /// Returns the signatures of the routines called `name`, for GRANT and REVOKE. It avoids
+    /// `regprocedure`, whose output reads all routines of that name in the database.
     fn signatures(&self, name: &str) -> Vec<String> {
         query::values("SELECT format('%I.%I(%s)', n.nspname, p.proname, pg_get_function_identity_arguments(p.oid))
              FROM pg_proc p JOIN pg_namespace n ON n.oid = p.pronamespace
@@ -203,7 +217,8 @@ impl ScriptRun<'_> {
     }
 }
 
-/// Takes back what default privileges of the database have granted on a new object.
+/// Revokes the privileges that PUBLIC, `anon`, `authenticated` and `service_role` get on a new
+/// object by default, for example through ALTER DEFAULT PRIVILEGES.
 fn revoke_default_privileges(kind: &str, object: &str) {
     run(
         &format!("REVOKE ALL ON {kind} {object} FROM PUBLIC, {APP_ROLES}"),
@@ -216,7 +231,9 @@ fn relation_exists(schema: &str, relation: &str) -> bool {
     catalog::find(schema, relation).or_else(private).is_some()
 }
 
-/// Runs a statement, unless its object exists already. An upgrade does not create every object, so it `may_miss` one.
+/// Runs a statement, and ignores the error that its object already exists. `ignore_missing` also
+/// ignores a missing object. An upgrade needs that for a COMMENT on an object that the owner
+/// dropped.
 fn run_if_possible(statement: &str, ignore_missing: bool) {
     if let Err(failure) = attempt(|| run(statement, &[])) {
         match sql_error_code(&failure) {

@@ -1,4 +1,7 @@
-//! Reads the topic files of a module as a list of statements for one schema.
+//! Turns the SQL files of a module into a list of statements for one schema.
+//!
+//! A module can have *parts*, each of which needs the preceding ones: `spaces`, `content` and
+//! `commerce` in the module `spaces`.
 
 use super::auth_users_copy;
 use super::definition::Module;
@@ -16,12 +19,13 @@ pub struct Script {
 }
 
 impl Script {
-    /// Reads the files of the first `parts` parts.
+    /// Reads the files of the first `parts` parts, and fills in `schema` for their placeholders.
     pub fn of(module: &Module, parts: usize, schema: &str) -> Script {
         Script::read(module.topics(parts), schema, schema)
     }
 
-    /// As [`Script::of`], for a rehearsal in `scratch`. The tables of `home` decide the types that depend on the application.
+    /// Reads the files for a trial installation in the schema `scratch`, which will be rolled back.
+    /// Placeholders such as `@type_of:users.email:text@` get the column's type in `real_schema`.
     pub fn for_trial(module: &Module, parts: usize, scratch: &str, real_schema: &str) -> Script {
         let topics = module.topics(parts);
         let topics = topics
@@ -38,6 +42,7 @@ impl Script {
             with_standard_sql(|| split(&names.fill(&text)))
         };
         let statements: Vec<_> = topics.iter().flat_map(statements).collect();
+
         let mut tables = Vec::new();
         let mut private_tables = Vec::new();
         for statement in &statements {
@@ -49,6 +54,7 @@ impl Script {
                 }
             }
         }
+
         Script {
             statements,
             tables,

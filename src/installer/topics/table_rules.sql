@@ -1,13 +1,14 @@
--- Statements that give table $1 what every table of a module has: row security, all rows for service_role, for each
--- policy the privilege that it needs, and a maintained updated_at. $2: the module's policies on a table that was there,
--- because the application decides about privileges for its own; NULL for all.
+-- Returns the statements that give table $1 what every table of a module has: row-level security,
+-- all rows for service_role, the privilege that each policy needs, and a maintained updated_at.
+-- $2: the names of the module's policies, so that those of the application cause no grant. NULL
+-- means all policies.
 WITH subject AS (
     SELECT c.oid, c.relname,
            EXISTS (SELECT FROM pg_attribute a, aclexplode(a.attacl) g WHERE a.attrelid = c.oid AND NOT a.attisdropped
                    AND g.grantee = 'service_role'::regrole AND g.privilege_type = 'SELECT') AS hides_columns
     FROM pg_class c WHERE c.oid = $1::regclass
 )
--- Each comes with the kind and the name of the fact that it makes.
+-- The kind and name of each statement's object let an upgrade skip those that the owner changed.
 SELECT rule.kind, rule.name, rule.statement
 FROM subject s CROSS JOIN LATERAL (
     SELECT 1, 'row security', NULL, format('ALTER TABLE %I ENABLE ROW LEVEL SECURITY', s.relname)
@@ -22,7 +23,7 @@ FROM subject s CROSS JOIN LATERAL (
     SELECT 5, 'grant', NULL, format('GRANT %s ON %I TO %I', c.privilege, s.relname, r.rolname)
     FROM pg_policy p CROSS JOIN unnest(p.polroles) AS role JOIN pg_roles r ON r.oid = role
     JOIN (VALUES ('r', 'SELECT'), ('a', 'INSERT'), ('w', 'UPDATE'), ('d', 'DELETE')) AS c (command, privilege) ON c.command = p.polcmd::text
-    -- A topic file may have granted some columns only.
+    -- Do not grant the whole table if the module's SQL has granted only some of its columns.
     WHERE p.polrelid = s.oid AND coalesce(p.polname = ANY ($2::text[]), true) AND NOT CASE c.privilege WHEN 'DELETE' THEN has_table_privilege(role, s.oid, 'DELETE')
                                                      ELSE has_any_column_privilege(role, s.oid, c.privilege) END
     UNION ALL
