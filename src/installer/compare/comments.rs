@@ -1,5 +1,6 @@
-//! Compares and restores the comments on a module's objects. An application may replace them, because tools such as
-//! PostGraphile read them.
+//! Preserves the comments that an application has set on a module's objects, for tools such as
+//! PostGraphile. The module's own texts are recorded in `community_state`, and a comment that
+//! differs from its recorded text is the application's.
 
 use super::describe::{FactKey, SchemaDescription};
 use super::kind::ObjectKind;
@@ -10,14 +11,16 @@ use crate::pg::query;
 use crate::pg::trees::parser::ParsedStatement;
 use std::collections::HashMap;
 
-/// The comments before the module's statements run.
+/// The comments in the catalog (`found`) and the module's recorded texts (`recorded`), both read
+/// before a repair or upgrade runs the module's COMMENT statements.
 #[derive(Default)]
 pub struct Comments {
     found: SchemaDescription,
     recorded: SchemaDescription,
 }
 
-/// The texts that the module has set already, by the last part of their object's name.
+/// The comments that the module has already set, as pairs of object and text. The key is the
+/// unqualified name, such as `title` for the column `forum.community_posts.title`.
 pub struct Unchanged<'a>(HashMap<String, Vec<(String, &'a str)>>);
 
 impl Comments {
@@ -28,7 +31,9 @@ impl Comments {
         }
     }
 
-    /// Leaves out the functions among `repairs`, which may get other arguments.
+    /// Returns the recorded comments that need not be set again. Excludes the functions in
+    /// `repairs`, because one that is created with other arguments is a new object without a
+    /// comment.
     pub fn unchanged(&self, repairs: &[FactKey]) -> Unchanged<'_> {
         let found = self.found.index();
         let mut all = HashMap::<_, Vec<_>>::new();
@@ -50,11 +55,13 @@ impl Comments {
         Unchanged(all)
     }
 
-    /// Records the module's comments, and puts back those that the application wrote.
+    /// Call this after the module's statements have run. Records their comments, and restores the
+    /// application's comments that they overwrote.
     pub fn record_and_restore(&self, schema: &str) {
         let recorded = self.recorded.index();
         let found = self.found.index();
         let mut now = comments(schema);
+
         for (key, text) in &mut now.facts {
             let Some(own) = found.get(key).filter(|own| recorded.get(key) != Some(own)) else {
                 continue;
@@ -68,6 +75,7 @@ impl Comments {
                 *text = (*ours).to_owned();
             }
         }
+
         if now.index() != recorded {
             record_objects(schema, ObjectOrigin::Comment, &now);
         }
@@ -75,12 +83,14 @@ impl Comments {
 }
 
 impl Unchanged<'_> {
-    /// Checks whether the statement is a COMMENT that sets the same text again. It would still wait for VACUUM and ANALYZE.
+    /// Checks whether the statement is a COMMENT with the recorded text. The installer skips it
+    /// then, because its lock would wait for VACUUM and ANALYZE.
     pub fn contains(&self, statement: &ParsedStatement) -> bool {
         let code = code(statement);
         let Some(object) = object_of(code) else {
             return false;
         };
+
         let is_same = |(name, text): &(String, &str)| {
             let quoted = [
                 format!("'{}'", text.replace('\'', "''")),
@@ -96,7 +106,8 @@ impl Unchanged<'_> {
     }
 }
 
-/// Returns the object of a COMMENT statement, without quotes, arguments and the private schema.
+/// Returns the object of a COMMENT statement without quotes, arguments and the qualifier
+/// `<schema>_private`: `feed` for `COMMENT ON FUNCTION feed(uuid, integer) IS …`.
 pub fn object_of(code: &str) -> Option<String> {
     let object = code
         .strip_prefix("COMMENT ON ")?
@@ -110,7 +121,8 @@ fn last_part(name: &str) -> &str {
     name.rsplit('.').next().unwrap_or(name)
 }
 
-/// The comments on the schema's relations, columns, routines and types, keyed by the words of COMMENT ON.
+/// Reads the comments on the schema's relations, columns, routines and types. Each key has the
+/// words that follow COMMENT ON, such as `table forum.community_posts`.
 fn comments(schema: &str) -> SchemaDescription {
     let facts = query::rows(
         "SELECT 'comment', CASE WHEN o.type LIKE '% column' THEN 'column' ELSE o.type END || ' ' || o.identity, '', d.description, false

@@ -1,4 +1,8 @@
-//! Describes the objects of a schema as facts, so that two schemas can be compared.
+//! Describes a schema as a list of facts, so that two schemas can be compared. A *fact* is one
+//! object, such as a column, policy or grant, with its definition as PostgreSQL prints it.
+//!
+//! For example, the column `name text NOT NULL` gives two facts: one of the kind `column` with the
+//! definition `text`, and one of the kind `not null`.
 
 use super::kind::ObjectKind;
 use crate::error;
@@ -10,11 +14,13 @@ use pgrx::prelude::*;
 use rustc_hash::FxHashSet;
 use std::collections::HashMap;
 
-/// `relation` is empty for what belongs to no relation; `name` for what a relation has but once.
+/// Identifies a fact. `relation` is empty for a function or type, and is the function's signature
+/// for a function grant. `name` is empty for a table or view itself, and for what a table has only
+/// once, such as row-level security.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct FactKey {
     pub kind: ObjectKind,
-    /// True if the object lies in the module's private schema.
+    /// True if the object is in the module's internal schema, `<schema>_private`.
     pub is_private: bool,
     pub relation: String,
     pub name: String,
@@ -30,12 +36,13 @@ impl std::fmt::Display for FactKey {
 }
 
 impl FactKey {
-    /// Stands for a schema that was there before its module.
+    /// Returns the key which records that the schema existed before its module, so that
+    /// `remove_module` does not drop it.
     pub fn schema() -> FactKey {
         FactKey::of(ObjectKind::Schema, "", "")
     }
 
-    /// Returns the key of an object that is not private.
+    /// Returns the key of an object outside `<schema>_private`.
     pub fn of(kind: ObjectKind, relation: &str, name: &str) -> FactKey {
         FactKey {
             kind,
@@ -45,7 +52,7 @@ impl FactKey {
         }
     }
 
-    /// Returns the key of another fact about the same object.
+    /// Returns the key of another fact about the same object, such as a column's default.
     pub fn as_kind(&self, kind: ObjectKind) -> FactKey {
         FactKey {
             kind,
@@ -78,26 +85,29 @@ impl FactKey {
     }
 }
 
-/// Facts in the order a person reads them, which is also the order in which they can be repaired.
+/// The facts of a schema. [`describe`] orders them so that they can be repaired in sequence: for
+/// example, tables before columns, and columns before constraints.
 #[derive(Clone, Debug, Default)]
 pub struct SchemaDescription {
     pub facts: Vec<(FactKey, String)>,
 }
 
-/// The relations and functions that a change can reach.
+/// The relations and functions that a change may have altered, whose facts must be read again.
 pub enum Touched {
     All,
     Named(Vec<String>),
 }
 
 impl SchemaDescription {
-    /// Describes the touched objects again, and keeps the other facts. That is faster than to describe the whole schema.
+    /// Reads the facts of the touched objects from the catalog again, and keeps the other facts.
+    /// That is faster than describing the whole schema.
     pub fn refreshed(&self, schema: &str, touched: &Touched) -> SchemaDescription {
         let names = match touched {
             Touched::All => return describe(schema),
             Touched::Named(names) if names.is_empty() => return self.clone(),
             Touched::Named(names) => names,
         };
+
         let wanted = FxHashSet::from_iter(names.iter().map(String::as_str));
         let is_touched = |key: &FactKey| wanted.contains(key.bare_name());
         let kept = self
@@ -127,7 +137,7 @@ impl SchemaDescription {
         self.facts.iter().filter(move |(key, _)| key.kind == kind)
     }
 
-    /// The facts about what `other` says nothing of.
+    /// Returns the facts whose keys are not in `other`. Definitions are not compared.
     pub fn without(self, other: &SchemaDescription) -> SchemaDescription {
         let others = other.index();
         let facts = self.facts.into_iter();
@@ -136,8 +146,8 @@ impl SchemaDescription {
         }
     }
 
-    /// The same facts about a schema of another name. `from` must be a name that needs quotes, so
-    /// that the identifier and the bare text, in a trigger's arguments say, can be told apart.
+    /// Replaces the schema name `from` with `to` in all facts. `from` must need quotes, so that its
+    /// uses as an identifier can be distinguished from its uses as text, as in a trigger's name.
     pub fn renamed(self, from: &SchemaNames, to: &SchemaNames) -> SchemaDescription {
         let in_json = |identifier: &str| identifier.replace('"', "\\\"");
         let [old_private, new_private] = [from, to].map(|names| in_json(&names.private));
@@ -158,6 +168,7 @@ impl SchemaDescription {
                 text
             }
         };
+
         let bare = |text| replace(text, &to.raw);
         let literal = to.raw.replace('\'', "''");
         let definition = |text| replace(text, &literal);
@@ -178,15 +189,14 @@ impl SchemaDescription {
     }
 }
 
-/// Describes a schema and its private schema; absent ones hold nothing. Takes no lock and no transaction id.
-///
-/// PostgreSQL leaves a name's schema out where search_path finds it. The query is planned before search_path
-/// names the schema, so that no operator in the schema can take the place of PostgreSQL's own.
+/// Describes `schema` and `<schema>_private`, with unqualified names for the objects in them. A
+/// missing schema has no facts. Needs no transaction ID, so it works on a standby.
 pub fn describe(schema: &str) -> SchemaDescription {
     facts(schema, None)
 }
 
-/// With `names`, it may leave out other relations and functions.
+/// Runs `describe.sql`. With `names`, the result has the facts of these relations and functions,
+/// but may also have others.
 fn facts(schema: &str, names: Option<Vec<String>>) -> SchemaDescription {
     let namespaces = query::values::<pg_sys::Oid>(
         "SELECT oid FROM pg_namespace WHERE nspname IN ($1, $1 || '_private') ORDER BY nspname <> $1",
@@ -198,7 +208,9 @@ fn facts(schema: &str, names: Option<Vec<String>>) -> SchemaDescription {
         (c"quote_all_identifiers", "off"),
     ];
 
-    // The query is parsed under the pinned path, but prints names relative to the module's schema.
+    // PostgreSQL omits the schema from a printed name if the search path finds it, so fetch with
+    // the module's path. Open the cursor before setting that path, so that no operator in the
+    // module's schema can replace a built-in one.
     let sql = query::with_triggers(include_str!("describe.sql"));
     let mut cursor = Cursor::open(&sql, &[namespaces.into(), names.into()]);
     let mut facts = Vec::new();

@@ -1,12 +1,13 @@
--- Describes a schema as text, one row per fact, so that two schemas can be compared.
--- $1: the oids of the schema and, if there is one, of its private schema. search_path must be these alone, so that
--- names in them come out bare. $2: the names of the wanted relations and functions, or NULL for all.
+-- Describes a schema as text, with one row per object, so that two schemas can be compared.
+-- $1: the oids of the schema and, if there is one, of its private schema. search_path must contain
+-- only these, so that their objects are printed without a schema.
+-- $2: the names of the wanted relations and functions, or NULL for all.
 WITH app_role AS (
     SELECT oid, rolname FROM pg_roles WHERE rolname IN ('anon', 'authenticated', 'service_role')
     UNION ALL SELECT 0::oid, 'PUBLIC'
 ), member AS (
-    -- Whatever is in a schema depends on it, and that has an index. Nothing else finds it without
-    -- reading a whole catalog, which is long where many schemas hold a module.
+    -- Find the schema's objects through the index of pg_depend. A filter on relnamespace or
+    -- pronamespace would scan a whole catalog, which is slow if many schemas have a module.
     SELECT classid, objid FROM pg_depend WHERE refclassid = 'pg_namespace'::regclass AND refobjid = ANY ($1)
 ), relation AS (
     SELECT c.oid, c.relname, c.relkind, c.relrowsecurity, c.relreplident, c.relacl, c.relowner,
@@ -17,7 +18,7 @@ WITH app_role AS (
       AND NOT EXISTS (SELECT FROM pg_depend d WHERE d.classid = 'pg_class'::regclass
                       AND d.objid = c.oid AND d.deptype = 'e')
 ), registrar AS (
-    -- Everything a module makes belongs to whom the registry belongs to.
+    -- A module's objects should belong to the owner of community_state.module.
     SELECT relowner AS registrar FROM pg_class WHERE oid = to_regclass('community_state.module')
 ), attribute AS (
     SELECT r.relname, r.relnamespace, r.oid, a.attnum, a.attname, a.atttypid, a.atttypmod, a.attnotnull,
@@ -36,8 +37,9 @@ WITH app_role AS (
 ), hung AS (
     SELECT t.oid FROM relation r JOIN @triggers@ t ON t.table_id = r.oid
     UNION
-    -- A module may also hang a trigger on a table outside, such as auth.users: its own function tells.
-    -- OFFSET keeps the planner from reading the dependencies of all triggers for each function, as old statistics suggest.
+    -- Include triggers on outside tables, such as auth.users, that call a function of this schema.
+    -- Without OFFSET, stale statistics make the planner read the dependencies of all triggers for
+    -- each function.
     SELECT d.objid FROM routine p,
          LATERAL (SELECT classid, objid FROM pg_depend WHERE refclassid = 'pg_proc'::regclass AND refobjid = p.oid OFFSET 0) AS d
     WHERE d.classid = 'pg_trigger'::regclass
@@ -61,7 +63,8 @@ WITH app_role AS (
            CASE WHEN attgenerated = 's' THEN 'stored ' WHEN attidentity <> '' THEN 'identity ' ELSE '' END
            || coalesce(pg_get_expr(adbin, adrelid, true), '')
     FROM attribute WHERE (adbin IS NOT NULL OR attidentity <> '')
-      -- These defaults are a copy of the table's row, which the application may have changed.
+      -- Exclude the defaults that mirror a benchmark's parameters, which the application may
+      -- change.
       AND NOT (relname LIKE '%\_benchmark' AND attname IN ('dimensions', 'category', 'k', 'step', 'band', 'is_watched'))
     UNION ALL
     SELECT 5, relnamespace, 'not null', relname::text, attname::text, '' FROM attribute WHERE attnotnull
@@ -119,7 +122,7 @@ WITH app_role AS (
     UNION ALL
     SELECT 14, relnamespace, 'replica identity', relname::text, '', 'full' FROM relation WHERE relreplident = 'f'
     UNION ALL
-    -- A rewrite rule can swallow or redirect whatever is written.
+    -- A rewrite rule can discard or redirect the writes to a table.
     SELECT 15, relnamespace, 'rule', r.relname::text, w.rulename::text, pg_get_ruledef(w.oid, true)
     FROM relation r JOIN pg_rewrite w ON w.ev_class = r.oid
     WHERE r.relkind IN ('r', 'p')

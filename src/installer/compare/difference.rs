@@ -1,5 +1,6 @@
-//! Finds the differences between a module's definition and its schema. Objects that the application added do not
-//! count.
+//! Finds the objects of a module that are missing from its schema or defined differently there.
+//! Objects that the application has added are ignored, except rewrite rules and grants on
+//! `<schema>_private`.
 
 use super::describe::{FactKey, SchemaDescription};
 use super::kind::ObjectKind;
@@ -34,7 +35,7 @@ pub struct Difference {
     pub actual: Option<String>,
 }
 
-/// Facts of these kinds are about a relation's parts, and go without saying when it is missing.
+/// If a table or view is missing, its objects of these kinds are not reported separately.
 const OF_A_RELATION: &[ObjectKind] = &[
     ObjectKind::Column,
     ObjectKind::Default,
@@ -53,6 +54,7 @@ pub fn compare(expected: &SchemaDescription, actual: &SchemaDescription) -> Vec<
     let there = actual.index();
     let mut missing: HashSet<(ObjectKind, &str, &str)> = HashSet::new();
     let mut differences = Vec::new();
+
     for (key, definition) in &expected.facts {
         let relation_missing = OF_A_RELATION.contains(&key.kind)
             && (missing.contains(&(ObjectKind::Table, &key.relation, ""))
@@ -67,15 +69,18 @@ pub fn compare(expected: &SchemaDescription, actual: &SchemaDescription) -> Vec<
             ObjectKind::FunctionGrant => {
                 missing.contains(&(ObjectKind::Function, "", &key.relation))
             }
-            // The owner of a schema decides who may look into it.
+
+            // Never report a missing grant on the schema, because its owner decides who may use it.
             ObjectKind::SchemaGrant => true,
-            // `status()` recommends it.
+            // An upgrade skipped this index because its table is large. It is no difference, and
+            // `status()` recommends building it.
             ObjectKind::UsefulIndex => true,
             _ => false,
         };
         if relation_missing || implied || has_object(key, definition, &there, actual) {
             continue;
         }
+
         let what = match there.get(key) {
             Some(_) if key.kind == ObjectKind::TriggerState => Deviation::OtherTriggerState,
             Some(_) => Deviation::Changed,
@@ -91,11 +96,13 @@ pub fn compare(expected: &SchemaDescription, actual: &SchemaDescription) -> Vec<
             actual: there.get(key).map(|found| (*found).to_owned()),
         });
     }
+
     differences.extend(extras(expected, actual));
     differences
 }
 
-/// Checks whether `actual`, whose index is `there`, has the object as `definition` describes it.
+/// Checks whether `actual` has the object as `definition` describes it. A constraint or index may
+/// have another name. `there` must be `actual.index()`.
 pub fn has_object(
     key: &FactKey,
     definition: &str,
@@ -109,7 +116,8 @@ pub fn has_object(
 }
 
 fn is_satisfied(key: &FactKey, wanted: &str, found: &str) -> bool {
-    // A module's relaxed CHECK is NOT VALID to spare the upgrade a scan. The application may have validated it.
+    // A module may define a relaxed CHECK as NOT VALID, so that an upgrade needs no scan. Also
+    // accept it if the application has validated it.
     found == wanted
         || wanted.strip_suffix(" NOT VALID") == Some(found)
         || match key.kind {
@@ -119,11 +127,13 @@ fn is_satisfied(key: &FactKey, wanted: &str, found: &str) -> bool {
         }
 }
 
-/// A user's own `users_pk` does what `users_pkey` would; an adopted table keeps its names.
+/// Checks whether the table has an equivalent constraint or index under another name. For example,
+/// the application's `users_pk` is accepted in place of the module's `users_pkey`.
 fn is_there_by_another_name(key: &FactKey, definition: &str, actual: &SchemaDescription) -> bool {
     if key.kind != ObjectKind::Constraint && key.kind != ObjectKind::Index {
         return false;
     }
+
     let nameless = |name: &str, definition: &str| match definition.split_once(" ON ") {
         Some((head, tail)) if key.kind == ObjectKind::Index => {
             format!("{} ON {tail}", head.replace(name, ""))
@@ -136,8 +146,8 @@ fn is_there_by_another_name(key: &FactKey, definition: &str, actual: &SchemaDesc
     })
 }
 
-/// Additions that can defeat a rule: a rewrite rule, which redirects what is written, and a grant on the private
-/// schema.
+/// Returns the additions that can bypass the module's protections: a rewrite rule on one of its
+/// tables, which can redirect writes, and a grant on the schema `<schema>_private`.
 fn extras(expected: &SchemaDescription, actual: &SchemaDescription) -> Vec<Difference> {
     let wanted = expected.index();
     let tables: HashSet<&str> = expected
@@ -149,6 +159,7 @@ fn extras(expected: &SchemaDescription, actual: &SchemaDescription) -> Vec<Diffe
         ObjectKind::SchemaGrant => key.is_private,
         _ => false,
     });
+
     facts
         .filter(|(key, _)| !wanted.contains_key(key))
         .map(|(key, definition)| Difference {

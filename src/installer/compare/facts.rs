@@ -1,6 +1,7 @@
-//! Decodes the definitions that `describe.sql` writes and the registry stores. No other file knows their format.
+//! Decodes the texts by which `describe.sql` represents column defaults, grants, policies and
+//! functions.
 
-/// A fact of the kind `default`.
+/// A column's default, printed as `<expression>`, `stored <expression>` or `identity `.
 #[derive(Clone, Copy)]
 pub enum DefaultFact<'a> {
     Expression(&'a str),
@@ -30,12 +31,12 @@ impl<'a> DefaultFact<'a> {
     }
 }
 
-/// The name of a fact of the kinds `grant` and `function grant`.
+/// A grant on a relation or function, printed like `UPDATE (title) to authenticated`.
 pub struct Grant<'a> {
     pub privilege: &'a str,
     /// The quoted column in parentheses, unless the grant covers the whole object.
     pub column: Option<&'a str>,
-    /// `PUBLIC`, or one of the three roles that modules know. None needs quotes.
+    /// `PUBLIC`, `anon`, `authenticated` or `service_role`, so it never needs quotes.
     pub role: &'a str,
 }
 
@@ -56,11 +57,13 @@ impl<'a> Grant<'a> {
     }
 }
 
+/// Excludes `service_role`, which is the application's own server and always has full access.
 fn is_app_role(role: &str) -> bool {
     ["PUBLIC", "anon", "authenticated"].contains(&role)
 }
 
-/// Checks whether a policy is permissive, and applies to an app role.
+/// Checks whether a policy, printed like `permissive select to anon using (…)`, is permissive and
+/// applies to `PUBLIC`, `anon` or `authenticated`.
 pub fn admits_app_role(policy: &str) -> bool {
     let head = policy.split('(').next().unwrap_or_default();
     let mut words = head.split([' ', ',']);
@@ -72,7 +75,7 @@ pub fn applies_to_reads(policy: &str) -> bool {
     matches!(policy.split(' ').nth(1), Some("select" | "all"))
 }
 
-/// A fact of the kind `function`, of a module's function.
+/// The result type of an SQL or PL/pgSQL function, and whether it is SECURITY DEFINER.
 pub struct FunctionHead<'a> {
     result: &'a str,
     pub is_definer: bool,
@@ -85,7 +88,8 @@ impl<'a> FunctionHead<'a> {
             .filter_map(|language| definition.find(language))
             .min();
         let (result, rest) = definition.split_at(end.unwrap_or_default());
-        // The language, the volatility and the parallel safety come first.
+
+        // In `sql s u definer …`, skip the language, the volatility and the parallel safety.
         let is_definer = rest.split_whitespace().nth(3) == Some("definer");
         FunctionHead { result, is_definer }
     }

@@ -1,4 +1,14 @@
-//! The kinds of facts in a description, with the names that `describe.sql` and the registry give them.
+//! The kinds of schema objects that the installer compares or records, with their names in
+//! `describe.sql` and `community_state.module_object`.
+//!
+//! `describe.sql` never returns these kinds:
+//!
+//! - `UsefulIndex`: an index that an upgrade did not build on a large table. `status()` recommends
+//!   it.
+//! - `Schema`: records that the schema existed before its module.
+//! - `Superseded`: an object of the application that the module has replaced.
+//! - `Access`: a table's option `module_access`.
+//! - `Comment`: the text of a COMMENT statement.
 
 macro_rules! kinds {
     ($($kind:ident = $name:literal,)*) => {

@@ -1,5 +1,10 @@
-//! Describes a schema as a list of facts, and compares two such lists. A fact is one object, such as a column, policy
-//! or grant, with its definition as PostgreSQL prints it.
+//! Describes a schema as a list of facts, and compares two such lists. A *fact* is one object, such
+//! as a column, policy or grant, with its definition as PostgreSQL prints it.
+//!
+//! [`describe`] reads the facts from the catalog, and [`kind`] lists their kinds. [`difference`]
+//! compares them, but accepts the values ([`value_list`]) and rollups ([`rollup_list`]) that an
+//! application has added. [`comments`] are compared separately. [`facts`] and [`sql_names`] extract
+//! details from a definition's text.
 
 pub mod comments;
 pub mod describe;

@@ -1,22 +1,29 @@
-//! Compares and merges the triggers of counters. All counters of a table share them, so they also list those of the application.
+//! Compares and merges the triggers of counters and other rollups.
+//!
+//! If `posts.likes_count` counts `likes`, then `likes` is the child table and `posts` the parent. A
+//! child's triggers list all its counters in their JSON argument, and a parent's triggers list all
+//! its child tables. A module's trigger therefore also lists what the application has added.
 
 use super::describe::{FactKey, SchemaDescription};
 use super::kind::ObjectKind;
 use crate::attachment::trigger_text::TriggerText;
 use crate::engines::rollup::spec::{CHILD, Children, PARENT, Rollup, Rollups};
 
-/// Checks whether the trigger `found` is `wanted` with more counters or more children.
+/// Checks whether the trigger `found` equals `wanted`, apart from additional counters or child
+/// tables in its list.
 pub fn extends(found: &str, wanted: &str) -> bool {
     let both = TriggerText::parse(found).zip(TriggerText::parse(wanted));
     let Some((found, wanted)) = both.filter(|(found, wanted)| found.head == wanted.head) else {
         return false;
     };
+
     if let [Some(found), Some(wanted)] =
         [found, wanted].map(|one| one.argument::<Rollups>(&[CHILD]))
     {
         return found.partition_of == wanted.partition_of
             && contains_all(&found.counters, &wanted.counters);
     }
+
     let [found, wanted] = [found, wanted].map(|one| one.argument::<Children>(&[PARENT]));
     found
         .zip(wanted)
@@ -27,7 +34,7 @@ fn contains_all<T: PartialEq>(found: &[T], wanted: &[T]) -> bool {
     wanted.iter().all(|one| found.contains(one))
 }
 
-/// Returns the columns that the counters of a description maintain.
+/// Returns the parent columns that the rollup triggers in `description` maintain.
 pub fn columns(description: &SchemaDescription) -> Vec<FactKey> {
     let triggers = description.of_kind(ObjectKind::Trigger);
     let mut columns = Vec::new();
@@ -46,7 +53,7 @@ pub fn columns(description: &SchemaDescription) -> Vec<FactKey> {
     columns
 }
 
-/// Returns the counters that a trigger lists, if it is that of a child.
+/// Returns the counters that a child table's trigger lists, and nothing for any other trigger.
 pub fn counters(trigger: Option<TriggerText>) -> Vec<Rollup> {
     trigger
         .and_then(TriggerText::spec::<Rollups>)
@@ -54,8 +61,9 @@ pub fn counters(trigger: Option<TriggerText>) -> Vec<Rollup> {
         .counters
 }
 
-/// Returns `wanted` with the application's counters or children: those that `found` has beyond the `former` definition.
-/// Returns `None` for a trigger of another engine.
+/// Returns the new release's trigger `wanted`, plus the application's counters or child tables:
+/// those that the current trigger `found` lists and the previous release's `former` did not.
+/// Returns `None` unless `wanted` is a rollup trigger.
 pub fn merged(
     wanted: TriggerText,
     former: Option<TriggerText>,
@@ -65,6 +73,7 @@ pub fn merged(
         add_theirs(&mut spec.counters, &counters(former), counters(found));
         return Some(wanted.with(&spec));
     }
+
     let mut spec = wanted.spec::<Children>()?;
     let [former, found] = [former, found].map(|one| {
         one.and_then(TriggerText::spec::<Children>)

@@ -1,4 +1,4 @@
-//! Reads definitions as PostgreSQL writes them.
+//! Searches SQL text for names, without parsing it. Literals and comments are searched too.
 
 /// Checks whether `name` is a whole word of `text`.
 pub fn mentions(text: &str, name: &str) -> bool {
@@ -6,7 +6,8 @@ pub fn mentions(text: &str, name: &str) -> bool {
     text.contains(name) && words.any(|word| word == name)
 }
 
-/// Returns the words of a statement, but for the names of schemas. A module may have a table that is named like its schema.
+/// Returns the words of a statement without their qualifiers: `spaces.posts` gives only `posts`.
+/// Otherwise the schema `spaces` would be mistaken for the table `spaces`.
 pub fn names_in(code: &str) -> impl Iterator<Item = &str> {
     let is_border = |letter: char| !"_.\"".contains(letter) && !letter.is_alphanumeric();
     let names = code
@@ -17,12 +18,13 @@ pub fn names_in(code: &str) -> impl Iterator<Item = &str> {
         .filter(|name| !name.is_empty())
 }
 
-/// Checks whether the relation is `name`, or is named like one that an engine keeps beside it.
+/// Checks whether `relation` is `name` or begins with `<name>_`. A feature's internal tables are
+/// named that way, such as `audit_logs_seal` for `audit_logs`.
 pub fn is_named_after(relation: &str, name: &str) -> bool {
     relation.starts_with(name) && prefixes(relation).any(|prefix| prefix == name)
 }
 
-/// Returns a relation's name, and each beginning of it that an underscore follows.
+/// Returns `audit`, `audit_logs` and `audit_logs_seal` for the relation `audit_logs_seal`.
 pub fn prefixes(relation: &str) -> impl Iterator<Item = &str> {
     let ends = relation.match_indices('_').map(|(end, _)| end);
     ends.map(|end| &relation[..end]).chain([relation])

@@ -1,6 +1,6 @@
 //! Compares lists of values in CHECK constraints and enum types. An application may extend them.
 
-/// Checks whether `found` is `wanted` with more values in its list.
+/// Checks whether `found` lists all values of `wanted`, possibly more, and is otherwise the same.
 pub fn extends(found: &str, wanted: &str) -> bool {
     match (ValueList::of(found), ValueList::of(wanted)) {
         (Some(found), Some(wanted)) => {
@@ -14,7 +14,8 @@ pub fn extends(found: &str, wanted: &str) -> bool {
     }
 }
 
-/// Returns `wanted` with the values that only `found` has added to its list.
+/// Returns `wanted` with the additional values of `found` appended to its list. Returns it
+/// unchanged if the two differ outside their lists.
 pub fn merged(found: &str, wanted: &str) -> String {
     match (ValueList::of(found), ValueList::of(wanted)) {
         (Some(found), Some(mut wanted)) if found.is_like(&wanted) => {
@@ -42,13 +43,15 @@ struct ValueList<'a> {
 }
 
 impl<'a> ValueList<'a> {
-    /// The list in `CHECK (kind = ANY (ARRAY['a'::text, 'b'::text]))`, or in the labels `'a', 'b'` of an enum type.
+    /// Parses the list in `CHECK (kind = ANY (ARRAY['a'::text, 'b'::text]))`, or the labels
+    /// `'a', 'b'` of an enum type.
     fn of(definition: &'a str) -> Option<ValueList<'a>> {
         let start = match definition.find("ARRAY[") {
             Some(start) => start + "ARRAY[".len(),
             None if definition.starts_with('\'') => 0,
             None => return None,
         };
+
         let mut values = Vec::new();
         let mut first = start;
         let mut is_quoted = false;
@@ -72,6 +75,7 @@ impl<'a> ValueList<'a> {
                 _ => {}
             }
         }
+
         values.push(definition[first..].trim());
         (start == 0).then_some(ValueList {
             before: "",
