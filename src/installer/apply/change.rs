@@ -1,5 +1,13 @@
-//! The changes that bring a schema with objects to its module's definition. [`ModuleChange::plan`] only reads, and fixes the
-//! statements. So an upgrade can lock exactly their tables, and has little left to do under these locks.
+//! Makes a schema that already has objects match its module's *definition*, which lists the objects
+//! that the module's SQL files create.
+//!
+//! [`ModuleChange::plan`] only reads, and selects the statements. An upgrade can therefore lock
+//! exactly their tables, and has little left to do under these locks.
+//!
+//! An object is *obsolete* if the definition recorded in `community_state` has it and the new one
+//! does not. An *adopted* table is one that the application had before the module was installed. A
+//! module can have *parts*, each of which needs the preceding ones: `spaces`, `content` and
+//! `commerce` in the module `spaces`.
 
 use super::statements;
 use crate::error;
@@ -25,7 +33,7 @@ use crate::pg::catalog::quote_ident;
 use crate::pg::transaction::subtransaction::{attempt, message, sql_error_code};
 use pgrx::prelude::*;
 
-/// Obsolete objects of these kinds go before the statements run.
+/// Obsolete objects of these kinds are dropped before the module's statements run.
 const DROPPED_FIRST: [ObjectKind; 5] = [
     ObjectKind::Trigger,
     ObjectKind::Policy,
@@ -33,7 +41,8 @@ const DROPPED_FIRST: [ObjectKind; 5] = [
     ObjectKind::Index,
     ObjectKind::Grant,
 ];
-/// These go afterwards, when nothing uses them. Tables and columns hold data and stay, except generated columns.
+/// Obsolete objects of these kinds are dropped after the module's statements have replaced what
+/// used them. Obsolete tables and columns contain data and stay, except generated columns.
 const DROPPED_LAST: [ObjectKind; 4] = [
     ObjectKind::Default,
     ObjectKind::NotNull,
@@ -41,7 +50,8 @@ const DROPPED_LAST: [ObjectKind; 4] = [
     ObjectKind::Function,
 ];
 
-/// The first `parts` parts of a module in a schema, as far as `scope` allows.
+/// The state to reach: `schema` matches `expected`, the definition of the first `parts` parts. In
+/// an upgrade, `scope` exempts the owner's changes and postpones the work on large tables.
 #[derive(Clone, Copy)]
 pub struct Goal<'a> {
     pub module: &'static Module,
@@ -52,20 +62,20 @@ pub struct Goal<'a> {
 }
 
 pub struct ModuleChange {
-    /// The schema as the plan saw it.
+    /// The objects that the schema had when the plan was made.
     pub found: SchemaDescription,
     pub adoption: AdoptionState,
     findings: Vec<InstallFinding>,
-    /// The definition, without the objects that adopted tables keep.
+    /// The definition without the objects that adopted tables do not get, such as a column default
+    /// that the application defines differently.
     pub ours: SchemaDescription,
-    /// The objects to drop.
     pub obsolete: Vec<(FactKey, String)>,
-    /// The objects to create or replace.
+    /// The missing or different objects, which are to be created or replaced.
     pub repairs: Vec<FactKey>,
-    /// The statements that have work to do.
+    /// The statements of the module's SQL files, without those that have nothing to do.
     pub script: Script,
     comments: Comments,
-    /// The definition as the registry is to store it, unless it has it already.
+    /// The definition to store in `community_state`. `None` if the stored one is the same.
     record: Option<SchemaDescription>,
 }
 
@@ -78,14 +88,17 @@ impl ModuleChange {
             expected,
             scope,
         } = goal;
+
         let adoption = AdoptionState::of(schema, expected, &found);
         let mut findings = adoption.findings(module, schema, parts, expected, &found);
         findings.retain(|finding| scope.reports_on(&finding.key));
         let is_current = scope.is_upgrade && registry::is_of_this_release(module, schema, parts);
         if is_current {
-            // The choice for one table does not repeat the warnings about all others.
+            // Setting `module_access` on one table runs as an upgrade within the same release. Do
+            // not repeat the warnings about the access to every adopted table then.
             findings.retain(|finding| finding.key.kind != ObjectKind::Access);
         }
+
         let ours = adoption.applicable_definition(expected.clone());
         let obsolete = obsolete(goal, &ours, &found, &adoption);
         let differences = scope.differences(&ours, &after_first_drops(&found, &obsolete));
@@ -93,6 +106,7 @@ impl ModuleChange {
             .into_iter()
             .map(|difference| difference.key)
             .collect();
+
         let mut script = Script::of(module, parts, schema);
         let comments = Comments::of(schema);
         let existing = Existing {
@@ -107,6 +121,7 @@ impl ModuleChange {
         if is_current && repairs.is_empty() {
             script.statements.clear();
         }
+
         let record = Some(scope.recorded(ours.clone()));
         let record = record.filter(|new| new.facts != objects(schema, ObjectOrigin::Module).facts);
         ModuleChange {
@@ -122,7 +137,9 @@ impl ModuleChange {
         }
     }
 
-    /// Makes the changes, or raises an error that names all obstacles. `touched` are the objects that they can reach.
+    /// Makes the changes, or raises one error that lists all conflicts that the plan found.
+    /// `touched` must include every relation and function that changes, because only those are read
+    /// again.
     pub fn apply(self, goal: Goal, touched: &Touched) {
         let Goal {
             module,
@@ -131,14 +148,17 @@ impl ModuleChange {
             scope,
             ..
         } = goal;
+
         refuse_obstacles(schema, &self.findings);
         finding::warn(&self.findings);
+
         let is_new = registry::installed(schema).is_none();
         migration::queue_catch_up(schema);
         compat::expire_invitations_to_other_roles(module.name, schema);
         registry::record(module, schema, parts, &self.adoption.new_tables);
         record_objects(schema, ObjectOrigin::Before, &self.adoption.before);
         adopt::keep_access(schema, &self.adoption.new_tables);
+
         let describe_now = || self.found.refreshed(schema, touched);
         let has_work =
             !scope.is_upgrade || !self.repairs.is_empty() || !self.script.statements.is_empty();
@@ -165,6 +185,7 @@ impl ModuleChange {
             }
             scope.own.restore_kept(schema, &self.ours, describe_now);
         }
+
         self.drop_obsolete(schema, &DROPPED_LAST, describe_now);
         if has_work {
             self.comments.record_and_restore(schema);
@@ -175,10 +196,12 @@ impl ModuleChange {
         if has_work {
             repair_remaining(schema, &self.ours, scope, describe_now);
         }
+
         self.adoption.drop_withheld(schema, &self.found);
         superseded::restore_on_closed_table(schema, &self.adoption.before);
         scope.queue_validations(schema);
         scope.own.warn(module.name, schema);
+
         if let Some(record) = &self.record {
             record_objects(schema, ObjectOrigin::Module, record);
         }
@@ -200,11 +223,13 @@ impl ModuleChange {
         if obsolete.is_empty() {
             return;
         }
+
         let found = describe_now();
         let kept = found.clone().without(&SchemaDescription {
             facts: self.obsolete.clone(),
         });
         let found = found.index();
+
         in_schema(schema, || {
             for (key, definition) in obsolete.iter().filter(|(key, _)| found.contains_key(key)) {
                 if key.kind == ObjectKind::Function {
@@ -218,7 +243,8 @@ impl ModuleChange {
     }
 }
 
-/// Returns the objects of a removed part that stays removed. The defaults of the other tables are in force again.
+/// Returns the objects that `remove_module` has recorded as kept, and whose part is still not
+/// installed. Excludes the stored retention triggers that `defaults::apply` has just restored.
 fn still_kept(goal: Goal) -> SchemaDescription {
     let mut kept = objects(goal.schema, ObjectOrigin::Kept).without(goal.expected);
     kept.facts.retain(|(key, _)| {
@@ -228,7 +254,8 @@ fn still_kept(goal: Goal) -> SchemaDescription {
     kept
 }
 
-/// Returns the objects that the version before defined and this one does not. The application's objects on adopted tables stay.
+/// Returns the obsolete objects that still exist and can be dropped. Those that an adopted table
+/// had before the module stay.
 fn obsolete(
     goal: Goal,
     ours: &SchemaDescription,
@@ -240,6 +267,7 @@ fn obsolete(
     let theirs = adoption.before.index();
     let has_column = |key: &FactKey| wanted.contains_key(&key.as_kind(ObjectKind::Column));
     let mut obsolete = goal.scope.obsolete(goal.schema, ours);
+
     obsolete.retain(|(key, definition)| {
         there.contains_key(key)
             && !theirs.contains_key(key)
@@ -254,7 +282,9 @@ fn obsolete(
     obsolete
 }
 
-/// Predicts the schema without the objects that go first. A trigger outside the schema takes its function along.
+/// Predicts the schema after the obsolete triggers, policies, constraints, indexes and grants are
+/// dropped. A trigger on `auth.users` is dropped by `DROP FUNCTION … CASCADE`, so its function and
+/// that function's other triggers disappear too.
 fn after_first_drops(
     found: &SchemaDescription,
     obsolete: &[(FactKey, String)],
@@ -287,8 +317,9 @@ pub fn grant_usage(schema: &str) {
     );
 }
 
-/// Ends the differences that running the files leaves: on tables that were there, disabled triggers, lost grants.
-/// Raises an error that names every rule that existing rows break.
+/// Repairs the differences that remain after the module's statements, such as a missing constraint
+/// on an adopted table, a disabled trigger or a revoked grant. Raises one error that lists every
+/// repair that failed, for example because existing rows violate a constraint.
 fn repair_remaining(
     schema: &str,
     expected: &SchemaDescription,
@@ -304,6 +335,7 @@ fn repair_remaining(
         let all: Vec<_> = failures.iter().map(|(_, text)| text.as_str()).collect();
         error::raise(error::module::obstacles(*code, schema, &all));
     }
+
     if !differences.is_empty() {
         let left = scope.differences(expected, &describe_now()).into_iter();
         let left = left.filter(|difference| !scope.is_unvalidated(&difference.key));
@@ -318,7 +350,7 @@ fn repair_remaining(
     }
 }
 
-/// Runs the statement that ends a difference. Returns the error if PostgreSQL refuses it.
+/// Runs the statement that repairs a difference, if there is one. Returns the error if it fails.
 fn try_repair(
     schema: &str,
     difference: &Difference,
@@ -328,9 +360,11 @@ fn try_repair(
     if scope.is_unvalidated(&difference.key) {
         statement += " NOT VALID";
     }
+
     let failure = in_schema(schema, || attempt(|| run(&statement, &[]))).err()?;
     let code = sql_error_code(&failure);
-    // The caller's lock_timeout is about the whole call.
+
+    // A lock timeout must end the whole call, so raise it instead of trying the next repair.
     if code == PgSqlErrorCode::ERRCODE_LOCK_NOT_AVAILABLE {
         failure.rethrow();
     }

@@ -1,6 +1,10 @@
-//! Installs, repairs and upgrades a module, all in the same way. It first runs the module in a scratch schema, to
-//! learn what the module defines. Then it creates missing objects, changes different ones, and leaves the others
-//! alone.
+//! Installs or repairs a module. A *trial installation* runs the module's SQL in a scratch schema
+//! and rolls back, to learn its *definition*: the objects that it creates, as PostgreSQL prints
+//! them. The real schema's missing objects are then created, and its different ones are changed.
+//!
+//! A module can have *parts*, each of which needs the preceding ones: `spaces`, `content` and
+//! `commerce` in the module `spaces`. An *adopted* table is one that the application had before the
+//! module was installed.
 
 use super::change::{Goal, ModuleChange, grant_usage};
 use crate::installer::adoption::finding::refuse_obstacles;
@@ -24,18 +28,22 @@ use crate::pg::transaction::subtransaction::run_and_roll_back;
 use crate::state::module_run::{ModuleRun, RunKind, RunOutcome};
 use crate::{error, state};
 
-/// A trigger outside the schema bears the schema's name and its task, in 63 bytes.
+/// Triggers on `auth.users` are named after the schema, such as `<schema>_delete_user_of_account`,
+/// and must fit PostgreSQL's limit of 63 bytes.
 const LONGEST_SCHEMA: usize = 40;
-/// Needs quotes, so that the identifier and the bare name can be told apart.
+/// The space forces quotes. When this name is replaced by the real schema's, its uses as an
+/// identifier can therefore be distinguished from its uses as plain text.
 const SCRATCH: &str = "community_core scratch";
 
-/// Installs `module` in `schema`, as far as the part called `part`, if one is named. Installed parts stay.
+/// Installs `module` in `schema`, up to and including `part` if one is given. Later parts that are
+/// already installed stay.
 pub fn install(module: &'static Module, schema: &str, part: Option<&str>) {
     let wanted = part.map(|part| module.parts_through(part));
     as_state_owner(|| {
         check_schema_name(module, schema);
         let installed = prepare(module, schema);
         registry::lock(schema);
+
         let parts = wanted_parts(module, installed, wanted);
         let module_run = if installed == Some(parts) {
             migration::start_run(module, schema, parts)
@@ -49,15 +57,18 @@ pub fn install(module: &'static Module, schema: &str, part: Option<&str>) {
     });
 }
 
-/// Returns the number of parts that the schema is to have.
+/// Returns the greater of the installed and the requested number of parts, or the number of all
+/// parts if neither is given.
 pub fn wanted_parts(module: &Module, installed: Option<usize>, wanted: Option<usize>) -> usize {
     installed.max(wanted).unwrap_or(module.part_names().len())
 }
 
-/// Returns the number of installed parts, or None where the module is not installed.
+/// Checks that `schema` may get the module, and creates `community_state` and `auth` if they are
+/// missing. Returns the number of installed parts, or `None` if the module is not installed.
 pub fn prepare(module: &Module, schema: &str) -> Option<usize> {
     state::create();
     adopt::require_own_schema(schema);
+
     let installed = registry::installed(schema);
     if let Some(installed) = &installed
         && installed.module.name != module.name
@@ -68,18 +79,20 @@ pub fn prepare(module: &Module, schema: &str) -> Option<usize> {
             module.name,
         ));
     }
+
     if schema != IDENTITY_SCHEMA && !schema_exists(IDENTITY_SCHEMA) {
         install(&IDENTITY, IDENTITY_SCHEMA, None);
     }
     if schema != IDENTITY_SCHEMA && registry::installed(IDENTITY_SCHEMA).is_none() {
         require_usable_auth();
     }
+
     installed
         .filter(|installed| !installed.is_removed)
         .map(|installed| installed.parts)
 }
 
-/// Raises an error if the application's own schema `auth` lacks what all modules need.
+/// Raises an error if the application's own schema `auth` lacks `auth.users` or `auth.uid()`.
 fn require_usable_auth() {
     let missing = query::values::<String>("SELECT 'table auth.users' FROM pg_namespace n
          WHERE nspname = 'auth' AND NOT EXISTS (SELECT FROM pg_class WHERE (relnamespace, relname) = (n.oid, 'users'))
@@ -93,18 +106,20 @@ fn require_usable_auth() {
     }
 }
 
-/// Makes `schema` hold the first `parts` parts of the module.
+/// Installs or repairs the first `parts` parts of the module, and creates `schema` if necessary.
 pub fn install_parts(module: &'static Module, schema: &str, parts: usize) {
     let mut was_there = SchemaDescription::default();
     if schema_exists(schema) && registry::installed(schema).is_none_or(|found| found.is_removed) {
         was_there = superseded::drop_all(module.name, schema);
     }
+
     let found = describe(schema);
     if !schema_exists(schema) {
         run(&format!("CREATE SCHEMA {}", quote_ident(schema)), &[]);
     } else if registry::installed(schema).is_none() {
         was_there.facts.push((FactKey::schema(), String::new()));
     }
+
     if registry::installed(schema).is_none()
         && found
             .facts
@@ -112,10 +127,12 @@ pub fn install_parts(module: &'static Module, schema: &str, parts: usize) {
             .all(|(key, _)| key.kind == ObjectKind::SchemaGrant)
         && clashes::is_vacant(schema)
     {
-        // Nothing has to be kept: the files tell what the module defines.
+        // The schema is empty, so no trial is needed. Run the SQL, and record the result as the
+        // definition.
         if schema != IDENTITY_SCHEMA {
             refuse_obstacles(schema, &obstacles::in_auth(module, parts));
         }
+
         registry::record(module, schema, parts, &[]);
         ScriptRun {
             schema,
@@ -125,6 +142,7 @@ pub fn install_parts(module: &'static Module, schema: &str, parts: usize) {
         .run(&Script::of(module, parts, schema));
         Comments::default().record_and_restore(schema);
         grant_usage(schema);
+
         record_objects(schema, ObjectOrigin::Module, &describe(schema));
         record_objects(schema, ObjectOrigin::Before, &was_there);
         superseded::announce(module.name, &was_there, &was_there);
@@ -146,7 +164,8 @@ pub fn install_parts(module: &'static Module, schema: &str, parts: usize) {
     change.apply(goal, &Touched::All);
 }
 
-/// Returns what the first `parts` parts define.
+/// Returns the definition of the first `parts` parts. Runs a trial installation unless the schema
+/// still matches a complete recorded definition.
 pub fn expected_definition(
     module: &'static Module,
     schema: &str,
@@ -156,13 +175,15 @@ pub fn expected_definition(
         .unwrap_or_else(|| trial_definition(module, schema, parts))
 }
 
-/// Returns the recorded definition of an intact schema. It needs no rehearsal.
+/// Returns the definition in `community_state`, if it was recorded by this release and this major
+/// version of PostgreSQL, and the schema still matches it. That saves a trial installation.
 pub fn recorded_if_intact(
     module: &'static Module,
     schema: &str,
     parts: usize,
 ) -> Option<SchemaDescription> {
-    // The record lacks the objects that the module withholds from a closed table.
+    // With `module_access` off, the recorded definition lacks the module's policies and grants for
+    // an adopted table. Do not use it if the option can affect any table.
     let is_complete =
         table_access::with_openings(&objects(schema, ObjectOrigin::Before)).is_empty();
     if is_complete
@@ -177,8 +198,8 @@ pub fn recorded_if_intact(
     None
 }
 
-/// Returns what the first `parts` parts define, found by installing them in a scratch schema and undoing that. Only
-/// PostgreSQL knows how it writes a definition.
+/// Returns the definition of the first `parts` parts from a trial installation. Parsing the files
+/// would not do, because PostgreSQL prints a definition differently from its source.
 pub fn trial_definition(module: &'static Module, schema: &str, parts: usize) -> SchemaDescription {
     let scratch = SchemaNames::of(SCRATCH);
     let description = run_and_roll_back(|| {
@@ -193,9 +214,12 @@ pub fn trial_definition(module: &'static Module, schema: &str, parts: usize) -> 
         grant_usage(SCRATCH);
         describe(SCRATCH)
     });
+
     let mut description = description.renamed(&scratch, &SchemaNames::of(schema));
     auth_users_copy::restore_real_name(&mut description);
-    // The type of an adopted column may lie in the schema itself, whose name `describe` leaves out.
+
+    // An adopted column may have a type of the real schema. The trial prints it as `app.citext`,
+    // but the real schema's description has `citext`. Remove the qualifier, so that they match.
     let own = format!("{}.", quote_ident(schema));
     for (key, definition) in &mut description.facts {
         if key.kind == ObjectKind::Column {
@@ -214,17 +238,19 @@ pub fn check_schema_name(module: &Module, schema: &str) {
         "information_schema",
     ];
     let is_allowed = if module.name == IDENTITY.name {
-        // An `auth` that the extension did not make is used as it is.
+        // Never install the module `identity` over a schema `auth` that the application created.
         schema == IDENTITY_SCHEMA
             && (!schema_exists(schema) || registry::installed(schema).is_some())
     } else {
-        // A topic file also names the schema inside string literals and function bodies.
+        // The name is also inserted into string literals and `$$` function bodies, so reject the
+        // characters that could end or escape them.
         !reserved.contains(&schema)
             && !schema.contains(['\'', '$', '\\'])
             && !schema.starts_with("pg_")
             && schema != SCRATCH
             && schema.len() <= LONGEST_SCHEMA
     };
+
     if !is_allowed {
         error::raise(error::module::reserved_schema(schema));
     }
@@ -237,7 +263,8 @@ pub fn schema_exists(schema: &str) -> bool {
     )
 }
 
-/// Installs what the setting `community_core.modules` names, unless the tables come with a dump.
+/// Installs the modules that the setting `community_core.modules` lists. Does nothing during a
+/// restore, because the dump creates their tables.
 pub fn install_chosen(words: &[String]) {
     let chosen = definition::chosen(words);
     if !registry::is_restoring() {

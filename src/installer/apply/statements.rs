@@ -1,4 +1,5 @@
-//! Builds the statements that create or drop the object of a fact. Names resolve in the module's schema.
+//! Builds the statements that repair or drop one object of a module, such as a constraint or a
+//! grant. They use unqualified names, so run them with the module's schemas on the search path.
 
 use crate::installer::compare::describe::{FactKey, SchemaDescription};
 use crate::installer::compare::difference::{Deviation, Difference};
@@ -7,13 +8,15 @@ use crate::installer::compare::kind::ObjectKind;
 use crate::installer::compare::value_list;
 use crate::pg::catalog::quote_ident;
 
-/// The statement that ends a difference; None where running the topic files does it, or nothing can.
+/// Returns the statement that gives an object its expected definition. Returns `None` if the
+/// module's own SQL does that, as for a function, or if nothing does, as for a column's type.
 pub fn repair(difference: &Difference) -> Option<String> {
     let key = &difference.key;
     let relation = qualified(&key.relation);
     let name = quote_ident(&key.name);
     let definition = difference.expected.as_deref().unwrap_or_default();
     let actual = difference.actual.as_deref().unwrap_or_default();
+
     Some(match (key.kind, difference.what) {
         (ObjectKind::Constraint, Deviation::Missing) => {
             format!("ALTER TABLE {relation} ADD CONSTRAINT {name} {definition}")
@@ -55,7 +58,8 @@ pub fn repair(difference: &Difference) -> Option<String> {
     })
 }
 
-/// Returns None for a generated or identity column.
+/// Returns the ALTER TABLE that sets a column's default, or `None` for a generated or identity
+/// column.
 pub fn set_default(key: &FactKey, definition: &str) -> Option<String> {
     let relation = qualified(&key.relation);
     let name = quote_ident(&key.name);
@@ -65,11 +69,13 @@ pub fn set_default(key: &FactKey, definition: &str) -> Option<String> {
     ))
 }
 
-/// The statement that drops what a fact describes; None where it goes with something else.
+/// Returns the statement that drops the object. Returns `None` for a table, and for what is only
+/// dropped with another object, such as a column's identity or a trigger's enabled state.
 pub fn removal(key: &FactKey, definition: &str) -> Option<String> {
     let relation = qualified(&key.relation);
     let name = quote_ident(&key.name);
     let change = |change: &str| format!("ALTER TABLE {relation} {change}");
+
     Some(match key.kind {
         ObjectKind::Trigger if key.relation.contains('.') => {
             let function = function_of_outer_trigger(key, definition)?;
@@ -100,13 +106,15 @@ pub fn removal(key: &FactKey, definition: &str) -> Option<String> {
     })
 }
 
-/// As [`removal`], but keeps the grants on single columns that `kept` has. PostgreSQL revokes them with that on the table.
+/// Returns the statements that drop the object. Revoking a privilege on a table also revokes it on
+/// each column, so the column grants that are in `kept` are then granted again.
 pub fn removal_keeping(
     key: &FactKey,
     definition: &str,
     kept: &SchemaDescription,
 ) -> Option<String> {
     let mut statements = vec![removal(key, definition)?];
+
     let revoked = Grant::decode(&key.name);
     if key.kind == ObjectKind::Grant && revoked.column.is_none() {
         let lost = kept.of_kind(ObjectKind::Grant).filter(|(other, _)| {
@@ -121,10 +129,12 @@ pub fn removal_keeping(
         });
         statements.extend(lost.map(|(other, _)| grant(other)));
     }
+
     Some(statements.join("; "))
 }
 
-/// Returns the function of a trigger on a table outside the schema. Only with that function can the module's owner drop it.
+/// Returns the function of a trigger on a table outside the module's schemas, such as `auth.users`.
+/// DROP TRIGGER requires owning that table, so the module's owner drops the function with CASCADE.
 pub fn function_of_outer_trigger<'a>(key: &FactKey, definition: &'a str) -> Option<&'a str> {
     let is_outer = key.kind == ObjectKind::Trigger && key.relation.contains('.');
     if !is_outer {
@@ -134,7 +144,8 @@ pub fn function_of_outer_trigger<'a>(key: &FactKey, definition: &'a str) -> Opti
     call.split('(').next()
 }
 
-/// A table outside the schema is named as PostgreSQL wrote it, `auth.users`, quoted already.
+/// Quotes a relation's name. A name with a dot, such as `auth.users`, is returned unchanged,
+/// because PostgreSQL printed it with its schema and any necessary quotes.
 pub fn qualified(relation: &str) -> String {
     if relation.contains('.') {
         relation.to_owned()
@@ -143,7 +154,7 @@ pub fn qualified(relation: &str) -> String {
     }
 }
 
-/// `f(user_id uuid)` as a description names it, with the name quoted for use in a statement.
+/// Quotes the function's name in a signature such as `f(user_id uuid)`, if necessary.
 pub fn callable(signature: &str) -> String {
     match signature.split_once('(') {
         Some((name, arguments)) => format!("{}({arguments}", quote_ident(name)),
@@ -159,7 +170,7 @@ fn grant(key: &FactKey) -> String {
     )
 }
 
-/// Returns the privilege and the object of a grant, as GRANT and REVOKE write them.
+/// Returns the middle of a GRANT or REVOKE, such as `UPDATE (title) ON TABLE posts`.
 fn privilege_on_object(key: &FactKey) -> String {
     let Grant {
         privilege, column, ..
