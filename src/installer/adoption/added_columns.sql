@@ -1,5 +1,6 @@
--- The tables that a module created and that have columns of the application, unless module_access accepts these.
--- Columns: the schema, the table, and the quoted names of those columns.
+-- The tables that a module created and to which the application has added columns, unless their
+-- option module_access is on.
+-- Columns: the schema, the table, and the quoted names of the added columns.
 WITH created AS (
     SELECT schema, relation FROM community_state.module_object WHERE origin = 'module' AND kind = 'table' AND NOT is_private
     EXCEPT

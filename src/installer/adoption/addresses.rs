@@ -1,6 +1,8 @@
-//! Finds out whether strangers can read the addresses that tenancy copies from `auth.users` into an adopted table.
+//! Checks whether strangers can read the e-mail addresses that the module `tenancy` copies from
+//! `auth.users` into the application's existing table `profiles`.
 //!
-//! The text of a policy does not tell whom it admits. So its condition is evaluated with the claims of a guest and of a new account.
+//! The text of a policy does not show whom it admits, so its condition is evaluated with the JWT
+//! claims of a guest and of a new account.
 
 use super::obstacles::count;
 use super::usage::TableUsage;
@@ -14,18 +16,22 @@ const MODULE: &str = "tenancy";
 const TABLE: &str = "profiles";
 pub const COLUMN: &str = "email";
 
-/// No generator of UUIDs returns this one.
+/// The user id of the simulated new account. No UUID generator returns it, so it owns no rows.
 const STRANGER: &str = "ffffffff-ffff-0fff-ffff-fffffffffffe";
-/// An upgrade and `status()` read no table whole.
+/// Policies are evaluated on at most this many rows, because upgrades and `status()` must not scan
+/// a whole table.
 const SAMPLED_ROWS: usize = 1000;
 
-/// Describes the leak, if there is one. `grantee` is a role that is about to get SELECT on the whole table.
+/// Describes the leak, if there is one. `grantee` is a role that is about to get SELECT on the
+/// whole table.
 pub fn leak(module: &Module, usage: TableUsage, grantee: Option<&str>) -> Option<String> {
     if (module.name, usage.table) != (MODULE, TABLE) {
         return None;
     }
+
     let oid = catalog::find(usage.schema, TABLE)?;
     let table = quote_qualified(usage.schema, TABLE);
+
     let reads = |role: &str, person: Option<&str>| {
         let arguments = [
             oid.into(),
@@ -34,7 +40,9 @@ pub fn leak(module: &Module, usage: TableUsage, grantee: Option<&str>) -> Option
             (grantee == Some(role)).into(),
         ];
         let condition = query::value::<String>(include_str!("readable_rows.sql"), &arguments)?;
-        // The row of NULLs stands for the future rows of an empty table.
+
+        // Add a row of NULLs, so that a policy such as `USING (true)` is found even if the table is
+        // still empty.
         let rows = format!(
             "SELECT FROM ((TABLE {table} LIMIT {SAMPLED_ROWS}) UNION ALL SELECT (NULL::{table}).*) AS {TABLE} WHERE {condition} LIMIT 1"
         );
@@ -46,6 +54,7 @@ pub fn leak(module: &Module, usage: TableUsage, grantee: Option<&str>) -> Option
         ];
         with_settings(&settings, || count(usage.schema, &rows))
     };
+
     let mut strangers = [("anon", None), ("authenticated", Some(STRANGER))].into_iter();
     let (role, _) = strangers.find(|(role, person)| reads(role, *person).is_some())?;
     Some(format!(

@@ -1,5 +1,12 @@
-//! Adopts tables that existed before a module, with their rows. Roles keep their access to them, and removing the
-//! module takes its rules off them. Added columns go only together with the module's data.
+//! Adopts tables: installs a module on tables that the application already has. They keep their
+//! rows, and roles keep their access.
+//!
+//! If the application's `profiles` has an extra column `phone`, the module's policies would expose
+//! it. The table is therefore *closed*: the module's policies and grants for the app roles `anon`
+//! and `authenticated` are *withheld*, until the option `module_access` makes the table *open*.
+//!
+//! The *registry* is the tables in `community_state` that list the installed modules and their
+//! objects.
 
 use super::dangers::NewAdoption;
 use super::finding::{InstallEffect, InstallFinding};
@@ -22,23 +29,27 @@ use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::prelude::*;
 use std::collections::HashSet;
 
-/// The tables of the module in `schema` that were there before it, as they were.
+/// The adopted tables of one schema, and the objects that the module withholds from them.
 pub struct AdoptionState {
+    /// The columns, grants and other objects that the tables had at their adoption, and each
+    /// table's `module_access`.
     pub before: SchemaDescription,
-    /// Tables that this installation adopts.
+    /// The tables that this call adopts, excluding those of an earlier installation.
     pub new_tables: Vec<String>,
-    /// The objects that the registry knew before.
+    /// Every object that the registry listed before this call, as the module's or as an adopted
+    /// table's. Empty in a first installation.
     known: HashSet<FactKey>,
-    /// Those of them that the module had defined.
+    /// The objects that the registry listed as defined by the module before this call.
     made: HashSet<FactKey>,
-    /// The module's policies and grants that would open a closed table.
+    /// The module's policies and grants that are omitted because a table is closed.
     withheld: HashSet<FactKey>,
-    /// Withheld grants that an earlier release made, and that this upgrade leaves to the owner.
+    /// Grants that are now withheld, but that a release before 0.9.0 made. The upgrade warns of
+    /// them instead of revoking them.
     left_to_owner: HashSet<FactKey>,
 }
 
 impl AdoptionState {
-    /// Returns the tables that were adopted so far.
+    /// Reads the previously adopted tables from the registry. Adopts and withholds nothing.
     pub fn recorded(schema: &str) -> AdoptionState {
         AdoptionState {
             before: objects(schema, ObjectOrigin::Before),
@@ -50,7 +61,8 @@ impl AdoptionState {
         }
     }
 
-    /// Finds the tables to adopt.
+    /// Finds the tables to adopt: those that the module defines (`expected`), that exist (`found`)
+    /// and that the registry does not list. Then decides which adopted tables are closed.
     pub fn of(
         schema: &str,
         expected: &SchemaDescription,
@@ -63,6 +75,7 @@ impl AdoptionState {
             .into_iter()
             .flat_map(|known| known.facts.iter().map(|(key, _)| key.clone()))
             .collect();
+
         let wanted = expected.index();
         let tables = found
             .of_kind(ObjectKind::Table)
@@ -94,8 +107,9 @@ impl AdoptionState {
         state
     }
 
-    /// Treats the grants that are withheld only since 0.9.0 as the owner's, so that the upgrade does
-    /// not revoke them. An application may rely on `join_space` although `space_members` is closed.
+    /// Treats the grants that are withheld only since 0.9.0 as the owner's, so that the upgrade
+    /// does not revoke them. An application may rely on `join_space` although `space_members` is
+    /// closed.
     fn leave_grants_to_owner(
         &mut self,
         schema: &str,
@@ -116,7 +130,8 @@ impl AdoptionState {
         self.left_to_owner = grants;
     }
 
-    /// Returns the obstacles to an installation, and then its dangers.
+    /// Returns the conflicts that prevent the installation, the warnings about it, and the objects
+    /// that it withholds.
     pub fn findings(
         &self,
         module: &Module,
@@ -126,10 +141,13 @@ impl AdoptionState {
         found: &SchemaDescription,
     ) -> Vec<InstallFinding> {
         let mut findings = obstacles::among_objects(schema, expected, found, &self.known);
-        // The owner may copy a withheld policy under its name.
+
+        // After the adoption, the owner may create a withheld policy by hand under the module's
+        // name for it. Do not report that as a name conflict.
         findings.retain(|one| {
             !self.withheld.contains(&one.key) || self.new_tables.contains(&one.key.relation)
         });
+
         for usage in table_access::adopted(schema, &self.before, expected) {
             findings.extend(self.open_addresses(module, usage, found));
             findings.extend(self.access_warnings(usage));
@@ -138,11 +156,15 @@ impl AdoptionState {
         if self.known.is_empty() {
             findings.extend(clashes::all(schema, expected, found));
         }
+
         if self.new_tables.is_empty() {
             return findings;
         }
+
         let ours = self.applicable_definition(expected.clone());
-        // With its columns in place, a comparison lists their rules, too.
+
+        // `compare` omits the default and NOT NULL of a missing column. Pretend that the new
+        // columns exist, so that these are listed and checked too.
         let mut with_columns = found.clone();
         with_columns
             .facts
@@ -150,6 +172,7 @@ impl AdoptionState {
         let mut new = compare(&ours, &with_columns);
         new.retain(|difference| self.new_tables.contains(&difference.key.relation));
         findings.extend(obstacles::in_rows(schema, &ours, found, &new));
+
         let adoption = NewAdoption {
             schema,
             tables: &self.new_tables,
@@ -164,7 +187,9 @@ impl AdoptionState {
         findings
     }
 
-    /// Stops a change that would publish addresses, and warns if they are public already.
+    /// Reports if strangers could read the e-mail addresses that tenancy copies into `profiles`.
+    /// That stops an adoption or a new SELECT grant, and is only a warning if they were readable
+    /// before.
     fn open_addresses(
         &self,
         module: &Module,
@@ -185,6 +210,7 @@ impl AdoptionState {
             .map(|key| Grant::decode(&key.name))
             .find(|grant| grant.privilege == "SELECT" && grant.is_for_app_role());
         let grantee = reading.map(|grant| grant.role);
+
         let leak = addresses::leak(module, usage, grantee)?;
         let effect = if grantee.is_some() || self.is_new(usage) {
             InstallEffect::Stop(PgSqlErrorCode::ERRCODE_INSUFFICIENT_PRIVILEGE)
@@ -195,7 +221,9 @@ impl AdoptionState {
         Some(effect.of(&column, format!("{leak}. {}", addresses::REMEDY)))
     }
 
-    /// Says what a new adoption leaves out, what an upgrade takes from a closed table, or what an open table exposes.
+    /// Reports the objects withheld from a newly adopted closed table, the functions that an
+    /// upgrade revokes or leaves granted on a closed table, or the data exposed by a table that is
+    /// open by default.
     fn access_warnings(&self, usage: TableUsage) -> Vec<InstallFinding> {
         match Access::recorded(&self.before, usage.table) {
             Some(Access::Withheld) if self.is_new(usage) => table_access::omissions(usage),
@@ -218,13 +246,15 @@ impl AdoptionState {
         }
     }
 
-    /// Names the functions that an earlier release granted although the table was closed.
+    /// Warns that app roles lose EXECUTE on functions that an earlier release granted although the
+    /// table was closed.
     fn lost_functions(&self, usage: TableUsage) -> Option<InstallFinding> {
         let mut grants = usage.openings();
         grants.retain(|key| key.kind == ObjectKind::FunctionGrant && self.made.contains(key));
         if grants.is_empty() {
             return None;
         }
+
         let detail = format!(
             "table {} is closed, so app roles can no longer call {}{}; to open it, run {}",
             usage.table,
@@ -239,7 +269,8 @@ impl AdoptionState {
         Some(InstallEffect::Warn.of(&FactKey::of(ObjectKind::Access, usage.table, ""), detail))
     }
 
-    /// Warns that members can still write a closed table, through the grants in `left_to_owner`.
+    /// Warns that app roles can still write a closed table through functions such as `join_space`,
+    /// which a release before 0.9.0 granted and the upgrade does not revoke.
     fn retained_functions(&self, usage: TableUsage) -> Option<InstallFinding> {
         let mut grants = usage.openings();
         grants.retain(|key| self.left_to_owner.contains(key));
@@ -261,14 +292,16 @@ impl AdoptionState {
         self.new_tables.iter().any(|table| table == usage.table)
     }
 
-    /// Drops the withheld objects that the module has made, because one GRANT of a topic file covers several objects.
-    /// `found` describes the schema before the files ran. The owner's own grants and policies stay.
+    /// Drops the withheld policies and grants that the module has made. They exist if the table was
+    /// open before, or if one GRANT of the module's SQL covers both wanted and withheld privileges.
+    /// `found` describes the schema before that SQL ran. The owner's own grants and policies stay.
     pub fn drop_withheld(&self, schema: &str, found: &SchemaDescription) {
         let names = self.withheld.iter().map(|key| key.bare_name().to_owned());
         let now = SchemaDescription::default().refreshed(schema, &Touched::Named(names.collect()));
         let is_owners = |key: &FactKey| {
             found.get(key).is_some() && (!self.made.contains(key) || self.before.get(key).is_some())
         };
+
         for (key, definition) in &now.facts {
             if self.withheld.contains(key)
                 && !is_owners(key)
@@ -279,7 +312,9 @@ impl AdoptionState {
         }
     }
 
-    /// Returns `expected` without the withheld objects, an adopted table's own triggers, and the objects that it defines differently.
+    /// Returns the module's definition `expected` without the withheld objects, and without those
+    /// for which an adopted table keeps its own version: a trigger of the same name, or a different
+    /// default, constraint, index or kind of table.
     pub fn applicable_definition(&self, expected: SchemaDescription) -> SchemaDescription {
         let theirs = self.before.index();
         let is_theirs = |key: &FactKey, definition: &str| match key.kind {
@@ -299,8 +334,8 @@ impl AdoptionState {
     }
 }
 
-/// Raises an error if the current role cannot create objects in `schema`, or if another ordinary role can.
-/// Otherwise another role's functions and operators could run with its rights.
+/// Raises an error if the current role cannot create objects in `schema`, or if another role that
+/// is no superuser can. That role's functions and operators could run with our privileges.
 pub fn require_own_schema(schema: &str) {
     let refused = query::values::<String>("SELECT format(CASE WHEN can_create THEN 'role %2$I can create objects in schema %1$I'
                             ELSE 'role %3$I cannot create objects in schema %1$I' END, n.nspname, r.rolname, current_user)
@@ -318,7 +353,8 @@ pub fn require_own_schema(schema: &str) {
     }
 }
 
-/// Gives an adopted table the columns, defaults and keys that later statements need.
+/// Runs instead of CREATE TABLE if the table exists. Adds the missing columns, defaults and keys
+/// that the module's later statements need.
 pub fn complete_table(table: &str, expected: &SchemaDescription, repairs: &[FactKey]) {
     let missing = repairs.iter().filter(|key| key.relation == table);
     for key in missing.clone().filter(|key| key.kind == ObjectKind::Column) {
@@ -331,11 +367,15 @@ pub fn complete_table(table: &str, expected: &SchemaDescription, repairs: &[Fact
             }
             DefaultFact::Identity => " GENERATED ALWAYS AS IDENTITY".to_owned(),
         };
-        // With a constant default, NOT NULL needs no scan. Otherwise it comes last, when a topic file has filled the column.
+
+        // With a constant default, NOT NULL needs no scan, so add it now. Otherwise it is added at
+        // the end of the installation, after the module's SQL has filled the column.
         let is_constant = default.starts_with(" DEFAULT") && !default.contains('(');
         let is_required = is_constant && expected.get(&key.as_kind(ObjectKind::NotNull)).is_some();
         let default = default + if is_required { " NOT NULL" } else { "" };
-        // A topic file may have added the column already.
+
+        // IF NOT EXISTS is needed because an earlier statement of the module may have added the
+        // column.
         run(
             &format!(
                 "ALTER TABLE {} ADD COLUMN IF NOT EXISTS {} {}{default}",
@@ -346,8 +386,10 @@ pub fn complete_table(table: &str, expected: &SchemaDescription, repairs: &[Fact
             &[],
         );
     }
-    // An ORM may keep its defaults out of the database, and counters and logs need them. A default that calls a function of
-    // a later topic file fails here, and is set with the other repairs.
+
+    // Add missing defaults now, because an ORM may keep them out of the database, and counters and
+    // audit logs need them. Ignore a failure: a default may call a function that the module creates
+    // later, and is then set at the end of the installation.
     for key in missing
         .clone()
         .filter(|key| key.kind == ObjectKind::Default)
@@ -357,6 +399,7 @@ pub fn complete_table(table: &str, expected: &SchemaDescription, repairs: &[Fact
             attempt_unless_locked(|| run(&statement, &[])).ok();
         }
     }
+
     let constraints = missing.filter(|key| key.kind == ObjectKind::Constraint);
     for key in constraints.clone() {
         let definition = expected.get(key).unwrap_or_default();
@@ -371,6 +414,7 @@ pub fn complete_table(table: &str, expected: &SchemaDescription, repairs: &[Fact
             );
         }
     }
+
     for key in constraints {
         let definition = expected.get(key).unwrap_or_default();
         if is_personal_data_parent_key(table, definition, expected) {
@@ -382,7 +426,8 @@ pub fn complete_table(table: &str, expected: &SchemaDescription, repairs: &[Fact
     }
 }
 
-/// Checks whether a `parent` entry of the map of personal data needs the constraint.
+/// Checks whether the constraint is the foreign key of a column that the module declares with
+/// `declare_personal_data(…, holds => 'parent')`. The key must exist before that call runs.
 fn is_personal_data_parent_key(
     table: &str,
     constraint: &str,
@@ -401,7 +446,8 @@ fn is_personal_data_parent_key(
     entry.is_some_and(|trigger| trigger.contains(r#""holds":"parent""#))
 }
 
-/// Lets the roles that can use the adopted tables go on using all of their rows when row security comes, and tells so.
+/// Creates policies such as `select_as_before`, so that roles with a grant on the adopted tables
+/// can still use all rows once row-level security is enabled. Reports this in a notice.
 pub fn keep_access(schema: &str, tables: &[String]) {
     let access = query::rows(
         include_str!("kept_access.sql"),
@@ -416,7 +462,8 @@ pub fn keep_access(schema: &str, tables: &[String]) {
     }
 }
 
-/// The policies that [`keep_access`] makes.
+/// The names of the policies that preserve the roles' previous access to all rows when an adopted
+/// table gets row-level security.
 pub const KEPT_ACCESS: [&str; 4] = [
     "select_as_before",
     "insert_as_before",

@@ -1,4 +1,5 @@
-//! Finds the application's relations and types that bear a name which the module needs for something else.
+//! Finds the application's relations and types whose names a module needs for something else, such
+//! as a sequence called `posts`. They prevent the installation.
 
 use super::finding::{InstallEffect, InstallFinding};
 use crate::engines;
@@ -8,7 +9,9 @@ use crate::installer::compare::kind::ObjectKind;
 use crate::pg::query;
 use pgrx::PgSqlErrorCode::{ERRCODE_DUPLICATE_OBJECT, ERRCODE_DUPLICATE_TABLE};
 
-/// The types of tables and arrays are left out: the table is listed, and PostgreSQL renames an array type that is in the way.
+/// Lists the relations, indexes and types in schema $1 and its private schema. Row types and array
+/// types are excluded: their table is listed, and PostgreSQL renames an array type that is in the
+/// way.
 const NAMED: &str = "
 SELECT o.name::text, n.nspname <> $1, o.what, coalesce(o.relation::text, '')
 FROM pg_namespace n JOIN pg_depend d ON (d.refclassid, d.refobjid) = ('pg_namespace'::regclass, n.oid)
@@ -24,18 +27,19 @@ CROSS JOIN LATERAL (
 ) AS o (name, what, relation)
 WHERE n.nspname IN ($1, $1 || '_private')";
 
-/// A relation or type in one of the module's two schemas.
+/// An existing relation or type in the module's schema or in `<schema>_private`.
 struct SchemaObject {
     name: String,
     is_private: bool,
-    /// Such as `sequence` or `enum type`.
+    /// The kind of object as the error prints it, such as `sequence` or `enum type`.
     what: String,
-    /// The table of an index.
+    /// For an index, the name of its table. Empty for other objects.
     table: String,
 }
 
 impl SchemaObject {
-    /// Checks whether it prevents the creation of an object of the module. Two objects of one kind are compared elsewhere.
+    /// Checks whether this object occupies the name of the module's object `key`. An object of the
+    /// same kind, such as a table for a table, is no clash, because the module can use it.
     fn is_in_place_of(&self, key: &FactKey, definition: &str, found: &SchemaDescription) -> bool {
         let what = self.what.as_str();
         let keys = ["PRIMARY KEY", "UNIQUE", "EXCLUDE"];
@@ -56,10 +60,14 @@ impl SchemaObject {
             ),
             _ => return false,
         };
+
         if (name, key.is_private) != (&self.name, self.is_private) {
             return false;
         }
-        // An index cannot become the constraint of its name.
+
+        // A plain index called `posts_pkey` prevents adding a constraint of that name, even on the
+        // same table. That is a clash, unless the table already has the constraint or an equivalent
+        // one.
         let is_of_other_kind = || {
             let there = found.index();
             let is_index = what == "index" && key.kind == ObjectKind::Constraint;
@@ -83,7 +91,8 @@ pub fn is_vacant(schema: &str) -> bool {
     named(schema).is_empty()
 }
 
-/// Returns the obstacles to a first installation.
+/// Returns the name clashes of a first installation, including an existing enum type or internal
+/// table that the module cannot use.
 pub fn all(
     schema: &str,
     expected: &SchemaDescription,
@@ -98,6 +107,7 @@ pub fn all(
             let detail = format!("{what} {name} has the name of the module's {}", key.kind);
             return Some(InstallEffect::Stop(ERRCODE_DUPLICATE_TABLE).of(key, detail));
         }
+
         let detail = match key.kind {
             ObjectKind::Table => unfit_side_table(key, expected, found),
             ObjectKind::EnumType => lacking_labels(key, expected, found),
@@ -108,7 +118,9 @@ pub fn all(
     expected.facts.iter().filter_map(obstacle).collect()
 }
 
-/// An engine takes over a table that it has left behind, but completes no other.
+/// Reports an existing table that has the name of a feature's internal table, such as
+/// `audit_logs_seal`, but not its columns and primary key. A feature reuses a table that it left
+/// behind, but adds nothing to any other table.
 fn unfit_side_table(
     table: &FactKey,
     expected: &SchemaDescription,
@@ -116,6 +128,7 @@ fn unfit_side_table(
 ) -> Option<String> {
     found.get(table)?;
     let name = &table.relation;
+
     let is_of_engine = |description: &SchemaDescription| {
         let columns = description
             .of_kind(ObjectKind::Column)
@@ -129,13 +142,16 @@ fn unfit_side_table(
         let mut constraints = description.of_kind(ObjectKind::Constraint);
         constraints.any(|(key, text)| key.relation == *name && text.starts_with("PRIMARY KEY"))
     };
+
     let is_fit = is_of_engine(found) && (has_key(found) || !has_key(expected));
     (is_of_engine(expected) && !is_fit).then(|| {
         format!("table {name} has the name of a table that an engine creates, and another shape")
     })
 }
 
-/// The installation adds missing labels, but PostgreSQL lets no definition use them before the commit.
+/// Reports the labels that an existing enum type lacks and that the module uses outside functions,
+/// as in a default. The installation could add them, but PostgreSQL forbids their use before the
+/// commit.
 fn lacking_labels(
     of_type: &FactKey,
     expected: &SchemaDescription,

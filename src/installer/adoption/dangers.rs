@@ -1,4 +1,5 @@
-//! Finds what goes wrong in silence when a module adopts tables: writes that begin to fail, lost values, open rows.
+//! Warns of the side effects when a module *adopts* the application's existing tables: writes that
+//! begin to fail, overwritten values, and rows exposed to the app roles `anon` and `authenticated`.
 
 use super::finding::{InstallEffect, InstallFinding};
 use super::obstacles::count;
@@ -13,12 +14,14 @@ use crate::installer::compare::sql_names::mentions;
 use crate::pg::catalog::{self, quote_ident, unpinned};
 use std::collections::HashSet;
 
-/// A secret column whose values a module keeps in a second table, under the same name.
+/// A confidential column, such as `webhooks.secret`, whose values the module moves to a column of
+/// the same name in the table `store`.
 pub struct MovedColumn {
     pub table: &'static str,
     column: &'static str,
     pub store: &'static str,
-    /// The column of `store` that refers to the id of `table`.
+    /// The foreign key from the table that receives the values to the original table's `id`, such
+    /// as `webhook_secrets.webhook_id`.
     key: &'static str,
 }
 
@@ -68,7 +71,8 @@ pub const MOVED_COLUMNS: [MovedColumn; 7] = [
 ];
 
 impl MovedColumn {
-    /// Returns the statement that brings the values back.
+    /// Returns the UPDATE with which `remove_module` copies the moved values back to their original
+    /// column, for example from `webhook_secrets.secret` to `webhooks.secret`.
     pub fn reversal(&self) -> String {
         format!(
             "UPDATE {0} t SET {1} = s.{1} FROM {2} s WHERE s.{3} = t.id",
@@ -77,7 +81,8 @@ impl MovedColumn {
     }
 }
 
-/// Tables that a module adopts.
+/// The tables that this installation adopts, with the module's definition (`expected`) and the
+/// schema's current objects (`found`).
 pub struct NewAdoption<'a> {
     pub schema: &'a str,
     pub tables: &'a [String],
@@ -88,7 +93,8 @@ pub struct NewAdoption<'a> {
 }
 
 impl NewAdoption<'_> {
-    /// `new` is what the module adds to the tables.
+    /// Returns the warnings for the adopted tables. `new` lists the constraints, indexes and other
+    /// objects that the module adds to them.
     pub fn dangers(&self, new: &[Difference]) -> Vec<InstallFinding> {
         let theirs = self
             .found
@@ -104,9 +110,11 @@ impl NewAdoption<'_> {
             };
             Some(InstallEffect::Warn.of(key, detail?))
         });
+
         let rules = new
             .iter()
             .filter_map(|rule| Some(InstallEffect::Warn.of(&rule.key, self.new_rule(rule)?)));
+
         theirs
             .chain(rules)
             .chain(self.recounted())
@@ -140,13 +148,16 @@ impl NewAdoption<'_> {
                 found.to_string(),
             )
         });
-        // During a plan, the catalogue still has the triggers that the module supersedes.
+
+        // Do not warn of a trigger that the installation drops. During `plan_module()` it is still
+        // in the catalog, but not in `found`.
         warnings
             .filter(|warning| self.found.get(&warning.key).is_some())
             .collect()
     }
 
-    /// Finds the adopted logs that get copies of the table's own columns, and that the application has granted to app roles.
+    /// Warns if the module copies the application's own columns of `table` into an adopted log,
+    /// such as `audit_logs`, on which the application has granted privileges to app roles.
     fn open_logs(&self, table: &str) -> Vec<InstallFinding> {
         let own = own_columns(self.usage(table)).join(", ");
         let logs = self.usage(table).logs().into_iter();
@@ -180,7 +191,7 @@ impl NewAdoption<'_> {
         })
     }
 
-    /// Checks whether the module decides which rows of the table app roles reach.
+    /// Checks whether the table gets a permissive policy of the module for an app role.
     fn has_policies(&self, table: &str) -> bool {
         let mut policies = self.expected.of_kind(ObjectKind::Policy);
         policies.any(|(key, text)| {
@@ -211,7 +222,9 @@ impl NewAdoption<'_> {
         })
     }
 
-    /// Describes a rule for columns that the application writes already, or a column that it must write from now on.
+    /// Returns a warning if a new constraint or unique index covers existing columns, or if a
+    /// column becomes NOT NULL without a default. Either can reject the application's current
+    /// writes.
     fn new_rule(&self, rule: &Difference) -> Option<String> {
         let key = &rule.key;
         let definition = rule.expected.as_deref()?;
@@ -222,6 +235,7 @@ impl NewAdoption<'_> {
             columns.any(|(column, _)| column.relation == *table && mentions(text, &column.name))
         };
         let own_columns = definition.split(" REFERENCES ").next()?;
+
         match key.kind {
             ObjectKind::Constraint if is_about_theirs(own_columns) => {}
             ObjectKind::Index
@@ -238,6 +252,7 @@ impl NewAdoption<'_> {
             }
             _ => return None,
         }
+
         Some(format!(
             "table {table} gets {} {name}, and your writes that break it will fail: {definition}",
             key.kind
@@ -276,7 +291,8 @@ impl NewAdoption<'_> {
         MOVED_COLUMNS.into_iter().filter_map(moved).collect()
     }
 
-    /// Counts the rows of an adopted table whose column passes `test`.
+    /// Counts the rows of an adopted table whose column passes `test`, such as `<> 0`. Returns
+    /// `None` if there are none, or if the column does not exist.
     fn rows_with(&self, column: &FactKey, test: &str) -> Option<i64> {
         if self.found.get(column).is_none() || !self.tables.contains(&column.relation) {
             return None;

@@ -1,4 +1,5 @@
-//! One thing that an installation would do, or be stopped by.
+//! A row of `plan_module()`: a change that installing a module would make, a warning, or an
+//! *obstacle* that prevents the installation.
 
 use crate::error;
 use crate::installer::compare::describe::FactKey;
@@ -6,13 +7,15 @@ use pgrx::prelude::*;
 
 #[derive(Clone, Copy, PartialEq)]
 pub enum InstallEffect {
-    /// An obstacle, with its SQLSTATE.
+    /// The installation fails with this SQLSTATE, for example because rows violate a new
+    /// constraint.
     Stop(PgSqlErrorCode),
-    /// The installation passes, but the application may fail or leak afterwards.
+    /// The installation succeeds, but may make the application's writes fail or expose its data.
     Warn,
-    /// Stored values change.
+    /// Stored values change, for example because an existing column becomes a counter.
     Overwrite,
-    /// The module leaves out a policy or grant that would open the application's columns.
+    /// A policy or grant of the module is not created, because the table has columns of the
+    /// application that clients must not reach.
     Omit,
     Replace,
     Add,
@@ -45,7 +48,7 @@ pub struct InstallFinding {
     pub detail: String,
 }
 
-/// Raises one error that names all obstacles, if there are any.
+/// Raises one error that lists all obstacles, if there are any. It has the first one's SQLSTATE.
 pub fn refuse_obstacles(schema: &str, findings: &[InstallFinding]) {
     let obstacles = findings.iter().filter_map(|finding| match finding.effect {
         InstallEffect::Stop(code) => Some((code, finding.detail.as_str())),

@@ -1,5 +1,6 @@
--- For the adopted tables $2 of schema $1: the policies that keep the rows of each table open to the roles that can use it
--- now, and one sentence about the effects on all roles.
+-- The tables $2 of schema $1 are about to get row-level security. Returns the CREATE POLICY
+-- statements that let each role with a grant keep its access to all rows, and the text of a notice.
+-- A table that already has row-level security gets no policy.
 WITH access AS (
     SELECT c.oid, n.nspname, c.relname, lower(g.privilege_type) AS privilege,
            string_agg(DISTINCT CASE g.grantee WHEN 0 THEN 'PUBLIC' ELSE quote_ident(pg_get_userbyid(g.grantee)) END, ', ') AS roles

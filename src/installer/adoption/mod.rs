@@ -1,7 +1,10 @@
-//! Installs a module over tables that the application already has.
+//! Installs a module on tables that the application already has, which is called *adopting* them.
 //!
-//! [`adopt`] collects the conflicts ([`obstacles`], [`clashes`]) and warnings ([`dangers`]), which [`plan`] returns for
-//! `plan_module`. [`table_access`] decides whether a table gets the module's policies and grants.
+//! [`adopt`] determines these tables. It collects each conflict ([`obstacles`], [`clashes`],
+//! [`table_structure`], [`addresses`]) and each warning ([`dangers`], [`open_columns`]) as a
+//! [`finding`], which [`plan`] returns for `plan_module`. [`table_access`] decides whether a table
+//! gets the module's policies and grants, which [`usage`] lists. [`superseded`] drops and restores
+//! the application's objects that the module replaces.
 
 pub mod addresses;
 pub mod adopt;

@@ -1,4 +1,6 @@
-//! Finds what prevents an installation: objects in the module's place, a lacking `auth`, and rows that break its rules.
+//! Finds the *obstacles* that prevent installing a module in an existing schema: objects that
+//! conflict with the module's, missing functions in `auth`, and rows that violate a new *rule*. In
+//! this file, a rule is a constraint, a unique index or a NOT NULL.
 
 use super::finding::{InstallEffect, InstallFinding};
 use crate::attachment::trigger_text::TriggerText;
@@ -17,10 +19,12 @@ use pgrx::PgSqlErrorCode::*;
 use pgrx::prelude::*;
 use std::collections::HashSet;
 
-/// A trigger that maintains `updated_at`. The application's own trigger of this name takes its place.
+/// The suffix of the triggers that maintain `updated_at`. An application's trigger of the same name
+/// is no obstacle, and is kept instead of the module's.
 const UPDATED_AT: &str = "_set_updated_at";
 
-/// Columns that a topic file writes in an adopted table before the rules apply.
+/// Columns that the module's SQL rewrites in an existing table before the rules are added. Their
+/// current values are therefore not checked.
 const FILLED: [(&str, &str); 7] = [
     ("ai_usage_log", "month_id"),
     ("profiles", "email"),
@@ -41,6 +45,7 @@ pub fn in_auth(module: &Module, parts: usize) -> Vec<InstallFinding> {
              SELECT FROM pg_proc p WHERE (p.pronamespace, p.proname) = (n.oid, f.name::name) AND p.pronargs = p.pronargdefaults)",
         &[functions.into()],
     );
+
     let missing = missing
         .iter()
         .map(|name| FactKey::of(ObjectKind::Function, "", &format!("auth.{name}()")));
@@ -54,7 +59,9 @@ pub fn in_auth(module: &Module, parts: usize) -> Vec<InstallFinding> {
     missing.map(lack).collect()
 }
 
-/// Returns the objects that stand in the place of the module's. `ours` are those that the registry knows.
+/// Reports existing objects that conflict with the module's, such as a column of another type or a
+/// function of the same signature. `ours` are the objects that an earlier installation recorded,
+/// whose names are no conflict.
 pub fn among_objects(
     schema: &str,
     expected: &SchemaDescription,
@@ -102,10 +109,12 @@ pub fn among_objects(
         };
         Some(InstallEffect::Stop(code).of(key, detail))
     };
+
     expected.facts.iter().filter_map(obstacle).collect()
 }
 
-/// The installer acts as the owner of the modules.
+/// Checks whether the table belongs to another role than the modules' owner, as whom the installer
+/// runs.
 fn is_of_another_role(schema: &str, table: &FactKey) -> bool {
     let suffix = if table.is_private { "_private" } else { "" };
     let owner =
@@ -113,7 +122,8 @@ fn is_of_another_role(schema: &str, table: &FactKey) -> bool {
     owner.is_some_and(|owner| owner != catalog::current_user())
 }
 
-/// Returns the new rules that stored rows break. It only reads, and leaves out a rule that needs a function of the module.
+/// Reports the rules in `new` that existing rows violate. It only reads, and skips a rule that
+/// cannot be evaluated yet, such as a CHECK that calls a function of the module.
 pub fn in_rows(
     schema: &str,
     expected: &SchemaDescription,
@@ -131,6 +141,7 @@ pub fn in_rows(
             .any(|(other, column)| other == table && mentions(rule, column))
             || orders_pairs(expected, table) && rule.starts_with("CHECK")
     };
+
     let obstacle = |difference: &Difference| {
         let key = &difference.key;
         let table = difference.key.relation.as_str();
@@ -141,9 +152,11 @@ pub fn in_rows(
         if is_rewritten(table, rule) || is_widened(key, found) || rule.ends_with(" NOT VALID") {
             return None;
         }
+
         let (code, breaking) = violating_rows(key, rule, expected, found)?;
         let rows = with_missing_columns(table, rule, expected, found)?;
         let count = count(schema, &format!("SELECT FROM {rows} {breaking}"))?;
+
         let detail = match key.kind {
             ObjectKind::NotNull => format!(
                 "column {} of table {table} must not be NULL, and would be in {count} rows",
@@ -156,16 +169,20 @@ pub fn in_rows(
         };
         Some(InstallEffect::Stop(code).of(key, detail))
     };
+
     new.iter().filter_map(obstacle).collect()
 }
 
-/// Tenancy's topic file adds the stored roles to its CHECK. In a table without `organization_id` they are the site's own, and stay an obstacle.
+/// Checks whether the rule is tenancy's CHECK on `profiles.role`, to which the installation adds
+/// the values in use, so that they are no obstacle. If the table has no `organization_id`, its
+/// roles apply to the whole site, and an unknown one remains an obstacle.
 fn is_widened(rule: &FactKey, found: &SchemaDescription) -> bool {
     let organization = FactKey::of(ObjectKind::Column, "profiles", "organization_id");
     rule.name == "profiles_role_check" && found.get(&organization).is_some()
 }
 
-/// Counts the rows of a query. Returns None if it has none, or cannot run yet.
+/// Counts the rows of a query. Returns `None` if it has none or fails, for example because it calls
+/// a function that is not installed yet.
 pub fn count(schema: &str, query: &str) -> Option<i64> {
     let query = format!("SELECT pg_catalog.count(*) FROM ({query}) AS counted");
     let count = || query::value::<i64>(Unpinned(&query), &[]);
@@ -173,6 +190,8 @@ pub fn count(schema: &str, query: &str) -> Option<i64> {
     count.filter(|count| *count > 0)
 }
 
+/// Checks whether the module calls `create_canonical_pair()` on the table, which stores two ids in
+/// ascending order.
 fn orders_pairs(expected: &SchemaDescription, table: &str) -> bool {
     expected
         .of_kind(ObjectKind::Trigger)
@@ -183,7 +202,8 @@ fn orders_pairs(expected: &SchemaDescription, table: &str) -> bool {
         })
 }
 
-/// Returns the end of a query for the rows that break a rule, with the rule's SQLSTATE.
+/// Returns the SQLSTATE of a rule's violation, and the clauses that select the violating rows, such
+/// as `WHERE title IS NULL`. Returns `None` for other objects, such as a non-unique index.
 fn violating_rows(
     key: &FactKey,
     rule: &str,
@@ -196,6 +216,7 @@ fn violating_rows(
         );
         Some((ERRCODE_UNIQUE_VIOLATION, rows))
     };
+
     match key.kind {
         ObjectKind::NotNull => Some((
             ERRCODE_NOT_NULL_VIOLATION,
@@ -214,6 +235,9 @@ fn violating_rows(
             let (parent, keys) = rest.split_once(')')?.0.split_once('(')?;
             let table = FactKey::of(ObjectKind::Table, parent, "");
             let mut rows = format!("WHERE ROW({columns}) IS NOT NULL");
+
+            // If the module has yet to create the referenced table, it has no rows to look up, and
+            // every non-NULL key is a violation.
             if found.get(&table).is_some() || expected.get(&table).is_none() {
                 let aliases = (0..keys.split(',').count())
                     .map(|position| format!("\"key {position}\""))
@@ -232,7 +256,8 @@ fn violating_rows(
     }
 }
 
-/// Returns the table as a subquery, with the defaults of those missing columns that the rule names.
+/// Returns a subquery on the table that adds the missing columns which the rule mentions, filled
+/// with their defaults. Returns `None` if one of them is a generated or identity column.
 fn with_missing_columns(
     table: &str,
     rule: &str,
@@ -252,6 +277,7 @@ fn with_missing_columns(
             ));
         }
     }
+
     let table = quote_ident(table);
     Some(format!(
         "(SELECT {} FROM {table} OFFSET 0) AS {table}",

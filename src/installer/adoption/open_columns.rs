@@ -1,4 +1,5 @@
-//! Names the application's columns in an open table of a module, with the app roles that can read and write them.
+//! Reports which of the application's own columns a module's policies and grants expose to the app
+//! roles `anon` and `authenticated`, such as a column `phone` added to `spaces.profiles`.
 
 use super::usage::TableUsage;
 use crate::attachment::store;
@@ -7,12 +8,14 @@ use crate::installer::compare::kind::ObjectKind;
 use crate::pg::catalog::{self, quote_qualified};
 use crate::pg::query;
 
-/// Returns `None` if app roles reach none of the columns `own`, whose names are quoted.
+/// Returns a message that says which app roles can read or write the columns `own`, whose names are
+/// quoted. Returns `None` if they reach none of them.
 pub fn describe(usage: TableUsage, own: &[String]) -> Option<String> {
     let openings = usage.basic_openings();
     if own.is_empty() || openings.is_empty() {
         return None;
     }
+
     let table = catalog::find(usage.schema, usage.table)?;
     let protection = store::read::<Protection>(table).unwrap_or_default();
     let listed = || protection.columns().cloned();
@@ -29,6 +32,9 @@ pub fn describe(usage: TableUsage, own: &[String]) -> Option<String> {
             .into(),
     ];
     let mut ways = query::values::<String>(include_str!("open_columns.sql"), &arguments);
+
+    // App roles cannot access the columns directly, but may still reach them through a function
+    // that returns the rows, or a log that copies them.
     if ways.is_empty() {
         let other = openings.iter().find(|key| key.relation != usage.table)?;
         let verb = match other.kind {
@@ -37,6 +43,7 @@ pub fn describe(usage: TableUsage, own: &[String]) -> Option<String> {
         };
         ways.push(format!("they can {verb} {}", other.bare_name()));
     }
+
     Some(format!(
         "the module's policies and grants open your columns {} of table {} to app roles: {}",
         own.join(", "),

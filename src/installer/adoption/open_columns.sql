@@ -1,4 +1,5 @@
--- One phrase for each app role that can read or write some of the columns $2 of table $1. Their names are quoted.
+-- Returns phrases such as "anon can read phone", for the access of anon and authenticated to the
+-- columns $2 of table $1. The names in $2 are quoted.
 -- $3 and $4 are the columns that protect_columns guards in an INSERT and in an UPDATE.
 SELECT format('%s can %s %s', r.rolname, way.verb, string_agg(DISTINCT quote_ident(a.attname), ', '))
 FROM pg_class c

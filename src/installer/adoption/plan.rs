@@ -1,4 +1,4 @@
-//! Lists what an installation would do, and changes nothing.
+//! Implements `plan_module()`, which lists what an installation would do and changes nothing.
 
 use super::adopt::AdoptionState;
 use super::finding::{InstallEffect, InstallFinding};
@@ -15,7 +15,7 @@ use crate::pg::owner_rights::as_state_owner;
 use crate::pg::transaction::subtransaction::{attempt, message, run_and_roll_back, sql_error_code};
 use pgrx::PgSqlErrorCode::ERRCODE_LOCK_NOT_AVAILABLE;
 
-/// Returns the obstacles first, then the dangers, then the changes.
+/// Returns the conflicts that would stop the installation, then the warnings, then the changes.
 pub fn plan(module: &'static Module, schema: &str, part: Option<&str>) -> Vec<InstallFinding> {
     let wanted = part.map(|part| module.parts_through(part));
     let silently = [(c"client_min_messages", "warning")];
@@ -34,6 +34,7 @@ fn findings(module: &'static Module, schema: &str, wanted: Option<usize>) -> Vec
     let add =
         |name| InstallEffect::Add.of(&FactKey::of(ObjectKind::Schema, "", name), String::new());
     let new_schemas: Vec<_> = new_schemas.map(add).collect();
+
     let installed = match attempt(|| prepare(module, schema)) {
         Ok(installed) => installed,
         Err(failure) if sql_error_code(&failure) == ERRCODE_LOCK_NOT_AVAILABLE => failure.rethrow(),
@@ -42,9 +43,12 @@ fn findings(module: &'static Module, schema: &str, wanted: Option<usize>) -> Vec
             return vec![InstallEffect::Stop(sql_error_code(&failure)).of(&key, message(&failure))];
         }
     };
+
     let parts = wanted_parts(module, installed, wanted);
     let expected = expected_definition(module, schema, parts);
-    // The inner rollback gives the locks back before rows are read.
+
+    // Describe the schema without the application's objects that the module would replace. Roll
+    // back their DROP at once, to release its locks before the tables are scanned.
     let (mut superseded, found) = run_and_roll_back(|| {
         let superseded = if installed.is_none() {
             superseded::drop_all(module.name, schema)
@@ -53,6 +57,7 @@ fn findings(module: &'static Module, schema: &str, wanted: Option<usize>) -> Vec
         };
         (superseded, describe(schema))
     });
+
     let adoption = AdoptionState::of(schema, &expected, &found);
     let mut findings = adoption.findings(module, schema, parts, &expected, &found);
     let mut differences = compare(&adoption.applicable_definition(expected.clone()), &found);
@@ -62,6 +67,9 @@ fn findings(module: &'static Module, schema: &str, wanted: Option<usize>) -> Vec
                 .iter()
                 .any(|other| other.key == one.key && matches!(other.effect, InstallEffect::Stop(_)))
     });
+
+    // In a repair, rows of the module's own tables may violate a constraint that is to be added
+    // again. So far, only the tables that are new to the module have been checked.
     if installed.is_some() {
         let new_rules: Vec<_> = differences
             .iter()
@@ -73,6 +81,7 @@ fn findings(module: &'static Module, schema: &str, wanted: Option<usize>) -> Vec
             obstacles::in_rows(schema, &expected, &found, &new_rules),
         );
     }
+
     let until_removal = |(key, _): &(FactKey, String)| {
         InstallEffect::Replace.of(key, "until the module is removed".to_owned())
     };
@@ -80,6 +89,7 @@ fn findings(module: &'static Module, schema: &str, wanted: Option<usize>) -> Vec
         !superseded::stays_on_closed_table(key, definition, &adoption.before)
     });
     findings.extend(superseded.facts.iter().map(until_removal));
+
     findings.extend(new_schemas);
     findings.extend(differences.into_iter().map(|difference| {
         let effect = if difference.actual.is_some() {
@@ -87,13 +97,15 @@ fn findings(module: &'static Module, schema: &str, wanted: Option<usize>) -> Vec
         } else {
             InstallEffect::Add
         };
-        // The body of a function or view would drown the list.
+
+        // Omit the definition of a function or view, which is too long for the column `detail`.
         let definition = match difference.key.kind {
             ObjectKind::Function | ObjectKind::View => String::new(),
             _ => difference.expected.unwrap_or_default(),
         };
         effect.of(&difference.key, definition)
     }));
+
     findings.sort_by_key(|finding| match finding.effect {
         InstallEffect::Stop(_) => 0,
         InstallEffect::Warn | InstallEffect::Overwrite => 1,

@@ -1,5 +1,6 @@
--- The condition for the rows of table $1 in which role $2 reads column $3. No row or NULL means that it reads none.
--- The column may be missing yet. $4: the role is about to get SELECT on the whole table.
+-- Returns the SQL condition for the rows of table $1 in which role $2 can read column $3. No row or
+-- NULL means that it can read none. The column need not exist yet.
+-- $4: true if the role is about to get SELECT on the whole table.
 WITH policy AS (
     SELECT p.polpermissive, '(' || pg_get_expr(p.polqual, p.polrelid) || ')' AS condition FROM pg_policy p
     WHERE p.polrelid = $1 AND p.polcmd IN ('r', '*')

@@ -1,7 +1,9 @@
-//! Sets aside the application's objects that cannot work beside a module, and brings them back.
+//! Drops the application's objects that conflict with a module, such as the policy
+//! `linkups_select_member`, and restores them when the module is removed. `superseded.sql` lists
+//! them, and `community_state` stores the statements that create them again.
 //!
-//! The registry keeps the statement that creates each. Only an open table gets the module's policies, so a
-//! closed table gets its own policies back before the installation ends, unless they are recursive.
+//! An existing table is *closed* if it does not get the module's policies, as with `module_access`
+//! off. It then gets its own policies back before the installation ends, unless they are recursive.
 
 use super::adopt::KEPT_ACCESS;
 use super::table_access::Access;
@@ -13,7 +15,8 @@ use crate::pg::query;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::prelude::*;
 
-/// The policies of `superseded.sql`: the start of each fact's name, and the policy's table.
+/// The policies that `superseded.sql` can return: the start of each one's stored name, and its
+/// table.
 const POLICIES: [(&str, &str); 3] = [
     ("POLICY linkups_select_member ON ", "linkups"),
     (r#"POLICY "Users can view profiles in org" ON "#, "profiles"),
@@ -33,7 +36,8 @@ pub fn drop_all(module: &str, schema: &str) -> SchemaDescription {
     drop_matching(module, schema, |_| true)
 }
 
-/// Drops the policies that `table` kept while it was closed.
+/// Drops the superseded policies that `table` kept while it was closed, because it now gets the
+/// module's policies. Returns the statements that create them again.
 pub fn drop_at_opening(module: &str, schema: &str, table: &str) -> SchemaDescription {
     drop_matching(module, schema, |key| policy_table(key) == Some(table))
 }
@@ -52,13 +56,15 @@ fn drop_matching(
     SchemaDescription { facts }
 }
 
-/// Checks whether the object is a working policy of a table that is closed according to `before`.
+/// Checks whether the superseded object is a policy that its table keeps, because the table is
+/// closed and the policy is not recursive. `before` contains each table's `module_access`.
 pub fn stays_on_closed_table(key: &FactKey, definition: &str, before: &SchemaDescription) -> bool {
     let access = policy_table(key).and_then(|table| Access::recorded(before, table));
     access.is_some_and(|access| !access.is_open()) && !is_recursive(key, definition)
 }
 
-/// Checks whether a read policy queries its own table with the caller's privileges, which PostgreSQL refuses (42P17).
+/// Checks whether a read policy queries its own table with the caller's privileges, which
+/// PostgreSQL refuses (42P17).
 fn is_recursive(policy: &FactKey, definition: &str) -> bool {
     let (Some((_, table)), Some((head, condition))) = (
         policy.name.split_once(" ON "),
@@ -66,6 +72,7 @@ fn is_recursive(policy: &FactKey, definition: &str) -> bool {
     ) else {
         return false;
     };
+
     let readers = query::values::<String>(include_str!("invoker_views.sql"), &[table.into()]);
     let is_queried = |reader: &String| {
         condition.match_indices(reader).any(|(start, _)| {
@@ -84,17 +91,20 @@ pub fn announce(module: &str, dropped: &SchemaDescription, before: &SchemaDescri
     }
 }
 
-/// Gives a closed table its policies back, unless the application has written another read policy since.
+/// Gives a closed table its policies back, unless the application has written another read policy
+/// since.
 pub fn restore_on_closed_table(schema: &str, before: &SchemaDescription) {
     let facts: Vec<_> = before
         .of_kind(ObjectKind::Superseded)
         .filter(|(key, definition)| stays_on_closed_table(key, definition, before))
         .cloned()
         .collect();
-    // The superseded policies of a module all belong to one table.
+
+    // The superseded policies of a module all belong to one table, so the first one identifies it.
     let Some(table) = facts.first().and_then(|(key, _)| policy_table(key)) else {
         return;
     };
+
     let table =
         SchemaDescription::default().refreshed(schema, &Touched::Named(vec![table.to_owned()]));
     let has_successor = table
@@ -105,6 +115,7 @@ pub fn restore_on_closed_table(schema: &str, before: &SchemaDescription) {
                 && applies_to_reads(text)
                 && !KEPT_ACCESS.contains(&key.name.as_str())
         });
+
     if !has_successor {
         for (policy, definition) in &facts {
             restore(policy, definition);
@@ -121,7 +132,8 @@ pub fn restore_all(schema: &str) {
     }
 }
 
-/// Only warns of a failure, because the application may have dropped what the object needs.
+/// Creates a dropped object again. A failure is only a warning, because the application may since
+/// have dropped something that the object needs.
 fn restore(key: &FactKey, definition: &str) {
     if let Err(failure) = attempt_unless_locked(|| run(definition, &[])) {
         warning!("{} is not restored: {failure}", key.name);

@@ -1,5 +1,6 @@
--- Objects in schema $2 that a plain SQL version of module $1 defines and that cannot work beside the module, as facts: each with
--- the words that DROP takes and the statements that create it again. Its name and a pattern of its definition are listed below.
+-- Finds the objects in schema $2 that a plain SQL version of module $1 defines, and that conflict
+-- with the module. Returns each with the words that follow DROP, and the statements that create it
+-- again. An object must match both a name and the pattern in the VALUES list.
 WITH relation AS (
     SELECT c.oid::regclass AS id, c.* FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
     WHERE n.nspname = $2 AND pg_get_userbyid(c.relowner) = current_user

@@ -1,8 +1,15 @@
-//! Decides whether a module opens an adopted table to app roles, and words that decision.
+//! Decides whether an adopted table, which existed before its module, is open or closed, and writes
+//! the messages about that decision.
 //!
-//! The registry has one fact of the kind `access` for each adopted table. Its name is the [`Access`], and its definition lists
-//! the table's openings. So the choice outlasts a repair, an upgrade, a dump and `DROP EXTENSION`. A table that the
-//! module created is always open. It has such a fact, without openings, only if the owner has accepted its added columns.
+//! A table's *openings* are the module's policies and grants through which the app roles `anon` and
+//! `authenticated` reach it. An *open* table gets them, and a *closed* one does not. For example, a
+//! `profiles` with the application's own column `phone` is closed until the owner sets its option
+//! `module_access` to `on`.
+//!
+//! `community_state.module_object` has a row of the origin `before` and the kind `access` for each
+//! adopted table. Its name is the [`Access`], and its definition lists the openings. So the choice
+//! outlasts a repair, an upgrade, a dump and `DROP EXTENSION`. A table that the module created is
+//! always open. It has such a row, without openings, only if the option is `on`.
 
 use super::finding::{InstallEffect, InstallFinding};
 use super::open_columns;
@@ -16,9 +23,11 @@ pub const OPTION: &str = "module_access";
 
 #[derive(Clone, Copy, PartialEq)]
 pub enum Access {
-    /// The table had columns of its own at its adoption, and the owner has not chosen.
+    /// Closed by default: the option is not set, and the table had the application's own columns at
+    /// its adoption.
     Withheld,
-    /// The table had none, or a release before 0.6.0 adopted it. The owner has not chosen.
+    /// Open by default: the option is not set, and the table had only the module's columns, or a
+    /// release before 0.6.0 adopted it.
     Given,
     On,
     Off,
@@ -34,7 +43,7 @@ impl Access {
         }
     }
 
-    /// Reads the access to a table from the facts of the origin `before`.
+    /// Reads the table's access from `before`, the schema's stored rows of that origin.
     pub fn recorded(before: &SchemaDescription, table: &str) -> Option<Access> {
         let (key, _) = before
             .of_kind(ObjectKind::Access)
@@ -70,7 +79,8 @@ pub fn own_columns(usage: TableUsage) -> Vec<String> {
     own.map(|column| quote_ident(&column.name)).collect()
 }
 
-/// Returns the adopted tables that the definition has. A removed part leaves others in `before`.
+/// Returns the adopted tables that are in `definition`. After a partial `remove_module`, `before`
+/// can also list tables that the module no longer defines.
 pub fn adopted<'a>(
     schema: &'a str,
     before: &'a SchemaDescription,
@@ -88,8 +98,8 @@ pub fn adopted<'a>(
         .collect()
 }
 
-/// Notes the table's access in `before`, and returns the objects that the module leaves out. `made` is the recorded
-/// definition, and `found` describes the schema.
+/// Stores the table's access in `before`, and returns its openings if it is closed. `made` is the
+/// module's previously recorded definition, and `found` describes the current schema.
 pub fn decide(
     usage: TableUsage,
     before: &mut SchemaDescription,
@@ -108,6 +118,7 @@ pub fn decide(
             Access::Given
         }
     });
+
     let names: Vec<_> = openings.iter().map(|key| key.to_string()).collect();
     let fact = (
         FactKey::of(ObjectKind::Access, usage.table, access.name()),
@@ -117,10 +128,13 @@ pub fn decide(
         Some(recorded) => *recorded = fact,
         None => before.facts.push(fact),
     }
+
     if !access.is_open() {
         return openings.into_iter().cloned().collect();
     }
-    // The owner may have granted or revoked while the table was closed. Closing it again returns to that state.
+
+    // Before the module adds its grants, record which of them the owner has made, possibly while
+    // the table was closed. Closing the table again then revokes only the others.
     for grant in openings {
         if grant.kind == ObjectKind::Grant && made.get(grant).is_none() {
             before.facts.retain(|(key, _)| key != grant);
@@ -132,7 +146,7 @@ pub fn decide(
     Vec::new()
 }
 
-/// Returns the adopted tables for which the option makes a difference.
+/// Returns the adopted tables that have any openings, whether they are currently open or closed.
 pub fn with_openings(before: &SchemaDescription) -> Vec<&str> {
     let facts = before
         .of_kind(ObjectKind::Access)
@@ -140,7 +154,6 @@ pub fn with_openings(before: &SchemaDescription) -> Vec<&str> {
     facts.map(|(key, _)| key.relation.as_str()).collect()
 }
 
-/// Returns the statement that makes a choice.
 pub fn set_option_call(usage: TableUsage, access: Access) -> String {
     let table = quote_literal(&quote_qualified(usage.schema, usage.table));
     format!(
@@ -149,7 +162,8 @@ pub fn set_option_call(usage: TableUsage, access: Access) -> String {
     )
 }
 
-/// Returns the statement that closes the table, with the one that accepts as a comment.
+/// Returns a hint that sets `module_access` to `off`, followed by an SQL comment that sets it to
+/// `on`.
 pub fn both_choices(usage: TableUsage) -> String {
     format!(
         "{} -- or accept it: {}",
@@ -158,16 +172,19 @@ pub fn both_choices(usage: TableUsage) -> String {
     )
 }
 
-/// Describes the application's columns and private rows that the module opens, for a table whose access is [`Access::Given`].
+/// Describes what app roles can reach in a table that is open by default: the application's own
+/// columns, and rows that its row-level security used to hide. Returns `None` if there is neither.
 pub fn exposure(usage: TableUsage, before: &SchemaDescription) -> Option<String> {
     let openings = usage.openings();
     if openings.is_empty() {
         return None;
     }
+
     let mut details = Vec::new();
     if let Some(detail) = open_columns::describe(usage, &own_columns(usage)) {
         details.push(detail);
     }
+
     let row_security = FactKey::of(ObjectKind::RowSecurity, usage.table, "");
     if before.get(&row_security).is_some() {
         let ways: BTreeSet<_> = openings
@@ -184,10 +201,12 @@ pub fn exposure(usage: TableUsage, before: &SchemaDescription) -> Option<String>
             Vec::from_iter(ways).join(", ")
         ));
     }
+
     (!details.is_empty()).then(|| details.join("; ") + admin_warning(usage))
 }
 
-/// Returns the end of a sentence about tenancy's `profiles`, whose column `role` the application may use for its own admins.
+/// Returns a clause for messages about tenancy's `profiles`, and nothing for other tables. Anybody
+/// can get `role = 'admin'` in the open table, which the application may use for its site's admins.
 pub fn admin_warning(usage: TableUsage) -> &'static str {
     if usage.table == "profiles" && usage.is_of_module("tenancy") {
         "; while the table is open, anybody can get the role admin in it by creating an organization, and can then assign the roles admin, member and viewer"
@@ -196,13 +215,15 @@ pub fn admin_warning(usage: TableUsage) -> &'static str {
     }
 }
 
-/// Returns a warning that says what does not work while the table is closed, and a finding for each object that is left out.
+/// Returns a warning that says what does not work while the table is closed, and an `omit` row of
+/// `plan_module()` for each opening.
 pub fn omissions(usage: TableUsage) -> Vec<InstallFinding> {
     let table = usage.table;
     let openings = usage.openings();
     if openings.is_empty() {
         return Vec::new();
     }
+
     let own = own_columns(usage).join(", ");
     let elsewhere = |kind: ObjectKind| {
         let others = openings
@@ -210,6 +231,7 @@ pub fn omissions(usage: TableUsage) -> Vec<InstallFinding> {
             .filter(|key| key.kind == kind && key.relation != table);
         others.map(|key| key.bare_name()).collect::<BTreeSet<_>>()
     };
+
     let mut detail = format!(
         "table {table} has columns of your own ({own}), so app roles use it only as your own grants and policies allow"
     );
@@ -232,6 +254,7 @@ pub fn omissions(usage: TableUsage) -> Vec<InstallFinding> {
         set_option_call(usage, Access::On)
     );
     let warning = InstallEffect::Warn.of(&FactKey::of(ObjectKind::Table, table, ""), detail);
+
     let basic = usage.basic_openings();
     let omit = |key: &&FactKey| {
         let reason = if basic.contains(key) {

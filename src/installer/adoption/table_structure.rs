@@ -1,4 +1,5 @@
-//! Finds adopted tables whose shape an engine or a key of the module would refuse.
+//! Finds the application's existing tables whose structure prevents a module from using them, such
+//! as a partitioned `audit_logs` or a `profiles` with another primary key.
 
 use super::dangers::NewAdoption;
 use super::finding::{InstallEffect, InstallFinding};
@@ -15,17 +16,20 @@ use crate::pg::catalog::{self, lookup};
 use crate::pg::query;
 use pgrx::PgSqlErrorCode::*;
 
-/// The trigger functions of the engines that need one ordinary table: logs and mutual choices.
+/// A table with a trigger that calls `LOG` is an audit log, and one that calls `CHOICES` stores
+/// mutual choices. Neither may use partitioning or inheritance.
 const LOG: &str = "audit_append";
 const CHOICES: &str = "maintain_mutual_choice";
 
-/// An expression has no name, so no key includes it.
+/// Returns the columns of table $1's partition key. An expression is returned as `an expression`,
+/// which matches no column, so every new unique key on such a table is reported as a conflict.
 const PARTITION_KEY: &str = "
 SELECT coalesce(a.attname::text, 'an expression') FROM pg_partitioned_table p CROSS JOIN unnest(p.partattrs::int2[]) AS k (number)
 LEFT JOIN pg_attribute a ON (a.attrelid, a.attnum) = (p.partrelid, k.number) WHERE p.partrelid = $1";
 
 impl NewAdoption<'_> {
-    /// `new` is what the module adds to the tables.
+    /// Reports unsuitable storage, primary keys, partition keys and counter columns. `new` lists
+    /// the constraints, indexes and other objects that the module adds to the tables.
     pub fn structure_obstacles(&self, new: &[Difference]) -> Vec<InstallFinding> {
         let mut findings = Vec::new();
         for name in self.tables {
@@ -43,12 +47,14 @@ impl NewAdoption<'_> {
                     .of(&key, format!("table {name} {reason}"))
             }));
         }
+
         let counters = rollup_list::columns(self.expected);
         findings.extend(counters.iter().filter_map(|key| self.unfit_counter(key)));
         findings
     }
 
-    /// Returns the foreign keys that would change the entries of a log, but for those that `topics` drop.
+    /// Reports the foreign keys of a future audit log whose CASCADE or SET action would change its
+    /// rows. Excludes those that the module's SQL (`topics`) mentions, because it drops them.
     pub fn keys_that_write_logs(&self, topics: &str) -> Vec<InstallFinding> {
         let is_log = |table: &String| {
             self.expected
@@ -65,6 +71,7 @@ impl NewAdoption<'_> {
                 && is_log(&key.relation)
                 && !mentions(topics, &key.name)
         };
+
         let obstacle = |(key, _): &(FactKey, String)| {
             let name = &key.name;
             let table = &key.relation;
@@ -90,6 +97,7 @@ impl NewAdoption<'_> {
         };
         let is_counted = calls(CHILD) || calls(PARENT);
         let must_be_one = calls(LOG) || calls(CHOICES);
+
         let shape = if table.inherits() && (must_be_one || is_counted) {
             "takes part in table inheritance"
         } else if must_be_one && (table.has_parent_table() || lookup::is_partitioned(table.oid)) {
@@ -102,7 +110,9 @@ impl NewAdoption<'_> {
         Some(format!("{shape}, and the module needs an ordinary table"))
     }
 
-    /// A table keeps its own primary key if that has the name of the module's. Foreign keys then need another unique key.
+    /// Reports a primary key that differs from the module's. It may stay if it has the same
+    /// constraint name, unless a foreign key of the module would then lack a unique key to
+    /// reference.
     fn other_primary_key(&self, name: &str, new: &[Difference]) -> Option<String> {
         let is_primary = |(key, text): &&(FactKey, String)| {
             key.relation == name && text.starts_with("PRIMARY KEY")
@@ -115,6 +125,7 @@ impl NewAdoption<'_> {
             .found
             .of_kind(ObjectKind::Constraint)
             .find(is_primary)?;
+
         let columns = wanted.strip_prefix("PRIMARY KEY ")?;
         let is_unique = self.found.facts.iter().any(|(key, text)| {
             key.relation == name
@@ -126,7 +137,8 @@ impl NewAdoption<'_> {
             .then(|| format!("has {found}, and the module needs {wanted}"))
     }
 
-    /// Checks whether a foreign key of the module refers to these `columns`. Without columns, it looks for one of another table.
+    /// Checks whether a foreign key of the module references `columns`, such as `(id)`, of the
+    /// table `name`. If `columns` is empty, checks whether any other table references that table.
     fn is_referenced(&self, name: &str, columns: &str) -> bool {
         let columns = columns.strip_prefix('(').unwrap_or_default();
         let reference = format!(" REFERENCES {name}({columns}");
@@ -147,6 +159,7 @@ impl NewAdoption<'_> {
         } else {
             return None;
         };
+
         let name = &column.name;
         let table = &column.relation;
         let detail = format!("column {name} of table {table} {reason}, and a counter needs it");
@@ -155,7 +168,8 @@ impl NewAdoption<'_> {
     }
 }
 
-/// A unique key of a partitioned table must include the partition key.
+/// Reports a new unique or primary key that lacks a column of the table's partition key, which
+/// PostgreSQL would reject.
 fn unfit_partition_key(name: &str, table: &Table, new: &[Difference]) -> Option<String> {
     let columns = query::values::<String>(PARTITION_KEY, &[table.oid.into()]);
     let rules = new.iter().filter(|rule| rule.key.relation == name);

@@ -1,4 +1,10 @@
-//! Finds the ways in which a module's definition writes, copies and opens one of its tables.
+//! Finds out from a module's definition how it writes, copies and exposes one of its tables.
+//!
+//! A table's *openings* are the module's policies and grants through which the app roles `anon` and
+//! `authenticated` reach it. For `community_posts`, they include its SELECT policy and EXECUTE on
+//! `feed()`. An *adopted* table is one that the application had before the module was installed. It
+//! is *open* if it gets its openings, and *closed* if they are withheld to protect the
+//! application's own columns.
 
 use crate::attachment::trigger_text::TriggerText;
 use crate::installer::compare::describe::{FactKey, SchemaDescription};
@@ -13,17 +19,21 @@ use std::collections::BTreeSet;
 
 const RECORDING: &str = "audit_record";
 
-/// The engines' trigger functions that insert into a table which their argument names.
+/// The extension's trigger functions whose features insert into a second table, such as an audit
+/// log. The trigger's argument contains that table's name.
 const INSERTING: [&str; 3] = [RECORDING, "maintain_mutual_choice", "retention_policy"];
 
-/// The modules' trigger functions that copy every column of a row, each with its log.
+/// The modules' trigger functions that copy every column of a row, each with the log table that
+/// receives the copies.
 const COPYING: [(&str, &str); 3] = [
     ("log_admin_change", "admin_audit_log"),
     ("record_profile_change", "profile_events"),
     ("record_staff_action", "audit_logs"),
 ];
 
-/// The forum's readers, each with a table that it shows. They rely on the module's policies, and most look into it as the owner.
+/// The forum's functions that show a table's rows, each with that table. They assume the module's
+/// policies, and most read with the owner's privileges, so they are withheld while the table is
+/// closed.
 const READING: [(&str, &str); 7] = [
     ("download_resource", "community_resources"),
     ("feed", "community_posts"),
@@ -42,12 +52,13 @@ struct Writers {
     /// The functions are withheld only if the table had this column before its adoption.
     if_it_had: Option<&'static str>,
     functions: &'static [&'static str],
-    /// Releases before 0.9.0 granted the functions although the table was closed.
+    /// True if releases before 0.9.0 granted the functions although the table was closed.
     were_granted: bool,
 }
 
-/// This deliberately omits most functions that write a table. Otherwise a column `phone` in
-/// `profiles` would disable most of spaces, and members could lose `block_member` or `delete_user`.
+/// The writing functions that are withheld from a closed table. This deliberately omits most
+/// functions that write a table. Otherwise a column `phone` in `profiles` would disable most of
+/// spaces, and members could lose `block_member` or `delete_user`.
 const WRITING: [Writers; 5] = [
     Writers {
         module: "forum",
@@ -114,7 +125,7 @@ pub struct TableUsage<'a> {
 }
 
 impl<'a> TableUsage<'a> {
-    /// Returns the columns that the module defines.
+    /// Returns the table's columns that the module defines, excluding those of the application.
     pub fn columns(self) -> Vec<String> {
         self.table_facts(ObjectKind::Column)
             .map(|(key, _)| key.name.clone())
@@ -144,8 +155,8 @@ impl<'a> TableUsage<'a> {
         })
     }
 
-    /// Returns the grants of `writers`, and the policies and grants through which app roles reach
-    /// all columns, including the application's.
+    /// Returns the EXECUTE grants on the functions of `writers`, and the policies and grants
+    /// through which app roles reach all columns, including the application's.
     fn openings_with(self, writers: Option<&Writers>) -> Vec<&'a FactKey> {
         let logs = self.logs();
         let functions = self
@@ -159,6 +170,7 @@ impl<'a> TableUsage<'a> {
                     || writers.is_some_and(|writers| writers.functions.contains(&key.bare_name()))
             });
         let functions: Vec<_> = functions.map(|(key, _)| &key.name).collect();
+
         let is_for_app_role = |key: &FactKey| Grant::decode(&key.name).is_for_app_role();
         let openings = self
             .definition
@@ -184,7 +196,7 @@ impl<'a> TableUsage<'a> {
         functions.any(|(key, _)| key.bare_name() == marker_function)
     }
 
-    /// Returns the logs that get copies of all columns.
+    /// Returns the log tables into which the module's triggers copy this table's rows.
     pub fn logs(self) -> BTreeSet<String> {
         let log = |(_, text): &(FactKey, String)| match TriggerText::parse(text) {
             Some(call) => {
@@ -205,13 +217,16 @@ impl<'a> TableUsage<'a> {
             .collect()
     }
 
-    /// Returns the functions, views, and other tables with policies, that use the table with the caller's rights.
+    /// Returns the functions and views that use this table with the caller's privileges, and the
+    /// other tables whose policies query it. While it is closed, they depend on the application's
+    /// own grants.
     pub fn dependents(self) -> BTreeSet<&'a str> {
         let grants = self.definition.of_kind(ObjectKind::FunctionGrant);
         let grants = grants.filter(|(key, _)| Grant::decode(&key.name).is_for_app_role());
         let openings = self.openings();
         let grants = grants.filter(|(key, _)| !openings.contains(&key));
         let callable: BTreeSet<_> = grants.map(|(key, _)| &key.relation).collect();
+
         let mut others: Vec<_> = self
             .definition
             .facts
@@ -225,6 +240,7 @@ impl<'a> TableUsage<'a> {
                 _ => false,
             })
             .collect();
+
         let is_used =
             |text: &str| text.contains(self.table) && names_in(text).any(|name| name == self.table);
         let mut found: Vec<_> = others.extract_if(.., |(_, text)| is_used(text)).collect();
@@ -242,7 +258,8 @@ impl<'a> TableUsage<'a> {
         names
     }
 
-    /// Checks whether a function or an engine of the module inserts rows.
+    /// Checks whether a function of the module, or a feature such as auditing, inserts into the
+    /// table.
     pub fn is_inserted(self) -> bool {
         let fills = |call: TriggerText| {
             INSERTING.contains(&call.function) && mentions(call.literal, self.table)
@@ -254,7 +271,9 @@ impl<'a> TableUsage<'a> {
             })
     }
 
-    /// Returns the application's triggers that `search` finds for the writes of the module's functions.
+    /// Returns warnings about the application's triggers that the module's functions fire by
+    /// writing the table. A trigger function without its own search path may fail under the
+    /// module's path. `search` selects the triggers to report.
     pub fn unpinned_triggers(
         self,
         table: Oid,
@@ -264,7 +283,7 @@ impl<'a> TableUsage<'a> {
         let is_inserted = self.is_target_of("INSERT INTO");
         let writes = [
             is_inserted.then_some(TableWrite::Insert),
-            // An INSERT may be an upsert.
+            // An INSERT may have ON CONFLICT DO UPDATE, so it can fire UPDATE triggers too.
             (is_inserted || self.is_target_of("UPDATE")).then_some(TableWrite::Update(&columns)),
             self.is_target_of("DELETE FROM")
                 .then_some(TableWrite::Delete),
@@ -276,7 +295,8 @@ impl<'a> TableUsage<'a> {
             .collect()
     }
 
-    /// Checks whether a function has this command for the table. Functions name each table with its schema.
+    /// Checks whether a function of the module contains `<command> <schema>.<table>`, such as
+    /// `INSERT INTO forum.profiles`. The modules' functions always qualify their tables.
     fn is_target_of(self, command: &str) -> bool {
         let start = format!("{command} {}.", quote_ident(self.schema));
         let functions = self.definition.of_kind(ObjectKind::Function);
