@@ -1,11 +1,15 @@
-//! Does the work of an upgrade that grows with the data, after its commit and in batches.
+//! Runs an upgrade's backfills, recounts and validations after its commit, in batches. Each is a
+//! *step* in the queue `community_state.catch_up`.
 //!
-//! A module's steps are the files of `sql/<module>/catch_up/<release>/`. An upgrade from an earlier release queues them.
-//! The first line is a comment that `status()` shows. A line `-- Table: <name>` skips the step if that table is missing.
-//! The rest is one query that does one batch. It gets a position as the text `$1`, which is NULL at first. It returns
-//! the next position as text, and NULL or no row at the end. A statement without `$1` runs once.
+//! A module's steps are the files of `sql/<module>/catch_up/<release>/`. An upgrade from an earlier
+//! release queues them. The first line is a comment that `status()` shows. A line
+//! `-- Table: <name>` skips the step if that table is missing. The remainder is one query that does
+//! one batch. It gets a position, such as the last processed id, as the text `$1`, which is NULL at
+//! first. It returns the next position as text, and NULL or no row at the end. A statement without
+//! `$1` runs once.
 //!
-//! Each batch commits together with its position. Other sessions write meanwhile, so a batch locks what it corrects.
+//! Each batch commits together with its position. Other sessions write meanwhile, so a batch must
+//! lock the rows that it corrects.
 
 use crate::engines::rollup::repair::validate::recount_batch;
 use crate::engines::rollup::spec::recount_step;
@@ -15,10 +19,11 @@ use crate::pg::query::{self, Uncached, Unpinned};
 use crate::pg::transaction::batch::run_unless_blocked;
 use crate::state::module_run::{ModuleRun, RunKind, RunOutcome};
 
-/// Begins the statement of a step that recounts a table. That statement is not SQL.
+/// Marks a step that recounts a table's rollups in Rust instead of running SQL, as in
+/// `RECOUNT forum.community_posts`.
 const RECOUNT: &str = "RECOUNT ";
 
-/// Locks the step, so that two sessions take turns.
+/// Selects the first queued step and locks its row, so that two sessions never run the same batch.
 const NEXT: &str = "
 SELECT c.schema, c.ordinal, c.statement, c.position
 FROM community_state.catch_up c JOIN community_state.module m ON m.schema = c.schema AND m.removed_at IS NULL
@@ -33,12 +38,12 @@ pub fn queue(schema: &str, step: &str, statement: &str) {
     );
 }
 
-/// Adds a step that corrects the rollups of `parent`, in the batches of a validation.
+/// Adds a step that recounts the rollup columns of the table `parent`, in batches.
 pub fn queue_recount(schema: &str, parent: &str) {
     queue(schema, &recount_step(parent), &format!("{RECOUNT}{parent}"));
 }
 
-/// Returns the names of the steps that `schema` waits for.
+/// Returns the names of the unfinished steps of `schema`.
 pub fn pending(schema: &str) -> Vec<String> {
     if !crate::state::has_table("catch_up") {
         return Vec::new();
@@ -47,7 +52,8 @@ pub fn pending(schema: &str) -> Vec<String> {
     query::values(steps, &[schema.into()])
 }
 
-/// Does one batch of the first step, unless it meets a lock. Returns false if there is no step.
+/// Runs one batch of the first step. Returns false if the queue is empty. A batch that was rolled
+/// back because it waited too long for a lock returns true, so that the caller tries again.
 pub fn run_batch() -> bool {
     run_unless_blocked("catch_up", first_batch).unwrap_or(true)
 }
@@ -59,8 +65,10 @@ fn first_batch() -> bool {
     let Some((schema, ordinal, statement, position)) = next() else {
         return false;
     };
+
     let module_run = ModuleRun::start(&schema, RunKind::CatchUp);
     let position = in_schema(&schema, || batch(&statement, position));
+
     let record = match position {
         Some(_) => {
             "UPDATE community_state.catch_up SET position = $3 WHERE (schema, ordinal) = ($1, $2)"
@@ -71,6 +79,7 @@ fn first_batch() -> bool {
         record,
         &[schema.as_str().into(), ordinal.into(), position.into()],
     );
+
     module_run.end(if pending(&schema).is_empty() {
         RunOutcome::Finished
     } else {

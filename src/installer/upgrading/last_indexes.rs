@@ -1,4 +1,5 @@
-//! Builds the new indexes of small tables at the end of an upgrade that stops requests for nothing else.
+//! Builds the new indexes of small tables at the very end of an upgrade, if nothing else in it
+//! blocks the application. Writers then wait only for the indexes, and not for the whole upgrade.
 
 use super::locks::Locks;
 use crate::installer::apply::change::ModuleChange;
@@ -16,13 +17,14 @@ pub struct LastIndexes {
 }
 
 impl LastIndexes {
-    /// Finds the new indexes that enforce nothing, on the tables that have no other change.
+    /// Finds the new non-unique indexes on tables that the upgrade does not change otherwise.
     pub fn of(schema: &str, change: &ModuleChange) -> LastIndexes {
         let statement = |key: &FactKey| {
             let is_new = key.kind == ObjectKind::Index && change.found.get(key).is_none();
             let definition = change.ours.get(key).unwrap_or_default();
             (is_new && definition.starts_with("CREATE INDEX")).then(|| definition.to_owned())
         };
+
         let (mut keys, mut others): (Vec<FactKey>, Vec<FactKey>) = change
             .repairs
             .iter()
@@ -30,6 +32,7 @@ impl LastIndexes {
             .partition(|key| statement(key).is_some());
         others.extend(change.obsolete.iter().map(|(key, _)| key.clone()));
         keys.retain(|key| others.iter().all(|other| other.relation != key.relation));
+
         LastIndexes {
             schema: schema.to_owned(),
             statements: keys.iter().filter_map(statement).collect(),
@@ -44,7 +47,8 @@ impl LastIndexes {
 
     pub fn build(&self) {
         for statement in &self.statements {
-            // The owner may have built it since the plan.
+            // The owner may have built the index since the upgrade was planned, which must not
+            // fail.
             let statement = statement.replacen("CREATE INDEX", "CREATE INDEX IF NOT EXISTS", 1);
             in_schema(&self.schema, || run(&statement, &[]));
         }

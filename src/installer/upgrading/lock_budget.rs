@@ -1,4 +1,5 @@
-//! Spreads the caller's `lock_timeout` over all waits of an upgrade. The work between the waits does not count.
+//! Spreads the caller's `lock_timeout` over all waits of an upgrade. The work between the waits
+//! does not count.
 
 use crate::pg::context::with_settings;
 use crate::pg::query;
@@ -7,7 +8,7 @@ use pgrx::pg_sys::{LOCKMODE, Oid};
 use std::time::{Duration, Instant};
 
 pub struct LockBudget {
-    /// `None` is no limit.
+    /// The remaining time to wait for locks. `None` if `lock_timeout` is 0, which means no limit.
     left: Option<Duration>,
 }
 
@@ -21,16 +22,16 @@ impl LockBudget {
         }
     }
 
-    /// Locks the relations, and takes the wait off the budget.
+    /// Locks the relations, and subtracts the time spent waiting from the budget.
     pub fn lock(&mut self, relations: &[(Oid, LOCKMODE)]) {
         let start = Instant::now();
         self.within(|| lock_all(relations));
         self.left = self.left.map(|left| left.saturating_sub(start.elapsed()));
     }
 
-    /// Runs `work` with the rest of the budget as its `lock_timeout`.
+    /// Runs `work` with the remaining time as its `lock_timeout`.
     pub fn within<T>(&self, work: impl FnOnce() -> T) -> T {
-        // 0 would mean no limit.
+        // Use at least 1 ms when the budget is exhausted, because 0 would disable the timeout.
         let timeout = self.left.map_or(0, |left| left.as_millis().max(1));
         with_settings(&[(c"lock_timeout", &timeout.to_string())], work)
     }

@@ -1,4 +1,7 @@
-//! Derives the locks of an upgrade from its planned statements. A lock that came later could deadlock with a request.
+//! Derives the table locks of an upgrade from its planned statements, so that all can be acquired
+//! before the first change. A lock acquired later could deadlock with an application's request.
+//!
+//! The plan's *repairs* are the objects that it creates or replaces.
 
 use super::migration;
 use crate::attachment::trigger_text::TriggerText;
@@ -17,7 +20,7 @@ use pgrx::pg_sys::{self, LOCKMODE, Oid};
 use std::collections::{BTreeMap, BTreeSet};
 
 const COMMENT: u32 = pg_sys::ShareUpdateExclusiveLock;
-/// Creates a trigger, or a foreign key to the table. Readers go on.
+/// The lock for creating a trigger on a table, or a foreign key to it. It blocks only writers.
 const ATTACH: u32 = pg_sys::ShareRowExclusiveLock;
 const ALTER: u32 = pg_sys::AccessExclusiveLock;
 
@@ -25,7 +28,8 @@ pub fn blocks_requests(mode: LOCKMODE) -> bool {
     mode > COMMENT as LOCKMODE
 }
 
-/// The strongest lock that each relation needs, by the name that a description gives it.
+/// The strongest lock mode that each relation needs. The module's own relations have unqualified
+/// names, unlike `auth.users`.
 #[derive(Default)]
 pub struct Locks(BTreeMap<String, u32>);
 
@@ -48,12 +52,14 @@ impl Locks {
                 locks.add_referenced(there.get(key).unwrap_or(&""), ALTER);
             }
         }
+
         for (key, definition) in &change.obsolete {
             locks.add_object(key, ALTER);
             if key.kind == ObjectKind::Constraint {
                 locks.add_referenced(definition, ALTER);
             }
         }
+
         for statement in &change.script.statements {
             locks.add_statement(statement, change);
         }
@@ -63,7 +69,7 @@ impl Locks {
         locks
     }
 
-    /// Returns the locks of CREATE INDEX. Readers go on.
+    /// Returns the locks for creating these indexes, which block writers but not readers.
     pub fn of_indexes(indexes: &[FactKey]) -> Locks {
         let mut locks = Locks::default();
         for key in indexes {
@@ -72,7 +78,7 @@ impl Locks {
         locks
     }
 
-    /// Returns the relations that exist already.
+    /// Looks up the OID of each relation to lock. Omits those that the upgrade has yet to create.
     pub fn resolve(&self, schema: &str) -> Vec<(Oid, LOCKMODE)> {
         let find = |(name, mode): (&String, &u32)| {
             let sql = "SELECT pg_catalog.to_regclass($1)::pg_catalog.oid";
@@ -82,7 +88,8 @@ impl Locks {
         in_schema(schema, || self.0.iter().filter_map(find).collect())
     }
 
-    /// Returns the locked relations, and the objects that change without a lock.
+    /// Returns the objects whose definitions the upgrade may change: the locked relations, unless
+    /// they only get a comment, and the objects that change without a lock, such as functions.
     pub fn touched(&self, change: &ModuleChange) -> Touched {
         let keys = change
             .repairs
@@ -140,7 +147,8 @@ impl Locks {
             StatementKind::CreateView(name) | StatementKind::CreatePolicy { table: name, .. } => {
                 self.add(name, ALTER)
             }
-            // The statement runs only for a repair of its trigger.
+            // CREATE FUNCTION needs no table lock. CREATE TRIGGER is planned only if the trigger or
+            // its table is a repair, and `Locks::of` has already added the table of each repair.
             StatementKind::CreateTrigger { .. } | StatementKind::CreateFunction { .. } => (),
             StatementKind::Other if code.starts_with("COMMENT ON ") => {
                 let object = comments::object_of(code).unwrap_or_default();
@@ -153,7 +161,9 @@ impl Locks {
         }
     }
 
-    /// Adds the relations that a call names. Some engines also change their side tables, and triggers that name them.
+    /// Adds ACCESS EXCLUSIVE locks on the module's relations that a statement mentions. A call such
+    /// as `create_audit_log('audit_logs')` can also change internal tables like `audit_logs_seal`,
+    /// and triggers whose argument mentions the relation, so their tables are locked too.
     fn add_named(&mut self, code: &str, change: &ModuleChange) {
         let facts = &change.ours.facts;
         let relations = facts
@@ -164,7 +174,9 @@ impl Locks {
             .filter(|name| relations.contains(name))
             .collect();
         named.iter().for_each(|name| self.add(name, ALTER));
-        // The call of a retention policy repairs its log, which it need not name.
+
+        // `create_retention_policy()` also repairs the table that logs the policy's runs, which the
+        // call need not mention. Read its name from the policy's trigger, and lock it too.
         if code.contains("community_core.create_retention_policy(") {
             let triggers = change.ours.of_kind(ObjectKind::Trigger);
             let own = triggers.filter(|(key, _)| named.contains(key.relation.as_str()));
@@ -177,6 +189,7 @@ impl Locks {
                 beside.for_each(|one| self.add(one, ALTER));
             }
         }
+
         if scanning_feature(code).is_none() {
             return;
         }

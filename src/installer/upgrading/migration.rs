@@ -1,14 +1,17 @@
-//! Makes the changes of a release that a comparison cannot find: renames, other types, filled columns.
+//! Runs migration *steps*: SQL for the changes of a release that comparing two schemas cannot find,
+//! such as a rename, another column type or a filled column.
 //!
-//! A module's steps are the files of `sql/<module>/migrations/<release>/`. They run once, before the comparison, in a
-//! schema of an earlier release. A step names each table that it changes in a line `-- Table: <name>`. These tables
-//! are locked beforehand. The step is skipped if one is missing, because its part is not installed.
+//! A module's steps are the files of `sql/<module>/migrations/<release>/`. They are *due* in a
+//! schema of an earlier release, and run once, before the comparison. A step lists each table that
+//! it changes in a line `-- Table: <name>`. These tables are locked beforehand. The step is skipped
+//! if one is missing, as in a partly installed module.
 //!
 //! A step must not read or rewrite a whole table. `catch_up.rs` is for such work.
 //!
-//! The engines' steps are the files below `sql/extension/migrations/`. They run before the modules' steps, as each
-//! owner of tables with an engine. A table can arrive with any restore, so each step itself selects the tables of
-//! `current_user` that still have the earlier format.
+//! The steps of features (*engines*), such as benchmarks, are the files below
+//! `sql/extension/migrations/`. They run before the modules' steps, once as each role that owns
+//! tables with a feature. An old table can arrive with any restore, so each step itself selects the
+//! tables of `current_user` that still have the earlier format.
 
 use super::catch_up;
 use crate::engines::benchmark::compat::missed_withdrawals;
@@ -28,34 +31,41 @@ use crate::state::module_run::{ModuleRun, RunKind, has_migration_failed};
 use crate::{error, sql_files};
 use pgrx::pg_sys::{LOCKMODE, Oid};
 
-/// Runs the engines' steps on all tables whose owner's privileges the caller has.
+/// Runs the features' steps on all tables whose owner's privileges the current user has.
 pub fn migrate_engines() {
-    // This is no step, because an owner of logs may lack EXECUTE on a function of a later release.
+    // Record each audit log's column names and types in its hash chain. A step would run as the
+    // log's owner, who may lack EXECUTE on this newer function, so call it as the current user.
     let may_seal = "SELECT has_function_privilege(to_regprocedure('community_core.seal_audit_shape(regclass)'), 'EXECUTE')";
     if query::is_true(may_seal, &[]) {
         query::execute_ddl("SELECT community_core.seal_audit_shape()");
     }
+
     run_steps_of_engines();
     missed_withdrawals::apply();
 }
 
-/// Returns the strong locks of this session on relations that other sessions can see.
+/// Returns this session's relation locks of SHARE UPDATE EXCLUSIVE or stronger, with each mode as
+/// its `LOCKMODE` number.
 const HELD_LOCKS: &str = "
 SELECT l.relation, array_position('{ShareUpdateExclusiveLock, ShareLock, ShareRowExclusiveLock, ExclusiveLock, AccessExclusiveLock}', l.mode) + 3
 FROM pg_locks l WHERE l.pid = pg_backend_pid() AND l.locktype = 'relation' AND l.mode !~ '^(AccessShare|Row)'";
 
-/// Finds the locks of the engines' steps by rehearsing them, because each step selects its own tables. The rehearsal gives
-/// way long before a deadlock is detected. If a table stays busy, the steps will wait for it themselves.
+/// Finds the locks of the features' steps by running them and rolling back, because each step
+/// selects its own tables. A short `lock_timeout` ends an attempt long before a deadlock would be
+/// detected. If ten attempts fail, this returns no locks, and the steps later acquire their own.
 pub fn locks_of_engines() -> Vec<(Oid, LOCKMODE)> {
     let briefly = [(c"lock_timeout", "50ms"), (c"client_min_messages", "error")];
     let held = || query::rows(HELD_LOCKS, &[], |row| (row.required(1), row.required(2)));
     let held_before: Vec<(Oid, LOCKMODE)> = held();
+
     let find = || {
         with_settings(&briefly, run_steps_of_engines);
         held()
     };
     let found = (0..10).find_map(|_| attempt(|| run_and_roll_back(find)).ok());
     let mut locks: Vec<(Oid, LOCKMODE)> = found.unwrap_or_default();
+
+    // Exclude the relations that the steps created, which the rollback has dropped again.
     locks.retain(|(relation, _)| lookup::owner(*relation).is_some());
     locks.retain(|lock| !held_before.contains(lock));
     locks
@@ -78,7 +88,8 @@ pub fn outdated_extension() -> Option<String> {
     (!release.is_empty() && release < version_numbers(VERSION)).then_some(version)
 }
 
-/// Raises an error before ALTER EXTENSION UPDATE, because this library's modules need the extension's new functions.
+/// Raises an error if this library is installed but ALTER EXTENSION UPDATE has not run yet, because
+/// the library's modules need the extension's new functions.
 pub fn require_updated_extension() {
     if let Some(version) = outdated_extension() {
         error::raise(error::module::update_first(&version));
@@ -90,14 +101,16 @@ pub fn is_due(schema: &str) -> bool {
     registry::installed(schema).is_some_and(|installed| installed.version != VERSION)
 }
 
-/// Starts the record of a migration, unless the schema has this release already and its last migration has passed.
+/// Starts recording a migration for `community_state.module_run`. Returns `None` if the schema
+/// already has this release and its last migration did not fail.
 pub fn start_run(module: &Module, schema: &str, parts: usize) -> Option<ModuleRun> {
     let is_migration =
         !registry::is_of_this_release(module, schema, parts) || has_migration_failed(schema);
     is_migration.then(|| ModuleRun::start(schema, RunKind::Migration))
 }
 
-/// Queues the work that the due releases do after the commit.
+/// Queues the backfills in `sql/<module>/catch_up/` of all releases after the schema's. They run
+/// after the commit.
 pub fn queue_catch_up(schema: &str) {
     let steps = due_files(schema, "catch_up");
     for step in steps.iter().filter(|step| has_its_tables(schema, step)) {
@@ -120,15 +133,15 @@ pub fn tables(schema: &str) -> Vec<String> {
         .collect()
 }
 
-/// Checks whether [`migrate`] will change the schema.
+/// Checks whether a step is due, or an object must move between `schema` and `<schema>_private`.
 pub fn has_work(schema: &str, expected: &SchemaDescription, found: &SchemaDescription) -> bool {
     let recorded = objects(schema, ObjectOrigin::Module);
     !due_steps(schema).is_empty()
         || !moves(&SchemaNames::of(schema), expected, &recorded, found).is_empty()
 }
 
-/// Runs the due steps, and moves objects that lie in the wrong one of the module's two schemas. `found` describes the
-/// schema before; the result describes it afterwards.
+/// Moves objects between `schema` and `<schema>_private` as `expected` requires, and runs the due
+/// steps. `found` describes the schema before, and the result describes it afterwards.
 pub fn migrate(
     schema: &str,
     expected: &SchemaDescription,
@@ -141,6 +154,7 @@ pub fn migrate(
     if moves.is_empty() && steps.is_empty() {
         return found;
     }
+
     in_schema(schema, || {
         if expected.facts.iter().any(|(key, _)| key.is_private) {
             run(
@@ -153,7 +167,9 @@ pub fn migrate(
             run_step(&names.fill(step));
         }
     });
-    // Objects that got their present name just now are the module's, and no obstacles.
+
+    // Record the objects that were just renamed or moved as the module's. Otherwise they would be
+    // reported as objects of the application that occupy the module's names.
     let now = describe(schema);
     let wanted = expected.index();
     let new = now.clone().without(&found).without(&recorded).facts;
@@ -164,6 +180,8 @@ pub fn migrate(
     now
 }
 
+/// Returns an `ALTER … SET SCHEMA` for each of the module's objects that is in `<schema>` but
+/// belongs in `<schema>_private`, or the reverse.
 fn moves(
     names: &SchemaNames,
     expected: &SchemaDescription,
@@ -180,6 +198,7 @@ fn moves(
             &names.identifier
         }
     };
+
     let statements = |key: &FactKey| {
         let (kind, name) = match key.kind {
             ObjectKind::Table | ObjectKind::View => ("TABLE", quote_ident(&key.relation)),
@@ -187,6 +206,7 @@ fn moves(
             ObjectKind::EnumType => ("TYPE", quote_ident(&key.name)),
             _ => return None,
         };
+
         let in_other_schema = FactKey {
             is_private: !key.is_private,
             ..key.clone()
@@ -198,6 +218,7 @@ fn moves(
         let to = schema(key);
         is_misplaced.then(|| format!("ALTER {kind} {from}.{name} SET SCHEMA {to}"))
     };
+
     let keys = expected.facts.iter().map(|(key, _)| key);
     keys.filter(|key| !there.contains_key(key))
         .filter_map(statements)
@@ -258,7 +279,8 @@ fn run_step(step: &str) {
         .for_each(|statement| run(&statement.text, &[]));
 }
 
-/// Copies the grants of a module's obsolete function to the function of that name with further arguments.
+/// If a release replaces `f(a uuid)` with `f(a uuid, b text)`, copies the grants of the obsolete
+/// function to the new one. Ignores functions in `<schema>_private`.
 pub fn pass_on_grants(schema: &str, obsolete: &FactKey, expected: &SchemaDescription) {
     let start = obsolete.name.trim_end_matches(')');
     let mut functions = expected.of_kind(ObjectKind::Function);
@@ -267,7 +289,8 @@ pub fn pass_on_grants(schema: &str, obsolete: &FactKey, expected: &SchemaDescrip
     }
 }
 
-/// Copies the grants of replaced functions, or of the one called `function`.
+/// Copies the grants of `function` to its overloads with additional arguments. With `None`, copies
+/// those of every function called `"<name> replaced"` to the new `<name>`.
 pub fn grant_to_successors(schema: &str, function: Option<&str>) {
     let grants = include_str!("successor_grants.sql");
     for grant in query::values::<String>(grants, &[schema.into(), function.into()]) {

@@ -1,4 +1,5 @@
-//! Warns of sessions that may still run the library of the release before. A session loads the library only once.
+//! Warns of sessions that may still run the previous release's library. A session loads the library
+//! only once, so it must reconnect.
 
 use crate::error;
 use crate::pg::library;

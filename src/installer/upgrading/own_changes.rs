@@ -1,8 +1,15 @@
-//! Tells the owner's changes from those of a release, so that an upgrade makes only the latter.
+//! Distinguishes the owner's changes to a module from those of a new release, so that an upgrade
+//! makes only the latter.
 //!
-//! The registry has the definition that the earlier release recorded. An object that differs from it was changed by the
-//! owner, and stays. If the release changes the same object, a warning names it. The release then replaces only code and
-//! structure, which its other code needs. Rights, policies, defaults and engine calls are always the owner's choice.
+//! `community_state` has each object's definition as the previous release recorded it. An object
+//! that differs from it was changed by the owner, and is *kept*: if the owner dropped the policy
+//! `community_posts_insert_own`, it stays dropped. If the release changes the same object, a
+//! warning reports it. The release then replaces functions, views, constraints, columns and enum
+//! types, which its other code needs. Grants, policies, defaults and triggers remain the owner's
+//! choice.
+//!
+//! A *create call*, such as `protect_columns()`, configures a feature on a table by creating
+//! triggers.
 
 use crate::attachment::trigger_text::TriggerText;
 use crate::error;
@@ -17,20 +24,21 @@ use crate::pg::catalog::quote_ident;
 use pgrx::prelude::*;
 use std::collections::HashSet;
 
-/// The differences between the recorded definition and this library's.
+/// Says whether the extension or PostgreSQL has changed since the definitions were recorded.
 #[derive(Clone, Copy)]
 pub struct VersionChange {
-    /// The version or the topic files differ.
+    /// The extension's version or the module's SQL files differ from the recorded ones.
     pub is_other_release: bool,
-    /// Another major version of PostgreSQL may write the same definition differently.
+    /// PostgreSQL has another major version, which may print an unchanged definition differently.
     pub is_other_server: bool,
 }
 
 #[derive(Default)]
 pub struct OwnChanges {
-    /// The objects that stay as they are, or missing.
+    /// The objects that the owner has changed or dropped, and that the upgrade leaves that way.
     pub kept: HashSet<FactKey>,
-    /// The objects that both the owner and the release have changed, and that are worth a warning.
+    /// The objects that get a warning: both the owner and the release have changed them, or the
+    /// owner has dropped them and the upgrade creates them again.
     contested: Vec<FactKey>,
     found: SchemaDescription,
 }
@@ -54,6 +62,9 @@ impl OwnChanges {
             .iter()
             .filter(|(key, wanted)| is_changed(key, wanted))
             .collect();
+
+        // A new release creates some dropped objects again: every table, column and enum type, and
+        // each function or view that one of its new or changed objects mentions.
         let is_needed = |key: &FactKey| match key.kind {
             ObjectKind::Table | ObjectKind::Column | ObjectKind::EnumType => {
                 version_change.is_other_release
@@ -63,6 +74,7 @@ impl OwnChanges {
                 .any(|(other, text)| other != key && mentions(text, key.bare_name())),
             _ => false,
         };
+
         let mut changes = OwnChanges::default();
         let mut restored = Vec::<&FactKey>::new();
         for (key, wanted) in &expected.facts {
@@ -70,6 +82,7 @@ impl OwnChanges {
             if has_object(key, wanted, &there, &found) || restored.iter().any(is_part) {
                 continue;
             }
+
             let is_own = match before.get(key) {
                 Some(old) => !has_object(key, old, &there, &found),
                 None => there
@@ -79,6 +92,7 @@ impl OwnChanges {
             if !is_own || key.kind == ObjectKind::SchemaGrant {
                 continue;
             }
+
             let is_there = there.contains_key(key);
             let is_changed = is_changed(key, wanted);
             let is_replaced = match key.kind {
@@ -87,6 +101,8 @@ impl OwnChanges {
                     is_changed && is_there
                 }
                 _ => {
+                    // After a major upgrade of PostgreSQL, a policy may only be printed differently
+                    // and look like the owner's. Replace it if the release's text differs too.
                     is_changed
                         && is_there
                         && version_change.is_other_server
@@ -94,6 +110,7 @@ impl OwnChanges {
                         && key.kind == ObjectKind::Policy
                 }
             };
+
             let is_restored = !is_there && is_needed(key);
             if is_restored {
                 restored.push(key);
@@ -104,11 +121,13 @@ impl OwnChanges {
                 changes.contested.push(key.clone());
             }
         }
+
         changes.keep_whole_attachments(expected);
         OwnChanges { found, ..changes }
     }
 
-    /// The triggers of one attachment share their argument. A release adds none to an attachment that the owner changed.
+    /// The triggers of one feature on one table must share their JSON argument. If one of them is
+    /// kept, keep the others too, so that the release neither adds nor replaces any of them.
     fn keep_whole_attachments(&mut self, expected: &SchemaDescription) {
         let calls = expected
             .of_kind(ObjectKind::Trigger)
@@ -121,6 +140,7 @@ impl OwnChanges {
         let calls: Vec<_> = calls
             .filter(|(_, (_, argument))| argument.contains('{'))
             .collect();
+
         let changed = calls.iter().filter(|(key, _)| self.kept.contains(key));
         let changed: Vec<_> = changed.map(|(_, attachment)| *attachment).collect();
         for (key, attachment) in calls {
@@ -131,7 +151,8 @@ impl OwnChanges {
         }
     }
 
-    /// Undoes what engine calls and replaced triggers have done to the kept objects.
+    /// Returns the kept triggers and grants to their state before the upgrade. The module's
+    /// statements may have recreated or enabled a trigger, or granted a revoked privilege again.
     pub fn restore_kept(
         &self,
         schema: &str,
@@ -148,7 +169,9 @@ impl OwnChanges {
         if keys.is_empty() {
             return;
         }
-        // An own engine call may have made more triggers than the module's call.
+
+        // The owner's version of a create call may have made additional triggers, which the
+        // module's version has just dropped. Restore those too.
         let wanted = expected.index();
         let recorded = objects(schema, ObjectOrigin::Module);
         let tables: Vec<_> = keys
@@ -163,8 +186,11 @@ impl OwnChanges {
                 && !wanted.contains_key(key)
                 && !recorded.contains_key(key)
         }));
+
         let before = self.found.index();
-        // Replacing a trigger enables it, so the states come last.
+
+        // CREATE OR REPLACE TRIGGER enables a trigger, so restore the definitions first and the
+        // enabled or disabled states afterwards.
         for is_state in [false, true] {
             let now = describe_now();
             let now = now.index();
@@ -181,7 +207,8 @@ impl OwnChanges {
         }
     }
 
-    /// Names the objects that both the owner and the release have changed.
+    /// Warns of each object that both the owner and the release have changed, and says whose
+    /// version the schema now has.
     pub fn warn(&self, module: &str, schema: &str) {
         for key in &self.contested {
             let warning = if self.kept.contains(key) {
@@ -194,7 +221,8 @@ impl OwnChanges {
     }
 }
 
-/// Checks whether the object was dropped together with a table or column.
+/// Checks whether the object `key` belongs to the table or column `whole`, and so was dropped with
+/// it, like an index on a dropped column.
 fn is_part_of(whole: &FactKey, key: &FactKey, definition: &str) -> bool {
     whole.relation == key.relation
         && match whole.kind {
@@ -204,7 +232,8 @@ fn is_part_of(whole: &FactKey, key: &FactKey, definition: &str) -> bool {
         }
 }
 
-/// Returns the statement that makes an object what it was.
+/// Returns the statement that changes an object from its definition `now` back to `before`. An
+/// argument is `None` if the object was missing at that time.
 fn reversal(key: &FactKey, before: Option<&str>, now: Option<&str>) -> Option<String> {
     match (before, now) {
         _ if before == now => None,

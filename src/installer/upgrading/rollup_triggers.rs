@@ -1,5 +1,6 @@
-//! Changes counters in an upgrade. Their create calls would recount under the upgrade's locks, so this writes the triggers
-//! itself, and leaves the recount to `catch_up`.
+//! Updates a module's rollups in an upgrade. Calling `create_counter()` would recount whole tables
+//! under the upgrade's locks, so this writes the triggers itself and leaves the recount to
+//! `catch_up()`. The JSON argument of these triggers lists all rollups of their table.
 
 use super::catch_up;
 use super::scope::ChangeScope;
@@ -13,7 +14,9 @@ use crate::installer::topics::placeholders::in_schema;
 use crate::pg::catalog::quote_ident;
 use std::collections::BTreeSet;
 
-/// Gives the counters' triggers their present definition. The application's own counters stay in their lists.
+/// Replaces the rollup triggers that differ from `expected`, keeping the rollups that the
+/// application has added to them. Queues a recount of each table with a new or changed rollup
+/// column.
 pub fn replace_triggers(
     schema: &str,
     expected: &SchemaDescription,
@@ -30,11 +33,13 @@ pub fn replace_triggers(
         }) else {
             continue;
         };
+
         let [former, current] =
             [&*recorded, found].map(|all| trigger_calling(all, &key.relation, wanted.function));
         let Some(definition) = rollup_list::merged(wanted, former, current) else {
             continue;
         };
+
         let known = rollup_list::counters(former);
         let ours = rollup_list::counters(Some(wanted));
         parents.extend(
@@ -42,6 +47,7 @@ pub fn replace_triggers(
                 .filter(|one| !known.contains(one))
                 .map(|new| new.parent),
         );
+
         let name = quote_ident(&key.name);
         in_schema(schema, || {
             run(
@@ -50,6 +56,7 @@ pub fn replace_triggers(
             )
         });
     }
+
     for parent in parents {
         catch_up::queue_recount(schema, &parent);
     }

@@ -1,4 +1,8 @@
-//! Limits what an upgrade changes. It leaves the owner's changes alone, and reads no large table.
+//! Limits what the upgrade of a module changes. It preserves the owner's changes, and avoids
+//! scanning a large table under its locks.
+//!
+//! On a large table, a new non-unique index is not built, and `status()` recommends it instead. A
+//! new CHECK or foreign key is added as NOT VALID, and `catch_up()` validates it after the commit.
 
 use super::catch_up;
 use super::own_changes::OwnChanges;
@@ -10,24 +14,26 @@ use crate::pg::catalog::quote_ident;
 use crate::pg::query;
 use std::collections::HashSet;
 
-/// Reading a table of up to 256 kB takes no longer than changing its definition.
-/// OFFSET keeps the planner from measuring, and so locking, a table of the same name in another schema.
+/// Selects those of the tables $2 that are partitioned or larger than 256 kB. Scanning a smaller
+/// one takes no longer than altering it. OFFSET keeps the planner from measuring, and so locking, a
+/// table of the same name in another schema.
 const LARGE_TABLES: &str = "
 SELECT relname::text FROM (
     SELECT c.oid, c.relname, c.relkind FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
     WHERE n.nspname IN ($1, $1 || '_private') AND c.relname = ANY ($2) OFFSET 0) AS c
 WHERE (relkind = 'p' OR relkind = 'r' AND pg_relation_size(oid) > 256 * 1024)";
 
-/// The default is that of an installation or repair, which may change everything.
+/// `ChangeScope::default()` has no limits, and is used for an installation or repair.
 #[derive(Default)]
 pub struct ChangeScope {
     pub is_upgrade: bool,
-    /// The work must not grow with the data. Steps of releases before 0.4.0 did not keep to that.
+    /// True if large tables must not be scanned, which applies to every upgrade from 0.3.0 or
+    /// later.
     pub avoids_scans: bool,
     pub own: OwnChanges,
-    /// New indexes of large tables, which `status()` recommends.
+    /// New indexes on large tables, which the upgrade skips and `status()` recommends.
     unbuilt: HashSet<FactKey>,
-    /// New indexes that are built after all modules have changed.
+    /// New indexes on small tables, which are built only after all modules have been upgraded.
     pub built_last: Vec<FactKey>,
     /// New or changed constraints of large tables, which `catch_up` validates.
     unvalidated: Vec<FactKey>,
@@ -42,7 +48,8 @@ impl ChangeScope {
         }
     }
 
-    /// Puts off the work that would read a large table.
+    /// Finds the indexes and constraints whose creation would scan a large table, and marks them to
+    /// be skipped or added as NOT VALID.
     pub fn postpone_scans(
         &mut self,
         schema: &str,
@@ -50,6 +57,7 @@ impl ChangeScope {
         found: &SchemaDescription,
     ) {
         self.avoids_scans = true;
+
         let mut costly = self.differences(expected, found);
         costly.retain(|difference| {
             let definition = difference.expected.as_deref().unwrap_or_default();
@@ -63,6 +71,7 @@ impl ChangeScope {
                 _ => false,
             }
         });
+
         let tables: Vec<_> = costly.iter().map(|one| one.key.relation.clone()).collect();
         let large = query::values::<String>(LARGE_TABLES, &[schema.into(), tables.into()]);
         for Difference { key, .. } in costly {
@@ -77,7 +86,8 @@ impl ChangeScope {
         }
     }
 
-    /// Returns the differences that may be ended.
+    /// Returns the differences to repair now. An upgrade excludes the owner's changes and
+    /// additions, and the postponed indexes.
     pub fn differences(
         &self,
         expected: &SchemaDescription,
@@ -93,7 +103,8 @@ impl ChangeScope {
         differences
     }
 
-    /// Returns the recorded objects that `expected` lacks. An index stays while its table waits for a new one.
+    /// Returns the objects that the previous definition had and `expected` lacks, as candidates to
+    /// drop. An old index stays if a new index on its table was skipped, since queries may need it.
     pub fn obsolete(&self, schema: &str, expected: &SchemaDescription) -> Vec<(FactKey, String)> {
         let mut facts = objects(schema, ObjectOrigin::Module)
             .without(expected)
@@ -105,7 +116,8 @@ impl ChangeScope {
         facts
     }
 
-    /// Checks whether a finding about the object counts. A function of `auth` is the owner's matter in an upgrade.
+    /// Checks whether a conflict or warning about the object is reported. An upgrade ignores those
+    /// about the owner's preserved changes, and about a missing function such as `auth.jwt()`.
     pub fn reports_on(&self, object: &FactKey) -> bool {
         !(self.own.kept.contains(object) || self.is_upgrade && object.name.starts_with("auth."))
     }
@@ -114,7 +126,8 @@ impl ChangeScope {
         self.unvalidated.contains(constraint)
     }
 
-    /// Returns the definition as the registry stores it.
+    /// Returns the definition to store in `community_state`. Skipped indexes get the kind
+    /// `useful index`, so that `status()` recommends them and `verify_module()` ignores them.
     pub fn recorded(&self, mut expected: SchemaDescription) -> SchemaDescription {
         for (key, _) in &mut expected.facts {
             if self.unbuilt.contains(key) {
@@ -134,7 +147,7 @@ impl ChangeScope {
     }
 }
 
-/// Returns the name of the step that validates a constraint.
+/// Returns the name under which a constraint's validation is queued in `community_state.catch_up`.
 pub fn validation_step(constraint: &FactKey) -> String {
     format!("Validates {constraint}.")
 }

@@ -1,5 +1,6 @@
--- Statements that copy a function's grants to its successor in schema $1, whose arguments begin with the same types.
--- $2: the name of both; NULL for all functions that are called "<name> replaced".
+-- Statements that copy a function's grants to its successor in schema $1, whose arguments begin
+-- with the same types. $2: the name of both; NULL for all functions that are called "<name>
+-- replaced".
 SELECT format('GRANT EXECUTE ON ROUTINE %s TO %s%s', new.oid::regprocedure,
               coalesce(nullif(g.grantee, 0)::regrole::text, 'PUBLIC'), CASE WHEN g.is_grantable THEN ' WITH GRANT OPTION' END)
 FROM pg_namespace n

@@ -1,5 +1,9 @@
-//! Brings installed modules to this version. All rehearsals, plans and locks come before the first change,
-//! except for the locks of [`LastIndexes`].
+//! Upgrades the installed modules to this release. All modules are planned and their tables locked
+//! before the first is changed. Only the locks for some new indexes ([`LastIndexes`]) come later.
+//!
+//! A plan results from comparing a schema with the module's new definition. A *migration step* is
+//! SQL for a change that no comparison can find, such as a rename. Modules have such steps, and so
+//! do features (*engines*) such as benchmarks.
 
 use super::last_indexes::LastIndexes;
 use super::lock_budget::LockBudget;
@@ -20,7 +24,7 @@ use crate::state::module_run::RunOutcome;
 use crate::{engines, state};
 use pgrx::pg_sys::{LOCKMODE, Oid};
 
-/// An installed module, what this version defines, and the way there.
+/// The planned upgrade of one schema, with the table locks that it needs.
 pub struct Upgrade {
     module: &'static Module,
     schema: String,
@@ -28,14 +32,15 @@ pub struct Upgrade {
     expected: SchemaDescription,
     scope: ChangeScope,
     change: ModuleChange,
-    /// Migration steps change the schema first, so the plan only predicts the locks.
+    /// True if migration steps or moves between schemas must run first. This plan then only
+    /// predicts the locks, and a new one is made afterwards.
     has_steps: bool,
     touched: Touched,
     locks: Vec<(Oid, LOCKMODE)>,
 }
 
 impl Upgrade {
-    /// Takes no lock that a request could wait for.
+    /// Plans the upgrade without acquiring a lock that blocks the application's reads or writes.
     pub fn plan(schema: &str) -> Upgrade {
         registry::lock(schema);
         let module = registry::require(schema).module;
@@ -43,6 +48,7 @@ impl Upgrade {
         let expected = expected_definition(module, schema, parts);
         let found = describe(schema);
         let ours = AdoptionState::recorded(schema).applicable_definition(expected.clone());
+
         let version_change = VersionChange {
             is_other_release: !registry::is_of_this_release(module, schema, parts),
             is_other_server: !registry::is_of_this_server(schema),
@@ -56,6 +62,7 @@ impl Upgrade {
         if compat::can_avoid_scans(schema) {
             scope.postpone_scans(schema, &ours, &found);
         }
+
         let has_steps = migration::has_work(schema, &expected, &found);
         let change = ModuleChange::plan(
             Goal {
@@ -67,6 +74,7 @@ impl Upgrade {
             },
             found,
         );
+
         let locks = Locks::of(schema, &change);
         Upgrade {
             module,
@@ -81,7 +89,7 @@ impl Upgrade {
         }
     }
 
-    /// Plans again without these indexes.
+    /// Plans again without `indexes`, which are built later, so that the plan omits their locks.
     fn plan_without(&mut self, indexes: &LastIndexes) {
         self.scope.built_last = indexes.keys.clone();
         let goal = Goal {
@@ -97,7 +105,7 @@ impl Upgrade {
         self.locks = locks.resolve(&self.schema);
     }
 
-    /// Changes this schema alone, without the engines' steps.
+    /// Acquires the plan's locks and upgrades this one schema. Runs no migration steps of features.
     pub fn lock_and_run(self) {
         let mut budget = LockBudget::of_caller();
         budget.lock(&self.locks);
@@ -106,14 +114,18 @@ impl Upgrade {
 
     pub fn run(self) {
         let module_run = migration::start_run(self.module, &self.schema, self.parts);
-        // Requests wait meanwhile, and a release keeps each column of the one before.
+
+        // An event trigger would read the personal data map twice for each ALTER TABLE, to notice
+        // dropped columns, while our locks block requests. Disable that, since a release keeps all
+        // columns of the previous one.
         engines::person::map::migrations::unwatched(|| self.apply());
         if let Some(module_run) = module_run {
             module_run.end(RunOutcome::Finished);
         }
     }
 
-    /// Plans again if the schema has changed since, by a step or by another session.
+    /// Applies the plan. Plans again first if migration steps have to run, or if another session
+    /// has changed the affected objects before the locks were acquired.
     fn apply(self) {
         let schema = self.schema.as_str();
         let found = &self.change.found;
@@ -127,12 +139,13 @@ impl Upgrade {
         if !self.has_steps && found.refreshed(schema, &self.touched).index() == found.index() {
             return self.change.apply(goal, &self.touched);
         }
+
         let found = migration::migrate(schema, &self.expected, describe(schema));
         ModuleChange::plan(goal, found).apply(goal, &Touched::All);
     }
 }
 
-/// Returns the locks of all relations that the upgrades change, and then those of the engines.
+/// Returns the locks of all planned upgrades, followed by `of_engines`.
 pub fn all_locks<'a>(
     upgrades: impl Iterator<Item = &'a Upgrade>,
     of_engines: &'a [(Oid, LOCKMODE)],
@@ -141,7 +154,8 @@ pub fn all_locks<'a>(
     of_modules.chain(of_engines).copied().collect()
 }
 
-/// Returns the locks of the engines' steps and new triggers. `is_earlier` is [`compat::are_due`].
+/// Returns the locks for upgrading the features on all tables, including the application's: for
+/// their migration steps, and for the triggers that this release adds or rewrites.
 pub fn engine_locks(is_before_0_5_0: bool) -> Vec<(Oid, LOCKMODE)> {
     let mut locks = later_trigger_locks(&engines::all());
     locks.extend(migration::locks_of_engines());
@@ -151,8 +165,9 @@ pub fn engine_locks(is_before_0_5_0: bool) -> Vec<(Oid, LOCKMODE)> {
     locks
 }
 
-/// Takes the new indexes out of the plans, if only their `locks` would stop requests. No request waits for the upgrade
-/// when it then takes these, so the late locks cannot deadlock.
+/// Moves the new indexes from the plans to the end of the upgrade, so that writers are blocked only
+/// briefly. Does nothing if there are migration steps, or if `locks` would block requests on any
+/// other table. A request might then be waiting for the upgrade, and the late locks could deadlock.
 fn postpone_indexes(upgrades: &mut [Upgrade], locks: &[(Oid, LOCKMODE)]) -> Vec<LastIndexes> {
     let indexes: Vec<_> = upgrades
         .iter()
@@ -164,6 +179,7 @@ fn postpone_indexes(upgrades: &mut [Upgrade], locks: &[(Oid, LOCKMODE)]) -> Vec<
     if stops_for_more || upgrades.iter().any(|upgrade| upgrade.has_steps) {
         return Vec::new();
     }
+
     for (upgrade, of_module) in upgrades.iter_mut().zip(&indexes) {
         if !of_module.keys.is_empty() {
             upgrade.plan_without(of_module);
@@ -172,11 +188,12 @@ fn postpone_indexes(upgrades: &mut [Upgrade], locks: &[(Oid, LOCKMODE)]) -> Vec<
     indexes
 }
 
-/// Brings the engines and every installed module to this version.
+/// Upgrades the features and every installed module. An error in any of them aborts the upgrade.
 pub fn upgrade() {
     let mut budget = LockBudget::of_caller();
     let is_before_0_5_0 = compat::is_before_0_5_0();
     let had_wider_defaults = !state::has_table("former_link");
+
     as_state_owner(state::create);
     let mut upgrades = as_state_owner(|| {
         state::follow_modules();
@@ -186,10 +203,12 @@ pub fn upgrade() {
             .collect::<Vec<_>>()
     });
     old_sessions::warn();
+
     let of_engines = engine_locks(is_before_0_5_0);
     let locks = all_locks(upgrades.iter(), &of_engines);
     let indexes = as_state_owner(|| postpone_indexes(&mut upgrades, &locks));
     budget.lock(&all_locks(upgrades.iter(), &of_engines));
+
     budget.within(|| {
         migration::migrate_engines();
         as_state_owner(|| upgrades.into_iter().for_each(Upgrade::run));
@@ -202,6 +221,7 @@ pub fn upgrade() {
         }
         lost_rules::remember_existing(&engines::all());
     });
+
     let late_locks = indexes.iter().flat_map(|of_module| &of_module.locks);
     budget.lock(&late_locks.copied().collect::<Vec<_>>());
     budget.within(|| as_state_owner(|| indexes.iter().for_each(LastIndexes::build)));
