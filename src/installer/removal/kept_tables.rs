@@ -1,4 +1,5 @@
-//! Frees the tables that outlive their module of everything that needs the module or the extension.
+//! Makes the tables that `remove_module` keeps independent of the module and the extension, so that
+//! they can be written, dumped and restored without them.
 
 use crate::attachment::table::Table;
 use crate::attachment::trigger;
@@ -12,8 +13,9 @@ use crate::installer::topics::definition::IDENTITY_SCHEMA;
 use crate::pg::catalog::{self, quote_ident};
 use rustc_hash::FxHashSet;
 
-/// Drops the defaults, CHECKs and indexes of `ours` that call such a function. Ids get PostgreSQL's own default.
-/// An installation brings everything back.
+/// Drops the defaults, CHECK constraints and indexes in `ours` that call the extension, a function
+/// of the removed module (`own`), or an `auth.uid()` that the extension installed. A default
+/// `uuid_v7()` becomes `gen_random_uuid()` instead. A later installation restores them all.
 pub fn drop_calls(own: &SchemaDescription, ours: &[&(FactKey, String)]) {
     let functions = FxHashSet::from_iter(
         own.of_kind(ObjectKind::Function)
@@ -25,6 +27,7 @@ pub fn drop_calls(own: &SchemaDescription, ours: &[&(FactKey, String)]) {
             || is_our_auth && definition.contains("auth.uid()")
             || called_in(definition).any(|name| functions.contains(name))
     };
+
     for (key, definition) in ours {
         let is_expression = match key.kind {
             ObjectKind::Default => !DefaultFact::decode(definition).is_generated(),
@@ -49,7 +52,8 @@ pub fn drop_calls(own: &SchemaDescription, ours: &[&(FactKey, String)]) {
     }
 }
 
-/// Drops the options of those tables of `own` that have no engine left.
+/// Drops the trigger that stores the values of `set_option()` from each table in `own` that has no
+/// feature, such as a rollup or auditing, left.
 pub fn drop_options(schema: &str, own: &SchemaDescription) {
     let private = format!("{schema}_private");
     let find = |(key, _): &(FactKey, String)| {
@@ -63,6 +67,7 @@ pub fn drop_options(schema: &str, own: &SchemaDescription) {
             .filter_map(find)
             .collect::<Vec<_>>(),
     );
+
     for triggers in triggers.chunk_by(|one, other| one.table == other.table) {
         if let [only] = triggers
             && only.function == "stored_options"

@@ -1,5 +1,10 @@
-//! Removes a module or its last parts, with or without the data. It drops only objects that the module made, and never
-//! with CASCADE. So PostgreSQL names everything that the application built on them.
+//! Removes a module or its last part, with or without the data. A module can have *parts*, each of
+//! which needs the preceding ones: `spaces`, `content` and `commerce` in the module `spaces`.
+//!
+//! Only the module's objects are dropped. Tables and views are dropped without CASCADE, so
+//! PostgreSQL raises an error that lists the application's objects which depend on them. An
+//! *adopted* table is one that the application had before the module was installed. It is never
+//! dropped, and only loses what the module added to it.
 
 use super::kept_tables;
 use crate::installer::adoption::{adopt, dangers, superseded};
@@ -20,7 +25,7 @@ use crate::pg::transaction::subtransaction::{attempt, sql_error_code};
 use crate::{engines, error};
 use pgrx::prelude::*;
 
-/// Removes the module in `schema`, or the parts from `part` on.
+/// Removes the module in `schema`, or only `part`. Raises an error if a later part is installed.
 pub fn remove(schema: &str, drop_data: bool, part: Option<&str>) {
     as_state_owner(|| {
         let installed = match registry::installed(schema) {
@@ -28,6 +33,7 @@ pub fn remove(schema: &str, drop_data: bool, part: Option<&str>) {
             _ => error::raise(error::module::not_installed(schema, &registry::schemas())),
         };
         crate::state::create();
+
         let module = installed.module;
         let others: Vec<_> = registry::schemas()
             .into_iter()
@@ -36,7 +42,8 @@ pub fn remove(schema: &str, drop_data: bool, part: Option<&str>) {
         if module.name == IDENTITY.name && !others.is_empty() {
             error::raise(error::module::still_referenced(schema, &others));
         }
-        // The number of parts that stay.
+
+        // The number of parts that stay installed, which is 0 if the whole module is removed.
         let staying = part.map_or(0, |part| module.parts_through(part) - 1);
         if installed.parts > staying + 1 && part.is_some() {
             let later = &module.part_names()[staying + 1..installed.parts];
@@ -46,6 +53,9 @@ pub fn remove(schema: &str, drop_data: bool, part: Option<&str>) {
                 later,
             ));
         }
+
+        // Collect the objects to remove in `own`: those recorded for the module, including tables
+        // that an earlier removal kept, minus those that the remaining parts define.
         let made = objects(schema, ObjectOrigin::Module);
         let kept = objects(schema, ObjectOrigin::Kept);
         let mut own = made.clone();
@@ -54,7 +64,8 @@ pub fn remove(schema: &str, drop_data: bool, part: Option<&str>) {
             migration::require_updated_extension();
             own = own.without(&trial_definition(module, schema, staying));
             if !kept.facts.is_empty() {
-                // Tables of a later part that was removed without its data are not this part's.
+                // If `commerce` was removed without its data, removing `content` must not drop the
+                // tables of `commerce`. Limit `own` to what the part itself defines.
                 let through = trial_definition(module, schema, staying + 1);
                 let through = through.index();
                 own.facts.retain(|(key, _)| through.contains_key(key));
@@ -66,16 +77,21 @@ pub fn remove(schema: &str, drop_data: bool, part: Option<&str>) {
                 ));
             }
         }
+
         let set_aside = defaults::existing_triggers(module, schema, &own);
         own.facts.extend(set_aside.clone());
         drop_objects(schema, &own, drop_data);
         let left = describe(schema);
         superseded::restore_all(schema);
+
         if staying == 0 && drop_data {
             drop_schema(schema);
             registry::delete(schema);
             return;
         }
+
+        // Record the module's objects that still exist, so that a later installation does not
+        // mistake them for the application's.
         let left = left.index();
         let adopted = &installed.adopted;
         let mut remaining = own.clone();
@@ -87,19 +103,22 @@ pub fn remove(schema: &str, drop_data: bool, part: Option<&str>) {
         if !drop_data {
             kept.facts.extend(set_aside);
         }
+
         record_objects(schema, ObjectOrigin::Module, &made.without(&own));
         if staying == 0 {
             registry::set_removed(schema);
             record_objects(schema, ObjectOrigin::Before, &SchemaDescription::default());
         } else if !installed.is_removed {
-            // Functions get the definition again that they had without the part.
+            // The removed part may have replaced functions of an earlier part. Repair the remaining
+            // parts, so that these functions get their earlier definitions back.
             install_parts(module, schema, staying);
         }
         record_objects(schema, ObjectOrigin::Kept, &kept);
     });
 }
 
-/// Drops what `own` describes and is there. An adopted table loses what the module added to it.
+/// Drops the triggers, policies, views and functions in `own`, and with `drop_data` also its tables
+/// and enum types. An adopted table loses what the module added, and keeps what it had before.
 fn drop_objects(schema: &str, own: &SchemaDescription, drop_data: bool) {
     let found = describe(schema);
     let before = objects(schema, ObjectOrigin::Before);
@@ -110,6 +129,7 @@ fn drop_objects(schema: &str, own: &SchemaDescription, drop_data: bool) {
         .map(|(key, _)| key.relation.as_str())
         .collect();
     let is_adopted = |key: &FactKey| adopted.contains(&key.relation.as_str());
+
     let ours: Vec<_> = own
         .facts
         .iter()
@@ -129,11 +149,15 @@ fn drop_objects(schema: &str, own: &SchemaDescription, drop_data: bool) {
         .copied()
         .collect();
     let theirs = found.clone().without(own);
+
     announce(schema, &ours, &tables, drop_data);
     in_schema(schema, || {
         for statement in of_kinds(&[ObjectKind::Trigger, ObjectKind::Policy]) {
             run(&statement, &[]);
         }
+
+        // The installation moved secret values, such as `webhooks.secret`, from adopted tables to
+        // tables of the module. Copy them back before those tables can be dropped.
         for moved in dangers::MOVED_COLUMNS {
             if adopted.contains(&moved.table)
                 && tables.iter().any(|(key, _)| key.relation == moved.store)
@@ -141,9 +165,13 @@ fn drop_objects(schema: &str, own: &SchemaDescription, drop_data: bool) {
                 run(&moved.reversal(), &[]);
             }
         }
+
         kept_tables::drop_options(schema, own);
         engines::person::map::migrations::unwatched(|| kept_tables::drop_calls(own, &ours));
-        // A function may return rows of a view or a table, and be called by a view or a default.
+
+        // A function may return the row type of a view or table, and may itself be called by a view
+        // or a default. No single order works, so try to drop the remaining functions after each
+        // step.
         let mut functions = of_kinds(&[ObjectKind::Function]);
         functions.retain(|statement| !drop_unless_needed(statement));
         drop_together(
@@ -151,21 +179,26 @@ fn drop_objects(schema: &str, own: &SchemaDescription, drop_data: bool) {
             ours.iter().filter(|(key, _)| key.kind == ObjectKind::View),
         );
         functions.retain(|statement| !drop_unless_needed(statement));
+
         if drop_data {
-            // An adopted table may refer to one that goes.
+            // Drop the module's constraints on adopted tables first, because a foreign key among
+            // them may reference a table that is about to be dropped.
             drop_additions(
                 &ours,
                 &theirs,
                 &|key| is_adopted(key) && key.kind == ObjectKind::Constraint,
                 false,
             );
-            // PostgreSQL drops a side table with its table alone, and an adopted table stays.
+
+            // An internal table such as `audit_logs_seal` can normally be dropped only with its
+            // main table, which stays if it is adopted. Remove that dependency first.
             let names = tables.iter().map(|(key, _)| &key.relation);
             names
                 .filter_map(|name| catalog::find(schema, name))
                 .for_each(side_table::release);
             drop_together("TABLE", tables.iter());
         }
+
         drop_additions(&ours, &theirs, &|key| is_adopted(key), drop_data);
         functions.retain(|statement| !drop_unless_needed(statement));
         if drop_data {
@@ -173,6 +206,7 @@ fn drop_objects(schema: &str, own: &SchemaDescription, drop_data: bool) {
                 drop_unless_needed(&statement);
             }
         }
+
         for statement in query::values::<String>(UNUSED_TRIGGER, &[]) {
             drop_unless_needed(&statement);
         }
@@ -187,13 +221,14 @@ fn drop_objects(schema: &str, own: &SchemaDescription, drop_data: bool) {
     });
 }
 
-/// One trigger on auth.users serves every audit log. It goes with the last one.
+/// Returns the statement that drops the trigger `audit_erase_person`, if no audit log is left. All
+/// logs share this one trigger on `auth.users`.
 const UNUSED_TRIGGER: &str =
     "SELECT 'DROP TRIGGER audit_erase_person ON auth.users' FROM @triggers@ u
     WHERE u.table_id = to_regclass('auth.users') AND u.trigger_name = 'audit_erase_person'
       AND NOT EXISTS (SELECT FROM @triggers@ t WHERE t.own_function = 'audit_append')";
 
-/// Drops relations in one statement, so that they may need each other.
+/// Drops the relations in one statement, so that dependencies among them do not matter.
 fn drop_together<'a>(kind: &str, relations: impl Iterator<Item = &'a &'a (FactKey, String)>) {
     let names: Vec<_> = relations
         .map(|(key, _)| quote_ident(&key.relation))
@@ -203,7 +238,9 @@ fn drop_together<'a>(kind: &str, relations: impl Iterator<Item = &'a &'a (FactKe
     }
 }
 
-/// Takes from adopted tables what the module added to them. Columns hold data, and go only with it.
+/// Drops the grants, constraints, indexes and other properties that the module added to adopted
+/// tables. Added columns contain data, so they are dropped only with `drop_data`, unless they are
+/// generated.
 fn drop_additions(
     ours: &[&(FactKey, String)],
     theirs: &SchemaDescription,
@@ -222,6 +259,7 @@ fn drop_additions(
     if drop_data {
         kinds.push(ObjectKind::Column);
     }
+
     for kind in kinds {
         let facts = ours
             .iter()
@@ -234,16 +272,17 @@ fn drop_additions(
     }
 }
 
-/// Returns whether the object is gone. One that a table or another object needs stays with it.
+/// Runs a statement that drops an object, and returns true if it succeeded. Returns false instead
+/// of raising an error if another object depends on it, or if the current role may not drop it.
 fn drop_unless_needed(statement: &str) -> bool {
     let Err(failure) = attempt(|| run(statement, &[])) else {
         return true;
     };
     match sql_error_code(&failure) {
         PgSqlErrorCode::ERRCODE_DEPENDENT_OBJECTS_STILL_EXIST
-        // a trigger on a table of another role's
+        // A trigger on another role's table, such as `auth.users`, cannot be dropped and stays.
         | PgSqlErrorCode::ERRCODE_INSUFFICIENT_PRIVILEGE
-        // NOT NULL of a primary key
+        // DROP NOT NULL fails for a column of the primary key.
         | PgSqlErrorCode::ERRCODE_INVALID_TABLE_DEFINITION => false,
         _ => failure.rethrow(),
     }
@@ -278,7 +317,8 @@ fn announce(
     }
 }
 
-/// Drops the schema if the module made it and nothing is left in it.
+/// Drops `<schema>_private`, and `schema` too unless it existed before the module. A schema that
+/// still contains objects stays, with a notice.
 fn drop_schema(schema: &str) {
     let was_there = objects(schema, ObjectOrigin::Before)
         .index()
@@ -287,6 +327,7 @@ fn drop_schema(schema: &str) {
     let schemas = [private.as_str(), schema]
         .into_iter()
         .filter(|name| *name != schema || !was_there);
+
     for name in schemas.filter(|name| schema_exists(name)) {
         let name = quote_ident(name);
         if let Err(failure) = attempt(|| run(&format!("DROP SCHEMA {name}"), &[])) {
