@@ -1,4 +1,10 @@
-//! The option `module_access` and the checks of adopted or extended tables. `set_option` and `status()` import only this file of the installer.
+//! The option `module_access`, and the health checks for tables that a module shares with the
+//! application. `set_option` and `status()` import only this file of the installer.
+//!
+//! An *adopted* table is one that the application had before the module was installed. The option
+//! decides whether it gets the module's policies and grants for the app roles `anon` and
+//! `authenticated`. A table that the module created always has them. There, `on` only accepts that
+//! they also cover the columns that the application has added.
 
 use super::adoption::table_access::{self, Access};
 use super::adoption::usage::TableUsage;
@@ -19,7 +25,8 @@ use crate::pg::query;
 use crate::state::module_tables;
 use pgrx::pg_sys::Oid;
 
-/// The registry stores this option, so [`set_access`] and [`access`] take the place of the methods of [`OptionDefinition`].
+/// Unlike other options, this one is stored in `community_state` and not in a trigger. Callers must
+/// use [`set_access`] and [`access`] instead of the methods of [`OptionDefinition`].
 pub static MODULE_ACCESS: OptionDefinition = OptionDefinition {
     name: table_access::OPTION,
     accepts: "on or off",
@@ -36,7 +43,8 @@ fn parse(value: &str) -> Option<Access> {
         .find(|access| value.eq_ignore_ascii_case(access.name()))
 }
 
-/// Returns the name of a table that a module of the caller has created or adopted.
+/// Returns the name of a table that a module has created or adopted. Returns `None` for other
+/// tables, and if the current user lacks the privileges of the modules' owner.
 fn module_table(table: Oid) -> Option<RelationName> {
     let name = RelationName::of(table)?;
     if !crate::state::has_table("module_run") || !is_state_owner() {
@@ -45,12 +53,14 @@ fn module_table(table: Oid) -> Option<RelationName> {
     (!module_tables::columns(&name).is_empty()).then_some(name)
 }
 
-/// Checks whether the option can be set. A migration may set it before it adds a column.
+/// Checks whether `module_access` can be set on the table. That includes a module's table without
+/// added columns, because a migration may set the option before it adds one.
 pub fn takes_access(table: Oid) -> bool {
     module_table(table).is_some()
 }
 
-/// Returns `None` unless the table is adopted, or is a module's table with a choice or with columns of the application.
+/// Returns the table's `module_access`. Returns `None` unless the table is adopted, or is a
+/// module's table on which the application has set the option or added a column.
 pub fn access(table: Oid) -> Option<Access> {
     let name = module_table(table)?;
     let before = as_state_owner(|| objects(&name.schema, ObjectOrigin::Before));
@@ -61,22 +71,29 @@ pub fn access(table: Oid) -> Option<Access> {
     Access::recorded(&before, &name.relation).or(is_extended.then_some(Access::Given))
 }
 
-/// Stores the choice, and carries it out as an upgrade does, which keeps the owner's other changes.
+/// Stores `module_access`, or resets it if `value` is `None`. An adopted table then gets or loses
+/// the module's policies and grants. This runs as an upgrade of the schema, because a repair would
+/// also undo the owner's other changes.
 pub fn set_access(table: Oid, value: Option<&str>) {
     let invalid =
         |value| error::attachment::invalid_option(MODULE_ACCESS.name, value, MODULE_ACCESS.accepts);
     let chosen = value.map(|value| parse(value).unwrap_or_else(|| error::raise(invalid(value))));
     let RelationName { schema, relation } = &RelationName::of(table).unwrap_or_default();
+
     as_state_owner(|| {
         migration::require_updated_extension();
         registry::lock(schema);
         if migration::is_due(schema) {
             error::raise(error::module::needs_rehearsal(schema));
         }
+
         let mut before = objects(schema, ObjectOrigin::Before);
         if Access::recorded(&before, relation).filter(|former| former.is_chosen()) == chosen {
             return;
         }
+
+        // The module created this table, so its policies and grants stay. Reject `off`, and
+        // otherwise only store the option.
         if before
             .get(&FactKey::of(ObjectKind::Table, relation, ""))
             .is_none()
@@ -91,6 +108,7 @@ pub fn set_access(table: Oid, value: Option<&str>) {
             }
             return record_objects(schema, ObjectOrigin::Before, &before);
         }
+
         let definition = &objects(schema, ObjectOrigin::Module);
         let usage = TableUsage {
             schema,
@@ -99,11 +117,15 @@ pub fn set_access(table: Oid, value: Option<&str>) {
             before: &before,
         };
         let access = chosen.unwrap_or_else(|| Access::default_for(usage));
+
         for (key, _) in &mut before.facts {
             if key.kind == ObjectKind::Access && key.relation == *relation {
                 key.name = access.name().to_owned();
             }
         }
+
+        // Drop the application's policies that the module's policies replace, such as
+        // `linkups_select_member`, and store them so that they can be restored.
         if access.is_open() {
             let module = registry::require(schema).module.name;
             let dropped = superseded::drop_at_opening(module, schema, relation);
@@ -111,12 +133,13 @@ pub fn set_access(table: Oid, value: Option<&str>) {
             before = before.without(&dropped);
             before.facts.extend(dropped.facts);
         }
+
         record_objects(schema, ObjectOrigin::Before, &before);
         Upgrade::plan(schema).lock_and_run();
     });
 }
 
-/// The results of the checks `module_access`, `open_addresses` and `trigger_path`.
+/// The results of the health checks `module_access`, `open_addresses` and `trigger_path`.
 #[derive(Default)]
 pub struct AdoptionFindings {
     pub access: Vec<Finding>,
@@ -124,7 +147,8 @@ pub struct AdoptionFindings {
     pub triggers: Vec<Finding>,
 }
 
-/// Names the open columns that the application has added to tables which a module created.
+/// Warns of columns that the application has added to a table which a module created, if app roles
+/// can read or write them and `module_access` is not `on`.
 fn added_columns() -> Vec<Finding> {
     let tables: Vec<(RelationName, Vec<String>)> =
         query::rows(include_str!("adoption/added_columns.sql"), &[], |row| {
@@ -134,6 +158,7 @@ fn added_columns() -> Vec<Finding> {
             };
             (name, row.required(3))
         });
+
     let mut all = Vec::new();
     for of_schema in tables.chunk_by(|(one, _), (other, _)| one.schema == other.schema) {
         let (RelationName { schema, .. }, _) = &of_schema[0];
@@ -159,13 +184,15 @@ fn added_columns() -> Vec<Finding> {
     all
 }
 
-/// Checks the adopted and extended tables of all modules. The caller acts as the state's owner.
+/// Checks the adopted tables of all modules, and the tables with added columns. The caller must
+/// already act as the owner of `community_state`.
 pub fn findings() -> AdoptionFindings {
     let schemas = "SELECT schema FROM community_state.module WHERE adopted <> '{}' AND removed_at IS NULL ORDER BY schema";
     let mut all = AdoptionFindings {
         access: added_columns(),
         ..AdoptionFindings::default()
     };
+
     for schema in &query::values::<String>(schemas, &[]) {
         let module = registry::require(schema).module;
         let before = objects(schema, ObjectOrigin::Before);
@@ -175,6 +202,7 @@ pub fn findings() -> AdoptionFindings {
                 continue;
             };
             let table = quote_qualified(schema, usage.table);
+
             match Access::recorded(&before, usage.table) {
                 Some(Access::Given) => {
                     if let Some(detail) = table_access::exposure(usage, &before) {
@@ -196,11 +224,13 @@ pub fn findings() -> AdoptionFindings {
                 }
                 _ => (),
             }
+
             if let Some(detail) = addresses::leak(module, usage, None) {
                 all.addresses.push(
                     Finding::warning(&table, detail).with_fix(Fix::advice(addresses::REMEDY)),
                 );
             }
+
             for found in usage.unpinned_triggers(oid, unpinned::find) {
                 let object = format!("{} ON {table}", quote_ident(&found.trigger));
                 let fix = Fix::repair("to give its function a search path", found.remedy);
@@ -209,5 +239,6 @@ pub fn findings() -> AdoptionFindings {
             }
         }
     }
+
     all
 }

@@ -9,7 +9,8 @@ use crate::pg::query;
 use crate::{engines, error, state};
 use pgrx::PgLogLevel;
 
-/// Functions and views that only the dumps of earlier releases have.
+/// Functions and views that the modules no longer have. The restore of an older dump must still
+/// recognize them as a module's, to revoke their default privileges.
 pub const REMOVED_NAMES: [&str; 12] = [
     "erase_from_texts",
     "forget_guest",
@@ -25,18 +26,22 @@ pub const REMOVED_NAMES: [&str; 12] = [
     "without_identity",
 ];
 
-/// Checks whether the steps of [`run`] are due. Call it before the tables of `community_state` are brought up to date.
+/// Checks whether `community_state` is from a release before 0.5.0, which added its table
+/// `erasure`. Call this before `state::create`, which creates the missing tables.
 pub fn is_before_0_5_0() -> bool {
     state::has_table("module") && !state::has_table("erasure")
 }
 
-/// Accepts the secrets of a database from before 0.5.0, and names its changed defaults.
+/// Marks the existing columns of audited and exported tables as accepted, so that those which look
+/// like a password or token are not reported as new. Also warns of columns whose default export or
+/// erasure changed in 0.5.0.
 pub fn migrate_to_0_5_0() {
     secrets::accept_existing(&engines::all());
     engines::person::compat::warn_of_new_defaults();
 }
 
-/// Checks whether all due steps keep to the rule that an upgrade does not grow with the data.
+/// Checks whether the schema can be upgraded without scanning a large table. One from before 0.3.0
+/// cannot, because that release's migration steps read whole tables.
 pub fn can_avoid_scans(schema: &str) -> bool {
     registry::installed(schema)
         .is_some_and(|installed| version_numbers(&installed.version) >= version_numbers("0.3.0"))
@@ -48,8 +53,8 @@ pub fn is_older_than(schema: &str, release: &str) -> bool {
         .is_some_and(|installed| version_numbers(&installed.version) < version_numbers(release))
 }
 
-/// Expires tenancy's open invitations to a role such as `superadmin`, which any organization's admin
-/// could send before 0.9.0. Call it before the registry records the new release.
+/// Expires tenancy's open invitations to a role such as `superadmin`, which any organization's
+/// admin could send before 0.9.0. Call it before the registry records the new release.
 ///
 /// A file in `migrations/` would make every upgrade of tenancy block requests, and one in
 /// `catch_up/` would leave the invitations valid until it runs.
@@ -77,7 +82,8 @@ pub fn expire_invitations_to_other_roles(module: &str, schema: &str) {
     }
 }
 
-/// Copies the grants of each function that the upgrade script has renamed to `"<name> replaced"`.
+/// To give a function of the extension more arguments, the upgrade script renames it to
+/// `"<name> replaced"` and creates a new one. This copies the old function's grants to the new one.
 pub fn pass_on_extension_grants() {
     grant_to_successors("community_core", None);
 }

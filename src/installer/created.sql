@@ -1,6 +1,6 @@
--- The tables, views, identity sequences and functions that the event trigger's statement has created or replaced.
--- Columns: the kind as in defaclobjtype, the oid, the schema's oid and name, the name and the columns.
--- A sequence has the name and columns of its table.
+-- The tables, views, identity sequences and functions that the event trigger's statement has
+-- created or replaced. Columns: the kind as in defaclobjtype, the oid, the schema's oid and name,
+-- the name and the columns. A sequence has the name and columns of its table.
 WITH created AS MATERIALIZED (
     SELECT classid, objid FROM pg_event_trigger_ddl_commands() WHERE starts_with(command_tag, 'CREATE') AND NOT in_extension
 )

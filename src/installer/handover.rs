@@ -1,4 +1,5 @@
-//! Gives the modules to the owner of the database, as a copy of a template needs it.
+//! Transfers the modules to the owner of the database when a superuser calls `migrate_modules()`.
+//! After `CREATE DATABASE shop TEMPLATE base OWNER shop`, they still belong to the owner of `base`.
 
 use super::registry;
 use crate::attachment::table::Table;
@@ -11,20 +12,24 @@ use crate::{engines, state};
 use pgrx::pg_sys::Oid;
 use pgrx::prelude::*;
 
-/// Returns the owners of the modules and of the database, if they differ and the caller is a superuser. A superuser gets no
-/// modules, because their owner's code would then run with a superuser's rights.
+/// Returns the owners of the modules and of the database, if they differ and the caller is a
+/// superuser. Returns no row if a superuser owns the database, because the previous owner's code
+/// would then run with a superuser's privileges.
 const OWNERS: &str = "
 SELECT n.nspowner, r.rolname::text FROM pg_namespace n, pg_database d JOIN pg_roles r ON r.oid = d.datdba
 WHERE n.nspname = 'community_state' AND d.datname = current_database() AND n.nspowner <> d.datdba AND NOT r.rolsuper
   AND (SELECT rolsuper FROM pg_roles WHERE rolname = current_user)";
 
-/// Finds the application's own `auth.users` if role $1 cannot read it.
+/// Returns a row if `auth.users` exists and role $1 cannot read it.
 const UNREADABLE_ACCOUNTS: &str = "
 SELECT true FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
 WHERE (n.nspname, c.relname) = ('auth', 'users')
   AND NOT (has_schema_privilege($1::name, n.oid, 'USAGE') AND has_table_privilege($1::name, c.oid, 'SELECT'))";
 
-/// Changing an owner runs no code, and only the state's owner reads the registry. An obstacle is a warning, and nothing changes.
+/// Transfers the modules' schemas, and the previous owner's objects in them. Only warns, and
+/// changes nothing, if the new owner cannot read the application's own `auth.users`, or if a
+/// feature such as a rollup connects a module's table to a table that would keep the previous
+/// owner.
 pub fn hand_over() {
     let read = |row: &Record| (row.required(1), row.required(2));
     let owners: Option<(Oid, String)> = query::rows(OWNERS, &[], read).pop();
@@ -34,11 +39,15 @@ pub fn hand_over() {
     if !state::has_table("module") {
         return;
     }
+
+    // The previous owner could have replaced this table with a view, so read it as that role and
+    // not as the superuser.
     let all = "SELECT schema FROM community_state.module";
     let schemas = as_state_owner(|| query::values::<String>(all, &[]));
     if schemas.is_empty() {
         return;
     }
+
     let role = quote_ident(&new_owner);
     if as_state_owner(|| registry::installed("auth")).is_none()
         && query::is_true(UNREADABLE_ACCOUNTS, &[new_owner.as_str().into()])
@@ -49,6 +58,8 @@ pub fn hand_over() {
         return errors::joined_to_modules(&table.name.to_string(), &role)
             .report(PgLogLevel::WARNING);
     }
+
+    // ALTER … OWNER runs none of the previous owner's code, so the superuser can run it safely.
     let arguments = [
         schemas.into(),
         previous_owner.into(),
@@ -62,7 +73,8 @@ pub fn hand_over() {
     );
 }
 
-/// Finds a table of the former owner outside the modules' schemas that an engine joins with one inside.
+/// Finds a table of the previous owner outside the modules' schemas that shares a feature with a
+/// table inside them, such as `public.bookmarks` with a rollup on `forum.community_posts`.
 fn attached_outside_table(schemas: &[String], previous_owner: Oid) -> Option<Table> {
     let is_inside = |table: &Table| {
         let schema = &table.name.schema;
@@ -70,6 +82,7 @@ fn attached_outside_table(schemas: &[String], previous_owner: Oid) -> Option<Tab
             .iter()
             .any(|one| schema == one || *schema == format!("{one}_private"))
     };
+
     store::on(&engines::all(), &trigger::tables())
         .iter()
         .find_map(|attachment| {

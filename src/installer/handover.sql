@@ -1,5 +1,6 @@
--- Statements that give role $3 all that role $2 owns in community_state and in the schemas $1 of modules.
--- Members of an extension stay. Indexes, row types and the sequences of columns follow their tables.
+-- Returns the statements that transfer the objects of role $2 to role $3, in community_state, the
+-- modules' schemas $1 and their private schemas. Members of an extension are excluded. Indexes, row
+-- types and the sequences of columns change their owner together with their tables.
 WITH place AS (
     SELECT oid, nspname, nspowner FROM pg_namespace
     WHERE nspname = 'community_state' OR nspname = ANY ($1) OR nspname IN (SELECT schema || '_private' FROM unnest($1) AS schema)

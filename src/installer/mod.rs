@@ -1,33 +1,46 @@
-//! The module engine installs, repairs, migrates, verifies and removes modules. A module is plain SQL in
-//! `sql/<module>/`, run into one schema. Its tables are ordinary tables of the database's owner, never members of the
-//! extension. Objects of the application stay as they are. `community_state` is the only registry.
+//! Installs, repairs, upgrades, verifies and removes modules.
+//!
+//! A module, such as `forum`, is the SQL of `sql/<module>/`, run in one schema. Its tables are
+//! ordinary tables of the database's owner, never members of the extension. Its *definition* is the
+//! list of the objects that this SQL creates, as PostgreSQL prints them. The *registry* is the
+//! tables in `community_state` that list the installed modules and their definitions.
 //!
 //! # The phases of an installation
 //!
-//! An installation, a repair and an upgrade run the same phases. An empty schema needs only phases 1, 5 and 6.
+//! An installation, a repair and an upgrade run the same phases. An empty schema skips the trial
+//! and the comparison.
 //!
 //! 1. **Read.** [`topics`] turns the module's files into statements for one schema.
-//! 2. **Rehearse.** [`apply::install`] runs them in a scratch schema, describes the result and rolls back.
-//! 3. **Compare.** [`compare`] describes the real schema in the same format, and lists the differences.
-//! 4. **Check.** [`adoption`] finds the application's objects that conflict with the module. `plan_module` ends here.
-//! 5. **Apply.** [`apply::change`] runs the statements that have work to do, as the owner of the modules.
+//! 2. **Trial.** [`apply::install`] runs them in a scratch schema, reads the definition from the
+//!    catalog and rolls back.
+//! 3. **Compare.** [`compare`] describes the real schema in the same format, and lists the
+//!    differences.
+//! 4. **Check.** [`adoption`] finds the application's objects that conflict with the module.
+//!    `plan_module` ends here.
+//! 5. **Apply.** [`apply::change`] runs the statements that have work to do, as the owner of the
+//!    modules.
 //! 6. **Record.** [`registry`] stores the definition, and the objects that the schema had before.
 //!
-//! [`upgrading`] adds the release's migration steps before phase 3, and preserves the owner's own changes. [`removal`] drops what
-//! the registry lists as the module's.
+//! [`upgrading`] adds the release's migration steps before phase 3, and preserves the owner's own
+//! changes. [`removal`] drops what the registry lists as the module's. [`restore`] revokes default
+//! privileges while a dump is restored, and [`handover`] transfers the modules to a new owner.
 //!
 //! # States
 //!
-//! - A schema is **intact** if it equals the recorded definition of this release. It then needs no rehearsal.
-//! - An upgraded schema **catches up** while steps that grow with the data are queued ([`upgrading::catch_up`]).
-//! - An adopted table is **closed** or **open** to the module's policies and grants ([`adoption::table_access`]).
-//! - A module that is **removed** without its data leaves its tables, which a later installation adopts.
+//! - A schema is **intact** if it matches the definition that this release recorded. It then
+//!   usually needs no trial.
+//! - An upgraded schema **catches up** while backfills are queued ([`upgrading::catch_up`]).
+//! - An **adopted** table existed before its module. It is **open** if it has the module's policies
+//!   and grants, and otherwise **closed** ([`adoption::table_access`]).
+//! - A module that is **removed** without its data leaves its tables, which a later installation
+//!   uses again.
 //!
 //! # Locks
 //!
-//! - A rehearsal refers to a copy of `auth.users` ([`topics::auth_users_copy`]), so it blocks no sign-in.
-//! - An upgrade plans all modules and acquires all locks before its first change ([`upgrading::locks`]). Its waits share one
-//!   `lock_timeout` ([`upgrading::lock_budget`]).
+//! - A trial references a copy of `auth.users` ([`topics::auth_users_copy`]), so it blocks no
+//!   sign-in.
+//! - An upgrade plans all modules and acquires their locks before it changes any
+//!   ([`upgrading::locks`]). Its waits share one `lock_timeout` ([`upgrading::lock_budget`]).
 
 pub mod adopted;
 mod adoption;
@@ -73,11 +86,13 @@ fn install_module(
     let _snapshot = Snapshot::PerQuery.enter();
     let module = definition::find(required(module, "module"));
     let schema = schema.unwrap_or(module.default_schema());
+
     let is_due = as_state_owner(|| migration::is_due(schema));
     migration::require_updated_extension();
     if is_due {
         migration::migrate_engines();
     }
+
     install::install(module, schema, part);
     schema.to_owned()
 }
@@ -101,6 +116,7 @@ fn plan_module(
     let module = definition::find(required(module, "module"));
     migration::require_updated_extension();
     let findings = plan::plan(module, schema.unwrap_or(module.default_schema()), part);
+
     TableIterator::new(findings.into_iter().map(
         |finding::InstallFinding {
              effect,
@@ -150,6 +166,7 @@ fn modules() -> TableIterator<
         if !registry::exists() {
             return Vec::new();
         }
+
         query::rows(include_str!("modules.sql"), &[], |row| {
             let text = |column: usize| row.value::<String>(column);
             let number = |column: usize| row.value::<i64>(column);
@@ -165,6 +182,7 @@ fn modules() -> TableIterator<
             )
         })
     });
+
     TableIterator::new(modules)
 }
 
@@ -184,6 +202,7 @@ fn verify_module(
     ),
 > {
     let _snapshot = Snapshot::showing_own_writes().enter();
+
     let rows = as_state_owner(|| {
         let schemas = schema.map_or_else(registry::schemas, |schema| vec![schema.to_owned()]);
         let differences = schemas.into_iter().flat_map(|schema| {
@@ -193,14 +212,19 @@ fn verify_module(
             {
                 error::raise(error::module::needs_rehearsal(&schema));
             }
+
             let defined = registry::objects(&schema, registry::ObjectOrigin::Module);
             let mut found = difference::compare(&defined, &describe::describe(&schema));
+
+            // Do not report a constraint that an upgrade added as NOT VALID, and that `catch_up()`
+            // has yet to validate.
             let pending = catch_up::pending(&schema);
             found.retain(|difference| !pending.contains(&scope::validation_step(&difference.key)));
             found
                 .into_iter()
                 .map(move |difference| (schema.clone(), difference))
         });
+
         let rows = differences.map(|(schema, found)| {
             let key = found.key;
             let what = found.what.name().to_owned();
@@ -218,6 +242,7 @@ fn verify_module(
         });
         rows.collect::<Vec<_>>()
     });
+
     TableIterator::new(rows)
 }
 
@@ -234,8 +259,11 @@ fn migrate_modules() -> TableIterator<
 > {
     let _snapshot = Snapshot::PerQuery.enter();
     handover::hand_over();
+
     let mut budget = lock_budget::LockBudget::of_caller();
     let is_before_0_5_0 = compat::is_before_0_5_0();
+
+    // Plan each schema in a subtransaction, so that an error in one does not stop the others.
     let upgrades = as_state_owner(|| {
         state::create();
         state::follow_modules();
@@ -249,18 +277,23 @@ fn migrate_modules() -> TableIterator<
             .map(plan)
             .collect::<Vec<_>>()
     });
+
     let planned = upgrades
         .iter()
         .filter_map(|(_, upgrade)| upgrade.as_ref().ok());
     let of_engines = upgrade::engine_locks(is_before_0_5_0);
     budget.lock(&upgrade::all_locks(planned, &of_engines));
+
     budget.within(|| {
         migration::migrate_engines();
         let rows = as_state_owner(|| upgrades.into_iter().map(migrate).collect::<Vec<_>>());
-        // A module that failed must stay as it was.
+
+        // `add_later_triggers` adds this release's new triggers to tables in any schema. Skip it if
+        // a module failed to upgrade, because that module must stay unchanged.
         if rows.iter().all(|(.., failure)| failure.is_none()) {
             add_later_triggers(&engines::all());
         }
+
         if is_before_0_5_0 {
             compat::migrate_to_0_5_0();
         }
@@ -269,15 +302,19 @@ fn migrate_modules() -> TableIterator<
     })
 }
 
+/// Runs the planned upgrade of one schema, and returns its row of `migrate_modules()`. After an
+/// error, the schema keeps its version and the row contains the message.
 fn migrate(
     (schema, upgrade): (String, Result<Upgrade, String>),
 ) -> (String, String, String, String, Option<String>) {
     let registry::Installed {
         module, version, ..
     } = registry::require(&schema);
+
     let module_run = ModuleRun::start(&schema, RunKind::Migration);
     let outcome = upgrade.and_then(|upgrade| attempt_unless_locked(|| upgrade.run()));
     let failure = outcome.err();
+
     let now = if let Some(error) = &failure {
         module_run.end(RunOutcome::Failed(error));
         version.clone()
@@ -300,7 +337,8 @@ fn catch_up_batch() -> bool {
 fn install_chosen_modules() {
     let _snapshot = Snapshot::PerQuery.enter();
     with_ordinary_objects(|| install::install_chosen(&settings::modules()));
-    // PostgreSQL hides notices while the extension's script runs.
+
+    // PostgreSQL hides notices while the extension's script runs, so send this one at the commit.
     crate::pg::transaction::before_commit(|| {
         notice!(
             "community_core needs a schedule: run CALL community_core.maintain() every ten minutes"
@@ -311,7 +349,9 @@ fn install_chosen_modules() {
 #[pg_extern]
 fn upgrade_modules() {
     let _snapshot = Snapshot::PerQuery.enter();
-    // An update from an older release chains several scripts, and each ends with this call. Only the last has all functions.
+
+    // An update across several releases runs several scripts, and each ends with this call. Upgrade
+    // the modules only in the last one, when all functions that they need exist.
     let is_last =
         !crate::pg::context::is_extension_script() || migration::outdated_extension().is_none();
     with_ordinary_objects(|| {
@@ -322,8 +362,9 @@ fn upgrade_modules() {
     });
 }
 
-/// Maintains `updated_at`: a BEFORE UPDATE row trigger on every table of a module that has the column. The update of a
-/// counter does not change it, so that a like does not make a post look edited.
+/// Maintains `updated_at`: a BEFORE UPDATE row trigger on every table of a module that has the
+/// column. The update of a counter does not change it, so that a like does not make a post look
+/// edited.
 #[pg_trigger]
 fn update_updated_at_column<'a>(
     trigger: &'a pgrx::PgTrigger<'a>,
@@ -332,6 +373,7 @@ fn update_updated_at_column<'a>(
     let Some(new) = trigger.new() else {
         return Ok(None);
     };
+
     let mut new = new.into_owned();
     if !crate::pg::rollup_write::is_rollup_write() {
         let now = pgrx::datum::datetime_support::now();

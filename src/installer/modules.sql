@@ -1,3 +1,5 @@
+-- The result of modules(). The number of rows is the planner's estimate for all tables in the
+-- module's schema, excluding the private schema.
 SELECT m.module, m.schema, m.version, m.installed_at,
        (SELECT count(*) FROM community_state.module_object o
         WHERE o.schema = m.schema AND o.origin = 'module' AND o.kind = 'table'),

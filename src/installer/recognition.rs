@@ -1,4 +1,8 @@
-//! Recognizes the objects of modules without the registry, whose rows a restore brings late or not at all.
+//! Recognizes the objects of modules during a restore, which loads the list of installed modules
+//! late or not at all.
+//!
+//! A schema counts as a module's if it has the module's *marker function*, such as the forum's
+//! `keep_goal_metrics`.
 
 use super::compat::REMOVED_NAMES;
 use super::topics::definition::{IDENTITY, IDENTITY_SCHEMA, MODULES, Module};
@@ -13,16 +17,15 @@ const HAS_FUNCTION: &str =
                             WHERE n.nspname = $1::name AND f.proname = $2::name";
 
 backend_state! {
-    /// Each module with the names of its tables, views and functions.
+    /// Caches the names of each module's tables, views and functions, parsed from its SQL files.
     static NAMES: OnceCell<Vec<(&'static Module, HashSet<String>)>> = const { OnceCell::new() };
 }
 
-/// Checks whether a function of this name shows that its schema holds a module.
 pub fn is_marker_function(name: &str) -> bool {
     modules().any(|module| module.marker_function == name)
 }
 
-/// Checks whether the schema is the registry's, or the private schema of a module.
+/// Checks whether the schema is `community_state`, or `<schema>_private` of a schema with a module.
 pub fn is_private_schema(schema: &str) -> bool {
     let has_module = |home| MODULES.iter().any(|module| has_marker_of(home, module));
     schema == "community_state" || schema.strip_suffix("_private").is_some_and(has_module)

@@ -1,5 +1,8 @@
-//! Reads and writes `community_state`, which records the modules, their schemas and their objects. If that schema
-//! exists, CREATE EXTENSION installs nothing, because a restored dump brings the tables.
+//! Reads and writes the registry: `community_state.module` has a row for each schema with a module,
+//! and `community_state.module_object` lists that schema's objects with their definitions.
+//!
+//! A module can have *parts*, each of which needs the preceding ones: `spaces`, `content` and
+//! `commerce` in the module `spaces`.
 
 use super::compare::describe::{FactKey, SchemaDescription};
 use super::topics::definition::{self, Module, VERSION};
@@ -8,23 +11,28 @@ use crate::pg::query::{self, Unpinned};
 use crate::state;
 use pgrx::prelude::*;
 
+/// A row of `community_state.module`.
 pub struct Installed {
     pub module: &'static Module,
-    /// The number of installed parts, counted from the first.
+    /// The number of installed parts, counted from the first. It is 0 for a module without parts.
     pub parts: usize,
     pub version: String,
+    /// The major version of PostgreSQL that printed the recorded definitions.
     pub server_version: i32,
+    /// The module's tables that the application already had before the installation.
     pub adopted: Vec<String>,
+    /// True after a `remove_module()` that kept the tables and their rows.
     pub is_removed: bool,
 }
 
-/// Checks whether there is a registry to read.
+/// Checks whether the table `community_state.module` exists.
 pub fn exists() -> bool {
     is_true("SELECT to_regclass('community_state.module') IS NOT NULL")
 }
 
-/// Checks whether the tables come with a dump. A restore makes schemas first, extensions next and tables
-/// after that, so the schema alone is the mark.
+/// Checks whether CREATE EXTENSION must install no module, because a dump will create the tables. A
+/// restore creates schemas, then extensions, then tables, so at that moment only the schema
+/// `community_state` shows this.
 pub fn is_restoring() -> bool {
     is_true("SELECT to_regnamespace('community_state') IS NOT NULL")
 }
@@ -37,6 +45,7 @@ pub fn installed(schema: &str) -> Option<Installed> {
     if !exists() {
         return None;
     }
+
     query::rows(
         "SELECT module, cardinality(parts), version, server_version, adopted, removed_at IS NOT NULL
          FROM community_state.module WHERE schema = $1",
@@ -55,7 +64,7 @@ pub fn installed(schema: &str) -> Option<Installed> {
     .pop()
 }
 
-/// The module that `schema` holds, or an error that lists the schemas with a module.
+/// Returns the module in `schema`. Raises an error if there is none, or if it has been removed.
 pub fn require(schema: &str) -> Installed {
     match installed(schema) {
         Some(installed) if !installed.is_removed => installed,
@@ -63,7 +72,7 @@ pub fn require(schema: &str) -> Installed {
     }
 }
 
-/// The schemas that hold a module.
+/// Returns the schemas that have a module, excluding removed modules.
 pub fn schemas() -> Vec<String> {
     if !exists() {
         return Vec::new();
@@ -73,7 +82,8 @@ pub fn schemas() -> Vec<String> {
     query::values(schemas, &[])
 }
 
-/// Records that the first `parts` parts are installed. `adopted` adds to the tables adopted before.
+/// Records that the first `parts` parts are installed at this release. The tables in `adopted`,
+/// which existed before the module, are added to those already recorded.
 pub fn record(module: &Module, schema: &str, parts: usize, adopted: &[String]) {
     notify_postgrest();
     run(
@@ -95,19 +105,21 @@ pub fn record(module: &Module, schema: &str, parts: usize, adopted: &[String]) {
     state::follow_modules();
 }
 
-/// Checks whether this release recorded the schema's objects from the same topic files.
+/// Checks whether the schema was last installed or upgraded by this version of the extension, from
+/// exactly the SQL files that the first `parts` parts have now.
 pub fn is_of_this_release(module: &Module, schema: &str, parts: usize) -> bool {
     let query = "SELECT fingerprint FROM community_state.module WHERE (schema, version) = ($1, $2) AND removed_at IS NULL";
     let recorded = query::value::<String>(query, &[schema.into(), VERSION.into()]);
     recorded.is_some_and(|recorded| recorded == module.fingerprint(parts))
 }
 
-/// Checks whether this major version of PostgreSQL wrote the recorded definitions.
+/// Checks whether the running major version of PostgreSQL printed the recorded definitions.
 pub fn is_of_this_server(schema: &str) -> bool {
     installed(schema).is_some_and(|installed| installed.server_version == server_version())
 }
 
-/// Waits for another transaction that changes the schema's record.
+/// Locks the schema's row in `community_state.module`, if it has one, so that concurrent repairs
+/// and upgrades of the schema run one after another.
 pub fn lock(schema: &str) {
     run(
         "SELECT FROM community_state.module WHERE schema = $1 FOR NO KEY UPDATE",
@@ -115,7 +127,7 @@ pub fn lock(schema: &str) {
     );
 }
 
-/// Notes that the tables stand without their rules.
+/// Marks the module as removed. Its row stays in the registry, because its tables still exist.
 pub fn set_removed(schema: &str) {
     notify_postgrest();
     run(
@@ -137,12 +149,18 @@ fn notify_postgrest() {
     run("NOTIFY pgrst, 'reload schema'", &[]);
 }
 
-/// Objects that the registry holds of a schema, by their origin: see `state/registry.sql`.
+/// Selects one of a schema's lists in `community_state.module_object`, by the column `origin`.
 #[derive(Clone, Copy)]
 pub enum ObjectOrigin {
+    /// The objects that the module defines. `verify_module()` compares the schema with them.
     Module,
+    /// The objects that `remove_module()` left in place, such as tables, and the default retention
+    /// policies that it dropped. A later installation uses both again.
     Kept,
+    /// The schema before the installation: the application's tables that the module now uses, and
+    /// the objects that it replaced. Also stores each table's option `module_access`.
     Before,
+    /// The texts of the module's COMMENT statements, to distinguish them from the application's.
     Comment,
 }
 
@@ -161,6 +179,7 @@ pub fn objects(schema: &str, origin: ObjectOrigin) -> SchemaDescription {
     if !exists() {
         return SchemaDescription::default();
     }
+
     let facts = query::rows(
         "SELECT kind, relation, name, definition, is_private FROM community_state.module_object
          WHERE schema = $1 AND origin = $2 ORDER BY ordinal",
@@ -170,11 +189,13 @@ pub fn objects(schema: &str, origin: ObjectOrigin) -> SchemaDescription {
     SchemaDescription { facts }
 }
 
+/// Replaces the schema's list of this origin with `objects`.
 pub fn record_objects(schema: &str, origin: ObjectOrigin, objects: &SchemaDescription) {
     run(
         "DELETE FROM community_state.module_object WHERE schema = $1 AND origin = $2",
         &[schema.into(), origin.name().into()],
     );
+
     let keys = objects.facts.iter().map(|(key, _)| key);
     let column = |pick: fn(&(FactKey, String)) -> &String| -> Vec<String> {
         objects
@@ -183,6 +204,7 @@ pub fn record_objects(schema: &str, origin: ObjectOrigin, objects: &SchemaDescri
             .map(|fact| pick(fact).clone())
             .collect()
     };
+
     run(
         "INSERT INTO community_state.module_object (schema, origin, ordinal, kind, relation, name, definition, is_private)
          SELECT $1, $2, o.ordinal, o.kind, o.relation, o.name, o.definition, o.is_private
@@ -200,11 +222,13 @@ pub fn record_objects(schema: &str, origin: ObjectOrigin, objects: &SchemaDescri
     );
 }
 
-/// 15 for 15.4: how PostgreSQL writes definitions changes with its major version.
+/// Returns 15 for PostgreSQL 15.4. Each major version may print definitions differently.
 pub fn server_version() -> i32 {
     pg_sys::PG_VERSION_NUM as i32 / 10_000
 }
 
+/// Runs a statement under the current search path, so that it can use the unqualified names of a
+/// module's objects.
 pub fn run(sql: &str, arguments: &[pgrx::datum::DatumWithOid]) {
     query::execute(Unpinned(sql), arguments);
 }

@@ -1,8 +1,14 @@
-//! Keeps the objects of engines and modules as private after a restore as they were before it.
+//! Keeps the tables, views and functions of modules and features as private after a restore as they
+//! were in the dumped database.
 //!
-//! A dump creates such an object like any other, so default privileges open it, and the dump has no REVOKE for them.
-//! This file revokes them in the statement that creates the object. The dump's GRANTs come later in every kind of restore.
-//! Triggers and the registry's rows may come in another session or never, so names and columns identify the objects.
+//! If the target database has `ALTER DEFAULT PRIVILEGES GRANT ALL ON TABLES TO anon`, a restored
+//! `audit_logs_seal` gets that grant, and the dump has no REVOKE for it. An event trigger therefore
+//! revokes default privileges in the statement that creates the object. The dump's GRANTs come
+//! later in every kind of restore.
+//!
+//! Triggers and the rows of `community_state` may be restored in another session or never, so
+//! objects are recognized by their names and columns. A module's schema is recognized by a *marker
+//! function* that only this module has, such as the forum's `keep_goal_metrics`.
 
 use super::recognition;
 use crate::engines;
@@ -17,10 +23,10 @@ use std::cell::RefCell;
 
 const HAS_DEFAULTS: &str = "SELECT true FROM pg_default_acl LIMIT 1";
 
-/// The kind of a schema in `pg_default_acl.defaclobjtype`.
+/// The value of `pg_default_acl.defaclobjtype` for a schema.
 const SCHEMA: &str = "n";
 
-/// A row of `created.sql`.
+/// A table, view, identity sequence or function that the restore has created (`created.sql`).
 struct RestoredObject {
     kind: String,
     oid: Oid,
@@ -31,7 +37,8 @@ struct RestoredObject {
 }
 
 backend_state! {
-    /// The objects that this session has restored and left open. A module's landmark may come after them.
+    /// The objects that this session has restored and that still have their default privileges.
+    /// They are checked again if a marker function is later restored in their module's schema.
     static UNRECOGNIZED: RefCell<Vec<RestoredObject>> = const { RefCell::new(Vec::new()) };
 }
 
@@ -45,6 +52,7 @@ fn after_create(call: pg_sys::FunctionCallInfo) {
     if !is_restore || !Snapshot::Latest.run(|| query::is_true(HAS_DEFAULTS, &[])) {
         return;
     }
+
     as_owner(user, || {
         for object in created() {
             if recognition::is_marker_function(&object.name) {
@@ -74,7 +82,8 @@ fn created() -> Vec<RestoredObject> {
 fn revoke_if_ours(object: RestoredObject) {
     let RestoredObject { schema, name, .. } = &object;
     if recognition::is_private_schema(schema) {
-        // A dump creates its schemas before the extension, so no event trigger has seen this one.
+        // A dump creates its schemas before the extension, so no event trigger has seen this
+        // schema. Revoke its default privileges now.
         revoke_default_privileges(SCHEMA, object.namespace);
     } else if !engines::create(name, &object.columns) && !recognition::defines(schema, name) {
         return UNRECOGNIZED.with_borrow_mut(|all| all.push(object));

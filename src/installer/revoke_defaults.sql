@@ -1,6 +1,6 @@
--- Returns the statements that revoke the current role's default privileges on a new object.
--- $1: its kind, as in defaclobjtype. $2: its oid.
--- An object with other grants than these is left alone: it is not new, and CREATE OR REPLACE has kept its grants.
+-- Returns the statements that revoke the current role's default privileges on a new object. $1: its
+-- kind, as in defaclobjtype. $2: its oid. An object with other grants than these is left alone: it
+-- is not new, and CREATE OR REPLACE has kept its grants.
 WITH object (name, namespace, owner, acl) AS (
     SELECT 'TABLE ' || oid::regclass, relnamespace, relowner, relacl FROM pg_class WHERE $1 IN ('r', 'S') AND oid = $2
     UNION ALL
@@ -9,7 +9,7 @@ WITH object (name, namespace, owner, acl) AS (
     SELECT 'SCHEMA ' || oid::regnamespace, 0, nspowner, nspacl FROM pg_namespace WHERE $1 = 'n' AND oid = $2
 ), held AS (
     SELECT g.grantee, g.privilege_type FROM object o, aclexplode(o.acl) g
-    -- PUBLIC may call a new function in any database, so the dump has that REVOKE.
+    -- PUBLIC may call a new function in any database, so the dump revokes that itself if necessary.
     WHERE g.grantee <> o.owner AND NOT ($1 = 'f' AND g.grantee = 0)
 ), given AS (
     SELECT g.grantee, g.privilege_type FROM object o, pg_default_acl d, aclexplode(d.defaclacl) g
