@@ -30,7 +30,7 @@ pub fn owned(log: Option<Regclass>) -> Vec<Oid> {
 }
 
 /// As [`owned`], and warns of each other log that can name people.
-pub fn erasable(log: Option<Regclass>) -> Vec<Oid> {
+pub fn owned_for_erasure(log: Option<Regclass>) -> Vec<Oid> {
     let has_people =
         |other: &Oid| Log::look_up(*other).is_ok_and(|other| !other.spec.erasable.is_empty());
     if log.is_none() {
@@ -49,26 +49,26 @@ pub fn warn_of_erasure(log: Oid) {
 }
 
 /// Returns the log, whose owner or auditor the caller must be, or every such log. Warns that the others are left out of `work`.
-pub fn audited(log: Option<Regclass>, work: &str) -> Vec<Oid> {
+pub fn auditable(log: Option<Regclass>, work: &str) -> Vec<Oid> {
     match log {
-        Some(named) if may_audit(named.oid()) || is_only_recorded(named.oid()) => {
+        Some(named) if may_audit(named.oid()) || is_audited_table_but_no_log(named.oid()) => {
             vec![Log::open(named.oid()).table]
         }
         Some(_) => owned(log),
         None => {
-            let (audited, others): (Vec<_>, Vec<_>) =
+            let (auditable, others): (Vec<_>, Vec<_>) =
                 find::all().into_iter().partition(|log| may_audit(*log));
             for other in others {
                 error::audit::log_not_audited(&table_name(other), &owner_name(other), work)
                     .report(PgLogLevel::WARNING);
             }
-            audited
+            auditable
         }
     }
 }
 
 /// An auditor owns no recorded table, and still gets the error that names its log.
-fn is_only_recorded(table: Oid) -> bool {
+fn is_audited_table_but_no_log(table: Oid) -> bool {
     Log::look_up(table).is_err() && find::of_recorded(table).is_some()
 }
 

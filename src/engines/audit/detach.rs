@@ -58,7 +58,7 @@ pub fn drop_log(table: Oid) {
     let is_whole = sides.len() == 2;
     let is_unused = is_whole && !log.has_entries() && !has_seals();
     if is_whole && !is_unused {
-        seal::seal_waiting(&log);
+        seal::seal_buffered(&log);
         seal_shape::seal(&log, BTreeMap::new());
         seal::write_note(
             &log,

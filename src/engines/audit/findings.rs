@@ -73,7 +73,7 @@ pub fn recordings() -> Vec<Finding> {
                 "audit_changes({}, {}{})",
                 table.literal(),
                 quote_literal(&log.name()),
-                privacy.map(arguments).unwrap_or_default()
+                privacy.map(privacy_arguments).unwrap_or_default()
             );
             findings.push(Finding::warning(&table.name, detail).with_fixes([
                 Fix::repair("to audit it again", select(&call)),
@@ -91,7 +91,7 @@ pub fn was_ended(log: &str) -> bool {
     table.is_some_and(|table| create::dropped_definition(&catalog::open(table)).is_some())
 }
 
-fn arguments(privacy: &Privacy) -> String {
+fn privacy_arguments(privacy: &Privacy) -> String {
     let names = privacy
         .exclude
         .iter()
@@ -104,7 +104,7 @@ fn arguments(privacy: &Privacy) -> String {
 }
 
 /// Finds the roles that have an auditor's grant, but own no table, create no logs, and are none of the auditors $1.
-const RENAMED: &str = "
+const RENAMED_AUDITORS: &str = "
 SELECT r.rolname::text FROM pg_proc f, aclexplode(f.proacl) g JOIN pg_roles r ON r.oid = g.grantee
 WHERE (f.pronamespace, f.proname) = (to_regnamespace('community_core'), 'export_audit') AND g.grantee <> f.proowner
   AND r.rolname !~ '^pg_' AND r.rolname::text <> ALL ($1) AND NOT EXISTS (SELECT FROM pg_class WHERE relowner = r.oid)
@@ -118,7 +118,7 @@ pub fn auditors() -> Vec<Finding> {
         .collect();
     let finding = |(log, name): &(_, String)| {
         let known: Vec<_> = named.iter().map(|(_, name)| name.clone()).collect();
-        let successor = match &query::values::<String>(RENAMED, &[known.into()])[..] {
+        let successor = match &query::values::<String>(RENAMED_AUDITORS, &[known.into()])[..] {
             [only] => quote_literal(only),
             _ => "NULL".to_owned(),
         };

@@ -59,13 +59,13 @@ use crate::pg::arguments::{Regclass, Texts};
 use crate::pg::catalog;
 use crate::pg::query::Snapshot;
 use crate::pg::transaction::subtransaction::{attempt, message};
-use access::{audited, owned};
+use access::{auditable, owned};
 use log::note::NoteEvent;
 use log::proof::checkpoint::{self, Checkpoint};
 use log::proof::export::{Export, Since};
 use log::proof::fault::Fault;
 use log::proof::verify;
-use log::removal::{cut, everywhere};
+use log::removal::{everywhere, prune};
 use log::sealing::{seal, seal_shape};
 use log::setup::{create, key_sequence};
 use log::{Log, find, options, personal};
@@ -149,7 +149,7 @@ fn verify_audit(
     let _snapshot = Snapshot::showing_own_writes().enter();
     let checkpoint = checkpoint.map(Checkpoint::parse);
     let faults = verify::verify(
-        &audited(log, "verification"),
+        &auditable(log, "verification"),
         log.is_some(),
         chain,
         checkpoint,
@@ -188,11 +188,11 @@ fn verify_audit_since(
 #[pg_extern(stable)]
 fn audit_checkpoint(log: default!(Option<Regclass>, "NULL")) -> String {
     let _snapshot = Snapshot::showing_own_writes().enter();
-    let marks = audited(log, "checkpoint")
+    let lines = auditable(log, "checkpoint")
         .into_iter()
         .flat_map(checkpoint::take);
-    marks
-        .map(|mark| crate::attachment::argument::write(&mark) + "\n")
+    lines
+        .map(|line| crate::attachment::argument::write(&line) + "\n")
         .collect()
 }
 
@@ -202,7 +202,7 @@ fn erase_audit_subject(
 ) -> TableIterator<'static, (name!(log, String), name!(entries, i64))> {
     let _snapshot = Snapshot::PerQuery.enter();
     TableIterator::new(everywhere::erase_from(
-        access::erasable(None),
+        access::owned_for_erasure(None),
         &person.to_string(),
     ))
 }
@@ -214,7 +214,10 @@ fn erase_audit_actor(
 ) -> TableIterator<'static, (name!(log, String), name!(entries, i64))> {
     let _snapshot = Snapshot::PerQuery.enter();
     let person = personal::person(required(actor, "actor"));
-    TableIterator::new(everywhere::erase_from(access::erasable(log), &person))
+    TableIterator::new(everywhere::erase_from(
+        access::owned_for_erasure(log),
+        &person,
+    ))
 }
 
 #[pg_extern]
@@ -254,7 +257,7 @@ fn export_audit(
 ) -> SetOfIterator<'static, String> {
     let _snapshot = Snapshot::Active.enter();
     let since = required(since, "since");
-    let log = audited(Some(required(log, "log")), "export")[0];
+    let log = auditable(Some(required(log, "log")), "export")[0];
     if since < 0 {
         error::raise(error::audit::negative_sequence(since));
     }
@@ -268,7 +271,7 @@ fn export_audit_since(
     checkpoint: Option<&str>,
 ) -> SetOfIterator<'static, String> {
     let _snapshot = Snapshot::Active.enter();
-    let log = audited(Some(required(log, "log")), "export")[0];
+    let log = auditable(Some(required(log, "log")), "export")[0];
     let sizes = Checkpoint::parse(required(checkpoint, "checkpoint")).sizes(log);
     if sizes.is_empty() {
         error::raise(error::audit::not_in_checkpoint(&log::table_name(log)));
@@ -303,7 +306,10 @@ fn cut_audit_batch(
     before: default!(Option<TimestampWithTimeZone>, "NULL"),
 ) -> TableIterator<'static, (name!(entries, i64), name!(has_more, bool))> {
     let _snapshot = Snapshot::PerQuery.enter();
-    TableIterator::once(cut::cut_batch(owned(Some(required(log, "log")))[0], before))
+    TableIterator::once(prune::prune_batch(
+        owned(Some(required(log, "log")))[0],
+        before,
+    ))
 }
 
 #[pg_extern(stable)]
@@ -311,7 +317,7 @@ fn audit_logs_to_cut() -> SetOfIterator<'static, String> {
     let _snapshot = Snapshot::showing_own_writes().enter();
     let due = owned(None)
         .into_iter()
-        .filter(|log| options::is_due_for_cuts(*log));
+        .filter(|log| options::should_be_pruned(*log));
     SetOfIterator::new(due.map(log::table_name).collect::<Vec<_>>())
 }
 

@@ -28,7 +28,7 @@ pub const OPTION: OptionDefinition = OptionDefinition {
             Vec::from_iter(
                 items
                     .iter()
-                    .map(|item| spell(item))
+                    .map(|item| quote_name(item))
                     .collect::<BTreeSet<_>>(),
             )
             .join(", "),
@@ -49,7 +49,7 @@ fn split(list: &str) -> Vec<Vec<String>> {
         .collect()
 }
 
-fn spell(item: &[String]) -> String {
+fn quote_name(item: &[String]) -> String {
     item.iter()
         .map(|part| quote_ident(part))
         .collect::<Vec<_>>()
@@ -69,7 +69,7 @@ fn require_objects(log: Oid, former: Option<&str>) {
             parts => ColumnName::of(parts).is_some_and(|name| name.find().is_some()),
         };
         if !exists && !former.contains(&item) {
-            let name = spell(&item);
+            let name = quote_name(&item);
             error::raise(error::attachment::invalid_option(NAME, &name, ACCEPTS));
         }
     }

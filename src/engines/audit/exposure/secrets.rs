@@ -14,15 +14,15 @@ use std::collections::BTreeMap;
 
 pub const CHECK: DailyCheck = DailyCheck {
     name: "audit_secret",
-    subjects: ready_made_logs,
-    run: read_values,
+    subjects: searchable_logs,
+    run: search_newest_entries,
 };
 
 /// Columns, each with the kind of secret that one of its values looked like.
 type Sightings = Vec<(ColumnName, String)>;
 
 /// Recognizes a ready-made log under any name, by the columns that the search reads.
-fn ready_made_logs() -> Vec<Table> {
+fn searchable_logs() -> Vec<Table> {
     let mut logs = find::all();
     for (name, type_oid) in [
         ("table_schema", TEXTOID),
@@ -36,7 +36,7 @@ fn ready_made_logs() -> Vec<Table> {
 }
 
 /// Adds the columns of the newest entries to those that earlier searches have found.
-fn read_values(table: &Table) {
+fn search_newest_entries(table: &Table) {
     let log = Log::open(table.oid);
     let mut all: Sightings = CHECK.finding(table).unwrap_or_default();
     let found = log.owner_switch().run(|| {
@@ -45,10 +45,10 @@ fn read_values(table: &Table) {
         })
     });
     all.extend(found.into_iter().flatten());
-    CHECK.store_finding(table, &with_present_names(table, all));
+    CHECK.store_finding(table, &with_current_names(table, all));
 }
 
-fn with_present_names(log: &Table, all: Sightings) -> Sightings {
+fn with_current_names(log: &Table, all: Sightings) -> Sightings {
     let all = all.into_iter();
     Vec::from_iter(
         all.filter_map(|(name, kind)| Some((name.present(log.oid)?, kind)))
@@ -60,7 +60,7 @@ pub fn findings(recordings: &[OwnRecording]) -> Vec<Finding> {
     let sightings: Vec<_> = CHECK
         .findings()
         .into_iter()
-        .flat_map(|(log, all)| with_present_names(&log, all))
+        .flat_map(|(log, all)| with_current_names(&log, all))
         .collect();
     let mut findings = Vec::new();
     for one @ OwnRecording { table, spec, .. } in recordings {

@@ -10,7 +10,7 @@ use pgrx::pg_sys::Oid;
 /// The name and the function of the trigger on each side table.
 pub const PROTECT: &str = "audit_protect";
 /// The functions of the triggers on the log itself.
-const OWN: [&str; 2] = ["audit_append", "audit_append_only"];
+const LOG_TRIGGER_FUNCTIONS: [&str; 2] = ["audit_append", "audit_append_only"];
 
 /// Returns the log of a side table. A side table depends on its log, or after a restore is only named after it.
 fn log_of(side: Oid) -> Option<Oid> {
@@ -37,12 +37,12 @@ pub fn argument_of(table: Oid) -> Option<String> {
             .filter(|side| log_of(*side) == Some(table))
             .find_map(|side| of(side, &[PROTECT]))
     };
-    Some(of(table, &OWN).or_else(of_side)?.argument)
+    Some(of(table, &LOG_TRIGGER_FUNCTIONS).or_else(of_side)?.argument)
 }
 
 /// Returns the logs of the database.
 pub fn all() -> Vec<Oid> {
-    let mut logs = trigger::tables_calling(&OWN);
+    let mut logs = trigger::tables_calling(&LOG_TRIGGER_FUNCTIONS);
     logs.extend(
         trigger::tables_calling(&[PROTECT])
             .into_iter()

@@ -91,7 +91,7 @@ pub struct Log {
 }
 
 /// The catalog's description of a table that may be a log.
-pub struct Found {
+pub struct CachedLookup {
     table: Oid,
     /// The log, or else the name of the table.
     log: Result<Log, String>,
@@ -126,7 +126,7 @@ enum Stamp {
 
 /// A log as it is remembered.
 #[derive(Clone)]
-pub struct OpenLog(Rc<Cached<Found>>);
+pub struct OpenLog(Rc<Cached<CachedLookup>>);
 
 impl Deref for OpenLog {
     type Target = Log;
@@ -175,7 +175,7 @@ pub const TEXT_SETTINGS: [(&CStr, &str); 5] = [
 pub static ENTRY_SETTINGS: LazyLock<Vec<(&CStr, &str)>> =
     LazyLock::new(|| [&DATE_SETTINGS[..], &TEXT_SETTINGS, &[SAFE_SEARCH_PATH]].concat());
 
-impl Cacheable for Found {
+impl Cacheable for CachedLookup {
     fn depends_on(&self, table: Oid) -> bool {
         table == self.table
             || self
@@ -186,7 +186,7 @@ impl Cacheable for Found {
 }
 
 backend_state! {
-    static LOGS: &'static TriggerCache<Found> = TriggerCache::leak();
+    static LOGS: &'static TriggerCache<CachedLookup> = TriggerCache::leak();
 }
 
 impl Log {
@@ -202,7 +202,7 @@ impl Log {
 
     /// Returns the log that the table is, or else the name of the table.
     pub fn look_up(table: Oid) -> Result<OpenLog, String> {
-        let read = || Found {
+        let read = || CachedLookup {
             table,
             log: Log::read(table),
         };
@@ -237,7 +237,7 @@ impl Log {
         let sent: Vec<_> = described()
             .map(|(column, bytes)| bytes.sql(&column.name))
             .collect();
-        let is_naming = |name: &String| {
+        let is_id_column = |name: &String| {
             names
                 .iter()
                 .any(|column| column.name == *name && column.is_id())
@@ -246,7 +246,9 @@ impl Log {
             described().map(|(column, bytes)| Some((column.number, bytes.direct()?))),
         )
         .filter(|_| {
-            is_naming(&spec.key) && spec.chain_by.iter().all(is_naming) && !utf8::needs_conversion()
+            is_id_column(&spec.key)
+                && spec.chain_by.iter().all(is_id_column)
+                && !utf8::needs_conversion()
         });
         let mut settings = vec![SAFE_SEARCH_PATH, UTF8_CLIENT];
         if bytes
@@ -284,7 +286,7 @@ impl Log {
             sent,
             direct,
             sides,
-            lanes: lanes.unwrap_or(1).clamp(1, lane::MOST),
+            lanes: lanes.unwrap_or(1).clamp(1, lane::MAX_LANES),
             has_compact_seals: stored_options::stored(table, COMPACT_SEALS).as_deref()
                 == Some("on"),
             settings,
@@ -302,8 +304,8 @@ impl Log {
 
     /// Fills the holes of one of the [`statements`].
     pub fn sql(&self, statement: &str) -> String {
-        template::fill(statement, |hole| {
-            Some(match hole {
+        template::fill(statement, |placeholder| {
+            Some(match placeholder {
                 "log" => self.name(),
                 "oid" => self.table.to_u32().to_string(),
                 "seal" => self.seal.clone(),
@@ -312,7 +314,7 @@ impl Log {
                 "key_type" => self.key_type().sql().to_owned(),
                 "chain" => self.chain(),
                 "values" => self.sent.join(", "),
-                "is_invented" => self.is_invented(),
+                "is_invented" => self.has_invented_time(),
                 "happened_at" if self.has_exact_times() => format!("l.{HAPPENED_AT}"),
                 "happened_at" => "NULL::timestamptz".to_owned(),
                 _ => return None,
@@ -413,7 +415,7 @@ impl Log {
     }
 
     /// SQL that checks whether entry `l` has another time than its seal `s`.
-    fn is_invented(&self) -> String {
+    fn has_invented_time(&self) -> String {
         let times = self
             .spec
             .times
@@ -471,7 +473,7 @@ impl<'a> LogRow<'a> {
         let text = |name: &String| {
             let id = log
                 .place(name)
-                .and_then(|place| log.columns[place].id(values[place].as_deref()));
+                .and_then(|index| log.columns[index].id(values[index].as_deref()));
             id.unwrap_or_default()
         };
         let parts = log.spec.chain_by.iter().map(text);

@@ -1,7 +1,7 @@
 //! The options of a log.
 
 use super::note::{self, NoteEvent, Terms};
-use super::proof::cut_notes::Cuts;
+use super::proof::pruned_ranges::PruningHistory;
 use super::sealing::{lane, seal};
 use super::setup::auditor;
 use super::{LANES, Log};
@@ -69,7 +69,7 @@ pub const OPTIONS: [OptionDefinition; 7] = [
                 text.trim()
                     .parse::<u8>()
                     .ok()
-                    .filter(|lanes| (1..=lane::MOST).contains(lanes))?
+                    .filter(|lanes| (1..=lane::MAX_LANES).contains(lanes))?
                     .to_string(),
             )
         },
@@ -160,13 +160,13 @@ pub fn seal_terms(log: &Log) {
         keep,
         hold: options::stored(log.table, HOLD),
     };
-    if terms != Cuts::of(&Snapshot::Latest.run(|| note::all(log))).terms {
+    if terms != PruningHistory::of(&Snapshot::Latest.run(|| note::all(log))).terms {
         seal::write_note(log, NoteEvent::Terms(terms));
     }
 }
 
 /// Checks whether `maintain()` is to cut the log.
-pub fn is_due_for_cuts(table: Oid) -> bool {
+pub fn should_be_pruned(table: Oid) -> bool {
     // A locked log is left to the stored options, and the cut itself goes by the notes.
     // The rollback gives the locks back, so many logs need no more of them than one.
     let sealed = attempt(|| run_and_roll_back(|| sealed(table))).unwrap_or_default();

@@ -207,25 +207,25 @@ fn personal_secrets(
     let mut secrets: Vec<Secret> = Vec::new();
     let mut owner = None;
     // The document whose keys tell its owner.
-    let mut told_by: Option<&str> = None;
+    let mut owner_document: Option<&str> = None;
     let mut has_repeated_column = false;
     for (number, item) in erasable.iter().enumerate() {
         let position = |name: &str| columns.iter().position(|column| column.name == name);
-        let (place, key) = match (position(item), item.split_once('.')) {
-            (Some(place), _) => (place, None),
+        let (index, key) = match (position(item), item.split_once('.')) {
+            (Some(index), _) => (index, None),
             (None, Some((name, key))) => match position(name) {
-                Some(place) => (place, Some(key)),
+                Some(index) => (index, Some(key)),
                 None => continue,
             },
             _ => continue,
         };
-        let PersonalColumn { name, kind, .. } = &columns[place];
-        let value = values[place].as_deref();
+        let PersonalColumn { name, kind, .. } = &columns[index];
+        let value = values[index].as_deref();
         // A text or a number names a person only where the list begins with it.
         match kind {
-            ValueFormat::Uuid => owner = columns[place].id(value),
+            ValueFormat::Uuid => owner = columns[index].id(value),
             ValueFormat::Text | ValueFormat::Integer if number == 0 => {
-                owner = columns[place].id(value).map(|id| person(&id))
+                owner = columns[index].id(value).map(|id| person(&id))
             }
             _ => (),
         }
@@ -239,9 +239,9 @@ fn personal_secrets(
             ids.sort_by_key(|id| *id.as_bytes());
             ids.dedup();
             if key.is_some() {
-                let before = owner.filter(|_| told_by == Some(name));
+                let before = owner.filter(|_| owner_document == Some(name));
                 owner = before.or(ids.first().map(Uuid::to_string));
-                told_by = Some(name);
+                owner_document = Some(name);
             }
             let inside = ids.iter().map(|id| Secret::new(name, true, id.to_string()));
             secrets.extend(inside);
@@ -267,7 +267,7 @@ pub fn types(columns: &[PersonalColumn], absent: &[usize]) -> Hash {
     let present = columns
         .iter()
         .enumerate()
-        .filter(|(place, _)| !absent.contains(place));
+        .filter(|(index, _)| !absent.contains(index));
     let parts =
         present.map(|(_, column)| [column.name.as_bytes(), &[0], column.type_name.as_bytes()]);
     hash_of(Vec::from_iter(parts).into_iter())
@@ -280,14 +280,14 @@ pub fn digest(
     secrets: &[Secret],
     absent: &[usize],
 ) -> Hash {
-    let present = || (0..columns.len()).filter(|place| !absent.contains(place));
+    let present = || (0..columns.len()).filter(|index| !absent.contains(index));
     let mut hasher = ListHasher::new(present().count());
-    for place in present() {
-        let column = &columns[place];
+    for index in present() {
+        let column = &columns[index];
         let mut of_column = secrets.iter().filter(|secret| secret.column == column.name);
         let whole = of_column.find(|secret| !secret.inside);
         let name = column.name.as_bytes();
-        let Some(value) = &values[place] else {
+        let Some(value) = &values[index] else {
             match whole.and_then(|secret| hex::decode(secret.commitment.as_ref()?).ok()) {
                 Some(commitment) => hasher.add([name, &[1], &commitment]),
                 None => hasher.add([name, &[2]]),
@@ -321,8 +321,8 @@ pub fn erase(
     let emptied: Vec<_> = own.map(|secret| secret.column.clone()).collect();
     // A commitment to a whole document covers it with pseudonyms in the place of ids, so the ids come first.
     for inside in [true, false] {
-        for place in 0..secrets.len() {
-            let secret = secrets[place].clone();
+        for index in 0..secrets.len() {
+            let secret = secrets[index].clone();
             let is_emptied = !inside && secret.salt.is_some() && emptied.contains(&secret.column);
             if secret.inside != inside || !(secret.is_of(person) || is_emptied) {
                 continue;
@@ -344,7 +344,7 @@ pub fn erase(
                     hex::encode(secret.commit(&hide_ids(column, value, secrets)))
                 }
             });
-            secrets[place] = Secret {
+            secrets[index] = Secret {
                 person: None,
                 salt: None,
                 commitment,
@@ -374,10 +374,10 @@ fn hide(start: usize, value: &[u8], secret: &Secret) -> Vec<u8> {
     let text = String::from_utf8_lossy(&value[start..]).replace(&pseudonym, "\0");
     let mut hidden = value[..start].to_vec();
     let mut rest = 0;
-    for (place, _) in ids(&text, None).filter(|(_, id)| secret.is_of(&id.to_string())) {
-        hidden.extend_from_slice(&text.as_bytes()[rest..place]);
+    for (index, _) in ids(&text, None).filter(|(_, id)| secret.is_of(&id.to_string())) {
+        hidden.extend_from_slice(&text.as_bytes()[rest..index]);
         hidden.extend_from_slice(pseudonym.as_bytes());
-        rest = place + 36;
+        rest = index + 36;
     }
     hidden.extend_from_slice(&text.as_bytes()[rest..]);
     hidden

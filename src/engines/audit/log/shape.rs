@@ -7,7 +7,7 @@ use super::Log;
 use super::hash::{Hash, from_bytes, typed};
 use super::note::{self, Fill, Note, NoteEvent};
 use super::personal::{ColumnBytes, Secret, digest, types};
-use super::proof::cut_notes::Cuts;
+use super::proof::pruned_ranges::PruningHistory;
 use super::statements;
 use super::stored_secrets;
 use crate::pg::catalog::columns;
@@ -31,7 +31,7 @@ pub struct LogShape {
     pub has_untyped_entries: bool,
     /// Differences between the table and its notes, in words.
     pub faults: Vec<String>,
-    pub cuts: Cuts,
+    pub pruning: PruningHistory,
     /// The hash of the types without the latest 0, 1, 2 … columns.
     types: Vec<Hash>,
 }
@@ -39,7 +39,7 @@ pub struct LogShape {
 impl LogShape {
     pub fn of(log: &Log) -> LogShape {
         let mut latest = Vec::from_iter(0..log.columns.len());
-        latest.sort_by_key(|place| Reverse(log.columns[*place].number));
+        latest.sort_by_key(|index| Reverse(log.columns[*index].number));
         let mut shape = LogShape {
             types: (0..=latest.len())
                 .map(|count| types(&log.columns, &latest[..count]))
@@ -49,7 +49,7 @@ impl LogShape {
             ..LogShape::default()
         };
         let notes = note::all(log);
-        shape.cuts = Cuts::of(&notes);
+        shape.pruning = PruningHistory::of(&notes);
         shape.read_notes(log, notes);
         log.owner_switch().run(|| shape.read_oldest_entries(log));
         shape
@@ -60,7 +60,7 @@ impl LogShape {
             let (columns, mut fills) = match note.event {
                 NoteEvent::Shape { columns, fills } => (columns, fills),
                 NoteEvent::Cut { fills, .. } => {
-                    self.follow_cut(log, fills);
+                    self.update_fills_after_pruning(log, fills);
                     continue;
                 }
                 _ => continue,
@@ -71,9 +71,9 @@ impl LogShape {
                 }
                 match log
                     .place(&name)
-                    .filter(|place| log.columns[*place].type_name == type_name)
+                    .filter(|index| log.columns[*index].type_name == type_name)
                 {
-                    Some(place) => self.fills[place] = fills.remove(&name),
+                    Some(index) => self.fills[index] = fills.remove(&name),
                     None => self.faults.push(format!(
                         "the sealed column {name} of type {type_name} is gone"
                     )),
@@ -84,10 +84,14 @@ impl LogShape {
     }
 
     /// Takes the hashes that volatile fills have in the entries that a cut has left.
-    fn follow_cut(&mut self, log: &Log, fills: BTreeMap<String, BTreeMap<String, Option<String>>>) {
+    fn update_fills_after_pruning(
+        &mut self,
+        log: &Log,
+        fills: BTreeMap<String, BTreeMap<String, Option<String>>>,
+    ) {
         for (name, chains) in fills {
             if let Some(Some(Fill::Each(hashes))) =
-                log.place(&name).map(|place| &mut self.fills[place])
+                log.place(&name).map(|index| &mut self.fills[index])
             {
                 hashes.retain(|chain, _| !chains.contains_key(chain));
                 hashes.extend(
@@ -105,7 +109,7 @@ impl LogShape {
         let mut lacking_in_typed = 0;
         query::for_each(
             &log.sql(statements::OLDEST),
-            &self.cuts.arguments(),
+            &self.pruning.arguments(),
             |row| {
                 let Some(secrets) = stored_secrets::read(row.get(2)) else {
                     return;
@@ -121,26 +125,26 @@ impl LogShape {
                 } else {
                     self.has_untyped_entries = true
                 }
-                for &place in &self.latest[..count] {
-                    let value = values[place]
+                for &index in &self.latest[..count] {
+                    let value = values[index]
                         .as_ref()
                         .map(|value| Fill::Same(hex::encode(value)));
-                    let is_first = !self.unsealed.contains_key(&place);
-                    if !self.sealed.contains_key(&log.columns[place].name)
+                    let is_first = !self.unsealed.contains_key(&index);
+                    if !self.sealed.contains_key(&log.columns[index].name)
                         && (is_first || value.is_none())
                     {
-                        self.unsealed.insert(place, value);
+                        self.unsealed.insert(index, value);
                     }
                 }
             },
         );
-        for (&place, value) in &self.unsealed {
-            if value.is_none() || *value != fill_in_catalog(log, place) {
+        for (&index, value) in &self.unsealed {
+            if value.is_none() || *value != fill_in_catalog(log, index) {
                 continue;
             }
-            self.fills[place] = value.clone();
-            if !self.sealed.is_empty() || self.latest[..lacking_in_typed].contains(&place) {
-                let name = &log.columns[place].name;
+            self.fills[index] = value.clone();
+            if !self.sealed.is_empty() || self.latest[..lacking_in_typed].contains(&index) {
+                let name = &log.columns[index].name;
                 self.faults.push(format!(
                     "no note seals the value with which column {name} was added"
                 ));
@@ -156,7 +160,7 @@ impl LogShape {
         secrets: &[Secret],
         sealed: &Hash,
     ) -> Option<&[usize]> {
-        let has_fill = |place: usize| match (&self.fills[place], &values[place]) {
+        let has_fill = |index: usize| match (&self.fills[index], &values[index]) {
             (None, None) | (Some(Fill::Each(_)), _) => true,
             (Some(Fill::Same(fill)), Some(value)) => *fill == hex::encode(value),
             _ => false,
@@ -185,13 +189,13 @@ impl LogShape {
 }
 
 /// PostgreSQL knows with which value a column was added until it rewrites the table. Afterwards the default tells.
-fn fill_in_catalog(log: &Log, place: usize) -> Option<Fill> {
-    let name = &log.columns[place].name;
+fn fill_in_catalog(log: &Log, index: usize) -> Option<Fill> {
+    let name = &log.columns[index].name;
     let missing = defaults::added_value(log.table, name);
     let value = missing.or_else(|| constant_defaults(log).remove(name))?;
     let sql = format!(
         "SELECT {} FROM (SELECT {value} AS {}) l",
-        log.sent[place],
+        log.sent[index],
         quote_ident(name)
     );
     Some(Fill::Same(hex::encode(query::value::<Vec<u8>>(&sql, &[])?)))

@@ -71,7 +71,7 @@ FROM unnest($1, $2, $3) AS r (chain, after, until),
               ORDER BY sequence OFFSET 0) s";
 
 /// Reads the orders of chain $1 behind number $2.
-pub const LATER_ORDERS: &str = "SELECT erasure::text, digest FROM <seal> WHERE chain = $1 AND sequence > $2 AND erasure IS NOT NULL";
+pub const LATER_ERASURE_RECORDS: &str = "SELECT erasure::text, digest FROM <seal> WHERE chain = $1 AND sequence > $2 AND erasure IS NOT NULL";
 
 /// Reads the oldest entries. Chains $1 were cut up to the numbers $2.
 pub const OLDEST: &str = "
@@ -127,7 +127,7 @@ WHERE h.chain <> '~notes' AND $3 > (
 ORDER BY h.chain";
 
 /// Returns the number up to which chain $1 is older than $4. Reads at most $3 seals with a time behind number $2.
-pub const END_OF_CUT: &str = "
+pub const END_OF_PRUNING: &str = "
 WITH next AS (
     SELECT sequence, written_at FROM <seal> WHERE chain = $1 AND sequence > $2 AND written_at IS NOT NULL
     ORDER BY sequence LIMIT $3)
@@ -135,7 +135,7 @@ SELECT max(sequence) FROM next WHERE sequence < ALL (SELECT min(sequence) FROM n
 
 /// Deletes the entries of chain $1 behind number $2 up to $3. Returns their number, and the latest time at which one was written.
 /// The seals are locked first, as in an erasure.
-pub const CUT: &str = "
+pub const PRUNE: &str = "
 WITH locked AS MATERIALIZED (
     SELECT sequence, entry FROM <seal> WHERE chain = $1 AND sequence > $2 AND sequence <= $3 AND entry IS NOT NULL
     ORDER BY sequence FOR UPDATE),

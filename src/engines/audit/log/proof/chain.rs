@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// An order to erase personal values. It is sealed as entries are, so no value can go without one.
 #[derive(Debug, Serialize, Deserialize)]
-pub struct Order {
+pub struct ErasureRecord {
     /// The role that ordered it.
     pub by: String,
     /// The commitments whose values were erased, by the sequence number of their entry.
@@ -16,7 +16,7 @@ pub struct Order {
 }
 
 /// Returns the digest under which the text of an order is sealed.
-pub fn order_digest(text: &str) -> Hash {
+pub fn text_digest(text: &str) -> Hash {
     Sha256::digest(text).into()
 }
 
@@ -30,7 +30,7 @@ pub struct Seal {
     pub order: Option<String>,
 }
 
-pub struct Chain {
+pub struct ChainVerifier {
     pub name: String,
     /// The number of the seal behind which the check begins, until that seal is read.
     awaited: Option<i64>,
@@ -41,13 +41,13 @@ pub struct Chain {
     suspects: Vec<(Seal, Option<String>)>,
     /// Values that are gone, until an order accounts for them.
     erased: BTreeMap<(i64, String), Option<String>>,
-    findings: Vec<ChainFault>,
+    faults: Vec<ChainFault>,
 }
 
-impl Chain {
+impl ChainVerifier {
     /// Begins the check behind the seal with number `after`.
-    pub fn new(name: String, after: i64) -> Chain {
-        Chain {
+    pub fn new(name: String, after: i64) -> ChainVerifier {
+        ChainVerifier {
             name,
             awaited: Some(after).filter(|after| *after > 0),
             size: (after - 1).max(0),
@@ -55,12 +55,12 @@ impl Chain {
             expected: START,
             suspects: Vec::new(),
             erased: BTreeMap::new(),
-            findings: Vec::new(),
+            faults: Vec::new(),
         }
     }
 
     /// Takes the hash of the seal behind which the check begins. Returns false for any other seal.
-    pub fn begins_behind(&mut self, sequence: i64, hash: Hash) -> bool {
+    pub fn accept_start(&mut self, sequence: i64, hash: Hash) -> bool {
         let is_start = self.awaited.take() == Some(sequence);
         if is_start {
             (self.size, self.hash, self.expected) = (sequence, hash, hash);
@@ -69,20 +69,20 @@ impl Chain {
     }
 
     /// Checks whether a value is gone for which no order was seen.
-    pub fn awaits_orders(&self) -> bool {
+    pub fn has_unrecorded_erasures(&self) -> bool {
         !self.erased.is_empty()
     }
 
     /// Checks the next seal. `entry` returns the key of its entry, which only a finding needs.
-    pub fn take(&mut self, mut seal: Seal, entry: impl Fn() -> Option<String>) {
+    pub fn check_seal(&mut self, mut seal: Seal, entry: impl Fn() -> Option<String>) {
         for commitment in std::mem::take(&mut seal.erased) {
             self.erased.insert((seal.sequence, commitment), entry());
         }
         if let Some(text) = &seal.order {
-            if order_digest(text) == seal.digest {
+            if text_digest(text) == seal.digest {
                 self.account_for(text);
             } else {
-                self.find(
+                self.report(
                     seal.sequence,
                     None,
                     FaultKind::Changed,
@@ -97,7 +97,7 @@ impl Chain {
                 self.size + 1,
                 seal.sequence - 1
             );
-            self.find(self.size + 1, None, FaultKind::MissingSeal, &detail);
+            self.report(self.size + 1, None, FaultKind::MissingSeal, &detail);
         }
         let (before, expected) = (self.hash, self.expected);
         (self.size, self.hash) = (seal.sequence, seal.hash);
@@ -110,7 +110,7 @@ impl Chain {
 
     /// Accepts the erasures that the order lists.
     pub fn account_for(&mut self, order: &str) {
-        let order = serde_json::from_str::<Order>(order);
+        let order = serde_json::from_str::<ErasureRecord>(order);
         for (sequence, commitments) in order.map(|order| order.erased).unwrap_or_default() {
             for commitment in commitments {
                 self.erased.remove(&(sequence, commitment));
@@ -118,11 +118,11 @@ impl Chain {
         }
     }
 
-    /// As [`Chain::finish`], for a range that ends before the chain does.
+    /// As [`ChainVerifier::finish`], for a range that ends before the chain does.
     pub fn finish_at(mut self, until: i64) -> Vec<ChainFault> {
         if self.size < until {
             let detail = format!("the seals from {} to {until} are gone", self.size + 1);
-            self.find(self.size + 1, None, FaultKind::MissingSeal, &detail);
+            self.report(self.size + 1, None, FaultKind::MissingSeal, &detail);
         }
         let end = (self.size, self.hash);
         self.finish(Some(end))
@@ -130,18 +130,18 @@ impl Chain {
 
     /// Returns what is wrong, when the last seal was taken. `head` is the stored size and hash of the chain.
     pub fn finish(mut self, head: Option<(i64, Hash)>) -> Vec<ChainFault> {
-        for (place, (suspect, entry)) in self.suspects.iter().enumerate() {
+        for (index, (suspect, entry)) in self.suspects.iter().enumerate() {
             // The seal before may have been moved away. Comparing each with each is for the few of one tampering.
             let others = self
                 .suspects
                 .iter()
                 .enumerate()
-                .filter(|(other, _)| *other != place);
+                .filter(|(other, _)| *other != index);
             let is_right = others
                 .take(1000)
                 .any(|(_, (other, _))| self.link(&other.hash, suspect) == suspect.hash);
             if !is_right {
-                self.findings.push(ChainFault {
+                self.faults.push(ChainFault {
                     sequence: Some(suspect.sequence),
                     entry: entry.clone(),
                     fault: FaultKind::BrokenLink,
@@ -155,7 +155,7 @@ impl Chain {
             .map(|((sequence, _), entry)| (sequence, entry))
             .collect();
         for (sequence, entry) in entries {
-            self.find(
+            self.report(
                 sequence,
                 entry,
                 FaultKind::Erased,
@@ -163,7 +163,7 @@ impl Chain {
             );
         }
         match head {
-            None => self.find(
+            None => self.report(
                 self.size,
                 None,
                 FaultKind::MissingHead,
@@ -171,17 +171,17 @@ impl Chain {
             ),
             Some((size, _)) if size > self.size => {
                 let detail = format!("the chain had {size} entries and has {}", self.size);
-                self.find(self.size + 1, None, FaultKind::Truncated, &detail);
+                self.report(self.size + 1, None, FaultKind::Truncated, &detail);
             }
             Some((size, _)) if size < self.size => {
                 let detail = format!(
                     "the head of the chain knows {size} of {} entries",
                     self.size
                 );
-                self.find(size + 1, None, FaultKind::BrokenHead, &detail);
+                self.report(size + 1, None, FaultKind::BrokenHead, &detail);
             }
             Some((_, hash)) if hash != self.hash && hash != self.expected => {
-                self.find(
+                self.report(
                     self.size,
                     None,
                     FaultKind::BrokenHead,
@@ -190,7 +190,7 @@ impl Chain {
             }
             Some(_) => (),
         }
-        self.findings
+        self.faults
     }
 
     fn link(&self, previous: &Hash, seal: &Seal) -> Hash {
@@ -203,8 +203,8 @@ impl Chain {
         )
     }
 
-    pub fn find(&mut self, sequence: i64, entry: Option<String>, fault: FaultKind, detail: &str) {
-        self.findings.push(ChainFault {
+    pub fn report(&mut self, sequence: i64, entry: Option<String>, fault: FaultKind, detail: &str) {
+        self.faults.push(ChainFault {
             sequence: Some(sequence),
             entry,
             fault,

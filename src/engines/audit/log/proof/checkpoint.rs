@@ -1,7 +1,7 @@
 //! Writes checkpoints, and compares logs with them.
 
-use super::cut_notes::{self, Cut, Cuts};
 use super::fault::{Fault, FaultKind};
+use super::pruned_ranges::{self, PrunedRange, PruningHistory};
 use super::scope::{ProofScope, Range};
 use crate::engines::audit::compat;
 use crate::engines::audit::log::hash::START;
@@ -18,7 +18,7 @@ use std::collections::BTreeMap;
 
 /// A line of a checkpoint: the end that a chain had.
 #[derive(Serialize, Deserialize)]
-pub struct Mark {
+pub struct CheckpointLine {
     log: String,
     chain: String,
     size: i64,
@@ -31,24 +31,24 @@ pub struct Mark {
 }
 
 /// The lines of a checkpoint, by the name of their log.
-pub struct Checkpoint(BTreeMap<String, Vec<Mark>>);
+pub struct Checkpoint(BTreeMap<String, Vec<CheckpointLine>>);
 
 impl Checkpoint {
     /// Raises 22023 for an invalid line, and for a text without lines.
     pub fn parse(text: &str) -> Checkpoint {
-        let mut marks = BTreeMap::<String, Vec<Mark>>::new();
+        let mut by_log = BTreeMap::<String, Vec<CheckpointLine>>::new();
         let lines = text
             .lines()
             .map(|line| line.trim_start_matches('\u{feff}').trim());
         for (number, line) in (1..).zip(lines).filter(|(_, line)| !line.is_empty()) {
-            let mark: Mark = serde_json::from_str(line)
+            let parsed: CheckpointLine = serde_json::from_str(line)
                 .unwrap_or_else(|_| error::raise(error::audit::wrong_checkpoint(number, line)));
-            marks.entry(mark.log.clone()).or_default().push(mark);
+            by_log.entry(parsed.log.clone()).or_default().push(parsed);
         }
-        if marks.is_empty() {
+        if by_log.is_empty() {
             error::raise(error::audit::empty_checkpoint());
         }
-        Checkpoint(marks)
+        Checkpoint(by_log)
     }
 
     /// Returns the present and former names of a log that have lines about it.
@@ -69,9 +69,9 @@ impl Checkpoint {
     /// Returns the size that each chain of a log had. It is empty if no line is about the log.
     pub fn sizes(&self, table: Oid) -> BTreeMap<String, i64> {
         let mut sizes = BTreeMap::new();
-        for mark in self.names_of(table).iter().flat_map(|name| &self.0[name]) {
-            let size = sizes.entry(mark.chain.clone()).or_insert(0);
-            *size = mark.size.max(*size);
+        for line in self.names_of(table).iter().flat_map(|name| &self.0[name]) {
+            let size = sizes.entry(line.chain.clone()).or_insert(0);
+            *size = line.size.max(*size);
         }
         sizes
     }
@@ -80,10 +80,10 @@ impl Checkpoint {
     pub fn compare_one(&self, table: Oid, chain: Option<&str>) -> Vec<Fault> {
         let (mut own, scope) = (self.names_of(table), ProofScope::of_chain(chain));
         // After a rename without a note, the hashes alone decide.
-        if let ([], [(name, marks)]) = (&own[..], &Vec::from_iter(&self.0)[..])
-            && marks
+        if let ([], [(name, lines)]) = (&own[..], &Vec::from_iter(&self.0)[..])
+            && lines
                 .iter()
-                .any(|mark| mark.size > 0 && chain.is_none_or(|chain| chain == mark.chain))
+                .any(|line| line.size > 0 && chain.is_none_or(|chain| chain == line.chain))
             && compat::may_have_unsealed_name(table)
         {
             own.push(name.to_string());
@@ -96,8 +96,8 @@ impl Checkpoint {
             )];
         }
         if let Some(chain) = chain
-            && !own.iter().flat_map(|name| &self.0[name]).any(|mark| {
-                scope.has_whole(&mark.chain) && (mark.chain != note::CHAIN || chain == note::CHAIN)
+            && !own.iter().flat_map(|name| &self.0[name]).any(|line| {
+                scope.has_whole(&line.chain) && (line.chain != note::CHAIN || chain == note::CHAIN)
             })
         {
             warning!(
@@ -105,27 +105,27 @@ impl Checkpoint {
             );
         }
         own.iter()
-            .flat_map(|name| broken(table, &self.0[name], chain))
+            .flat_map(|name| compare_lines(table, &self.0[name], chain))
             .collect()
     }
 
     /// Checks that each log of the checkpoint is continued by a log that has or had its name.
     pub fn compare_all(&self, tables: &[Oid], chain: Option<&str>) -> Vec<Fault> {
         let logs: Vec<_> = tables.iter().map(|table| (*table, names(*table))).collect();
-        let of_log = |(name, marks): (&String, &Vec<Mark>)| {
+        let of_log = |(name, lines): (&String, &Vec<CheckpointLine>)| {
             let named = logs.iter().filter(|(_, names)| names.contains(name));
             let best = named
-                .map(|(table, _)| broken(*table, marks, chain))
+                .map(|(table, _)| compare_lines(*table, lines, chain))
                 .min_by_key(Vec::len);
-            let gone = |mark: &Mark| {
+            let gone = |line: &CheckpointLine| {
                 Fault::of_log(
                     name.clone(),
                     FaultKind::Checkpoint,
                     "the caller has no audit log of this name any more",
                 )
-                .in_chain(&mark.chain)
+                .in_chain(&line.chain)
             };
-            best.unwrap_or_else(|| marks.iter().map(gone).collect())
+            best.unwrap_or_else(|| lines.iter().map(gone).collect())
         };
         self.0.iter().flat_map(of_log).collect()
     }
@@ -147,67 +147,67 @@ pub fn is_taken(name: &str) -> bool {
 
 /// Finds the chains that do not continue the lines, and the cuts that these did not allow. A log that cannot be read
 /// continues none.
-fn broken(table: Oid, marks: &[Mark], chain: Option<&str>) -> Vec<Fault> {
+fn compare_lines(table: Oid, lines: &[CheckpointLine], chain: Option<&str>) -> Vec<Fault> {
     let _snapshot = Snapshot::Active.enter();
     let scope = ProofScope::of_chain(chain);
-    let wanted = marks.iter().filter(|mark| scope.has_whole(&mark.chain));
-    let fault = |mark: &Mark, notes: &[Note]| {
+    let wanted = lines.iter().filter(|line| scope.has_whole(&line.chain));
+    let fault = |line: &CheckpointLine, notes: &[Note]| {
         let detail = format!(
             "the chain does not continue the checkpoint of {} entries{}",
-            mark.size,
-            remark(mark, notes)
+            line.size,
+            remark(line, notes)
         );
         Fault::of_log(table_name(table), FaultKind::Checkpoint, &detail)
-            .in_chain(&mark.chain)
-            .at(Some(mark.size), None)
+            .in_chain(&line.chain)
+            .at(Some(line.size), None)
     };
     let faults = attempt(|| {
         let log = Log::open(table);
         let notes = note::all(&log);
-        let is_broken = |mark: &&Mark| {
-            let hash = match mark.size {
+        let is_broken = |line: &&CheckpointLine| {
+            let hash = match line.size {
                 0 => Some(START),
-                size => log.hash_at(&mark.chain, size),
+                size => log.hash_at(&line.chain, size),
             };
-            hash.is_none_or(|hash| !hex::encode(hash).eq_ignore_ascii_case(&mark.hash))
+            hash.is_none_or(|hash| !hex::encode(hash).eq_ignore_ascii_case(&line.hash))
         };
         let mut faults: Vec<_> = wanted
             .clone()
             .filter(is_broken)
-            .map(|mark| fault(mark, &notes))
+            .map(|line| fault(line, &notes))
             .collect();
-        let mut later = later_cuts(marks, &notes);
+        let mut later = pruned_since(lines, &notes);
         later.retain(|cut| scope.has_whole(&cut.range.chain));
-        faults.extend(cut_notes::forbidden(&log, &later, "the checkpoint"));
+        faults.extend(pruned_ranges::forbidden(&log, &later, "the checkpoint"));
         faults
     });
-    faults.unwrap_or_else(|_| wanted.map(|mark| fault(mark, &[])).collect())
+    faults.unwrap_or_else(|_| wanted.map(|line| fault(line, &[])).collect())
 }
 
 /// Returns the cuts since the checkpoint, as far as they removed entries that it covers, each with the checkpoint's terms.
-fn later_cuts(marks: &[Mark], notes: &[Note]) -> Vec<Cut> {
-    let mut by_chain = BTreeMap::<&str, Vec<&Mark>>::new();
-    for mark in marks {
-        by_chain.entry(&mark.chain).or_default().push(mark);
+fn pruned_since(lines: &[CheckpointLine], notes: &[Note]) -> Vec<PrunedRange> {
+    let mut by_chain = BTreeMap::<&str, Vec<&CheckpointLine>>::new();
+    for line in lines {
+        by_chain.entry(&line.chain).or_default().push(line);
     }
     let of_chain = |chain: &str| by_chain.get(chain).into_iter().flatten();
     // A text can hold the checkpoints of several days.
-    let known = |mark: &Mark| {
+    let known = |line: &CheckpointLine| {
         let sizes = of_chain(note::CHAIN)
-            .filter(|notes| (&notes.date, &notes.terms) == (&mark.date, &mark.terms));
+            .filter(|notes| (&notes.date, &notes.terms) == (&line.date, &line.terms));
         sizes.map(|notes| notes.size).min().unwrap_or(0)
     };
     let mut later = Vec::new();
-    for cut in Cuts::of(notes).all {
-        for mark in of_chain(&cut.range.chain)
-            .filter(|mark| cut.range.after < mark.size && cut.note > known(mark))
+    for cut in PruningHistory::of(notes).all {
+        for line in of_chain(&cut.range.chain)
+            .filter(|line| cut.range.after < line.size && cut.note > known(line))
         {
             let mut covered = cut.clone();
             covered.range = Range {
-                until: cut.range.until.min(mark.size),
+                until: cut.range.until.min(line.size),
                 ..covered.range
             };
-            covered.terms = mark.terms.clone();
+            covered.terms = line.terms.clone();
             later.push(covered);
         }
     }
@@ -215,13 +215,13 @@ fn later_cuts(marks: &[Mark], notes: &[Note]) -> Vec<Cut> {
 }
 
 /// Quotes the latest note of `seal_audit_note`, unless it is older than the line.
-fn remark(mark: &Mark, notes: &[Note]) -> String {
+fn remark(line: &CheckpointLine, notes: &[Note]) -> String {
     let quoted = notes.iter().rev().find_map(|note| match &note.event {
         NoteEvent::Remark { text } => Some((note::day(note.at), &note.by, text)),
         _ => None,
     });
     match quoted {
-        Some((day, by, text)) if mark.date.as_ref().is_none_or(|date| *date <= day) => {
+        Some((day, by, text)) if line.date.as_ref().is_none_or(|date| *date <= day) => {
             format!("; on {day}, {by} sealed the note \"{text}\"")
         }
         _ => String::new(),
@@ -229,10 +229,10 @@ fn remark(mark: &Mark, notes: &[Note]) -> String {
 }
 
 /// Returns the present end of each chain. A log that cannot be read has none, and a warning says why.
-pub fn take(table: Oid) -> Vec<Mark> {
+pub fn take(table: Oid) -> Vec<CheckpointLine> {
     let _snapshot = Snapshot::Active.enter();
-    let marks = attempt(|| ends(&Log::open(table)));
-    marks.unwrap_or_else(|failure| {
+    let lines = attempt(|| current_lines(&Log::open(table)));
+    lines.unwrap_or_else(|failure| {
         warning!(
             "audit log {} is not in the checkpoint: {}",
             table_name(table),
@@ -243,7 +243,7 @@ pub fn take(table: Oid) -> Vec<Mark> {
 }
 
 /// An empty log has one line of size 0, so that the checkpoint names it.
-fn ends(log: &Log) -> Vec<Mark> {
+fn current_lines(log: &Log) -> Vec<CheckpointLine> {
     let mut ends = ProofScope::Whole.ends(log);
     ends.retain(|_, (size, _)| *size > 0);
     if ends.is_empty() {
@@ -251,9 +251,9 @@ fn ends(log: &Log) -> Vec<Mark> {
     }
     let (date, terms) = (
         note::day(transaction::start()),
-        Cuts::of(&note::all(log)).terms,
+        PruningHistory::of(&note::all(log)).terms,
     );
-    let mark = |(chain, (size, hash))| Mark {
+    let line = |(chain, (size, hash))| CheckpointLine {
         log: log.name(),
         chain,
         size,
@@ -261,5 +261,5 @@ fn ends(log: &Log) -> Vec<Mark> {
         date: Some(date.clone()),
         terms: terms.clone(),
     };
-    ends.into_iter().map(mark).collect()
+    ends.into_iter().map(line).collect()
 }

@@ -16,14 +16,14 @@ use sha2::{Digest, Sha256};
 use std::collections::{BTreeMap, BTreeSet};
 
 #[derive(Default)]
-pub struct Compared {
+pub struct EntryComparison {
     pub faults: Vec<Fault>,
-    pub matched: Matched,
+    pub matched: MatchedSeals,
     /// For the place of each column with a `Fill::Each`: the hashes that the entries give now.
     pub hashes: BTreeMap<usize, BTreeMap<String, String>>,
 }
 
-impl Compared {
+impl EntryComparison {
     pub fn has_changes(&self) -> bool {
         self.faults
             .iter()
@@ -43,9 +43,9 @@ fn in_parallel<T>(work: impl FnOnce() -> T) -> T {
 
 /// The seals whose entry was found: for each chain, a bit for each sequence number.
 #[derive(Default)]
-pub struct Matched(FxHashMap<Vec<u8>, FxHashMap<i64, u64>>);
+pub struct MatchedSeals(FxHashMap<Vec<u8>, FxHashMap<i64, u64>>);
 
-impl Matched {
+impl MatchedSeals {
     /// Marks a seal. Returns false if it was marked already.
     pub fn insert(&mut self, chain: &[u8], sequence: i64) -> bool {
         let words = match self.0.get_mut(chain) {
@@ -61,10 +61,10 @@ impl Matched {
 }
 
 /// Compares each entry with its seal, or with the digest that waits to be sealed.
-pub fn compare(log: &Log, shape: &LogShape, scope: &ProofScope) -> Compared {
+pub fn compare(log: &Log, shape: &LogShape, scope: &ProofScope) -> EntryComparison {
     let (sql, arguments) = scope.query(log, statements::ENTRIES, statements::ENTRIES_OF_RANGES);
     let waiting = unsealed::entries(log.table);
-    let mut compared = Compared::default();
+    let mut compared = EntryComparison::default();
     let mut varying = BTreeMap::<(usize, String), Vec<Hash>>::new();
     let read = |found: &Record| {
         let values = log.values(found, 7);
@@ -99,13 +99,13 @@ pub fn compare(log: &Log, shape: &LogShape, scope: &ProofScope) -> Compared {
                 "the entry has another time than that at which it was written",
             );
         }
-        for &place in younger {
-            if let (Some(Fill::Each(_)), Some(value)) = (&shape.fills[place], &values[place]) {
+        for &index in younger {
+            if let (Some(Fill::Each(_)), Some(value)) = (&shape.fills[index], &values[index]) {
                 let hash = Sha256::new_with_prefix(sealed)
                     .chain_update(value)
                     .finalize();
                 varying
-                    .entry((place, found.required(1)))
+                    .entry((index, found.required(1)))
                     .or_default()
                     .push(hash.into());
             }
@@ -113,12 +113,12 @@ pub fn compare(log: &Log, shape: &LogShape, scope: &ProofScope) -> Compared {
     };
     log.owner_switch()
         .run(|| in_parallel(|| query::for_each(&sql, &arguments, read)));
-    for ((place, chain), mut hashes) in varying {
+    for ((index, chain), mut hashes) in varying {
         hashes.sort_unstable();
         let hash = hex::encode(Sha256::digest(hashes.as_flattened()));
         compared
             .hashes
-            .entry(place)
+            .entry(index)
             .or_default()
             .insert(chain, hash);
     }
@@ -126,17 +126,22 @@ pub fn compare(log: &Log, shape: &LogShape, scope: &ProofScope) -> Compared {
     compared
 }
 
-fn compare_varying_fills(log: &Log, shape: &LogShape, scope: &ProofScope, compared: &mut Compared) {
-    for (place, fill) in shape.fills.iter().enumerate() {
+fn compare_varying_fills(
+    log: &Log,
+    shape: &LogShape,
+    scope: &ProofScope,
+    compared: &mut EntryComparison,
+) {
+    for (index, fill) in shape.fills.iter().enumerate() {
         let Some(Fill::Each(sealed)) = fill else {
             continue;
         };
-        let now = compared.hashes.entry(place).or_default();
+        let now = compared.hashes.entry(index).or_default();
         for chain in BTreeSet::from_iter(sealed.keys().chain(now.keys())) {
             if scope.has_whole(chain) && sealed.get(chain) != now.get(chain) {
                 let detail = format!(
                     "column {} lacks the values with which it was added",
-                    log.columns[place].name
+                    log.columns[index].name
                 );
                 compared
                     .faults

@@ -24,7 +24,7 @@ pub enum Since {
 }
 
 /// The number of lines after which a portion ends. [`statements::EXPORT`] reads as many.
-const PORTION: usize = 1000;
+const BATCH_SIZE: usize = 1000;
 
 /// Reads a log portion by portion.
 pub struct Export {
@@ -91,12 +91,12 @@ impl Export {
                 &[chain.as_str().into(), after.into()],
                 |found| {
                     // Copies of an entry share a seal, and stay in one portion.
-                    if self.lines.len() >= PORTION && found.required::<i64>(1) > last {
+                    if self.lines.len() >= BATCH_SIZE && found.required::<i64>(1) > last {
                         return;
                     }
                     let seals = pack::unpack(&chain, found).enumerate();
-                    for (place, seal) in seals.filter(|(_, seal)| seal.sequence > after) {
-                        let text = |column| found.get::<String>(column).filter(|_| place == 0);
+                    for (index, seal) in seals.filter(|(_, seal)| seal.sequence > after) {
+                        let text = |column| found.get::<String>(column).filter(|_| index == 0);
                         let personal = text(6).and_then(|text| stored_secrets::exported(&text));
                         last = seal.sequence;
                         self.lines.push_back(json!({
@@ -114,7 +114,7 @@ impl Export {
                 },
             );
         });
-        if self.lines.len() >= PORTION {
+        if self.lines.len() >= BATCH_SIZE {
             self.chains.insert(chain, last);
         }
     }
@@ -144,7 +144,7 @@ fn header(log: &Log, only: Option<&str>) -> Value {
     let fills = shape
         .latest
         .iter()
-        .map(|place| json!([log.columns[*place].name, shape.fills[*place]]));
+        .map(|index| json!([log.columns[*index].name, shape.fills[*index]]));
     let mut reused = note::former_names(log);
     reused.retain(|name| checkpoint::is_taken(name));
     json!({

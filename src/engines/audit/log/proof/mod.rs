@@ -2,10 +2,10 @@
 
 pub mod chain;
 pub mod checkpoint;
-pub mod cut_notes;
 pub mod entries;
 pub mod export;
 pub mod fault;
+pub mod pruned_ranges;
 pub mod scope;
 pub mod verify;
 

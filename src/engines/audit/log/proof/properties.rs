@@ -1,6 +1,6 @@
 //! Seeded property tests of the hashes and of the check of a chain.
 
-use super::chain::{Chain, Order, Seal, order_digest};
+use super::chain::{ChainVerifier, ErasureRecord, Seal, text_digest};
 use super::fault::FaultKind;
 use crate::engines::audit::log::hash::{self, Hash, START};
 use proptest::collection::vec;
@@ -79,9 +79,9 @@ proptest! {
         let place = place.index(seals.len());
         let sequence = seals[place].sequence;
         if let Tampering::OrderedErasure = change {
-            let order = Order { by: "owner".into(), erased: [(sequence, vec!["gone".into()])].into() };
+            let order = ErasureRecord { by: "owner".into(), erased: [(sequence, vec!["gone".into()])].into() };
             let order = serde_json::to_string(&order).unwrap();
-            append(&mut seals, order_digest(&order), None);
+            append(&mut seals, text_digest(&order), None);
             seals[entries.len()].order = Some(order);
         }
         let head = seals.last().map(|seal| (seal.sequence, seal.hash));
@@ -100,8 +100,8 @@ proptest! {
             Tampering::Deletion => Some(FaultKind::MissingSeal),
             Tampering::Erasure => Some(FaultKind::Erased),
         };
-        let mut chain = Chain::new("orders".into(), 0);
-        seals.into_iter().for_each(|seal| chain.take(seal, || None));
+        let mut chain = ChainVerifier::new("orders".into(), 0);
+        seals.into_iter().for_each(|seal| chain.check_seal(seal, || None));
         let found = Vec::from_iter(chain.finish(head).into_iter().map(|one| (one.sequence, one.fault)));
         prop_assert_eq!(found, Vec::from_iter(expected.map(|fault| (Some(sequence), fault))));
     }

@@ -1,11 +1,11 @@
 //! Verifies a log: its protection, its entries against their seals, and its seals against each other. All queries share
 //! one snapshot, so commits of other sessions cause no false faults.
 
-use super::chain::{Chain, Seal, order_digest};
+use super::chain::{ChainVerifier, Seal, text_digest};
 use super::checkpoint::Checkpoint;
-use super::cut_notes::{self, Cuts};
-use super::entries::{self, Matched};
+use super::entries::{self, MatchedSeals};
 use super::fault::{Fault, FaultKind};
+use super::pruned_ranges::{self, PruningHistory};
 use super::scope::{ProofScope, Range};
 use crate::attachment::cause::Cause;
 use crate::engines::audit::log::hash::from_bytes;
@@ -111,7 +111,7 @@ fn has_chain(log: &Log, chain: &str) -> bool {
     !log.owner_switch()
         .run(|| query::values::<bool>(&sql, &[lane::with_lanes(chain).into()]))
         .is_empty()
-        || unsealed::portions(log.table)
+        || unsealed::batches(log.table)
             .flatten()
             .any(|item| item.chain == chain)
 }
@@ -127,8 +127,8 @@ fn verify_log(table: Oid, scope: impl FnOnce(&Log) -> ProofScope) -> Vec<Fault> 
         let log = Log::open(table);
         rewrite::lock_and_read(&log.tables(), || {
             let (shape, scope) = (LogShape::of(&log), scope(&log));
-            if !shape.cuts.all.is_empty() && !matches!(scope, ProofScope::Ranges(_)) {
-                let seals: i64 = shape.cuts.ends.values().sum();
+            if !shape.pruning.all.is_empty() && !matches!(scope, ProofScope::Ranges(_)) {
+                let seals: i64 = shape.pruning.ends.values().sum();
                 notice!(
                     "audit log {} was cut: its {seals} oldest seals have no entries",
                     log.name()
@@ -166,14 +166,14 @@ pub fn faults(log: &Log, shape: &LogShape, scope: &ProofScope) -> Vec<Fault> {
     let ranges = ranges_by_chain(scope);
     faults.extend(
         log.owner_switch()
-            .run(|| links(log, scope, &shape.cuts, &mut compared.matched)),
+            .run(|| verify_chains(log, scope, &shape.pruning, &mut compared.matched)),
     );
-    let mut cuts = shape.cuts.all.clone();
-    cuts.retain(|cut| match ranges.get(cut.range.chain.as_str()) {
+    let mut pruned = shape.pruning.all.clone();
+    pruned.retain(|cut| match ranges.get(cut.range.chain.as_str()) {
         Some(range) => range.after < cut.range.until && cut.range.after < range.until,
         None => scope.has_whole(&cut.range.chain),
     });
-    faults.extend(cut_notes::forbidden(log, &cuts, "the log"));
+    faults.extend(pruned_ranges::forbidden(log, &pruned, "the log"));
     faults.sort_by(|a, b| (&a.chain, a.finding.sequence).cmp(&(&b.chain, b.finding.sequence)));
     faults
 }
@@ -189,14 +189,19 @@ fn ranges_by_chain(scope: &ProofScope) -> BTreeMap<&str, &Range> {
 }
 
 /// Follows each chain from seal to seal, and finds the seals whose entry is gone.
-fn links(log: &Log, scope: &ProofScope, cuts: &Cuts, matched: &mut Matched) -> Vec<Fault> {
+fn verify_chains(
+    log: &Log,
+    scope: &ProofScope,
+    pruning: &PruningHistory,
+    matched: &mut MatchedSeals,
+) -> Vec<Fault> {
     let (mut heads, ranges) = (scope.ends(log), ranges_by_chain(scope));
     let start = |name: String| {
         let after = ranges.get(name.as_str()).map_or(0, |range| range.after);
-        Chain::new(name, after)
+        ChainVerifier::new(name, after)
     };
     let (sql, arguments) = scope.query(log, statements::SEALS, statements::SEALS_OF_RANGES);
-    let (mut chains, mut cut, mut wanted) = (Vec::<Chain>::new(), 0, i64::MIN..=i64::MAX);
+    let (mut chains, mut cut, mut wanted) = (Vec::<ChainVerifier>::new(), 0, i64::MIN..=i64::MAX);
     query::for_each(&sql, &arguments, |row| {
         let name = row.bytes(5).unwrap_or_default();
         if chains
@@ -204,7 +209,7 @@ fn links(log: &Log, scope: &ProofScope, cuts: &Cuts, matched: &mut Matched) -> V
             .is_none_or(|chain| chain.name.as_bytes() != name)
         {
             let chain = start(row.required(5));
-            cut = cuts.end(&chain.name);
+            cut = pruning.end(&chain.name);
             if let Some(range) = ranges.get(chain.name.as_str()) {
                 wanted = range.after..=range.until;
             }
@@ -213,9 +218,9 @@ fn links(log: &Log, scope: &ProofScope, cuts: &Cuts, matched: &mut Matched) -> V
         let Some(chain) = chains.last_mut() else {
             return;
         };
-        for (place, link) in pack::unpack(&chain.name, row).enumerate() {
-            let (sequence, own) = (link.sequence, Some(row).filter(|_| place == 0));
-            if !wanted.contains(&sequence) || chain.begins_behind(sequence, link.hash) {
+        for (index, link) in pack::unpack(&chain.name, row).enumerate() {
+            let (sequence, own) = (link.sequence, Some(row).filter(|_| index == 0));
+            if !wanted.contains(&sequence) || chain.accept_start(sequence, link.hash) {
                 continue;
             }
             let entry = || own?.text(6);
@@ -223,7 +228,7 @@ fn links(log: &Log, scope: &ProofScope, cuts: &Cuts, matched: &mut Matched) -> V
                 && sequence > cut
                 && matched.insert(name, sequence)
             {
-                chain.find(sequence, entry(), FaultKind::Missing, "the entry is gone");
+                chain.report(sequence, entry(), FaultKind::Missing, "the entry is gone");
             }
             // The comparison of the entries reports a seal whose secrets are unreadable.
             let secrets = stored_secrets::read(own.and_then(|row| row.get(7)));
@@ -236,7 +241,7 @@ fn links(log: &Log, scope: &ProofScope, cuts: &Cuts, matched: &mut Matched) -> V
                 erased: secrets.filter_map(|secret| secret.commitment).collect(),
                 order: own.and_then(|row| row.get(8)),
             };
-            chain.take(seal, entry);
+            chain.check_seal(seal, entry);
         }
     });
     let mut chains: Vec<_> = chains
@@ -249,7 +254,7 @@ fn links(log: &Log, scope: &ProofScope, cuts: &Cuts, matched: &mut Matched) -> V
             .into_iter()
             .map(|(name, head)| (Some(head), start(name))),
     );
-    let waiting: Vec<_> = unsealed::portions(log.table)
+    let waiting: Vec<_> = unsealed::batches(log.table)
         .flatten()
         .filter(|item| item.order.is_some())
         .collect();
@@ -266,7 +271,7 @@ fn links(log: &Log, scope: &ProofScope, cuts: &Cuts, matched: &mut Matched) -> V
             .map_or(i64::MAX, |range| range.until);
         let findings = match head {
             Some((size, _)) if until < size => {
-                account_for_later_orders(log, &mut chain, until);
+                account_for_later_erasures(log, &mut chain, until);
                 chain.finish_at(until)
             }
             _ => chain.finish(head),
@@ -281,15 +286,19 @@ fn links(log: &Log, scope: &ProofScope, cuts: &Cuts, matched: &mut Matched) -> V
 }
 
 /// The order to erase a value can lie anywhere behind its entry.
-fn account_for_later_orders(log: &Log, chain: &mut Chain, after: i64) {
-    if chain.awaits_orders() {
+fn account_for_later_erasures(log: &Log, chain: &mut ChainVerifier, after: i64) {
+    if chain.has_unrecorded_erasures() {
         let arguments = [chain.name.clone().into(), after.into()];
-        query::for_each(&log.sql(statements::LATER_ORDERS), &arguments, |row| {
-            let order: String = row.required(1);
-            if order_digest(&order) == from_bytes(row.bytes(2)) {
-                chain.account_for(&order);
-            }
-        });
+        query::for_each(
+            &log.sql(statements::LATER_ERASURE_RECORDS),
+            &arguments,
+            |row| {
+                let order: String = row.required(1);
+                if text_digest(&order) == from_bytes(row.bytes(2)) {
+                    chain.account_for(&order);
+                }
+            },
+        );
     }
 }
 
@@ -304,7 +313,7 @@ pub fn summary(table: Oid) -> (String, Option<i64>, Option<i64>, Option<String>)
         let shape = LogShape::of(&log);
         let entries = ends
             .iter()
-            .map(|(chain, (size, _))| size - shape.cuts.end(chain))
+            .map(|(chain, (size, _))| size - shape.pruning.end(chain))
             .sum();
         let faults = [protection::faults(&log), shape.faults].concat();
         (

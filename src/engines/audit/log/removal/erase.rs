@@ -6,9 +6,9 @@
 use super::subjects::{ErasureSubjects, FoundSeal};
 use crate::attachment::argument;
 use crate::engines::audit::log::personal::{self, ColumnBytes, Secret};
-use crate::engines::audit::log::proof::chain::Order;
+use crate::engines::audit::log::proof::chain::ErasureRecord;
 use crate::engines::audit::log::sealing::seal;
-use crate::engines::audit::log::sealing::unsealed::{self, Item, PORTION};
+use crate::engines::audit::log::sealing::unsealed::{self, BATCH_SIZE, Item};
 use crate::engines::audit::log::{Log, note, statements, stored_secrets};
 use crate::error;
 use crate::pg::catalog::{quote_ident, quote_literal};
@@ -63,28 +63,28 @@ fn erase_sealed(log: &Log, subjects: &ErasureSubjects) -> i64 {
     let mut chosen = Vec::from_iter(&visible);
     chosen.retain(|seal| subjects.includes(&seal.subject, &seal.entry));
     chosen.dedup_by(|one, other| one.chain == other.chain && one.sequence == other.sequence);
-    let mut orders = BTreeMap::new();
-    for portion in chosen.chunks(PORTION) {
-        erase_portion(log, subjects, portion, &mut orders);
+    let mut records = BTreeMap::new();
+    for batch in chosen.chunks(BATCH_SIZE) {
+        erase_batch(log, subjects, batch, &mut records);
     }
     if snapshot::is_repeatable_read() && subjects.has_newer_entry(log, &visible) {
         error::raise(error::audit::conflict(&log.name()));
     }
     let mut count = 0;
-    for (lane, order) in orders {
+    for (lane, record) in records {
         warn_of_hold(log);
-        count += order.erased.len() as i64;
-        seal::later(log, [seal::text_item(log, lane, argument::write(&order))]);
+        count += record.erased.len() as i64;
+        seal::at_commit(log, [seal::text_item(log, lane, argument::write(&record))]);
     }
     count
 }
 
 /// Locks the seals, erases their entries, and adds the commitments to the order of each lane.
-fn erase_portion<'a>(
+fn erase_batch<'a>(
     log: &Log,
     subjects: &ErasureSubjects,
     seals: &[&'a FoundSeal],
-    orders: &mut BTreeMap<&'a str, Order>,
+    records: &mut BTreeMap<&'a str, ErasureRecord>,
 ) {
     let chains: Vec<_> = seals.iter().map(|seal| seal.chain.as_str()).collect();
     let sequences: Vec<_> = seals.iter().map(|seal| seal.sequence).collect();
@@ -115,11 +115,13 @@ fn erase_portion<'a>(
         let pairs = entry.secrets.into_iter().zip(before);
         let changed = pairs.filter(|(after, before)| after != before);
         let gone = changed.filter_map(|(after, _)| after.commitment).collect();
-        let order = orders.entry(&seals[index].chain).or_insert_with(|| Order {
-            by: note::role(),
-            erased: BTreeMap::new(),
-        });
-        order.erased.insert(seals[index].sequence, gone);
+        let record = records
+            .entry(&seals[index].chain)
+            .or_insert_with(|| ErasureRecord {
+                by: note::role(),
+                erased: BTreeMap::new(),
+            });
+        record.erased.insert(seals[index].sequence, gone);
     }
     arguments.push(texts.into());
     query::execute(&log.sql(statements::STORE_PERSONAL), &arguments);
@@ -142,9 +144,9 @@ fn warn_of_hold(log: &Log) {
 /// Erases the subjects from the entries that this transaction wrote. Nothing of these was sealed, so they need no order.
 pub fn erase_unsealed(log: &Log, subjects: &ErasureSubjects) -> i64 {
     let mut count = 0;
-    for items in unsealed::portions_naming(log.table, &subjects.names()) {
-        for portion in items.chunks(PORTION) {
-            count += erase_items(log, subjects, portion);
+    for items in unsealed::batches_with_owners(log.table, &subjects.names()) {
+        for batch in items.chunks(BATCH_SIZE) {
+            count += erase_items(log, subjects, batch);
         }
     }
     count

@@ -15,8 +15,11 @@ use pgrx::prelude::*;
 /// Erases the person from each of the logs. Returns the logs that had entries about the person, and how many.
 pub fn erase_from(logs: Vec<Oid>, person: &str) -> Vec<(String, i64)> {
     let mut erased = Vec::new();
-    for table in logs.into_iter().filter(|log| !waits(*log, person)) {
-        seal::note_erased(table, person);
+    for table in logs
+        .into_iter()
+        .filter(|log| !postpone_if_on_hold(*log, person))
+    {
+        seal::record_erased_person(table, person);
         // A log that cannot be written to must not keep an account from being deleted.
         let result = attempt(|| {
             let log = Log::open(table);
@@ -30,7 +33,9 @@ pub fn erase_from(logs: Vec<Oid>, person: &str) -> Vec<(String, i64)> {
         match result {
             Ok((_, 0)) => (),
             Ok(log) => erased.push(log),
-            Err(failure) if PASSING.contains(&sql_error_code(&failure)) => failure.rethrow(),
+            Err(failure) if TRANSIENT_ERRORS.contains(&sql_error_code(&failure)) => {
+                failure.rethrow()
+            }
             Err(failure) => {
                 let name = table_name(table);
                 warning!(
@@ -44,7 +49,7 @@ pub fn erase_from(logs: Vec<Oid>, person: &str) -> Vec<(String, i64)> {
 }
 
 /// Errors that the next attempt may not meet. The deletion fails with them, or the person would stay in a sound log.
-const PASSING: [PgSqlErrorCode; 6] = [
+const TRANSIENT_ERRORS: [PgSqlErrorCode; 6] = [
     PgSqlErrorCode::ERRCODE_READ_ONLY_SQL_TRANSACTION,
     PgSqlErrorCode::ERRCODE_T_R_SERIALIZATION_FAILURE,
     PgSqlErrorCode::ERRCODE_T_R_DEADLOCK_DETECTED,
@@ -55,7 +60,7 @@ const PASSING: [PgSqlErrorCode; 6] = [
 
 /// Returns true if the erasure waits for the end of the log's hold. That of a trigger belongs to a deletion, and is postponed.
 /// Any other raises 55000.
-fn waits(table: Oid, person: &str) -> bool {
+fn postpone_if_on_hold(table: Oid, person: &str) -> bool {
     let waiting = || {
         Log::look_up(table)
             .ok()

@@ -29,11 +29,11 @@ pub fn seal_rows(
                 .filter_map(|secret| erased.get(secret.person.as_ref()?)),
         );
         items.push(item);
-        if items.len() == unsealed::PORTION {
-            seal::later(log, items.drain(..));
+        if items.len() == unsealed::BATCH_SIZE {
+            seal::at_commit(log, items.drain(..));
         }
     });
-    seal::later(log, items);
+    seal::at_commit(log, items);
     for person in named {
         seal::with_changes_allowed(log, || {
             erase::erase_unsealed(log, &ErasureSubjects::Everywhere(person))

@@ -19,7 +19,7 @@ use std::hash::BuildHasher;
 struct Head {
     lane: u8,
     name: String,
-    place: LockedRow,
+    row: LockedRow,
     size: i64,
     hash: Hash,
     is_changed: bool,
@@ -118,10 +118,10 @@ impl Heads {
             DirectValue::Number(0),
             DirectValue::Bytes(&START),
         ];
-        let place = self.heads.lock(&name, if_busy, empty)?;
+        let row = self.heads.lock(&name, if_busy, empty)?;
         Some(Head {
             lane,
-            place,
+            row,
             size: self.heads.number(1),
             hash: hash::from_bytes(Some(&self.heads.bytes(2))),
             is_changed: false,
@@ -132,12 +132,12 @@ impl Heads {
     /// Seals an item of one of the locked chains. `written_at` is None for entries that no transaction of now wrote.
     pub fn append(&mut self, item: &Item, written_at: Option<TimestampTz>) {
         let is_fit = |head: &&mut Head| item.lane.is_none_or(|lane| lane == head.lane);
-        let place = self
+        let index = self
             .chains
             .binary_search_by_key(&&item.chain, |(chain, _)| chain);
-        let Some(head) = place
+        let Some(head) = index
             .ok()
-            .and_then(|place| self.chains[place].1.iter_mut().find(is_fit))
+            .and_then(|index| self.chains[index].1.iter_mut().find(is_fit))
         else {
             unreachable!("the lane of each item is locked")
         };
@@ -177,7 +177,7 @@ impl Heads {
                 DirectValue::Number(head.size),
                 DirectValue::Bytes(&head.hash),
             ];
-            self.heads.update(head.place, row);
+            self.heads.update(head.row, row);
         }
         self.seals.close();
         self.heads.close();

@@ -4,7 +4,7 @@
 //! of a lane, its first lane is `~lane 1 of <chain>`. So no two chains share a lane.
 
 /// The most lanes of a chain.
-pub const MOST: u8 = 64;
+pub const MAX_LANES: u8 = 64;
 
 pub fn name(chain: &str, lane: u8) -> String {
     match lane {
@@ -20,7 +20,7 @@ pub fn split(name: &str) -> (&str, u8) {
 
 /// Returns a name and all names that lanes of such a chain can have.
 pub fn with_lanes(chain: &str) -> Vec<String> {
-    let mut names: Vec<_> = (1..=MOST).map(|lane| name(chain, lane)).collect();
+    let mut names: Vec<_> = (1..=MAX_LANES).map(|lane| name(chain, lane)).collect();
     if names[0] != chain {
         names.push(chain.to_owned());
     }
@@ -40,7 +40,7 @@ fn parse(name: &str) -> Option<(&str, u8)> {
 fn prefix(name: &str) -> Option<(&str, u8)> {
     let (digits, chain) = name.strip_prefix("~lane ")?.split_once(" of ")?;
     let lane: u8 = digits.parse().ok()?;
-    ((1..=MOST).contains(&lane) && lane.to_string() == digits).then_some((chain, lane))
+    ((1..=MAX_LANES).contains(&lane) && lane.to_string() == digits).then_some((chain, lane))
 }
 
 #[cfg(test)]
@@ -50,7 +50,7 @@ mod names_of_lanes {
 
     proptest! {
         #[test]
-        fn a_name_belongs_to_one_lane_of_one_chain(chain in "(~lane [0-3]{1,2} of ){0,3}[a~]{0,2}", lane in 1..=MOST.min(3)) {
+        fn a_name_belongs_to_one_lane_of_one_chain(chain in "(~lane [0-3]{1,2} of ){0,3}[a~]{0,2}", lane in 1..=MAX_LANES.min(3)) {
             let named = name(&chain, lane);
             prop_assert_eq!(split(&named), (chain.as_str(), lane));
             let (base, number) = split(&chain);

@@ -9,7 +9,7 @@ use super::unsealed::{self, Item, LanesByChain};
 use crate::attachment::argument;
 use crate::engines::audit::log::note::{self, Note, NoteEvent};
 use crate::engines::audit::log::personal::{ErasableColumns, Salt, secrets};
-use crate::engines::audit::log::proof::chain::order_digest;
+use crate::engines::audit::log::proof::chain::text_digest;
 use crate::engines::audit::log::{Log, LogRow, statements, stored_secrets};
 use crate::pg::catalog::invalidation;
 use crate::pg::direct::direct_table;
@@ -38,13 +38,13 @@ pub fn with_changes_allowed<T>(log: &Log, work: impl FnOnce() -> T) -> T {
     if snapshot::is_repeatable_read() {
         rewrite::require_not_rewritten(&log.tables());
     }
-    attach(log);
+    attach_side_tables_once(log);
     let tables = vec![log.name(), log.seal.clone(), log.head.clone()];
     let _restore = scopeguard::guard(CHANGING.replace(tables), |before| CHANGING.set(before));
     log.owner_switch().run(work)
 }
 
-fn attach(log: &Log) {
+fn attach_side_tables_once(log: &Log) {
     if !log.is_attached.replace(true) {
         log.attach_side_tables();
     }
@@ -81,7 +81,7 @@ pub fn text_item(log: &Log, name: &str, text: String) -> Item {
         chain: chain.to_owned(),
         lane: Some(lane),
         entry: None,
-        digest: order_digest(&text),
+        digest: text_digest(&text),
         secrets: Vec::new(),
         seed: None,
         order: Some(text),
@@ -114,12 +114,12 @@ pub fn write_note(log: &Log, event: NoteEvent) {
 pub fn lock_notes(log: &Log) {
     let wanted = LanesByChain::from([(note::CHAIN.to_owned(), [1].into())]);
     if is_in_use(log) && !is_replica(log) {
-        sealing(log, wanted, |_| ());
+        with_locked_heads(log, wanted, |_| ());
     }
 }
 
 /// Has the items sealed right before the transaction commits.
-pub fn later(log: &Log, items: impl IntoIterator<Item = Item>) {
+pub fn at_commit(log: &Log, items: impl IntoIterator<Item = Item>) {
     begin();
     unsealed::add(items);
     defer_owners_code(log);
@@ -138,42 +138,42 @@ pub fn follow_side_tables(table: Oid) {
 /// transaction adds any.
 fn defer_owners_code(log: &Log) {
     if !log.sides.into_iter().flatten().all(direct_table::is_plain) {
-        deferred::at_commit(Stage::Seals, seal_noted);
+        deferred::at_commit(Stage::Seals, seal_all_buffered);
     }
 }
 
 /// Remembers a person who is erased, for entries that the transaction writes later.
-pub fn note_erased(log: Oid, person: &str) {
+pub fn record_erased_person(log: Oid, person: &str) {
     begin();
-    unsealed::note_erased(log, person);
+    unsealed::record_erased_person(log, person);
 }
 
 fn begin() {
     if unsealed::begin() {
         transaction::before_commit(|| {
-            seal_noted();
+            seal_all_buffered();
             unsealed::clear();
         });
     }
 }
 
 /// Seals what the transaction has written to the log so far.
-pub fn seal_waiting(log: &Log) {
+pub fn seal_buffered(log: &Log) {
     begin();
-    sealing(log, unsealed::wanted(log.table), |heads| {
-        for item in unsealed::portions(log.table).flatten() {
+    with_locked_heads(log, unsealed::wanted(log.table), |heads| {
+        for item in unsealed::batches(log.table).flatten() {
             heads.append(&item, Some(transaction::start()));
         }
     });
-    unsealed::note_sealed(log.table);
+    unsealed::mark_sealed(log.table);
 }
 
-fn seal_noted() {
+fn seal_all_buffered() {
     for table in unsealed::logs() {
         let table = Oid::from(table);
         // A log that the transaction has dropped has nothing to seal.
         if let Ok(log) = Log::look_up(table) {
-            seal_waiting(&log);
+            seal_buffered(&log);
         }
     }
 }
@@ -182,16 +182,16 @@ fn seal_noted() {
 pub fn seal(log: &Log, items: &[Item], written_at: Option<TimestampTz>) {
     let mut wanted = LanesByChain::new();
     items.iter().for_each(|item| item.add_to(&mut wanted));
-    sealing(log, wanted, |heads| {
+    with_locked_heads(log, wanted, |heads| {
         items.iter().for_each(|item| heads.append(item, written_at))
     });
 }
 
-fn sealing(log: &Log, wanted: LanesByChain, work: impl FnOnce(&mut Heads)) {
+fn with_locked_heads(log: &Log, wanted: LanesByChain, work: impl FnOnce(&mut Heads)) {
     if wanted.is_empty() {
         return;
     }
-    attach(log);
+    attach_side_tables_once(log);
     let mut heads = Heads::open(log);
     let is_plain = heads.is_plain();
     let write = || {

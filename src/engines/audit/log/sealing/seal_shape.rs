@@ -14,23 +14,23 @@ use std::collections::BTreeMap;
 pub fn seal(log: &Log, added: BTreeMap<usize, Option<Fill>>) -> LogShape {
     let mut shape = Snapshot::Latest.run(|| LogShape::of(log));
     let is_new =
-        |shape: &LogShape, place: usize| !shape.sealed.contains_key(&log.columns[place].name);
+        |shape: &LogShape, index: usize| !shape.sealed.contains_key(&log.columns[index].name);
     let needs_note = !added.is_empty() || !shape.unsealed.is_empty() || shape.has_untyped_entries;
-    if !log.is_typed || !needs_note || !shape.latest.iter().any(|place| is_new(&shape, *place)) {
+    if !log.is_typed || !needs_note || !shape.latest.iter().any(|index| is_new(&shape, *index)) {
         return shape;
     }
     let mut varying = Vec::new();
-    for (place, fill) in added {
-        if is_new(&shape, place) {
-            varying.extend(matches!(fill, Some(Fill::Each(_))).then_some(place));
-            shape.unsealed.remove(&place);
-            shape.fills[place] = fill;
+    for (index, fill) in added {
+        if is_new(&shape, index) {
+            varying.extend(matches!(fill, Some(Fill::Each(_))).then_some(index));
+            shape.unsealed.remove(&index);
+            shape.fills[index] = fill;
         }
     }
     // After a restore the catalog no longer knows a dropped default. A value that every older entry has is the fill.
     let mut guess = shape.clone();
-    for (place, value) in &shape.unsealed {
-        guess.fills[*place] = value.clone();
+    for (index, value) in &shape.unsealed {
+        guess.fills[*index] = value.clone();
     }
     let compare = |shape: &LogShape| {
         Snapshot::Latest.run(|| entries::compare(log, shape, &ProofScope::Whole))
@@ -40,17 +40,17 @@ pub fn seal(log: &Log, added: BTreeMap<usize, Option<Fill>>) -> LogShape {
     }
     if !varying.is_empty() {
         // The hashes cover digests, which an erasure can change until they are sealed.
-        seal::seal_waiting(log);
+        seal::seal_buffered(log);
         let mut hashes = compare(&shape).hashes;
-        for place in varying {
-            shape.fills[place] = Some(Fill::Each(hashes.remove(&place).unwrap_or_default()));
+        for index in varying {
+            shape.fills[index] = Some(Fill::Each(hashes.remove(&index).unwrap_or_default()));
         }
     }
-    let new = shape.latest.iter().filter(|place| is_new(&shape, **place));
-    let fills = new.filter_map(|place| {
+    let new = shape.latest.iter().filter(|index| is_new(&shape, **index));
+    let fills = new.filter_map(|index| {
         Some((
-            log.columns[*place].name.clone(),
-            shape.fills[*place].clone()?,
+            log.columns[*index].name.clone(),
+            shape.fills[*index].clone()?,
         ))
     });
     seal::write_note(

@@ -10,7 +10,7 @@ use pgrx::IntoDatum;
 use pgrx::pg_sys::{self, Datum};
 
 /// The first columns of a ready-made log, in every release.
-const READY_MADE: [&str; 8] = [
+const DEFAULT_LOG_COLUMNS: [&str; 8] = [
     "id",
     "created_at",
     "transaction_id",
@@ -67,5 +67,5 @@ pub fn is_ready_made(log: &Log) -> bool {
         && ["actor_id", "context", "old_data", "new_data"]
             .into_iter()
             .all(is_erasable)
-        && (1..).zip(READY_MADE).all(has_place)
+        && (1..).zip(DEFAULT_LOG_COLUMNS).all(has_place)
 }

@@ -56,10 +56,10 @@ impl Item {
 }
 
 /// The number of items that are written, read and passed on together.
-pub const PORTION: usize = 1024;
+pub const BATCH_SIZE: usize = 1024;
 
 /// `PORTION` items in the temporary file.
-struct Spilled {
+struct SpilledBatch {
     extent: Extent,
     /// Sorted hashes of the people whom the items name. They spare an erasure most of the reading.
     people: Box<[u32]>,
@@ -70,7 +70,7 @@ struct UnsealedItems {
     transaction: Option<TransactionId>,
     logs: Vec<u32>,
     spool: Option<Spool>,
-    spilled: Vec<Spilled>,
+    spilled: Vec<SpilledBatch>,
     /// The items that follow the spilled ones.
     items: Vec<(TransactionId, Rc<Item>)>,
     /// Later versions of entries, by log and key.
@@ -84,16 +84,16 @@ struct UnsealedItems {
 }
 
 backend_state! {
-    static NOTED: RefCell<UnsealedItems> = RefCell::default();
+    static BUFFER: RefCell<UnsealedItems> = RefCell::default();
 }
 
 /// Starts the list of the running transaction. Returns false if it has one.
 pub fn begin() -> bool {
     transaction::current_subtransaction();
-    NOTED.with_borrow_mut(|noted| {
-        let is_first = noted.transaction != transaction::id();
+    BUFFER.with_borrow_mut(|buffer| {
+        let is_first = buffer.transaction != transaction::id();
         if is_first {
-            *noted = UnsealedItems {
+            *buffer = UnsealedItems {
                 transaction: transaction::id(),
                 ..UnsealedItems::default()
             };
@@ -104,21 +104,21 @@ pub fn begin() -> bool {
 
 /// Adds items to the list that `begin` has started.
 pub fn add(items: impl IntoIterator<Item = Item>) {
-    write(|noted, by| {
+    write(|buffer, by| {
         for item in items {
-            insert_sorted(&mut noted.logs, item.log.to_u32());
-            noted.items.push((by, item.into()));
+            insert_sorted(&mut buffer.logs, item.log.to_u32());
+            buffer.items.push((by, item.into()));
         }
-        if noted.items.len() > (spool::work_mem() / 64).min(64 * PORTION) {
-            noted.spill();
+        if buffer.items.len() > (spool::work_mem() / 64).min(64 * BATCH_SIZE) {
+            buffer.spill();
         }
     });
 }
 
 /// Replaces the item of the same entry.
 pub fn replace(item: Item) {
-    write(|noted, by| {
-        let entries = noted.replaced.entry(item.log).or_default();
+    write(|buffer, by| {
+        let entries = buffer.replaced.entry(item.log).or_default();
         entries
             .entry(item.entry.clone().unwrap_or_default())
             .or_default()
@@ -126,33 +126,33 @@ pub fn replace(item: Item) {
     });
 }
 
-pub fn note_erased(log: Oid, person: &str) {
-    write(|noted, by| noted.erased.push((by, (log, person.to_owned()))));
+pub fn record_erased_person(log: Oid, person: &str) {
+    write(|buffer, by| buffer.erased.push((by, (log, person.to_owned()))));
 }
 
 /// Notes that the log's items so far have their seals.
-pub fn note_sealed(log: Oid) {
-    write(|noted, by| {
-        let length = noted.spilled.len() * PORTION + noted.items.len();
-        noted.sealed.push((by, (log, length)));
+pub fn mark_sealed(log: Oid) {
+    write(|buffer, by| {
+        let length = buffer.spilled.len() * BATCH_SIZE + buffer.items.len();
+        buffer.sealed.push((by, (log, length)));
     });
 }
 
 impl UnsealedItems {
     fn spill(&mut self) {
         let spool = self.spool.get_or_insert_with(Spool::create);
-        while let Some(portion) = self.items.get(..PORTION) {
-            let stored: Vec<_> = portion
+        while let Some(batch) = self.items.get(..BATCH_SIZE) {
+            let stored: Vec<_> = batch
                 .iter()
                 .map(|(by, item)| (by.into_inner(), &**item))
                 .collect();
             let extent = spool.append(argument::write(&stored).as_bytes());
             let mut people = BTreeSet::new();
-            for (_, item) in self.items.drain(..PORTION) {
+            for (_, item) in self.items.drain(..BATCH_SIZE) {
                 item.add_to(self.chains.entry(item.log).or_default());
                 people.extend(item.hashes());
             }
-            self.spilled.push(Spilled {
+            self.spilled.push(SpilledBatch {
                 extent,
                 people: people.into_iter().collect(),
             });
@@ -161,13 +161,13 @@ impl UnsealedItems {
 
     /// Returns the length of the list up to which the log's items have their seals.
     fn sealed_length(&self, log: Oid) -> usize {
-        let own = standing(&self.sealed).filter(|(table, _)| *table == log);
+        let own = not_rolled_back(&self.sealed).filter(|(table, _)| *table == log);
         own.map(|(_, length)| *length).max().unwrap_or(0)
     }
 
     /// Returns the log's items in a spilled portion, or behind the last one. `wanted` keeps those that name a subject with
     /// one of these sorted hashes.
-    fn portion(&self, number: usize, log: Oid, wanted: Option<&[u32]>) -> Vec<Rc<Item>> {
+    fn batch(&self, number: usize, log: Oid, wanted: Option<&[u32]>) -> Vec<Rc<Item>> {
         let items = match self.spilled.get(number).zip(self.spool.as_ref()) {
             None => &self.items,
             Some((spilled, _))
@@ -184,10 +184,10 @@ impl UnsealedItems {
                     .collect::<Vec<_>>()
             }
         };
-        let start = self.sealed_length(log).saturating_sub(number * PORTION);
+        let start = self.sealed_length(log).saturating_sub(number * BATCH_SIZE);
         let replaced = self.replaced.get(&log);
-        let latest = |item: &Item| standing(replaced?.get(item.entry.as_ref()?)?).last();
-        standing(items.get(start..).unwrap_or_default())
+        let latest = |item: &Item| not_rolled_back(replaced?.get(item.entry.as_ref()?)?).last();
+        not_rolled_back(items.get(start..).unwrap_or_default())
             .filter(|item| item.log == log)
             .map(|item| latest(item).unwrap_or(item))
             .filter(|item| {
@@ -199,8 +199,8 @@ impl UnsealedItems {
 }
 
 fn insert_sorted<T: Ord>(set: &mut Vec<T>, value: T) {
-    if let Err(place) = set.binary_search(&value) {
-        set.insert(place, value);
+    if let Err(index) = set.binary_search(&value) {
+        set.insert(index, value);
     }
 }
 
@@ -218,17 +218,17 @@ fn short_hash(person: &str) -> u32 {
 
 /// Returns the logs that have items, in their order.
 pub fn logs() -> Vec<u32> {
-    read(|noted| noted.logs.clone())
+    read(|buffer| buffer.logs.clone())
 }
 
 /// Returns the items of a log that still have to be sealed, in their order.
-pub fn portions(log: Oid) -> impl Iterator<Item = Vec<Rc<Item>>> {
-    let numbers = 0..=read(|noted| noted.spilled.len());
-    numbers.map(move |number| read(|noted| noted.portion(number, log, None)))
+pub fn batches(log: Oid) -> impl Iterator<Item = Vec<Rc<Item>>> {
+    let numbers = 0..=read(|buffer| buffer.spilled.len());
+    numbers.map(move |number| read(|buffer| buffer.batch(number, log, None)))
 }
 
-/// As [`portions`], with the items that name one of the subjects. Rarely, another item is among them.
-pub fn portions_naming(log: Oid, subjects: &[&str]) -> impl Iterator<Item = Vec<Rc<Item>>> {
+/// As [`batches`], with the items that name one of the subjects. Rarely, another item is among them.
+pub fn batches_with_owners(log: Oid, subjects: &[&str]) -> impl Iterator<Item = Vec<Rc<Item>>> {
     let hashes = Vec::from_iter(
         subjects
             .iter()
@@ -236,22 +236,22 @@ pub fn portions_naming(log: Oid, subjects: &[&str]) -> impl Iterator<Item = Vec<
             .map(short_hash)
             .collect::<BTreeSet<_>>(),
     );
-    let numbers = 0..=read(|noted| noted.spilled.len());
-    numbers.map(move |number| read(|noted| noted.portion(number, log, Some(&hashes))))
+    let numbers = 0..=read(|buffer| buffer.spilled.len());
+    numbers.map(move |number| read(|buffer| buffer.batch(number, log, Some(&hashes))))
 }
 
 /// Returns the chains of the log's items.
 pub fn wanted(log: Oid) -> LanesByChain {
-    read(|noted| {
+    read(|buffer| {
         let is_waiting =
-            |_: &&LanesByChain| noted.sealed_length(log) < noted.spilled.len() * PORTION;
-        let mut chains = noted
+            |_: &&LanesByChain| buffer.sealed_length(log) < buffer.spilled.len() * BATCH_SIZE;
+        let mut chains = buffer
             .chains
             .get(&log)
             .filter(is_waiting)
             .cloned()
             .unwrap_or_default();
-        for item in noted.portion(noted.spilled.len(), log, None) {
+        for item in buffer.batch(buffer.spilled.len(), log, None) {
             item.add_to(&mut chains);
         }
         chains
@@ -260,15 +260,15 @@ pub fn wanted(log: Oid) -> LanesByChain {
 
 /// Returns the log's entries that wait for their seals, by key.
 pub fn entries(log: Oid) -> FxHashMap<String, Rc<Item>> {
-    portions(log)
+    batches(log)
         .flatten()
         .filter_map(|item| Some((item.entry.clone()?, item)))
         .collect()
 }
 
 pub fn erased(log: Oid) -> BTreeSet<String> {
-    read(|noted| {
-        standing(&noted.erased)
+    read(|buffer| {
+        not_rolled_back(&buffer.erased)
             .filter(|(table, _)| *table == log)
             .map(|(_, person)| person.clone())
             .collect()
@@ -277,31 +277,31 @@ pub fn erased(log: Oid) -> BTreeSet<String> {
 
 /// Forgets everything: it is sealed.
 pub fn clear() {
-    if let Some(spool) = NOTED.take().spool {
+    if let Some(spool) = BUFFER.take().spool {
         spool.close();
     }
 }
 
 /// Leaves out what was rolled back.
-fn standing<T>(all: &[(TransactionId, T)]) -> impl Iterator<Item = &T> {
+fn not_rolled_back<T>(all: &[(TransactionId, T)]) -> impl Iterator<Item = &T> {
     let by_subtransaction = all.chunk_by(|a, b| a.0 == b.0);
     by_subtransaction
         .filter(|notes| !transaction::is_rolled_back(notes[0].0))
         .flatten()
-        .map(|(_, noted)| noted)
+        .map(|(_, buffer)| buffer)
 }
 
 fn write(write: impl FnOnce(&mut UnsealedItems, TransactionId)) {
     let by = transaction::current_subtransaction();
-    NOTED.with_borrow_mut(|noted| write(noted, by));
+    BUFFER.with_borrow_mut(|buffer| write(buffer, by));
 }
 
 /// Reads the notes of the running transaction; one that was rolled back may have left others.
 fn read<T: Default>(read: impl FnOnce(&UnsealedItems) -> T) -> T {
-    NOTED.with_borrow(|noted| {
-        let is_current = noted.transaction.is_some() && noted.transaction == transaction::id();
+    BUFFER.with_borrow(|buffer| {
+        let is_current = buffer.transaction.is_some() && buffer.transaction == transaction::id();
         if is_current {
-            read(noted)
+            read(buffer)
         } else {
             T::default()
         }

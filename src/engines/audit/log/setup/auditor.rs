@@ -43,7 +43,7 @@ pub fn is_current_user(log: Oid) -> bool {
 /// Moves the grants from the former auditor of a log to the present one. Only a superuser could make them otherwise.
 pub fn replace(log: Oid, former: Option<&str>) {
     if let Some(former) = former {
-        dismiss(former);
+        revoke_if_unused(former);
     }
     if let Some(name) = name(log) {
         for privileges in [SCHEMA, FUNCTIONS] {
@@ -53,7 +53,7 @@ pub fn replace(log: Oid, former: Option<&str>) {
 }
 
 /// Revokes the grants, unless the role still audits or owns a log. The functions serve no other role.
-fn dismiss(former: &str) {
+fn revoke_if_unused(former: &str) {
     let Some(role) = role(former) else {
         return;
     };

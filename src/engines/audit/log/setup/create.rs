@@ -57,14 +57,14 @@ pub fn create(table: Oid, chain_by: Option<Vec<String>>, erasable: Option<Vec<St
             None => side_tables(table),
         },
         key: key(&relation, &name),
-        chain_by: continued(
+        chain_by: resolve_column_list(
             &name,
             "chain_by",
             known.map(|known| &known.chain_by),
             chain_by,
             |before, given| before == given,
         ),
-        erasable: continued(
+        erasable: resolve_column_list(
             &name,
             "erasable",
             known.map(|known| &known.erasable),
@@ -96,7 +96,7 @@ pub fn create(table: Oid, chain_by: Option<Vec<String>>, erasable: Option<Vec<St
     log.attach_side_tables();
     protection::install(&log);
     if !log.spec.erasable.is_empty() {
-        erase_with_account(&name);
+        create_account_trigger(&name);
     }
     // Only now are the side tables known.
     let log = Log::open(table);
@@ -139,7 +139,7 @@ pub fn side_tables_of(table: Oid) -> Vec<Oid> {
 /// their own tables, because a sign-up writes it first, and then a table such as `profiles`.
 pub fn accounts_without_trigger() -> Option<Oid> {
     let accounts = catalog::find("auth", "users")?;
-    query::is_true(ACCOUNTS, &[]).then_some(accounts)
+    query::is_true(MAY_CREATE_ACCOUNT_TRIGGER, &[]).then_some(accounts)
 }
 
 fn is_sealed_as_it_is(log: &Log) -> bool {
@@ -152,7 +152,7 @@ fn is_sealed_as_it_is(log: &Log) -> bool {
 /// Returns the definition that `drop_audit_log` has sealed, if the table was a log before.
 pub fn dropped_definition(table: &PgRelation) -> Option<AuditLog> {
     let name = catalog::qualified_name(table);
-    let candidates = query::rows(LEFT_SEALS, &[table.oid().into()], |row| {
+    let candidates = query::rows(ABANDONED_SEAL_TABLES, &[table.oid().into()], |row| {
         let seals = row.required(3);
         let has_columns = ["chain", "sequence", "erasure"]
             .iter()
@@ -177,7 +177,7 @@ pub fn dropped_definition(table: &PgRelation) -> Option<AuditLog> {
 }
 
 /// Finds the tables of seals without triggers that are bound to table $1, or after a restore only lie beside it.
-const LEFT_SEALS: &str = "
+const ABANDONED_SEAL_TABLES: &str = "
 SELECT s.oid::regclass::text, d.refobjid IS NOT NULL, s.oid FROM pg_class c
 JOIN pg_class s ON s.relowner = c.relowner AND s.relkind = 'r' AND s.relname LIKE '%seal%'
 LEFT JOIN pg_depend d ON (d.classid, d.objid, d.refclassid, d.deptype) = ('pg_class'::regclass, s.oid, 'pg_class'::regclass, 'i')
@@ -185,12 +185,12 @@ WHERE c.oid = $1 AND coalesce(d.refobjid = c.oid, s.relnamespace = c.relnamespac
   AND NOT EXISTS (SELECT FROM @triggers@ t WHERE table_id = s.oid AND trigger_name = 'audit_protect') ORDER BY 2 DESC";
 
 /// Has people erased from the logs when their accounts are deleted. One trigger does it for every log.
-fn erase_with_account(name: &str) {
+fn create_account_trigger(name: &str) {
     let id = catalog::find("auth", "users").and_then(|users| catalog::columns::named(users, "id"));
     if id.is_none_or(|id| id.type_oid != pg_sys::UUIDOID) {
         return;
     }
-    match query::values::<bool>(ACCOUNTS, &[]).first() {
+    match query::values::<bool>(MAY_CREATE_ACCOUNT_TRIGGER, &[]).first() {
         Some(true) => query::execute_ddl(
             "CREATE TRIGGER audit_erase_person AFTER DELETE ON auth.users FOR EACH ROW
              EXECUTE FUNCTION community_core.audit_erase_person()",
@@ -203,13 +203,13 @@ fn erase_with_account(name: &str) {
 }
 
 /// Returns whether the caller may create the trigger on auth.users, if there is such a table without it.
-const ACCOUNTS: &str = "
+const MAY_CREATE_ACCOUNT_TRIGGER: &str = "
 SELECT has_table_privilege(c.oid, 'TRIGGER') FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
 WHERE n.nspname = 'auth' AND c.relname = 'users' AND c.relkind = 'r'
   AND NOT EXISTS (SELECT FROM @triggers@ t WHERE table_id = c.oid AND trigger_name = 'audit_erase_person')";
 
 /// Returns the columns that a standing log keeps, or the given ones. `fits` compares both.
-fn continued(
+fn resolve_column_list(
     name: &str,
     argument: &str,
     before: Option<&Vec<String>>,
@@ -260,7 +260,7 @@ ORDER BY n";
 /// Returns the column that is the primary key.
 fn key(relation: &PgRelation, name: &str) -> String {
     constraints::single_key_column(relation.oid())
-        .filter(|key| NAMING.contains(&catalog::column(relation, key).type_oid))
+        .filter(|key| ID_TYPES.contains(&catalog::column(relation, key).type_oid))
         .unwrap_or_else(|| error::raise(error::audit::wrong_table(name, "has no such primary key")))
 }
 
@@ -289,7 +289,7 @@ pub fn check_columns(relation: &PgRelation, spec: &AuditLog) {
     }
     for column in &spec.chain_by {
         let column = catalog::column(relation, column);
-        if !NAMING.contains(&column.type_oid) {
+        if !ID_TYPES.contains(&column.type_oid) {
             let type_name = catalog::type_name(column.type_oid, column.type_mod);
             error::raise(error::audit::wrong_chain(name, &column.name, &type_name));
         }
@@ -317,7 +317,7 @@ pub fn check_columns(relation: &PgRelation, spec: &AuditLog) {
     }
 }
 
-const NAMING: [Oid; 6] = [
+const ID_TYPES: [Oid; 6] = [
     pg_sys::UUIDOID,
     pg_sys::INT2OID,
     pg_sys::INT4OID,
@@ -411,7 +411,7 @@ FROM pg_class c, aclexplode(c.relacl) a WHERE c.oid = $1::regclass AND a.grantee
 
 /// Seals every entry that has no seal and waits for none, in the order in which they are stored. Returns their number.
 pub fn seal_all(log: &Log) -> i64 {
-    const PORTION: usize = 10_000;
+    const BATCH_SIZE: usize = 10_000;
     let unsealed = log.sql(statements::TO_SEAL);
     let waiting = unsealed::entries(log.table);
     let mut items = Vec::new();
@@ -424,7 +424,7 @@ pub fn seal_all(log: &Log) -> i64 {
                     items.push(seal::item(log, row, &log.erasable));
                     count += 1;
                 }
-                if items.len() == PORTION {
+                if items.len() == BATCH_SIZE {
                     seal::seal(log, &std::mem::take(&mut items), None);
                 }
             });

@@ -195,7 +195,7 @@ fn follow_columns(log: &Log, before: &[PersonalColumn], may_differ: bool) {
         );
     }
     let mut added = BTreeMap::new();
-    for (place, column) in log.columns.iter().enumerate() {
+    for (index, column) in log.columns.iter().enumerate() {
         if before.iter().any(|known| known.is_like(column)) {
             continue;
         }
@@ -217,8 +217,8 @@ fn follow_columns(log: &Log, before: &[PersonalColumn], may_differ: bool) {
             );
         }
         added.insert(
-            place,
-            Snapshot::Latest.run(|| log.owner_switch().run(|| fill(log, place, may_differ))),
+            index,
+            Snapshot::Latest.run(|| log.owner_switch().run(|| fill(log, index, may_differ))),
         );
     }
     let shape = seal_shape::seal(log, added);
@@ -230,8 +230,8 @@ fn follow_columns(log: &Log, before: &[PersonalColumn], may_differ: bool) {
 }
 
 /// Reads the fill of a column that was just added. Only a rewrite can give each entry its own value.
-fn fill(log: &Log, place: usize, is_rewritten: bool) -> Option<Fill> {
-    let (name, bytes) = (log.name(), &log.sent[place]);
+fn fill(log: &Log, index: usize, is_rewritten: bool) -> Option<Fill> {
+    let (name, bytes) = (log.name(), &log.sent[index]);
     let first = query::value::<Vec<u8>>(&format!("SELECT {bytes} FROM ONLY {name} l LIMIT 1"), &[]);
     let other = format!("SELECT true FROM ONLY {name} l WHERE {bytes} IS DISTINCT FROM $1 LIMIT 1");
     if is_rewritten && query::is_true(&other, &[first.clone().into()]) {

@@ -123,7 +123,7 @@ fn find_faults(log: &Log) -> Vec<Cause> {
             faults.push(cause);
         }
         faults.extend(
-            query::values::<String>(MEDDLERS, &[(*oid).into()])
+            query::values::<String>(INTERFERING_OBJECTS, &[(*oid).into()])
                 .into_iter()
                 .map(Cause::Other),
         );
@@ -138,7 +138,7 @@ FROM @triggers@ t JOIN pg_proc p ON p.oid = t.function_id JOIN pg_language l ON 
 WHERE t.table_id = $1 AND t.trigger_name = $2";
 
 /// Finds triggers and rules that can change entries before they are stored, and tables whose rows appear among them.
-const MEDDLERS: &str = "
+const INTERFERING_OBJECTS: &str = "
 SELECT format('trigger %I on %s can change entries', t.trigger_name, t.table_id::regclass)
 FROM @triggers@ t WHERE t.table_id = $1 AND t.is_before_row AND t.own_function IS NULL AND t.state <> 'disabled'
 UNION ALL

@@ -12,7 +12,7 @@ use std::collections::BTreeMap;
 
 /// The part of one chain that one cut removed.
 #[derive(Clone)]
-pub struct Cut {
+pub struct PrunedRange {
     pub range: Range,
     /// The number of its note.
     pub note: i64,
@@ -22,26 +22,26 @@ pub struct Cut {
 }
 
 #[derive(Clone, Default)]
-pub struct Cuts {
-    pub all: Vec<Cut>,
+pub struct PruningHistory {
+    pub all: Vec<PrunedRange>,
     /// The number of the last removed seal of each chain.
     pub ends: BTreeMap<String, i64>,
     /// The terms that were sealed last.
     pub terms: Terms,
 }
 
-impl Cuts {
-    pub fn of(notes: &[Note]) -> Cuts {
-        let mut cuts = Cuts::default();
+impl PruningHistory {
+    pub fn of(notes: &[Note]) -> PruningHistory {
+        let mut pruning = PruningHistory::default();
         for note in notes {
             match &note.event {
-                NoteEvent::Terms(terms) => cuts.terms = terms.clone(),
+                NoteEvent::Terms(terms) => pruning.terms = terms.clone(),
                 NoteEvent::Cut { chains, .. } => {
                     for (chain, &until) in chains {
-                        let after = cuts.end(chain);
+                        let after = pruning.end(chain);
                         if until > after {
-                            cuts.ends.insert(chain.clone(), until);
-                            cuts.all.push(Cut {
+                            pruning.ends.insert(chain.clone(), until);
+                            pruning.all.push(PrunedRange {
                                 range: Range {
                                     chain: chain.clone(),
                                     after,
@@ -49,7 +49,7 @@ impl Cuts {
                                 },
                                 note: note.sequence,
                                 at: note.at,
-                                terms: cuts.terms.clone(),
+                                terms: pruning.terms.clone(),
                             });
                         }
                     }
@@ -57,7 +57,7 @@ impl Cuts {
                 _ => (),
             }
         }
-        cuts
+        pruning
     }
 
     pub fn end(&self, chain: &str) -> i64 {
@@ -82,12 +82,12 @@ fn latest_times(log: &Log, ranges: &[Range]) -> Vec<Option<i64>> {
     let (mut so_far, mut times) = (vec![None; ranges.len()], vec![None; ranges.len()]);
     log.owner_switch().run(|| {
         query::for_each(&sql, &arguments, |row| {
-            let place = row.required::<i64>(5) as usize - 1;
-            let range = &ranges[place];
+            let index = row.required::<i64>(5) as usize - 1;
+            let range = &ranges[index];
             for seal in pack::unpack(&range.chain, row).filter(|seal| seal.sequence > range.after) {
-                so_far[place] = seal.written_at.max(so_far[place]);
+                so_far[index] = seal.written_at.max(so_far[index]);
                 if seal.sequence >= range.until && seal.written_at.is_some() {
-                    times[place] = times[place].or(so_far[place]);
+                    times[index] = times[index].or(so_far[index]);
                 }
             }
         })
@@ -96,15 +96,15 @@ fn latest_times(log: &Log, ranges: &[Range]) -> Vec<Option<i64>> {
 }
 
 /// Finds the cuts that their terms did not allow. `source` says whose terms these are.
-pub fn forbidden(log: &Log, cuts: &[Cut], source: &str) -> Vec<Fault> {
-    if cuts.is_empty() {
+pub fn forbidden(log: &Log, pruned: &[PrunedRange], source: &str) -> Vec<Fault> {
+    if pruned.is_empty() {
         return Vec::new();
     }
-    let ranges: Vec<_> = cuts.iter().map(|cut| cut.range.clone()).collect();
+    let ranges: Vec<_> = pruned.iter().map(|cut| cut.range.clone()).collect();
     let times = latest_times(log, &ranges);
     // A forged note can claim a time that has not come yet.
     let now = clock_timestamp().into_inner();
-    let fault = |(cut, latest): (&Cut, Option<i64>)| {
+    let fault = |(cut, latest): (&PrunedRange, Option<i64>)| {
         let reason = match (&cut.terms.hold, cut.terms.keep_microseconds) {
             (Some(_), _) => "has a hold",
             (None, None) => "has no keep",
@@ -130,5 +130,5 @@ pub fn forbidden(log: &Log, cuts: &[Cut], source: &str) -> Vec<Fault> {
                 .at(Some(after + 1), None),
         )
     };
-    cuts.iter().zip(times).filter_map(fault).collect()
+    pruned.iter().zip(times).filter_map(fault).collect()
 }

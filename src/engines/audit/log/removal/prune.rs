@@ -2,7 +2,7 @@
 
 use super::pack;
 use crate::engines::audit::log::note::{Fill, NoteEvent};
-use crate::engines::audit::log::proof::entries::{self, Compared};
+use crate::engines::audit::log::proof::entries::{self, EntryComparison};
 use crate::engines::audit::log::proof::fault::FaultKind;
 use crate::engines::audit::log::proof::scope::{ProofScope, Range};
 use crate::engines::audit::log::proof::verify;
@@ -22,13 +22,13 @@ const BATCH: i64 = 10_000;
 
 /// Returns the present limit of keep $1, which has $2 microseconds: by the calendar, and as the verifiers count. The second column
 /// is rounded down by up to a hundredth of keep, or a day, so that frequent runs seal few notes.
-const LIMIT: &str = "
+const CUTOFF: &str = "
 SELECT latest, date_bin(least(interval '1 day', greatest(span / 100, interval '1 microsecond')), latest, timestamptz 'epoch')
 FROM make_interval(secs => $2 / 1e6) AS span, least(now() - $1::interval, now() - span) AS latest";
 
 /// Removes a batch of the entries that were written before `before`, or else of those that `keep` lets go. Returns their
 /// number, and whether the batch was full.
-pub fn cut_batch(table: Oid, before: Option<TimestampWithTimeZone>) -> (i64, bool) {
+pub fn prune_batch(table: Oid, before: Option<TimestampWithTimeZone>) -> (i64, bool) {
     if snapshot::is_repeatable_read() {
         error::raise(error::audit::cut_in_snapshot());
     }
@@ -37,7 +37,7 @@ pub fn cut_batch(table: Oid, before: Option<TimestampWithTimeZone>) -> (i64, boo
     let log = Log::open(table);
     seal::lock_notes(&log);
     let shape = LogShape::of(&log);
-    let before = allowed(&log, &shape, before);
+    let before = allowed_cutoff(&log, &shape, before);
     let ranges = log.owner_switch().run(|| due_ranges(&log, &shape, before));
     if ranges.is_empty() {
         return (0, false);
@@ -69,7 +69,7 @@ pub fn cut_batch(table: Oid, before: Option<TimestampWithTimeZone>) -> (i64, boo
     let fills = hashes
         .into_iter()
         .flatten()
-        .map(|(place, hashes)| (log.columns[place].name.clone(), of_ranges(hashes)));
+        .map(|(index, hashes)| (log.columns[index].name.clone(), of_ranges(hashes)));
     let event = NoteEvent::Cut {
         before: before.into_inner().max(latest.unwrap_or(i64::MIN)),
         entries,
@@ -91,12 +91,12 @@ pub fn cut_batch(table: Oid, before: Option<TimestampWithTimeZone>) -> (i64, boo
 }
 
 /// Returns the time before which entries go, or raises an error if the sealed terms forbid the cut.
-fn allowed(
+fn allowed_cutoff(
     log: &Log,
     shape: &LogShape,
     before: Option<TimestampWithTimeZone>,
 ) -> TimestampWithTimeZone {
-    let terms = &shape.cuts.terms;
+    let terms = &shape.pruning.terms;
     if let Some(reason) = &terms.hold {
         error::raise(error::audit::cut_on_hold(&log.name(), reason));
     }
@@ -108,7 +108,7 @@ fn allowed(
     let mut limits = None;
     log.with_text_settings(|| {
         query::for_each(
-            Uncached(LIMIT),
+            Uncached(CUTOFF),
             &[keep.as_str().into(), microseconds.into()],
             |row| limits = Some((row.required::<TimestampWithTimeZone>(1), row.required(2))),
         )
@@ -122,7 +122,7 @@ fn allowed(
 
 /// Returns the entries of each chain up to its first younger one, as far as they fit into the batch.
 fn due_ranges(log: &Log, shape: &LogShape, before: TimestampWithTimeZone) -> Vec<Range> {
-    let [chains, ends] = shape.cuts.arguments();
+    let [chains, ends] = shape.pruning.arguments();
     let mut due = Vec::<(String, i64)>::new();
     query::for_each(
         &log.sql(statements::DUE_CHAINS),
@@ -137,7 +137,7 @@ fn due_ranges(log: &Log, shape: &LogShape, before: TimestampWithTimeZone) -> Vec
             room.into(),
             before.into(),
         ];
-        if let Some(end) = query::value::<i64>(&log.sql(statements::END_OF_CUT), &arguments) {
+        if let Some(end) = query::value::<i64>(&log.sql(statements::END_OF_PRUNING), &arguments) {
             let until = end.min(after + room);
             room -= until - after;
             ranges.push(Range {
@@ -154,7 +154,7 @@ fn due_ranges(log: &Log, shape: &LogShape, before: TimestampWithTimeZone) -> Vec
 }
 
 /// Compares the whole chains of the ranges if they have a volatile fill, whose hash covers all of their older entries.
-fn varying_fills(log: &Log, shape: &LogShape, ranges: &[Range]) -> Option<Compared> {
+fn varying_fills(log: &Log, shape: &LogShape, ranges: &[Range]) -> Option<EntryComparison> {
     let is_varying = |range: &&Range| {
         shape.fills.iter().any(
             |fill| matches!(fill, Some(Fill::Each(hashes)) if hashes.contains_key(&range.chain)),
@@ -173,7 +173,8 @@ fn varying_fills(log: &Log, shape: &LogShape, ranges: &[Range]) -> Option<Compar
 fn delete(log: &Log, ranges: &[Range]) -> (i64, Option<i64>) {
     let (mut count, mut latest) = (0, None);
     let types = [pg_sys::TEXTOID, pg_sys::INT8OID, pg_sys::INT8OID];
-    let [cut, pack] = [statements::CUT, pack::PACK].map(|sql| Statement::new(log.sql(sql), &types));
+    let [prune, pack] =
+        [statements::PRUNE, pack::PACK].map(|sql| Statement::new(log.sql(sql), &types));
     with_settings(&[(c"enable_seqscan", "off")], || {
         query::connect(|connection| {
             for Range {
@@ -183,7 +184,7 @@ fn delete(log: &Log, ranges: &[Range]) -> (i64, Option<i64>) {
             } in ranges
             {
                 let range = [chain.as_str().into(), (*after).into(), (*until).into()];
-                connection.for_each(&cut, &range, |row| {
+                connection.for_each(&prune, &range, |row| {
                     count += row.required::<i64>(1);
                     latest = latest.max(row.get(2).map(TimestampWithTimeZone::into_inner));
                 });
