@@ -70,8 +70,10 @@ pub fn drop_log(table: Oid) {
     let auditor = auditor::name(table);
     protection::remove(&log);
     auditor::replace(table, auditor.as_deref());
-    for side in sides.iter().filter(|_| is_unused) {
-        side_table::release(side.oid);
-        query::execute_ddl(&format!("DROP TABLE {}", side.name));
+    if is_unused {
+        for side in &sides {
+            side_table::release(side.oid);
+            query::execute_ddl(&format!("DROP TABLE {}", side.name));
+        }
     }
 }

@@ -24,15 +24,8 @@ pub const OPTION: OptionDefinition = OptionDefinition {
     applies: |table| Log::look_up(table).is_ok(),
     parse: |text| {
         let items = attempt(|| split(text)).ok()?;
-        Some(
-            Vec::from_iter(
-                items
-                    .iter()
-                    .map(|item| quote_name(item))
-                    .collect::<BTreeSet<_>>(),
-            )
-            .join(", "),
-        )
+        let names: BTreeSet<_> = items.iter().map(|item| quote_name(item)).collect();
+        Some(names.into_iter().collect::<Vec<_>>().join(", "))
     },
     changed: require_objects,
 };

@@ -49,11 +49,11 @@ fn search_newest_entries(table: &Table) {
 }
 
 fn with_current_names(log: &Table, all: Sightings) -> Sightings {
-    let all = all.into_iter();
-    Vec::from_iter(
-        all.filter_map(|(name, kind)| Some((name.present(log.oid)?, kind)))
-            .collect::<BTreeMap<_, _>>(),
-    )
+    let by_column: BTreeMap<_, _> = all
+        .into_iter()
+        .filter_map(|(name, kind)| Some((name.present(log.oid)?, kind)))
+        .collect();
+    by_column.into_iter().collect()
 }
 
 pub fn findings(recordings: &[OwnRecording]) -> Vec<Finding> {

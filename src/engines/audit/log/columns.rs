@@ -117,7 +117,9 @@ fn sealed_type(type_oid: Oid) -> String {
         element,
         ..
     } = PgType::of(base);
-    if let Some(element) = element.filter(|_| category == pg_sys::TYPCATEGORY_ARRAY) {
+    if let Some(element) = element
+        && category == pg_sys::TYPCATEGORY_ARRAY
+    {
         return format!("{}[]", sealed_type(element));
     }
     let name = match (base, kind) {

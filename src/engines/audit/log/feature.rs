@@ -76,9 +76,9 @@ impl FeatureSpec for AuditLog {
         }
         // Verification finds a side table that was replaced, so only a report needs this.
         if check.wants_warnings {
-            sides
-                .iter()
-                .for_each(|side| check.expect_trigger(side, PROTECT));
+            for side in &sides {
+                check.expect_trigger(side, PROTECT);
+            }
         }
         Some(())
     }

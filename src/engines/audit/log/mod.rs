@@ -242,14 +242,15 @@ impl Log {
                 .iter()
                 .any(|column| column.name == *name && column.is_id())
         };
-        let direct = Option::from_iter(
-            described().map(|(column, bytes)| Some((column.number, bytes.direct()?))),
-        )
-        .filter(|_| {
-            is_id_column(&spec.key)
-                && spec.chain_by.iter().all(is_id_column)
-                && !utf8::needs_conversion()
-        });
+        let mut direct: Option<Vec<_>> = described()
+            .map(|(column, bytes)| Some((column.number, bytes.direct()?)))
+            .collect();
+        if !is_id_column(&spec.key)
+            || !spec.chain_by.iter().all(is_id_column)
+            || utf8::needs_conversion()
+        {
+            direct = None;
+        }
         let mut settings = vec![SAFE_SEARCH_PATH, UTF8_CLIENT];
         if bytes
             .iter()
@@ -346,7 +347,8 @@ impl Log {
 
     /// Returns the stored hash of a seal.
     pub fn hash_at(&self, chain: &str, sequence: i64) -> Option<hash::Hash> {
-        let (sql, mut found) = (self.sql(statements::SEAL_AT), None);
+        let sql = self.sql(statements::SEAL_AT);
+        let mut found = None;
         self.owner_switch().run(|| {
             query::for_each(&sql, &[chain.into(), sequence.into()], |row| {
                 found = pack::unpack(chain, row).find(|seal| seal.sequence == sequence)

@@ -239,8 +239,9 @@ fn personal_secrets(
             ids.sort_by_key(|id| *id.as_bytes());
             ids.dedup();
             if key.is_some() {
-                let before = owner.filter(|_| owner_document == Some(name));
-                owner = before.or(ids.first().map(Uuid::to_string));
+                if owner_document != Some(name) || owner.is_none() {
+                    owner = ids.first().map(Uuid::to_string);
+                }
                 owner_document = Some(name);
             }
             let inside = ids.iter().map(|id| Secret::new(name, true, id.to_string()));
@@ -256,7 +257,11 @@ fn personal_secrets(
     // A column that is listed twice has one secret of a kind.
     let mut seen = HashSet::new();
     secrets.retain(|secret| {
-        let person = secret.person.clone().filter(|_| secret.inside);
+        let person = if secret.inside {
+            secret.person.clone()
+        } else {
+            None
+        };
         seen.insert((secret.column.clone(), person))
     });
     secrets
@@ -270,7 +275,7 @@ pub fn types(columns: &[PersonalColumn], absent: &[usize]) -> Hash {
         .filter(|(index, _)| !absent.contains(index));
     let parts =
         present.map(|(_, column)| [column.name.as_bytes(), &[0], column.type_name.as_bytes()]);
-    hash_of(Vec::from_iter(parts).into_iter())
+    hash_of(parts.collect::<Vec<_>>().into_iter())
 }
 
 /// Returns the hash of an entry's values. `absent` are the places of the columns that the log did not have yet.

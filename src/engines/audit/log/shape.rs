@@ -38,7 +38,7 @@ pub struct LogShape {
 
 impl LogShape {
     pub fn of(log: &Log) -> LogShape {
-        let mut latest = Vec::from_iter(0..log.columns.len());
+        let mut latest: Vec<_> = (0..log.columns.len()).collect();
         latest.sort_by_key(|index| Reverse(log.columns[*index].number));
         let mut shape = LogShape {
             types: (0..=latest.len())

@@ -63,7 +63,9 @@ impl ChainVerifier {
     pub fn accept_start(&mut self, sequence: i64, hash: Hash) -> bool {
         let is_start = self.awaited.take() == Some(sequence);
         if is_start {
-            (self.size, self.hash, self.expected) = (sequence, hash, hash);
+            self.size = sequence;
+            self.hash = hash;
+            self.expected = hash;
         }
         is_start
     }
@@ -99,8 +101,10 @@ impl ChainVerifier {
             );
             self.report(self.size + 1, None, FaultKind::MissingSeal, &detail);
         }
-        let (before, expected) = (self.hash, self.expected);
-        (self.size, self.hash) = (seal.sequence, seal.hash);
+        let before = self.hash;
+        let expected = self.expected;
+        self.size = seal.sequence;
+        self.hash = seal.hash;
         self.expected = self.link(&before, &seal);
         // A seal that follows from what the one before should be is right: the fault is the other's.
         if follows && seal.hash != self.expected && seal.hash != self.link(&expected, &seal) {

@@ -78,9 +78,12 @@ impl Checkpoint {
 
     /// Compares one log with the lines of its present and former names. Ignores the lines of other logs.
     pub fn compare_one(&self, table: Oid, chain: Option<&str>) -> Vec<Fault> {
-        let (mut own, scope) = (self.names_of(table), ProofScope::of_chain(chain));
+        let mut own = self.names_of(table);
+        let scope = ProofScope::of_chain(chain);
         // After a rename without a note, the hashes alone decide.
-        if let ([], [(name, lines)]) = (&own[..], &Vec::from_iter(&self.0)[..])
+        if own.is_empty()
+            && self.0.len() == 1
+            && let Some((name, lines)) = self.0.first_key_value()
             && lines
                 .iter()
                 .any(|line| line.size > 0 && chain.is_none_or(|chain| chain == line.chain))
@@ -249,10 +252,8 @@ fn current_lines(log: &Log) -> Vec<CheckpointLine> {
     if ends.is_empty() {
         ends.insert(String::new(), (0, START));
     }
-    let (date, terms) = (
-        note::day(transaction::start()),
-        PruningHistory::of(&note::all(log)).terms,
-    );
+    let date = note::day(transaction::start());
+    let terms = PruningHistory::of(&note::all(log)).terms;
     let line = |(chain, (size, hash))| CheckpointLine {
         log: log.name(),
         chain,

@@ -52,11 +52,11 @@ impl MatchedSeals {
             Some(words) => words,
             None => self.0.entry(chain.to_owned()).or_default(),
         };
-        let (word, bit) = (
-            words.entry(sequence >> 6).or_default(),
-            1 << (sequence & 63),
-        );
-        std::mem::replace(word, *word | bit) & bit == 0
+        let word = words.entry(sequence >> 6).or_default();
+        let bit = 1 << (sequence & 63);
+        let is_new = *word & bit == 0;
+        *word |= bit;
+        is_new
     }
 }
 

@@ -38,7 +38,8 @@ impl Export {
     pub fn new(table: Oid, only: Option<&str>, since: Since) -> Export {
         // All portions are read under the snapshot of the calling statement.
         rewrite::require_not_rewritten(&Log::open(table).tables());
-        let (log, scope) = (Log::open(table), ProofScope::of_chain(only));
+        let log = Log::open(table);
+        let scope = ProofScope::of_chain(only);
         let ends = scope.ends(&log);
         if matches!(since, Since::Number(1..))
             && let Some(name) = ends
@@ -59,7 +60,11 @@ impl Export {
         let mut sealed = log.owner_switch().run(|| {
             for (chain, (size, hash)) in &ends {
                 let after = after(chain).min(*size);
-                let previous = (after > 0).then(|| log.hash_at(chain, after)).flatten();
+                let previous = if after > 0 {
+                    log.hash_at(chain, after)
+                } else {
+                    None
+                };
                 lines.push_back(json!({
                     "chain": chain,
                     "head": [size, hex::encode(hash)],
@@ -76,7 +81,7 @@ impl Export {
             .map(|chain| (chain.clone(), after(&chain)));
         Export {
             table,
-            chains: BTreeMap::from_iter(chains),
+            chains: chains.collect(),
             lines,
         }
     }
@@ -96,7 +101,13 @@ impl Export {
                     }
                     let seals = pack::unpack(&chain, found).enumerate();
                     for (index, seal) in seals.filter(|(_, seal)| seal.sequence > after) {
-                        let text = |column| found.get::<String>(column).filter(|_| index == 0);
+                        let text = |column| {
+                            if index == 0 {
+                                found.get::<String>(column)
+                            } else {
+                                None
+                            }
+                        };
                         let personal = text(6).and_then(|text| stored_secrets::exported(&text));
                         last = seal.sequence;
                         self.lines.push_back(json!({
@@ -168,7 +179,8 @@ fn unsealed_entries(log: &Log, only: Option<&str>) -> Vec<Value> {
         &log.sql(statements::UNSEALED),
         &[only.map(|chain| vec![chain]).into()],
         |row| {
-            let (chain, entry) = (row.get::<String>(1), row.value::<String>(2));
+            let chain = row.get::<String>(1);
+            let entry = row.value::<String>(2);
             if !waiting.contains_key(&entry) {
                 lines.push(json!({"chain": chain, "unsealed": entry}));
             }

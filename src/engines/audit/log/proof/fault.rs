@@ -89,7 +89,8 @@ impl Fault {
     }
 
     pub fn at(mut self, sequence: Option<i64>, entry: Option<String>) -> Fault {
-        (self.finding.sequence, self.finding.entry) = (sequence, entry);
+        self.finding.sequence = sequence;
+        self.finding.entry = entry;
         self
     }
 

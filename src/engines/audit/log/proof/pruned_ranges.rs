@@ -75,11 +75,10 @@ impl PruningHistory {
 
 /// Returns the latest time in each range of seals, if it is known. A seal without a time is as old as the next one that has one.
 fn latest_times(log: &Log, ranges: &[Range]) -> Vec<Option<i64>> {
-    let (sql, arguments) = (
-        log.sql(statements::TIMES_OF_RANGES),
-        scope::arguments(ranges),
-    );
-    let (mut so_far, mut times) = (vec![None; ranges.len()], vec![None; ranges.len()]);
+    let sql = log.sql(statements::TIMES_OF_RANGES);
+    let arguments = scope::arguments(ranges);
+    let mut so_far = vec![None; ranges.len()];
+    let mut times = vec![None; ranges.len()];
     log.owner_switch().run(|| {
         query::for_each(&sql, &arguments, |row| {
             let index = row.required::<i64>(5) as usize - 1;

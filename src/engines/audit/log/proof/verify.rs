@@ -33,7 +33,11 @@ pub fn verify(
 ) -> Vec<Fault> {
     let of_log = |table: &Oid| verify_log(*table, |_| ProofScope::of_chain(chain));
     let mut faults: Vec<_> = logs.iter().flat_map(of_log).collect();
-    let chosen = logs.first().copied().filter(|_| is_chosen);
+    let chosen = if is_chosen {
+        logs.first().copied()
+    } else {
+        None
+    };
     if let Some(chain) = chain
         && !logs
             .iter()
@@ -64,11 +68,11 @@ pub fn verify_since(logs: &[Oid], checkpoint: &Checkpoint) -> Vec<Fault> {
         let known = checkpoint.sizes(table);
         let new = |(chain, _): (String, i64)| Range {
             // The notes say how to read the entries, so all of them are checked.
-            after: known
-                .get(&chain)
-                .copied()
-                .filter(|_| chain != NOTES)
-                .unwrap_or(0),
+            after: if chain == NOTES {
+                0
+            } else {
+                known.get(&chain).copied().unwrap_or(0)
+            },
             until: i64::MAX,
             chain,
         };
@@ -126,7 +130,8 @@ fn verify_log(table: Oid, scope: impl FnOnce(&Log) -> ProofScope) -> Vec<Fault> 
         let _locked = catalog::open(table);
         let log = Log::open(table);
         rewrite::lock_and_read(&log.tables(), || {
-            let (shape, scope) = (LogShape::of(&log), scope(&log));
+            let shape = LogShape::of(&log);
+            let scope = scope(&log);
             if !shape.pruning.all.is_empty() && !matches!(scope, ProofScope::Ranges(_)) {
                 let seals: i64 = shape.pruning.ends.values().sum();
                 notice!(
@@ -195,13 +200,16 @@ fn verify_chains(
     pruning: &PruningHistory,
     matched: &mut MatchedSeals,
 ) -> Vec<Fault> {
-    let (mut heads, ranges) = (scope.ends(log), ranges_by_chain(scope));
+    let mut heads = scope.ends(log);
+    let ranges = ranges_by_chain(scope);
     let start = |name: String| {
         let after = ranges.get(name.as_str()).map_or(0, |range| range.after);
         ChainVerifier::new(name, after)
     };
     let (sql, arguments) = scope.query(log, statements::SEALS, statements::SEALS_OF_RANGES);
-    let (mut chains, mut cut, mut wanted) = (Vec::<ChainVerifier>::new(), 0, i64::MIN..=i64::MAX);
+    let mut chains = Vec::<ChainVerifier>::new();
+    let mut cut = 0;
+    let mut wanted = i64::MIN..=i64::MAX;
     query::for_each(&sql, &arguments, |row| {
         let name = row.bytes(5).unwrap_or_default();
         if chains
@@ -219,7 +227,8 @@ fn verify_chains(
             return;
         };
         for (index, link) in pack::unpack(&chain.name, row).enumerate() {
-            let (sequence, own) = (link.sequence, Some(row).filter(|_| index == 0));
+            let sequence = link.sequence;
+            let own = if index == 0 { Some(row) } else { None };
             if !wanted.contains(&sequence) || chain.accept_start(sequence, link.hash) {
                 continue;
             }
@@ -264,8 +273,9 @@ fn verify_chains(
         let own = waiting
             .iter()
             .filter(|item| (item.chain.as_str(), item.lane.unwrap_or(1)) == lane::split(&name));
-        own.filter_map(|item| item.order.as_ref())
-            .for_each(|order| chain.account_for(order));
+        for record in own.filter_map(|item| item.order.as_ref()) {
+            chain.account_for(record);
+        }
         let until = ranges
             .get(name.as_str())
             .map_or(i64::MAX, |range| range.until);

@@ -60,7 +60,7 @@ pub fn erase_subjects(log: &Log, subjects: &ErasureSubjects) -> i64 {
 /// Erases the subjects from the entries that are sealed, and has the orders sealed.
 fn erase_sealed(log: &Log, subjects: &ErasureSubjects) -> i64 {
     let visible = subjects.seals(log);
-    let mut chosen = Vec::from_iter(&visible);
+    let mut chosen: Vec<_> = visible.iter().collect();
     chosen.retain(|seal| subjects.includes(&seal.subject, &seal.entry));
     chosen.dedup_by(|one, other| one.chain == other.chain && one.sequence == other.sequence);
     let mut records = BTreeMap::new();
@@ -192,7 +192,7 @@ fn erase_values(log: &Log, entries: &mut [ErasedEntry]) {
         let update = format!(
             "UPDATE ONLY {} l SET {} WHERE {} = ANY ($1::{}[])",
             log.name(),
-            Vec::from_iter(set).join(", "),
+            set.collect::<Vec<_>>().join(", "),
             log.key(),
             log.key_type().sql(),
         );

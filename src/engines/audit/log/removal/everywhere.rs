@@ -15,10 +15,10 @@ use pgrx::prelude::*;
 /// Erases the person from each of the logs. Returns the logs that had entries about the person, and how many.
 pub fn erase_from(logs: Vec<Oid>, person: &str) -> Vec<(String, i64)> {
     let mut erased = Vec::new();
-    for table in logs
-        .into_iter()
-        .filter(|log| !postpone_if_on_hold(*log, person))
-    {
+    for table in logs {
+        if postpone_if_on_hold(table, person) {
+            continue;
+        }
         seal::record_erased_person(table, person);
         // A log that cannot be written to must not keep an account from being deleted.
         let result = attempt(|| {

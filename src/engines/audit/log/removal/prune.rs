@@ -73,21 +73,15 @@ pub fn prune_batch(table: Oid, before: Option<TimestampWithTimeZone>) -> (i64, b
     let event = NoteEvent::Cut {
         before: before.into_inner().max(latest.unwrap_or(i64::MIN)),
         entries,
-        fills: BTreeMap::from_iter(fills),
+        fills: fills.collect(),
         chains: ranges
             .iter()
             .map(|range| (range.chain.clone(), range.until))
             .collect(),
     };
     seal::write_note(&log, event);
-    (
-        entries,
-        ranges
-            .iter()
-            .map(|range| range.until - range.after)
-            .sum::<i64>()
-            >= BATCH,
-    )
+    let seals: i64 = ranges.iter().map(|range| range.until - range.after).sum();
+    (entries, seals >= BATCH)
 }
 
 /// Returns the time before which entries go, or raises an error if the sealed terms forbid the cut.
@@ -129,7 +123,8 @@ fn due_ranges(log: &Log, shape: &LogShape, before: TimestampWithTimeZone) -> Vec
         &[chains, ends, before.into()],
         |row| due.push((row.required(1), row.required(2))),
     );
-    let (mut ranges, mut room) = (Vec::new(), BATCH);
+    let mut ranges = Vec::new();
+    let mut room = BATCH;
     for (chain, after) in due {
         let arguments = [
             chain.as_str().into(),
@@ -155,12 +150,14 @@ fn due_ranges(log: &Log, shape: &LogShape, before: TimestampWithTimeZone) -> Vec
 
 /// Compares the whole chains of the ranges if they have a volatile fill, whose hash covers all of their older entries.
 fn varying_fills(log: &Log, shape: &LogShape, ranges: &[Range]) -> Option<EntryComparison> {
-    let is_varying = |range: &&Range| {
+    let is_varying = |range: &Range| {
         shape.fills.iter().any(
             |fill| matches!(fill, Some(Fill::Each(hashes)) if hashes.contains_key(&range.chain)),
         )
     };
-    ranges.iter().find(is_varying)?;
+    if !ranges.iter().any(is_varying) {
+        return None;
+    }
     let chains = ranges.iter().map(|range| range.chain.clone());
     Some(entries::compare(
         log,
@@ -171,7 +168,8 @@ fn varying_fills(log: &Log, shape: &LogShape, ranges: &[Range]) -> Option<EntryC
 
 /// Deletes the entries and packs their seals. Returns their number, and the time of the latest if the log has exact times.
 fn delete(log: &Log, ranges: &[Range]) -> (i64, Option<i64>) {
-    let (mut count, mut latest) = (0, None);
+    let mut count = 0;
+    let mut latest = None;
     let types = [pg_sys::TEXTOID, pg_sys::INT8OID, pg_sys::INT8OID];
     let [prune, pack] =
         [statements::PRUNE, pack::PACK].map(|sql| Statement::new(log.sql(sql), &types));

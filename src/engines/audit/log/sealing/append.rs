@@ -19,7 +19,8 @@ pub fn seal_rows(
     each_row: impl FnOnce(&mut dyn FnMut(LogRow)),
 ) {
     // The transaction may write about a person whom it has erased already.
-    let (erased, mut named) = (unsealed::erased(log.table), BTreeSet::new());
+    let erased = unsealed::erased(log.table);
+    let mut named = BTreeSet::new();
     let mut items = Vec::new();
     each_row(&mut |row| {
         let item = seal::item(log, row, erasable);

@@ -181,9 +181,13 @@ fn seal_all_buffered() {
 /// Seals the items now. `written_at` is None for entries that no transaction of now wrote.
 pub fn seal(log: &Log, items: &[Item], written_at: Option<TimestampTz>) {
     let mut wanted = LanesByChain::new();
-    items.iter().for_each(|item| item.add_to(&mut wanted));
+    for item in items {
+        item.add_to(&mut wanted);
+    }
     with_locked_heads(log, wanted, |heads| {
-        items.iter().for_each(|item| heads.append(item, written_at))
+        for item in items {
+            heads.append(item, written_at);
+        }
     });
 }
 

@@ -22,7 +22,9 @@ pub fn seal(log: &Log, added: BTreeMap<usize, Option<Fill>>) -> LogShape {
     let mut varying = Vec::new();
     for (index, fill) in added {
         if is_new(&shape, index) {
-            varying.extend(matches!(fill, Some(Fill::Each(_))).then_some(index));
+            if matches!(fill, Some(Fill::Each(_))) {
+                varying.push(index);
+            }
             shape.unsealed.remove(&index);
             shape.fills[index] = fill;
         }
@@ -57,7 +59,7 @@ pub fn seal(log: &Log, added: BTreeMap<usize, Option<Fill>>) -> LogShape {
         log,
         NoteEvent::Shape {
             columns: log.column_types(),
-            fills: BTreeMap::from_iter(fills),
+            fills: fills.collect(),
         },
     );
     shape

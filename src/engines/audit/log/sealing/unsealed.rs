@@ -40,12 +40,12 @@ pub type LanesByChain = BTreeMap<String, Vec<u8>>;
 
 impl Item {
     pub fn add_to(&self, wanted: &mut LanesByChain) {
-        match wanted.get_mut(&self.chain) {
-            Some(lanes) => self
-                .lane
-                .into_iter()
-                .for_each(|lane| insert_sorted(lanes, lane)),
-            None => drop(wanted.insert(self.chain.clone(), self.lane.into_iter().collect())),
+        let lanes = match wanted.get_mut(&self.chain) {
+            Some(lanes) => lanes,
+            None => wanted.entry(self.chain.clone()).or_default(),
+        };
+        if let Some(lane) = self.lane {
+            insert_sorted(lanes, lane);
         }
     }
 
@@ -229,13 +229,8 @@ pub fn batches(log: Oid) -> impl Iterator<Item = Vec<Rc<Item>>> {
 
 /// As [`batches`], with the items that name one of the subjects. Rarely, another item is among them.
 pub fn batches_with_owners(log: Oid, subjects: &[&str]) -> impl Iterator<Item = Vec<Rc<Item>>> {
-    let hashes = Vec::from_iter(
-        subjects
-            .iter()
-            .copied()
-            .map(short_hash)
-            .collect::<BTreeSet<_>>(),
-    );
+    let sorted: BTreeSet<_> = subjects.iter().copied().map(short_hash).collect();
+    let hashes: Vec<_> = sorted.into_iter().collect();
     let numbers = 0..=read(|buffer| buffer.spilled.len());
     numbers.map(move |number| read(|buffer| buffer.batch(number, log, Some(&hashes))))
 }
@@ -243,14 +238,12 @@ pub fn batches_with_owners(log: Oid, subjects: &[&str]) -> impl Iterator<Item = 
 /// Returns the chains of the log's items.
 pub fn wanted(log: Oid) -> LanesByChain {
     read(|buffer| {
-        let is_waiting =
-            |_: &&LanesByChain| buffer.sealed_length(log) < buffer.spilled.len() * BATCH_SIZE;
-        let mut chains = buffer
-            .chains
-            .get(&log)
-            .filter(is_waiting)
-            .cloned()
-            .unwrap_or_default();
+        let mut chains = match buffer.chains.get(&log) {
+            Some(chains) if buffer.sealed_length(log) < buffer.spilled.len() * BATCH_SIZE => {
+                chains.clone()
+            }
+            _ => LanesByChain::new(),
+        };
         for item in buffer.batch(buffer.spilled.len(), log, None) {
             item.add_to(&mut chains);
         }

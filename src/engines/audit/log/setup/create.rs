@@ -41,15 +41,18 @@ pub fn create(table: Oid, chain_by: Option<Vec<String>>, erasable: Option<Vec<St
     let name = catalog::qualified_name(&relation);
 
     let before = Log::look_up(table).ok();
-    if let Some(log) = find::of_recorded(table).filter(|_| before.is_none()) {
+    if let Some(log) = find::of_recorded(table)
+        && before.is_none()
+    {
         error::audit::recorded_log(&name, &catalog::quote_literal(&name), &log)
             .report(PgLogLevel::WARNING);
     }
     side_table::follow_owner(table);
-    let dropped = before
-        .is_none()
-        .then(|| dropped_definition(&relation))
-        .flatten();
+    let dropped = if before.is_none() {
+        dropped_definition(&relation)
+    } else {
+        None
+    };
     let known = before.as_ref().map(|log| &log.spec).or(dropped.as_ref());
     let spec = AuditLog {
         side_tables: match known {
@@ -157,9 +160,10 @@ pub fn dropped_definition(table: &PgRelation) -> Option<AuditLog> {
         let has_columns = ["chain", "sequence", "erasure"]
             .iter()
             .all(|name| lookup::column_number(seals, name).is_some());
-        row.get::<String>(1)
-            .zip(row.get::<bool>(2))
-            .filter(|_| has_columns)
+        if !has_columns {
+            return None;
+        }
+        row.get::<String>(1).zip(row.get::<bool>(2))
     });
     candidates
         .into_iter()
@@ -301,11 +305,11 @@ pub fn check_columns(relation: &PgRelation, spec: &AuditLog) {
                 .iter()
                 .any(|column| column.name() == name)
         };
-        let column = item
-            .split_once('.')
-            .map(|(column, _)| column)
-            .filter(|_| !has(item));
-        let column = catalog::column(relation, column.unwrap_or(item));
+        let column = match item.split_once('.') {
+            Some((column, _key)) if !has(item) => column,
+            _ => item,
+        };
+        let column = catalog::column(relation, column);
         let reason = match column {
             _ if column.name == spec.key || spec.chain_by.contains(&column.name) => {
                 "names entries or chains"
@@ -349,11 +353,8 @@ fn times(table: Oid) -> Vec<String> {
         column.type_oid == pg_sys::TIMESTAMPTZOID
             && defaults::own(table, column).is_some_and(is_start)
     });
-    Vec::from_iter(
-        all.into_iter()
-            .map(|column| column.name)
-            .collect::<BTreeSet<_>>(),
-    )
+    let sorted: BTreeSet<_> = all.into_iter().map(|column| column.name).collect();
+    sorted.into_iter().collect()
 }
 
 fn exists(table: &str) -> bool {
@@ -362,7 +363,9 @@ fn exists(table: &str) -> bool {
 
 /// Creates the tables of seals and heads if they are missing.
 fn create_side_tables(log: &Log) {
-    let (seal, head, key_type) = (&log.seal, &log.head, log.key_type().sql());
+    let seal = &log.seal;
+    let head = &log.head;
+    let key_type = log.key_type().sql();
     let [seal_name, head_name] = &log.spec.side_tables;
     let name = |table: &str, suffix: &str| quote_ident(&format!("{table}_{suffix}"));
     let is_new = !exists(seal);

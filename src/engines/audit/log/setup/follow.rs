@@ -126,7 +126,8 @@ fn storage(log: Oid) -> BTreeSet<StorageFact> {
         .map(StorageFact::File)
         .collect();
     for column in catalog::columns::all(log) {
-        let (number, type_oid) = (column.number, column.type_oid.to_u32());
+        let number = column.number;
+        let type_oid = column.type_oid.to_u32();
         facts.insert(StorageFact::Column { number, type_oid });
         let nested =
             types::nested_facts(column.type_oid, |field| field.type_oid.to_u32().to_string());
@@ -231,7 +232,8 @@ fn follow_columns(log: &Log, before: &[PersonalColumn], may_differ: bool) {
 
 /// Reads the fill of a column that was just added. Only a rewrite can give each entry its own value.
 fn fill(log: &Log, index: usize, is_rewritten: bool) -> Option<Fill> {
-    let (name, bytes) = (log.name(), &log.sent[index]);
+    let name = log.name();
+    let bytes = &log.sent[index];
     let first = query::value::<Vec<u8>>(&format!("SELECT {bytes} FROM ONLY {name} l LIMIT 1"), &[]);
     let other = format!("SELECT true FROM ONLY {name} l WHERE {bytes} IS DISTINCT FROM $1 LIMIT 1");
     if is_rewritten && query::is_true(&other, &[first.clone().into()]) {
