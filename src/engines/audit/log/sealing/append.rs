@@ -1,4 +1,6 @@
-//! Does what a log's triggers do for new entries: gives them the time of their transaction, and has them sealed.
+//! Hashes the new rows (entries) of an audit log, and buffers the hashes until they are sealed,
+//! that is, appended to their hash chains at the commit. The log's trigger `audit_append` does this
+//! after an INSERT, and [`DirectEntry`] is a faster path for a single entry.
 
 use super::{seal, stamps, unsealed};
 use crate::attachment::trigger;
@@ -12,15 +14,18 @@ use pgrx::datum::DatumWithOid;
 use pgrx::pg_sys::Oid;
 use std::collections::BTreeSet;
 
-/// Has the rows sealed before the transaction commits. `each_row` passes them on, and leaves them visible to later commands.
+/// Hashes new entries and schedules their sealing. `each_row` must call its argument for each
+/// entry, and leave the entries visible to later commands, because an erasure may update them here.
 pub fn seal_rows(
     log: &Log,
     erasable: &ErasableColumns,
     each_row: impl FnOnce(&mut dyn FnMut(LogRow)),
 ) {
-    // The transaction may write about a person whom it has erased already.
+    // The transaction may have erased a person, and now write another entry about them, as when a
+    // deletion cascades. Collect those people, to erase them from the new entries too.
     let erased = unsealed::erased(log.table);
     let mut named = BTreeSet::new();
+
     let mut items = Vec::new();
     each_row(&mut |row| {
         let item = seal::item(log, row, erasable);
@@ -35,6 +40,7 @@ pub fn seal_rows(
         }
     });
     seal::at_commit(log, items);
+
     for person in named {
         seal::with_changes_allowed(log, || {
             erase::erase_unsealed(log, &ErasureSubjects::Everywhere(person))
@@ -42,14 +48,16 @@ pub fn seal_rows(
     }
 }
 
-/// An INSERT of one entry, which needs neither SPI nor the log's triggers.
+/// Inserts one entry without SPI. It bypasses the log's triggers and does their work itself: it
+/// sets the entry's times and hashes it.
 pub struct DirectEntry {
     log: Oid,
     insert: DirectInsert,
 }
 
 impl DirectEntry {
-    /// Returns `None` for a log whose entries only SQL can read, or whose trigger for seals does not fire.
+    /// Returns `None` if hashing the log's columns requires a query, or if its trigger
+    /// `audit_append` is missing or disabled. The caller must then use an ordinary INSERT.
     pub fn new(log: &Log, sql: String, parameters: &[Oid]) -> Option<DirectEntry> {
         const TRIGGERS: &[&str] = &["audit_append", "audit_time"];
         let seals = |one: &trigger::Trigger| one.function == "audit_append" && one.is_enabled;
@@ -59,12 +67,15 @@ impl DirectEntry {
         })
     }
 
-    /// Writes the entry. Returns false if the statement must run as SQL.
+    /// Inserts and hashes the entry. Returns false, without writing, if the caller must run an
+    /// ordinary INSERT instead.
     pub fn write(&self, erasable: &ErasableColumns, arguments: &[DatumWithOid]) -> bool {
         let Some(insert) = self.insert.ready() else {
             return false;
         };
-        // The log is locked now, so this is its present shape.
+
+        // Read the log's definition only after `ready()` has locked the table, so that no
+        // concurrent migration can change its columns.
         let log = Log::open(self.log);
         let Some(columns) = &log.direct else {
             return false;

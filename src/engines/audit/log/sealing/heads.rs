@@ -1,7 +1,14 @@
-//! Locks the heads of chains, and appends seals to them. Writes both side tables without SPI.
+//! Locks the heads of an audit log's hash chains, and appends seals to them. Writes both tables
+//! without SPI.
 //!
-//! A transaction takes its chains in the order of their names, and the lanes of a chain in the order of their numbers. So
+//! A transaction locks its chains in name order, and the lanes of a chain in number order. So
 //! chains have no gaps and no forks, and writers of several chains do not deadlock.
+//!
+//! Terms:
+//! - seal: the row of `<log>_seal` that links an entry to its hash chain
+//! - head: the row of `<log>_head` with a chain's length and latest hash
+//! - lane: one of a chain's parallel subchains, which let transactions commit concurrently
+//! - erasure record: a sealed list of the personal values that an erasure removed
 
 use super::lane;
 use super::unsealed::{Item, LanesByChain};
@@ -15,7 +22,8 @@ use rustc_hash::FxBuildHasher;
 use std::cell::Cell;
 use std::hash::BuildHasher;
 
-/// The locked end of a lane.
+/// A lane's locked row of `<log>_head`. Appending changes `size` and `hash` in memory, and
+/// [`Heads::store`] writes them back.
 struct Head {
     lane: u8,
     name: String,
@@ -28,13 +36,15 @@ struct Head {
 pub struct Heads {
     seals: DirectTable<8>,
     heads: DirectTable<3>,
-    /// The locked lanes of each chain, in the order of the chains. Entries go into the first lane.
+    /// The locked lanes of each chain, sorted by chain name for binary search. New entries are
+    /// appended to the first locked lane.
     chains: Vec<(String, Vec<Head>)>,
 }
 
 backend_state! {
-    /// The chains whose first lane was busy lately, at the place of their hashes. Each has that hash, the lane that this
-    /// backend took last, and the number of its commits since it had the first lane.
+    /// A small hash table of the chains whose lane 1 this backend found locked, so that it can
+    /// return to the lane that it used instead. Each slot has the hash of the log and chain, the
+    /// last lane used, and the number of commits since lane 1 was used.
     static CONTENDED: [Cell<(u64, u8, u8)>; 16] = const { [const { Cell::new((0, 1, 0)) }; 16] };
 }
 
@@ -58,12 +68,14 @@ impl Heads {
         }
     }
 
-    /// Checks that the owner has given the side tables no code of their own, as in a constraint or a trigger.
+    /// Checks that writing seals and heads runs only PostgreSQL's built-in code, and no
+    /// user-defined trigger or function.
     pub fn is_plain(&self) -> bool {
         self.heads.is_plain() && self.seals.is_plain()
     }
 
-    /// Locks the lanes that orders need, or else one lane, of each chain.
+    /// Locks the listed lanes of each chain in `wanted`, waiting if necessary. For a chain with an
+    /// empty list, locks any one lane.
     pub fn lock(&mut self, log: &Log, wanted: LanesByChain) {
         for (chain, needed) in wanted {
             let wait = |lane| self.lock_lane(&chain, lane, IfBusy::Wait);
@@ -75,10 +87,11 @@ impl Heads {
         }
     }
 
-    /// Takes the first lane, or else a free one. Waits only if all are busy.
+    /// Locks a free lane of the chain, preferably lane 1. Waits only if all lanes are locked.
     ///
-    /// After four commits in later lanes, only each 32nd starts at the first lane. Busy backends thus keep a lane each, whose
-    /// head they find without an index.
+    /// After four commits in other lanes, a backend prefers its last lane, and tries lane 1 first
+    /// only at every 32nd commit. Busy backends thus keep a lane each, and find its head without an
+    /// index lookup.
     fn lock_any(&self, log: &Log, chain: &str) -> Option<Head> {
         let lanes = if chain == NOTES { 1 } else { log.lanes };
         let key = FxBuildHasher.hash_one((log.table, chain));
@@ -88,6 +101,7 @@ impl Heads {
         } else {
             (1, 0)
         };
+
         let start = last.min(lanes);
         let preferred = if commits < 4 || commits % 32 == 0 {
             1
@@ -97,6 +111,7 @@ impl Heads {
         let others = (start..=lanes)
             .chain(1..start)
             .filter(|lane| *lane != preferred);
+
         for lane in [preferred].into_iter().chain(others) {
             if let Some(head) = self.lock_lane(chain, lane, IfBusy::Skip) {
                 if lane > 1 || known == key {
@@ -106,6 +121,7 @@ impl Heads {
                 return Some(head);
             }
         }
+
         self.heads.count_wait();
         let queue = 1 + (std::process::id() % u32::from(lanes)) as u8;
         self.lock_lane(chain, queue, IfBusy::Wait)
@@ -129,7 +145,8 @@ impl Heads {
         })
     }
 
-    /// Seals an item of one of the locked chains. `written_at` is None for entries that no transaction of now wrote.
+    /// Inserts the seal for `item`, whose chain must already be locked. `written_at` is `None` if
+    /// an entry's time is unknown, as for a row that existed before its table became a log.
     pub fn append(&mut self, item: &Item, written_at: Option<TimestampTz>) {
         let is_fit = |head: &&mut Head| item.lane.is_none_or(|lane| lane == head.lane);
         let index = self
@@ -141,9 +158,11 @@ impl Heads {
         else {
             unreachable!("the lane of each item is locked")
         };
+
         head.size += 1;
         head.hash = hash::link(&head.hash, &head.name, head.size, written_at, &item.digest);
         head.is_changed = true;
+
         let secrets = (!item.secrets.is_empty())
             .then(|| stored_secrets::write(item.seed.as_ref(), &item.secrets));
         self.seals.insert([
@@ -164,7 +183,8 @@ impl Heads {
         ]);
     }
 
-    /// Stores the new ends of the lanes. They stay locked until the transaction ends.
+    /// Writes the new lengths and hashes to `<log>_head`. Those rows stay locked until the
+    /// transaction ends.
     pub fn store(self) {
         for head in self
             .chains

@@ -1,9 +1,11 @@
-//! Names the lanes of a chain. Each lane is sealed as a chain of its own. Contains no calls to PostgreSQL.
+//! Builds and parses the names of lanes. An audit log's hash chain can be split into several lanes,
+//! so that transactions can commit concurrently. Each is stored as a chain of its own. Contains no
+//! calls to PostgreSQL.
 //!
-//! The first lane has the name of the chain, and the second is `~lane 2 of <chain>`. If the name of a chain reads like that
-//! of a lane, its first lane is `~lane 1 of <chain>`. So no two chains share a lane.
+//! Lane 1 of the chain `orders` is `orders`, and lane 2 is `~lane 2 of orders`. If a chain's own
+//! name looks like that of a lane, its first lane is escaped as `~lane 1 of <chain>`. So no two
+//! chains share a lane.
 
-/// The most lanes of a chain.
 pub const MAX_LANES: u8 = 64;
 
 pub fn name(chain: &str, lane: u8) -> String {
@@ -13,12 +15,13 @@ pub fn name(chain: &str, lane: u8) -> String {
     }
 }
 
-/// Returns the chain and the number of a lane.
+/// Splits `~lane 2 of orders` into `("orders", 2)`, and `orders` into `("orders", 1)`.
 pub fn split(name: &str) -> (&str, u8) {
     parse(name).unwrap_or((name, 1))
 }
 
-/// Returns a name and all names that lanes of such a chain can have.
+/// Returns the names of all possible lanes of `chain`. Always includes `chain` itself, which may be
+/// the name of another chain's lane.
 pub fn with_lanes(chain: &str) -> Vec<String> {
     let mut names: Vec<_> = (1..=MAX_LANES).map(|lane| name(chain, lane)).collect();
     if names[0] != chain {
@@ -29,7 +32,8 @@ pub fn with_lanes(chain: &str) -> Vec<String> {
 
 fn parse(name: &str) -> Option<(&str, u8)> {
     let first = prefix(name)?;
-    // Only the name of a later lane needs the prefix of a first lane.
+    // `~lane 1 of` is an escape only if it leads to the name of a higher lane, as in
+    // `~lane 1 of ~lane 2 of a`. So return `None` for `~lane 1 of a`, an ordinary chain name.
     let mut inner = first;
     while inner.1 == 1 {
         inner = prefix(inner.0)?;

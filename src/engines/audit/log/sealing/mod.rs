@@ -1,7 +1,12 @@
 //! Adds new entries to their hash chains.
 //!
-//! [`append`] hashes an entry when it is inserted, and [`unsealed`] keeps the result until the commit. [`seal`] then uses
-//! [`heads`] to lock each chain and to insert a hash record (seal) for each entry.
+//! [`append`] hashes an entry when it is inserted, and [`unsealed`] keeps the result until the
+//! commit. [`seal`] then uses [`heads`] to lock each chain and to insert a hash record (seal) for
+//! each entry.
+//!
+//! [`stamps`] supplies an entry's true times before it is hashed. [`lane`] names the parallel
+//! chains that let transactions commit concurrently. [`seal_shape`] records the columns that are
+//! added to a log.
 
 pub mod append;
 pub mod heads;

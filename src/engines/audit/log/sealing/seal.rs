@@ -1,7 +1,16 @@
-//! Seals entries. Each gets the next number of its chain, and a hash that covers it and the entry before it.
+//! Seals the rows (entries) of an audit log. Each gets a row in `<log>_seal` with the next number
+//! of its chain, and a hash that covers the entry and the previous seal. An [`Item`] is an entry,
+//! note or erasure record that is hashed but not yet sealed.
 //!
-//! Sealing is the last work of a transaction, so the heads of its chains are locked for a short time only. It runs in the
-//! pre-commit callback, unless the owner has put code on a side table: then it is the last stage of the deferred trigger.
+//! Sealing is the last work of a transaction, so its chains are locked only briefly. It runs in the
+//! pre-commit callback, where no user-defined code may run. If a side table has such code, as in a
+//! trigger, sealing is instead the last stage of the extension's deferred trigger.
+//!
+//! Terms:
+//! - side tables: `<log>_seal` and `<log>_head`, which store the hash chains
+//! - note: metadata in the log's hash chain `~notes`, such as a rename
+//! - erasure record: a sealed list of the personal values that an erasure removed
+//! - lane: one of a chain's parallel subchains, which let transactions commit concurrently
 
 use super::heads::Heads;
 use super::lane;
@@ -23,21 +32,27 @@ use pgrx::pg_sys::{Oid, TimestampTz};
 use std::cell::RefCell;
 
 backend_state! {
-    /// The tables that the engine itself is changing.
+    /// The qualified names of the log and side tables that the extension is currently erasing from
+    /// or pruning. Their triggers allow UPDATE and DELETE meanwhile.
     static CHANGING: RefCell<Vec<String>> = const { RefCell::new(Vec::new()) };
 }
 
-/// Checks whether the engine itself is changing this table.
+/// Checks whether [`with_changes_allowed`] is running for this log or side table, so that its
+/// trigger must allow UPDATE and DELETE.
 pub fn is_changing(table: &str) -> bool {
     CHANGING.with_borrow(|tables| tables.iter().any(|changing| changing == table))
 }
 
-/// Runs `work` with the rights of the log's owner. It may change what the triggers of the log protect.
+/// Runs `work` as the log's owner, and lets it update and delete rows of the log and its side
+/// tables, which their triggers otherwise reject.
 pub fn with_changes_allowed<T>(log: &Log, work: impl FnOnce() -> T) -> T {
-    // Under READ COMMITTED, each statement that writes takes its snapshot after its locks.
+    // A table that was rewritten after the transaction's snapshot looks empty, so an erasure would
+    // miss its rows. Raise an error then. READ COMMITTED needs no check, because each writing
+    // statement takes its snapshot after its locks.
     if snapshot::is_repeatable_read() {
         rewrite::require_not_rewritten(&log.tables());
     }
+
     attach_side_tables_once(log);
     let tables = vec![log.name(), log.seal.clone(), log.head.clone()];
     let _restore = scopeguard::guard(CHANGING.replace(tables), |before| CHANGING.set(before));
@@ -50,7 +65,7 @@ fn attach_side_tables_once(log: &Log) {
     }
 }
 
-/// Makes an item of a row of the log.
+/// Generates random salts for an entry's personal values, and hashes the entry.
 pub fn item(log: &Log, row: LogRow, erasable: &ErasableColumns) -> Item {
     let mut secrets = secrets(&log.columns, &row.values, erasable);
     let seed = (log.has_compact_seals && !secrets.is_empty()).then(random::bytes);
@@ -61,6 +76,7 @@ pub fn item(log: &Log, row: LogRow, erasable: &ErasableColumns) -> Item {
             secret.salt = Some(Salt(random::bytes()));
         }
     }
+
     Item {
         log: log.table,
         chain: row.chain,
@@ -73,7 +89,7 @@ pub fn item(log: &Log, row: LogRow, erasable: &ErasableColumns) -> Item {
     }
 }
 
-/// Makes an item of an order or a note, for the chain or lane with this name.
+/// Hashes the JSON text of an erasure record or note, to be sealed in the chain or lane `name`.
 pub fn text_item(log: &Log, name: &str, text: String) -> Item {
     let (chain, lane) = lane::split(name);
     Item {
@@ -94,23 +110,26 @@ pub fn is_replica(log: &Log) -> bool {
     query::is_true(subscribed, &[log.table.into()])
 }
 
-/// Checks whether the log has seals. One without any can still take a dump's data, unless it gets a note.
+/// Checks whether both side tables have rows. If not, a dump's data may still be restored into
+/// them, and would conflict with a note that is written now.
 pub fn is_in_use(log: &Log) -> bool {
     let sql = log.sql(statements::IS_IN_USE);
     Snapshot::Latest.run(|| log.owner_switch().run(|| query::values::<bool>(&sql, &[]))) == [true]
 }
 
-/// Seals a note now, unless the log is a replica.
+/// Seals a note immediately, which locks `~notes` until the transaction ends. Does nothing on a
+/// logical replica.
 pub fn write_note(log: &Log, event: NoteEvent) {
     if !is_replica(log) {
         let item = text_item(log, note::CHAIN, argument::write(&Note::new(log, event)));
         seal(log, &[item], Some(transaction::start()));
-        // Readers of the past keep the notes in their caches.
+        // Functions such as `audit_history()` cache the notes, so make all sessions reload them.
         invalidation::invalidate_table(log.table);
     }
 }
 
-/// Keeps other transactions from sealing notes until this one ends.
+/// Blocks other transactions from writing notes until this one ends. Does nothing if the log has no
+/// seals yet, or is a logical replica.
 pub fn lock_notes(log: &Log) {
     let wanted = LanesByChain::from([(note::CHAIN.to_owned(), [1].into())]);
     if is_in_use(log) && !is_replica(log) {
@@ -118,14 +137,15 @@ pub fn lock_notes(log: &Log) {
     }
 }
 
-/// Has the items sealed right before the transaction commits.
+/// Buffers the items, to be sealed just before the transaction commits.
 pub fn at_commit(log: &Log, items: impl IntoIterator<Item = Item>) {
     begin();
     unsealed::add(items);
     defer_owners_code(log);
 }
 
-/// Follows a change of the side tables that comes after the transaction's entries.
+/// Called after DDL. If the transaction has written entries to the log `table` and then added a
+/// trigger or other user-defined code to a side table, moves sealing to the deferred trigger.
 pub fn follow_side_tables(table: Oid) {
     if unsealed::logs().contains(&table.to_u32())
         && let Ok(log) = Log::look_up(table)
@@ -134,15 +154,16 @@ pub fn follow_side_tables(table: Oid) {
     }
 }
 
-/// Keeps the owner's triggers, defaults and constraints out of the pre-commit callback. Locks the side tables, so that no other
-/// transaction adds any.
+/// Schedules sealing in the deferred trigger if a side table has user-defined code in a trigger,
+/// default or constraint. The check locks the side tables, so no other transaction can add any.
 fn defer_owners_code(log: &Log) {
     if !log.sides.into_iter().flatten().all(direct_table::is_plain) {
         deferred::at_commit(Stage::Seals, seal_all_buffered);
     }
 }
 
-/// Remembers a person who is erased, for entries that the transaction writes later.
+/// Stores that this transaction has erased `person`, so that they are also erased from the entries
+/// that it writes later.
 pub fn record_erased_person(log: Oid, person: &str) {
     begin();
     unsealed::record_erased_person(log, person);
@@ -157,7 +178,7 @@ fn begin() {
     }
 }
 
-/// Seals what the transaction has written to the log so far.
+/// Immediately seals the items that this transaction has buffered for the log.
 pub fn seal_buffered(log: &Log) {
     begin();
     with_locked_heads(log, unsealed::wanted(log.table), |heads| {
@@ -178,7 +199,8 @@ fn seal_all_buffered() {
     }
 }
 
-/// Seals the items now. `written_at` is None for entries that no transaction of now wrote.
+/// Seals the items immediately. `written_at` is `None` if the time of the entries is unknown, as
+/// for rows that existed before their table became a log.
 pub fn seal(log: &Log, items: &[Item], written_at: Option<TimestampTz>) {
     let mut wanted = LanesByChain::new();
     for item in items {
@@ -195,6 +217,7 @@ fn with_locked_heads(log: &Log, wanted: LanesByChain, work: impl FnOnce(&mut Hea
     if wanted.is_empty() {
         return;
     }
+
     attach_side_tables_once(log);
     let mut heads = Heads::open(log);
     let is_plain = heads.is_plain();

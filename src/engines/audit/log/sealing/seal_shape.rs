@@ -1,4 +1,11 @@
-//! Seals the shape of a log in a note.
+//! Records an audit log's column types and fills in a note. The digests of older entries do not
+//! cover a column that was added later, so its values could otherwise be changed unnoticed.
+//!
+//! Terms:
+//! - entry: a row of an audit log
+//! - digest: the hash of an entry's contents
+//! - fill: the value that existing entries got when a column was added to the log
+//! - note: metadata in the log's hash chain `~notes`, such as a rename
 
 use super::seal;
 use crate::engines::audit::log::Log;
@@ -9,8 +16,9 @@ use crate::engines::audit::log::shape::LogShape;
 use crate::pg::query::Snapshot;
 use std::collections::BTreeMap;
 
-/// Seals what neither the digests nor earlier notes cover, and returns the shape. `added` has the fills of the columns
-/// that the running statement has added, by their places.
+/// Writes a note if a column was added that no note lists yet, or if none lists the types for
+/// entries of release 0.2.0. Returns the log's columns and fills. `added` has the fills of the
+/// columns that the current statement added, by index in `log.columns`.
 pub fn seal(log: &Log, added: BTreeMap<usize, Option<Fill>>) -> LogShape {
     let mut shape = Snapshot::Latest.run(|| LogShape::of(log));
     let is_new =
@@ -19,6 +27,7 @@ pub fn seal(log: &Log, added: BTreeMap<usize, Option<Fill>>) -> LogShape {
     if !log.is_typed || !needs_note || !shape.latest.iter().any(|index| is_new(&shape, *index)) {
         return shape;
     }
+
     let mut varying = Vec::new();
     for (index, fill) in added {
         if is_new(&shape, index) {
@@ -29,7 +38,10 @@ pub fn seal(log: &Log, added: BTreeMap<usize, Option<Fill>>) -> LogShape {
             shape.fills[index] = fill;
         }
     }
-    // After a restore the catalog no longer knows a dropped default. A value that every older entry has is the fill.
+
+    // If a column was added without a note and its default was dropped, a restored catalog no
+    // longer has its fill. Try the value in the oldest entries, and accept it if all entries then
+    // verify.
     let mut guess = shape.clone();
     for (index, value) in &shape.unsealed {
         guess.fills[*index] = value.clone();
@@ -40,14 +52,18 @@ pub fn seal(log: &Log, added: BTreeMap<usize, Option<Fill>>) -> LogShape {
     if guess.fills != shape.fills && !compare(&guess).has_changes() {
         shape = guess;
     }
+
     if !varying.is_empty() {
-        // The hashes cover digests, which an erasure can change until they are sealed.
+        // The fill of a volatile default is stored as a hash over each entry's digest and value. So
+        // append this transaction's entries to their chains first: until then, an erasure can still
+        // change their digests.
         seal::seal_buffered(log);
         let mut hashes = compare(&shape).hashes;
         for index in varying {
             shape.fills[index] = Some(Fill::Each(hashes.remove(&index).unwrap_or_default()));
         }
     }
+
     let new = shape.latest.iter().filter(|index| is_new(&shape, **index));
     let fills = new.filter_map(|index| {
         Some((

@@ -1,4 +1,7 @@
-//! The columns of an entry that the engine fills itself, whatever the INSERT says.
+//! Supplies the values that the extension writes into each new row of an audit log, whatever the
+//! INSERT says, so that they cannot be forged. Columns such as `created_at` get the start of the
+//! transaction. In a default log, which `audit_tables()` or `audit_changes()` created,
+//! `happened_at` also gets the current time, and `login` the role that connected.
 
 use crate::engines::audit::log::{HAPPENED_AT, Log, Stamp};
 use crate::error;
@@ -9,7 +12,8 @@ use crate::pg::writer;
 use pgrx::IntoDatum;
 use pgrx::pg_sys::{self, Datum};
 
-/// The first columns of a ready-made log, in every release.
+/// The first columns of a default log, in order. They are the same in every release, so they serve
+/// to recognize one.
 const DEFAULT_LOG_COLUMNS: [&str; 8] = [
     "id",
     "created_at",
@@ -21,7 +25,7 @@ const DEFAULT_LOG_COLUMNS: [&str; 8] = [
     "old_record_id",
 ];
 
-/// Returns each such column with its value for an entry that is written now.
+/// Returns the columns to overwrite in a new log row, each with its value.
 pub fn values(log: &Log) -> impl Iterator<Item = (StoredColumn, Datum)> {
     let stamps = log.stamps.get_or_init(|| find(log)).iter();
     stamps.filter_map(|(column, stamp)| {
@@ -34,7 +38,8 @@ pub fn values(log: &Log) -> impl Iterator<Item = (StoredColumn, Datum)> {
     })
 }
 
-/// A log of the application keeps the `happened_at` and `login` that the application writes.
+/// Finds the columns to overwrite. `happened_at` and `login` are special only in a default log,
+/// because an application's own log table may use these names for its own values.
 fn find(log: &Log) -> Vec<(StoredColumn, Stamp)> {
     let table = catalog::open(log.table);
     let typed = |name: &str, type_oid| {
@@ -46,6 +51,7 @@ fn find(log: &Log) -> Vec<(StoredColumn, Stamp)> {
         None => error::raise(error::undefined_column(&log.name(), name)),
     };
     let mut stamps: Vec<_> = log.spec.times.iter().map(start).collect();
+
     if is_ready_made(log) {
         if !log.spec.times.iter().any(|name| name == HAPPENED_AT) {
             let clock = typed(HAPPENED_AT, pg_sys::TIMESTAMPTZOID);
@@ -56,7 +62,7 @@ fn find(log: &Log) -> Vec<(StoredColumn, Stamp)> {
     stamps
 }
 
-/// Recognizes the log that `audit_changes` creates, under any name.
+/// Recognizes a default log by its columns and configuration, even if it was renamed.
 pub fn is_ready_made(log: &Log) -> bool {
     let has_place = |(number, name): (i16, &str)| {
         let mut columns = log.columns.iter();

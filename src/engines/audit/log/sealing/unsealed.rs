@@ -1,8 +1,15 @@
-//! Lists what this transaction has to seal before it commits: its new entries and its orders to erase.
+//! Buffers the items that this transaction must seal, that is, append to the hash chains of audit
+//! logs, before it commits. An item is the hash of a new log row (entry), or an erasure record.
 //!
-//! The list only grows until the transaction ends, and a long one moves to a temporary file. Each item knows the
-//! subtransaction that added it. After a rollback to a savepoint, the items of that subtransaction no longer count, and
-//! items that they replaced count again.
+//! The buffer only grows until the transaction ends, and a large one spills to a temporary file.
+//! Each item is tagged with the subtransaction that added it. After a rollback to a savepoint, the
+//! items of that subtransaction are ignored, and items that they replaced apply again.
+//!
+//! Terms:
+//! - erasure record: a sealed list of the personal values that an erasure removed
+//! - lane: one of a chain's parallel subchains, which let transactions commit concurrently
+//! - note: metadata in the log's hash chain `~notes`, such as a rename
+//! - secret: an entry's erasable personal value, with its owner and salt
 
 use crate::attachment::argument;
 use crate::engines::audit::log::hash::Hash;
@@ -23,19 +30,22 @@ use std::rc::Rc;
 pub struct Item {
     pub log: Oid,
     pub chain: String,
-    /// An order goes into the lane of its entries. Other items go into any.
+    /// The required lane, or `None` for an entry, which can use any. An erasure record must be in
+    /// the lane of the entries that it lists.
     pub lane: Option<u8>,
-    /// The key of the entry. An order or a note has none.
+    /// The entry's primary key. `None` for an erasure record or note.
     pub entry: Option<String>,
     pub digest: Hash,
     pub secrets: Vec<Secret>,
-    /// The source of all salts in `secrets`, if the seal is to be compact.
+    /// With the option `compact_seals`, the seed from which all salts in `secrets` were derived. It
+    /// is stored instead of them.
     pub seed: Option<SaltSeed>,
-    /// The text of an order or a note.
+    /// The JSON text of an erasure record or note. `None` for an entry.
     pub order: Option<String>,
 }
 
-/// Chains, each with the lanes that its orders need, in their order.
+/// The chains to lock for sealing, each with the sorted lanes that its items require. An empty list
+/// means that any lane will do.
 pub type LanesByChain = BTreeMap<String, Vec<u8>>;
 
 impl Item {
@@ -55,13 +65,14 @@ impl Item {
     }
 }
 
-/// The number of items that are written, read and passed on together.
+/// The number of items that are spilled or read back at a time. Erasures use the same batch size.
 pub const BATCH_SIZE: usize = 1024;
 
-/// `PORTION` items in the temporary file.
+/// Locates `BATCH_SIZE` items in the temporary file.
 struct SpilledBatch {
     extent: Extent,
-    /// Sorted hashes of the people whom the items name. They spare an erasure most of the reading.
+    /// The sorted hashes of the owners of the batch's secrets. An erasure does not read the batch
+    /// if it lacks the person's hash.
     people: Box<[u32]>,
 }
 
@@ -71,15 +82,19 @@ struct UnsealedItems {
     logs: Vec<u32>,
     spool: Option<Spool>,
     spilled: Vec<SpilledBatch>,
-    /// The items that follow the spilled ones.
+    /// The newest items, which have not been spilled to the temporary file.
     items: Vec<(TransactionId, Rc<Item>)>,
-    /// Later versions of entries, by log and key.
+    /// The new versions of items whose entries were changed by an erasure, by log and primary key.
+    /// The last version that was not rolled back applies.
     replaced: FxHashMap<Oid, FxHashMap<String, Vec<(TransactionId, Rc<Item>)>>>,
-    /// A log, and the length that the list had when the log's items were sealed ahead of the commit.
+    /// For each time that a log's items were sealed, the log and the buffer's length at that time.
+    /// Its items before that position must not be sealed again.
     sealed: Vec<(TransactionId, (Oid, usize))>,
-    /// People who were erased from a log in this transaction. Entries that follow may still name them.
+    /// The people whom this transaction has erased, by log. They must also be erased from the
+    /// entries that it writes later.
     erased: Vec<(TransactionId, (Oid, String))>,
-    /// The chains of the spilled items, by log.
+    /// The chains and lanes of the spilled items, by log, so that they can be locked without
+    /// reading the temporary file.
     chains: FxHashMap<Oid, LanesByChain>,
 }
 
@@ -87,8 +102,9 @@ backend_state! {
     static BUFFER: RefCell<UnsealedItems> = RefCell::default();
 }
 
-/// Starts the list of the running transaction. Returns false if it has one.
+/// Starts an empty buffer for the current transaction. Returns false if it already has one.
 pub fn begin() -> bool {
+    // Called for its side effect: it assigns the transaction ID that identifies the buffer.
     transaction::current_subtransaction();
     BUFFER.with_borrow_mut(|buffer| {
         let is_first = buffer.transaction != transaction::id();
@@ -102,7 +118,7 @@ pub fn begin() -> bool {
     })
 }
 
-/// Adds items to the list that `begin` has started.
+/// Appends items, and spills the buffer if it has grown too large. Call [`begin`] first.
 pub fn add(items: impl IntoIterator<Item = Item>) {
     write(|buffer, by| {
         for item in items {
@@ -115,7 +131,7 @@ pub fn add(items: impl IntoIterator<Item = Item>) {
     });
 }
 
-/// Replaces the item of the same entry.
+/// Replaces the buffered item of the same entry, after an erasure has changed that entry.
 pub fn replace(item: Item) {
     write(|buffer, by| {
         let entries = buffer.replaced.entry(item.log).or_default();
@@ -130,7 +146,8 @@ pub fn record_erased_person(log: Oid, person: &str) {
     write(|buffer, by| buffer.erased.push((by, (log, person.to_owned()))));
 }
 
-/// Notes that the log's items so far have their seals.
+/// Marks the items that are buffered for `log` as sealed, so that the commit does not seal them
+/// again.
 pub fn mark_sealed(log: Oid) {
     write(|buffer, by| {
         let length = buffer.spilled.len() * BATCH_SIZE + buffer.items.len();
@@ -147,6 +164,7 @@ impl UnsealedItems {
                 .map(|(by, item)| (by.into_inner(), &**item))
                 .collect();
             let extent = spool.append(argument::write(&stored).as_bytes());
+
             let mut people = BTreeSet::new();
             for (_, item) in self.items.drain(..BATCH_SIZE) {
                 item.add_to(self.chains.entry(item.log).or_default());
@@ -159,14 +177,15 @@ impl UnsealedItems {
         }
     }
 
-    /// Returns the length of the list up to which the log's items have their seals.
+    /// Returns the buffer position before which all of the log's items are already sealed.
     fn sealed_length(&self, log: Oid) -> usize {
         let own = not_rolled_back(&self.sealed).filter(|(table, _)| *table == log);
         own.map(|(_, length)| *length).max().unwrap_or(0)
     }
 
-    /// Returns the log's items in a spilled portion, or behind the last one. `wanted` keeps those that name a subject with
-    /// one of these sorted hashes.
+    /// Returns the log's unsealed items in spilled batch `number`, or those in memory if there is
+    /// no such batch. With `wanted`, a sorted list of owners' hashes, returns only items that have
+    /// a secret of one of those owners.
     fn batch(&self, number: usize, log: Oid, wanted: Option<&[u32]>) -> Vec<Rc<Item>> {
         let items = match self.spilled.get(number).zip(self.spool.as_ref()) {
             None => &self.items,
@@ -184,6 +203,7 @@ impl UnsealedItems {
                     .collect::<Vec<_>>()
             }
         };
+
         let start = self.sealed_length(log).saturating_sub(number * BATCH_SIZE);
         let replaced = self.replaced.get(&log);
         let latest = |item: &Item| not_rolled_back(replaced?.get(item.entry.as_ref()?)?).last();
@@ -216,18 +236,20 @@ fn short_hash(person: &str) -> u32 {
     FxBuildHasher.hash_one(person) as u32
 }
 
-/// Returns the logs that have items, in their order.
+/// Returns the OIDs of the logs for which this transaction has buffered items, in ascending order,
+/// which is the order in which their chains are locked.
 pub fn logs() -> Vec<u32> {
     read(|buffer| buffer.logs.clone())
 }
 
-/// Returns the items of a log that still have to be sealed, in their order.
+/// Returns the log's unsealed items in the order in which they were added, one batch at a time.
 pub fn batches(log: Oid) -> impl Iterator<Item = Vec<Rc<Item>>> {
     let numbers = 0..=read(|buffer| buffer.spilled.len());
     numbers.map(move |number| read(|buffer| buffer.batch(number, log, None)))
 }
 
-/// As [`batches`], with the items that name one of the subjects. Rarely, another item is among them.
+/// Returns batches of the log's unsealed items that have a secret owned by one of `subjects`.
+/// Owners are compared by a 32-bit hash, so the caller must filter out false matches.
 pub fn batches_with_owners(log: Oid, subjects: &[&str]) -> impl Iterator<Item = Vec<Rc<Item>>> {
     let sorted: BTreeSet<_> = subjects.iter().copied().map(short_hash).collect();
     let hashes: Vec<_> = sorted.into_iter().collect();
@@ -235,7 +257,7 @@ pub fn batches_with_owners(log: Oid, subjects: &[&str]) -> impl Iterator<Item = 
     numbers.map(move |number| read(|buffer| buffer.batch(number, log, Some(&hashes))))
 }
 
-/// Returns the chains of the log's items.
+/// Returns the chains and lanes that must be locked to seal the log's buffered items.
 pub fn wanted(log: Oid) -> LanesByChain {
     read(|buffer| {
         let mut chains = match buffer.chains.get(&log) {
@@ -251,7 +273,7 @@ pub fn wanted(log: Oid) -> LanesByChain {
     })
 }
 
-/// Returns the log's entries that wait for their seals, by key.
+/// Returns the items of the log's unsealed entries, by primary key.
 pub fn entries(log: Oid) -> FxHashMap<String, Rc<Item>> {
     batches(log)
         .flatten()
@@ -268,14 +290,13 @@ pub fn erased(log: Oid) -> BTreeSet<String> {
     })
 }
 
-/// Forgets everything: it is sealed.
+/// Discards the buffer and its temporary file. Call this only after all items have been sealed.
 pub fn clear() {
     if let Some(spool) = BUFFER.take().spool {
         spool.close();
     }
 }
 
-/// Leaves out what was rolled back.
 fn not_rolled_back<T>(all: &[(TransactionId, T)]) -> impl Iterator<Item = &T> {
     let by_subtransaction = all.chunk_by(|a, b| a.0 == b.0);
     by_subtransaction
@@ -289,7 +310,8 @@ fn write(write: impl FnOnce(&mut UnsealedItems, TransactionId)) {
     BUFFER.with_borrow_mut(|buffer| write(buffer, by));
 }
 
-/// Reads the notes of the running transaction; one that was rolled back may have left others.
+/// Runs `read` on the current transaction's buffer. Returns the default value if there is none, or
+/// if the buffer was left behind by an aborted transaction.
 fn read<T: Default>(read: impl FnOnce(&UnsealedItems) -> T) -> T {
     BUFFER.with_borrow(|buffer| {
         let is_current = buffer.transaction.is_some() && buffer.transaction == transaction::id();
