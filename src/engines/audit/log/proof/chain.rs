@@ -1,4 +1,14 @@
-//! Checks the seals of one chain in their order. Contains no calls to PostgreSQL.
+//! Verifies one hash chain of an audit log, seal by seal. Each seal has a sequence number, and a
+//! hash that covers its own digest and the previous seal's hash. Contains no calls to PostgreSQL.
+//!
+//! Terms:
+//! - seal: the row of `<log>_seal` that links an entry to its hash chain
+//! - digest: the hash of an entry's contents
+//! - head: the row of `<log>_head` with a chain's length and latest hash
+//! - commitment: the salted hash that replaces a personal value in a digest, and survives erasure
+//! - erasure record: a sealed list of the personal values that an erasure removed
+//! - note: metadata in the log's hash chain `~notes`, such as a rename
+//! - fault: a verification failure that `verify_audit` reports
 
 use super::fault::{ChainFault, FaultKind};
 use crate::engines::audit::log::hash::{Hash, START, link};
@@ -6,16 +16,17 @@ use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// An order to erase personal values. It is sealed as entries are, so no value can go without one.
+/// Lists the values that one erasure removed from a chain's entries. It is appended to that chain,
+/// and verification reports an erased value that no record lists.
 #[derive(Debug, Serialize, Deserialize)]
 pub struct ErasureRecord {
-    /// The role that ordered it.
+    /// The role that ran the erasure.
     pub by: String,
     /// The commitments whose values were erased, by the sequence number of their entry.
     pub erased: BTreeMap<i64, Vec<String>>,
 }
 
-/// Returns the digest under which the text of an order is sealed.
+/// Returns the digest for the seal of an erasure record or note, from its JSON text.
 pub fn text_digest(text: &str) -> Hash {
     Sha256::digest(text).into()
 }
@@ -25,27 +36,32 @@ pub struct Seal {
     pub written_at: Option<i64>,
     pub digest: Hash,
     pub hash: Hash,
-    /// The commitments whose values are gone.
+    /// The commitments of the values that were erased from this seal's entry.
     pub erased: Vec<String>,
+    /// The JSON text, if this is the seal of an erasure record or note instead of an entry.
     pub order: Option<String>,
 }
 
 pub struct ChainVerifier {
     pub name: String,
-    /// The number of the seal behind which the check begins, until that seal is read.
+    /// When verification starts in the middle of a chain, the sequence number of the preceding
+    /// seal, whose hash is trusted. Cleared when the first seal is read.
     awaited: Option<i64>,
     size: i64,
-    /// The stored hash of the last seal, and the one that it should have.
+    /// The stored hash of the last seal that was read.
     hash: Hash,
+    /// The recomputed hash of the last seal that was read.
     expected: Hash,
+    /// Seals whose hash does not follow from the previous seal, each with its entry's primary key.
     suspects: Vec<(Seal, Option<String>)>,
-    /// Values that are gone, until an order accounts for them.
+    /// Erased values that no erasure record has listed so far. Maps the sequence number and
+    /// commitment to the entry's primary key. Any that remain at the end are faults.
     erased: BTreeMap<(i64, String), Option<String>>,
     faults: Vec<ChainFault>,
 }
 
 impl ChainVerifier {
-    /// Begins the check behind the seal with number `after`.
+    /// Starts verification after the seal with sequence number `after`. Pass 0 for the whole chain.
     pub fn new(name: String, after: i64) -> ChainVerifier {
         ChainVerifier {
             name,
@@ -59,7 +75,8 @@ impl ChainVerifier {
         }
     }
 
-    /// Takes the hash of the seal behind which the check begins. Returns false for any other seal.
+    /// If verification starts after seal `sequence`, trusts `hash` as the starting point and
+    /// returns true. Returns false for any other seal, which the caller must then check.
     pub fn accept_start(&mut self, sequence: i64, hash: Hash) -> bool {
         let is_start = self.awaited.take() == Some(sequence);
         if is_start {
@@ -70,12 +87,13 @@ impl ChainVerifier {
         is_start
     }
 
-    /// Checks whether a value is gone for which no order was seen.
+    /// Checks whether an erased value was found that no erasure record has listed so far.
     pub fn has_unrecorded_erasures(&self) -> bool {
         !self.erased.is_empty()
     }
 
-    /// Checks the next seal. `entry` returns the key of its entry, which only a finding needs.
+    /// Checks the next seal of the chain. `entry` returns its entry's primary key, and is called
+    /// only if a fault may have to report it.
     pub fn check_seal(&mut self, mut seal: Seal, entry: impl Fn() -> Option<String>) {
         for commitment in std::mem::take(&mut seal.erased) {
             self.erased.insert((seal.sequence, commitment), entry());
@@ -92,6 +110,7 @@ impl ChainVerifier {
                 );
             }
         }
+
         let follows = seal.sequence == self.size + 1;
         if !follows {
             let detail = format!(
@@ -101,18 +120,21 @@ impl ChainVerifier {
             );
             self.report(self.size + 1, None, FaultKind::MissingSeal, &detail);
         }
+
         let before = self.hash;
         let expected = self.expected;
         self.size = seal.sequence;
         self.hash = seal.hash;
         self.expected = self.link(&before, &seal);
-        // A seal that follows from what the one before should be is right: the fault is the other's.
+        // Accept a hash that follows from the previous seal's stored or recomputed hash. Otherwise,
+        // overwriting the hash of seal 5 would also report the intact seal 6.
         if follows && seal.hash != self.expected && seal.hash != self.link(&expected, &seal) {
             self.suspects.push((seal, entry()));
         }
     }
 
-    /// Accepts the erasures that the order lists.
+    /// Marks the values that an erasure record lists as legitimately erased. `order` is the
+    /// record's JSON text.
     pub fn account_for(&mut self, order: &str) {
         let order = serde_json::from_str::<ErasureRecord>(order);
         for (sequence, commitments) in order.map(|order| order.erased).unwrap_or_default() {
@@ -122,7 +144,8 @@ impl ChainVerifier {
         }
     }
 
-    /// As [`ChainVerifier::finish`], for a range that ends before the chain does.
+    /// Returns the faults of a verification that ends at seal `until`, before the end of the chain.
+    /// Reports seals that are missing up to `until`, and does not check the head.
     pub fn finish_at(mut self, until: i64) -> Vec<ChainFault> {
         if self.size < until {
             let detail = format!("the seals from {} to {until} are gone", self.size + 1);
@@ -132,10 +155,13 @@ impl ChainVerifier {
         self.finish(Some(end))
     }
 
-    /// Returns what is wrong, when the last seal was taken. `head` is the stored size and hash of the chain.
+    /// Returns all faults, after the last seal has been checked. `head` is the chain's stored
+    /// length and latest hash, or `None` if that row is missing.
     pub fn finish(mut self, head: Option<(i64, Hash)>) -> Vec<ChainFault> {
         for (index, (suspect, entry)) in self.suspects.iter().enumerate() {
-            // The seal before may have been moved away. Comparing each with each is for the few of one tampering.
+            // If seals 4 and 5 were swapped, the intact seal 6 no longer follows its predecessor.
+            // So do not report a seal that follows from another mismatching seal. The search is
+            // quadratic, and therefore limited to 1,000 candidates.
             let others = self
                 .suspects
                 .iter()
@@ -153,6 +179,7 @@ impl ChainVerifier {
                 });
             }
         }
+
         let erased = std::mem::take(&mut self.erased);
         let entries: BTreeSet<_> = erased
             .into_iter()
@@ -166,6 +193,7 @@ impl ChainVerifier {
                 "a personal value is gone, and no sealed order says so",
             );
         }
+
         match head {
             None => self.report(
                 self.size,

@@ -1,4 +1,15 @@
-//! Writes checkpoints, and compares logs with them.
+//! Writes checkpoints, and compares audit logs with them.
+//!
+//! A checkpoint is text that is stored outside the database. It has one JSON line per hash chain,
+//! such as `{"log": "public.audit_log", "chain": "orders", "size": 120, "hash": "…"}`. The log
+//! matches that line if seal 120 of `orders` still has that hash. A line also records the retention
+//! period (`keep`) and legal hold (`hold`), which later pruning must respect.
+//!
+//! Terms:
+//! - seal: the row of `<log>_seal` that links an entry to its hash chain
+//! - note: metadata in the log's hash chain `~notes`, such as a rename
+//! - pruning: deleting a chain's oldest entries, while their seals are retained
+//! - fault: a verification failure that `verify_audit` reports
 
 use super::fault::{Fault, FaultKind};
 use super::pruned_ranges::{self, PrunedRange, PruningHistory};
@@ -16,14 +27,14 @@ use pgrx::prelude::*;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// A line of a checkpoint: the end that a chain had.
+/// The length and latest hash that one chain had when the checkpoint was taken.
 #[derive(Serialize, Deserialize)]
 pub struct CheckpointLine {
     log: String,
     chain: String,
     size: i64,
     hash: String,
-    /// The day in UTC. Releases before 0.4.0 wrote none.
+    /// The checkpoint's date in UTC. Releases before 0.4.0 wrote none.
     #[serde(default)]
     date: Option<String>,
     #[serde(flatten)]
@@ -51,11 +62,13 @@ impl Checkpoint {
         Checkpoint(by_log)
     }
 
-    /// Returns the present and former names of a log that have lines about it.
+    /// Returns those current and former names of a log under which the checkpoint has lines about
+    /// it.
     fn names_of(&self, table: Oid) -> Vec<String> {
         let mut own = Vec::new();
         for name in names(table) {
-            // Beside lines of a later name, those of a former one are about the log that has taken it.
+            // Suppose that `log` was renamed to `archive`, and a new `log` was created. If the
+            // checkpoint has lines for both names, ignore those for `log` when checking `archive`.
             if self.0.contains_key(&name)
                 && !own.contains(&name)
                 && (own.is_empty() || !is_taken(&name))
@@ -66,7 +79,8 @@ impl Checkpoint {
         own
     }
 
-    /// Returns the size that each chain of a log had. It is empty if no line is about the log.
+    /// Returns the length of each of a log's chains at the checkpoint. The result is empty if no
+    /// line is about the log.
     pub fn sizes(&self, table: Oid) -> BTreeMap<String, i64> {
         let mut sizes = BTreeMap::new();
         for line in self.names_of(table).iter().flat_map(|name| &self.0[name]) {
@@ -76,11 +90,14 @@ impl Checkpoint {
         sizes
     }
 
-    /// Compares one log with the lines of its present and former names. Ignores the lines of other logs.
+    /// Compares one log with the lines for its current and former names, and ignores other lines.
+    /// It is a fault if no line is about the log.
     pub fn compare_one(&self, table: Oid, chain: Option<&str>) -> Vec<Fault> {
         let mut own = self.names_of(table);
         let scope = ProofScope::of_chain(chain);
-        // After a rename without a note, the hashes alone decide.
+
+        // Release 0.2.0 did not record renames. If the log is that old and the checkpoint is about
+        // a single log of another name, assume a rename and compare the hashes.
         if own.is_empty()
             && self.0.len() == 1
             && let Some((name, lines)) = self.0.first_key_value()
@@ -91,6 +108,7 @@ impl Checkpoint {
         {
             own.push(name.to_string());
         }
+
         if own.is_empty() {
             return vec![Fault::of_log(
                 table_name(table),
@@ -98,6 +116,7 @@ impl Checkpoint {
                 "the checkpoint has no line about this log",
             )];
         }
+
         if let Some(chain) = chain
             && !own.iter().flat_map(|name| &self.0[name]).any(|line| {
                 scope.has_whole(&line.chain) && (line.chain != note::CHAIN || chain == note::CHAIN)
@@ -107,12 +126,14 @@ impl Checkpoint {
                 "the checkpoint has no line about chain \"{chain}\", and proves nothing about it"
             );
         }
+
         own.iter()
             .flat_map(|name| compare_lines(table, &self.0[name], chain))
             .collect()
     }
 
-    /// Checks that each log of the checkpoint is continued by a log that has or had its name.
+    /// Compares each log in the checkpoint with the one of `tables` that has or had its name. If
+    /// there are several, the one with the fewest faults counts. It is a fault if there is none.
     pub fn compare_all(&self, tables: &[Oid], chain: Option<&str>) -> Vec<Fault> {
         let logs: Vec<_> = tables.iter().map(|table| (*table, names(*table))).collect();
         let of_log = |(name, lines): (&String, &Vec<CheckpointLine>)| {
@@ -134,22 +155,23 @@ impl Checkpoint {
     }
 }
 
-/// Returns the present name of a log, then its former ones.
+/// Returns the current name of a log, then its former names, the latest first.
 fn names(table: Oid) -> Vec<String> {
     let _snapshot = Snapshot::Active.enter();
     let former = attempt_unless_locked(|| note::former_names(&Log::open(table)));
     [vec![table_name(table)], former.unwrap_or_default()].concat()
 }
 
-/// Checks whether a log has this name now.
+/// Checks whether any log currently has this qualified name.
 pub fn is_taken(name: &str) -> bool {
     find::all()
         .into_iter()
         .any(|table| table_name(table) == name)
 }
 
-/// Finds the chains that do not continue the lines, and the cuts that these did not allow. A log that cannot be read
-/// continues none.
+/// Returns a fault for each line that the log does not match, and for later pruning that a line's
+/// `keep` or `hold` forbids. An unreadable log matches no line. `chain` limits the check to that
+/// chain and the notes.
 fn compare_lines(table: Oid, lines: &[CheckpointLine], chain: Option<&str>) -> Vec<Fault> {
     let _snapshot = Snapshot::Active.enter();
     let scope = ProofScope::of_chain(chain);
@@ -164,6 +186,7 @@ fn compare_lines(table: Oid, lines: &[CheckpointLine], chain: Option<&str>) -> V
             .in_chain(&line.chain)
             .at(Some(line.size), None)
     };
+
     let faults = attempt(|| {
         let log = Log::open(table);
         let notes = note::all(&log);
@@ -179,6 +202,7 @@ fn compare_lines(table: Oid, lines: &[CheckpointLine], chain: Option<&str>) -> V
             .filter(is_broken)
             .map(|line| fault(line, &notes))
             .collect();
+
         let mut later = pruned_since(lines, &notes);
         later.retain(|cut| scope.has_whole(&cut.range.chain));
         faults.extend(pruned_ranges::forbidden(&log, &later, "the checkpoint"));
@@ -187,19 +211,23 @@ fn compare_lines(table: Oid, lines: &[CheckpointLine], chain: Option<&str>) -> V
     faults.unwrap_or_else(|_| wanted.map(|line| fault(line, &[])).collect())
 }
 
-/// Returns the cuts since the checkpoint, as far as they removed entries that it covers, each with the checkpoint's terms.
+/// Returns the ranges of entries that existed at the checkpoint and were pruned afterwards. Each
+/// gets the checkpoint's `keep` and `hold`, so that shortening `keep` later cannot justify it.
 fn pruned_since(lines: &[CheckpointLine], notes: &[Note]) -> Vec<PrunedRange> {
     let mut by_chain = BTreeMap::<&str, Vec<&CheckpointLine>>::new();
     for line in lines {
         by_chain.entry(&line.chain).or_default().push(line);
     }
     let of_chain = |chain: &str| by_chain.get(chain).into_iter().flatten();
-    // A text can hold the checkpoints of several days.
+
+    // Counts the notes that existed when `line` was written. Several checkpoints may be
+    // concatenated, so use the `~notes` line with the same date, `keep` and `hold`.
     let known = |line: &CheckpointLine| {
         let sizes = of_chain(note::CHAIN)
             .filter(|notes| (&notes.date, &notes.terms) == (&line.date, &line.terms));
         sizes.map(|notes| notes.size).min().unwrap_or(0)
     };
+
     let mut later = Vec::new();
     for cut in PruningHistory::of(notes).all {
         for line in of_chain(&cut.range.chain)
@@ -217,7 +245,8 @@ fn pruned_since(lines: &[CheckpointLine], notes: &[Note]) -> Vec<PrunedRange> {
     later
 }
 
-/// Quotes the latest note of `seal_audit_note`, unless it is older than the line.
+/// Returns a suffix for a fault's message that quotes the last `seal_audit_note()`, which may
+/// explain the mismatch, such as by a failover. It is empty if that note predates the line's day.
 fn remark(line: &CheckpointLine, notes: &[Note]) -> String {
     let quoted = notes.iter().rev().find_map(|note| match &note.event {
         NoteEvent::Remark { text } => Some((note::day(note.at), &note.by, text)),
@@ -231,7 +260,7 @@ fn remark(line: &CheckpointLine, notes: &[Note]) -> String {
     }
 }
 
-/// Returns the present end of each chain. A log that cannot be read has none, and a warning says why.
+/// Returns the checkpoint lines for a log. If it cannot be read, warns and returns none.
 pub fn take(table: Oid) -> Vec<CheckpointLine> {
     let _snapshot = Snapshot::Active.enter();
     let lines = attempt(|| current_lines(&Log::open(table)));
@@ -245,13 +274,15 @@ pub fn take(table: Oid) -> Vec<CheckpointLine> {
     })
 }
 
-/// An empty log has one line of size 0, so that the checkpoint names it.
+/// Returns one line per nonempty chain. An empty log gets one line of size 0, so that it still
+/// appears in the checkpoint.
 fn current_lines(log: &Log) -> Vec<CheckpointLine> {
     let mut ends = ProofScope::Whole.ends(log);
     ends.retain(|_, (size, _)| *size > 0);
     if ends.is_empty() {
         ends.insert(String::new(), (0, START));
     }
+
     let date = note::day(transaction::start());
     let terms = PruningHistory::of(&note::all(log)).terms;
     let line = |(chain, (size, hash))| CheckpointLine {

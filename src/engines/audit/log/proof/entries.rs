@@ -1,4 +1,10 @@
-//! Compares the entries of a log with their seals.
+//! Hashes the entries of an audit log again, and compares them with the digests in their seals.
+//!
+//! Terms:
+//! - entry: a row of an audit log
+//! - digest: the hash of an entry's contents
+//! - seal: the row of `<log>_seal` that links an entry to its hash chain
+//! - fill: the value that existing entries got when a column was added to the log
 
 use super::fault::{Fault, FaultKind};
 use super::scope::ProofScope;
@@ -19,7 +25,8 @@ use std::collections::{BTreeMap, BTreeSet};
 pub struct EntryComparison {
     pub faults: Vec<Fault>,
     pub matched: MatchedSeals,
-    /// For the place of each column with a `Fill::Each`: the hashes that the entries give now.
+    /// The recomputed hashes of fills that differ between entries, as with `DEFAULT random()`, by
+    /// column index and chain.
     pub hashes: BTreeMap<usize, BTreeMap<String, String>>,
 }
 
@@ -31,8 +38,11 @@ impl EntryComparison {
     }
 }
 
-/// Parallel workers turn the values into bytes, which costs more than the planner expects, while this backend hashes.
-/// Workers write text in the database's encoding, so another one than UTF8 gets none.
+/// Runs `work` with settings that favor a parallel plan, so that workers convert values to bytes
+/// while this backend hashes them. The planner underestimates that conversion.
+///
+/// Disables workers unless the database uses UTF8: they would write text in the database's
+/// encoding, and the hashes would differ.
 fn in_parallel<T>(work: impl FnOnce() -> T) -> T {
     let workers = match query::values("SELECT getdatabaseencoding() = 'UTF8'", &[])[..] {
         [true] => (c"parallel_tuple_cost", "0"),
@@ -46,7 +56,7 @@ fn in_parallel<T>(work: impl FnOnce() -> T) -> T {
 pub struct MatchedSeals(FxHashMap<Vec<u8>, FxHashMap<i64, u64>>);
 
 impl MatchedSeals {
-    /// Marks a seal. Returns false if it was marked already.
+    /// Marks a seal as having an entry. Returns false if it was already marked.
     pub fn insert(&mut self, chain: &[u8], sequence: i64) -> bool {
         let words = match self.0.get_mut(chain) {
             Some(words) => words,
@@ -60,16 +70,19 @@ impl MatchedSeals {
     }
 }
 
-/// Compares each entry with its seal, or with the digest that waits to be sealed.
+/// Compares each entry in `scope` with its seal. An entry of the current transaction has no seal
+/// yet, and is compared with the digest that is buffered for the commit.
 pub fn compare(log: &Log, shape: &LogShape, scope: &ProofScope) -> EntryComparison {
     let (sql, arguments) = scope.query(log, statements::ENTRIES, statements::ENTRIES_OF_RANGES);
     let waiting = unsealed::entries(log.table);
     let mut compared = EntryComparison::default();
     let mut varying = BTreeMap::<(usize, String), Vec<Hash>>::new();
+
     let read = |found: &Record| {
         let values = log.values(found, 7);
         let chain = found.bytes(1).unwrap_or_default();
-        // A seal vouches for one row. Without its primary key, a log can hold copies.
+        // If the log's primary key was dropped, copies of an entry can join the same seal. Only the
+        // first one gets it, and the others are reported as unsealed.
         let sequence = found
             .get(2)
             .filter(|sequence| compared.matched.insert(chain, *sequence));
@@ -78,6 +91,7 @@ pub fn compare(log: &Log, shape: &LogShape, scope: &ProofScope) -> EntryComparis
                 Fault::of_log(log.name(), kind, detail).in_chain(&found.required::<String>(1));
             compared.faults.push(fault.at(sequence, found.text(6)));
         };
+
         let (secrets, sealed) = match sequence {
             Some(_) => (
                 stored_secrets::read(found.get(4)),
@@ -88,6 +102,7 @@ pub fn compare(log: &Log, shape: &LogShape, scope: &ProofScope) -> EntryComparis
                 None => return report(FaultKind::Unsealed, "the entry has no seal of its own"),
             },
         };
+
         let younger =
             secrets.and_then(|secrets| shape.younger_columns(log, &values, &secrets, &sealed));
         let Some(younger) = younger else {
@@ -99,6 +114,7 @@ pub fn compare(log: &Log, shape: &LogShape, scope: &ProofScope) -> EntryComparis
                 "the entry has another time than that at which it was written",
             );
         }
+
         for &index in younger {
             if let (Some(Fill::Each(_)), Some(value)) = (&shape.fills[index], &values[index]) {
                 let hash = Sha256::new_with_prefix(sealed)
@@ -111,8 +127,10 @@ pub fn compare(log: &Log, shape: &LogShape, scope: &ProofScope) -> EntryComparis
             }
         }
     };
+
     log.owner_switch()
         .run(|| in_parallel(|| query::for_each(&sql, &arguments, read)));
+
     for ((index, chain), mut hashes) in varying {
         hashes.sort_unstable();
         let hash = hex::encode(Sha256::digest(hashes.as_flattened()));
@@ -126,6 +144,8 @@ pub fn compare(log: &Log, shape: &LogShape, scope: &ProofScope) -> EntryComparis
     compared
 }
 
+/// Reports chains in which a fill that differs between entries no longer has its recorded hash.
+/// That hash covers a whole chain, so partly verified chains are skipped.
 fn compare_varying_fills(
     log: &Log,
     shape: &LogShape,

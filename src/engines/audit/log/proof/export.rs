@@ -1,4 +1,11 @@
-//! Exports a log as JSON Lines, for review outside the database. Each line contains what was hashed.
+//! Exports an audit log as JSON Lines, for verification outside the database. A header and one line
+//! per hash chain are followed by one line per seal, with everything that was hashed. See
+//! docs/details/audit-format.md.
+//!
+//! Terms:
+//! - entry: a row of an audit log
+//! - seal: the row of `<log>_seal` that links an entry to its hash chain
+//! - note: metadata in the log's hash chain `~notes`, such as a rename
 
 use super::checkpoint;
 use super::scope::ProofScope;
@@ -16,28 +23,33 @@ use pgrx::pg_sys::Oid;
 use serde_json::{Map, Value, json};
 use std::collections::{BTreeMap, VecDeque};
 
-/// The place behind which the export of each chain begins. The notes are always whole.
+/// The sequence number after which the export of each chain begins. Notes are always exported in
+/// full.
 pub enum Since {
     Number(i64),
-    /// Chains without a number begin at their start.
+    /// The length of each chain at a checkpoint. A chain that is not listed is exported in full.
     Sizes(BTreeMap<String, i64>),
 }
 
-/// The number of lines after which a portion ends. [`statements::EXPORT`] reads as many.
+/// The number of lines after which a batch ends. [`statements::EXPORT`] must read at least this
+/// many new seals, because a shorter batch is taken for the end of the chain.
 const BATCH_SIZE: usize = 1000;
 
-/// Reads a log portion by portion.
+/// An iterator over the lines of an export. It reads seals in batches to limit memory use.
 pub struct Export {
     table: Oid,
-    /// The chains that are left, each with the number of the last seal that was read.
+    /// The chains that remain to be exported, each with the sequence number after which to
+    /// continue.
     chains: BTreeMap<String, i64>,
     lines: VecDeque<Value>,
 }
 
 impl Export {
     pub fn new(table: Oid, only: Option<&str>, since: Since) -> Export {
-        // All portions are read under the snapshot of the calling statement.
+        // All batches are read under the calling statement's snapshot. A table that was rewritten
+        // after that snapshot would look empty, so raise a serialization failure instead.
         rewrite::require_not_rewritten(&Log::open(table).tables());
+
         let log = Log::open(table);
         let scope = ProofScope::of_chain(only);
         let ends = scope.ends(&log);
@@ -51,6 +63,7 @@ impl Export {
                 lane::split(name).0,
             ));
         }
+
         let after = |chain: &str| match &since {
             _ if chain == NOTES => 0,
             Since::Number(number) => *number,
@@ -75,6 +88,7 @@ impl Export {
             lines.extend(unsealed_entries(&log, only));
             query::values::<String>(&log.sql(statements::SEALED_CHAINS), &[])
         });
+
         sealed.retain(|chain| scope.has_whole(chain));
         let chains = sealed
             .into_iter()
@@ -86,7 +100,8 @@ impl Export {
         }
     }
 
-    /// Reads the next seals of a chain with their entries.
+    /// Queues the lines for the next batch of seals after sequence number `after`. If the batch is
+    /// full, puts the chain back into `self.chains` to be continued.
     fn read(&mut self, chain: String, after: i64) {
         let log = Log::open(self.table);
         let mut last = after;
@@ -95,10 +110,12 @@ impl Export {
                 &log.sql(statements::EXPORT),
                 &[chain.as_str().into(), after.into()],
                 |found| {
-                    // Copies of an entry share a seal, and stay in one portion.
+                    // End a full batch only at a new sequence number. Forged copies of an entry
+                    // share one seal, and the next batch would skip the remaining copies.
                     if self.lines.len() >= BATCH_SIZE && found.required::<i64>(1) > last {
                         return;
                     }
+
                     let seals = pack::unpack(&chain, found).enumerate();
                     for (index, seal) in seals.filter(|(_, seal)| seal.sequence > after) {
                         let text = |column| {
@@ -125,6 +142,7 @@ impl Export {
                 },
             );
         });
+
         if self.lines.len() >= BATCH_SIZE {
             self.chains.insert(chain, last);
         }
@@ -143,7 +161,8 @@ impl Iterator for Export {
     }
 }
 
-/// Returns the values of the entry in a row of [`statements::EXPORT`].
+/// Returns an entry's non-NULL values as hexadecimal bytes by column name, from a result row of
+/// [`statements::EXPORT`].
 fn values(log: &Log, row: &Record) -> Map<String, Value> {
     (log.columns.iter().zip(log.values(row, 9)))
         .filter_map(|(column, value)| Some((column.name.clone(), hex::encode(value?).into())))
@@ -171,7 +190,8 @@ fn header(log: &Log, only: Option<&str>) -> Value {
     })
 }
 
-/// Returns a line for each entry that has no seal.
+/// Returns a line for each entry that has no seal, except those that the current transaction will
+/// seal when it commits.
 fn unsealed_entries(log: &Log, only: Option<&str>) -> Vec<Value> {
     let waiting = unsealed::entries(log.table);
     let mut lines = Vec::new();

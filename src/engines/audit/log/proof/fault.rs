@@ -1,4 +1,5 @@
-//! A row of the verifier's result.
+//! Faults: the verification failures that `verify_audit()` returns, one per row. docs/audit-logs.md
+//! explains each kind.
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FaultKind {
@@ -21,7 +22,8 @@ pub enum FaultKind {
 }
 
 impl FaultKind {
-    /// Returns the word by which both verifiers report it.
+    /// Returns the value of the result column `fault`. The auditor's script `verify_export.py` uses
+    /// the same names.
     pub fn name(self) -> &'static str {
         match self {
             FaultKind::Changed => "changed",
@@ -58,7 +60,7 @@ pub struct Fault {
     pub finding: ChainFault,
 }
 
-/// The columns log, chain, sequence, entry, fault and detail.
+/// The result columns of `verify_audit()`: log, chain, sequence, entry, fault and detail.
 pub type FaultRow = (
     String,
     Option<String>,

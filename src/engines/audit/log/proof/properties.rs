@@ -1,4 +1,5 @@
-//! Seeded property tests of the hashes and of the check of a chain.
+//! Seeded property tests of an audit log's hashes, and of the verification of a chain of hash
+//! records (seals).
 
 use super::chain::{ChainVerifier, ErasureRecord, Seal, text_digest};
 use super::fault::FaultKind;
@@ -18,7 +19,8 @@ fn sent(parts: &[Vec<u8>]) -> Hash {
     Sha256::digest(hex::decode(text).unwrap()).into()
 }
 
-/// Seals a digest as the documented format says, without the code under test.
+/// Appends a seal to the chain `orders`. Computes its hash from the documented format,
+/// independently of the code under test.
 fn append(seals: &mut Vec<Seal>, digest: Hash, written_at: Option<i64>) {
     let sequence = seals.len() as i64 + 1;
     let previous = seals.last().map_or(START, |seal| seal.hash);
@@ -85,6 +87,7 @@ proptest! {
             seals[entries.len()].order = Some(order);
         }
         let head = seals.last().map(|seal| (seal.sequence, seal.hash));
+
         match change {
             Tampering::Nothing => (),
             Tampering::Digest => seals[place].digest[0] ^= 1,
@@ -93,6 +96,7 @@ proptest! {
             Tampering::Deletion => drop(seals.remove(place)),
             Tampering::Erasure | Tampering::OrderedErasure => seals[place].erased.push("gone".into()),
         }
+
         let expected = match change {
             Tampering::Nothing | Tampering::OrderedErasure => None,
             Tampering::Digest | Tampering::Hash | Tampering::Time => Some(FaultKind::BrokenLink),
@@ -100,6 +104,7 @@ proptest! {
             Tampering::Deletion => Some(FaultKind::MissingSeal),
             Tampering::Erasure => Some(FaultKind::Erased),
         };
+
         let mut chain = ChainVerifier::new("orders".into(), 0);
         seals.into_iter().for_each(|seal| chain.check_seal(seal, || None));
         let found = Vec::from_iter(chain.finish(head).into_iter().map(|one| (one.sequence, one.fault)));

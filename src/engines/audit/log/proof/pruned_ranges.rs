@@ -1,4 +1,11 @@
-//! Reads a log's cuts from its notes, and checks them against the terms that allowed them.
+//! Reads from an audit log's notes which entries were pruned, and checks that its [`Terms`] allowed
+//! that: there was no legal hold, and the entries were older than the retention period `keep`.
+//!
+//! Terms:
+//! - seal: the row of `<log>_seal` that links an entry to its hash chain
+//! - note: metadata in the log's hash chain `~notes`, such as a rename
+//! - pruning: deleting a chain's oldest entries, while their seals are retained
+//! - fault: a verification failure that `verify_audit` reports
 
 use super::fault::{Fault, FaultKind};
 use super::scope::{self, Range};
@@ -10,23 +17,24 @@ use pgrx::datum::DatumWithOid;
 use pgrx::datum::datetime_support::clock_timestamp;
 use std::collections::BTreeMap;
 
-/// The part of one chain that one cut removed.
+/// The consecutive entries that one pruning deleted from one chain.
 #[derive(Clone)]
 pub struct PrunedRange {
     pub range: Range,
-    /// The number of its note.
+    /// The sequence number, in `~notes`, of the note that records this pruning.
     pub note: i64,
     at: i64,
-    /// The terms that were sealed then.
+    /// The retention period and legal hold to check against: those at the time of the pruning, or
+    /// those of an earlier checkpoint.
     pub terms: Terms,
 }
 
 #[derive(Clone, Default)]
 pub struct PruningHistory {
     pub all: Vec<PrunedRange>,
-    /// The number of the last removed seal of each chain.
+    /// For each pruned chain, the sequence number up to which its entries were deleted.
     pub ends: BTreeMap<String, i64>,
-    /// The terms that were sealed last.
+    /// The current retention period and legal hold, according to the notes.
     pub terms: Terms,
 }
 
@@ -64,7 +72,8 @@ impl PruningHistory {
         self.ends.get(chain).copied().unwrap_or(0)
     }
 
-    /// Returns the chains and their ends as two arrays.
+    /// Returns two parallel SQL arrays: the pruned chains, and the sequence number up to which each
+    /// is pruned.
     pub fn arguments(&self) -> [DatumWithOid<'static>; 2] {
         [
             self.ends.keys().cloned().collect::<Vec<_>>().into(),
@@ -73,12 +82,15 @@ impl PruningHistory {
     }
 }
 
-/// Returns the latest time in each range of seals, if it is known. A seal without a time is as old as the next one that has one.
+/// Returns the latest `written_at` in each range of seals. A seal without one, such as that of a
+/// row which predates the log, counts as being as old as the next seal that has one. The result is
+/// `None` if there is no such seal.
 fn latest_times(log: &Log, ranges: &[Range]) -> Vec<Option<i64>> {
     let sql = log.sql(statements::TIMES_OF_RANGES);
     let arguments = scope::arguments(ranges);
     let mut so_far = vec![None; ranges.len()];
     let mut times = vec![None; ranges.len()];
+
     log.owner_switch().run(|| {
         query::for_each(&sql, &arguments, |row| {
             let index = row.required::<i64>(5) as usize - 1;
@@ -94,14 +106,18 @@ fn latest_times(log: &Log, ranges: &[Range]) -> Vec<Option<i64>> {
     times
 }
 
-/// Finds the cuts that their terms did not allow. `source` says whose terms these are.
+/// Returns a fault for each range that was pruned under a legal hold, without `keep`, or too early.
+/// `source` tells the message where the terms came from: "the log" or "the checkpoint".
 pub fn forbidden(log: &Log, pruned: &[PrunedRange], source: &str) -> Vec<Fault> {
     if pruned.is_empty() {
         return Vec::new();
     }
+
     let ranges: Vec<_> = pruned.iter().map(|cut| cut.range.clone()).collect();
     let times = latest_times(log, &ranges);
-    // A forged note can claim a time that has not come yet.
+
+    // A forged note could date the pruning in the future, when the entries will have expired. So
+    // the note's time is capped at the current time.
     let now = clock_timestamp().into_inner();
     let fault = |(cut, latest): (&PrunedRange, Option<i64>)| {
         let reason = match (&cut.terms.hold, cut.terms.keep_microseconds) {
@@ -114,6 +130,7 @@ pub fn forbidden(log: &Log, pruned: &[PrunedRange], source: &str) -> Vec<Fault> 
             }
             _ => return None,
         };
+
         let Range {
             chain,
             after,

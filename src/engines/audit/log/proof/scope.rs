@@ -1,4 +1,11 @@
-//! The part of a log that a verification or an export reads.
+//! Selects the hash chains of an audit log, or the ranges of them, that a verification or an export
+//! reads.
+//!
+//! Terms:
+//! - seal: the row of `<log>_seal` that links an entry to its hash chain
+//! - head: the row of `<log>_head` with a chain's length and latest hash
+//! - lane: one of a chain's parallel subchains, which let transactions commit concurrently
+//! - note: metadata in the log's hash chain `~notes`, such as a rename
 
 use crate::engines::audit::log::hash::{Hash, from_bytes};
 use crate::engines::audit::log::note::CHAIN as NOTES;
@@ -8,7 +15,7 @@ use crate::pg::query;
 use pgrx::datum::DatumWithOid;
 use std::collections::BTreeMap;
 
-/// The seals of a chain or lane behind number `after`, up to number `until`.
+/// The seals of one chain or lane with `after < sequence <= until`.
 #[derive(Clone)]
 pub struct Range {
     pub chain: String,
@@ -18,13 +25,15 @@ pub struct Range {
 
 pub enum ProofScope {
     Whole,
-    /// Whole chains with their lanes, and the notes.
+    /// The listed chains and lanes in full. [`ProofScope::of_chain`] lists one chain, its lanes and
+    /// `~notes`.
     Chains(Vec<String>),
-    /// At most one range of each chain. Entries without a seal lie in none.
+    /// At most one range of sequence numbers per chain. Entries without a seal have no number, so
+    /// this scope never finds them.
     Ranges(Vec<Range>),
 }
 
-/// The size and last hash of each chain and lane.
+/// The length and latest hash of each chain and lane, by name.
 pub type Ends = BTreeMap<String, (i64, Hash)>;
 
 impl ProofScope {
@@ -34,7 +43,7 @@ impl ProofScope {
         })
     }
 
-    /// Returns the names of the chains and lanes, unless the scope has all.
+    /// Returns the names of the selected chains and lanes, or `None` for the whole log.
     pub fn names(&self) -> Option<Vec<String>> {
         match self {
             ProofScope::Whole => None,
@@ -53,7 +62,8 @@ impl ProofScope {
         }
     }
 
-    /// Returns the one of two statements that suits the scope, with its arguments.
+    /// Returns the SQL and arguments that read this scope: the statement `of_ranges` for ranges,
+    /// and otherwise `of_chains`, whose $1 is the chain names or NULL for all.
     pub fn query(
         &self,
         log: &Log,
@@ -66,7 +76,7 @@ impl ProofScope {
         }
     }
 
-    /// Reads the heads of the chains.
+    /// Reads the length and latest hash of each selected chain from `<log>_head`.
     pub fn ends(&self, log: &Log) -> Ends {
         let mut ends = Ends::new();
         log.owner_switch().run(|| {
@@ -78,7 +88,7 @@ impl ProofScope {
     }
 }
 
-/// Returns ranges as three arrays.
+/// Returns the ranges as three parallel SQL arrays: `chain`, `after` and `until`.
 pub fn arguments(ranges: &[Range]) -> [DatumWithOid<'static>; 3] {
     [
         ranges

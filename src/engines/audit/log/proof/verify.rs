@@ -1,5 +1,14 @@
-//! Verifies a log: its protection, its entries against their seals, and its seals against each other. All queries share
-//! one snapshot, so commits of other sessions cause no false faults.
+//! Verifies an audit log: its protective triggers, its rows (entries) against their seals, and its
+//! seals against each other. All queries share one snapshot, so commits of other sessions cause no
+//! false faults.
+//!
+//! Terms:
+//! - seal: the row of `<log>_seal` that links an entry to its hash chain
+//! - head: the row of `<log>_head` with a chain's length and latest hash
+//! - lane: one of a chain's parallel subchains, which let transactions commit concurrently
+//! - note: metadata in the log's hash chain `~notes`, such as a rename
+//! - erasure record: a sealed list of the personal values that an erasure removed
+//! - fault: a verification failure that `verify_audit` reports
 
 use super::chain::{ChainVerifier, Seal, text_digest};
 use super::checkpoint::Checkpoint;
@@ -24,7 +33,8 @@ use pgrx::pg_sys::Oid;
 use pgrx::prelude::*;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Returns the faults of the logs. `is_chosen`: the caller named the one log.
+/// Returns the faults of `logs`, optionally of one chain only. `is_chosen` means that the user
+/// specified a single log, so the checkpoint's lines about other logs are ignored.
 pub fn verify(
     logs: &[Oid],
     is_chosen: bool,
@@ -33,6 +43,7 @@ pub fn verify(
 ) -> Vec<Fault> {
     let of_log = |table: &Oid| verify_log(*table, |_| ProofScope::of_chain(chain));
     let mut faults: Vec<_> = logs.iter().flat_map(of_log).collect();
+
     let chosen = if is_chosen {
         logs.first().copied()
     } else {
@@ -53,6 +64,7 @@ pub fn verify(
             .in_chain(chain),
         );
     }
+
     match (checkpoint, chosen) {
         (Some(checkpoint), Some(table)) => faults.extend(checkpoint.compare_one(table, chain)),
         (Some(checkpoint), None) => faults.extend(checkpoint.compare_all(logs, chain)),
@@ -61,13 +73,15 @@ pub fn verify(
     faults
 }
 
-/// Returns the faults of what was sealed after the checkpoint, in those of the logs that it names.
+/// Compares `logs` with an earlier result of `audit_checkpoint()`, and verifies only the entries
+/// that were sealed since. Skips logs that the checkpoint does not mention.
 pub fn verify_since(logs: &[Oid], checkpoint: &Checkpoint) -> Vec<Fault> {
     let mut faults = Vec::new();
     for &table in logs {
         let known = checkpoint.sizes(table);
         let new = |(chain, _): (String, i64)| Range {
-            // The notes say how to read the entries, so all of them are checked.
+            // Verify all notes, even those before the checkpoint, because the verification of
+            // entries relies on what they say about added columns and pruning.
             after: if chain == NOTES {
                 0
             } else {
@@ -82,14 +96,16 @@ pub fn verify_since(logs: &[Oid], checkpoint: &Checkpoint) -> Vec<Fault> {
             }));
         }
     }
+
     faults.extend(checkpoint.compare_all(logs, None));
     faults
 }
 
-/// Returns the faults in some ranges of a log's chains. The work grows with the ranges, and not with the log.
+/// Returns the faults in ranges of a log's chains, without reading the whole log. `choose` gets the
+/// length of each chain and lane, including `~notes`, and returns at most one range of each.
 ///
-/// `choose` gets the size of each chain and lane, the notes included, and returns at most one range of each. Ranges cannot
-/// show an entry without a seal, nor check the fill of a volatile default. The caller checks the user's rights.
+/// This cannot find entries without a seal, or changes to the values that older entries got from a
+/// new column's volatile default. The caller must check the user's privileges.
 pub fn verify_ranges(
     table: Oid,
     choose: impl FnOnce(BTreeMap<String, i64>) -> Vec<Range>,
@@ -99,7 +115,9 @@ pub fn verify_ranges(
             .ends(log)
             .into_iter()
             .map(|(chain, (size, _))| (chain, size));
-        // A chain whose head is gone still has its seals.
+
+        // Also offer `choose` the chains that have seals but no head, with length 0. Otherwise,
+        // deleting a head would hide its chain from verification.
         let sealed = log.sql(statements::SEALED_CHAINS);
         let sealed = log
             .owner_switch()
@@ -120,13 +138,16 @@ fn has_chain(log: &Log, chain: &str) -> bool {
             .any(|item| item.chain == chain)
 }
 
-/// Returns the faults of a log. One that cannot be read has a single fault that says why.
+/// Returns the faults of a log. An error while reading it becomes the single fault `unreadable`,
+/// except that a serialization failure is raised.
 fn verify_log(table: Oid, scope: impl FnOnce(&Log) -> ProofScope) -> Vec<Fault> {
     // Entries, seals and heads are read by separate queries. A commit between two of them would
     // look like tampering.
     let _snapshot = Snapshot::Active.enter();
+
     let faults = attempt(|| {
-        // The lock takes in the news of a migration that the verifier has waited for.
+        // Lock the log before using its cached definition. If the lock waits for a migration,
+        // acquiring it invalidates the cache, so that the new columns are used.
         let _locked = catalog::open(table);
         let log = Log::open(table);
         rewrite::lock_and_read(&log.tables(), || {
@@ -142,6 +163,7 @@ fn verify_log(table: Oid, scope: impl FnOnce(&Log) -> ProofScope) -> Vec<Fault> 
             faults(&log, &shape, &scope)
         })
     });
+
     faults.unwrap_or_else(|failure| {
         if sql_error_code(&failure) == PgSqlErrorCode::ERRCODE_T_R_SERIALIZATION_FAILURE {
             failure.rethrow();
@@ -166,19 +188,23 @@ pub fn faults(log: &Log, shape: &LogShape, scope: &ProofScope) -> Vec<Fault> {
                 .map(|detail| Fault::of_log(log.name(), kind, detail)),
         );
     }
+
     let mut compared = entries::compare(log, shape, scope);
     faults.extend(compared.faults);
+
     let ranges = ranges_by_chain(scope);
     faults.extend(
         log.owner_switch()
             .run(|| verify_chains(log, scope, &shape.pruning, &mut compared.matched)),
     );
+
     let mut pruned = shape.pruning.all.clone();
     pruned.retain(|cut| match ranges.get(cut.range.chain.as_str()) {
         Some(range) => range.after < cut.range.until && cut.range.after < range.until,
         None => scope.has_whole(&cut.range.chain),
     });
     faults.extend(pruned_ranges::forbidden(log, &pruned, "the log"));
+
     faults.sort_by(|a, b| (&a.chain, a.finding.sequence).cmp(&(&b.chain, b.finding.sequence)));
     faults
 }
@@ -193,7 +219,8 @@ fn ranges_by_chain(scope: &ProofScope) -> BTreeMap<&str, &Range> {
     }
 }
 
-/// Follows each chain from seal to seal, and finds the seals whose entry is gone.
+/// Checks each chain's hashes and head, and reports seals whose entry was deleted other than by
+/// pruning. `matched` has the seals whose entry exists.
 fn verify_chains(
     log: &Log,
     scope: &ProofScope,
@@ -206,6 +233,7 @@ fn verify_chains(
         let after = ranges.get(name.as_str()).map_or(0, |range| range.after);
         ChainVerifier::new(name, after)
     };
+
     let (sql, arguments) = scope.query(log, statements::SEALS, statements::SEALS_OF_RANGES);
     let mut chains = Vec::<ChainVerifier>::new();
     let mut cut = 0;
@@ -226,12 +254,16 @@ fn verify_chains(
         let Some(chain) = chains.last_mut() else {
             return;
         };
+
         for (index, link) in pack::unpack(&chain.name, row).enumerate() {
             let sequence = link.sequence;
+            // After pruning, one row can contain several seals. Its columns `entry`, `personal` and
+            // `erasure` belong only to the first.
             let own = if index == 0 { Some(row) } else { None };
             if !wanted.contains(&sequence) || chain.accept_start(sequence, link.hash) {
                 continue;
             }
+
             let entry = || own?.text(6);
             if own.is_none_or(|row| row.required(9))
                 && sequence > cut
@@ -239,7 +271,9 @@ fn verify_chains(
             {
                 chain.report(sequence, entry(), FaultKind::Missing, "the entry is gone");
             }
-            // The comparison of the entries reports a seal whose secrets are unreadable.
+
+            // Treat an unparsable column `personal` as listing no erased values. `entries::compare`
+            // already reports that entry as changed.
             let secrets = stored_secrets::read(own.and_then(|row| row.get(7)));
             let secrets = secrets.into_iter().flatten();
             let seal = Seal {
@@ -253,20 +287,26 @@ fn verify_chains(
             chain.check_seal(seal, entry);
         }
     });
+
     let mut chains: Vec<_> = chains
         .into_iter()
         .map(|chain| (heads.remove(&chain.name), chain))
         .collect();
-    // A chain whose seals are all gone is truncated.
+    // The remaining heads have no seals. Verify them too, so that a chain whose seals were all
+    // deleted is reported as truncated.
     chains.extend(
         heads
             .into_iter()
             .map(|(name, head)| (Some(head), start(name))),
     );
+
+    // The current transaction's erasure records are not sealed until it commits. Read them from its
+    // buffer, or its own erasures would be reported as faults.
     let waiting: Vec<_> = unsealed::batches(log.table)
         .flatten()
         .filter(|item| item.order.is_some())
         .collect();
+
     let mut faults = Vec::new();
     for (head, mut chain) in chains {
         let name = chain.name.clone();
@@ -276,6 +316,7 @@ fn verify_chains(
         for record in own.filter_map(|item| item.order.as_ref()) {
             chain.account_for(record);
         }
+
         let until = ranges
             .get(name.as_str())
             .map_or(i64::MAX, |range| range.until);
@@ -295,7 +336,8 @@ fn verify_chains(
     faults
 }
 
-/// The order to erase a value can lie anywhere behind its entry.
+/// Reads the erasure records after sequence number `after`, where the verified range ends. A value
+/// in the range may have been erased much later, and would otherwise be reported as a fault.
 fn account_for_later_erasures(log: &Log, chain: &mut ChainVerifier, after: i64) {
     if chain.has_unrecorded_erasures() {
         let arguments = [chain.name.clone().into(), after.into()];
@@ -312,7 +354,8 @@ fn account_for_later_erasures(log: &Log, chain: &mut ChainVerifier, after: i64) 
     }
 }
 
-/// Returns the log's name, its number of chains and of sealed entries, and what weakens its protection.
+/// Returns a row of `audit_logs()`: the log's name, its numbers of chains and of unpruned seals
+/// (both without notes), and problems such as a disabled trigger.
 pub fn summary(table: Oid) -> (String, Option<i64>, Option<i64>, Option<String>) {
     let _snapshot = Snapshot::Active.enter();
     let read = attempt(|| {
@@ -333,14 +376,16 @@ pub fn summary(table: Oid) -> (String, Option<i64>, Option<i64>, Option<String>)
             (!faults.is_empty()).then(|| faults.join("; ")),
         )
     });
+
     read.unwrap_or_else(|failure| match sql_error_code(&failure) {
-        // Another session's lock is no fault of the log.
+        // Raise a lock timeout instead of reporting it as a problem of the log.
         PgSqlErrorCode::ERRCODE_LOCK_NOT_AVAILABLE => failure.rethrow(),
         _ => (table_name(table), None, None, Some(message(&failure))),
     })
 }
 
-/// Returns the causes of the problem that [`summary`] reports. A log that cannot be read has none.
+/// Returns the problems with a log's triggers, tables and columns, such as a disabled trigger.
+/// Returns none if the log cannot be read.
 pub fn weaknesses(table: Oid) -> Vec<Cause> {
     let _snapshot = Snapshot::Active.enter();
     let read = attempt(|| {
