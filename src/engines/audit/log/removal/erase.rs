@@ -1,7 +1,15 @@
-//! Erases a person or records from a log. The values and their salts are deleted. The commitments stay, so every hash
-//! still verifies, and without the salts they reveal nothing. One sealed order in each lane records what was erased.
+//! Erases the logged values of subjects from an audit log. A subject is a person, or a row of an
+//! audited table.
 //!
-//! Each statement serves a portion of entries. Only the seals of these entries are locked.
+//! The values and their salts are deleted. Their salted hashes (commitments) are retained, so every
+//! hash still verifies, and without the salts they reveal nothing. An erasure record, which lists
+//! those commitments, is appended to each affected hash chain. Entries are processed in batches,
+//! and only their own seals are locked.
+//!
+//! Terms:
+//! - entry: a row of an audit log
+//! - seal: the row of `<log>_seal` that links an entry to its hash chain
+//! - secret: an entry's erasable personal value, with its owner and salt
 
 use super::subjects::{ErasureSubjects, FoundSeal};
 use crate::attachment::argument;
@@ -23,7 +31,8 @@ use std::collections::BTreeMap;
 use std::ffi::CStr;
 use std::rc::Rc;
 
-/// With any other plan, each portion would read the whole log or all seals.
+/// Planner settings that force index lookups. Otherwise each batch could scan the whole log or all
+/// seals.
 const BY_INDEX: [(&CStr, &str); 3] = [
     (c"enable_seqscan", "off"),
     (c"enable_hashjoin", "off"),
@@ -47,7 +56,8 @@ impl ErasedEntry {
     }
 }
 
-/// Erases the subjects from sealed and unsealed entries, and returns the number of these.
+/// Erases the subjects from the log, including entries that the current transaction has not sealed
+/// yet. Returns the number of affected entries.
 pub fn erase_subjects(log: &Log, subjects: &ErasureSubjects) -> i64 {
     transaction::require_writable(c"an erasure");
     seal::with_changes_allowed(log, || {
@@ -57,19 +67,25 @@ pub fn erase_subjects(log: &Log, subjects: &ErasureSubjects) -> i64 {
     })
 }
 
-/// Erases the subjects from the entries that are sealed, and has the orders sealed.
+/// Erases the subjects from the entries that already have seals, and returns their number. The
+/// erasure records are appended at the commit.
 fn erase_sealed(log: &Log, subjects: &ErasureSubjects) -> i64 {
     let visible = subjects.seals(log);
     let mut chosen: Vec<_> = visible.iter().collect();
     chosen.retain(|seal| subjects.includes(&seal.subject, &seal.entry));
     chosen.dedup_by(|one, other| one.chain == other.chain && one.sequence == other.sequence);
+
     let mut records = BTreeMap::new();
     for batch in chosen.chunks(BATCH_SIZE) {
         erase_batch(log, subjects, batch, &mut records);
     }
+
+    // An entry that was committed after the transaction's snapshot would keep its values. Raise an
+    // error, so that the client retries.
     if snapshot::is_repeatable_read() && subjects.has_newer_entry(log, &visible) {
         error::raise(error::audit::conflict(&log.name()));
     }
+
     let mut count = 0;
     for (lane, record) in records {
         warn_of_hold(log);
@@ -79,7 +95,8 @@ fn erase_sealed(log: &Log, subjects: &ErasureSubjects) -> i64 {
     count
 }
 
-/// Locks the seals, erases their entries, and adds the commitments to the order of each lane.
+/// Locks `seals`, erases the subjects' values and salts, and adds their commitments to `records`,
+/// which has one erasure record per chain.
 fn erase_batch<'a>(
     log: &Log,
     subjects: &ErasureSubjects,
@@ -89,6 +106,7 @@ fn erase_batch<'a>(
     let chains: Vec<_> = seals.iter().map(|seal| seal.chain.as_str()).collect();
     let sequences: Vec<_> = seals.iter().map(|seal| seal.sequence).collect();
     let mut arguments = vec![chains.into(), sequences.into()];
+
     let mut locked = Vec::new();
     let mut unreadable = Vec::new();
     let mut entries = Vec::new();
@@ -97,7 +115,8 @@ fn erase_batch<'a>(
         let Some(secrets) = stored_secrets::read(row.get(2)) else {
             return unreadable.push(&seals[index].entry);
         };
-        // The lock may have waited for a transaction that erased the same values.
+        // Check again that the entry has a subject's values, and skip it if not. The lock may have
+        // waited for a transaction that erased them.
         if let Some(entry) = ErasedEntry::of(subjects, &seals[index].entry, &secrets) {
             entries.push(entry);
             locked.push((index, secrets));
@@ -107,10 +126,13 @@ fn erase_batch<'a>(
         let warning = error::audit::unreadable_seals(&log.name(), unreadable.len(), first);
         library::with_version_hint(warning).report(PgLogLevel::WARNING);
     }
+
     erase_values(log, &mut entries);
+
     let mut texts = vec![None; seals.len()];
     for ((index, before), entry) in locked.into_iter().zip(entries) {
-        // This is the long form, because the seed of a compact seal would yield the erased salts.
+        // Store each remaining salt explicitly, even with the option `compact_seals`. A compact
+        // seal stores one seed, from which the erased salts could be derived again.
         texts[index] = Some(argument::write(&entry.secrets));
         let pairs = entry.secrets.into_iter().zip(before);
         let changed = pairs.filter(|(after, before)| after != before);
@@ -127,7 +149,8 @@ fn erase_batch<'a>(
     query::execute(&log.sql(statements::STORE_PERSONAL), &arguments);
 }
 
-/// Warns that a log on hold loses values, once for each message of the client.
+/// Warns if the log is under a legal hold. Consecutive calls for one log during the same client
+/// message warn only once.
 fn warn_of_hold(log: &Log) {
     backend_state! {
         static CHECKED: Cell<Option<(TimestampTz, Oid)>> = const { Cell::new(None) };
@@ -141,7 +164,8 @@ fn warn_of_hold(log: &Log) {
     }
 }
 
-/// Erases the subjects from the entries that this transaction wrote. Nothing of these was sealed, so they need no order.
+/// Erases the subjects from the current transaction's entries that have no seal yet, and returns
+/// their number. They are simply hashed again, so they need no erasure record.
 pub fn erase_unsealed(log: &Log, subjects: &ErasureSubjects) -> i64 {
     let mut count = 0;
     for items in unsealed::batches_with_owners(log.table, &subjects.names()) {
@@ -163,6 +187,7 @@ fn erase_items(log: &Log, subjects: &ErasureSubjects, candidates: &[Rc<Item>]) -
             entries.push(entry);
         }
     }
+
     erase_values(log, &mut entries);
     each_entry(log, &mut entries, |index, entry, values| {
         let item = &mut items[index];
@@ -175,7 +200,8 @@ fn erase_items(log: &Log, subjects: &ErasureSubjects, candidates: &[Rc<Item>]) -
     entries.len() as i64
 }
 
-/// Takes each subject's values out of its entry, and their salts out of the secrets. Entries that change alike share an UPDATE.
+/// Removes each subject's values from its log row, and their salts from `entry.secrets`, which the
+/// caller must store. Entries that get identical new values share one UPDATE.
 fn erase_values(log: &Log, entries: &mut [ErasedEntry]) {
     let mut groups = BTreeMap::<_, Vec<String>>::new();
     each_entry(log, entries, |_, entry, values| {
@@ -184,6 +210,7 @@ fn erase_values(log: &Log, entries: &mut [ErasedEntry]) {
             groups.entry(changes).or_default().push(entry.id.clone());
         }
     });
+
     for (changes, ids) in groups {
         let set = changes.iter().map(|(column, value)| {
             let value = value.as_deref().map_or("NULL".to_owned(), quote_literal);
@@ -200,7 +227,8 @@ fn erase_values(log: &Log, entries: &mut [ErasedEntry]) {
     }
 }
 
-/// Passes each entry to `read`, with its index and its present values. An entry that is gone has only NULLs.
+/// Calls `read` with each entry's index in `entries` and its current values in the log. All values
+/// are NULL if the log row was deleted.
 fn each_entry(
     log: &Log,
     entries: &mut [ErasedEntry],

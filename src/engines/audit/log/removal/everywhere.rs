@@ -1,4 +1,5 @@
-//! Erases an account or an actor from several logs.
+//! Erases one person's values from several audit logs, when an account is deleted from `auth.users`
+//! or a function such as `erase_audit_actor()` is called.
 
 use super::erase::erase_subjects;
 use super::postponed;
@@ -12,7 +13,8 @@ use crate::pg::transaction::subtransaction::{
 use pgrx::pg_sys::Oid;
 use pgrx::prelude::*;
 
-/// Erases the person from each of the logs. Returns the logs that had entries about the person, and how many.
+/// Erases the person from each of `logs`. Returns the name of each log that was changed, with its
+/// number of affected entries.
 pub fn erase_from(logs: Vec<Oid>, person: &str) -> Vec<(String, i64)> {
     let mut erased = Vec::new();
     for table in logs {
@@ -20,7 +22,8 @@ pub fn erase_from(logs: Vec<Oid>, person: &str) -> Vec<(String, i64)> {
             continue;
         }
         seal::record_erased_person(table, person);
-        // A log that cannot be written to must not keep an account from being deleted.
+        // Erase in a subtransaction, and only warn about a permanent error. A damaged log must not
+        // prevent accounts from being deleted.
         let result = attempt(|| {
             let log = Log::open(table);
             let entries = if log.spec.erasable.is_empty() {
@@ -30,6 +33,7 @@ pub fn erase_from(logs: Vec<Oid>, person: &str) -> Vec<(String, i64)> {
             };
             (log.name(), entries)
         });
+
         match result {
             Ok((_, 0)) => (),
             Ok(log) => erased.push(log),
@@ -48,7 +52,8 @@ pub fn erase_from(logs: Vec<Oid>, person: &str) -> Vec<(String, i64)> {
     erased
 }
 
-/// Errors that the next attempt may not meet. The deletion fails with them, or the person would stay in a sound log.
+/// Errors that a retry may avoid. They abort the account's deletion instead of becoming a warning,
+/// because the person's values would otherwise remain in a healthy log.
 const TRANSIENT_ERRORS: [PgSqlErrorCode; 6] = [
     PgSqlErrorCode::ERRCODE_READ_ONLY_SQL_TRANSACTION,
     PgSqlErrorCode::ERRCODE_T_R_SERIALIZATION_FAILURE,
@@ -58,8 +63,9 @@ const TRANSIENT_ERRORS: [PgSqlErrorCode; 6] = [
     PgSqlErrorCode::ERRCODE_OUT_OF_MEMORY,
 ];
 
-/// Returns true if the erasure waits for the end of the log's hold. That of a trigger belongs to a deletion, and is postponed.
-/// Any other raises 55000.
+/// Returns true after storing the erasure for later, if the log is under a legal hold with
+/// `on_hold = wait`. That happens only in a trigger, so that an account's deletion succeeds. A
+/// direct call for such a log raises 55000.
 fn postpone_if_on_hold(table: Oid, person: &str) -> bool {
     let waiting = || {
         Log::look_up(table)

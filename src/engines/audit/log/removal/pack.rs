@@ -1,18 +1,26 @@
-//! Packs the seals of cut entries, and reads them again.
+//! Packs the seals of pruned audit entries into fewer rows, and unpacks them for readers.
 //!
-//! A pack is the row of its first seal, whose `digest` goes on with the time and digest of each seal that follows. Their hashes
-//! follow from these. So a cut seal takes 40 bytes, and all readers see the seals as they were.
+//! A pack of seals 1 to 40 is the row of seal 1, with the time (8 bytes) and digest (32 bytes) of
+//! each further seal appended to its column `digest`. Their chain hashes are recomputed from these.
+//! So a packed seal needs 40 bytes, and older checkpoints can still be verified.
+//!
+//! Terms:
+//! - seal: the row of `<log>_seal` that links an entry to its hash chain
+//! - digest: the hash of an entry's contents
 
 use crate::engines::audit::log::hash::{Hash, from_bytes, link};
 use crate::pg::query::Record;
 use pgrx::prelude::*;
 
-/// Stands for the time of an entry that was there before its log.
+/// Encodes a NULL `written_at` in a pack, as for a row that existed before its table became a log.
 const UNDATED: i64 = i64::MIN;
 
-/// Packs the seals of chain $1 behind number $2 up to $3, and adds them to the pack of an earlier cut. A pack lies within a
-/// block of 40 numbers, so it needs no TOAST. Orders keep their rows, and all seals of a pack have a time or none.
-/// It has no join, which a table without statistics would turn into a loop over all pairs.
+/// Packs the seals of chain $1 after sequence number $2 up to $3, extending the previous pack if it
+/// has room. A pack stays within 1 to 40, 41 to 80 and so on, so that it needs no TOAST. Seals that
+/// record an erasure keep their rows, and seals with and without a time never share a pack.
+///
+/// The statement avoids joins, which would compare all pairs of rows if the table has no
+/// statistics.
 pub const PACK: &str = "
 WITH seals AS (
     SELECT sequence, erasure IS NULL AS is_entry, coalesce(timestamptz_send(written_at), int8send(1::int8 << 63)) || digest AS bytes,
@@ -26,7 +34,7 @@ packed AS (
     WHERE chain = $1 AND sequence = ANY (ARRAY(SELECT start FROM packs)))
 DELETE FROM <seal> WHERE chain = $1 AND sequence = ANY (ARRAY(SELECT sequence FROM runs WHERE NOT is_start))";
 
-/// The part of a seal that its chain's hashes cover.
+/// The fields of one seal that are needed to verify its link to the previous seal.
 #[derive(Clone, Copy)]
 pub struct ChainLink {
     pub sequence: i64,
@@ -35,8 +43,9 @@ pub struct ChainLink {
     pub hash: Hash,
 }
 
-/// Returns the seals of a row that begins with `sequence`, `written_at`, `digest` and `hash`. The row's other columns belong to
-/// the first of them.
+/// Returns all seals in a row of `<log>_seal`, which is one unless the row is a pack. The query
+/// must select `sequence`, `written_at`, `digest` and `hash` first. Any further columns belong to
+/// the first seal.
 pub fn unpack(chain: &str, row: &Record) -> impl Iterator<Item = ChainLink> + use<> {
     let bytes = row.bytes(3).unwrap_or_default();
     let (digest, rest) = match bytes.len() % 40 {
@@ -49,6 +58,7 @@ pub fn unpack(chain: &str, row: &Record) -> impl Iterator<Item = ChainLink> + us
         digest: from_bytes(Some(digest)),
         hash: from_bytes(row.bytes(4)),
     };
+
     let others = rest.chunks(40).scan(first, |last, bytes| {
         let (time, digest) = bytes.split_first_chunk()?;
         last.sequence = last.sequence.checked_add(1)?;

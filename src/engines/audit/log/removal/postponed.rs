@@ -1,4 +1,7 @@
-//! Keeps the erasures that a log with `on_hold = wait` puts off, and carries them out after its hold.
+//! Defers erasures from an audit log that is under a legal hold and has the option
+//! `on_hold = wait`. They are stored in `community_state.postponed_erasure`, and `maintain()` runs
+//! them after the hold is lifted. The subject of an erasure is a person, or a row of an audited
+//! table.
 
 use super::erase::erase_subjects;
 use super::subjects::ErasureSubjects;
@@ -19,7 +22,8 @@ ON CONFLICT (log, subject) DO UPDATE SET entries = p.entries || excluded.entries
 
 const LOGS: &str = "SELECT DISTINCT log::oid FROM community_state.postponed_erasure";
 
-/// The limit keeps the transaction of one `maintain()` short.
+/// Reads the next postponed erasures of log $1, people first. The limit keeps the transaction of
+/// `maintain()` short.
 const NEXT: &str = "
 SELECT subject, entries FROM community_state.postponed_erasure WHERE log::oid = $1 ORDER BY entries IS NOT NULL LIMIT 10000";
 
@@ -34,7 +38,8 @@ pub fn refuse(log: &Log) -> ! {
     error::raise(error::person::erasure_waits(&log.name()))
 }
 
-/// Notes that a person or a record is to be erased, from all entries or from these. Refuses before ALTER EXTENSION UPDATE.
+/// Stores that `subject` must be erased from the entries with the primary keys `only`, or else from
+/// all entries. Raises an error if ALTER EXTENSION UPDATE has not yet created the table.
 pub fn add(log: &Log, subject: &str, only: Option<&BTreeSet<String>>) {
     let entries = only.map(|entries| entries.iter().cloned().collect::<Vec<_>>());
     let insert = || {
@@ -46,7 +51,8 @@ pub fn add(log: &Log, subject: &str, only: Option<&BTreeSet<String>>) {
     state::as_owner_of(TABLE, insert).unwrap_or_else(|| refuse(log));
 }
 
-/// Returns the entries of the expired rows with these keys that wait for their erasure.
+/// Returns the ids of the log entries whose erasure is already postponed, for the audited rows with
+/// the primary keys `keys`.
 pub fn entries<'k>(log: Oid, keys: impl Iterator<Item = &'k str>) -> BTreeSet<String> {
     let sql = "SELECT unnest(entries) FROM community_state.postponed_erasure WHERE log::oid = $1 AND subject = ANY ($2)";
     let subjects: Vec<_> = keys.map(personal::record).collect();
@@ -59,7 +65,7 @@ pub fn entries<'k>(log: Oid, keys: impl Iterator<Item = &'k str>) -> BTreeSet<St
     entries
 }
 
-/// Returns the logs that have postponed erasures and no longer wait.
+/// Returns the logs whose postponed erasures can run now, for example because the hold was lifted.
 pub fn due() -> Vec<Oid> {
     let mut logs =
         state::as_owner_of(TABLE, || query::values::<Oid>(LOGS, &[])).unwrap_or_default();
@@ -77,7 +83,9 @@ pub fn carry_out() {
         let mut next = state::as_owner_of(TABLE, read).unwrap_or_default();
         let done: Vec<_> = next.iter().map(|(subject, _)| subject.clone()).collect();
         if let Ok(log) = Log::look_up(table) {
-            // The owner of the database can write these rows. In another owner's log, that role may only erase accounts.
+            // The database owner could insert any subject into `postponed_erasure`. So in a log
+            // that the current user does not own, erase only account uuids, and discard other
+            // subjects.
             next.retain(|(subject, _)| access::owns(table) || claims::uuid(subject).is_some());
             erase_all(&log, next);
         }
@@ -87,7 +95,8 @@ pub fn carry_out() {
     }
 }
 
-/// Erases each person from all entries, and then the records together.
+/// Runs postponed erasures. A subject without a list of entries is a person, who is erased from the
+/// whole log. The others are audited rows, which are erased together from their listed entries.
 fn erase_all(log: &Log, postponed: Vec<(String, Option<Vec<String>>)>) {
     let mut records = BTreeMap::new();
     for (subject, entries) in postponed {
@@ -97,7 +106,9 @@ fn erase_all(log: &Log, postponed: Vec<(String, Option<Vec<String>>)>) {
             erase_subjects(log, &ErasureSubjects::Everywhere(&subject));
         }
     }
-    // These entries were chosen during the hold, so no newer one belongs to them.
+
+    // Disable the check that fails an erasure if a row has entries newer than the snapshot. The
+    // entries to erase were listed when the erasure was postponed, so newer ones do not matter.
     let is_of_table = "false";
     erase_subjects(
         log,

@@ -1,4 +1,12 @@
-//! Cuts a log: deletes the oldest entries of each chain, packs their seals, and seals a note of it.
+//! Prunes an audit log: deletes the entries of each hash chain that are older than the retention
+//! period `keep`, packs their seals into fewer rows, and records that in a note. SQL names and
+//! messages call this a cut.
+//!
+//! Terms:
+//! - entry: a row of an audit log
+//! - seal: the row of `<log>_seal` that links an entry to its hash chain
+//! - note: metadata in the log's hash chain `~notes`, such as a rename
+//! - erasure record: a sealed list of the personal values that an erasure removed
 
 use super::pack;
 use crate::engines::audit::log::note::{Fill, NoteEvent};
@@ -17,32 +25,41 @@ use pgrx::pg_sys::Oid;
 use pgrx::prelude::*;
 use std::collections::BTreeMap;
 
-/// The most entries that one transaction removes.
+/// The maximum number of entries that one call of [`prune_batch`] deletes.
 const BATCH: i64 = 10_000;
 
-/// Returns the present limit of keep $1, which has $2 microseconds: by the calendar, and as the verifiers count. The second column
-/// is rounded down by up to a hundredth of keep, or a day, so that frequent runs seal few notes.
+/// Returns the time before which entries have expired. `keep` is given as an interval ($1) and as
+/// the microseconds that verifiers use ($2). Months vary in length, so the earlier result applies.
+///
+/// The second column is that time rounded down to a hundredth of `keep`, or to a day if that is
+/// less, so that frequent runs write few notes.
 const CUTOFF: &str = "
 SELECT latest, date_bin(least(interval '1 day', greatest(span / 100, interval '1 microsecond')), latest, timestamptz 'epoch')
 FROM make_interval(secs => $2 / 1e6) AS span, least(now() - $1::interval, now() - span) AS latest";
 
-/// Removes a batch of the entries that were written before `before`, or else of those that `keep` lets go. Returns their
-/// number, and whether the batch was full.
+/// Deletes one batch of the entries that were written before `before`, or by default of the expired
+/// ones. Returns their number, and whether the batch was full. Raises an error if they fail
+/// verification, since pruning would destroy the evidence.
 pub fn prune_batch(table: Oid, before: Option<TimestampWithTimeZone>) -> (i64, bool) {
     if snapshot::is_repeatable_read() {
         error::raise(error::audit::cut_in_snapshot());
     }
-    // The locks keep out other cuts, and changes of the terms.
+
+    // Lock the log and then its `~notes` chain, so that no other transaction prunes it, changes
+    // `keep` or places a legal hold until this one ends.
     table_lock::lock_all(&[(table, pg_sys::RowExclusiveLock as pg_sys::LOCKMODE)]);
     let log = Log::open(table);
     seal::lock_notes(&log);
+
     let shape = LogShape::of(&log);
     let before = allowed_cutoff(&log, &shape, before);
     let ranges = log.owner_switch().run(|| due_ranges(&log, &shape, before));
     if ranges.is_empty() {
         return (0, false);
     }
-    // With a snapshot for each query, an erasure that commits meanwhile would seem to lack its order.
+
+    // Verify the entries under a single snapshot. With one per query, a concurrent erasure could
+    // appear without its erasure record, and be mistaken for tampering.
     let scope = ProofScope::Ranges(ranges.clone());
     let faults = Snapshot::Latest.run(|| verify::faults(&log, &shape, &scope));
     let varying = varying_fills(&log, &shape, &ranges).map(|compared| compared.faults);
@@ -58,7 +75,9 @@ pub fn prune_batch(table: Oid, before: Option<TimestampWithTimeZone>) -> (i64, b
             &fault.finding.detail,
         ));
     }
+
     let (entries, latest) = seal::with_changes_allowed(&log, || delete(&log, &ranges));
+
     let hashes = varying_fills(&log, &shape, &ranges).map(|compared| compared.hashes);
     let of_ranges = |mut hashes: BTreeMap<String, String>| {
         ranges
@@ -80,11 +99,13 @@ pub fn prune_batch(table: Oid, before: Option<TimestampWithTimeZone>) -> (i64, b
             .collect(),
     };
     seal::write_note(&log, event);
+
     let seals: i64 = ranges.iter().map(|range| range.until - range.after).sum();
     (entries, seals >= BATCH)
 }
 
-/// Returns the time before which entries go, or raises an error if the sealed terms forbid the cut.
+/// Returns the time before which to prune. Raises an error if the log is under a legal hold, has no
+/// `keep` or is a logical replica, or if `before` lies within the retention period.
 fn allowed_cutoff(
     log: &Log,
     shape: &LogShape,
@@ -99,6 +120,7 @@ fn allowed_cutoff(
     else {
         error::raise(error::audit::cut_without_keep(&log.name()))
     };
+
     let mut limits = None;
     log.with_text_settings(|| {
         query::for_each(
@@ -107,6 +129,7 @@ fn allowed_cutoff(
             |row| limits = Some((row.required::<TimestampWithTimeZone>(1), row.required(2))),
         )
     });
+
     match (limits, before) {
         (Some((_, rounded)), None) => rounded,
         (Some((latest, _)), Some(before)) if before.into_inner() <= latest.into_inner() => before,
@@ -114,7 +137,8 @@ fn allowed_cutoff(
     }
 }
 
-/// Returns the entries of each chain up to its first younger one, as far as they fit into the batch.
+/// Returns the range of sequence numbers to prune in each chain, at most `BATCH` numbers in total.
+/// A range stops before the first entry written at or after `before`, even if older ones follow.
 fn due_ranges(log: &Log, shape: &LogShape, before: TimestampWithTimeZone) -> Vec<Range> {
     let [chains, ends] = shape.pruning.arguments();
     let mut due = Vec::<(String, i64)>::new();
@@ -123,6 +147,7 @@ fn due_ranges(log: &Log, shape: &LogShape, before: TimestampWithTimeZone) -> Vec
         &[chains, ends, before.into()],
         |row| due.push((row.required(1), row.required(2))),
     );
+
     let mut ranges = Vec::new();
     let mut room = BATCH;
     for (chain, after) in due {
@@ -148,7 +173,9 @@ fn due_ranges(log: &Log, shape: &LogShape, before: TimestampWithTimeZone) -> Vec
     ranges
 }
 
-/// Compares the whole chains of the ranges if they have a volatile fill, whose hash covers all of their older entries.
+/// Hashes all entries in the chains of `ranges`, if some got values from a new column's volatile
+/// default. One hash covers those values for a whole chain, so it must be verified before pruning
+/// and recomputed afterwards. Returns `None` if no chain has such values.
 fn varying_fills(log: &Log, shape: &LogShape, ranges: &[Range]) -> Option<EntryComparison> {
     let is_varying = |range: &Range| {
         shape.fills.iter().any(
@@ -158,6 +185,7 @@ fn varying_fills(log: &Log, shape: &LogShape, ranges: &[Range]) -> Option<EntryC
     if !ranges.iter().any(is_varying) {
         return None;
     }
+
     let chains = ranges.iter().map(|range| range.chain.clone());
     Some(entries::compare(
         log,
@@ -166,13 +194,15 @@ fn varying_fills(log: &Log, shape: &LogShape, ranges: &[Range]) -> Option<EntryC
     ))
 }
 
-/// Deletes the entries and packs their seals. Returns their number, and the time of the latest if the log has exact times.
+/// Deletes the entries in `ranges` and packs their seals. Returns the number of deleted entries,
+/// and their latest `happened_at` if the log has that column.
 fn delete(log: &Log, ranges: &[Range]) -> (i64, Option<i64>) {
     let mut count = 0;
     let mut latest = None;
     let types = [pg_sys::TEXTOID, pg_sys::INT8OID, pg_sys::INT8OID];
     let [prune, pack] =
         [statements::PRUNE, pack::PACK].map(|sql| Statement::new(log.sql(sql), &types));
+
     with_settings(&[(c"enable_seqscan", "off")], || {
         query::connect(|connection| {
             for Range {

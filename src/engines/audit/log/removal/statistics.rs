@@ -1,8 +1,9 @@
-//! Removes erased values from the planner's statistics, by analyzing each log once a day.
+//! Removes erased values from the planner's statistics, by analyzing each audit log once a day.
 //!
-//! `pg_stats` shows sampled values of a log, and the salts and seeds of its seals. An erasure
-//! changes too few rows to make autovacuum sample them again. `SET STATISTICS 0` is no alternative:
-//! it keeps the old samples, misses the seals' expression index, and causes sequential scans.
+//! `pg_stats` shows sampled values of a log, and the salts and seeds of its hash records (seals).
+//! An erasure changes too few rows to make autovacuum sample them again. `SET STATISTICS 0` is no
+//! alternative: it keeps the old samples, misses the seals' expression index, and causes sequential
+//! scans.
 
 use crate::attachment::daily::DailyCheck;
 use crate::attachment::store;

@@ -1,45 +1,54 @@
-//! Says which values an erasure takes, and finds their seals without locking any.
+//! Selects what an erasure removes from an audit log, and finds the affected seals without locking
+//! them.
+//!
+//! A subject is the owner of logged values: a person (a uuid or `actor:7`) or a row of an audited
+//! table (`record:12`). A seal is an entry's hash record in `<log>_seal`. Its column `personal`
+//! lists the entry's subjects, and usually has a GIN index on them.
 
 use crate::engines::audit::log::Log;
 use crate::engines::audit::log::personal::Secret;
 use crate::pg::query::{self, Snapshot};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Finds the seals with values of the subjects $1, by one probe of the index for each. The operator `?|` would compare each
-/// seal with all subjects.
+/// Finds the seals that list one of the subjects $1, with one index lookup per subject. The
+/// operator `?|` would compare each seal with all subjects.
 const PROBE: &str = "
 SELECT s.chain, s.sequence, s.entry::text, k.subject FROM unnest($1) k (subject), LATERAL (
     SELECT chain, sequence, entry FROM <seal>
     WHERE personal IS NOT NULL AND jsonb_path_query_array(personal, '$[*].person') ? k.subject OFFSET 0) s";
 
-/// As [`PROBE`], for seals without that index.
+/// Finds the seals that list one of the subjects $1 in a single scan. Used if the GIN index is
+/// missing.
 const SCAN: &str = "
 SELECT s.chain, s.sequence, s.entry::text, k.subject
 FROM <seal> s, jsonb_array_elements_text(jsonb_path_query_array(s.personal, '$[*].person')) k (subject)
 WHERE k.subject = ANY ($1)";
 
-/// Returns a row if the seals $1 have the index, and empties its pending list if $2 is true.
+/// Returns a row if the table of seals $1 has its GIN index. If $2 is true, also flushes that
+/// index's pending list.
 const PREPARE_INDEX: &str = "
 SELECT CASE WHEN $2 THEN gin_clean_pending_list(i.indexrelid) ELSE 0 END
 FROM pg_index i JOIN pg_class x ON x.oid = i.indexrelid JOIN pg_am m ON m.oid = x.relam
 WHERE i.indrelid = $1 AND i.indisvalid AND m.amname = 'gin' AND i.indexprs IS NOT NULL";
 
-/// Each probe reads the whole pending list of the index. For more probes than these, it is cheaper to empty the list first.
+/// Each GIN lookup reads the index's whole pending list. For more subjects than this, it is cheaper
+/// to flush the list first.
 const FEW_PROBES: usize = 50;
 
-/// A subject is a person or a record, under the name that its secrets have.
 pub enum ErasureSubjects<'a> {
-    /// One subject, in all entries.
+    /// Erases one subject from all entries of the log.
     Everywhere(&'a str),
-    /// Each record with the ids of its entries. Rows of other tables can have the same key.
+    /// Erases each audited row only from the entries whose ids are listed for it. The subject alone
+    /// is ambiguous: `record:12` can be a row of `orders` or of `users`.
     Chosen {
         records: BTreeMap<String, BTreeSet<String>>,
-        /// SQL that is true if entry `l` belongs to the table of the records.
+        /// An SQL condition that is true if log entry `l` is about the table whose rows are erased.
         is_of_table: &'a str,
     },
 }
 
-/// A seal with a value of a subject. Erasures and cuts lock seals in the order of these fields.
+/// A seal that lists a subject. The field order matters: erasures lock seals in this sort order, as
+/// pruning does, to avoid deadlocks.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 pub struct FoundSeal {
     pub chain: String,
@@ -65,13 +74,15 @@ impl ErasureSubjects<'_> {
         }
     }
 
-    /// Returns the subject to erase from an entry. One is enough, because an old and a new key own the same values.
+    /// Returns the first subject to erase that owns values of the entry. An UPDATE of a primary key
+    /// can match two, the old and the new key, but erasing either removes the same values.
     pub fn of_entry(&self, entry: &str, secrets: &[Secret]) -> Option<String> {
         let mut owners = secrets.iter().filter_map(|secret| secret.person.as_ref());
         owners.find(|owner| self.includes(owner, entry)).cloned()
     }
 
-    /// Returns the seals that name a subject, also those of entries that are not chosen.
+    /// Returns all seals that list one of the subjects. This can include entries about another
+    /// table's row with the same key, so filter them with [`Self::includes`] before erasing.
     pub fn seals(&self, log: &Log) -> BTreeSet<FoundSeal> {
         let names = self.names();
         let [seals, _] = log.side_tables();
@@ -91,7 +102,8 @@ impl ErasureSubjects<'_> {
         found
     }
 
-    /// Checks whether a subject has an entry that the transaction's snapshot hides. That snapshot shows the seals `visible`.
+    /// Checks whether an entry about a subject was committed after the transaction's snapshot, so
+    /// that the erasure would miss it. `visible` has the seals that were found under that snapshot.
     pub fn has_newer_entry(&self, log: &Log, visible: &BTreeSet<FoundSeal>) -> bool {
         Snapshot::Latest.run(|| {
             let latest = self.seals(log);
