@@ -1,4 +1,5 @@
-//! The auditor of a log: a role that may verify and export it. The option grants the functions for that, and revokes them.
+//! Implements an audit log's option `auditor`: a role that may verify and export the log without
+//! owning it. Setting the option grants the necessary functions, and resetting it revokes them.
 
 use crate::attachment::options;
 use crate::engines::audit::log::find;
@@ -10,17 +11,20 @@ use pgrx::pg_sys::Oid;
 
 pub const OPTION: &str = "auditor";
 
-/// Lists EXECUTE on an auditor's functions, each with the role that can grant it. Lists none if that is role $1.
+/// Returns `EXECUTE ON FUNCTION …` for each function that an auditor needs, with its owner as the
+/// grantor. Skips functions that the auditor $1 owns.
 const FUNCTIONS: &str = "
 SELECT 'EXECUTE ON FUNCTION ' || oid::regprocedure, proowner FROM pg_proc
 WHERE pronamespace = to_regnamespace('community_core') AND proowner <> $1
   AND proname IN ('verify_audit', 'verify_audit_since', 'audit_checkpoint', 'export_audit', 'export_audit_since')";
 
-/// As [`FUNCTIONS`], for the schema.
+/// Returns `USAGE ON SCHEMA community_core`, with the schema's owner as the grantor. Returns no row
+/// if the auditor $1 is that owner.
 const SCHEMA: &str = "
 SELECT 'USAGE ON SCHEMA community_core', nspowner FROM pg_namespace WHERE nspname = 'community_core' AND nspowner <> $1";
 
-/// Checks whether role $1 may need the schema for more than auditing: it has a grant on another function, or owns a table.
+/// Checks whether the former auditor $1 should keep USAGE on the schema `community_core`: it still
+/// has a grant on a function there, or owns any relation.
 const USES_SCHEMA: &str = "
 SELECT EXISTS (SELECT FROM pg_proc, aclexplode(proacl) WHERE pronamespace = to_regnamespace('community_core') AND grantee = $1)
     OR EXISTS (SELECT FROM pg_class WHERE relowner = $1)";
@@ -40,7 +44,8 @@ pub fn is_current_user(log: Oid) -> bool {
     auditor.is_some_and(|auditor| catalog::has_privileges_of(catalog::current_user(), auditor))
 }
 
-/// Moves the grants from the former auditor of a log to the present one. Only a superuser could make them otherwise.
+/// Moves the grants from the log's previous auditor to the current one. They are made as the owner
+/// of the extension's objects, because a log's owner usually may not grant them.
 pub fn replace(log: Oid, former: Option<&str>) {
     if let Some(former) = former {
         revoke_if_unused(former);
@@ -52,7 +57,8 @@ pub fn replace(log: Oid, former: Option<&str>) {
     }
 }
 
-/// Revokes the grants, unless the role still audits or owns a log. The functions serve no other role.
+/// Revokes a former auditor's grants, unless the role still audits or owns a log. The functions are
+/// of no use to any other role.
 fn revoke_if_unused(former: &str) {
     let Some(role) = role(former) else {
         return;

@@ -1,5 +1,11 @@
-//! Makes a table an audit log: creates its side tables and triggers, and seals the rows that it has. A second call
-//! repairs what is missing.
+//! Implements `create_audit_log()`: creates a table's side tables and triggers, and seals its
+//! existing rows (entries). A second call repairs what is missing.
+//!
+//! Terms:
+//! - side tables: `<log>_seal` and `<log>_head`, which store the hash chains
+//! - seal: the row of `<log>_seal` that links an entry to its hash chain
+//! - note: metadata in the log's hash chain `~notes`, such as a rename
+//! - erasure record: a sealed list of the personal values that an erasure removed
 
 use super::key_sequence;
 use super::protection;
@@ -47,6 +53,7 @@ pub fn create(table: Oid, chain_by: Option<Vec<String>>, erasable: Option<Vec<St
         error::audit::recorded_log(&name, &catalog::quote_literal(&name), &log)
             .report(PgLogLevel::WARNING);
     }
+
     side_table::follow_owner(table);
     let dropped = if before.is_none() {
         dropped_definition(&relation)
@@ -54,6 +61,7 @@ pub fn create(table: Oid, chain_by: Option<Vec<String>>, erasable: Option<Vec<St
         None
     };
     let known = before.as_ref().map(|log| &log.spec).or(dropped.as_ref());
+
     let spec = AuditLog {
         side_tables: match known {
             Some(known) => known.side_tables.clone(),
@@ -85,6 +93,7 @@ pub fn create(table: Oid, chain_by: Option<Vec<String>>, erasable: Option<Vec<St
         },
     };
     check(&relation, &name, &spec);
+
     let log = Log::new(
         table,
         catalog::owner(&relation),
@@ -93,6 +102,7 @@ pub fn create(table: Oid, chain_by: Option<Vec<String>>, erasable: Option<Vec<St
         spec,
     );
     drop(relation);
+
     let is_new = before.is_none() && !exists(&log.seal);
     log.attach_side_tables();
     log.owner_switch().run(|| create_side_tables(&log));
@@ -101,27 +111,34 @@ pub fn create(table: Oid, chain_by: Option<Vec<String>>, erasable: Option<Vec<St
     if !log.spec.erasable.is_empty() {
         create_account_trigger(&name);
     }
-    // Only now are the side tables known.
+
+    // Load the log again, because the first `Log` lacks the OIDs of side tables that were just
+    // created.
     let log = Log::open(table);
     key_sequence::advance(&log);
     if is_new {
         seal_all(&log);
-        // The transaction's snapshot hides rows that were committed before the lock.
+        // Under REPEATABLE READ, `seal_all` misses changes that were committed between the snapshot
+        // and our lock. Verify the log under the latest snapshot, and fail if it differs.
         if snapshot::is_repeatable_read() && Snapshot::Latest.run(|| !is_sealed_as_it_is(&log)) {
             error::raise(error::audit::newer_rows(&name));
         }
         return;
     }
+
     if dropped.is_some() {
         seal::write_note(&log, NoteEvent::LogContinued);
     } else if before.is_none() {
         options::replace_lost_on_hold(&log);
     }
     seal_shape::seal(&log, BTreeMap::new());
-    // `drop_audit_log` has reset the options. Otherwise the notes are the authority on them.
+    // Write the options `keep` and `hold` to a note if `drop_audit_log()` has reset them, or if no
+    // note has them yet. Otherwise the notes stay in force, because the options may have been lost
+    // with the triggers.
     if dropped.is_some() || options::sealed(table).is_empty() {
         options::seal_terms(&log);
     }
+
     let unsealed = count_unsealed(&log) - unsealed::entries(table).len() as i64;
     if unsealed > 0 {
         warning!(
@@ -130,7 +147,7 @@ pub fn create(table: Oid, chain_by: Option<Vec<String>>, erasable: Option<Vec<St
     }
 }
 
-/// Returns the tables with the seals and the heads of a present or former log.
+/// Returns the existing side tables of a log, also after `drop_audit_log()`.
 pub fn side_tables_of(table: Oid) -> Vec<Oid> {
     match Log::look_up(table) {
         Ok(log) => log.tables().split_off(1),
@@ -152,7 +169,8 @@ fn is_sealed_as_it_is(log: &Log) -> bool {
         .all(|fault| fault.finding.fault == FaultKind::Protection)
 }
 
-/// Returns the definition that `drop_audit_log` has sealed, if the table was a log before.
+/// Returns the configuration that `drop_audit_log()` saved in the table's last note, or `None` if
+/// that function has not ended the log.
 pub fn dropped_definition(table: &PgRelation) -> Option<AuditLog> {
     let name = catalog::qualified_name(table);
     let candidates = query::rows(ABANDONED_SEAL_TABLES, &[table.oid().into()], |row| {
@@ -165,6 +183,7 @@ pub fn dropped_definition(table: &PgRelation) -> Option<AuditLog> {
         }
         row.get::<String>(1).zip(row.get::<bool>(2))
     });
+
     candidates
         .into_iter()
         .flatten()
@@ -180,7 +199,9 @@ pub fn dropped_definition(table: &PgRelation) -> Option<AuditLog> {
         })
 }
 
-/// Finds the tables of seals without triggers that are bound to table $1, or after a restore only lie beside it.
+/// Finds candidates for the `<log>_seal` of the former log $1: tables of the same owner that are
+/// named like one and lack the protective trigger. Those that depend on $1 come first. A restore
+/// loses that dependency, so independent tables in the same schema are included.
 const ABANDONED_SEAL_TABLES: &str = "
 SELECT s.oid::regclass::text, d.refobjid IS NOT NULL, s.oid FROM pg_class c
 JOIN pg_class s ON s.relowner = c.relowner AND s.relkind = 'r' AND s.relname LIKE '%seal%'
@@ -188,7 +209,8 @@ LEFT JOIN pg_depend d ON (d.classid, d.objid, d.refclassid, d.deptype) = ('pg_cl
 WHERE c.oid = $1 AND coalesce(d.refobjid = c.oid, s.relnamespace = c.relnamespace)
   AND NOT EXISTS (SELECT FROM @triggers@ t WHERE table_id = s.oid AND trigger_name = 'audit_protect') ORDER BY 2 DESC";
 
-/// Has people erased from the logs when their accounts are deleted. One trigger does it for every log.
+/// Creates the trigger on `auth.users` that erases a deleted account from all logs, unless it
+/// exists. Only warns if the current user lacks the TRIGGER privilege.
 fn create_account_trigger(name: &str) {
     let id = catalog::find("auth", "users").and_then(|users| catalog::columns::named(users, "id"));
     if id.is_none_or(|id| id.type_oid != pg_sys::UUIDOID) {
@@ -206,13 +228,15 @@ fn create_account_trigger(name: &str) {
     }
 }
 
-/// Returns whether the caller may create the trigger on auth.users, if there is such a table without it.
+/// Returns whether the current user may create the trigger `audit_erase_person` on `auth.users`.
+/// Returns no row if the table is missing or already has it.
 const MAY_CREATE_ACCOUNT_TRIGGER: &str = "
 SELECT has_table_privilege(c.oid, 'TRIGGER') FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
 WHERE n.nspname = 'auth' AND c.relname = 'users' AND c.relkind = 'r'
   AND NOT EXISTS (SELECT FROM @triggers@ t WHERE table_id = c.oid AND trigger_name = 'audit_erase_person')";
 
-/// Returns the columns that a standing log keeps, or the given ones. `fits` compares both.
+/// Resolves the argument `chain_by` or `erasable`: returns `given`, or else the existing log's list
+/// `before`. Raises an error if both are set and `fits` rejects the change.
 fn resolve_column_list(
     name: &str,
     argument: &str,
@@ -235,7 +259,8 @@ fn resolve_column_list(
     }
 }
 
-/// Returns names for the tables of seals and heads. Tables that exist belong to this log, as far as anybody can tell.
+/// Chooses the names of the side tables, with a number appended if they are taken. An existing
+/// table is reused if it has a column `hash` and belongs to no other log.
 fn side_tables(log: Oid) -> [String; 2] {
     let names = query::rows(SIDE_TABLES, &[log.into()], |row| {
         let is_side_table = |table| lookup::column_number(table, "hash").is_some();
@@ -251,7 +276,9 @@ fn side_tables(log: Oid) -> [String; 2] {
     names.into_iter().flatten().next().unwrap_or_else(no_name)
 }
 
-/// An archived log keeps its side tables, and the new log of its old name gets others.
+/// Lists candidate names for the side tables of log $1 (`<log>_seal`, `<log>_seal2` and so on),
+/// with any relations that have them. Skips another log's side tables, which keep their names when
+/// that log is renamed, for example to archive it.
 const SIDE_TABLES: &str = "
 SELECT seal, head, taken FROM pg_class c, generate_series(1, 99) n, coalesce(nullif(n, 1)::text, '') number,
        concat(c.relname, '_seal', number) seal, concat(c.relname, '_head', number) head,
@@ -261,7 +288,8 @@ WHERE c.oid = $1 AND NOT EXISTS (
                             AND objid = ANY (taken) AND refobjid <> c.oid OFFSET 0)
 ORDER BY n";
 
-/// Returns the column that is the primary key.
+/// Returns the primary key column. Raises an error unless the key is a single uuid, integer or text
+/// column.
 fn key(relation: &PgRelation, name: &str) -> String {
     constraints::single_key_column(relation.oid())
         .filter(|key| ID_TYPES.contains(&catalog::column(relation, key).type_oid))
@@ -282,7 +310,8 @@ fn check(relation: &PgRelation, name: &str, spec: &AuditLog) {
     check_columns(relation, spec);
 }
 
-/// Raises an error unless the columns that the definition names are fit for their purpose.
+/// Raises an error if a column in `spec` is missing or unsuitable, such as an erasable column that
+/// is NOT NULL, or a `chain_by` column that is not a uuid, integer or text.
 pub fn check_columns(relation: &PgRelation, spec: &AuditLog) {
     let name = &catalog::qualified_name(relation);
     catalog::column(relation, &spec.key);
@@ -291,6 +320,7 @@ pub fn check_columns(relation: &PgRelation, spec: &AuditLog) {
             error::raise(error::audit::wrong_time(name, time));
         }
     }
+
     for column in &spec.chain_by {
         let column = catalog::column(relation, column);
         if !ID_TYPES.contains(&column.type_oid) {
@@ -298,6 +328,7 @@ pub fn check_columns(relation: &PgRelation, spec: &AuditLog) {
             error::raise(error::audit::wrong_chain(name, &column.name, &type_name));
         }
     }
+
     for item in &spec.erasable {
         let has = |name: &str| {
             relation
@@ -310,6 +341,7 @@ pub fn check_columns(relation: &PgRelation, spec: &AuditLog) {
             _ => item,
         };
         let column = catalog::column(relation, column);
+
         let reason = match column {
             _ if column.name == spec.key || spec.chain_by.contains(&column.name) => {
                 "names entries or chains"
@@ -345,7 +377,7 @@ pub fn erases_accounts(table: Oid) -> bool {
         .any(|one| one.function == "audit_erase_person")
 }
 
-/// Returns the columns that the database fills with the time at which the transaction began.
+/// Returns the sorted names of the `timestamptz` columns whose default is `now()` or a synonym.
 fn times(table: Oid) -> Vec<String> {
     let is_start = |sql: String| STARTS.contains(&&*sql);
     let mut all = catalog::columns::all(table);
@@ -361,13 +393,14 @@ fn exists(table: &str) -> bool {
     !query::values::<Oid>("SELECT to_regclass($1)::oid", &[table.into()]).is_empty()
 }
 
-/// Creates the tables of seals and heads if they are missing.
+/// Creates any missing side tables, and revokes all other roles' privileges on both.
 fn create_side_tables(log: &Log) {
     let seal = &log.seal;
     let head = &log.head;
     let key_type = log.key_type().sql();
     let [seal_name, head_name] = &log.spec.side_tables;
     let name = |table: &str, suffix: &str| quote_ident(&format!("{table}_{suffix}"));
+
     let is_new = !exists(seal);
     query::execute_ddl(&format!(
         "CREATE TABLE IF NOT EXISTS {seal} (
@@ -382,6 +415,7 @@ fn create_side_tables(log: &Log) {
         name(seal_name, "pkey"),
         name(head_name, "pkey"),
     ));
+
     if !log.spec.erasable.is_empty() {
         query::execute_ddl(&format!(
             "CREATE INDEX IF NOT EXISTS {} ON {seal} USING gin (jsonb_path_query_array(personal, '$[*].person'))
@@ -389,19 +423,23 @@ fn create_side_tables(log: &Log) {
             name(seal_name, "person_idx")
         ));
     }
-    // Finds the orders of a chain. To build it on existing seals would stop their writers, so `status()` offers it there.
+
+    // This index finds a chain's erasure records. Building it on an existing table would block the
+    // log's writers, so `status()` only suggests it there.
     if is_new {
         query::execute_ddl(&format!(
             "CREATE INDEX ON {seal} (chain, sequence) WHERE erasure IS NOT NULL"
         ));
     }
+
     for table in [seal, head] {
         revoke_all(table);
         query::execute_ddl(&format!("ALTER TABLE {table} ENABLE ROW LEVEL SECURITY"));
     }
 }
 
-/// Revokes what default privileges have granted to others than the owner.
+/// Revokes the table privileges of all roles except the owner, such as those that a new table got
+/// from ALTER DEFAULT PRIVILEGES.
 pub fn revoke_all(table: &str) {
     for grantee in query::values::<String>(GRANTEES, &[table.into()]) {
         query::execute_ddl(&format!("REVOKE ALL ON {table} FROM {grantee}"));
@@ -412,13 +450,15 @@ const GRANTEES: &str = "
 SELECT DISTINCT CASE a.grantee WHEN 0 THEN 'PUBLIC' ELSE quote_ident(pg_get_userbyid(a.grantee)) END
 FROM pg_class c, aclexplode(c.relacl) a WHERE c.oid = $1::regclass AND a.grantee <> c.relowner";
 
-/// Seals every entry that has no seal and waits for none, in the order in which they are stored. Returns their number.
+/// Seals the entries without a seal in physical order, and returns their number. Skips those that
+/// the current transaction will seal when it commits.
 pub fn seal_all(log: &Log) -> i64 {
     const BATCH_SIZE: usize = 10_000;
     let unsealed = log.sql(statements::TO_SEAL);
     let waiting = unsealed::entries(log.table);
     let mut items = Vec::new();
     let mut count = 0;
+
     log.owner_switch().run(|| {
         query::connect(|connection| {
             connection.for_each(&Statement::new(unsealed, &[]), &[], |row| {
@@ -433,6 +473,7 @@ pub fn seal_all(log: &Log) -> i64 {
             });
         });
     });
+
     seal::seal(log, &items, None);
     count
 }

@@ -1,4 +1,11 @@
-//! Follows DDL on a log: seals what has changed, or refuses a change that would alter entries.
+//! Handles DDL on an audit log by comparing its definition before and after the statement. An added
+//! column or a renamed log is recorded in a note. A change that would invalidate the hashes of
+//! existing rows (entries), such as dropping a column, is rejected.
+//!
+//! Terms:
+//! - note: metadata in the log's hash chain `~notes`, such as a rename
+//! - recording: the triggers that write an audited table's changes to a log
+//! - fill: the value that existing entries got when a column was added to the log
 
 use super::create;
 use crate::engines::audit::log::note::{Fill, NoteEvent};
@@ -23,19 +30,21 @@ use pgrx::pg_sys::{self, Oid};
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
-/// The catalog's description of a log.
+/// The properties of a log that are compared before and after a DDL statement.
 #[derive(PartialEq)]
 struct LogDescription {
     name: String,
     key: String,
     key_type: KeyType,
     columns: Vec<PersonalColumn>,
-    /// Facts on which the bytes of the entries depend. The entries are compared again if one no longer holds.
+    /// What the hashed bytes of the entries depend on, such as the table's file and enum labels. If
+    /// DDL changes or removes an element, all entries are verified again.
     storage: BTreeSet<StorageFact>,
-    /// The columns that each INSERT must fill, and those that take no NULL.
+    /// The columns that every INSERT must supply, because they are NOT NULL without a default.
     required: Vec<String>,
     not_null: Vec<String>,
-    /// SQL for the text of each default that a recording can take over.
+    /// The defaults that recordings can write themselves if DDL drops them, by column. Each is the
+    /// SQL of a constant, or a quoted call such as `'now()'`.
     defaults: BTreeMap<String, String>,
 }
 
@@ -49,7 +58,8 @@ backend_state! {
     static BEFORE: RefCell<HashMap<Oid, FormerLog>> = RefCell::default();
 }
 
-/// Remembers the log as it is. Writes nothing, so that a restore stays undisturbed.
+/// Saves the log's definition in memory before a DDL statement. Writes nothing to the database,
+/// since the statement may be part of a restore.
 pub fn before(table: Oid) {
     let Ok(log) = Log::look_up(table) else {
         return;
@@ -65,7 +75,8 @@ pub fn before(table: Oid) {
     });
 }
 
-/// Compares the log with what `before` has remembered.
+/// Compares the log with the definition that [`before`] saved, and records or rejects the changes.
+/// Ignores a definition that was saved during an earlier client message.
 pub fn after(table: Oid) {
     let before = BEFORE.with_borrow_mut(|all| all.remove(&table));
     let (Some(before), Ok(log)) = (
@@ -91,6 +102,7 @@ fn describe(log: &Log) -> LogDescription {
             .map(|field| field.name.clone())
             .collect()
     };
+
     let mut defaults = log.owner_switch().run(|| constant_defaults(log));
     for field in &fields {
         if let Some(call) =
@@ -99,6 +111,7 @@ fn describe(log: &Log) -> LogDescription {
             defaults.insert(field.name.clone(), catalog::quote_literal(&call));
         }
     }
+
     LogDescription {
         name: log.name(),
         key: log.spec.key.clone(),
@@ -118,7 +131,8 @@ enum StorageFact {
     Nested(types::NestedFact),
 }
 
-/// Lists the file of a log, its columns' types, and the labels and fields of each type within these.
+/// Returns the log's `relfilenode`, which a rewrite changes, its column types, and the enum labels
+/// and composite fields within those types.
 fn storage(log: Oid) -> BTreeSet<StorageFact> {
     let file = "SELECT relfilenode::bigint FROM pg_class WHERE oid = $1";
     let mut facts: BTreeSet<_> = query::values(file, &[log.into()])
@@ -141,11 +155,14 @@ fn follow_log(log: &Log, before: &LogDescription) {
     if now == *before {
         return;
     }
+
     let may_differ = !before.storage.is_subset(&now.storage);
     if may_differ {
-        // ALTER TYPE locks no table, so other transactions may still be writing entries.
+        // Block writers before the entries are verified again. ALTER TYPE locks no table, so other
+        // transactions could still be hashing entries with an old enum label.
         table_lock::lock_all(&[(log.table, pg_sys::ShareLock as pg_sys::LOCKMODE)]);
     }
+
     if (&now.key, now.key_type) != (&before.key, before.key_type) {
         refuse(log, &format!("the seals refer to its key {}", before.key));
     }
@@ -156,7 +173,9 @@ fn follow_log(log: &Log, before: &LogDescription) {
     if (may_differ || now.columns != before.columns) && log.has_entries() {
         follow_columns(log, &before.columns, may_differ);
     }
-    // A recording writes its operations and kept defaults as text, which can be a label.
+
+    // A recording may write fixed text such as 'INSERT' to an enum column of the log. If an enum
+    // label was renamed or removed, reject the change unless all recordings can still write.
     if before
         .storage
         .difference(&now.storage)
@@ -166,6 +185,7 @@ fn follow_log(log: &Log, before: &LogDescription) {
             require_casts(&catalog::open(recorded));
         }
     }
+
     for column in now
         .required
         .iter()
@@ -173,6 +193,7 @@ fn follow_log(log: &Log, before: &LogDescription) {
     {
         keep_recordings_working(log, column, before.defaults.get(column));
     }
+
     if now.name != before.name {
         seal::write_note(
             log,
@@ -183,6 +204,8 @@ fn follow_log(log: &Log, before: &LogDescription) {
     }
 }
 
+/// Rejects dropped, renamed and incompatibly retyped columns, and records the fills of added ones.
+/// `may_differ` means that stored values may have changed, so all entries are verified too.
 fn follow_columns(log: &Log, before: &[PersonalColumn], may_differ: bool) {
     if let Some(PersonalColumn {
         name, type_name, ..
@@ -195,11 +218,13 @@ fn follow_columns(log: &Log, before: &[PersonalColumn], may_differ: bool) {
             &format!("its entries are sealed with column {name} of type {type_name}"),
         );
     }
+
     let mut added = BTreeMap::new();
     for (index, column) in log.columns.iter().enumerate() {
         if before.iter().any(|known| known.is_like(column)) {
             continue;
         }
+
         let inputs = catalog::columns::named(log.table, &column.name)
             .map(|one| defaults::inputs(log.table, &one));
         let is_erasable = |name: &String| {
@@ -217,11 +242,13 @@ fn follow_columns(log: &Log, before: &[PersonalColumn], may_differ: bool) {
                 ),
             );
         }
+
         added.insert(
             index,
             Snapshot::Latest.run(|| log.owner_switch().run(|| fill(log, index, may_differ))),
         );
     }
+
     let shape = seal_shape::seal(log, added);
     if may_differ
         && Snapshot::Latest.run(|| entries::compare(log, &shape, &ProofScope::Whole).has_changes())
@@ -230,7 +257,9 @@ fn follow_columns(log: &Log, before: &[PersonalColumn], may_differ: bool) {
     }
 }
 
-/// Reads the fill of a column that was just added. Only a rewrite can give each entry its own value.
+/// Reads the fill of a column that was just added. Entries can have different values only if the
+/// table was rewritten, as for `DEFAULT random()`. The result is then an empty [`Fill::Each`],
+/// whose hashes are computed later.
 fn fill(log: &Log, index: usize, is_rewritten: bool) -> Option<Fill> {
     let name = log.name();
     let bytes = &log.sent[index];
@@ -242,12 +271,14 @@ fn fill(log: &Log, index: usize, is_rewritten: bool) -> Option<Fill> {
     first.map(|value| Fill::Same(hex::encode(value)))
 }
 
-/// Has the recordings write the former default into a NOT NULL column that has lost it.
+/// Makes the recordings write the previous `default` to a NOT NULL log column that has lost it, so
+/// that writes to audited tables keep working. Raises an error if a recording has no value for it.
 fn keep_recordings_working(log: &Log, column: &str, default: Option<&String>) {
     for (table, mut found) in Snapshot::Latest.run(|| recording::tables_of(log.table)) {
         if found.mapping.contains_key(column) {
             continue;
         }
+
         let (name, owner) = {
             let table = catalog::open(table);
             (catalog::qualified_name(&table), catalog::owner(&table))
@@ -260,6 +291,7 @@ fn keep_recordings_working(log: &Log, column: &str, default: Option<&String>) {
         let Some(text) = default.and_then(text) else {
             error::raise(error::audit::unfilled_column(&log.name(), column, &name))
         };
+
         found
             .mapping
             .insert(column.to_owned(), Source::Default(text));

@@ -1,5 +1,6 @@
-//! Defines the triggers that protect a log and its seals, and reports what weakens this protection. The triggers
-//! refuse changes, and have each entry sealed.
+//! Installs the triggers that make an audit log append-only and hash its new rows (entries), and
+//! reports what weakens this protection. The tables `<log>_seal` and `<log>_head`, which store the
+//! hash chains, are protected too.
 
 use crate::attachment::cause::{Cause, TriggerName};
 use crate::attachment::trigger::{self, TriggerDefinition};
@@ -11,7 +12,7 @@ use crate::pg::catalog::lookup::RelationName;
 use crate::pg::query;
 use pgrx::pg_sys::Oid;
 
-/// A trigger, as `pg_get_triggerdef` shows it.
+/// A required trigger. It is reported as changed if `pg_get_triggerdef` differs from `definition`.
 struct GuardTrigger {
     name: &'static str,
     table: String,
@@ -20,7 +21,8 @@ struct GuardTrigger {
 
 pub const CHANGES: &str = "BEFORE DELETE OR UPDATE OR TRUNCATE";
 
-/// Creates or repairs the triggers. Those that refuse changes fire also where `session_replication_role` is `replica`.
+/// Creates or repairs the triggers. Those that refuse changes fire also where
+/// `session_replication_role` is `replica`.
 pub fn install(log: &Log) {
     let always = |table: &str, trigger: &str| {
         query::execute_ddl(&format!(
@@ -52,7 +54,8 @@ pub fn remove(log: &Log) {
 
 /// Returns the triggers that the log must have.
 fn guards(log: &Log) -> Vec<GuardTrigger> {
-    // Unlike quote_literal, pg_get_triggerdef does not escape backslashes.
+    // Quote the argument as `pg_get_triggerdef` does, because the definitions are compared as text.
+    // `quote_literal` would also escape backslashes.
     let argument = argument::write(&log.spec).replace('\'', "''");
     let guard = |name: &'static str, event: &str, table: String, level: &str| GuardTrigger {
         definition: format!(
@@ -70,6 +73,7 @@ fn guards(log: &Log) -> Vec<GuardTrigger> {
         refuse(PROTECT, log.seal.clone()),
         refuse(PROTECT, log.head.clone()),
     ];
+
     if !log.spec.times.is_empty() {
         let each = "FOR EACH ROW";
         guards.push(guard("audit_time", "BEFORE INSERT", log.name(), each));
@@ -77,12 +81,13 @@ fn guards(log: &Log) -> Vec<GuardTrigger> {
     guards
 }
 
-/// Returns what weakens the protection of the log, in words.
+/// Returns a message for each weakness of the log's protection, such as a disabled trigger.
 pub fn faults(log: &Log) -> Vec<String> {
     causes(log).iter().map(Cause::to_string).collect()
 }
 
-/// As [`faults`], before they become sentences.
+/// Returns the weaknesses of the log's protection: missing tables, missing, disabled or changed
+/// triggers, and other triggers, rules or inheritance that can alter its contents.
 pub fn causes(log: &Log) -> Vec<Cause> {
     log.owner_switch().run(|| find_faults(log))
 }
@@ -94,12 +99,14 @@ fn find_faults(log: &Log) -> Vec<Cause> {
         (log.seal.clone(), found(&log.seal)),
         (log.head.clone(), found(&log.head)),
     ];
+
     let mut faults = Vec::new();
     for (table, oid) in &tables {
         let Some(oid) = oid else {
             faults.push(Cause::Other(format!("table {table} is missing")));
             continue;
         };
+
         for guard in guards(log).iter().filter(|guard| guard.table == *table) {
             let found = query::rows(TRIGGER, &[(*oid).into(), guard.name.into()], |row| {
                 (row.get::<String>(1), row.get::<bool>(2), row.get::<bool>(3))
@@ -111,6 +118,7 @@ fn find_faults(log: &Log) -> Vec<Cause> {
             let other = |problem: &str| {
                 Cause::Other(format!("trigger {} on {table} {problem}", guard.name))
             };
+
             let cause = match found.first() {
                 None => Cause::MissingTrigger(trigger()),
                 Some((_, _, Some(false))) => other("calls a function that is not the extension's"),
@@ -122,6 +130,7 @@ fn find_faults(log: &Log) -> Vec<Cause> {
             };
             faults.push(cause);
         }
+
         faults.extend(
             query::values::<String>(INTERFERING_OBJECTS, &[(*oid).into()])
                 .into_iter()
@@ -137,7 +146,8 @@ SELECT pg_get_triggerdef(t.oid), t.is_enabled,
 FROM @triggers@ t JOIN pg_proc p ON p.oid = t.function_id JOIN pg_language l ON l.oid = p.prolang
 WHERE t.table_id = $1 AND t.trigger_name = $2";
 
-/// Finds triggers and rules that can change entries before they are stored, and tables whose rows appear among them.
+/// Reports the application's BEFORE row triggers and rules on table $1, which can alter rows before
+/// they are stored, and inheritance, which mixes its rows with another table's.
 const INTERFERING_OBJECTS: &str = "
 SELECT format('trigger %I on %s can change entries', t.trigger_name, t.table_id::regclass)
 FROM @triggers@ t WHERE t.table_id = $1 AND t.is_before_row AND t.own_function IS NULL AND t.state <> 'disabled'
