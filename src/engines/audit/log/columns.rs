@@ -1,4 +1,5 @@
-//! Describes the columns of a log as they are sealed.
+//! Determines how an audit log's columns are hashed. The hash of an entry (a log row) covers each
+//! column's name, type name and value, and must stay the same after a dump and restore.
 
 use super::personal::{PersonalColumn, ValueFormat};
 use crate::pg::catalog::lookup::is_builtin;
@@ -9,11 +10,13 @@ use pgrx::pg_sys::{self, Oid};
 
 /// The way in which the values of a column become the bytes that are hashed.
 pub enum HashEncoding {
-    /// 8 bytes for an integer of this type.
+    /// Always 8 bytes, so that widening `integer` to `bigint` changes no hash. The OID is the
+    /// column's base type.
     Integer(Oid),
-    /// The value's text, for a type without a send function, or with one that writes OIDs, which differ after a restore.
+    /// The value's text. Used if the type has no usable binary send function, or if its binary form
+    /// contains OIDs, which differ after a restore.
     Text,
-    /// The result of a send function: its OID, and its name as SQL writes it.
+    /// The output of the type's binary send function, given by its OID and its quoted name.
     Sent(Oid, String),
 }
 
@@ -24,6 +27,7 @@ impl HashEncoding {
         {
             return HashEncoding::Integer(base);
         }
+
         let PgType {
             send: Some(send),
             kind,
@@ -38,6 +42,7 @@ impl HashEncoding {
             name,
             first_argument,
         } = PgFunction::of(send);
+
         let writes_oids = name == "record_send"
             || name.starts_with("reg") && name.ends_with("send")
             || element.is_some_and(|element| !is_builtin(element));
@@ -53,7 +58,8 @@ impl HashEncoding {
         }
     }
 
-    /// Returns SQL for the bytes of a column of row `l`.
+    /// Returns an SQL expression for the bytes to hash, such as `pg_catalog.uuid_send(l.id)`. The
+    /// query must give the log the alias `l`.
     pub fn sql(&self, column: &str) -> String {
         let column = quote_ident(column);
         match self {
@@ -63,7 +69,8 @@ impl HashEncoding {
         }
     }
 
-    /// Returns the way to get the bytes without SQL, if that runs no code of the owner.
+    /// Returns how to compute the bytes without a query. Returns `None` for a cast to text or a
+    /// send function that is not built in, since these may run user-defined code.
     pub fn direct(&self) -> Option<SendMethod> {
         match self {
             HashEncoding::Integer(type_oid) => Some(SendMethod::Integer(*type_oid)),
@@ -75,11 +82,12 @@ impl HashEncoding {
     }
 }
 
-/// Returns the columns in the order of their names.
+/// Returns the hashed columns, sorted by name. Virtual generated columns are not hashed.
 pub fn of(table: Oid) -> Vec<(PersonalColumn, HashEncoding)> {
     let mut all = columns::all(table);
     all.retain(|column| !column.is_virtual());
     all.sort_by(|one, other| one.name.cmp(&other.name));
+
     let described = |Column {
                          name,
                          type_oid,
@@ -107,7 +115,8 @@ pub fn of(table: Oid) -> Vec<(PersonalColumn, HashEncoding)> {
     all.into_iter().map(described).collect()
 }
 
-/// Returns a name that survives widening the type and renaming it. Digests cover these names, so they never change.
+/// Returns the type name that is hashed, such as `integer` for `bigint`, or `enum` for any enum. It
+/// thus survives widening or renaming those types. Changing a name here would break stored hashes.
 fn sealed_type(type_oid: Oid) -> String {
     let base = catalog::base_type(type_oid);
     let PgType {
@@ -122,6 +131,7 @@ fn sealed_type(type_oid: Oid) -> String {
     {
         return format!("{}[]", sealed_type(element));
     }
+
     let name = match (base, kind) {
         (pg_sys::INT2OID | pg_sys::INT4OID | pg_sys::INT8OID, _) => "integer",
         (pg_sys::VARCHAROID | pg_sys::TEXTOID, _) => "text",

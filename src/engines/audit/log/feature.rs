@@ -1,4 +1,5 @@
-//! Describes an audit log.
+//! Describes an audit log's triggers and requirements to the code that all features share. A log's
+//! side tables, `<log>_seal` and `<log>_head`, store its hash chains.
 
 use super::find::PROTECT;
 use super::options::OPTIONS;
@@ -56,6 +57,7 @@ impl FeatureSpec for AuditLog {
         if log.has_parent_table() || log.inherits() {
             check.refuse(errors::wrong_table(&log.name.to_string(), "inherits"));
         }
+
         let sides = self.side_tables.iter();
         let sides: Vec<_> = sides
             .filter_map(|side| Table::named(&log.name_in_schema(&None, side)))
@@ -68,13 +70,16 @@ impl FeatureSpec for AuditLog {
                 ));
             }
         }
+
         for side in &sides {
             check.expect_no_other_required_columns(
                 side,
                 &["chain", "sequence", "digest", "hash", "size"],
             );
         }
-        // Verification finds a side table that was replaced, so only a report needs this.
+
+        // Report a side table that lacks its protective trigger. The check of a migration skips
+        // this, because `verify_audit` detects a replaced side table.
         if check.wants_warnings {
             for side in &sides {
                 check.expect_trigger(side, PROTECT);
@@ -98,7 +103,6 @@ impl FeatureHooks for AuditLog {
         &self.side_tables
     }
 
-    /// Recognizes the ready-made log under any name. An application's own table keeps the privileges that it has.
     fn before_ddl(&self, table: &Table) {
         follow::before(table.oid);
     }

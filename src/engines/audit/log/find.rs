@@ -1,4 +1,5 @@
-//! Finds the logs by their triggers.
+//! Finds audit logs by their triggers, or by those of their side tables `<log>_seal` and
+//! `<log>_head`.
 
 use crate::attachment::table::Table;
 use crate::attachment::{store, trigger};
@@ -7,12 +8,12 @@ use crate::pg::catalog::lookup::{self, RelationName};
 use crate::pg::catalog::{self, scan, side_table};
 use pgrx::pg_sys::Oid;
 
-/// The name and the function of the trigger on each side table.
+/// The name of the trigger that rejects changes to a side table, and of its function.
 pub const PROTECT: &str = "audit_protect";
-/// The functions of the triggers on the log itself.
 const LOG_TRIGGER_FUNCTIONS: [&str; 2] = ["audit_append", "audit_append_only"];
 
-/// Returns the log of a side table. A side table depends on its log, or after a restore is only named after it.
+/// Returns the log of a side table from `pg_depend`. A restore loses that dependency, so the
+/// fallback is the name: `events_seal` belongs to `events`.
 fn log_of(side: Oid) -> Option<Oid> {
     let named = || {
         let name = RelationName::of(side)?;
@@ -22,7 +23,8 @@ fn log_of(side: Oid) -> Option<Oid> {
     (lookup::is_table(log) && !lookup::is_partitioned(log)).then_some(log)
 }
 
-/// Returns the argument of a log's triggers. Its side tables still have it when its own triggers are gone.
+/// Returns a log's configuration, which is its triggers' JSON argument. If those triggers were
+/// dropped, reads the copy in a side table's trigger.
 pub fn argument_of(table: Oid) -> Option<String> {
     let of = |table: Oid, functions: &[&str]| {
         trigger::on(&[table])
@@ -40,7 +42,7 @@ pub fn argument_of(table: Oid) -> Option<String> {
     Some(of(table, &LOG_TRIGGER_FUNCTIONS).or_else(of_side)?.argument)
 }
 
-/// Returns the logs of the database.
+/// Returns all logs of the database, whoever owns them, sorted by OID.
 pub fn all() -> Vec<Oid> {
     let mut logs = trigger::tables_calling(&LOG_TRIGGER_FUNCTIONS);
     logs.extend(
@@ -53,7 +55,7 @@ pub fn all() -> Vec<Oid> {
     logs
 }
 
-/// Returns the name of the log in which a table is recorded.
+/// Returns the qualified name of the log that an audited table writes to.
 pub fn of_recorded(table: Oid) -> Option<String> {
     let recording = store::read::<Recording>(table)?;
     Some(

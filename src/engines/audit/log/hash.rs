@@ -1,14 +1,20 @@
-//! Computes the hashes of a log. SQL can compute them too: each is SHA-256 over the bytes that `array_send` writes for
-//! an array of `bytea`. Contains no calls to PostgreSQL.
+//! Computes the hashes of an audit log, as docs/details/audit-format.md specifies them. A list is
+//! hashed as SHA-256 over the bytes that `array_send` writes for a `bytea[]`, so SQL can compute
+//! the same hashes. Contains no calls to PostgreSQL.
+//!
+//! Terms:
+//! - entry: a row of an audit log
+//! - digest: the hash of an entry's contents
 
 use sha2::{Digest, Sha256};
 
 pub type Hash = [u8; 32];
 
-/// The hash that the first entry of a chain follows.
+/// Used as the previous hash for the first entry of a chain.
 pub const START: Hash = [0; 32];
 
-/// Returns `sha256(array_send(ARRAY[parts]))`. Each part comes in pieces.
+/// Returns `sha256(array_send(ARRAY[parts]))`. Each array element is passed as `PIECES` slices,
+/// which are hashed as if they were concatenated.
 pub fn hash_of<'a, const PIECES: usize>(
     parts: impl ExactSizeIterator<Item = [&'a [u8]; PIECES]>,
 ) -> Hash {
@@ -17,13 +23,15 @@ pub fn hash_of<'a, const PIECES: usize>(
     hasher.finish()
 }
 
-/// Computes [`hash_of`] for a known number of parts, which need not be in memory together.
+/// Hashes a list one element at a time, so that the elements need not be in memory together. Their
+/// number must be known in advance.
 pub struct ListHasher(Sha256);
 
 impl ListHasher {
     pub fn new(count: usize) -> ListHasher {
         const BYTEA: u32 = 17;
-        // Dimensions, no NULLs, the type of the elements, their number, and the first subscript.
+        // The header that `array_send` writes: one dimension, no NULLs, the element type, the
+        // number of elements, and the lower bound.
         let header = [1, 0, BYTEA, count as u32, 1].map(u32::to_be_bytes);
         ListHasher(Sha256::new_with_prefix(header.as_flattened()))
     }
@@ -47,7 +55,8 @@ pub fn typed(values: &Hash, types: &Hash) -> Hash {
         .into()
 }
 
-/// Returns the hash that links a sealed entry to the one before it. `written_at` is in microseconds since 2000.
+/// Returns the hash that links a sealed entry to the one before it. `written_at` is in microseconds
+/// since 2000.
 pub fn link(
     previous: &Hash,
     chain: &str,
@@ -66,7 +75,8 @@ pub fn link(
     hash_of(parts.into_iter().map(|part| [part]))
 }
 
-/// Returns the zero hash, which matches no entry, unless `bytes` has 32 bytes.
+/// Converts a stored hash. NULL or a length other than 32 bytes yields all zeros, which match no
+/// entry, so verification reports the damage instead of raising an error.
 pub fn from_bytes(bytes: Option<&[u8]>) -> Hash {
     bytes.unwrap_or_default().try_into().unwrap_or(START)
 }

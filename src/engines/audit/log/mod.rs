@@ -1,10 +1,14 @@
 //! An audit log: an append-only table whose rows (entries) are linked in hash chains.
 //!
-//! [`setup`] adds the triggers and two side tables. One stores a hash record (seal) for each entry, and the other the latest
-//! hash (head) of each chain. [`sealing`] writes both before a commit, and [`proof`] verifies and exports them. [`removal`]
-//! prunes old entries and erases personal values, which [`personal`] makes possible without changing a hash.
+//! [`setup`] adds the triggers and two side tables. `<log>_seal` stores a hash record (seal) for
+//! each entry, which includes the hash of its contents (digest). `<log>_head` stores the length and
+//! latest hash (head) of each chain. [`sealing`] writes both before a commit, and [`proof`]
+//! verifies and exports them. [`removal`] prunes old entries and erases personal values, which
+//! [`personal`] makes possible without changing a hash. [`note`] records events such as a rename,
+//! and [`shape`] keeps older entries verifiable after a column is added.
 //!
-//! This file reads a log's definition from its triggers and the catalog, and caches it as a [`Log`].
+//! This file reads a log's definition from its triggers and the catalog, and caches it as a
+//! [`Log`]. Generated SQL gives the log the alias `l`, and its seals the alias `s`.
 
 pub mod columns;
 mod feature;
@@ -57,47 +61,56 @@ pub struct Log {
     pub schema: String,
     pub relation: String,
     pub spec: AuditLog,
-    /// The side table with one row for each sealed entry, as SQL writes its name.
+    /// The quoted, qualified name of `<log>_seal`.
     pub seal: String,
-    /// The side table with one row for each chain.
+    /// The quoted, qualified name of `<log>_head`.
     pub head: String,
-    /// The OIDs of both, unless they are missing.
+    /// The OIDs of `<log>_seal` and `<log>_head`. `None` for a table that is missing.
     sides: [Option<Oid>; 2],
-    /// The option `lanes`.
+    /// The option `lanes`: how many transactions can commit to one chain concurrently.
     pub lanes: u8,
-    /// The option `compact_seals`.
+    /// The option `compact_seals`: whether a new seal stores one random seed instead of a salt for
+    /// each personal value.
     pub has_compact_seals: bool,
-    /// In the order of their names, in which they are hashed.
+    /// Sorted by name, which is the order in which they are hashed.
     pub columns: Vec<PersonalColumn>,
+    /// The hash of all column names and types.
     types: Hash,
-    /// New digests cover the types. They do once the extension's SQL can seal a change of the shape.
+    /// Whether new digests also cover the column types. False only while the installed extension
+    /// version is too old to have `seal_audit_shape()`, which records column changes.
     pub is_typed: bool,
-    /// The erasable parts of an entry that no recording writes.
+    /// The erasable columns of entries that the application inserts itself. The triggers of an
+    /// audited table pass their own list instead.
     pub erasable: ErasableColumns,
-    /// SQL for the bytes of each column of row `l`.
+    /// For each of `columns`, the SQL expression for its hashed bytes, such as
+    /// `pg_catalog.uuid_send(l.id)`.
     pub sent: Vec<String>,
-    /// The number of each column and the way to get its bytes without SQL, if all have one.
+    /// For each of `columns`, its attribute number and how to compute its hashed bytes without a
+    /// query. `None` if entries must be read by SQL, for example because of a composite column.
     pub direct: Option<Vec<(i16, SendMethod)>>,
     settings: Vec<(&'static CStr, &'static str)>,
-    /// The columns that the engine fills, once an entry was written.
+    /// The columns that are overwritten in each new entry, such as `created_at`. Looked up on first
+    /// use.
     stamps: OnceCell<Vec<(StoredColumn, Stamp)>>,
-    /// `attach_side_tables` ran in this session.
+    /// Whether the side tables' owner and dependency on the log were already checked for this
+    /// cached `Log`, so that later writes can skip [`Log::attach_side_tables`].
     pub is_attached: Cell<bool>,
-    /// Reads the rows that a statement inserted.
+    /// Reads the new entries from the transition table of the log's AFTER INSERT trigger.
     pub inserted: Statement,
-    /// Reads the rows with some keys.
+    /// Reads the entries whose primary keys are in the array $1.
     pub by_keys: Statement,
     pub last_note: Statement,
 }
 
-/// The catalog's description of a table that may be a log.
+/// The cached result of [`Log::look_up`]. It is also cached for a table that is not a log.
 pub struct CachedLookup {
     table: Oid,
-    /// The log, or else the name of the table.
+    /// `Err` has the table's name, for the error message, if the table is not a log.
     log: Result<Log, String>,
 }
 
-/// The type that holds any key of a log.
+/// The type in which `<log>_seal.entry` stores the log's primary key. All integer keys are stored
+/// as `bigint`.
 #[derive(Clone, Copy, PartialEq)]
 pub enum KeyType {
     Uuid,
@@ -115,7 +128,7 @@ impl KeyType {
     }
 }
 
-/// A value that the engine puts into each new entry.
+/// A value that the extension writes into a column of each new entry, whatever the INSERT supplies.
 #[derive(Clone, Copy)]
 enum Stamp {
     /// The start of the entry's transaction.
@@ -124,7 +137,7 @@ enum Stamp {
     Login,
 }
 
-/// A log as it is remembered.
+/// A shared reference to a cached [`Log`].
 #[derive(Clone)]
 pub struct OpenLog(Rc<Cached<CachedLookup>>);
 
@@ -139,30 +152,31 @@ impl Deref for OpenLog {
     }
 }
 
-/// A row of a log.
+/// An entry that is ready to be hashed: its primary key, its chain's name, and each column's bytes.
 pub struct LogRow<'a> {
     pub key: String,
     pub chain: String,
     pub values: ColumnBytes<'a>,
 }
 
-/// The names of the options that a [`Log`] caches.
 pub const LANES: &str = "lanes";
 const COMPACT_SEALS: &str = "compact_seals";
 
-/// The column with the time at which an entry was written, where other times are the start of its transaction.
+/// The optional log column with the clock time at which an entry was written. In contrast,
+/// `created_at` is the start of its transaction.
 pub const HAPPENED_AT: &str = "happened_at";
 
-/// The defaults that return the start of the transaction.
+/// The spellings of a column default that returns the start of the transaction.
 pub const STARTS: [&str; 3] = ["now()", "CURRENT_TIMESTAMP", "transaction_timestamp()"];
 
-/// Send functions write text in the encoding of the client.
+/// Binary send functions convert text to the client's encoding. This setting is applied while
+/// hashing, so that all clients get the same hashes.
 pub const UTF8_CLIENT: (&CStr, &str) = (c"client_encoding", "UTF8");
 
-/// The settings on which the text of a date or a time depends.
+/// Makes dates and times print the same in every session.
 pub const DATE_SETTINGS: [(&CStr, &str); 2] = [(c"DateStyle", "ISO, MDY"), (c"TimeZone", "UTC")];
 
-/// The settings on which the text of other values depends.
+/// Makes intervals, floats, binary data and money print the same in every session.
 pub const TEXT_SETTINGS: [(&CStr, &str); 5] = [
     (c"IntervalStyle", "postgres"),
     (c"extra_float_digits", "1"),
@@ -171,7 +185,8 @@ pub const TEXT_SETTINGS: [(&CStr, &str); 5] = [
     (c"xmlbinary", "base64"),
 ];
 
-/// The settings under which a value prints as it does in an entry, with the safe search path.
+/// The fixed output settings with which values are written to entries, such as the time zone UTC,
+/// and a safe search path. Use them to print a value that will be compared with a logged one.
 pub static ENTRY_SETTINGS: LazyLock<Vec<(&CStr, &str)>> =
     LazyLock::new(|| [&DATE_SETTINGS[..], &TEXT_SETTINGS, &[SAFE_SEARCH_PATH]].concat());
 
@@ -190,7 +205,7 @@ backend_state! {
 }
 
 impl Log {
-    /// Returns the log that the table is, or raises 55000.
+    /// Returns the cached log. Raises 55000 if `table` is not a log.
     pub fn open(table: Oid) -> OpenLog {
         Log::look_up(table).unwrap_or_else(|name| {
             error::raise(match find::of_recorded(table) {
@@ -200,7 +215,7 @@ impl Log {
         })
     }
 
-    /// Returns the log that the table is, or else the name of the table.
+    /// Returns the cached log, or `Err` with the table's name if `table` is not a log.
     pub fn look_up(table: Oid) -> Result<OpenLog, String> {
         let read = || CachedLookup {
             table,
@@ -237,6 +252,7 @@ impl Log {
         let sent: Vec<_> = described()
             .map(|(column, bytes)| bytes.sql(&column.name))
             .collect();
+
         let is_id_column = |name: &String| {
             names
                 .iter()
@@ -251,6 +267,7 @@ impl Log {
         {
             direct = None;
         }
+
         let mut settings = vec![SAFE_SEARCH_PATH, UTF8_CLIENT];
         if bytes
             .iter()
@@ -258,6 +275,7 @@ impl Log {
         {
             settings.extend(DATE_SETTINGS.iter().chain(&TEXT_SETTINGS));
         }
+
         let found = spec
             .side_tables
             .each_ref()
@@ -268,6 +286,7 @@ impl Log {
         let [seal, head] = found.map(|(name, side)| {
             side.map_or_else(|| quote_qualified(&schema, name), |side| side.name)
         });
+
         let lanes = stored_options::stored(table, LANES).and_then(|text| text.parse().ok());
         let mut log = Log {
             types: personal::types(&names, &[]),
@@ -297,13 +316,15 @@ impl Log {
             by_keys: Statement::new(String::new(), &[]),
             last_note: Statement::new(String::new(), &[]),
         };
+
         log.last_note = Statement::new(log.sql(statements::LAST_NOTE), &[]);
         log.inserted = Statement::new(log.sql(statements::INSERTED), &[]);
         log.by_keys = Statement::new(log.sql(statements::ENTRIES_BY_KEYS), &[TEXTARRAYOID]);
         log
     }
 
-    /// Fills the holes of one of the [`statements`].
+    /// Replaces placeholders such as `<log>` and `<seal>` with this log's names and expressions.
+    /// [`statements`] lists them.
     pub fn sql(&self, statement: &str) -> String {
         template::fill(statement, |placeholder| {
             Some(match placeholder {
@@ -323,7 +344,7 @@ impl Log {
         })
     }
 
-    /// Returns the tables of seals and of heads, or raises 42P01.
+    /// Returns the OIDs of `<log>_seal` and `<log>_head`, or raises 42P01 if one is missing.
     pub fn side_tables(&self) -> [Oid; 2] {
         let missing = |name| error::raise(error::audit::missing_side_table(name, &self.name()));
         [(self.sides[0], &self.seal), (self.sides[1], &self.head)]
@@ -340,12 +361,13 @@ impl Log {
         self.type_of(HAPPENED_AT) == Some("timestamp with time zone")
     }
 
-    /// Returns the type of a column as it is sealed.
+    /// Returns the name under which a column's type is hashed, such as `integer` for a `bigint`.
     pub fn type_of(&self, name: &str) -> Option<&str> {
         Some(&self.columns[self.place(name)?].type_name)
     }
 
-    /// Returns the stored hash of a seal.
+    /// Returns the hash that `chain` had after its first `sequence` seals, or `None` if that seal
+    /// is missing.
     pub fn hash_at(&self, chain: &str, sequence: i64) -> Option<hash::Hash> {
         let sql = self.sql(statements::SEAL_AT);
         let mut found = None;
@@ -357,12 +379,12 @@ impl Log {
         found.map(|seal| seal.hash)
     }
 
-    /// The log's name as SQL writes it.
+    /// Returns the log's quoted, qualified name.
     pub fn name(&self) -> String {
         quote_qualified(&self.schema, &self.relation)
     }
 
-    /// Returns the place of a column in `columns`.
+    /// Returns the index of a column in `self.columns`.
     pub fn place(&self, name: &str) -> Option<usize> {
         self.columns.iter().position(|column| column.name == name)
     }
@@ -378,7 +400,8 @@ impl Log {
             .collect()
     }
 
-    /// Returns the digest of an entry that is written now.
+    /// Returns the digest of a new entry, over all current columns. The personal values in
+    /// `secrets` are represented by salted hashes, so that they can be erased later.
     pub fn digest(&self, values: &ColumnBytes, secrets: &[Secret]) -> Hash {
         let plain = personal::digest(&self.columns, values, secrets, &[]);
         if self.is_typed {
@@ -397,13 +420,14 @@ impl Log {
         })
     }
 
-    /// As [`Log::as_owner`], with settings under which the same value always has the same text.
+    /// Runs `work` as the log's owner, with fixed settings such as `TimeZone`, so that the same
+    /// value always has the same text.
     pub fn with_text_settings<T>(&self, work: impl FnOnce() -> T) -> T {
         self.owner_switch()
             .run(|| with_settings(&ENTRY_SETTINGS, work))
     }
 
-    /// SQL for the key of row `l`.
+    /// Returns SQL for an entry's primary key, such as `l.id`.
     pub fn key(&self) -> String {
         format!("l.{}", quote_ident(&self.spec.key))
     }
@@ -416,7 +440,8 @@ impl Log {
         }
     }
 
-    /// SQL that checks whether entry `l` has another time than its seal `s`.
+    /// Returns SQL that is true if a column such as `l.created_at` differs from the transaction's
+    /// start time in the seal, as in a backdated entry.
     fn has_invented_time(&self) -> String {
         let times = self
             .spec
@@ -428,7 +453,7 @@ impl Log {
         })
     }
 
-    /// SQL for the chain of row `l`: its `chain_by` values, joined by slashes.
+    /// Returns SQL for the name of an entry's chain: its `chain_by` values, joined by slashes.
     fn chain(&self) -> String {
         let exists = |name: &&String| self.columns.iter().any(|column| column.name == **name);
         let values: Vec<String> = self
@@ -444,7 +469,8 @@ impl Log {
         values.join(" || '/' || ")
     }
 
-    /// Reads the bytes of each column, which a query has selected from column `first` on.
+    /// Reads an entry's hashed bytes from a query result, which has one `bytea` for each log
+    /// column, beginning at result column `first`.
     pub fn values<'a>(&self, row: &'a Record, first: usize) -> ColumnBytes<'a> {
         let columns = first..first + self.columns.len();
         columns
@@ -452,7 +478,8 @@ impl Log {
             .collect()
     }
 
-    /// Sees to it that the side tables belong to the log's owner and cannot be dropped alone.
+    /// Ensures that the side tables belong to the log's owner and cannot be dropped without the
+    /// log.
     pub fn attach_side_tables(&self) {
         side_table::follow_owner(self.table);
         for name in &self.spec.side_tables {
@@ -462,15 +489,16 @@ impl Log {
         }
     }
 
-    /// Returns the switch to the log's owner, with settings under which the same value always has the same
-    /// bytes.
+    /// Returns a role switch that runs code as the log's owner, with fixed settings such as
+    /// `client_encoding`, so that the same value always has the same hash.
     pub fn owner_switch(&self) -> RoleSwitch<'_> {
         RoleSwitch::restricted(self.owner).with_settings(&self.settings)
     }
 }
 
 impl<'a> LogRow<'a> {
-    /// Makes a row of the values that [`Log::direct`] describes.
+    /// Derives an entry's primary key and chain name from the bytes of its columns, without a
+    /// query. Requires that `log.direct` is set.
     pub fn of(log: &Log, values: ColumnBytes<'a>) -> LogRow<'a> {
         let text = |name: &String| {
             let id = log
@@ -488,7 +516,8 @@ impl<'a> LogRow<'a> {
         }
     }
 
-    /// Reads key, chain and values, from column `first` on.
+    /// Reads an entry from a query result that has its primary key at column `first`, followed by
+    /// its chain name and the bytes of each log column.
     pub fn read(log: &Log, row: &'a Record, first: usize) -> LogRow<'a> {
         LogRow {
             key: row.value(first),

@@ -1,4 +1,12 @@
-//! Notes: sealed facts about a log itself, such as its shape or a former name. They form a chain of their own.
+//! Notes: metadata about an audit log and its audited tables, such as a rename or a period with
+//! disabled triggers. They are stored as JSON in `<log>_seal.erasure`, and form the hash chain
+//! `~notes`, so they are as tamper-evident as the log's rows (entries). Point-in-time queries such
+//! as `audit_row_at()` need them to interpret older entries. Times are in microseconds since 2000.
+//!
+//! Terms:
+//! - seal: the row of `<log>_seal` that links an entry to its hash chain
+//! - recording: the triggers that write an audited table's changes to a log
+//! - pruning: deleting a chain's oldest entries, while their seals are retained
 
 use super::Log;
 use crate::attachment::options;
@@ -16,15 +24,15 @@ pub const CHAIN: &str = "~notes";
 pub struct Note {
     #[serde(flatten)]
     pub event: NoteEvent,
-    /// The name that the log had then.
+    /// The log's qualified name when the note was written.
     pub log: String,
     pub by: String,
-    /// The clock, in microseconds since 2000. The seal has the start of the transaction.
+    /// The value of `clock_timestamp()` when the note was written.
     pub at: i64,
-    /// Its number in the chain of notes.
+    /// The note's position in `~notes`, starting at 1. It is read from the seal, not from the JSON.
     #[serde(skip)]
     pub sequence: i64,
-    /// The start of its transaction.
+    /// The start of the transaction that wrote the note. It is read from the seal.
     #[serde(skip)]
     pub began: Option<i64>,
 }
@@ -32,7 +40,8 @@ pub struct Note {
 #[derive(Serialize, Deserialize)]
 #[serde(tag = "note", rename_all = "snake_case")]
 pub enum NoteEvent {
-    /// The type of each column, and the values that older entries got in new ones. The first note on a column counts.
+    /// Records the type of each log column, and the values that existing entries got in added
+    /// columns. If several notes list a column, the first one applies.
     Shape {
         columns: BTreeMap<String, String>,
         fills: BTreeMap<String, Fill>,
@@ -52,19 +61,22 @@ pub enum NoteEvent {
     PartitionLeft {
         partition: TableIdentity,
         table: TableIdentity,
-        /// The condition that its rows met, as SQL. Release 0.4.0 sealed none.
+        /// The partition constraint as SQL, which shows which rows left the table. Missing in notes
+        /// of release 0.4.0.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         bounds: Option<String>,
-        /// It took no rows along, so the past stays readable.
+        /// Whether the partition had no rows. If so, the table lost nothing, and point-in-time
+        /// queries for earlier times still work.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         was_empty: bool,
     },
-    /// A default partition of the table was truncated. Each new partition narrows its bounds, so the entry is not enough.
+    /// A default partition was truncated. Adding partitions later narrows its constraint, so
+    /// `bounds` stores the constraint of that time, which shows which rows were removed.
     DefaultTruncated {
         table: TableIdentity,
         bounds: String,
     },
-    /// Stands for an entry that the log's constraints refuse.
+    /// Written instead of a TRUNCATE's entry if the log's constraints reject that entry.
     TableTruncated {
         table: TableIdentity,
     },
@@ -73,39 +85,47 @@ pub enum NoteEvent {
     },
     RecordingStopped {
         table: TableIdentity,
-        /// Lets a later erasure find the entries. Release 0.3.0 sealed none.
+        /// The source of each log column's value, which a later erasure needs to find a row's
+        /// entries without the triggers. Missing in notes of release 0.3.0.
         #[serde(default)]
         mapping: Option<Mapping>,
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         changes_only: bool,
-        /// Lets `audit_tables` restart the recording as it was. Release 0.6.0 sealed none.
+        /// Settings such as the excluded columns, which `audit_tables()` restores if the table is
+        /// audited again. Missing in notes of release 0.6.0.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         privacy: Option<Privacy>,
     },
-    /// Later entries name their rows by another primary key. `table` has the former columns.
+    /// The audited table's primary key changed, so later entries identify rows differently.
+    /// `table.key` has the previous key columns.
     KeyEnded {
         table: TableIdentity,
-        /// The statement computed one of them anew.
+        /// Whether a key column's values were recomputed, as by `ALTER COLUMN … TYPE … USING`.
         is_rewritten: bool,
         changes_only: bool,
     },
-    /// The option `record` was changed.
+    /// The option `record` was changed, which decides whether an UPDATE logs whole rows or only the
+    /// changed columns.
     RecordSwitched {
         table: TableIdentity,
         changes_only: bool,
     },
-    /// The entries do not show all that happened to the table.
+    /// The audited table may have changed without entries, for example while its triggers were
+    /// disabled.
     Gap {
         table: TableIdentity,
         cause: GapCause,
         detail: String,
-        /// With these, a change of the columns alone does not end the past. Release 0.4.0 sealed none.
+        /// Set if columns were added, dropped, excluded or renamed, so that point-in-time queries
+        /// can still interpret earlier entries. Missing in notes of release 0.4.0.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         columns: Option<ColumnChange>,
-        /// The converted columns, if these are the only cause and none is part of the key. Release 0.6.0 sealed none.
+        /// The columns whose values a type change converted. Empty if one belongs to the primary
+        /// key, or if the gap has another cause too. Missing in notes of release 0.6.0.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         converted: Vec<String>,
-        /// Outlasts the recording's last trigger.
+        /// Settings such as the excluded columns, saved when a trigger is disabled or dropped, or
+        /// the table is dropped. Otherwise they would be lost with the last trigger.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         privacy: Option<Privacy>,
     },
@@ -113,18 +133,21 @@ pub enum NoteEvent {
     EntriesSealed {
         entries: i64,
     },
-    /// The option `keep` or `hold` was changed.
+    /// The retention period (option `keep`) or the legal hold (option `hold`) was changed.
     Terms(Terms),
+    /// The oldest entries of some chains were pruned.
     Cut {
-        /// No removed entry was written later.
+        /// All pruned entries were written at or before this time.
         before: i64,
         entries: i64,
-        /// The number of the last removed seal of each chain.
+        /// For each chain, the sequence number up to which it is now pruned.
         chains: BTreeMap<String, i64>,
-        /// For each column with a [`Fill::Each`], the new hashes of these chains.
+        /// A column that was added with a volatile default has one hash of its values per chain.
+        /// Pruning changes those hashes, so this stores the new ones, by column and chain. `None`
+        /// means that no such values remain.
         fills: BTreeMap<String, BTreeMap<String, Option<String>>>,
     },
-    /// The words of `seal_audit_note`.
+    /// Free text that the log's owner passed to `seal_audit_note()`.
     Remark {
         text: String,
     },
@@ -141,7 +164,8 @@ pub enum GapCause {
     TableDropped,
     MappingChanged,
     InheritanceChanged,
-    /// Releases up to 0.6.0 sealed this in the place of [`NoteEvent::KeyEnded`].
+    /// The primary key changed. Only releases up to 0.6.0 wrote this; later ones write
+    /// [`NoteEvent::KeyEnded`].
     KeyChanged,
 }
 
@@ -164,7 +188,8 @@ impl NoteEvent {
         }
     }
 
-    /// Returns the table and the choices of a recording that ended or lost a trigger.
+    /// Returns the table and its saved settings, such as excluded columns, if this note reports
+    /// that a recording was stopped or lost a trigger.
     pub fn privacy(&self) -> Option<(&TableIdentity, &Privacy)> {
         match self {
             NoteEvent::RecordingStopped { table, privacy, .. }
@@ -174,23 +199,27 @@ impl NoteEvent {
     }
 }
 
-/// The recorded columns of a table before and after a migration. A number pairs a column's two names within this note only,
-/// because a restore renumbers columns.
+/// The attribute numbers and names of the audited columns, before and after a migration. One number
+/// with two names is a rename. Numbers are comparable only within one note, because a restore
+/// renumbers columns.
 #[derive(Clone, Serialize, Deserialize)]
 pub struct ColumnChange {
     pub before: Vec<(i16, String)>,
     pub after: Vec<(i16, String)>,
-    /// The JSON text of the value that all rows got in an added column.
+    /// For columns that the migration added with a default, the JSON text of the value that all
+    /// existing rows got, by column name.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub fills: BTreeMap<String, String>,
 }
 
-/// The options that allow or forbid a cut.
+/// The options that allow or forbid pruning: the retention period `keep`, and the reason for a
+/// legal `hold`.
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
 pub struct Terms {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub keep: Option<String>,
-    /// The verifiers count with this, so they need no calendar.
+    /// The retention period as a fixed duration, with 30 days to a month, so that verifiers need no
+    /// calendar arithmetic.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub keep_microseconds: Option<i64>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -202,7 +231,6 @@ pub struct Terms {
 pub struct TableIdentity {
     pub schema: String,
     pub name: String,
-    /// The columns of the primary key.
     pub key: Vec<String>,
 }
 
@@ -220,13 +248,15 @@ impl TableIdentity {
     }
 }
 
-/// The values of a column in the entries that are older than the column, unless all are NULL.
+/// The values that existing entries got when a column was added to the log. A column in which they
+/// all got NULL has no `Fill`.
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
 #[serde(untagged)]
 pub enum Fill {
-    /// The bytes of the one value, in hexadecimal digits.
+    /// All existing entries got one value in the added column. Contains its bytes in hexadecimal.
     Same(String),
-    /// For each chain, a hash of the values that a volatile default gave to its entries.
+    /// Existing entries got different values in the added column, as with `DEFAULT random()`.
+    /// Contains one hash of those values for each chain.
     Each(BTreeMap<String, String>),
 }
 
@@ -243,7 +273,8 @@ impl Note {
     }
 }
 
-/// Returns the role that the session acts as.
+/// Returns the role chosen by SET ROLE, or else the session user. Unlike `current_user`, it does
+/// not change while the extension acts as a table's owner.
 pub fn role() -> String {
     let role = "SELECT coalesce(nullif(current_setting('role'), 'none'), session_user::text)";
     query::values::<String>(role, &[]).concat()
@@ -254,7 +285,8 @@ pub fn all(log: &Log) -> Vec<Note> {
     log.owner_switch().run(|| in_table(&log.seal))
 }
 
-/// Returns the terms of the last note on them. Reads the latest notes, whatever the transaction's snapshot shows.
+/// Returns the retention period and legal hold from the last note that changed them, even if that
+/// note is newer than the transaction's snapshot.
 pub fn terms(log: &Log) -> Option<Terms> {
     let mut notes = Snapshot::Latest.run(|| all(log)).into_iter().rev();
     notes.find_map(|note| match note.event {
@@ -263,13 +295,14 @@ pub fn terms(log: &Log) -> Option<Terms> {
     })
 }
 
-/// Checks whether the log is on hold. The stored option counts only without a note, because a logical copy lacks it.
+/// Checks whether the log is under a legal hold. Notes have priority over the option `hold`,
+/// because a logical replica receives the notes but not the trigger that stores options.
 pub fn is_on_hold(log: &Log) -> bool {
     let stored = || options::stored(log.table, "hold");
     terms(log).map_or_else(stored, |terms| terms.hold).is_some()
 }
 
-/// Returns the number of the log's last note, or 0.
+/// Returns the sequence number of the log's last note, or 0 if it has none.
 pub fn last(log: &Log) -> i64 {
     let mut last = 0;
     log.owner_switch()
@@ -277,14 +310,15 @@ pub fn last(log: &Log) -> i64 {
     last
 }
 
-/// Returns the notes in a table of seals. Call this as its owner.
+/// Returns the notes in the `<log>_seal` table with the quoted name `seal`, the oldest first. Call
+/// this as that table's owner.
 pub fn in_table(seal: &str) -> Vec<Note> {
     let sql = format!(
         "SELECT erasure::text, sequence, written_at FROM {seal} WHERE chain = $1 AND erasure IS NOT NULL ORDER BY sequence"
     );
     let mut notes = Vec::new();
     query::for_each(&sql, &[CHAIN.into()], |row| {
-        // The verifier reports a text that was changed.
+        // Skip a note that cannot be parsed. If it was tampered with, `verify_audit` reports that.
         if let Some(Ok(note)) = row.text(1).as_deref().map(serde_json::from_str) {
             notes.push(Note {
                 sequence: row.required(2),
@@ -301,7 +335,7 @@ pub fn day(microseconds: i64) -> String {
     formatted(microseconds, "YYYY-MM-DD")
 }
 
-/// Returns a time as a `timestamptz` reads it.
+/// Formats a time as input for `timestamptz`, as in `2031-05-17 09:30:00.000000 UTC`.
 pub fn moment(microseconds: i64) -> String {
     formatted(microseconds, "YYYY-MM-DD HH24:MI:SS.US") + " UTC"
 }

@@ -1,4 +1,9 @@
-//! The options of a log.
+//! The options of an audit log, which `set_option()` stores in a trigger.
+//!
+//! `keep` is the retention period, after which entries are pruned. `hold` is a legal hold, which
+//! stops pruning, and `on_hold` decides whether it also defers erasures. Changes of `keep` and
+//! `hold` are additionally written as notes: tamper-evident metadata in the log's hash chain
+//! `~notes`.
 
 use super::note::{self, NoteEvent, Terms};
 use super::proof::pruned_ranges::PruningHistory;
@@ -46,8 +51,9 @@ pub const COMPACT_SEALS: OptionDefinition = OptionDefinition {
     },
 };
 
-/// Returns an error if a library before 0.8.0 may still be in use. It would skip compact seals in an erasure, and report
-/// their entries as changed.
+/// Returns the error for enabling `compact_seals` while a library before 0.8.0 may still be in use.
+/// That library cannot read the compact format, so it would skip new entries in an erasure, and
+/// report them as tampered with.
 pub fn refusal_of_compact_seals() -> Option<ErrorReport> {
     if library::compare_extension_with("0.8.0") == Some(Ordering::Less) {
         return Some(error::audit::compact_seals_before_update());
@@ -111,7 +117,8 @@ fn is_log(table: Oid) -> bool {
     Log::look_up(table).is_ok()
 }
 
-/// PostgreSQL reads `5` as seconds and `6m` as minutes. Such a slip would cut the whole log, so both are refused.
+/// Normalizes the value $1 of `keep`, or returns no row if it is not allowed. PostgreSQL reads `5`
+/// as seconds and `6m` as minutes, which would prune nearly the whole log, so both are rejected.
 const INTERVAL: &str = "
 SELECT keep::text FROM CAST($1 AS interval) AS keep
 WHERE keep > interval '0' AND keep <= interval '1000 years' AND now() - keep < now() AND $1 !~* '^[ @+]*[0-9.]+ *m? *$'";
@@ -129,8 +136,8 @@ fn change_terms(table: Oid, _former: Option<&str>) {
     seal_terms(&log);
 }
 
-/// Returns `keep` and `hold` as the last note on them has them, if there is one. A logical copy of a log gets its notes, but
-/// not the trigger that stores its options.
+/// Returns `keep` and `hold` from the last note about them, or nothing without such a note. They
+/// override the stored options, because a logical replica receives notes but no triggers.
 pub fn sealed(table: Oid) -> Vec<(&'static str, Option<String>)> {
     let Ok(log) = Log::look_up(table) else {
         return Vec::new();
@@ -140,8 +147,12 @@ pub fn sealed(table: Oid) -> Vec<(&'static str, Option<String>)> {
     terms.unwrap_or_default()
 }
 
-/// Sets `on_hold` of a log that has lost its triggers, as after `DROP EXTENSION`. No note has its former value, and only
-/// `wait` destroys nothing if it is the wrong choice. A module's log keeps its default unless it is on hold.
+/// Sets `on_hold` to `wait`, with a warning, when a log is set up again after losing its triggers,
+/// as by `DROP EXTENSION`. The previous value is unknown, and `wait` destroys nothing if it is
+/// wrong.
+///
+/// Applies to logs under a legal hold, and to those with erasable columns, except that a module's
+/// log without a hold keeps its default.
 pub fn replace_lost_on_hold(log: &Log) {
     if options::stored(log.table, ON_HOLD.name).is_none()
         && (note::is_on_hold(log) || !log.spec.erasable.is_empty() && !module_script::is_running())
@@ -151,7 +162,8 @@ pub fn replace_lost_on_hold(log: &Log) {
     }
 }
 
-/// Seals `keep` and `hold`, unless the latest note on them has the same values.
+/// Writes a note with the stored options `keep` and `hold`, unless the notes already show these
+/// values.
 pub fn seal_terms(log: &Log) {
     let keep = options::stored(log.table, KEEP);
     let microseconds = "SELECT (extract(epoch FROM $1::interval) * 1e6)::int8";
@@ -165,10 +177,12 @@ pub fn seal_terms(log: &Log) {
     }
 }
 
-/// Checks whether `maintain()` is to cut the log.
+/// Checks whether `maintain()` should prune the log: it has `keep`, has no `hold`, and is not a
+/// logical replica.
 pub fn should_be_pruned(table: Oid) -> bool {
-    // A locked log is left to the stored options, and the cut itself goes by the notes.
-    // The rollback gives the locks back, so many logs need no more of them than one.
+    // If the notes cannot be read, as after a lock timeout, use the stored options. That is safe
+    // because pruning checks the notes again. The rollback releases the locks, which would
+    // otherwise accumulate over many logs.
     let sealed = attempt(|| run_and_roll_back(|| sealed(table))).unwrap_or_default();
     let has = |option| match sealed.iter().find(|(name, _)| *name == option) {
         Some((_, value)) => value.is_some(),

@@ -1,9 +1,15 @@
-//! Finds the personal values of an entry. The entry's hash covers a salted commitment in place of each personal value.
-//! So erasing the value and its salt changes no hash, and guessing values does not reveal it.
+//! Finds, hashes and erases the personal values of an audit log's row (entry).
 //!
-//! A personal value is a whole column, or a person's id inside a document. The list of erasable columns says whose it
-//! is: a uuid column names a person, and the columns after it belong to that person. A text or a number names one at the
-//! start of the list. A record that can be erased owns values as a person does.
+//! A [`Secret`] describes one such value, with its owner and a random salt. The value is a whole
+//! column, or a person's uuid inside a JSON column. The entry's hash covers
+//! `sha256(salt || value)`, the commitment, instead of the value. So erasing the value and its salt
+//! changes no hash, and guessing does not reveal it. In JSON, a uuid is replaced by a pseudonym
+//! made from its commitment.
+//!
+//! The log's list `erasable` determines the owners. With `{user_id, ip, admin_id, reason}`, the
+//! person in `user_id` owns `user_id` and `ip`, and the person in `admin_id` owns the other two.
+//! Each uuid column starts a new owner, as does a text or integer column at the start of the list.
+//! A row of an audited table can own values too, so that `erase_audit_record()` can erase them.
 
 use super::hash::{Hash, ListHasher, hash_of};
 use crate::pg::claims::uuid;
@@ -14,28 +20,32 @@ use sha2::{Digest, Sha256};
 use std::borrow::Cow;
 use std::collections::{BTreeMap, HashSet};
 
-/// The format of a column's bytes.
+/// How to decode a column's binary form when looking for people's ids in it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ValueFormat {
     Uuid,
     Text,
     Integer,
-    /// A document, whose text begins after this many bytes.
+    /// JSON, whose text begins after this many bytes: 1 for the version byte of `jsonb`, 0 for
+    /// `json`.
     Document(usize),
     Other,
 }
 
+/// A hashed column of a log, whether or not it contains personal values.
 #[derive(Clone, PartialEq)]
 pub struct PersonalColumn {
     pub name: String,
     pub number: i16,
-    /// The type as it is sealed. Types whose values have the same bytes and meaning share a name.
+    /// The type name that entries' hashes cover. Types whose values are hashed alike share a name,
+    /// such as `text` and `varchar`.
     pub type_name: String,
     pub kind: ValueFormat,
 }
 
 impl PersonalColumn {
-    /// Checks whether both are one column of the table, and are sealed alike.
+    /// Checks whether both have the same attribute number, name and hashed type name. That is true
+    /// after `integer` was widened to `bigint`, but not after a rename.
     pub fn is_like(&self, other: &PersonalColumn) -> bool {
         (self.number, &self.name, &self.type_name) == (other.number, &other.name, &other.type_name)
     }
@@ -52,7 +62,7 @@ impl PersonalColumn {
         )
     }
 
-    /// Returns the text of a value that can be an id.
+    /// Decodes the binary form of a uuid, integer or text. Returns `None` for NULL and other types.
     pub fn id(&self, value: Option<&[u8]>) -> Option<String> {
         match self.kind {
             ValueFormat::Uuid => Some(uuid::Uuid::from_slice(value?).ok()?.to_string()),
@@ -66,30 +76,35 @@ impl PersonalColumn {
     }
 }
 
-/// Returns the name under which secrets belong to the person with this id.
+/// Returns the owner name that a person's secrets store: a uuid in lower case, or `actor:7` for
+/// another id such as 7.
 pub fn person(id: &str) -> String {
     uuid(id).map_or_else(|| format!("actor:{id}"), |_| id.to_ascii_lowercase())
 }
 
-/// Returns the name under which secrets belong to the record with this key.
+/// Returns the owner name, such as `record:12`, for the audited row with this primary key.
 pub fn record(key: &str) -> String {
     ["record:", key].concat()
 }
 
-/// The parts of an entry that can be erased.
+/// The log columns whose values can be erased from an entry.
 #[derive(Default)]
 pub struct ErasableColumns {
-    /// Columns, and `column.key` for the ids under this key of a document.
+    /// The list `erasable`. An item such as `new_data.user_id` selects the uuids under the key
+    /// `user_id` in the JSON column `new_data`.
     pub personal: Vec<String>,
-    /// The columns that name a record, and those that hold its values.
+    /// The log columns with the audited row's primary key, such as `record_id`. Empty unless the
+    /// audited table is erasable.
     pub record_keys: Vec<String>,
+    /// The log columns that are set to NULL when the audited row is erased, such as `old_data`.
     pub record_values: Vec<String>,
 }
 
-/// The bytes that the send function of each column's type writes. NULL is None.
+/// The binary form of each of an entry's values, ordered by column name. NULL is `None`.
 pub type ColumnBytes<'a> = Vec<Option<Cow<'a, [u8]>>>;
 
-/// Is stored as 32 hex digits. If another length were readable, bytes could move between a salt and its value unnoticed.
+/// Stored as exactly 32 hex digits. If other lengths were accepted, a forger could move bytes from
+/// a value to its salt without changing `sha256(salt || value)`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub struct Salt(pub [u8; 16]);
@@ -109,11 +124,12 @@ impl From<Salt> for String {
     }
 }
 
-/// A personal value of an entry. Before it is erased it has a person and a salt, afterwards the commitment alone.
+/// A personal value of an entry. It has `person` (its owner) and `salt` until it is erased, and
+/// `commitment` instead of them afterwards.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Secret {
     pub column: String,
-    /// Set for the person's id inside the column's document, not for the whole column.
+    /// True if the secret is a uuid inside the column's JSON, and false if it is the whole column.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub inside: bool,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -125,7 +141,7 @@ pub struct Secret {
 }
 
 impl Secret {
-    /// Returns a secret that has yet to get its salt.
+    /// Returns a secret without a salt. The caller must add one before hashing the entry.
     pub fn new(column: &str, inside: bool, person: String) -> Secret {
         Secret {
             column: column.to_owned(),
@@ -168,7 +184,8 @@ impl Secret {
         hasher.chain_update(value).finalize().into()
     }
 
-    /// Returns what stands for the person's id in a document.
+    /// Returns the text that replaces the person's uuid in JSON: `erased ` and the first 32 hex
+    /// digits of its commitment.
     fn pseudonym(&self) -> String {
         let person = self.person.as_deref().unwrap_or_default();
         format!(
@@ -178,7 +195,8 @@ impl Secret {
     }
 }
 
-/// Finds the erasable values of an entry, without salts. If a column has several secrets as a whole, the first one is hashed.
+/// Returns an entry's secrets, still without salts. A column that belongs to both a person and an
+/// audited row gets a secret for each, and the first one's salt is used for hashing.
 pub fn secrets(
     columns: &[PersonalColumn],
     values: &ColumnBytes,
@@ -188,6 +206,7 @@ pub fn secrets(
     if erasable.record_keys.is_empty() {
         return secrets;
     }
+
     let all = || columns.iter().zip(values);
     let keys = all().filter(|(column, _)| erasable.record_keys.contains(&column.name));
     for key in keys.filter_map(|(column, value)| column.id(value.as_deref())) {
@@ -206,9 +225,11 @@ fn personal_secrets(
 ) -> Vec<Secret> {
     let mut secrets: Vec<Secret> = Vec::new();
     let mut owner = None;
-    // The document whose keys tell its owner.
+    // The JSON column that last supplied `owner`. If `data.buyer` and `data.seller` are both
+    // listed, the first key that has a uuid determines the owner.
     let mut owner_document: Option<&str> = None;
     let mut has_repeated_column = false;
+
     for (number, item) in erasable.iter().enumerate() {
         let position = |name: &str| columns.iter().position(|column| column.name == name);
         let (index, key) = match (position(item), item.split_once('.')) {
@@ -221,7 +242,9 @@ fn personal_secrets(
         };
         let PersonalColumn { name, kind, .. } = &columns[index];
         let value = values[index].as_deref();
-        // A text or a number names a person only where the list begins with it.
+
+        // Decide whether this column identifies a new owner. Text and integers do so only at the
+        // start of the list, because later ones are personal values such as an address.
         match kind {
             ValueFormat::Uuid => owner = columns[index].id(value),
             ValueFormat::Text | ValueFormat::Integer if number == 0 => {
@@ -229,6 +252,7 @@ fn personal_secrets(
             }
             _ => (),
         }
+
         let Some(value) = value else {
             continue;
         };
@@ -251,10 +275,13 @@ fn personal_secrets(
             secrets.push(Secret::new(name, false, owner.clone()));
         }
     }
+
     if !has_repeated_column {
         return secrets;
     }
-    // A column that is listed twice has one secret of a kind.
+
+    // A column can be listed twice, as by `data.buyer` and `data`. Keep only its first secret for
+    // the whole value, and one secret for each uuid inside it.
     let mut seen = HashSet::new();
     secrets.retain(|secret| {
         let person = if secret.inside {
@@ -267,7 +294,7 @@ fn personal_secrets(
     secrets
 }
 
-/// Returns the hash of the names and types of the columns, without those at the places `absent`.
+/// Returns the hash of the columns' names and types, skipping the indexes in `absent`.
 pub fn types(columns: &[PersonalColumn], absent: &[usize]) -> Hash {
     let present = columns
         .iter()
@@ -278,7 +305,8 @@ pub fn types(columns: &[PersonalColumn], absent: &[usize]) -> Hash {
     hash_of(parts.collect::<Vec<_>>().into_iter())
 }
 
-/// Returns the hash of an entry's values. `absent` are the places of the columns that the log did not have yet.
+/// Returns the hash of an entry's values. `absent` has the indexes of the columns to skip, because
+/// they were added to the log after the entry was written.
 pub fn digest(
     columns: &[PersonalColumn],
     values: &ColumnBytes,
@@ -292,6 +320,9 @@ pub fn digest(
         let mut of_column = secrets.iter().filter(|secret| secret.column == column.name);
         let whole = of_column.find(|secret| !secret.inside);
         let name = column.name.as_bytes();
+
+        // The byte after the column name tells what follows: 0 a value, 1 a commitment, 2 nothing
+        // (NULL). An erased value is NULL too, but is hashed by its stored commitment.
         let Some(value) = &values[index] else {
             match whole.and_then(|secret| hex::decode(secret.commitment.as_ref()?).ok()) {
                 Some(commitment) => hasher.add([name, &[1], &commitment]),
@@ -299,6 +330,7 @@ pub fn digest(
             }
             continue;
         };
+
         let value = hide_ids(column, value, secrets);
         match whole {
             Some(secret) if secret.salt.is_some() => {
@@ -310,7 +342,8 @@ pub fn digest(
     hasher.finish()
 }
 
-/// Erases what belongs to `person`. Returns the new text of each column that changes.
+/// Replaces the owner and salt of `person`'s secrets with commitments. Returns the column values
+/// that the caller must write to the entry: JSON with pseudonyms, or `None` for NULL.
 pub fn erase(
     columns: &[PersonalColumn],
     values: &ColumnBytes,
@@ -319,12 +352,16 @@ pub fn erase(
 ) -> BTreeMap<String, Option<String>> {
     let mut values = values.clone();
     let mut changes = BTreeMap::new();
-    // A column can belong to a person and to records. All of its secrets go when one of them is erased.
+
+    // A column such as `old_data` can belong to both a person and an audited row. Erasing either
+    // sets it to NULL, so the other owner's secret for that column must be erased too.
     let own = secrets
         .iter()
         .filter(|secret| !secret.inside && secret.is_of(person));
     let emptied: Vec<_> = own.map(|secret| secret.column.clone()).collect();
-    // A commitment to a whole document covers it with pseudonyms in the place of ids, so the ids come first.
+
+    // Erase the uuids inside JSON first, and then whole columns. The commitment of a whole JSON
+    // column is computed over its text with pseudonyms.
     for inside in [true, false] {
         for index in 0..secrets.len() {
             let secret = secrets[index].clone();
@@ -332,6 +369,7 @@ pub fn erase(
             if secret.inside != inside || !(secret.is_of(person) || is_emptied) {
                 continue;
             }
+
             let column = columns
                 .iter()
                 .position(|column| column.name == secret.column);
@@ -349,6 +387,7 @@ pub fn erase(
                     hex::encode(secret.commit(&hide_ids(column, value, secrets)))
                 }
             });
+
             secrets[index] = Secret {
                 person: None,
                 salt: None,
@@ -360,7 +399,8 @@ pub fn erase(
     changes
 }
 
-/// Puts pseudonyms in the place of the ids that are secrets inside the column.
+/// Returns a JSON value as it is hashed: each uuid that is a secret is replaced by its pseudonym.
+/// Other values are returned unchanged.
 fn hide_ids<'a>(column: &PersonalColumn, value: &'a [u8], secrets: &[Secret]) -> Cow<'a, [u8]> {
     let ValueFormat::Document(start) = column.kind else {
         return value.into();
@@ -375,7 +415,8 @@ fn hide_ids<'a>(column: &PersonalColumn, value: &'a [u8], secrets: &[Secret]) ->
 
 fn hide(start: usize, value: &[u8], secret: &Secret) -> Vec<u8> {
     let pseudonym = secret.pseudonym();
-    // No erasure wrote a pseudonym that stands there already. No document has a NUL, so the hash then differs.
+    // The secret is not erased yet, so a pseudonym that is already in the JSON is tampering.
+    // Replace it with NUL, which no JSON text contains, so that the entry fails verification.
     let text = String::from_utf8_lossy(&value[start..]).replace(&pseudonym, "\0");
     let mut hidden = value[..start].to_vec();
     let mut rest = 0;
@@ -388,8 +429,8 @@ fn hide(start: usize, value: &[u8], secret: &Secret) -> Vec<u8> {
     hidden
 }
 
-/// Finds the strings of a document that are uuids, with their places; those under `key` if there is one. The names of
-/// keys do not count, nor does an id inside a longer text.
+/// Finds the JSON string values that are uuids, with their byte offsets. With `key`, finds only the
+/// values of that key. Ignores object keys, and uuids inside longer strings.
 fn ids<'a>(text: &'a str, key: Option<&'a str>) -> impl Iterator<Item = (usize, Uuid)> + 'a {
     text.match_indices('"').filter_map(move |(quote, _)| {
         let id = text.get(quote + 1..quote + 37)?;

@@ -1,7 +1,12 @@
-//! The shape of a log: its columns, their types, and the values with which columns were added.
+//! Keeps an audit log's rows (entries) verifiable after columns are added to the log.
 //!
-//! An entry's digest covers the columns and types of its time. In each later column it must hold that column's fill.
-//! Notes seal the fills, and the types for entries of release 0.2.0, whose digests cover none.
+//! An entry's hash (digest) covers only the columns that existed when it was written. After
+//! `ALTER TABLE audit_log ADD region text DEFAULT 'eu'`, older entries are therefore hashed without
+//! `region`, and must contain `'eu'`. That value is the column's fill.
+//!
+//! Notes, which are metadata in the log's hash chain `~notes`, record the fills. They also record
+//! the column types, which the digests of release 0.2.0 do not cover. A column's index is its
+//! position in `Log::columns`.
 
 use super::Log;
 use super::hash::{Hash, from_bytes, typed};
@@ -19,20 +24,23 @@ use std::collections::BTreeMap;
 
 #[derive(Clone, Default)]
 pub struct LogShape {
-    /// The places of the columns, the latest first.
+    /// The indexes of all columns, the most recently added first.
     pub latest: Vec<usize>,
-    /// The fill of each column, by its place.
+    /// The fill of each column, by index. `None` means that any older entries must contain NULL.
     pub fills: Vec<Option<Fill>>,
-    /// The columns and types that notes have sealed.
+    /// The type name of each column that a note has recorded, by column name.
     pub sealed: BTreeMap<String, String>,
-    /// Columns that no note covers although the oldest entries lack them, with the value in these entries.
+    /// The indexes of columns that were added without a note, each with its value in the oldest
+    /// entries.
     pub unsealed: BTreeMap<usize, Option<Fill>>,
-    /// The log began under release 0.2.0.
+    /// Whether some of the oldest entries have digests without column types, as release 0.2.0 wrote
+    /// them.
     pub has_untyped_entries: bool,
-    /// Differences between the table and its notes, in words.
+    /// Messages for `verify_audit` about columns that contradict the notes, such as a dropped one.
     pub faults: Vec<String>,
     pub pruning: PruningHistory,
-    /// The hash of the types without the latest 0, 1, 2 … columns.
+    /// Element `n` is the hash of the column names and types without the `n` most recently added
+    /// columns.
     types: Vec<Hash>,
 }
 
@@ -48,6 +56,7 @@ impl LogShape {
             latest,
             ..LogShape::default()
         };
+
         let notes = note::all(log);
         shape.pruning = PruningHistory::of(&notes);
         shape.read_notes(log, notes);
@@ -65,6 +74,7 @@ impl LogShape {
                 }
                 _ => continue,
             };
+
             for (name, type_name) in columns {
                 if self.sealed.contains_key(&name) {
                     continue;
@@ -83,7 +93,8 @@ impl LogShape {
         }
     }
 
-    /// Takes the hashes that volatile fills have in the entries that a cut has left.
+    /// Applies a note about pruned entries. The fill of a volatile default is one hash over a
+    /// chain's older entries, so it is replaced by the note's hash over the remaining ones.
     fn update_fills_after_pruning(
         &mut self,
         log: &Log,
@@ -103,8 +114,9 @@ impl LogShape {
         }
     }
 
-    /// Finds columns that were added without a note: under release 0.2.0, or while the event triggers were off. A value
-    /// counts as their fill if the catalog agrees with the oldest entries.
+    /// Finds columns that were added without a note, under release 0.2.0 or while the event
+    /// triggers were disabled. Their value in the oldest entries is accepted as the fill if it
+    /// equals the default in the catalog.
     fn read_oldest_entries(&mut self, log: &Log) {
         let mut lacking_in_typed = 0;
         query::for_each(
@@ -120,11 +132,13 @@ impl LogShape {
                 else {
                     return;
                 };
+
                 if is_typed {
                     lacking_in_typed = lacking_in_typed.max(count)
                 } else {
                     self.has_untyped_entries = true
                 }
+
                 for &index in &self.latest[..count] {
                     let value = values[index]
                         .as_ref()
@@ -138,6 +152,7 @@ impl LogShape {
                 }
             },
         );
+
         for (&index, value) in &self.unsealed {
             if value.is_none() || *value != fill_in_catalog(log, index) {
                 continue;
@@ -152,7 +167,9 @@ impl LogShape {
         }
     }
 
-    /// Returns the places of the columns that are younger than the entry, or None if the entry is not what was sealed.
+    /// Checks an entry against its stored digest `sealed`, and returns the indexes of the columns
+    /// that were added after it. Returns `None` if the entry was changed, or if an added column no
+    /// longer has its NULL or constant fill.
     pub fn younger_columns(
         &self,
         log: &Log,
@@ -169,7 +186,9 @@ impl LogShape {
         Some(&self.latest[..count])
     }
 
-    /// Returns how many of the latest columns the digest lacks, and whether it covers types.
+    /// Hashes an entry without its 0, 1, 2 … newest columns until the result equals `sealed`,
+    /// omitting only columns that `may_lack` allows. Returns the number of omitted columns, and
+    /// whether the digest covers the types.
     fn find(
         &self,
         log: &Log,
@@ -188,7 +207,8 @@ impl LogShape {
     }
 }
 
-/// PostgreSQL knows with which value a column was added until it rewrites the table. Afterwards the default tells.
+/// Returns the value with which a column was added, from `pg_attribute.attmissingval`. A table
+/// rewrite clears that, so the fallback is the column's current default, if it is a constant.
 fn fill_in_catalog(log: &Log, index: usize) -> Option<Fill> {
     let name = &log.columns[index].name;
     let missing = defaults::added_value(log.table, name);
@@ -201,7 +221,7 @@ fn fill_in_catalog(log: &Log, index: usize) -> Option<Fill> {
     Some(Fill::Same(hex::encode(query::value::<Vec<u8>>(&sql, &[])?)))
 }
 
-/// Returns the defaults that are constants, as SQL by the name of the column.
+/// Returns the SQL of each constant column default of the log, by column name.
 pub fn constant_defaults(log: &Log) -> BTreeMap<String, String> {
     let all = columns::all(log.table).into_iter();
     all.filter_map(|column| defaults::constant(log.table, &column).map(|sql| (column.name, sql)))

@@ -1,13 +1,17 @@
-//! Reads and writes a seal's column `personal`. Its long form is a JSON array of [`Secret`]s. A log with the option
-//! `compact_seals` writes this form instead:
+//! Reads and writes the column `<log>_seal.personal`. It lists an audit entry's erasable values
+//! ([`Secret`]s), each with its column, its owner and the salt of its hash. The long form is a JSON
+//! array with one object per secret. A log with the option `compact_seals` writes this compact form
+//! instead:
 //!
 //! `[{"person": "actor:7"}, {"person": "record:12"}, "<seed in base64> 0a0b1c1d1e", "remark"]`
 //!
-//! The owners come first, as the objects that the GIN index of the seals expects. The seed is followed by a code for each
-//! [`Secret`]: the index of its owner and a letter for its column, in upper case for an id inside a document. The letters
-//! count through [`DEFAULT_COLUMNS`], and then through the names at the end of the array.
+//! The owners come first, as the objects that the GIN index of the seals expects. The seed is
+//! followed by a code for each [`Secret`]: the index of its owner and a letter for its column, in
+//! upper case for an id inside a JSON value. The letters count through [`DEFAULT_COLUMNS`], and
+//! then through the names at the end of the array.
 //!
-//! The seed yields every salt of its entry. An erasure must therefore replace this form with the long one.
+//! The seed yields every salt of its entry. An erasure must therefore replace this form with the
+//! long one.
 
 use super::personal::{Salt, Secret};
 use crate::pg::rows::jsonb_format::{self, JsonbElement};
@@ -18,10 +22,12 @@ use sha2::{Digest, Sha256};
 
 pub type SaltSeed = [u8; 16];
 
-/// Stored seals depend on this list, so it never changes.
+/// The columns that the letters `a` to `d` stand for. Stored data depends on this list, so it must
+/// never change.
 const DEFAULT_COLUMNS: [&str; 4] = ["actor_id", "context", "old_data", "new_data"];
 
-/// Reads the text of either form. NULL has no secrets. Returns `None` for a damaged or unknown form.
+/// Parses the long or the compact form. NULL yields an empty list, and damaged or unknown text
+/// `None`.
 pub fn read(text: Option<String>) -> Option<Vec<Secret>> {
     let Some(text) = text else {
         return Some(Vec::new());
@@ -29,7 +35,8 @@ pub fn read(text: Option<String>) -> Option<Vec<Secret>> {
     read_compact(&text).or_else(|| serde_json::from_str(&text).ok())
 }
 
-/// Returns the `jsonb` container for the secrets. It has the compact form if their salts come from a seed.
+/// Encodes the secrets as binary `jsonb`. Uses the compact form if their salts were derived from
+/// `seed` and there are enough letters for their columns.
 pub fn write(seed: Option<&SaltSeed>, secrets: &[Secret]) -> Vec<u8> {
     if let Some(compact) = seed.and_then(|seed| write_compact(seed, secrets)) {
         return compact;
@@ -38,7 +45,8 @@ pub fn write(seed: Option<&SaltSeed>, secrets: &[Secret]) -> Vec<u8> {
     jsonb_format::array(objects.iter().map(|object| JsonbElement::Container(object)))
 }
 
-/// Returns the long form of a stored text, with its keys in the order of `jsonb`. An export never contains a seed.
+/// Converts a stored value to the long form, because an export must never contain a seed. The keys
+/// are ordered as `jsonb` orders them, so both forms are exported alike.
 pub fn exported(text: &str) -> Option<Value> {
     let Some(secrets) = read_compact(text) else {
         return serde_json::from_str(text).ok();
@@ -66,7 +74,7 @@ pub fn derive_salts(seed: &SaltSeed, secrets: &mut [Secret]) {
     }
 }
 
-/// Returns `None` if there are more columns than letters.
+/// Returns `None` if the 26 letters do not suffice for the columns, or if a secret has no owner.
 fn write_compact(seed: &SaltSeed, secrets: &[Secret]) -> Option<Vec<u8>> {
     let mut owners = Vec::new();
     let mut columns = DEFAULT_COLUMNS.to_vec();
@@ -75,6 +83,7 @@ fn write_compact(seed: &SaltSeed, secrets: &[Secret]) -> Option<Vec<u8>> {
     STANDARD_NO_PAD.encode_slice(seed, &mut encoded).ok()?;
     codes.push_str(str::from_utf8(&encoded).ok()?);
     codes.push(' ');
+
     for secret in secrets {
         let mut letters = if secret.inside { 'A'..='Z' } else { 'a'..='z' };
         match find_or_add(&mut owners, secret.person.as_ref()?) {
@@ -83,6 +92,7 @@ fn write_compact(seed: &SaltSeed, secrets: &[Secret]) -> Option<Vec<u8>> {
         }
         codes.push(letters.nth(find_or_add(&mut columns, &secret.column))?);
     }
+
     let owners: Vec<_> = owners
         .iter()
         .map(|owner| jsonb_format::object(&[(b"person", JsonbElement::Text(owner.as_bytes()))]))
@@ -105,10 +115,12 @@ fn find_or_add<'a>(names: &mut Vec<&'a str>, name: &'a str) -> usize {
 }
 
 fn read_compact(text: &str) -> Option<Vec<Secret>> {
-    // The long form ends with an object, and need not be parsed twice.
+    // Only the compact form ends with a string. Return early for the long form, which the caller
+    // would otherwise parse a second time.
     if !text.ends_with("\"]") {
         return None;
     }
+
     let elements: Vec<Value> = serde_json::from_str(text).ok()?;
     let (owners, strings) = elements.split_at(elements.iter().position(Value::is_string)?);
     let (seed, codes) = strings[0].as_str()?.split_once(' ')?;
@@ -117,6 +129,7 @@ fn read_compact(text: &str) -> Option<Vec<Secret>> {
     for name in &strings[1..] {
         columns.push(name.as_str()?);
     }
+
     let mut secrets = Vec::new();
     for code in codes.split_inclusive(|letter: char| letter.is_ascii_alphabetic()) {
         let letter = code.bytes().last().filter(u8::is_ascii_alphabetic)?;
@@ -127,6 +140,7 @@ fn read_compact(text: &str) -> Option<Vec<Secret>> {
             owners.get(owner)?.get("person")?.as_str()?.to_owned(),
         ));
     }
+
     derive_salts(&seed, &mut secrets);
     (!secrets.is_empty()).then_some(secrets)
 }
