@@ -1,4 +1,6 @@
-//! The option `accepted` of a log: the columns and readers that its owner has seen and wants so.
+//! An audit log's option `accepted`, which dismisses warnings of `status()`. For example,
+//! `analyst, public.users.token` accepts that the role `analyst` reads all entries, and that the
+//! column `token` is logged although it looks like a secret.
 
 use crate::attachment::options::{self, OptionDefinition};
 use crate::attachment::table::Table;
@@ -30,7 +32,8 @@ pub const OPTION: OptionDefinition = OptionDefinition {
     changed: require_objects,
 };
 
-/// Returns the parts of each name in a list.
+/// Parses a list of SQL names: `analyst, public.users.token` becomes
+/// `[[analyst], [public, users, token]]`.
 fn split(list: &str) -> Vec<Vec<String>> {
     let mut is_quoted = false;
     let items = list.split(|letter| {
@@ -53,7 +56,8 @@ fn items(log: Oid) -> Vec<Vec<String>> {
     options::stored(log, NAME).map_or_else(Vec::new, |list| split(&list))
 }
 
-/// Refuses a new item that names nothing. The object of an earlier one may be gone.
+/// Raises an error if a newly listed role or column does not exist. Names in `former`, the option's
+/// previous value, are exempt because their objects may have been dropped since.
 fn require_objects(log: Oid, former: Option<&str>) {
     let former = former.map_or_else(Vec::new, split);
     for item in items(log) {
@@ -76,7 +80,8 @@ pub fn roles(log: Oid) -> Vec<String> {
         .collect()
 }
 
-/// Returns the present names of a table's accepted columns.
+/// Returns the accepted columns of `table`. A column that was renamed after it was listed is
+/// returned under its current name.
 pub fn columns(log: Oid, table: &Table) -> Vec<String> {
     let items = items(log);
     let all = items
@@ -86,7 +91,8 @@ pub fn columns(log: Oid, table: &Table) -> Vec<String> {
     own.map(|name| name.column).collect()
 }
 
-/// Returns a statement that adds an item. It reads the list when it runs, so several hints can run in any order.
+/// Returns the SQL for a hint that adds a role or column to the option. The SQL reads the list when
+/// it runs, so several hints can run in any order without overwriting each other.
 pub fn call(log: Oid, item: &str) -> String {
     let log = quote_literal(&table_name(log));
     let item = quote_literal(item);

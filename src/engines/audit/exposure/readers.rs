@@ -1,4 +1,4 @@
-//! Names the roles to which a log shows rows that the row security of a recorded table hides.
+//! Reports roles that can bypass an audited table's row-level security by reading its audit log.
 
 use super::accepted;
 use crate::attachment::finding::Finding;

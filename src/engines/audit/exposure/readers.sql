@@ -1,5 +1,6 @@
--- Lists the grantees of a log $1 without row security, if row security limits them or a member on one of the tables $2.
--- The roles $3 are accepted. The log's owner can lift any limit, and does not count.
+-- Lists the grantees that can read all of log $1, which has no row-level security, although
+-- row-level security restricts them or one of their members on one of the audited tables $2.
+-- Skips the accepted roles $3, and the log's owner, who can lift any restriction on the log.
 WITH log AS (SELECT * FROM pg_class WHERE oid = $1 AND NOT relrowsecurity),
 grantee (oid) AS (
     SELECT grantee FROM log, aclexplode(relacl) WHERE privilege_type = 'SELECT' AND grantee <> relowner

@@ -1,6 +1,7 @@
--- Lists the columns whose values look secret in the newest 20 entries of each lane of a ready-made log.
--- The log has no index by table, so the seals lead to the entries. The patterns read text, because TypeORM keeps JSON in
--- text columns. A key counts only with a string that is not empty, because applications store unused settings too.
+-- Lists the audited columns whose values look like secrets in the newest 20 entries of each hash
+-- chain. A default log has no index by table, so the entries are found through their seals.
+-- The patterns match text, because TypeORM stores JSON in text columns. A JSON key such as
+-- "password" counts only with a nonempty string, because applications also store unused settings.
 SELECT DISTINCT ARRAY[l.table_schema, l.table_name, field.key]::text[], shape.kind
 FROM <head> head,
      LATERAL (SELECT entry FROM <seal> WHERE chain = head.chain AND sequence > head.size - 20 OFFSET 0) seal,

@@ -1,4 +1,5 @@
-//! Names the recorded columns that look secret by their values, or by a name that was not excluded.
+//! Reports audited columns whose names or logged values look like secrets, such as passwords or
+//! tokens. A daily check samples the values and stores its result for `status()`.
 
 use crate::attachment::daily::DailyCheck;
 use crate::attachment::finding::Finding;
@@ -18,10 +19,11 @@ pub const CHECK: DailyCheck = DailyCheck {
     run: search_newest_entries,
 };
 
-/// Columns, each with the kind of secret that one of its values looked like.
+/// Columns, each with what one of its logged values looked like, such as "a password hash".
 type Sightings = Vec<(ColumnName, String)>;
 
-/// Recognizes a ready-made log under any name, by the columns that the search reads.
+/// Returns the logs that have the four columns which `secret_values.sql` reads, as a log created by
+/// `audit_tables()` does.
 fn searchable_logs() -> Vec<Table> {
     let mut logs = find::all();
     for (name, type_oid) in [
@@ -35,7 +37,8 @@ fn searchable_logs() -> Vec<Table> {
     logs.into_iter().filter_map(Table::of).collect()
 }
 
-/// Adds the columns of the newest entries to those that earlier searches have found.
+/// Searches the log's newest entries for values that look like secrets, and adds their columns to
+/// the stored result of earlier searches.
 fn search_newest_entries(table: &Table) {
     let log = Log::open(table.oid);
     let mut all: Sightings = CHECK.finding(table).unwrap_or_default();
@@ -48,6 +51,7 @@ fn search_newest_entries(table: &Table) {
     CHECK.store_finding(table, &with_current_names(table, all));
 }
 
+/// Updates the names of renamed tables and columns, and removes dropped columns and duplicates.
 fn with_current_names(log: &Table, all: Sightings) -> Sightings {
     let by_column: BTreeMap<_, _> = all
         .into_iter()
@@ -62,6 +66,7 @@ pub fn findings(recordings: &[OwnRecording]) -> Vec<Finding> {
         .into_iter()
         .flat_map(|(log, all)| with_current_names(&log, all))
         .collect();
+
     let mut findings = Vec::new();
     for one @ OwnRecording { table, spec, .. } in recordings {
         for (name, kind) in &sightings {
@@ -73,12 +78,15 @@ pub fn findings(recordings: &[OwnRecording]) -> Vec<Finding> {
                 findings.push(finding(one, &name.column, &reason));
             }
         }
+
         for column in secrets::unaccepted(table, spec, NameLists::All) {
-            // The check of the attachment reports the names of the first lists.
+            // Skip the names that release 0.6.0 already treated as secrets (`NameLists::First`).
+            // The check of the table's audit triggers reports those, so they would appear twice.
             if !secrets::unaccepted(table, spec, NameLists::First).contains(&column) {
                 findings.push(finding(one, &column, "looks like a secret"));
             }
         }
+
         for column in secrets::ambiguous(table, spec) {
             findings.push(finding(one, &column, "looks like a secret"));
         }
