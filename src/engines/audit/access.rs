@@ -1,4 +1,6 @@
-//! Chooses the logs that a call works on, and warns of those that the caller may not use.
+//! Selects the audit logs that an SQL function works on, and warns about those that the current
+//! user may not use. A user "owns" a log if it has the privileges of the log's owner. A log's
+//! auditor is the role in its option `auditor`, which may verify and export it.
 
 use super::log::setup::auditor;
 use super::log::{Log, find, table_name};
@@ -18,7 +20,8 @@ pub fn may_audit(log: Oid) -> bool {
     owns(log) || auditor::is_current_user(log)
 }
 
-/// Returns the log, whose owner the caller must be, or every log that the caller owns.
+/// Returns `log`, or raises an error if the current user does not own it. Without `log`, returns
+/// every log that the user owns.
 pub fn owned(log: Option<Regclass>) -> Vec<Oid> {
     match log {
         Some(log) => {
@@ -29,7 +32,8 @@ pub fn owned(log: Option<Regclass>) -> Vec<Oid> {
     }
 }
 
-/// As [`owned`], and warns of each other log that can name people.
+/// Returns `log`, which the current user must own, or else all of that user's logs. In the second
+/// case, warns that the erasure skips each other log that has erasable columns.
 pub fn owned_for_erasure(log: Option<Regclass>) -> Vec<Oid> {
     let has_people =
         |other: &Oid| Log::look_up(*other).is_ok_and(|other| !other.spec.erasable.is_empty());
@@ -48,7 +52,8 @@ pub fn warn_of_erasure(log: Oid) {
         .report(PgLogLevel::WARNING);
 }
 
-/// Returns the log, whose owner or auditor the caller must be, or every such log. Warns that the others are left out of `work`.
+/// Returns `log`, whose owner or auditor the current user must be. Without `log`, returns all logs
+/// that the user owns or audits, and warns that `work`, such as "checkpoint", excludes the others.
 pub fn auditable(log: Option<Regclass>, work: &str) -> Vec<Oid> {
     match log {
         Some(named) if may_audit(named.oid()) || is_audited_table_but_no_log(named.oid()) => {
@@ -67,7 +72,8 @@ pub fn auditable(log: Option<Regclass>, work: &str) -> Vec<Oid> {
     }
 }
 
-/// An auditor owns no recorded table, and still gets the error that names its log.
+/// Detects an audited table that was passed instead of its log. The ownership check is skipped for
+/// it, so that an auditor gets the error that reports the log's name, not a permission error.
 fn is_audited_table_but_no_log(table: Oid) -> bool {
     Log::look_up(table).is_err() && find::of_recorded(table).is_some()
 }

@@ -1,4 +1,10 @@
-//! Ends a recording or a log. Rows and seals stay, and a note records the end.
+//! Implements `stop_audit_changes()` and `drop_audit_log()`, which remove the triggers of an
+//! audited table or of a log. Entries and their hash chains are retained, and a note records the
+//! call.
+//!
+//! Terms:
+//! - note: metadata in the log's hash chain `~notes`, such as a rename
+//! - side tables: `<log>_seal` and `<log>_head`, which store the hash chains
 
 use super::log::note::NoteEvent;
 use super::log::sealing::{seal, seal_shape};
@@ -27,6 +33,8 @@ pub fn stop_recording(table: Oid) {
     gap::quietly(|| store::remove(table, &found));
 }
 
+/// Turns a log back into an ordinary table, or raises an error if audited tables still write to it.
+/// Drops the side tables only if they and the log are empty.
 pub fn drop_log(table: Oid) {
     catalog::require_own_table(table);
     SetupLocks::default()
@@ -41,6 +49,7 @@ pub fn drop_log(table: Oid) {
             &table_name(*recorded),
         ));
     }
+
     log.attach_side_tables();
     let sides: Vec<_> = log
         .spec
@@ -57,6 +66,7 @@ pub fn drop_log(table: Oid) {
     };
     let is_whole = sides.len() == 2;
     let is_unused = is_whole && !log.has_entries() && !has_seals();
+
     if is_whole && !is_unused {
         seal::seal_buffered(&log);
         seal_shape::seal(&log, BTreeMap::new());
@@ -67,9 +77,11 @@ pub fn drop_log(table: Oid) {
             },
         );
     }
+
     let auditor = auditor::name(table);
     protection::remove(&log);
     auditor::replace(table, auditor.as_deref());
+
     if is_unused {
         for side in &sides {
             side_table::release(side.oid);

@@ -1,4 +1,9 @@
-//! The health checks of whole logs: their protection, the recordings that have lost all triggers, and missing auditors.
+//! The health checks of whole audit logs for `status()`: weakened protection against changes,
+//! audited tables that have lost all their triggers, and auditor roles that no longer exist.
+//!
+//! Terms:
+//! - note: metadata in the log's hash chain `~notes`, such as a rename
+//! - side tables: `<log>_seal` and `<log>_head`, which store the hash chains
 
 use super::access;
 use super::log::note::{self, Note, NoteEvent};
@@ -15,7 +20,8 @@ use crate::pg::catalog::{self, quote_literal};
 use crate::pg::query::{self, Snapshot};
 use crate::pg::transaction::subtransaction::run_and_roll_back;
 
-/// Reads the notes of each of the caller's logs that has its seals. Keeps no lock.
+/// Reads the notes of each log that the current user owns, skipping a log whose `<log>_seal` is
+/// missing. Each read is rolled back, which releases its locks.
 pub(super) fn notes_of_own_logs() -> impl Iterator<Item = (OpenLog, Vec<Note>)> {
     access::owned(None).into_iter().filter_map(|log| {
         let log = Log::look_up(log).ok()?;
@@ -25,7 +31,8 @@ pub(super) fn notes_of_own_logs() -> impl Iterator<Item = (OpenLog, Vec<Note>)> 
     })
 }
 
-/// Checks the triggers and side tables of each of the caller's logs.
+/// Reports an error for each of the current user's logs whose triggers, side tables or columns were
+/// altered, such as by DISABLE TRIGGER. Does not verify the hash chains.
 pub fn protection() -> Vec<Finding> {
     let mut findings = guard::each(access::owned(None), |log| {
         let (name, _, entries, problem) = verify::summary(log);
@@ -33,6 +40,7 @@ pub fn protection() -> Vec<Finding> {
             let detail = format!("{} entries are sealed", entries?);
             return Some(Finding::new(Severity::Ok, name, detail).with_value(0));
         };
+
         let verify = format!(
             "SELECT * FROM community_core.verify_audit({})",
             quote_literal(&name)
@@ -48,11 +56,13 @@ pub fn protection() -> Vec<Finding> {
             ..Finding::new(Severity::Error, name, problem)
         })
     });
+
     findings.sort_by(|one, other| one.object.cmp(&other.object));
     findings
 }
 
-/// Returns the tables without a recording that the notes of the caller's logs still know as recorded.
+/// Warns about tables that have no audit triggers although their log's notes show them as audited,
+/// for example after DROP TRIGGER instead of `stop_audit_changes()`.
 pub fn recordings() -> Vec<Finding> {
     let mut findings = Vec::new();
     for (log, notes) in notes_of_own_logs() {
@@ -65,6 +75,7 @@ pub fn recordings() -> Vec<Finding> {
                 Some(NoteEvent::Gap { privacy, .. }) => privacy.as_ref(),
                 _ => continue,
             };
+
             let detail = format!(
                 "its recording in {} has lost all triggers, and with them its mapping",
                 log.name()
@@ -81,11 +92,13 @@ pub fn recordings() -> Vec<Finding> {
             ]));
         }
     }
+
     findings.sort_by(|one, other| one.object.cmp(&other.object));
     findings
 }
 
-/// Checks whether `drop_audit_log` has ended the log of this name. It keeps its side tables, as one that lost its triggers does.
+/// Checks whether the log's triggers were removed on purpose, by `drop_audit_log()`. Only its last
+/// note shows that, because the side tables also remain if the triggers are lost by accident.
 pub fn was_ended(log: &str) -> bool {
     let table = RelationName::parse(log).and_then(|name| name.find_table());
     table.is_some_and(|table| create::dropped_definition(&catalog::open(table)).is_some())
@@ -103,19 +116,23 @@ fn privacy_arguments(privacy: &Privacy) -> String {
     exclude.unwrap_or_default() + erasable.unwrap_or_default()
 }
 
-/// Finds the roles that have an auditor's grant, but own no table, create no logs, and are none of the auditors $1.
+/// Finds the roles that may be a renamed auditor. They have a grant on `export_audit` but none on
+/// `create_audit_log`, own no relation, and are not among the configured auditors $1.
 const RENAMED_AUDITORS: &str = "
 SELECT r.rolname::text FROM pg_proc f, aclexplode(f.proacl) g JOIN pg_roles r ON r.oid = g.grantee
 WHERE (f.pronamespace, f.proname) = (to_regnamespace('community_core'), 'export_audit') AND g.grantee <> f.proowner
   AND r.rolname !~ '^pg_' AND r.rolname::text <> ALL ($1) AND NOT EXISTS (SELECT FROM pg_class WHERE relowner = r.oid)
   AND NOT EXISTS (SELECT FROM pg_proc o, aclexplode(o.proacl) WHERE (o.pronamespace, o.proname, grantee) = (f.pronamespace, 'create_audit_log', r.oid))";
 
-/// Returns the caller's logs whose option `auditor` names no role. A renamed role keeps its grants, which tells its new name.
+/// Warns about the current user's logs whose option `auditor` refers to a missing role. A renamed
+/// role keeps its grants, so the hint suggests the new name if the grants point to exactly one
+/// role.
 pub fn auditors() -> Vec<Finding> {
     let named: Vec<_> = access::owned(None)
         .into_iter()
         .filter_map(|log| Some((log, auditor::name(log)?)))
         .collect();
+
     let finding = |(log, name): &(_, String)| {
         let known: Vec<_> = named.iter().map(|(_, name)| name.clone()).collect();
         let successor = match &query::values::<String>(RENAMED_AUDITORS, &[known.into()])[..] {
@@ -130,6 +147,7 @@ pub fn auditors() -> Vec<Finding> {
         let detail = format!("its auditor {name} was renamed or dropped, and can verify nothing");
         Finding::warning(log, detail).with_fix(Fix::repair("to update the option", select(&call)))
     };
+
     named
         .iter()
         .filter(|(_, name)| auditor::role(name).is_none())

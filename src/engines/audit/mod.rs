@@ -1,41 +1,55 @@
 //! Tamper-evident audit logs, from which a person can still be erased.
 //!
-//! A log is an ordinary table. Its rows are entries, which are added and never changed. Right before a transaction
-//! commits, each entry that it wrote is sealed: it gets the next number of its chain, and a hash that covers it and the
-//! entry before it. A copy of the latest hash, stored outside the database, reveals even a superuser's rewrite of the whole log.
+//! A log is an ordinary table. Its rows are entries, which are added and never changed. Right
+//! before a transaction commits, each entry that it wrote is sealed: it gets the next number of its
+//! chain, and a hash that covers it and the entry before it. A copy of the latest hash, stored
+//! outside the database, reveals even a superuser's rewrite of the whole log.
 //!
 //! Words that the code uses:
 //! - **seal**: the row of side table `<log>_seal` that has an entry's number and hashes;
 //! - **head**: the row of side table `<log>_head` that has a chain's size and last hash;
 //! - **secret**: a personal value of an entry, with its person and a random salt;
-//! - **commitment**: the salted hash that replaces a secret in the entry's hash, and is retained when the secret is erased;
-//! - **order**: the sealed record of an erasure. Verification fails if a secret is missing without one;
-//! - **note**: sealed metadata about the log, such as its column definitions (its shape) or a former name;
+//! - **commitment**: the salted hash that replaces a secret in the entry's hash, and is retained
+//!   when the secret is erased;
+//! - **erasure record** (`order` in exports): the sealed record of an erasure. Verification fails
+//!   if a secret is missing without one;
+//! - **note**: sealed metadata about the log, such as its column definitions (its shape) or a
+//!   former name;
 //! - **fill**: the value that older entries got when a column was added;
-//! - **lane**: one of several parallel chains for one value of `chain_by`, which let writers commit concurrently;
-//! - **cut**: the removal of a log's oldest entries. Their seals are retained, packed into fewer rows.
+//! - **lane**: one of several parallel chains for one value of `chain_by`, which let writers commit
+//!   concurrently;
+//! - **pruning** (`cut` in SQL names): the removal of a log's oldest entries. Their seals are
+//!   retained, packed into fewer rows.
 //!
-//! `recording` writes an entry when an audited table changes. `log` seals, verifies, exports and erases entries. `history`
-//! reconstructs earlier versions of a row, and `undo` reverts changes. `log_copies` erases logged values for retention policies
-//! and personal data erasure. These three share the reader in `reading`. `tables` implements `audit_tables`, and `exposure`
-//! detects logged passwords and roles that can read other tenants' entries.
+//! `recording` writes an entry when an audited table changes. `log` seals, verifies, exports and
+//! erases entries. `history` reconstructs earlier versions of a row, and `undo` reverts changes.
+//! `log_copies` erases logged values for retention policies and personal data erasure. These three
+//! share the reader in `reading`. `tables` implements `audit_tables`, and `exposure` detects logged
+//! passwords and roles that can read other tenants' entries.
 //!
 //! # The steps of one write
 //!
-//! 1. **Capture.** At the end of a statement, the trigger `audit_record` inserts an entry for each changed row, as the table's
-//!    owner (`recording/capture.rs`). The writer still locks the rows, and that orders the entries of one row.
-//! 2. **Append.** The log sets the entry's times (`log/sealing/stamps.rs`), salts its secrets and computes its digest (`log/sealing/append.rs`).
-//!    The log's triggers do this for an INSERT by SQL. A single entry of a plain log is written without them.
-//! 3. **Buffer.** The digest is kept in backend memory, or in a temporary file, with the id of its subtransaction (`log/sealing/unsealed.rs`).
-//!    A rollback to a savepoint drops it. An erasure in the same transaction replaces it, and needs no order.
-//! 4. **Seal.** After all deferred triggers, a pre-commit callback locks one lane of each chain, inserts the seals and updates
-//!    the heads (`log/sealing/seal.rs`, `log/sealing/heads.rs`). It locks logs in OID order and chains in name order, and reads heads without a snapshot.
+//! 1. **Capture.** At the end of a statement, the trigger `audit_record` inserts an entry for each
+//!    changed row, as the table's owner (`recording/capture.rs`). The writer still locks the rows,
+//!    and that orders the entries of one row.
+//! 2. **Append.** The log sets the entry's times (`log/sealing/stamps.rs`), salts its secrets and
+//!    hashes its values into a digest (`log/sealing/append.rs`). The log's triggers do this for an
+//!    INSERT by SQL. A single entry is written without them, if the INSERT would run only
+//!    PostgreSQL's built-in code.
+//! 3. **Buffer.** The digest is kept in backend memory, or in a temporary file, with the id of its
+//!    subtransaction (`log/sealing/unsealed.rs`). A rollback to a savepoint drops it. An erasure in
+//!    the same transaction replaces it, and needs no erasure record.
+//! 4. **Seal.** After all deferred triggers, a pre-commit callback locks one lane of each chain,
+//!    inserts the seals and updates the heads (`log/sealing/seal.rs`, `log/sealing/heads.rs`). It
+//!    locks logs in OID order and chains in name order, and reads heads without a snapshot.
 //!
-//! A sealed entry can later have its secrets erased, or be deleted by a cut. Its seal is retained in both cases.
+//! A sealed entry can later have its secrets erased, or be deleted by pruning. Its seal is retained
+//! in both cases.
 //!
-//! A writer holds RowExclusiveLock on the log from step 1, and the row locks of its heads from step 4, until it ends. A note
-//! is sealed immediately, so a migration locks the head of `~notes` until it commits, and other migrations wait for it. Readers
-//! take AccessShareLock only, and check that their snapshot is younger than any rewrite (`pg/transaction/rewrite.rs`).
+//! A writer holds RowExclusiveLock on the log from step 1, and the row locks of its heads from step
+//! 4, until it ends. A note is sealed immediately, so a migration locks the head of `~notes` until
+//! it commits, and other migrations wait for it. Readers acquire AccessShareLock only, and check
+//! that their snapshot is younger than any rewrite (`pg/transaction/rewrite.rs`).
 
 mod access;
 mod compat;
@@ -173,7 +187,8 @@ fn verify_audit_since(
 > {
     let _snapshot = Snapshot::showing_own_writes().enter();
     let checkpoint = Checkpoint::parse(required(checkpoint, "checkpoint"));
-    // A log of the checkpoint that the caller may not verify is a fault, so the others need no warning.
+    // Skip the logs that the user may not verify, without the usual warning. If the checkpoint
+    // lists one of them, `verify_since` reports a verification failure anyway.
     let logs: Vec<_> = find::all()
         .into_iter()
         .filter(|log| access::may_audit(*log))
@@ -243,7 +258,8 @@ fn audit_logs() -> TableIterator<
     ),
 > {
     let _snapshot = Snapshot::Active.enter();
-    // The rollback gives the locks back, so many logs need no more of them than one.
+    // Roll back after reading each log, to release its locks. Otherwise a database with many logs
+    // could fill the lock table.
     let summary =
         |log| crate::pg::transaction::subtransaction::run_and_roll_back(|| verify::summary(log));
     TableIterator::new(Snapshot::Active.iterate(owned(None).into_iter().map(summary)))
@@ -291,6 +307,9 @@ fn seal_audit_note(log: Option<Regclass>, note: Option<&str>) {
     if seal::is_replica(&log) {
         error::raise(error::audit::note_on_replica(&log.name()));
     }
+
+    // `note_lost_commits()` calls this function after a failover. A logical replica has received
+    // the log's rows but not its sequence, so new entries would get duplicate keys.
     key_sequence::advance(&log);
     seal::write_note(
         &log,

@@ -1,4 +1,6 @@
-//! The sources from which a recording fills the columns of its log.
+//! The sources from which audit triggers fill the columns of a log. For example, the mapping
+//! `{"before": "old", "shop": "row.shop_id"}` writes the old row to the log column `before`, and
+//! the changed row's `shop_id` to `shop`.
 
 use serde::{Deserialize, Serialize};
 use std::fmt;
@@ -19,9 +21,10 @@ pub enum Source {
     OldKey,
     Transaction,
     Context,
-    /// A column of the row.
+    /// `row.<column>`: one column of the changed row.
     Row(String),
-    /// A text, or a call that each entry evaluates.
+    /// `default.<text>`: a constant, or a supported call such as `now()`, which is evaluated for
+    /// each entry.
     Default(String),
 }
 
@@ -42,7 +45,8 @@ const NAMES: [(Source, &str); 13] = [
 ];
 
 impl Source {
-    /// Checks whether the source is a row as jsonb, or a part of it.
+    /// Checks whether the source is the old or new row as `jsonb`, whole or only its changed
+    /// columns.
     pub fn is_image(&self) -> bool {
         matches!(
             self,
@@ -54,7 +58,7 @@ impl Source {
         matches!(self, Source::Key | Source::OldKey)
     }
 
-    /// Returns the column of the row that the source copies.
+    /// Returns the audited table's column for a source `row.<column>`.
     pub fn column(&self) -> Option<&str> {
         match self {
             Source::Row(column) => Some(column),

@@ -1,4 +1,12 @@
-//! The arguments of the triggers of logs and recordings.
+//! The configuration of audit logs and recordings, which is stored as their triggers' JSON
+//! argument.
+//!
+//! Terms:
+//! - entry: a row of an audit log
+//! - recording: the triggers that write an audited table's changes to a log
+//! - image: a row's audited columns as `jsonb`, before or after a change
+//! - note: metadata in the log's hash chain `~notes`, such as a rename
+//! - side tables: `<log>_seal` and `<log>_head`, which store the hash chains
 
 use super::source::Source;
 use crate::attachment::store;
@@ -7,25 +15,27 @@ use pgrx::pg_sys::Oid;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// The argument of the triggers on an audit log and on the tables beside it.
+/// The argument of the triggers on an audit log and on its side tables.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AuditLog {
-    /// The tables beside the log: of the seals, and of the heads of the chains.
+    /// The unqualified names of `<log>_seal` and `<log>_head`, in that order.
     pub side_tables: [String; 2],
     pub key: String,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub chain_by: Vec<String>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub erasable: Vec<String>,
-    /// The columns that hold the time at which the transaction began.
+    /// The columns, such as `created_at`, that a trigger sets to the start of the entry's
+    /// transaction, whatever the INSERT supplies.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub times: Vec<String>,
 }
 
-/// The source of each column of a log.
+/// Maps each log column that a recording writes to the source of its value, such as `old_data` to
+/// the old row.
 pub type Mapping = BTreeMap<String, Source>;
 
-/// Returns the first log column that one of the sources fills.
+/// Returns the log column of the first of `sources` that the mapping uses.
 pub fn column_of<'a>(mapping: &'a Mapping, sources: &[Source]) -> Option<&'a String> {
     let filled = |wanted| mapping.iter().find(|(_, source)| *source == wanted);
     sources.iter().find_map(filled).map(|(column, _)| column)
@@ -41,33 +51,42 @@ pub struct Recording {
     pub mapping: Mapping,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub exclude: Vec<String>,
-    /// Excluded names whose columns were dropped or renamed. A new column of such a name is excluded.
+    /// Excluded names whose columns were dropped or renamed. A new column of such a name is
+    /// excluded.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub absent: Vec<String>,
-    /// The recorded columns that looked like secrets at the last create call, or whose exclusion a call has ended.
+    /// Logged columns that are not reported as possible passwords or tokens: they already looked
+    /// like one at the last call such as `audit_changes()`, or a call removed them from `exclude`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub accepted: Vec<String>,
-    /// `erase_audit_record` can erase the entries of one row.
+    /// Whether `erase_audit_record()` can erase one row's values from the log.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub erasable: bool,
-    /// A call said `erasable => false`, so nothing warns that people's entries stay.
+    /// Whether `erasable => false` was passed explicitly. That suppresses the warning that people's
+    /// rows cannot be erased from the log.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_permanent: bool,
-    /// The option `record` is `changes`: the images of an UPDATE that keeps the key hold the key and the changed columns.
+    /// Whether the option `record` is `changes`. The images of an UPDATE then contain only the
+    /// primary key and the changed columns, unless the key itself changes.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub changes_only: bool,
-    /// The columns of the last primary key, while the table has none.
+    /// The columns of a dropped primary key, by which entries identify rows until a new key is
+    /// added.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub dropped_key: Vec<String>,
-    /// Excluded columns whose values reached the log through a copy. `status()` names them until `audit_changes` is repeated.
+    /// Excluded columns whose values reached the log under another name, as when a migration copies
+    /// `password` to `tmp` and renames that to `password`. `status()` reports them until
+    /// `audit_changes()` is called again.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub leaked: Vec<String>,
-    /// `audit_tables` started it for a whole schema, so `status()` names the schema's unrecorded tables.
+    /// Whether `audit_tables()` was called for the whole schema. If so, `status()` reports the
+    /// schema's tables that are not audited.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub covers_schema: bool,
 }
 
-/// The fields of a [`Recording`] that outlast it in a note.
+/// The fields of a [`Recording`] that are saved in a note when its triggers are removed, so that
+/// excluded columns can stay excluded if the table is audited again.
 #[derive(Clone, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Privacy {
@@ -110,24 +129,27 @@ impl Recording {
         }
     }
 
-    /// Returns the first log column that one of the sources fills.
+    /// Returns the log column of the first of `sources` that the recording writes.
     pub fn column_of(&self, sources: &[Source]) -> Option<&String> {
         column_of(&self.mapping, sources)
     }
 
-    /// Checks whether the values of a column of the table reach the log, in an image or in a column of their own.
+    /// Checks whether the values of a column of the table reach the log, in an image or in a column
+    /// of their own.
     pub fn records(&self, column: &str) -> bool {
         self.copies(column) || self.mapping.values().any(Source::is_image) && !self.excludes(column)
     }
 
-    /// Checks whether the log has a column of its own for a column of the table.
+    /// Checks whether the audited table's `column` is copied to a separate log column, by the
+    /// source `row.<column>`.
     pub fn copies(&self, column: &str) -> bool {
         self.mapping
             .values()
             .any(|source| source.column() == Some(column))
     }
 
-    /// Returns the columns that a whole image has. A virtual column has no value in the rows that a trigger gets.
+    /// Returns the table's columns without the excluded ones, and without virtual generated
+    /// columns, which have no value in the rows that a trigger receives.
     pub fn image_columns(&self, table: Oid) -> Vec<Column> {
         let mut all = columns::all(table);
         all.retain(|column| !column.is_virtual() && !self.excludes(&column.name));
@@ -142,7 +164,8 @@ impl Recording {
     }
 }
 
-/// Returns the columns by which new entries name the rows of a table: its primary key, or a dropped one whose columns exist.
+/// Returns the columns by which new entries identify a table's rows: those of its primary key, or
+/// of its dropped primary key if all of them still exist.
 pub fn key_columns(table: Oid) -> Vec<String> {
     let key = constraints::key_columns(table);
     if key.is_empty()

@@ -1,4 +1,5 @@
-//! The trigger functions of audit logs and of recorded tables.
+//! The trigger functions of audit logs and of audited tables. An entry is a row of a log, and
+//! sealing it adds it to the log's hash chain.
 
 use super::log::removal::everywhere;
 use super::log::sealing::append;
@@ -21,7 +22,7 @@ use pgrx::prelude::*;
 
 type AuditTriggerResult<'a> = Result<Option<PgHeapTuple<'a, AllocatedByRust>>, PgHeapTupleError>;
 
-/// AFTER INSERT on a log: has the new entries sealed before the transaction commits.
+/// AFTER INSERT on a log: hashes the new entries, and schedules their sealing for the commit.
 #[pg_trigger]
 fn audit_append<'a>(trigger: &'a PgTrigger<'a>) -> AuditTriggerResult<'a> {
     let _snapshot = Snapshot::PerQuery.enter();
@@ -41,7 +42,8 @@ fn audit_append<'a>(trigger: &'a PgTrigger<'a>) -> AuditTriggerResult<'a> {
     Ok(None)
 }
 
-/// BEFORE INSERT on a log: puts the true times and login in the place of invented ones.
+/// BEFORE INSERT on a log: overwrites columns such as `created_at` with their true values, so that
+/// a writer cannot backdate an entry. See [`stamps`] for the columns.
 #[pg_trigger]
 fn audit_time<'a>(
     trigger: &'a PgTrigger<'a>,
@@ -58,7 +60,8 @@ fn audit_time<'a>(
     }))
 }
 
-/// BEFORE UPDATE, DELETE or TRUNCATE of a log: refuses it.
+/// BEFORE UPDATE, DELETE or TRUNCATE on a log: raises an error, unless the extension itself is
+/// erasing personal values or pruning old entries.
 #[pg_trigger]
 fn audit_append_only<'a>(trigger: &'a PgTrigger<'a>) -> AuditTriggerResult<'a> {
     let _snapshot = Snapshot::PerQuery.enter();
@@ -69,7 +72,8 @@ fn audit_append_only<'a>(trigger: &'a PgTrigger<'a>) -> AuditTriggerResult<'a> {
     Ok(None)
 }
 
-/// BEFORE UPDATE, DELETE or TRUNCATE of a side table: refuses it to all but the engine.
+/// BEFORE UPDATE, DELETE or TRUNCATE on `<log>_seal` and `<log>_head`: raises an error, unless the
+/// extension itself is erasing personal values or pruning old entries.
 #[pg_trigger]
 fn audit_protect<'a>(trigger: &'a PgTrigger<'a>) -> AuditTriggerResult<'a> {
     let _snapshot = Snapshot::PerQuery.enter();
@@ -92,20 +96,23 @@ fn audit_erase_person<'a>(trigger: &'a PgTrigger<'a>) -> AuditTriggerResult<'a> 
     Ok(None)
 }
 
-/// Has the map of personal data find the account's rows. The function is missing before ALTER EXTENSION UPDATE.
+/// Calls `account_deleted()`, which finds the account's rows through the personal data map, so that
+/// their logged values are erased too. Does nothing if ALTER EXTENSION UPDATE has not yet created
+/// that function.
 fn erase_rows_of(account: Uuid) {
     let may_call = "SELECT has_function_privilege($1, to_regproc('community_core.account_deleted'), 'EXECUTE')";
     let role = catalog::role(c"pg_database_owner").unwrap_or_default();
     RoleSwitch::unrestricted(role).run(|| {
         if query::is_true(may_call, &[role.into()]) {
-            // The snapshot of the DELETE still shows the rows that its cascades removed.
+            // Search under the snapshot of the DELETE on `auth.users`, which still shows the
+            // account's rows that ON DELETE CASCADE has removed.
             let call = "SELECT community_core.account_deleted($1)";
             Snapshot::Active.run(|| query::values::<bool>(call, &[account.into()]));
         }
     });
 }
 
-/// AFTER a change of a recorded table: writes its entries into the log.
+/// Trigger on an audited table: writes the changes of a statement to the log.
 #[pg_trigger]
 fn audit_record<'a>(trigger: &'a PgTrigger<'a>) -> AuditTriggerResult<'a> {
     let _snapshot = Snapshot::PerQuery.enter();
