@@ -3,7 +3,7 @@
 //! As in `audit_tables`, a name has no quotes and no schema. If a log has tables of one name in several schemas, the name means
 //! the table in the target's schema, and `schema.table` means any other.
 
-use super::entries;
+use super::reading::entries;
 use crate::attachment::table::Table;
 use crate::engines::audit::log::Log;
 use crate::engines::audit::reading::entry::EntryOrigin;

@@ -1,14 +1,17 @@
 //! One call of `undo_transaction` or `undo_changes`: chooses the transactions, and undoes one after the other.
 
 use super::arguments::{MissingParents, UndoArguments, UndoRequest, UndoSelection};
-use super::conflicts::Conflicts;
-use super::deleted::DeletedRows;
-use super::erased::RowCount;
-use super::keep::KeptRows;
-use super::packed_row::PackedRow;
-use super::write::UndoWrite;
-use super::writer::{self, UndoWriter};
-use super::{GroupedEntries, Undo, entries, erased, guards, log_tables, orphans, repeat};
+use super::checking::conflicts::Conflicts;
+use super::checking::deleted::DeletedRows;
+use super::checking::erased::RowCount;
+use super::checking::keep_later::KeptRows;
+use super::checking::{erased, orphans};
+use super::guards;
+use super::planning::write::UndoWrite;
+use super::reading::packed_row::PackedRow;
+use super::reading::{already_undone, entries, log_tables};
+use super::transaction::{GroupedEntries, Undo};
+use super::writing::writer::{self, UndoWriter};
 use crate::attachment::feature::Engine;
 use crate::engines::audit::reading::layout::EntryLayout;
 use crate::engines::audit::source::Source;
@@ -69,7 +72,7 @@ pub fn undo(request: &UndoRequest, engines: &[&'static Engine]) -> Vec<UndoneRow
             writer::in_context(&context, || {
                 call.undo(&undo, entries, &mut writer, &mut conflicts)
             });
-            repeat::remember(layout.log.table, undo.transaction);
+            already_undone::remember(layout.log.table, undo.transaction);
         }
     }
 

@@ -1,8 +1,8 @@
 //! Seeded property tests that compare the net changes and the schedule with plain models.
 
-use super::net::{self, Tallies};
-use super::packed_row::PackedRow;
-use super::schedule::{self, Bond, Edge, UndoStep};
+use super::planning::net_change::{self, Tallies};
+use super::reading::packed_row::PackedRow;
+use super::writing::schedule::{self, Bond, Edge, UndoStep};
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
@@ -110,7 +110,7 @@ proptest! {
         lost.sort();
         let has_gained = inserted.iter().any(|key| lost.binary_search(key).map(|place| lost.remove(place)).is_err());
         let deletes = deleted.iter().map(|key| [Some(row(*key, 0)), None]);
-        let changes = net::without_key(deletes.chain(inserted.iter().map(|key| [None, Some(row(*key, 0))])));
+        let changes = net_change::without_key(deletes.chain(inserted.iter().map(|key| [None, Some(row(*key, 0))])));
         prop_assert_eq!(
             changes.map(|all| Vec::from_iter(all.into_iter().filter_map(|change| change.before))),
             (!has_gained).then(|| Vec::from_iter(lost.iter().map(|key| row(*key, 0))))

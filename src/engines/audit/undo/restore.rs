@@ -1,13 +1,14 @@
 //! Puts one row back to the version of an entry. The history's replay finds the values, and the undo's writer writes them.
 
-use super::bookkeeping::{self, next_stamps};
-use super::column::Bookkeeping;
-use super::conflicts::Conflicts;
-use super::packed_row::PackedRow;
-use super::target::{UndoTarget, WritePurpose};
-use super::write::{self, UndoWrite};
-use super::writer::{self, UndoWriter};
-use super::{checks, guards, warnings};
+use super::checking::conflicts::Conflicts;
+use super::checking::live_rows;
+use super::planning::column::Bookkeeping;
+use super::planning::target::{UndoTarget, WritePurpose};
+use super::planning::write::{self, UndoWrite};
+use super::reading::packed_row::PackedRow;
+use super::writing::bookkeeping::{self, next_stamps};
+use super::writing::writer::{self, UndoWriter};
+use super::{guards, warnings};
 use crate::attachment::feature::{DerivedData, Engine};
 use crate::engines::audit::history::order::has_pseudonym;
 use crate::engines::audit::history::reader::HistoryReader;
@@ -69,8 +70,9 @@ pub fn restore(request: &RestoreRequest, engines: &[&'static Engine]) -> String 
     let overrides = read_overrides(&target, request.overrides);
     writer::in_context(&format!("restore of entry {}", request.entry), || {
         // The entries are read after the lock, so that they lead to the live row.
-        let live = checks::lock_visible(&target, &[&key], &target.recorded(), "FOR NO KEY UPDATE")
-            .remove(0);
+        let live =
+            live_rows::lock_visible(&target, &[&key], &target.recorded(), "FOR NO KEY UPDATE")
+                .remove(0);
         let version = version::at_entry(
             &record,
             request.entry,

@@ -1,11 +1,11 @@
 //! Warns of what an undo could not bring back.
 
-use super::constraints::TargetLink;
-use super::entries::{self, TransactionName};
-use super::packed_row::PackedRow;
-use super::repeat;
-use super::target::UndoTarget;
-use super::write::UndoWrite;
+use super::planning::target::UndoTarget;
+use super::planning::write::UndoWrite;
+use super::reading::already_undone;
+use super::reading::entries::{self, TransactionName};
+use super::reading::packed_row::PackedRow;
+use super::writing::constraints::TargetLink;
 use crate::attachment::secrets;
 use crate::attachment::store::Attachment;
 use crate::engines::audit::history::version::RowVersion;
@@ -155,7 +155,7 @@ pub fn of_other_logs(
                 .name_in_schema(&recording.schema, &recording.log)
                 .find()
             && !seen.contains(&log)
-            && !repeat::is_undone(log, transaction)
+            && !already_undone::is_undone(log, transaction)
         {
             seen.push(log);
             let has_entries = || {

@@ -3,11 +3,11 @@
 //! The message is that of the first conflict. The DETAIL has a line for each table and reason, and a last line from which
 //! programs read the arguments of `undo_changes`. `docs/undo.md` documents that line.
 
-use super::arguments::UndoArguments;
-use super::packed_row::PackedRow;
-use super::target::UndoTarget;
 use crate::attachment::{literal::text_array, store};
 use crate::engines::audit::spec::Recording;
+use crate::engines::audit::undo::arguments::UndoArguments;
+use crate::engines::audit::undo::planning::target::UndoTarget;
+use crate::engines::audit::undo::reading::packed_row::PackedRow;
 use crate::error::{self, undo as errors};
 use crate::pg::catalog::{constraints, lookup::RelationName};
 use pgrx::pg_sys::panic::ErrorReport;

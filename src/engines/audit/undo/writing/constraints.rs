@@ -1,11 +1,11 @@
 //! Reads the foreign keys and unique indexes that decide in which order an undo writes its rows.
 
-use super::packed_row::PackedRow;
 use super::schedule::{Bond, Edge};
-use super::target::UndoTarget;
-use super::write::UndoWrite;
 use crate::engines::audit::log::ENTRY_SETTINGS;
 use crate::engines::audit::recording::operation::Operation;
+use crate::engines::audit::undo::planning::target::UndoTarget;
+use crate::engines::audit::undo::planning::write::UndoWrite;
+use crate::engines::audit::undo::reading::packed_row::PackedRow;
 use crate::pg::catalog::constraints::{self, ForeignKey, KeyAction};
 use crate::pg::catalog::{self};
 use crate::pg::query;

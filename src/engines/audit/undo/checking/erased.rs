@@ -3,17 +3,17 @@
 //! A row is *lost* if it is gone and its entries were erased, or if it is gone and refers to a lost row. The path from a write
 //! to an erased row can lead through rows that other transactions deleted, so their last entries are read too.
 
-use super::constraints::TargetLink;
-use super::entries;
-use super::guards;
-use super::packed_row::PackedRow;
-use super::target::UndoTarget;
-use super::write::{UndoWrite, by_table};
-use super::writer::UndoWriter;
 use crate::engines::audit::history::order::has_pseudonym;
 use crate::engines::audit::reading::layout::EntryLayout;
 use crate::engines::audit::reading::scope::{ListedTable, table_index_of_entry};
 use crate::engines::audit::recording::operation::Operation;
+use crate::engines::audit::undo::guards;
+use crate::engines::audit::undo::planning::target::UndoTarget;
+use crate::engines::audit::undo::planning::write::{UndoWrite, by_table};
+use crate::engines::audit::undo::reading::entries;
+use crate::engines::audit::undo::reading::packed_row::PackedRow;
+use crate::engines::audit::undo::writing::constraints::TargetLink;
+use crate::engines::audit::undo::writing::writer::UndoWriter;
 use crate::error::{self, undo as errors};
 use crate::pg::catalog::constraints::KeyAction;
 use pgrx::pg_sys::Oid;

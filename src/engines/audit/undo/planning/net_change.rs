@@ -3,7 +3,7 @@
 //! A nested statement writes its entries before the statement around it. So values are not replayed in order, but
 //! counted: a value that one entry writes and another one replaces cancels out.
 
-use super::packed_row::PackedRow;
+use crate::engines::audit::undo::reading::packed_row::PackedRow;
 use std::collections::{BTreeMap, HashMap};
 
 /// The net change of one row. If the row existed before and after, both images have its key and the changed columns.

@@ -1,16 +1,16 @@
 //! Turns the entries of one table into the writes that undo them. Refuses entries that lack a needed value.
 
-use super::bookkeeping;
-use super::entries::UndoEntry;
-use super::net::{self, NetChange, Tallies};
-use super::packed_row::PackedRow;
+use super::net_change::{self, NetChange, Tallies};
 use super::target::UndoTarget;
-use super::warnings::SentWarnings;
 use super::write::{self, UndoWrite};
 use crate::engines::audit::history::order::has_pseudonym;
 use crate::engines::audit::reading::scope::ListedTable;
 use crate::engines::audit::recording::operation::Operation;
 use crate::engines::audit::source::Source;
+use crate::engines::audit::undo::reading::entries::UndoEntry;
+use crate::engines::audit::undo::reading::packed_row::PackedRow;
+use crate::engines::audit::undo::warnings::SentWarnings;
+use crate::engines::audit::undo::writing::bookkeeping;
 use crate::error::{self, undo as errors};
 use pgrx::pg_sys;
 use serde_json::Value;
@@ -90,7 +90,7 @@ pub fn writes(
         Some(write)
     };
     if target.key.is_empty() {
-        let changes = net::without_key(images).unwrap_or_else(|| {
+        let changes = net_change::without_key(images).unwrap_or_else(|| {
             lacks_key("it has no recorded primary key, so only deleted rows can return")
         });
         return changes.into_iter().filter_map(plan).collect();

@@ -2,19 +2,19 @@
 //!
 //! These queries run as the owner of each table, so that row security hides no row that the undo would harm.
 
-use super::bookkeeping::{self, Stamps};
-use super::column::Bookkeeping;
 use super::conflicts::{Conflicts, Resolution};
-use super::constraints::TargetLink;
-use super::packed_row::PackedRow;
-use super::target::{UndoTarget, WritePurpose, equal};
-use super::write::{UndoWrite, by_table};
 use crate::attachment::table::Table;
 use crate::attachment::{secrets, store};
 use crate::engines::audit::log::ENTRY_SETTINGS;
 use crate::engines::audit::recording::images::ImageColumn;
 use crate::engines::audit::recording::operation::Operation;
 use crate::engines::audit::spec::Recording;
+use crate::engines::audit::undo::planning::column::Bookkeeping;
+use crate::engines::audit::undo::planning::target::{UndoTarget, WritePurpose, equal};
+use crate::engines::audit::undo::planning::write::{UndoWrite, by_table};
+use crate::engines::audit::undo::reading::packed_row::PackedRow;
+use crate::engines::audit::undo::writing::bookkeeping::{self, Stamps};
+use crate::engines::audit::undo::writing::constraints::TargetLink;
 use crate::error::{self, undo as errors};
 use crate::pg::catalog::constraints::KeyAction;
 use crate::pg::catalog::{lookup, quote_ident, triggers};

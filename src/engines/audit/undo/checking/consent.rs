@@ -1,10 +1,10 @@
 //! Refuses writes that give a consent back. The engines say who consents, before the writes and afterwards.
 
-use super::target::UndoTarget;
-use super::write::{UndoWrite, by_table};
 use crate::attachment::store::Attachment;
 use crate::engines::audit::reading::image::plain_text;
 use crate::engines::audit::recording::operation::Operation;
+use crate::engines::audit::undo::planning::target::UndoTarget;
+use crate::engines::audit::undo::planning::write::{UndoWrite, by_table};
 use crate::error::{self, undo as errors};
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};

@@ -1,15 +1,15 @@
 //! Finds the writes whose foreign key would reference a row that is gone, where `keep_later` can avoid that.
 
 use super::conflicts::{Conflicts, Resolution};
-use super::constraints::TargetLink;
 use super::erased::new_parent;
-use super::target::UndoTarget;
-use super::write::UndoWrite;
-use super::writer::UndoWriter;
 use crate::engines::audit::history::order::has_pseudonym;
 use crate::engines::audit::log::removal::postponed;
 use crate::engines::audit::log::{Log, note, table_name};
 use crate::engines::audit::recording::operation::Operation;
+use crate::engines::audit::undo::planning::target::UndoTarget;
+use crate::engines::audit::undo::planning::write::UndoWrite;
+use crate::engines::audit::undo::writing::constraints::TargetLink;
+use crate::engines::audit::undo::writing::writer::UndoWriter;
 use crate::error::undo as errors;
 use crate::pg::catalog::constraints::KeyAction;
 use crate::pg::query;

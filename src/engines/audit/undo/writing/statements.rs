@@ -2,11 +2,11 @@
 //! which the application's triggers may need.
 
 use super::constraints::UniqueIndex;
-use super::packed_row::PackedRow;
 use super::schedule::{self, Edge, UndoStep};
-use super::target::UndoTarget;
-use super::write::UndoWrite;
 use crate::engines::audit::recording::operation::Operation;
+use crate::engines::audit::undo::planning::target::UndoTarget;
+use crate::engines::audit::undo::planning::write::UndoWrite;
+use crate::engines::audit::undo::reading::packed_row::PackedRow;
 use crate::pg::catalog::quote_ident;
 use crate::pg::query::{self, Unpinned};
 use crate::pg::rows::argument_rows::with_argument_rows;

@@ -1,10 +1,10 @@
 //! Counts the live rows that equal the deleted rows of a table without a primary key, where no key can find them.
 
-use super::column::{INTEGERS, TargetColumn};
-use super::target::UndoTarget;
-use super::write::UndoWrite;
 use crate::engines::audit::log::ENTRY_SETTINGS;
 use crate::engines::audit::recording::mapping;
+use crate::engines::audit::undo::planning::column::{INTEGERS, TargetColumn};
+use crate::engines::audit::undo::planning::target::UndoTarget;
+use crate::engines::audit::undo::planning::write::UndoWrite;
 use crate::pg::catalog::quote_ident;
 use crate::pg::query;
 use crate::pg::role_switch::RoleSwitch;

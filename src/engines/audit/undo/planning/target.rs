@@ -1,13 +1,13 @@
 //! Describes a table that an undo writes, and finds its rows by their keys.
 
 use super::column::{Bookkeeping, TargetColumn, is_hash};
-use super::packed_row::PackedRow;
 use crate::attachment::feature::DerivedData;
 use crate::attachment::table::Table;
 use crate::engines::audit::log::ENTRY_SETTINGS;
 use crate::engines::audit::reading::{image, key};
 use crate::engines::audit::recording::images::{self, ImageColumn};
 use crate::engines::audit::spec::Recording;
+use crate::engines::audit::undo::reading::packed_row::PackedRow;
 use crate::error;
 use crate::pg::catalog::constraints;
 use crate::pg::catalog::{

@@ -1,17 +1,19 @@
 //! Locks, orders, runs and checks the writes of an undo or of `restore_row`.
 
-use super::arguments::UndoArguments;
-use super::conflicts::Conflicts;
 use super::constraints::{self, TargetLink, UniqueIndex};
-use super::target::UndoTarget;
-use super::warnings::SentWarnings;
-use super::write::{UndoWrite, by_table};
-use super::{checks, consent, keyless, statements, warnings};
+use super::statements;
 use crate::attachment::feature::{DerivedData, Engine};
 use crate::attachment::store::{self, Attachment};
 use crate::attachment::trigger;
 use crate::engines::audit::log::TEXT_SETTINGS;
 use crate::engines::audit::recording::operation::Operation;
+use crate::engines::audit::undo::arguments::UndoArguments;
+use crate::engines::audit::undo::checking::conflicts::Conflicts;
+use crate::engines::audit::undo::checking::{consent, keyless, live_rows};
+use crate::engines::audit::undo::planning::target::UndoTarget;
+use crate::engines::audit::undo::planning::write::{UndoWrite, by_table};
+use crate::engines::audit::undo::warnings;
+use crate::engines::audit::undo::warnings::SentWarnings;
 use crate::error::{self, undo as errors};
 use crate::pg::catalog::constraints::KeyAction;
 use crate::pg::context::with_settings;
@@ -109,7 +111,7 @@ impl UndoWriter {
                 children.flat_map(|key| key.child_columns.clone()).collect();
             constrained.extend(parents.flat_map(|key| key.parent_columns.clone()));
             constrained.extend(unique.flat_map(|index| index.columns.clone()));
-            checks::lock(&self.targets[table], own, &constrained);
+            live_rows::lock(&self.targets[table], own, &constrained);
         }
     }
 
@@ -119,12 +121,12 @@ impl UndoWriter {
             targets, writes, ..
         } = self;
         // A row that the transaction only touched need not exist any more.
-        writes.retain(|write| !checks::is_missing_touch(&targets[write.table], write));
+        writes.retain(|write| !live_rows::is_missing_touch(&targets[write.table], write));
         for own in writes.chunk_by_mut(|a, b| a.table == b.table) {
             let target = &targets[own[0].table];
-            checks::find_changes(target, own, conflicts);
+            live_rows::find_changes(target, own, conflicts);
             if conflicts.is_empty() {
-                checks::require_values(target, own);
+                live_rows::require_values(target, own);
             }
         }
         for key in self.keys.iter().filter(|key| key.parent_target.is_some()) {
@@ -136,7 +138,7 @@ impl UndoWriter {
             let is_rollup = key.constraint.on_delete != KeyAction::Cascade
                 && key.child_columns.iter().all(is_derived);
             if !is_rollup && !self.derived_tables.contains(&key.constraint.table) {
-                checks::find_new_children(key, targets, writes, conflicts);
+                live_rows::find_new_children(key, targets, writes, conflicts);
             }
         }
     }
@@ -144,7 +146,7 @@ impl UndoWriter {
     /// Adds the conflicts that only the UPDATEs would reveal, for a call that fails before it runs them.
     pub fn probe_updates(&self, conflicts: &mut Conflicts) {
         for (table, own) in by_table(&self.writes) {
-            checks::probe_doubtful(&self.targets[table], own, Operation::Update, conflicts);
+            live_rows::probe_doubtful(&self.targets[table], own, Operation::Update, conflicts);
         }
     }
 
@@ -169,14 +171,14 @@ impl UndoWriter {
             .map(|(table, own)| equal_rows(table, own))
             .collect();
         let order = consent::adding_none(&self.attachments, targets, writes, || {
-            checks::explaining_missing_values(targets, writes, || {
+            live_rows::explaining_missing_values(targets, writes, || {
                 statements::apply(targets, writes, &edges, &self.indexes, &self.sources)
             })
         });
         let mut conflicts = Conflicts::default();
         for ((table, own), before) in by_table(writes).zip(before) {
             match before {
-                None => checks::read_back(&targets[table], own, &mut conflicts),
+                None => live_rows::read_back(&targets[table], own, &mut conflicts),
                 Some(_) if !conflicts.is_empty() => (),
                 Some(before) if equal_rows(table, own) >= Some(before + own.len()) => (),
                 Some(_) => error::raise(errors::refused_table(

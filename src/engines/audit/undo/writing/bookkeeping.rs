@@ -1,11 +1,11 @@
 //! Moves bookkeeping columns on, so that caches and optimistic locks notice a write, and finds those that a trigger sets.
 
-use super::column::{Bookkeeping, TargetColumn};
-use super::packed_row::PackedRow;
 use super::statements::{self, UndoCommand};
-use super::target::UndoTarget;
 use crate::engines::audit::log::ENTRY_SETTINGS;
 use crate::engines::audit::recording::operation::Operation;
+use crate::engines::audit::undo::planning::column::{Bookkeeping, TargetColumn};
+use crate::engines::audit::undo::planning::target::UndoTarget;
+use crate::engines::audit::undo::reading::packed_row::PackedRow;
 use crate::pg::catalog::quote_ident;
 use crate::pg::context::with_settings;
 use crate::pg::owner_rights;

@@ -3,11 +3,11 @@
 //! These are the columns that a migration has converted, and those in `keep_later` that the transaction left unchanged.
 
 use super::entries::{self, TransactionName};
-use super::target::UndoTarget;
-use super::write::UndoWrite;
 use crate::engines::audit::reading::layout::EntryLayout;
 use crate::engines::audit::reading::scope::ListedTable;
 use crate::engines::audit::recording::operation::Operation;
+use crate::engines::audit::undo::planning::target::UndoTarget;
+use crate::engines::audit::undo::planning::write::UndoWrite;
 use std::collections::{HashMap, HashSet};
 
 pub struct LaterEntries<'a> {

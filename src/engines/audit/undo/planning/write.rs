@@ -1,9 +1,9 @@
 //! The change of one row that an undo or `restore_row` makes.
 
-use super::packed_row::PackedRow;
 use super::target::UndoTarget;
 use crate::engines::audit::recording::mapping;
 use crate::engines::audit::recording::operation::Operation;
+use crate::engines::audit::undo::reading::packed_row::PackedRow;
 use crate::pg::random;
 use pgrx::pg_sys;
 use std::rc::Rc;

@@ -3,13 +3,13 @@
 //! The specified columns of a row belong together, like the id and the title of a board's last topic. So an UPDATE writes
 //! either all of them or none.
 
-use super::later_entries::LaterEntries;
 use super::orphans::Orphan;
-use super::packed_row::PackedRow;
-use super::target::UndoTarget;
-use super::write::UndoWrite;
 use crate::engines::audit::history::order::has_pseudonym;
 use crate::engines::audit::recording::operation::Operation;
+use crate::engines::audit::undo::planning::target::UndoTarget;
+use crate::engines::audit::undo::planning::write::UndoWrite;
+use crate::engines::audit::undo::reading::later_entries::LaterEntries;
+use crate::engines::audit::undo::reading::packed_row::PackedRow;
 use pgrx::pg_sys::Oid;
 use std::collections::HashSet;
 

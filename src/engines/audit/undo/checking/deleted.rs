@@ -6,13 +6,13 @@
 //! changes, and a row counts as deleted only if they lead to a DELETE and to no live row. It ignores
 //! the order of the entries, which nested statements and swapped keys make unreliable.
 
-use super::checks;
-use super::entries::{self, TransactionName};
-use super::later_entries::LaterEntries;
-use super::packed_row::PackedRow;
-use super::write::UndoWrite;
+use super::live_rows;
 use crate::engines::audit::reading::key::KeyReader;
 use crate::engines::audit::recording::operation::Operation;
+use crate::engines::audit::undo::planning::write::UndoWrite;
+use crate::engines::audit::undo::reading::entries::{self, TransactionName};
+use crate::engines::audit::undo::reading::later_entries::LaterEntries;
+use crate::engines::audit::undo::reading::packed_row::PackedRow;
 use crate::pg::catalog;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::pg_sys::Oid;
@@ -31,7 +31,7 @@ impl DeletedRows {
         let missing: HashSet<_> = writes
             .iter()
             .filter(|write| write.is_missing())
-            .filter(|write| target.keeps_deletions || !checks::is_missing_touch(target, write))
+            .filter(|write| target.keeps_deletions || !live_rows::is_missing_touch(target, write))
             .map(|write| target.key_text(&write.expected))
             .collect();
         if missing.is_empty() && self.0.is_empty() {

@@ -1,0 +1,358 @@
+//! The undo of one transaction.
+
+use super::arguments::{UndoArguments, UndoRequest, UndoSelection};
+use super::checking::conflicts::Conflicts;
+use super::checking::keyless;
+use super::planning::plan;
+use super::planning::target::UndoTarget;
+use super::planning::write::{self, UndoWrite};
+use super::reading::entries::{self, TransactionName, UndoEntry};
+use super::reading::later_entries::LaterEntries;
+use super::reading::packed_row::PackedRow;
+use super::reading::{already_undone, log_tables};
+use super::writing::writer::UndoWriter;
+use super::{guards, warnings};
+use crate::attachment::feature::DerivedData;
+use crate::engines::audit::log::table_name;
+use crate::engines::audit::reading::layout::EntryLayout;
+use crate::engines::audit::reading::scope::{ListedTable, LogScope, table_index_of_entry};
+use crate::engines::audit::recording::operation::Operation;
+use crate::error::{self, undo as errors};
+use crate::pg::catalog::lookup::RelationName;
+use crate::pg::query::{self, Snapshot};
+use crate::pg::transaction::{key_lock, table_lock};
+use pgrx::pg_sys;
+use rustc_hash::FxBuildHasher;
+use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::hash::BuildHasher;
+use std::rc::Rc;
+
+/// The undo of one transaction.
+pub struct Undo<'a> {
+    pub layout: &'a EntryLayout,
+    /// All tables of the log.
+    pub tables: Vec<Rc<ListedTable>>,
+    pub transaction: TransactionName,
+    /// The id of the entry that the caller has named, unless the call has a context.
+    named: Option<String>,
+    /// The time of the transaction's earliest entry.
+    time: Option<i64>,
+}
+
+/// The entries of a transaction, by the place of their table.
+pub type GroupedEntries = BTreeMap<usize, Vec<UndoEntry>>;
+
+/// The facts about a target that come from the log.
+pub struct PlannedTable {
+    /// Its place among the log's tables.
+    place: usize,
+    /// The time of the transaction's first entry about it.
+    first: i64,
+    /// The keys of the rows whose entries were erased.
+    pub erased: Vec<PackedRow>,
+}
+
+impl<'a> Undo<'a> {
+    /// Reads the entry's transaction and locks its tables, unless the running transaction has undone it.
+    pub fn read(
+        layout: &'a EntryLayout,
+        request: &UndoRequest,
+        arguments: &UndoArguments,
+        entry: &str,
+        conflicts: &mut Conflicts,
+    ) -> Option<(Undo<'a>, GroupedEntries)> {
+        let (log, table) = (&layout.log, request.target);
+        let is_callers_entry = matches!(request.selection, UndoSelection::Entry(_));
+        let named = entries::named(layout, entry);
+        let origin = named.as_ref().map(|named| &*named.origin);
+        let transaction = origin.and_then(TransactionName::of);
+        let is_undone = transaction
+            .as_ref()
+            .is_some_and(|name| already_undone::is_undone(log.table, name));
+        // A query can pass each of a million entries. Those that have the table's present name need no reading of the notes.
+        if is_undone && origin?.table == RelationName::of(table).map(|name| name.relation) {
+            return None;
+        }
+        let tables = log_tables::all(log);
+        let own = tables.iter().position(|one| one.includes(table));
+        let is_own = origin
+            .is_some_and(|one| one.table.is_none() || table_index_of_entry(&tables, one) == own);
+        let named = match (named, own.and_then(|own| tables[own].timeline().last_cut())) {
+            (Some(named), _) if is_own || !is_callers_entry => named,
+            (None, Some(cut)) => error::raise(errors::cut(entry, &cut.reason())),
+            _ => error::raise(errors::no_entry(&log.name(), entry, &table_name(table))),
+        };
+        if is_undone {
+            return None;
+        }
+        let transaction =
+            transaction.unwrap_or_else(|| error::raise(errors::no_transaction(&log.name(), entry)));
+        // Another session's undo of the same transaction waits, and then finds the first one's rows.
+        key_lock::acquire(
+            log.table,
+            vec![FxBuildHasher.hash_one(&transaction.id) as i64],
+        );
+        let mut entries = entries::of_transaction(layout, entry);
+        if is_callers_entry && entries::may_be_meant_as_key(layout, &named, &entries) {
+            errors::entry_or_key(entry, &table_name(table)).report(pgrx::PgLogLevel::WARNING);
+        }
+        remove_skipped(&mut entries, &tables, arguments, conflicts);
+        if let UndoSelection::Context(context) = request.selection {
+            let mut contexts = entries
+                .iter()
+                .filter_map(|one| one.origin.context.as_deref());
+            if let Some(other) = contexts.find(|other| *other != context) {
+                error::raise(errors::shared_transaction(context, other, entry));
+            }
+        }
+        let concerned = BTreeSet::from_iter(places(&tables, &entries)).into_iter();
+        table_lock::lock_all(
+            &concerned
+                .map(|place| {
+                    (
+                        tables[place].oid,
+                        pg_sys::RowExclusiveLock as pg_sys::LOCKMODE,
+                    )
+                })
+                .collect::<Vec<_>>(),
+        );
+        // A migration or a cut may have ended meanwhile.
+        let tables = log_tables::all(log);
+        let times = entries.iter().map(|one| one.origin.time);
+        let time = times.fold(named.origin.time, Ord::min);
+        for one in &tables {
+            let fits = one.recording.iter().all(|own| entries::fits(layout, own));
+            if !fits || tables.len() > 1 && named.origin.table.is_none() {
+                error::raise(errors::other_mapping(&log.name(), &one.name));
+            }
+        }
+        // Each timeline has all cuts of the log.
+        if let Some(cut) = tables.first().and_then(|any| any.timeline().last_cut())
+            && Some(cut.at) > time
+        {
+            error::raise(errors::cut(entry, &cut.reason()));
+        }
+        let mut grouped = GroupedEntries::new();
+        for (place, entry) in places(&tables, &entries).into_iter().zip(entries) {
+            grouped.entry(place).or_default().push(entry);
+        }
+        let undo = Undo {
+            layout,
+            tables,
+            transaction,
+            named: is_callers_entry.then_some(named.id),
+            time,
+        };
+        Some((undo, grouped))
+    }
+
+    /// Gives the writer its targets and writes. The result has an element for each target.
+    pub fn plan(
+        &self,
+        writer: &mut UndoWriter,
+        entries: GroupedEntries,
+        arguments: &UndoArguments,
+    ) -> Vec<PlannedTable> {
+        let mut sources = Vec::new();
+        for one in &writer.derived {
+            if let DerivedData::Rows { table, source } = *one
+                && entries
+                    .keys()
+                    .any(|place| self.tables[*place].oid == source)
+            {
+                writer.derived_tables.push(table);
+                sources.push(source);
+            }
+        }
+        let truncated = self.latest_without_key(Operation::Truncate);
+        let mut planned_tables = Vec::new();
+        for (place, mut entries) in entries {
+            let table = &self.tables[place];
+            if writer.derived.contains(&DerivedData::SideTable(table.oid)) {
+                continue;
+            }
+            guards::refuse_module(table.oid);
+            let recording = table.recording.clone().unwrap_or_default();
+            let mut target = UndoTarget::of(table.oid, &recording, &writer.derived);
+            let moments = || entries.iter().map(|entry| entry.moment);
+            let [first, last] = [moments().min(), moments().max()].map(Option::flatten);
+            if truncated.get(&place) >= Some(&first) {
+                error::raise(errors::refused_table(
+                    &target.name,
+                    "a TRUNCATE removed its rows",
+                ));
+            }
+            if let Some(reason) = table.gap_since(first) {
+                error::raise(errors::gap(&target.name, &reason));
+            }
+            let first = table.timeline().date(&self.layout.log, first);
+            if let Some(reason) = table.drop_by(self.transaction.start, first) {
+                error::raise(errors::refused_table(&target.name, &reason));
+            }
+            target.set_conversions(table.timeline().conversions_since(first));
+            target.set_keep_later(&arguments.keep_later);
+            target.keeps_deletions = arguments.keep_deleted.contains(&target.table.name);
+            let erased = plan::take_erased(&target, &mut entries, self.named.as_deref());
+            let planned = PlannedTable {
+                place,
+                first,
+                erased,
+            };
+            let keys = entries.iter().filter_map(|entry| entry.key.clone());
+            let keys = (!target.conversions.is_empty()).then(|| keys.collect());
+            let mut writes = plan::writes(
+                writer.targets.len(),
+                &target,
+                table,
+                entries,
+                first,
+                &writer.sent,
+            );
+            if let Some(keys) = keys {
+                self.later_entries(&planned, &target)
+                    .exempt_unchanged(&mut writes, keys);
+            }
+            if writer.derived_tables.contains(&table.oid) {
+                // The engine never takes a row back. It would make a deleted one again, but with a new key and time.
+                let may_write = may_insert(&target);
+                writes.retain(|write| match write.operation {
+                    Operation::Insert => may_write,
+                    other => other == Operation::Update,
+                });
+            }
+            refuse_erasure(writer, &target, &writes);
+            // Without a key, a second undo would insert the rows once more. Under REPEATABLE READ,
+            // only the latest snapshot shows the rows of an undo for which this one has waited.
+            let is_restored = || {
+                self.latest_without_key(Operation::Insert).get(&place) > Some(&last)
+                    && keyless::count(&target, &writes, |column| !column.is_stamp()) > 0
+            };
+            if target.key.is_empty() && !writes.is_empty() && Snapshot::Latest.run(is_restored) {
+                error::raise(errors::refused_table(
+                    &target.name,
+                    "it has no primary key, and has a row like a deleted one again",
+                ));
+            }
+            writer
+                .sources
+                .extend(sources.contains(&table.oid).then_some(writer.targets.len()));
+            writer.writes.extend(writes);
+            writer.targets.push(target);
+            planned_tables.push(planned);
+        }
+        planned_tables
+    }
+
+    pub fn later_entries<'b>(
+        &'b self,
+        planned: &PlannedTable,
+        target: &'b UndoTarget,
+    ) -> LaterEntries<'b> {
+        LaterEntries {
+            layout: self.layout,
+            table: &self.tables[planned.place],
+            target,
+            transaction: &self.transaction,
+            first: planned.first,
+        }
+    }
+
+    /// Returns the time of each table's last entry of an operation that names no row, unless it precedes the transaction.
+    fn latest_without_key(&self, operation: Operation) -> HashMap<usize, Option<i64>> {
+        let mut latest = HashMap::new();
+        entries::each_without_key(self.layout, operation, self.time, &mut |entry| {
+            if let Some(place) = table_index_of_entry(&self.tables, &entry.origin) {
+                let known = latest.entry(place).or_default();
+                *known = entry.moment.max(*known);
+            }
+        });
+        latest
+    }
+
+    pub fn warn(&self, writer: &UndoWriter) {
+        let sent = &writer.sent;
+        for (place, own) in write::by_table(&writer.writes) {
+            warnings::of_cleared_keys(sent, &writer.targets[place], own);
+            warnings::of_fills(sent, &writer.targets[place], own, &PackedRow::default());
+            if own.iter().any(|write| write.operation == Operation::Update) {
+                warnings::of_secrets(sent, &writer.targets[place], &PackedRow::default());
+            }
+        }
+        let log = self.layout.log.table;
+        warnings::of_cascades(
+            sent,
+            &writer.keys,
+            &writer.targets,
+            &writer.writes,
+            |child| {
+                let is_whole = |table: &Rc<ListedTable>| {
+                    let is_target = || {
+                        writer
+                            .targets
+                            .iter()
+                            .any(|target| target.table.oid == table.oid)
+                    };
+                    table.includes(child) && (is_target() || table.gap_since(self.time).is_none())
+                };
+                child == log
+                    || writer.derived_tables.contains(&child)
+                    || writer.derived.contains(&DerivedData::SideTable(child))
+                    || self.tables.iter().any(is_whole)
+            },
+        );
+        warnings::of_other_logs(sent, &writer.attachments, log, &self.transaction);
+    }
+}
+
+/// Removes the entries of the tables in `skip`. Those of a table that is no longer `recorded` become a conflict.
+fn remove_skipped(
+    entries: &mut Vec<UndoEntry>,
+    recorded: &[Rc<ListedTable>],
+    arguments: &UndoArguments,
+    conflicts: &mut Conflicts,
+) {
+    let scope = LogScope::of(arguments.log);
+    let mut known = HashMap::new();
+    entries.retain(|UndoEntry { origin, .. }| {
+        *known.entry(origin.clone()).or_insert_with(|| {
+            match (arguments.table_of(&scope.tables, origin), &origin.table) {
+                (Some(table), _) if arguments.skip.contains(&table) => false,
+                (Some(table), Some(logged)) if table_index_of_entry(recorded, origin).is_none() => {
+                    conflicts.add_unrecorded(&table, logged);
+                    false
+                }
+                _ => true,
+            }
+        })
+    });
+}
+
+/// Returns the place of each entry's table.
+fn places(tables: &[Rc<ListedTable>], entries: &[UndoEntry]) -> Vec<usize> {
+    let mut known = HashMap::new();
+    let places = entries.iter().map(|UndoEntry { origin, .. }| {
+        *known.entry(origin).or_insert_with(|| {
+            table_index_of_entry(tables, origin).unwrap_or_else(|| {
+                let name = origin.table.as_deref().unwrap_or("without a name");
+                error::raise(errors::refused_table(name, errors::UNRECORDED))
+            })
+        })
+    });
+    places.collect()
+}
+
+fn may_insert(target: &UndoTarget) -> bool {
+    let sql = "SELECT has_table_privilege($1, 'INSERT')";
+    query::is_true(sql, &[target.table.oid.into()]) && !target.is_filtered()
+}
+
+/// Refuses to delete a person: that starts an erasure, which nothing can undo.
+fn refuse_erasure(writer: &UndoWriter, target: &UndoTarget, writes: &[UndoWrite]) {
+    if let Some(write) = writes
+        .iter()
+        .find(|write| write.operation == Operation::Delete)
+        && guards::has_people(&writer.attachments, target.table.oid)
+    {
+        error::raise(errors::person(&target.name, &target.key_text(write.row())));
+    }
+}
