@@ -20,8 +20,8 @@ pub fn column_trail<'a>(changes: &[ImagePair<'a>], state: &mut RowState<'a>) -> 
     let order = found
         .flatten()
         .unwrap_or_else(|| (0..changes.len()).collect());
-    for place in &order {
-        state.extend(moves(changes[*place]).map(|(column, [_, to])| (column, to)));
+    for index in &order {
+        state.extend(moves(changes[*index]).map(|(column, [_, to])| (column, to)));
     }
     order
 }
@@ -69,27 +69,27 @@ fn search<'a>(changes: &[ImagePair<'a>], mut state: RowState<'a>) -> Option<Vec<
     let mut first = 0;
     for _ in 0..TRIES * changes.len() {
         if left.is_empty() {
-            return Some(path.into_iter().map(|(place, _)| place).collect());
+            return Some(path.into_iter().map(|(index, _)| index).collect());
         }
-        let Some(&place) = left.range(first..).next() else {
-            let (place, replaced) = path.pop()?;
+        let Some(&index) = left.range(first..).next() else {
+            let (index, replaced) = path.pop()?;
             for (column, value) in replaced {
                 match value {
                     Some(value) => state.insert(column, value),
                     None => state.remove(column),
                 };
             }
-            left.insert(place);
-            first = place + 1;
+            left.insert(index);
+            first = index + 1;
             continue;
         };
-        first = place + 1;
-        let change = changes[place];
+        first = index + 1;
+        let change = changes[index];
         if moves(change).all(|(column, [from, _])| state.get(column).is_none_or(|now| *now == from))
         {
             let write = |(column, [_, to]): (_, [_; 2])| (column, state.insert(column, to));
-            path.push((place, moves(change).map(write).collect()));
-            left.remove(&place);
+            path.push((index, moves(change).map(write).collect()));
+            left.remove(&index);
             first = 0;
         }
     }

@@ -1,7 +1,7 @@
 //! Erases the values of one row from its entries, in the table's log and in those that it used before.
 
+use super::audited_row::AuditedRow;
 use super::reader::HistoryReader;
-use super::record::AuditedRow;
 use super::{former_logs, spelling};
 use crate::attachment::table::Table;
 use crate::engines::audit::log::removal::subjects::ErasureSubjects;
@@ -102,8 +102,8 @@ pub fn all_readers(table: Oid) -> Vec<Rc<HistoryReader>> {
 }
 
 /// Rows of other tables can have the same key, so an erasure is limited to these entries.
-fn own_entries(record: &AuditedRow) -> BTreeSet<String> {
-    record
+fn own_entries(audited_row: &AuditedRow) -> BTreeSet<String> {
+    audited_row
         .changes()
         .into_iter()
         .map(|change| change.id)
@@ -129,10 +129,10 @@ fn earlier_entries(
     by_key
 }
 
-fn postpone(record: &AuditedRow) {
-    let own = own_entries(record);
-    for id in &record.key.ids {
-        postponed::add(&record.reader.log, &personal::record(id), Some(&own));
+fn postpone(audited_row: &AuditedRow) {
+    let own = own_entries(audited_row);
+    for id in &audited_row.key.ids {
+        postponed::add(&audited_row.reader.log, &personal::record(id), Some(&own));
     }
 }
 

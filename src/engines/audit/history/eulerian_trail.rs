@@ -8,8 +8,8 @@ use std::collections::{BTreeMap, VecDeque};
 pub fn find<S: Ord + Copy>(steps: &[[S; 2]], start: Option<S>) -> Option<Vec<usize>> {
     let mut leaving = BTreeMap::<S, VecDeque<usize>>::new();
     let mut surplus = BTreeMap::<S, i64>::new();
-    for (place, [from, to]) in steps.iter().enumerate() {
-        leaving.entry(*from).or_default().push_back(place);
+    for (index, [from, to]) in steps.iter().enumerate() {
+        leaving.entry(*from).or_default().push_back(index);
         *surplus.entry(*from).or_default() += 1;
         *surplus.entry(*to).or_default() -= 1;
     }

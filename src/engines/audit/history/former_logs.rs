@@ -29,13 +29,16 @@ backend_state! {
 /// Returns the logs with a note that a recording has stopped.
 pub fn all() -> Vec<Oid> {
     let read = || FormerLogs {
-        left: find::all().into_iter().filter(was_left).collect(),
+        left: find::all()
+            .into_iter()
+            .filter(has_stopped_recording)
+            .collect(),
     };
     KNOWN.with(|known| known.get(Oid::INVALID, read).left.clone())
 }
 
 /// A log that cannot be read stops no erasure from the others. A locked one does, since it may hold the values.
-fn was_left(log: &Oid) -> bool {
+fn has_stopped_recording(log: &Oid) -> bool {
     let read = || {
         let spec: AuditLog = argument::read("audit_append", "a log", &[find::argument_of(*log)?]);
         let seals = side_table::find(*log, &spec.side_tables[0])?;

@@ -81,7 +81,7 @@ impl Instant {
     /// Returns the version that the table's columns had.
     pub fn version(&self, reader: &HistoryReader) -> usize {
         let migrations = reader.timeline.columns.0.iter();
-        let settled = LazyCell::new(|| settled_notes(reader, self.time));
+        let settled = LazyCell::new(|| notes_cutoff(reader, self.time));
         migrations
             .take_while(|one| one.at <= *settled || self.has_own(one.began))
             .count()
@@ -94,7 +94,7 @@ impl Instant {
 }
 
 /// Returns the time up to which notes count. Like entries, those of a transaction that was still at work do not.
-pub fn settled_notes(reader: &HistoryReader, time: TimestampWithTimeZone) -> i64 {
+pub fn notes_cutoff(reader: &HistoryReader, time: TimestampWithTimeZone) -> i64 {
     let (notes, moment) = (&reader.timeline.notes, time.into_inner());
     // A note locks its chain until the commit, which leaves only the transaction of the last one in doubt.
     let last = notes.iter().find(|(at, _)| *at <= moment);

@@ -4,6 +4,7 @@
 //! [`order`] sorts them. [`replay`] applies entries to rebuild a [`row`] or a whole [`table`] as of a given time. [`feed`]
 //! lists the changes of many rows, page by page.
 
+pub(super) mod audited_row;
 mod column_trail;
 pub(super) mod erase;
 mod eulerian_trail;
@@ -14,7 +15,6 @@ pub(super) mod order;
 #[cfg(test)]
 mod properties;
 pub(super) mod reader;
-pub(super) mod record;
 mod removals;
 mod replay;
 mod row;
@@ -33,10 +33,10 @@ use crate::pg::rows::jsonb_text::JsonbText;
 use crate::pg::rows::materialized;
 use crate::pg::rows::stored_jsonb::StoredJsonb;
 use crate::pg::utf8::Utf8;
+use audited_row::AuditedRow;
 use feed::{Feed, FeedRequest};
 use pgrx::prelude::*;
 use reader::HistoryReader;
-use record::AuditedRow;
 use std::rc::Rc;
 
 #[pg_extern(stable)]

@@ -1,9 +1,9 @@
 //! Puts the changes of a row in order.
 
+use super::audited_row::AuditedRow;
 use super::column_trail::{ImagePair, column_trail, state_before};
 use super::eulerian_trail::find;
 use super::reader::{HistoryReader, parsed};
-use super::record::AuditedRow;
 use crate::engines::audit::log::{KeyType, table_name};
 use crate::engines::audit::reading::entry::LogEntry;
 use crate::engines::audit::reading::image::{self, Image};
@@ -17,14 +17,14 @@ use std::collections::HashMap;
 use std::rc::Rc;
 
 /// Returns the changes of the row, the oldest first.
-pub fn changes(record: &AuditedRow) -> Vec<LogEntry> {
-    in_order(record, record.changes())
+pub fn changes(audited_row: &AuditedRow) -> Vec<LogEntry> {
+    in_order(audited_row, audited_row.changes())
 }
 
 /// As [`changes`], for a caller that needs the stored images only. Parses them only if their values can decide the order.
-pub fn stored_changes(record: &AuditedRow) -> Vec<LogEntry<StoredJsonb>> {
-    let mut changes = record.unparsed_changes();
-    if record.reader.log.key_type() == KeyType::Integer {
+pub fn stored_changes(audited_row: &AuditedRow) -> Vec<LogEntry<StoredJsonb>> {
+    let mut changes = audited_row.unparsed_changes();
+    if audited_row.reader.log.key_type() == KeyType::Integer {
         changes.sort_by_cached_key(|change| change.id.parse::<i64>().ok());
         let are_apart = changes.is_sorted_by(|one, next| !one.shares_transaction(next));
         if are_apart
@@ -35,7 +35,7 @@ pub fn stored_changes(record: &AuditedRow) -> Vec<LogEntry<StoredJsonb>> {
             return changes;
         }
     }
-    let ordered = in_order(record, changes.iter().cloned().map(parsed).collect());
+    let ordered = in_order(audited_row, changes.iter().cloned().map(parsed).collect());
     // Each change shares its origin with its parsed copy alone. The parts of a bulk entry have equal ids.
     let by_origin = changes
         .into_iter()
@@ -45,9 +45,9 @@ pub fn stored_changes(record: &AuditedRow) -> Vec<LogEntry<StoredJsonb>> {
     origins.filter_map(|one| stored.remove(&one)).collect()
 }
 
-fn in_order(record: &AuditedRow, mut changes: Vec<LogEntry>) -> Vec<LogEntry> {
-    order(&record.reader, &mut changes, None);
-    let (reader, mut listed) = (&record.reader, Vec::<LogEntry>::new());
+fn in_order(audited_row: &AuditedRow, mut changes: Vec<LogEntry>) -> Vec<LogEntry> {
+    order(&audited_row.reader, &mut changes, None);
+    let (reader, mut listed) = (&audited_row.reader, Vec::<LogEntry>::new());
     for change in changes {
         let removes = |last: &LogEntry| {
             let row = last.new.as_ref().map(|new| {
@@ -55,7 +55,7 @@ fn in_order(record: &AuditedRow, mut changes: Vec<LogEntry>) -> Vec<LogEntry> {
                 reader.timeline.columns.translate(new, moment, i64::MAX)
             });
             let table = reader.table_of(&change);
-            last.exists && table.is_some_and(|table| is_in(reader, table, row.as_ref()))
+            last.exists && table.is_some_and(|table| is_in_partition(reader, table, row.as_ref()))
         };
         if change.operation != Operation::Truncate || listed.last().is_some_and(removes) {
             listed.push(change);
@@ -132,7 +132,7 @@ pub fn link_columns(changes: &mut [LogEntry], end: Option<Option<&Image>>) {
             Some(pairs) => order.extend(
                 column_trail(&pairs, &mut state)
                     .iter()
-                    .map(|place| first + place),
+                    .map(|index| first + index),
             ),
             None => {
                 state.clear();
@@ -166,14 +166,14 @@ fn rearrange(changes: &mut [LogEntry], order: Vec<usize>) {
     if !order.is_sorted() {
         let ordered: Vec<_> = order
             .into_iter()
-            .map(|place| changes[place].clone())
+            .map(|index| changes[index].clone())
             .collect();
         changes.clone_from_slice(&ordered);
     }
 }
 
 /// Checks whether the row lies in `table`, which is the record's table or one of its partitions.
-fn is_in(reader: &HistoryReader, table: pg_sys::Oid, row: Option<&Image>) -> bool {
+fn is_in_partition(reader: &HistoryReader, table: pg_sys::Oid, row: Option<&Image>) -> bool {
     if table == reader.table {
         return true;
     }

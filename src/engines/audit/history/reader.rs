@@ -44,7 +44,7 @@ pub struct HistoryReader {
     /// The number of the last note that the timeline has.
     last_note: i64,
     /// Logical replication may bring notes, which invalidates no cache.
-    may_be_copy: bool,
+    may_be_replica: bool,
     /// The present names of the recorded columns.
     columns: Vec<String>,
     /// Earlier releases sealed null for these.
@@ -85,7 +85,9 @@ impl HistoryReader {
         let new = || Rc::new(HistoryReader::new(table, None, &[]));
         let cached = READERS.with(|readers| readers.get(table, || RefCell::new(new())));
         let known = cached.borrow().clone();
-        if known.may_be_copy && Snapshot::Latest.run(|| note::last(&known.log)) != known.last_note {
+        if known.may_be_replica
+            && Snapshot::Latest.run(|| note::last(&known.log)) != known.last_note
+        {
             cached.replace(Snapshot::Latest.run(new));
         }
         cached.borrow().clone()
@@ -135,7 +137,7 @@ impl HistoryReader {
             columns: recorded.into_iter().map(|column| column.name).collect(),
             virtual_columns: Table::existing(table).virtual_columns(),
             last_note,
-            may_be_copy: seal::is_replica(&log) || !seal::is_in_use(&log),
+            may_be_replica: seal::is_replica(&log) || !seal::is_in_use(&log),
             is_open: unprepared(),
             table,
             owner: catalog::owner(&relation),
@@ -173,7 +175,7 @@ impl HistoryReader {
         reader.any_unkeyed =
             Statement::new(reader.sql(statements::ANY_UNKEYED, None), &[]).unpinned();
         reader.is_open = Statement::new(reader.sql(statements::IS_OPEN, None), &types);
-        if reader.has_former_keys() && reader.can_compare(Source::Key) {
+        if reader.stores_old_keys() && reader.can_compare(Source::Key) {
             let sql = reader.sql(statements::UNMOVED, None);
             reader.unmoved = Some(Statement::new(sql, &[pg_sys::TEXTARRAYOID]).unpinned());
         }
@@ -181,7 +183,7 @@ impl HistoryReader {
     }
 
     /// A default log has always stored the former key, which spares the search in most images.
-    fn has_former_keys(&self) -> bool {
+    fn stores_old_keys(&self) -> bool {
         self.has(Source::OldKey) && stamps::is_ready_made(&self.log)
     }
 
@@ -230,8 +232,8 @@ impl HistoryReader {
     /// Fills the holes of one of the [`statements`].
     pub fn sql(&self, statement: &str, images: Option<&str>) -> String {
         let layout = &self.layout;
-        template::fill(statement, |hole| {
-            Some(match hole {
+        template::fill(statement, |placeholder| {
+            Some(match placeholder {
                 "id" if self.can_compare(Source::Key) => layout.column(&[Source::Key]),
                 "old_id" if self.can_compare(Source::OldKey) => layout.column(&[Source::OldKey]),
                 "id" | "old_id" => "NULL".to_owned(),
@@ -244,20 +246,20 @@ impl HistoryReader {
                 "bulk_ids" => "NULL::pg_catalog.text[]".to_owned(),
                 "is_wanted" => self.is_wanted(),
                 "is_of_table" => layout.is_named(&self.timeline.aliases),
-                "may_move" if self.has_former_keys() => layout.sql("<old_key> IS NOT NULL"),
+                "may_move" if self.stores_old_keys() => layout.sql("<old_key> IS NOT NULL"),
                 "may_move" => "true".to_owned(),
                 "had_key" => self.has_key("r.before", ""),
                 "has_key" => self.has_key("r.after", ""),
                 "is_in_bulk" => {
-                    let [old, new] = ["<old>", "<new>"].map(|hole| {
-                        self.has_key(&layout.sql(hole), "pg_catalog.jsonb_build_array")
+                    let [old, new] = ["<old>", "<new>"].map(|placeholder| {
+                        self.has_key(&layout.sql(placeholder), "pg_catalog.jsonb_build_array")
                     });
                     format!("({old} OR {new})")
                 }
                 "key_before" => self.key_of("r.before"),
                 "key_after" => self.key_of("r.after"),
                 "images" => images?.to_owned(),
-                _ => layout.hole(hole)?,
+                _ => layout.hole(placeholder)?,
             })
         })
     }
@@ -290,11 +292,11 @@ impl HistoryReader {
 
     /// Returns SQL for the key in an image, as text.
     fn key_of(&self, image: &str) -> String {
-        let part = |place: usize| {
+        let part = |index: usize| {
             let names = self
                 .key_names
                 .iter()
-                .map(|names| format!("{image} -> {}", quote_literal(&names[place])));
+                .map(|names| format!("{image} -> {}", quote_literal(&names[index])));
             format!("coalesce({})", Vec::from_iter(names).join(", "))
         };
         match &(0..self.key.columns.len()).map(part).collect::<Vec<_>>()[..] {

@@ -21,7 +21,7 @@ pub struct Removals {
     reader: Rc<HistoryReader>,
     /// The entries of the TRUNCATEs.
     pub truncations: Vec<LogEntry>,
-    tests: HashMap<Area, Statement>,
+    bounds_queries: HashMap<Area, Statement>,
 }
 
 impl Removals {
@@ -29,12 +29,12 @@ impl Removals {
         Removals {
             reader,
             truncations: Vec::new(),
-            tests: HashMap::new(),
+            bounds_queries: HashMap::new(),
         }
     }
 
     /// Checks whether the row was removed after the change that left it as `row`.
-    pub fn explain(&mut self, latest: &LogEntry, row: &Image) -> bool {
+    pub fn was_removed(&mut self, latest: &LogEntry, row: &Image) -> bool {
         let (reader, columns) = (&self.reader, &self.reader.timeline.columns);
         let truncated = self
             .truncations
@@ -58,11 +58,11 @@ impl Removals {
         let key = image::json(&key);
         truncated.chain(noted).any(|area| {
             area.0 == RemovalExtent::Table(reader.table)
-                || passes(
+                || may_be_in_bounds(
                     reader,
-                    self.tests
+                    self.bounds_queries
                         .entry(area)
-                        .or_insert_with_key(|area| test(reader, area)),
+                        .or_insert_with_key(|area| bounds_query(reader, area)),
                     &key,
                 )
         })
@@ -70,7 +70,7 @@ impl Removals {
 }
 
 /// Returns the query that checks whether the key $1 lies in an area.
-fn test(reader: &HistoryReader, (extent, version): &Area) -> Statement {
+fn bounds_query(reader: &HistoryReader, (extent, version): &Area) -> Statement {
     let bounds = match extent {
         RemovalExtent::Table(partition) => bounds::of(*partition, reader.table),
         // The log's owner can write any note, and must not borrow the rights of the table's owner.
@@ -99,7 +99,7 @@ fn test(reader: &HistoryReader, (extent, version): &Area) -> Statement {
 }
 
 /// Bounds that can no longer be evaluated, as after the rename of their type, may have held any row.
-fn passes(reader: &HistoryReader, test: &Statement, key: &str) -> bool {
+fn may_be_in_bounds(reader: &HistoryReader, test: &Statement, key: &str) -> bool {
     let read = || {
         query::rows(test, &[key.into(), reader.table.into()], |row| {
             row.get::<bool>(1)

@@ -43,23 +43,23 @@ impl<'a> Replay<'a> {
     /// `forgets_at_gaps`, a partial image does not build on what lies before a gap.
     pub fn apply(&mut self, changes: &[LogEntry], forgets_at_gaps: bool) -> bool {
         let cut = self.reader.timeline.last_cut().map(|cut| cut.at);
-        let is_start = |place: &usize| {
-            let change = &changes[*place];
-            let Some(before) = place.checked_sub(1).map(|place| &changes[place]) else {
+        let is_start = |index: &usize| {
+            let change = &changes[*index];
+            let Some(before) = index.checked_sub(1).map(|index| &changes[index]) else {
                 return true;
             };
             // A cut can leave an entry in one lane, and remove the row's next one from another.
-            self.holds_whole(change, &change.new)
-                || left_by(before).is_none()
+            self.is_whole_image(change, &change.new)
+                || image_after(before).is_none()
                 || before.moment.is_some() && before.moment < cut
                 || forgets_at_gaps && self.has_gap(before.moment, change.moment)
         };
         let start = (0..changes.len()).rev().find(is_start).unwrap_or(0);
         for change in &changes[start..] {
-            let Some(new) = left_by(change) else {
+            let Some(new) = image_after(change) else {
                 return false;
             };
-            self.is_whole |= self.holds_whole(change, &change.new);
+            self.is_whole |= self.is_whole_image(change, &change.new);
             let new = self.convert(new.clone(), change);
             self.values.extend(new);
         }
@@ -67,7 +67,7 @@ impl<'a> Replay<'a> {
     }
 
     /// Takes unknown columns from the changes after `since`, and then from the live row. Stops at a gap.
-    pub fn undo(
+    pub fn fill_from_later(
         &mut self,
         later: &[LogEntry],
         mut since: Option<i64>,
@@ -82,11 +82,13 @@ impl<'a> Replay<'a> {
                 return;
             };
             let old = self.convert(old, change);
-            let is_whole = self.holds_whole(change, &change.old);
+            let is_whole = self.is_whole_image(change, &change.old);
             // Retention leaves the old values out of an UPDATE, and all but the key out of a DELETE.
             let expected = match change.new.clone() {
                 Some(new) => self.convert(new, change).into_keys().collect::<Vec<_>>(),
-                None if old.len() <= self.reader.key.columns.len() => self.lasting(change),
+                None if old.len() <= self.reader.key.columns.len() => {
+                    self.columns_existing_at(change)
+                }
                 None => Vec::new(),
             };
             self.fill(old);
@@ -137,7 +139,7 @@ impl<'a> Replay<'a> {
     }
 
     /// Returns the columns of the replay's version that still existed at a change.
-    fn lasting(&self, change: &LogEntry) -> Vec<String> {
+    fn columns_existing_at(&self, change: &LogEntry) -> Vec<String> {
         let (columns, to) = (
             &self.reader.timeline.columns,
             self.reader.version_of(change),
@@ -147,7 +149,7 @@ impl<'a> Replay<'a> {
         names
     }
 
-    pub fn holds_whole(&self, change: &LogEntry, image: &Option<Image>) -> bool {
+    pub fn is_whole_image(&self, change: &LogEntry, image: &Option<Image>) -> bool {
         let has_all = |image: &Image| {
             let names = self.reader.names(self.reader.version_of(change));
             names.iter().all(|name| image.contains_key(name))
@@ -173,6 +175,6 @@ impl<'a> Replay<'a> {
 }
 
 /// Returns the image with which a change left the row under its key.
-fn left_by(change: &LogEntry) -> Option<&Image> {
+fn image_after(change: &LogEntry) -> Option<&Image> {
     change.new.as_ref().filter(|_| change.exists)
 }

@@ -1,7 +1,7 @@
 //! Reads one row as it was at a time.
 
+use super::audited_row::AuditedRow;
 use super::instant::Instant;
-use super::record::AuditedRow;
 use super::replay::Replay;
 use super::{order, spelling, table, version};
 use crate::engines::audit::compat;
@@ -19,28 +19,28 @@ use crate::pg::transaction::rewrite;
 use pgrx::prelude::*;
 
 /// Returns the row as it was at `time`, or None if the log knows none.
-pub fn row_at(record: &AuditedRow, time: TimestampWithTimeZone) -> Option<Image> {
-    let reader = &record.reader;
+pub fn row_at(audited_row: &AuditedRow, time: TimestampWithTimeZone) -> Option<Image> {
+    let reader = &audited_row.reader;
     reader.require_time();
     reader.require_new_values();
     // The entries and the live row must stem from one snapshot.
     Snapshot::Active.run(|| {
-        let changes = order::changes(record);
-        version::require_all_visible(record, &changes);
+        let changes = order::changes(audited_row);
+        version::require_all_visible(audited_row, &changes);
         let instant = Instant::of_row(reader, time, &changes);
         let (earlier, later) = changes.split_at(instant.count(&changes));
-        warn_of_breaks(record, &changes, earlier.len(), instant.microseconds());
-        rebuild(record, &instant, earlier, later)
+        warn_of_breaks(audited_row, &changes, earlier.len(), instant.microseconds());
+        rebuild(audited_row, &instant, earlier, later)
     })
 }
 
 fn rebuild(
-    record: &AuditedRow,
+    audited_row: &AuditedRow,
     instant: &Instant,
     earlier: &[LogEntry],
     later: &[LogEntry],
 ) -> Option<Image> {
-    let reader = &record.reader;
+    let reader = &audited_row.reader;
     let version = instant.version(reader);
     let (mut replay, names) = (Replay::new(reader, version), reader.names(version));
     // A mapping to `new.changed` promises only the columns that entries hold.
@@ -62,13 +62,13 @@ fn rebuild(
     }
     // Earlier releases noted no columns. Where the names of that time are unknown, a whole image has the last word.
     let columns_since = reader.timeline.columns_since;
-    let is_partial = |last: &LogEntry| !replay.holds_whole(last, &last.new);
+    let is_partial = |last: &LogEntry| !replay.is_whole_image(last, &last.new);
     let knows_names = match columns_since {
         Some(known) => known <= instant.microseconds(),
         None => version > 0 || earlier.last().is_some_and(is_partial),
     };
     if !replay.has(&names) && (knows_names || !was_whole) {
-        replay.undo(later, since, || live_row(record));
+        replay.fill_from_later(later, since, || live_row(audited_row));
     }
     if knows_names && columns_since.is_some() && reader.is_present && replay.has(&names) {
         replay.values.retain(|name, _| names.contains(name));
@@ -97,8 +97,8 @@ fn rebuild(
     Some(replay.values)
 }
 
-fn warn_of_breaks(record: &AuditedRow, changes: &[LogEntry], earlier: usize, time: i64) {
-    let reader = &record.reader;
+fn warn_of_breaks(audited_row: &AuditedRow, changes: &[LogEntry], earlier: usize, time: i64) {
+    let reader = &audited_row.reader;
     let table = || table_name(reader.table);
     let known = changes
         .get(earlier.saturating_sub(1))
@@ -122,9 +122,9 @@ fn warn_of_breaks(record: &AuditedRow, changes: &[LogEntry], earlier: usize, tim
 }
 
 /// Returns the live row if the caller may see all rows and entries, and each change of it has an entry.
-fn live_row(record: &AuditedRow) -> Option<Image> {
-    let reader = &record.reader;
-    let may_see = |table| table::refusal(table).is_none();
+fn live_row(audited_row: &AuditedRow) -> Option<Image> {
+    let reader = &audited_row.reader;
+    let may_see = |table| table::access_error(table).is_none();
     let is_usable = reader.is_present
         && may_see(reader.table)
         && may_see(reader.log.table)
@@ -137,7 +137,7 @@ fn live_row(record: &AuditedRow) -> Option<Image> {
     let sql = format!(
         "SELECT r.\"audit image\"::text FROM {} r WHERE {}",
         images::of_table(&table_name(reader.table), &columns),
-        spelling::has_key(record)
+        spelling::has_key(audited_row)
     );
     let found = RoleSwitch::restricted(reader.owner)
         .with_settings(&ENTRY_SETTINGS)

@@ -1,6 +1,6 @@
 //! Finds the spelling that entries have for a key. Equal keys can differ as text, as `Ada` and `ada` do in `citext`.
 
-use super::record::AuditedRow;
+use super::audited_row::AuditedRow;
 use crate::engines::audit::log::{ENTRY_SETTINGS, table_name};
 use crate::engines::audit::source::Source;
 use crate::pg::catalog::operators;
@@ -13,27 +13,27 @@ use pgrx::PgSqlErrorCode;
 use pgrx::pg_sys::{self, Oid};
 
 /// Returns the record under the key of the table's equal row, unless the caller's spelling has entries of its own.
-pub fn as_in_table(record: AuditedRow) -> AuditedRow {
-    let other = key_in_table(&record).map(|key| respelled(&record, &key));
+pub fn as_in_table(audited_row: AuditedRow) -> AuditedRow {
+    let other = key_in_table(&audited_row).map(|key| respelled(&audited_row, &key));
     other
-        .filter(|other| other.key.ids != record.key.ids && record.changes().is_empty())
-        .unwrap_or(record)
+        .filter(|other| other.key.ids != audited_row.key.ids && audited_row.changes().is_empty())
+        .unwrap_or(audited_row)
 }
 
 /// Returns the record under each spelling that the log has, if its own has no entries. Reads the whole log then.
-pub fn as_in_log(record: AuditedRow) -> Vec<AuditedRow> {
-    let (reader, log) = (&record.reader, &record.reader.log);
+pub fn as_in_log(audited_row: AuditedRow) -> Vec<AuditedRow> {
+    let (reader, log) = (&audited_row.reader, &audited_row.reader.log);
     let id = reader.recording.column_of(&[Source::Key]);
     let ([column], [Some(collate)], [text], Some(id)) = (
         &reader.key.columns[..],
         &reader.key.loose[..],
-        &record.key.texts[..],
+        &audited_row.key.texts[..],
         id,
     ) else {
-        return vec![record];
+        return vec![audited_row];
     };
-    if !record.changes().is_empty() {
-        return vec![record];
+    if !audited_row.changes().is_empty() {
+        return vec![audited_row];
     }
     let base = catalog::base_type(column.type_oid);
     let id = format!("l.{}::text", quote_ident(id));
@@ -51,17 +51,19 @@ pub fn as_in_log(record: AuditedRow) -> Vec<AuditedRow> {
     let keys = log
         .owner_switch()
         .run(|| query::values::<String>(&sql, &[]));
-    keys.iter().map(|key| respelled(&record, key)).collect()
+    keys.iter()
+        .map(|key| respelled(&audited_row, key))
+        .collect()
 }
 
-fn respelled(record: &AuditedRow, key: &str) -> AuditedRow {
-    AuditedRow::new(record.reader.clone(), key)
+fn respelled(audited_row: &AuditedRow, key: &str) -> AuditedRow {
+    AuditedRow::new(audited_row.reader.clone(), key)
 }
 
-fn key_in_table(record: &AuditedRow) -> Option<String> {
+fn key_in_table(audited_row: &AuditedRow) -> Option<String> {
     let _snapshot = Snapshot::Active.enter();
-    let key = &record.reader.key.columns;
-    record.reader.key.loose.iter().flatten().next()?;
+    let key = &audited_row.reader.key.columns;
+    audited_row.reader.key.loose.iter().flatten().next()?;
     let of_row = |column: &Column| format!("r.{}", quote_ident(&column.name));
     let texts: Vec<_> = key.iter().map(|column| of_row(column) + "::text").collect();
     let sql = format!(
@@ -70,11 +72,11 @@ fn key_in_table(record: &AuditedRow) -> Option<String> {
             [text] => text.clone(),
             _ => format!("jsonb_build_array({})::text", texts.join(", ")),
         },
-        table_name(record.reader.table),
-        has_key(record)
+        table_name(audited_row.reader.table),
+        has_key(audited_row)
     );
     let read = || with_settings(&ENTRY_SETTINGS, || query::value::<String>(&sql, &[]));
-    match attempt(|| owner_rights::as_owner(record.reader.owner, read)) {
+    match attempt(|| owner_rights::as_owner(audited_row.reader.owner, read)) {
         Ok(key) => key,
         // The history stays readable if the owner may not read the table.
         Err(failure)
@@ -87,8 +89,13 @@ fn key_in_table(record: &AuditedRow) -> Option<String> {
 }
 
 /// Returns SQL that checks whether row `r` of the table has the record's key.
-pub fn has_key(record: &AuditedRow) -> String {
-    let parts = record.reader.key.columns.iter().zip(&record.key.texts);
+pub fn has_key(audited_row: &AuditedRow) -> String {
+    let parts = audited_row
+        .reader
+        .key
+        .columns
+        .iter()
+        .zip(&audited_row.key.texts);
     let tests = parts.map(|(column, text)| {
         let value = format!("r.{}", quote_ident(&column.name));
         is_equal(&value, catalog::base_type(column.type_oid), text)

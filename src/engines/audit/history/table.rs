@@ -26,7 +26,7 @@ use pgrx::prelude::*;
 use std::collections::VecDeque;
 use std::rc::Rc;
 
-const PORTION: u32 = 200;
+const BATCH_SIZE: u32 = 200;
 
 /// Entries without a key have none, and come first.
 type EntrySortKey = Option<Vec<u8>>;
@@ -38,13 +38,13 @@ struct LiveRow {
 }
 
 /// One key, with its live row and its changes, the oldest first.
-struct Keyed {
+struct RowWithChanges {
     key: EntrySortKey,
     live: Option<LiveRow>,
     changes: Vec<LogEntry>,
 }
 
-struct Merge {
+struct MergeJoin {
     reader: Rc<HistoryReader>,
     live_cursor: Cursor,
     live: VecDeque<(EntrySortKey, Option<LiveRow>)>,
@@ -54,13 +54,13 @@ struct Merge {
     lacks_start: bool,
 }
 
-impl Merge {
+impl MergeJoin {
     /// Reads the changes after a time, and those of the transactions that began at `starts`.
     fn open(
         reader: Rc<HistoryReader>,
         after: Option<TimestampWithTimeZone>,
         starts: Vec<TimestampWithTimeZone>,
-    ) -> Merge {
+    ) -> MergeJoin {
         let name = table_name(reader.table);
         let columns = Snapshot::Latest.run(|| images::columns(reader.table, &reader.recording));
         if reader
@@ -73,7 +73,7 @@ impl Merge {
         }
         let live = reader.sql(statements::LIVE, Some(&images::of_table(&name, &columns)));
         let changes = reader.sql(statements::BY_KEY, None);
-        Merge {
+        MergeJoin {
             live_cursor: RoleSwitch::restricted(reader.owner)
                 .with_settings(&ENTRY_SETTINGS)
                 .run(|| Cursor::open(&live, &[after.is_none().into()])),
@@ -88,7 +88,7 @@ impl Merge {
     }
 
     fn fetch(&mut self) {
-        let Merge {
+        let MergeJoin {
             reader,
             live,
             changes,
@@ -98,7 +98,7 @@ impl Merge {
             RoleSwitch::restricted(reader.owner)
                 .with_settings(&ENTRY_SETTINGS)
                 .run(|| {
-                    self.live_cursor.fetch(PORTION, |row| {
+                    self.live_cursor.fetch(BATCH_SIZE, |row| {
                         let image = |column| row.text(column).as_deref().and_then(image::parse);
                         let hashes = image(3).unwrap_or_default();
                         live.push_back((
@@ -112,7 +112,7 @@ impl Merge {
             RoleSwitch::restricted(reader.log.owner)
                 .with_settings(&ENTRY_SETTINGS)
                 .run(|| {
-                    self.changes_cursor.fetch(PORTION, |row| {
+                    self.changes_cursor.fetch(BATCH_SIZE, |row| {
                         let key = row.get(OWN_COLUMNS + 3);
                         changes.extend(reader.change(row).map(|change| (key, parsed(change))))
                     })
@@ -121,10 +121,10 @@ impl Merge {
     }
 }
 
-impl Iterator for Merge {
-    type Item = Keyed;
+impl Iterator for MergeJoin {
+    type Item = RowWithChanges;
 
-    fn next(&mut self) -> Option<Keyed> {
+    fn next(&mut self) -> Option<RowWithChanges> {
         self.fetch();
         let fronts = [
             self.live.front().map(|(key, _)| key),
@@ -144,7 +144,7 @@ impl Iterator for Merge {
             .lacks_start
             .then_some(live.as_ref().map(|row| &row.values));
         order::order(&self.reader, &mut changes, end);
-        Some(Keyed { key, live, changes })
+        Some(RowWithChanges { key, live, changes })
     }
 }
 
@@ -153,7 +153,7 @@ SELECT has_table_privilege(oid, 'SELECT') AND has_schema_privilege(relnamespace,
 FROM pg_class WHERE oid = $1";
 
 /// Returns the error for a caller who may not see all rows of a table.
-pub fn refusal(table: Oid) -> Option<ErrorReport> {
+pub fn access_error(table: Oid) -> Option<ErrorReport> {
     let access = query::rows(ACCESS, &[table.into()], |row| (row.get(1), row.get(2)));
     match access.first() {
         Some((Some(true), Some(false))) => None,
@@ -164,7 +164,7 @@ pub fn refusal(table: Oid) -> Option<ErrorReport> {
 
 /// Locks a table and its log, whose rows the caller must see, and runs `work` under one snapshot that shows both.
 fn open<T>(table: Oid, work: impl FnOnce(Rc<HistoryReader>) -> T) -> T {
-    let require = |table| refusal(table).map(|refusal| error::raise(refusal));
+    let require = |table| access_error(table).map(|refusal| error::raise(refusal));
     require(table);
     let log = HistoryReader::of(table, None).log.table;
     require(log);
@@ -184,18 +184,18 @@ pub fn rows_at(table: Oid, at: TimestampWithTimeZone) -> impl Iterator<Item = Im
                 "old_data jsonb and new_data jsonb",
             );
         }
-        if let Some(reason) = obstacle(&reader, at) {
+        if let Some(reason) = unknown_past_reason(&reader, at) {
             error::raise(error::audit::unknown_past(&table_name(table), &reason));
         }
         let instant = Instant::of_log(&reader, at);
-        let merge = Merge::open(reader, Some(at), instant.starts());
+        let merge = MergeJoin::open(reader, Some(at), instant.starts());
         (instant, merge)
     });
     let (reader, name, mut erased) = (merge.reader.clone(), table_name(table), 0);
     let version = instant.version(&reader);
     let names = lasting_columns(&reader, version);
     std::iter::from_fn(move || {
-        for Keyed { key, live, changes } in merge.by_ref() {
+        for RowWithChanges { key, live, changes } in merge.by_ref() {
             let later = &changes[instant.count(&changes)..];
             if later.iter().any(|one| one.operation == Operation::Truncate) {
                 let reason = "the table was truncated later";
@@ -205,7 +205,7 @@ pub fn rows_at(table: Oid, at: TimestampWithTimeZone) -> impl Iterator<Item = Im
                 erased += later.iter().filter(|change| change.existed).count() as i64;
             } else if later.first().map_or(live.is_some(), |first| first.existed) {
                 let mut replay = Replay::new(&reader, version);
-                replay.undo(later, None, || live.map(|row| row.values));
+                replay.fill_from_later(later, None, || live.map(|row| row.values));
                 if replay.has(&names) {
                     replay.values.retain(|name, _| names.contains(name));
                     return Some(replay.values);
@@ -237,8 +237,8 @@ fn lasting_columns(reader: &HistoryReader, version: usize) -> Vec<String> {
 }
 
 /// Returns the reason why the entries do not lead back to a time.
-fn obstacle(reader: &HistoryReader, at: TimestampWithTimeZone) -> Option<String> {
-    let (breaks, settled) = (&reader.timeline.breaks, instant::settled_notes(reader, at));
+fn unknown_past_reason(reader: &HistoryReader, at: TimestampWithTimeZone) -> Option<String> {
+    let (breaks, settled) = (&reader.timeline.breaks, instant::notes_cutoff(reader, at));
     if let Some(later) = breaks
         .iter()
         .filter(|one| match one.kind {
@@ -297,12 +297,12 @@ fn has_earlier_chain(reader: &HistoryReader, at: TimestampWithTimeZone) -> bool 
 pub fn differences(table: Oid) -> impl Iterator<Item = (String, String, Vec<String>)> {
     let merge = open(table, |reader| {
         reader.require_new_values();
-        Merge::open(reader, None, Vec::new())
+        MergeJoin::open(reader, None, Vec::new())
     });
     let (reader, mut removals) = (merge.reader.clone(), Removals::new(merge.reader.clone()));
     let cut = reader.timeline.last_cut().map(|cut| cut.at);
     merge.filter_map(
-        move |Keyed {
+        move |RowWithChanges {
                   key,
                   live,
                   mut changes,
@@ -332,7 +332,7 @@ pub fn differences(table: Oid) -> impl Iterator<Item = (String, String, Vec<Stri
                     live.values.into_keys().collect::<Vec<_>>()
                 }
                 (None, Some(logged))
-                    if has_key(&reader, &logged) && !removals.explain(latest, &logged) =>
+                    if has_key(&reader, &logged) && !removals.was_removed(latest, &logged) =>
                 {
                     logged.into_keys().collect::<Vec<_>>()
                 }

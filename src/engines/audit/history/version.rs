@@ -1,8 +1,8 @@
 //! Reads one row as an entry found it or left it, under the present names of its columns.
 
+use super::audited_row::AuditedRow;
 use super::order;
 use super::reader::HistoryReader;
-use super::record::AuditedRow;
 use super::replay::Replay;
 use crate::engines::audit::log::note::GapCause;
 use crate::engines::audit::log::table_name;
@@ -37,26 +37,30 @@ pub struct RowVersion {
 
 /// An entry that removed the row has only the old side. Refuses an erased version, and one from before a gap.
 pub fn at_entry(
-    record: &AuditedRow,
+    audited_row: &AuditedRow,
     entry: &str,
     side: RowSide,
     live: Option<Image>,
 ) -> RowVersion {
-    let reader = &record.reader;
+    let reader = &audited_row.reader;
     reader.require_new_values();
-    let row = format!("row {} of {}", record.key.ids[0], table_name(reader.table));
-    let changes = order::changes(record);
+    let row = format!(
+        "row {} of {}",
+        audited_row.key.ids[0],
+        table_name(reader.table)
+    );
+    let changes = order::changes(audited_row);
     // A bulk entry that swaps keys has two changes for one of them.
-    let own = (0..changes.len()).filter(|place| changes[*place].id == entry);
-    let has_side = |place: &usize| match side {
-        RowSide::Old => changes[*place].existed,
-        RowSide::New => changes[*place].exists,
+    let own = (0..changes.len()).filter(|index| changes[*index].id == entry);
+    let has_side = |index: &usize| match side {
+        RowSide::Old => changes[*index].existed,
+        RowSide::New => changes[*index].exists,
     };
-    let Some(place) = own.max_by_key(has_side) else {
+    let Some(index) = own.max_by_key(has_side) else {
         error::raise(errors::no_version(&row, entry))
     };
-    require_all_visible(record, &changes);
-    let change = &changes[place];
+    require_all_visible(audited_row, &changes);
+    let change = &changes[index];
     let is_before = side == RowSide::Old || !change.exists;
     if is_before && !change.existed {
         error::raise(errors::no_earlier_version(&row, entry));
@@ -75,8 +79,9 @@ pub fn at_entry(
     if let Some(gap) = pause {
         errors::version_before_pause(&row, &gap.reason()).report(PgLogLevel::WARNING);
     }
-    let (earlier, later) = changes.split_at(place + usize::from(!is_before));
-    let changed_around = [earlier, later].map(|part| changed_with(reader, change, part));
+    let (earlier, later) = changes.split_at(index + usize::from(!is_before));
+    let changed_around =
+        [earlier, later].map(|part| columns_changed_by_transaction(reader, change, part));
     let mut earlier = earlier.to_vec();
     if is_before && change.operation != Operation::Truncate {
         // The entry's own old values outrank those that earlier entries left.
@@ -92,7 +97,7 @@ pub fn at_entry(
         error::raise(errors::erased_version(&row, entry));
     }
     replay.skips_conversions = true;
-    replay.undo(later, change.moment, || live);
+    replay.fill_from_later(later, change.moment, || live);
     let mut names = reader.names(columns.present());
     names.retain(|name| columns.existed(name, moment));
     let images = changes.iter().filter_map(|change| {
@@ -121,18 +126,18 @@ fn is_pause(reader: &HistoryReader, gap: &HistoryBreak) -> bool {
 }
 
 /// Raises 42501 if row security shows the caller only some of a row's changes. Those would add up to a wrong row.
-pub fn require_all_visible(record: &AuditedRow, visible: &[LogEntry]) {
-    let log = &record.reader.log;
+pub fn require_all_visible(audited_row: &AuditedRow, visible: &[LogEntry]) {
+    let log = &audited_row.reader.log;
     if !visible.is_empty()
         && catalog::is_row_security_active(log.table)
-        && log.owner_switch().run(|| order::changes(record).len()) > visible.len()
+        && log.owner_switch().run(|| order::changes(audited_row).len()) > visible.len()
     {
         error::raise(errors::hidden_entries(&log.name(), "row"));
     }
 }
 
 /// Returns the present names of the columns that an entry's transaction wrote in some of the row's changes.
-fn changed_with(
+fn columns_changed_by_transaction(
     reader: &HistoryReader,
     entry: &LogEntry,
     changes: &[LogEntry],

@@ -50,7 +50,11 @@ pub struct UndoArguments {
 
 impl UndoArguments {
     /// `named` has one entry of each transaction to undo.
-    pub fn resolve(layout: &EntryLayout, request: &UndoRequest, named: &[String]) -> UndoArguments {
+    pub fn resolve(
+        layout: &EntryLayout,
+        request: &UndoRequest,
+        entry_ids: &[String],
+    ) -> UndoArguments {
         let UndoRequest {
             target,
             keep_later,
@@ -69,7 +73,7 @@ impl UndoArguments {
             let table = |item: &String| {
                 names
                     .find(item)
-                    .or_else(|| arguments.find_in_entries(layout, named, item))
+                    .or_else(|| arguments.find_in_entries(layout, entry_ids, item))
                     .unwrap_or_else(|| error::raise(errors::unknown_skip(item)))
             };
             arguments.skip = skip.iter().map(table).collect();
@@ -94,11 +98,11 @@ impl UndoArguments {
     fn find_in_entries(
         &self,
         layout: &EntryLayout,
-        named: &[String],
+        entry_ids: &[String],
         item: &str,
     ) -> Option<RelationName> {
         let scope = LogScope::of(self.log);
-        let ids = named.iter().filter(|id| layout.is_entry_id(id));
+        let ids = entry_ids.iter().filter(|id| layout.is_entry_id(id));
         ids.flat_map(|id| entries::of_transaction(layout, id))
             .filter(|entry| table_index_of_entry(&scope.tables, &entry.origin).is_none())
             .filter_map(|entry| self.table_of(&scope.tables, &entry.origin))
@@ -134,8 +138,8 @@ impl UndoArguments {
         tables: &[Rc<ListedTable>],
         origin: &EntryOrigin,
     ) -> Option<RelationName> {
-        if let Some(place) = table_index_of_entry(tables, origin) {
-            return RelationName::of(tables[place].oid);
+        if let Some(index) = table_index_of_entry(tables, origin) {
+            return RelationName::of(tables[index].oid);
         }
         let schema = origin
             .schema

@@ -30,7 +30,7 @@ pub struct UndoneRow {
 
 /// Returns the rows in the order of the writes.
 pub fn undo(request: &UndoRequest, engines: &[&'static Engine]) -> Vec<UndoneRow> {
-    let (layout, named, context) = match request.selection {
+    let (layout, entry_ids, context) = match request.selection {
         UndoSelection::Entry(entry) => {
             let (log, recording) = guards::open_log(request.target);
             let layout = entries::layout(log, &recording);
@@ -43,14 +43,14 @@ pub fn undo(request: &UndoRequest, engines: &[&'static Engine]) -> Vec<UndoneRow
         }
         UndoSelection::Context(context) => {
             let layout = layout_with_context(request.target);
-            let named = entries::of_context(&layout, context);
-            (layout, named, format!("undo of context {context}"))
+            let entry_ids = entries::of_context(&layout, context);
+            (layout, entry_ids, format!("undo of context {context}"))
         }
     };
     let mut call = UndoCall {
         request,
-        arguments: UndoArguments::resolve(&layout, request, &named),
-        remaining: named.len(),
+        arguments: UndoArguments::resolve(&layout, request, &entry_ids),
+        remaining: entry_ids.len(),
         kept: KeptRows::default(),
         deleted: DeletedRows::default(),
         erased: RowCount::default(),
@@ -61,18 +61,18 @@ pub fn undo(request: &UndoRequest, engines: &[&'static Engine]) -> Vec<UndoneRow
     };
 
     let mut writer = UndoWriter::default();
-    for entry in &named {
+    for entry in &entry_ids {
         call.remaining -= 1;
         let mut conflicts = Conflicts::default();
         if let Some((undo, entries)) =
             Undo::read(&layout, request, &call.arguments, entry, &mut conflicts)
         {
-            let tables = entries.keys().map(|place| undo.tables[*place].oid);
+            let tables = entries.keys().map(|index| undo.tables[*index].oid);
             writer.begin(engines, &tables.collect::<Vec<_>>());
             writer::in_context(&context, || {
                 call.undo(&undo, entries, &mut writer, &mut conflicts)
             });
-            already_undone::remember(layout.log.table, undo.transaction);
+            already_undone::record(layout.log.table, undo.transaction);
         }
     }
 
@@ -140,7 +140,7 @@ impl UndoCall<'_> {
         self.rows.extend(
             order
                 .into_iter()
-                .map(|place| result(writer, &writer.writes[place])),
+                .map(|index| result_row(writer, &writer.writes[index])),
         );
     }
 
@@ -156,8 +156,8 @@ impl UndoCall<'_> {
         let planned = undo.plan(writer, entries, &self.arguments);
         writer.lock();
         for own in writer.writes.chunk_by_mut(|a, b| a.table == b.table) {
-            let place = own[0].table;
-            let later = undo.later_entries(&planned[place], &writer.targets[place]);
+            let index = own[0].table;
+            let later = undo.later_entries(&planned[index], &writer.targets[index]);
             self.deleted.mark(&later, own);
         }
 
@@ -168,8 +168,8 @@ impl UndoCall<'_> {
                     .avoid_parent(&writer.targets[write.table], write, orphan);
             }
             for own in writer.writes.chunk_by_mut(|a, b| a.table == b.table) {
-                let place = own[0].table;
-                let later = undo.later_entries(&planned[place], &writer.targets[place]);
+                let index = own[0].table;
+                let later = undo.later_entries(&planned[index], &writer.targets[index]);
                 self.kept.keep_changed(&later, own);
             }
             let unwritten: Vec<_> = writer
@@ -177,22 +177,22 @@ impl UndoCall<'_> {
                 .extract_if(.., |write| write.keeps_all())
                 .collect();
             self.rows
-                .extend(unwritten.iter().map(|write| result(writer, write)));
+                .extend(unwritten.iter().map(|write| result_row(writer, write)));
         }
 
         let erased: Vec<_> = planned.into_iter().map(|table| table.erased).collect();
-        let referring = erased::leave_out(writer, undo.layout, &undo.tables, &erased);
+        let referring = erased::exclude_writes(writer, undo.layout, &undo.tables, &erased);
         let stays_deleted = |write: &mut UndoWrite| {
             write.is_deleted_since && writer.targets[write.table].keeps_deletions
         };
         let deleted: Vec<_> = writer.writes.extract_if(.., stays_deleted).collect();
         self.rows
-            .extend(deleted.iter().map(|write| result(writer, write)));
+            .extend(deleted.iter().map(|write| result_row(writer, write)));
         self.count_erased(writer, &erased, &referring);
 
         writer.check(conflicts);
         if !conflicts.is_empty() || self.request.missing_parents == MissingParents::Report {
-            orphans::list(writer, &writer.writes, log, conflicts);
+            orphans::add_conflicts(writer, &writer.writes, log, conflicts);
         }
         if !conflicts.is_empty() {
             writer.probe_updates(conflicts);
@@ -215,7 +215,7 @@ impl UndoCall<'_> {
         }
 
         if let Some(write) = referring.first() {
-            orphans::list(writer, referring, self.arguments.log, &mut self.avoidable);
+            orphans::add_conflicts(writer, referring, self.arguments.log, &mut self.avoidable);
             let action = writer.targets[write.table].action(write.row());
             let report =
                 errors::erased_row(&action, "it refers to a person or a row that was erased");
@@ -237,7 +237,7 @@ impl UndoCall<'_> {
     }
 }
 
-fn result(writer: &UndoWriter, write: &UndoWrite) -> UndoneRow {
+fn result_row(writer: &UndoWriter, write: &UndoWrite) -> UndoneRow {
     let target = &writer.targets[write.table];
     UndoneRow {
         table: target.name.clone(),

@@ -2,7 +2,7 @@
 
 use super::planning::net_change::{self, Tallies};
 use super::reading::packed_row::PackedRow;
-use super::writing::schedule::{self, Bond, Edge, UndoStep};
+use super::writing::schedule::{self, Edge, EdgeKind, UndoStep};
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
@@ -125,15 +125,15 @@ proptest! {
     ) {
         // Foreign keys may form circles, and so may unique values if rows can be parked. No order serves other circles.
         let edges = Vec::from_iter(links.into_iter().filter_map(|(first, then, kind)| {
-            let bond = [Bond::Loose, Bond::Unique, if has_swaps { Bond::Unique } else { Bond::Cascade }][kind];
-            (first < then || first > then && (has_swaps || bond == Bond::Loose)).then_some(Edge { first, then, bond })
+            let kind = [EdgeKind::AfterStatement, EdgeKind::Unique, if has_swaps { EdgeKind::Unique } else { EdgeKind::Cascade }][kind];
+            (first < then || first > then && (has_swaps || kind == EdgeKind::AfterStatement)).then_some(Edge { first, then, kind })
         }));
         let (places, parked) = places(schedule::steps(&groups, &edges, |_| has_swaps));
         prop_assert_eq!(places.len(), groups.len());
-        for Edge { first, then, bond } in &edges {
+        for Edge { first, then, kind } in &edges {
             let is_parked = parked.get(first).is_some_and(|step| *step < places[then].0);
-            let is_kept = match bond {
-                Bond::Loose => places[first].0 <= places[then].0,
+            let is_kept = match kind {
+                EdgeKind::AfterStatement => places[first].0 <= places[then].0,
                 _ => places[first] < places[then] || is_parked,
             };
             prop_assert!(is_kept, "{first} precedes {then}");

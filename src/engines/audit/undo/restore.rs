@@ -6,13 +6,13 @@ use super::planning::column::Bookkeeping;
 use super::planning::target::{UndoTarget, WritePurpose};
 use super::planning::write::{self, UndoWrite};
 use super::reading::packed_row::PackedRow;
-use super::writing::bookkeeping::{self, next_stamps};
+use super::writing::bookkeeping::{self, next_bookkeeping_values};
 use super::writing::writer::{self, UndoWriter};
 use super::{guards, warnings};
 use crate::attachment::feature::{DerivedData, Engine};
+use crate::engines::audit::history::audited_row::AuditedRow;
 use crate::engines::audit::history::order::has_pseudonym;
 use crate::engines::audit::history::reader::HistoryReader;
-use crate::engines::audit::history::record::AuditedRow;
 use crate::engines::audit::history::spelling;
 use crate::engines::audit::history::version::{self, RowVersion};
 use crate::engines::audit::log::{ENTRY_SETTINGS, table_name};
@@ -43,19 +43,23 @@ pub fn restore(request: &RestoreRequest, engines: &[&'static Engine]) -> String 
         error::raise(errors::unwritable_table(&table_name(request.table)));
     }
     table_lock::lock_for_writing(request.table);
-    let record = spelling::as_in_table(AuditedRow::new(
+    let audited_row = spelling::as_in_table(AuditedRow::new(
         HistoryReader::of(request.table, None),
         request.key,
     ));
     let mut writer = UndoWriter::default();
     writer.begin(engines, &[request.table]);
-    let mut target = UndoTarget::of(request.table, &record.reader.recording, &writer.derived);
+    let mut target = UndoTarget::of(
+        request.table,
+        &audited_row.reader.recording,
+        &writer.derived,
+    );
     target.purpose = WritePurpose::Restore;
     let key = PackedRow::from_iter(
         target
             .key
             .iter()
-            .zip(record.key.values.iter().map(ToString::to_string)),
+            .zip(audited_row.key.values.iter().map(ToString::to_string)),
     );
     if writer
         .derived
@@ -71,10 +75,10 @@ pub fn restore(request: &RestoreRequest, engines: &[&'static Engine]) -> String 
     writer::in_context(&format!("restore of entry {}", request.entry), || {
         // The entries are read after the lock, so that they lead to the live row.
         let live =
-            live_rows::lock_visible(&target, &[&key], &target.recorded(), "FOR NO KEY UPDATE")
+            live_rows::lock_visible(&target, &[&key], &target.audited(), "FOR NO KEY UPDATE")
                 .remove(0);
         let version = version::at_entry(
-            &record,
+            &audited_row,
             request.entry,
             request.side,
             live.as_ref().map(PackedRow::unpack),
@@ -144,7 +148,7 @@ fn known_values(
 ) -> PackedRow {
     for replacement in &version.replacements {
         let column = target.columns.get(&replacement.present);
-        if column.is_some_and(|one| !one.is_computed() && !one.is_stamp()) {
+        if column.is_some_and(|one| !one.is_computed() && !one.is_bookkeeping_by_name()) {
             target.refuse_if_converted(key, &replacement.present);
         }
     }
@@ -158,7 +162,7 @@ fn known_values(
             .get(name)
             .filter(|value| !has_pseudonym(value))
         else {
-            if !column.is_computed() && !column.is_stamp() {
+            if !column.is_computed() && !column.is_bookkeeping_by_name() {
                 target.refuse(
                     errors::lost_value,
                     key,
@@ -173,7 +177,10 @@ fn known_values(
             }
             continue;
         }
-        match (column.loss(value).filter(|_| !column.is_computed()), live) {
+        match (
+            column.loss_reason(value).filter(|_| !column.is_computed()),
+            live,
+        ) {
             (None, _) => known.push((name, value)),
             (Some(reason), None) => target.refuse(errors::lost_value, key, &reason),
             (Some(_), Some(live)) if target.has_value(live, name, value) => (),
@@ -189,7 +196,7 @@ fn known_values(
 fn is_renewed(target: &UndoTarget, key: &PackedRow, name: &str, value: &str) -> bool {
     let column = &target.columns[name];
     if column.bookkeeping != Some(Bookkeeping::TriggerTime) || column.is_computed() {
-        return column.is_computed() || column.is_stamp();
+        return column.is_computed() || column.is_bookkeeping_by_name();
     }
     let trial = key.with(&PackedRow::from_iter([(name, value)]));
     bookkeeping::probe(target, &[&trial], &[name.to_owned()], name) == [true]
@@ -205,7 +212,10 @@ fn update(
     let key = target.key_of(live);
     let mut changed = values.filter(|name, value| {
         let column = &target.columns[name];
-        let is_kept = column.is_computed() || column.is_stamp() || column.is_fixed || key.has(name);
+        let is_kept = column.is_computed()
+            || column.is_bookkeeping_by_name()
+            || column.is_identity_always
+            || key.has(name);
         !is_kept && live.get(name) != Some(value)
     });
     // A column that a trigger sets is left to it. Otherwise the trigger might count on from the old version.
@@ -214,7 +224,9 @@ fn update(
         .names()
         .filter(|name| target.columns[*name].bookkeeping == Some(Bookkeeping::TriggerVersion))
     {
-        let trial = changed.with(overrides).with(&live.part(&[name.to_owned()]));
+        let trial = changed
+            .with(overrides)
+            .with(&live.project(&[name.to_owned()]));
         let columns: Vec<_> = trial.names().map(str::to_owned).collect();
         if bookkeeping::probe(target, &[&trial.with(&key)], &columns, name) == [true] {
             changed = changed.filter(|other, _| other != name);
@@ -223,10 +235,13 @@ fn update(
     if changed.is_empty() && overrides.is_empty() {
         return None;
     }
-    let counted = target.rows(&[&key], &stamp_columns(target), "").remove(0);
-    let wanted = key
-        .with(&changed)
-        .with(&next_stamps(target, &counted.unwrap_or_default()));
+    let counted = target
+        .rows(&[&key], &bookkeeping_columns(target), "")
+        .remove(0);
+    let wanted = key.with(&changed).with(&next_bookkeeping_values(
+        target,
+        &counted.unwrap_or_default(),
+    ));
     Some(UndoWrite::new(0, target, key, wanted.with(overrides)))
 }
 
@@ -236,8 +251,8 @@ fn insert(
     values: PackedRow,
     overrides: &PackedRow,
 ) -> UndoWrite {
-    let stamps = next_stamps(target, &PackedRow::from_iter(&version.latest));
-    let wanted = write::filled(
+    let stamps = next_bookkeeping_values(target, &PackedRow::from_iter(&version.latest));
+    let wanted = write::with_missing_values(
         target,
         values.with(&stamps).with(overrides),
         &PackedRow::from_iter(&version.fills),
@@ -245,11 +260,11 @@ fn insert(
     UndoWrite::new(0, target, PackedRow::default(), wanted)
 }
 
-fn stamp_columns(target: &UndoTarget) -> Vec<String> {
+fn bookkeeping_columns(target: &UndoTarget) -> Vec<String> {
     let stamps = target
         .columns
         .iter()
-        .filter(|(_, column)| column.is_stamp());
+        .filter(|(_, column)| column.is_bookkeeping_by_name());
     stamps.map(|(name, _)| name.clone()).collect()
 }
 
@@ -259,7 +274,7 @@ fn readable_row(target: &UndoTarget, key: &PackedRow) -> String {
         "SELECT name FROM unnest($2) name WHERE has_column_privilege($1, name, 'SELECT')";
     let columns = query::values::<String>(
         readable,
-        &[target.table.oid.into(), target.recorded().into()],
+        &[target.table.oid.into(), target.audited().into()],
     );
     let mut found = None;
     if target.visible(&[key]) == [true] {

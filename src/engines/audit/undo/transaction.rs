@@ -6,7 +6,7 @@ use super::checking::keyless;
 use super::planning::plan;
 use super::planning::target::UndoTarget;
 use super::planning::write::{self, UndoWrite};
-use super::reading::entries::{self, TransactionName, UndoEntry};
+use super::reading::entries::{self, LoggedTransaction, UndoEntry};
 use super::reading::later_entries::LaterEntries;
 use super::reading::packed_row::PackedRow;
 use super::reading::{already_undone, log_tables};
@@ -32,7 +32,7 @@ pub struct Undo<'a> {
     pub layout: &'a EntryLayout,
     /// All tables of the log.
     pub tables: Vec<Rc<ListedTable>>,
-    pub transaction: TransactionName,
+    pub transaction: LoggedTransaction,
     /// The id of the entry that the caller has named, unless the call has a context.
     named: Option<String>,
     /// The time of the transaction's earliest entry.
@@ -45,7 +45,7 @@ pub type GroupedEntries = BTreeMap<usize, Vec<UndoEntry>>;
 /// The facts about a target that come from the log.
 pub struct PlannedTable {
     /// Its place among the log's tables.
-    place: usize,
+    index: usize,
     /// The time of the transaction's first entry about it.
     first: i64,
     /// The keys of the rows whose entries were erased.
@@ -63,9 +63,9 @@ impl<'a> Undo<'a> {
     ) -> Option<(Undo<'a>, GroupedEntries)> {
         let (log, table) = (&layout.log, request.target);
         let is_callers_entry = matches!(request.selection, UndoSelection::Entry(_));
-        let named = entries::named(layout, entry);
+        let named = entries::by_id(layout, entry);
         let origin = named.as_ref().map(|named| &*named.origin);
-        let transaction = origin.and_then(TransactionName::of);
+        let transaction = origin.and_then(LoggedTransaction::of);
         let is_undone = transaction
             .as_ref()
             .is_some_and(|name| already_undone::is_undone(log.table, name));
@@ -105,12 +105,12 @@ impl<'a> Undo<'a> {
                 error::raise(errors::shared_transaction(context, other, entry));
             }
         }
-        let concerned = BTreeSet::from_iter(places(&tables, &entries)).into_iter();
+        let concerned = BTreeSet::from_iter(table_indexes(&tables, &entries)).into_iter();
         table_lock::lock_all(
             &concerned
-                .map(|place| {
+                .map(|index| {
                     (
-                        tables[place].oid,
+                        tables[index].oid,
                         pg_sys::RowExclusiveLock as pg_sys::LOCKMODE,
                     )
                 })
@@ -121,7 +121,10 @@ impl<'a> Undo<'a> {
         let times = entries.iter().map(|one| one.origin.time);
         let time = times.fold(named.origin.time, Ord::min);
         for one in &tables {
-            let fits = one.recording.iter().all(|own| entries::fits(layout, own));
+            let fits = one
+                .recording
+                .iter()
+                .all(|own| entries::has_same_columns(layout, own));
             if !fits || tables.len() > 1 && named.origin.table.is_none() {
                 error::raise(errors::other_mapping(&log.name(), &one.name));
             }
@@ -133,8 +136,8 @@ impl<'a> Undo<'a> {
             error::raise(errors::cut(entry, &cut.reason()));
         }
         let mut grouped = GroupedEntries::new();
-        for (place, entry) in places(&tables, &entries).into_iter().zip(entries) {
-            grouped.entry(place).or_default().push(entry);
+        for (index, entry) in table_indexes(&tables, &entries).into_iter().zip(entries) {
+            grouped.entry(index).or_default().push(entry);
         }
         let undo = Undo {
             layout,
@@ -158,7 +161,7 @@ impl<'a> Undo<'a> {
             if let DerivedData::Rows { table, source } = *one
                 && entries
                     .keys()
-                    .any(|place| self.tables[*place].oid == source)
+                    .any(|index| self.tables[*index].oid == source)
             {
                 writer.derived_tables.push(table);
                 sources.push(source);
@@ -166,8 +169,8 @@ impl<'a> Undo<'a> {
         }
         let truncated = self.latest_without_key(Operation::Truncate);
         let mut planned_tables = Vec::new();
-        for (place, mut entries) in entries {
-            let table = &self.tables[place];
+        for (index, mut entries) in entries {
+            let table = &self.tables[index];
             if writer.derived.contains(&DerivedData::SideTable(table.oid)) {
                 continue;
             }
@@ -176,7 +179,7 @@ impl<'a> Undo<'a> {
             let mut target = UndoTarget::of(table.oid, &recording, &writer.derived);
             let moments = || entries.iter().map(|entry| entry.moment);
             let [first, last] = [moments().min(), moments().max()].map(Option::flatten);
-            if truncated.get(&place) >= Some(&first) {
+            if truncated.get(&index) >= Some(&first) {
                 error::raise(errors::refused_table(
                     &target.name,
                     "a TRUNCATE removed its rows",
@@ -186,7 +189,7 @@ impl<'a> Undo<'a> {
                 error::raise(errors::gap(&target.name, &reason));
             }
             let first = table.timeline().date(&self.layout.log, first);
-            if let Some(reason) = table.drop_by(self.transaction.start, first) {
+            if let Some(reason) = table.column_dropped_by(self.transaction.start, first) {
                 error::raise(errors::refused_table(&target.name, &reason));
             }
             target.set_conversions(table.timeline().conversions_since(first));
@@ -194,7 +197,7 @@ impl<'a> Undo<'a> {
             target.keeps_deletions = arguments.keep_deleted.contains(&target.table.name);
             let erased = plan::take_erased(&target, &mut entries, self.named.as_deref());
             let planned = PlannedTable {
-                place,
+                index,
                 first,
                 erased,
             };
@@ -224,8 +227,9 @@ impl<'a> Undo<'a> {
             // Without a key, a second undo would insert the rows once more. Under REPEATABLE READ,
             // only the latest snapshot shows the rows of an undo for which this one has waited.
             let is_restored = || {
-                self.latest_without_key(Operation::Insert).get(&place) > Some(&last)
-                    && keyless::count(&target, &writes, |column| !column.is_stamp()) > 0
+                self.latest_without_key(Operation::Insert).get(&index) > Some(&last)
+                    && keyless::count(&target, &writes, |column| !column.is_bookkeeping_by_name())
+                        > 0
             };
             if target.key.is_empty() && !writes.is_empty() && Snapshot::Latest.run(is_restored) {
                 error::raise(errors::refused_table(
@@ -250,7 +254,7 @@ impl<'a> Undo<'a> {
     ) -> LaterEntries<'b> {
         LaterEntries {
             layout: self.layout,
-            table: &self.tables[planned.place],
+            table: &self.tables[planned.index],
             target,
             transaction: &self.transaction,
             first: planned.first,
@@ -261,8 +265,8 @@ impl<'a> Undo<'a> {
     fn latest_without_key(&self, operation: Operation) -> HashMap<usize, Option<i64>> {
         let mut latest = HashMap::new();
         entries::each_without_key(self.layout, operation, self.time, &mut |entry| {
-            if let Some(place) = table_index_of_entry(&self.tables, &entry.origin) {
-                let known = latest.entry(place).or_default();
+            if let Some(index) = table_index_of_entry(&self.tables, &entry.origin) {
+                let known = latest.entry(index).or_default();
                 *known = entry.moment.max(*known);
             }
         });
@@ -271,11 +275,11 @@ impl<'a> Undo<'a> {
 
     pub fn warn(&self, writer: &UndoWriter) {
         let sent = &writer.sent;
-        for (place, own) in write::by_table(&writer.writes) {
-            warnings::of_cleared_keys(sent, &writer.targets[place], own);
-            warnings::of_fills(sent, &writer.targets[place], own, &PackedRow::default());
+        for (index, own) in write::by_table(&writer.writes) {
+            warnings::of_cleared_keys(sent, &writer.targets[index], own);
+            warnings::of_fills(sent, &writer.targets[index], own, &PackedRow::default());
             if own.iter().any(|write| write.operation == Operation::Update) {
-                warnings::of_secrets(sent, &writer.targets[place], &PackedRow::default());
+                warnings::of_secrets(sent, &writer.targets[index], &PackedRow::default());
             }
         }
         let log = self.layout.log.table;
@@ -307,7 +311,7 @@ impl<'a> Undo<'a> {
 /// Removes the entries of the tables in `skip`. Those of a table that is no longer `recorded` become a conflict.
 fn remove_skipped(
     entries: &mut Vec<UndoEntry>,
-    recorded: &[Rc<ListedTable>],
+    audited: &[Rc<ListedTable>],
     arguments: &UndoArguments,
     conflicts: &mut Conflicts,
 ) {
@@ -317,8 +321,8 @@ fn remove_skipped(
         *known.entry(origin.clone()).or_insert_with(|| {
             match (arguments.table_of(&scope.tables, origin), &origin.table) {
                 (Some(table), _) if arguments.skip.contains(&table) => false,
-                (Some(table), Some(logged)) if table_index_of_entry(recorded, origin).is_none() => {
-                    conflicts.add_unrecorded(&table, logged);
+                (Some(table), Some(logged)) if table_index_of_entry(audited, origin).is_none() => {
+                    conflicts.add_unaudited_table(&table, logged);
                     false
                 }
                 _ => true,
@@ -328,9 +332,9 @@ fn remove_skipped(
 }
 
 /// Returns the place of each entry's table.
-fn places(tables: &[Rc<ListedTable>], entries: &[UndoEntry]) -> Vec<usize> {
+fn table_indexes(tables: &[Rc<ListedTable>], entries: &[UndoEntry]) -> Vec<usize> {
     let mut known = HashMap::new();
-    let places = entries.iter().map(|UndoEntry { origin, .. }| {
+    let table_indexes = entries.iter().map(|UndoEntry { origin, .. }| {
         *known.entry(origin).or_insert_with(|| {
             table_index_of_entry(tables, origin).unwrap_or_else(|| {
                 let name = origin.table.as_deref().unwrap_or("without a name");
@@ -338,12 +342,12 @@ fn places(tables: &[Rc<ListedTable>], entries: &[UndoEntry]) -> Vec<usize> {
             })
         })
     });
-    places.collect()
+    table_indexes.collect()
 }
 
 fn may_insert(target: &UndoTarget) -> bool {
     let sql = "SELECT has_table_privilege($1, 'INSERT')";
-    query::is_true(sql, &[target.table.oid.into()]) && !target.is_filtered()
+    query::is_true(sql, &[target.table.oid.into()]) && !target.is_row_security_active()
 }
 
 /// Refuses to delete a person: that starts an erasure, which nothing can undo.

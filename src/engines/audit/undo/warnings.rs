@@ -3,9 +3,9 @@
 use super::planning::target::UndoTarget;
 use super::planning::write::UndoWrite;
 use super::reading::already_undone;
-use super::reading::entries::{self, TransactionName};
+use super::reading::entries::{self, LoggedTransaction};
 use super::reading::packed_row::PackedRow;
-use super::writing::constraints::TargetLink;
+use super::writing::constraints::TargetForeignKey;
 use crate::attachment::secrets;
 use crate::attachment::store::Attachment;
 use crate::engines::audit::history::version::RowVersion;
@@ -58,7 +58,10 @@ pub fn of_fills(
                 "the entries are older than the column or its recording"
             };
             sent.warn_once(errors::default_taken(&target.name, name, reason));
-        } else if column.is_excluded && !column.is_stamp() && inserts().next().is_some() {
+        } else if column.is_excluded
+            && !column.is_bookkeeping_by_name()
+            && inserts().next().is_some()
+        {
             sent.warn_once(errors::random_taken(&target.name, name));
         }
     }
@@ -97,7 +100,8 @@ pub fn of_uncommitted(
 ) {
     let is_restored = |name: &String| {
         let column = target.columns.get(name);
-        column.is_some_and(|one| !one.is_computed() && !one.is_stamp()) && !overrides.has(name)
+        column.is_some_and(|one| !one.is_computed() && !one.is_bookkeeping_by_name())
+            && !overrides.has(name)
     };
     let [before, after] = &version.changed_around;
     if before.iter().any(is_restored) && after.iter().any(is_restored) {
@@ -144,7 +148,7 @@ pub fn of_other_logs(
     sent: &SentWarnings,
     attachments: &[Attachment],
     own: Oid,
-    transaction: &TransactionName,
+    transaction: &LoggedTransaction,
 ) {
     let _snapshot = Snapshot::Active.enter();
     let mut seen = vec![own];
@@ -174,7 +178,7 @@ pub fn of_other_logs(
 /// ON DELETE counts as a cascade, because Django and Rails delete the children themselves.
 pub fn of_cascades(
     sent: &SentWarnings,
-    keys: &[TargetLink],
+    keys: &[TargetForeignKey],
     targets: &[UndoTarget],
     writes: &[UndoWrite],
     is_shown: impl Fn(Oid) -> bool,

@@ -5,8 +5,8 @@
 
 mod query;
 
+use super::audited_row::AuditedRow;
 use super::reader::HistoryReader;
-use super::record::AuditedRow;
 use super::spelling;
 use crate::attachment::feature::FeatureSpec;
 use crate::engines::audit::log::Log;
@@ -28,7 +28,7 @@ use query::{FeedItem, FeedQuery};
 use std::collections::VecDeque;
 
 /// The most entries that are in memory at once.
-const PORTION: usize = 200;
+const BATCH_SIZE: usize = 200;
 
 /// The optional arguments of `audit_feed`.
 pub struct FeedRequest<'a> {
@@ -56,7 +56,7 @@ pub struct Feed {
     /// The key of the wanted row, as [`key_in`] spells it.
     key: Option<String>,
     /// The number of lines that the page still lacks.
-    room: usize,
+    remaining_lines: usize,
     /// The last entry that was read.
     before: Option<String>,
     has_more: bool,
@@ -66,7 +66,7 @@ pub struct Feed {
 
 impl Feed {
     pub fn open(target: Oid, request: FeedRequest) -> Feed {
-        let room = match request.page_size {
+        let remaining_lines = match request.page_size {
             None => usize::MAX,
             Some(size @ 1..) => size as usize,
             Some(size) => error::raise(errors::wrong_page_size(size)),
@@ -75,7 +75,7 @@ impl Feed {
         let mut query = FeedQuery::new(scope.clone(), request.since);
         let operation = request
             .operation
-            .map(|word| spelled(&scope.layout.log, word));
+            .map(|word| normalize_operation(&scope.layout.log, word));
         for (argument, source, value) in [
             ("actor", Source::User, request.actor),
             ("context", Source::Context, request.context),
@@ -83,7 +83,7 @@ impl Feed {
             ("transaction_id", Source::Transaction, request.transaction),
         ] {
             if let Some(value) = value {
-                query.require(argument, source, value);
+                query.filter_by(argument, source, value);
                 warn_if_empty(argument, value);
             }
         }
@@ -92,19 +92,19 @@ impl Feed {
                 error::raise(errors::key_without_table(&scope.layout.log.name()));
             }
             warn_if_empty("key", key);
-            let record =
+            let audited_row =
                 spelling::as_in_table(AuditedRow::new(HistoryReader::of(target, None), key));
-            preferring_indexes(|| query.require_row(&record));
-            let values = record.key.values.iter().map(ToString::to_string);
+            preferring_indexes(|| query.filter_by_row(&audited_row));
+            let values = audited_row.key.values.iter().map(ToString::to_string);
             key::text_of(&values.collect::<Vec<_>>())
         });
-        if let Some(entry) = request.before.filter(|entry| !query.can_place(entry)) {
+        if let Some(entry) = request.before.filter(|entry| !query.is_valid_cursor(entry)) {
             error::raise(errors::wrong_cursor(&scope.layout.log.name(), entry));
         }
         Feed {
             query,
             key,
-            room,
+            remaining_lines,
             before: request.before.map(str::to_owned),
             has_more: true,
             entries: VecDeque::new(),
@@ -122,7 +122,7 @@ impl Feed {
     fn next_entry(&mut self) -> Option<FeedItem> {
         if self.entries.is_empty() && self.has_more {
             // Entries of a namesake in another schema yield no line, so a tiny portion could take many queries.
-            let count = self.room.clamp(10, PORTION);
+            let count = self.remaining_lines.clamp(10, BATCH_SIZE);
             self.entries = self
                 .reading(|| self.query.entries(self.before.as_deref(), count))
                 .into();
@@ -181,10 +181,10 @@ impl Iterator for Feed {
     type Item = FeedLine;
 
     fn next(&mut self) -> Option<FeedLine> {
-        while self.lines.is_empty() && self.room > 0 {
+        while self.lines.is_empty() && self.remaining_lines > 0 {
             let entry = self.next_entry()?;
             self.lines = self.lines_of(entry);
-            self.room = self.room.saturating_sub(self.lines.len());
+            self.remaining_lines = self.remaining_lines.saturating_sub(self.lines.len());
         }
         self.lines.pop()
     }
@@ -198,7 +198,7 @@ fn warn_if_empty(argument: &str, value: &str) {
 }
 
 /// Returns an operation as entries spell it. Only a log of the application's own can have words of its own.
-fn spelled<'a>(log: &Log, word: &'a str) -> &'a str {
+fn normalize_operation<'a>(log: &Log, word: &'a str) -> &'a str {
     let columns: Vec<_> = log.column_types().into_keys().collect();
     if !AuditLog::engine()
         .creates

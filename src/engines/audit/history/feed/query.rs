@@ -1,8 +1,8 @@
 //! Builds and runs the queries of a feed. They qualify every name, because they run with the caller's rights and under the
 //! caller's search path, which the log's policies may need. Each is planned for its values, which decide about the index.
 
+use crate::engines::audit::history::audited_row::AuditedRow;
 use crate::engines::audit::history::order;
-use crate::engines::audit::history::record::AuditedRow;
 use crate::engines::audit::log::KeyType;
 use crate::engines::audit::reading::entry::{LogEntry, OWN_COLUMNS, microseconds, timestamp};
 use crate::engines::audit::reading::image;
@@ -98,7 +98,7 @@ impl FeedQuery {
     }
 
     /// Keeps the entries in which a source has the value of the feed's `argument`.
-    pub fn require(&mut self, argument: &str, source: Source, value: &str) {
+    pub fn filter_by(&mut self, argument: &str, source: Source, value: &str) {
         let scope = self.scope.clone();
         let spellings = match source {
             Source::User => key::actor_spellings(value),
@@ -143,24 +143,25 @@ impl FeedQuery {
     }
 
     /// Keeps the entries that `audit_history` lists for a row.
-    pub fn require_row(&mut self, record: &AuditedRow) {
+    pub fn filter_by_row(&mut self, audited_row: &AuditedRow) {
         self.branches.clear();
         // The index on the key finds few entries, but they need a sort.
         self.planner_settings = &[];
-        if record.has_unkeyed() || !record.reader.timeline.former_keys.is_empty() {
+        if audited_row.has_unkeyed() || !audited_row.reader.timeline.former_keys.is_empty() {
             // Only the row's whole history tells which bulk entries, TRUNCATEs and entries under a former key concern it.
-            let entries: Vec<_> = order::changes(record)
+            let entries: Vec<_> = order::changes(audited_row)
                 .iter()
                 .map(|change| quote_literal(&change.id))
                 .collect();
-            let [id, id_type] = ["<entry_id>", "<id_type>"].map(|hole| self.scope.layout.sql(hole));
+            let [id, id_type] =
+                ["<entry_id>", "<id_type>"].map(|placeholder| self.scope.layout.sql(placeholder));
             let list = format!("ARRAY[{}]::{id_type}[]", entries.join(", "));
             self.branches.push(format!("{id} {IS} ANY ({list})"));
             return;
         }
         for source in [Source::Key, Source::OldKey] {
-            let column = record.reader.recording.column_of(&[source]);
-            for id in &record.key.ids {
+            let column = audited_row.reader.recording.column_of(&[source]);
+            for id in &audited_row.key.ids {
                 let test = column.map(|column| self.equals(column, id));
                 self.branches.extend(test);
             }
@@ -200,7 +201,7 @@ impl FeedQuery {
     }
 
     /// Checks whether a page can begin before this entry. A number can, even if its entry was cut.
-    pub fn can_place(&self, entry: &str) -> bool {
+    pub fn is_valid_cursor(&self, entry: &str) -> bool {
         let layout = &self.scope.layout;
         if !layout.is_entry_id(entry) {
             return false;
@@ -216,7 +217,7 @@ impl FeedQuery {
     /// Reads at most `count` entries before another one, the newest first.
     pub fn entries(&self, before: Option<&str>, count: usize) -> Vec<FeedItem> {
         let mut entries = Vec::new();
-        self.run(&self.portion(before, count), before, |row| {
+        self.run(&self.batch_sql(before, count), before, |row| {
             let entry = LogEntry::read(&self.scope.layout, row, image::parse);
             entries.push(FeedItem {
                 version_at: entry.moment,
@@ -230,7 +231,7 @@ impl FeedQuery {
         entries
     }
 
-    fn portion(&self, before: Option<&str>, count: usize) -> String {
+    fn batch_sql(&self, before: Option<&str>, count: usize) -> String {
         let layout = &self.scope.layout;
         let mut conditions = self.conditions.clone();
         conditions.extend(before.map(|_| match &self.order[..] {

@@ -64,7 +64,7 @@ impl Conflicts {
         }
     }
 
-    pub fn add_unrecorded(&mut self, table: &RelationName, logged_name: &str) {
+    pub fn add_unaudited_table(&mut self, table: &RelationName, logged_name: &str) {
         self.first
             .get_or_insert_with(|| errors::refused_table(logged_name, errors::UNRECORDED));
         self.keys(table, errors::UNRECORDED, Resolution::Skip);
@@ -73,7 +73,7 @@ impl Conflicts {
     /// Checks whether a further row with this conflict would add nothing to the error.
     pub fn is_full(&self, table: &RelationName, reason: &str, resolution: &Resolution) -> bool {
         self.find(table, reason, resolution)
-            .is_some_and(|place| self.all[place].keys.len() > LISTED_ROWS)
+            .is_some_and(|index| self.all[index].keys.len() > LISTED_ROWS)
     }
 
     fn find(&self, table: &RelationName, reason: &str, resolution: &Resolution) -> Option<usize> {
@@ -88,7 +88,7 @@ impl Conflicts {
         reason: &str,
         resolution: Resolution,
     ) -> &mut Vec<String> {
-        let place = self.find(table, reason, &resolution).unwrap_or_else(|| {
+        let index = self.find(table, reason, &resolution).unwrap_or_else(|| {
             self.all.push(Conflict {
                 table: table.clone(),
                 reason: reason.to_owned(),
@@ -97,7 +97,7 @@ impl Conflicts {
             });
             self.all.len() - 1
         });
-        &mut self.all[place].keys
+        &mut self.all[index].keys
     }
 
     /// Raises the first conflict, if there is one. `restore_row` has no `arguments`, and its error no DETAIL.

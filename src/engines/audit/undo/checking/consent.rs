@@ -10,7 +10,7 @@ use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Runs `work`, which makes the writes, and raises 55000 if a person consents afterwards who did not before.
-pub fn adding_none<T>(
+pub fn refusing_new_consents<T>(
     attachments: &[Attachment],
     targets: &[UndoTarget],
     writes: &[UndoWrite],
@@ -20,33 +20,35 @@ pub fn adding_none<T>(
     let known = RefCell::new(BTreeMap::new());
     let consents = || {
         let mut all = BTreeSet::new();
-        for (place, own) in by_table(writes) {
-            let target = &targets[place];
+        for (index, own) in by_table(writes) {
+            let target = &targets[index];
             let rows = |column: &str| {
                 let mut known = known.borrow_mut();
-                let entry = known.entry((place, column.to_owned()));
-                entry.or_insert_with(|| texts(target, own, column)).clone()
+                let entry = known.entry((index, column.to_owned()));
+                entry
+                    .or_insert_with(|| column_values(target, own, column))
+                    .clone()
             };
             for one in attachments
                 .iter()
                 .filter(|one| target.relatives.contains(&one.table.oid))
             {
                 let found = one.spec.consents(&one.table, &rows);
-                all.extend(found.into_iter().map(|consent| (place, consent)));
+                all.extend(found.into_iter().map(|consent| (index, consent)));
             }
         }
         all
     };
     let before = consents();
     let result = work();
-    if let Some((place, consent)) = consents().difference(&before).next() {
-        error::raise(errors::consent(&targets[*place].name, &consent.action));
+    if let Some((index, consent)) = consents().difference(&before).next() {
+        error::raise(errors::consent(&targets[*index].name, &consent.action));
     }
     result
 }
 
 /// Returns the values that a column has in the rows before and after their writes, if all are known.
-fn texts(target: &UndoTarget, writes: &[UndoWrite], column: &str) -> Option<Vec<String>> {
+fn column_values(target: &UndoTarget, writes: &[UndoWrite], column: &str) -> Option<Vec<String>> {
     target
         .columns
         .get(column)

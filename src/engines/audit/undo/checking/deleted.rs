@@ -10,7 +10,7 @@ use super::live_rows;
 use crate::engines::audit::reading::key::KeyReader;
 use crate::engines::audit::recording::operation::Operation;
 use crate::engines::audit::undo::planning::write::UndoWrite;
-use crate::engines::audit::undo::reading::entries::{self, TransactionName};
+use crate::engines::audit::undo::reading::entries::{self, LoggedTransaction};
 use crate::engines::audit::undo::reading::later_entries::LaterEntries;
 use crate::engines::audit::undo::reading::packed_row::PackedRow;
 use crate::pg::catalog;
@@ -31,7 +31,9 @@ impl DeletedRows {
         let missing: HashSet<_> = writes
             .iter()
             .filter(|write| write.is_missing())
-            .filter(|write| target.keeps_deletions || !live_rows::is_missing_touch(target, write))
+            .filter(|write| {
+                target.keeps_deletions || !live_rows::only_touches_missing_row(target, write)
+            })
             .map(|write| target.key_text(&write.expected))
             .collect();
         if missing.is_empty() && self.0.is_empty() {
@@ -81,10 +83,10 @@ fn deleted_keys(later: &LaterEntries, missing: HashSet<String>) -> HashSet<Strin
         let ids = record_ids(target.table.oid, &keys);
         entries::each_of_rows(later.layout, table, &ids, Some(later.first), &mut |entry| {
             let moment = entry.moment.unwrap_or(later.first);
-            let images = table.change_as_of_today([entry.old, entry.new], moment);
+            let images = table.change_with_current_names([entry.old, entry.new], moment);
             let [old, new] = images.map(|image| target.key_of(&image.unwrap_or_default()));
             let key = target.key_text(&old);
-            let is_own = TransactionName::of(&entry.origin).as_ref() == Some(later.transaction);
+            let is_own = LoggedTransaction::of(&entry.origin).as_ref() == Some(later.transaction);
             if is_own || old.is_empty() || !keys.contains(&key) {
                 return;
             }
@@ -105,8 +107,8 @@ fn deleted_keys(later: &LaterEntries, missing: HashSet<String>) -> HashSet<Strin
 
     let new_keys: Vec<_> = new_keys.iter().collect();
     let mut live = Vec::new();
-    target.each_image(&new_keys, &target.key, "", &mut |place, _| {
-        live.push(target.key_text(new_keys[place]))
+    target.each_image(&new_keys, &target.key, "", &mut |index, _| {
+        live.push(target.key_text(new_keys[index]))
     });
     &with_former_keys(deleted, &former_keys) - &with_former_keys(live, &former_keys)
 }

@@ -12,7 +12,7 @@ use crate::engines::audit::undo::planning::target::UndoTarget;
 use crate::engines::audit::undo::planning::write::{UndoWrite, by_table};
 use crate::engines::audit::undo::reading::entries;
 use crate::engines::audit::undo::reading::packed_row::PackedRow;
-use crate::engines::audit::undo::writing::constraints::TargetLink;
+use crate::engines::audit::undo::writing::constraints::TargetForeignKey;
 use crate::engines::audit::undo::writing::writer::UndoWriter;
 use crate::error::{self, undo as errors};
 use crate::pg::catalog::constraints::KeyAction;
@@ -21,7 +21,7 @@ use std::collections::{HashMap, HashSet};
 use std::rc::Rc;
 
 /// A deleted row that no write inserts. An erased one has only its key.
-struct GoneRow {
+struct DeletedRow {
     table: Oid,
     row: PackedRow,
     is_lost: bool,
@@ -46,36 +46,36 @@ impl RowCount {
 
 /// Removes and returns the writes that need a lost row. `erased` has, for each target, the keys of the rows whose entries were erased.
 /// A key that was erased too is empty.
-pub fn leave_out(
+pub fn exclude_writes(
     writer: &mut UndoWriter,
     layout: &EntryLayout,
     tables: &[Rc<ListedTable>],
     erased: &[Vec<PackedRow>],
 ) -> Vec<UndoWrite> {
-    let mut gone = gone_rows(writer, layout, tables);
-    for (place, keys) in erased.iter().enumerate() {
-        gone.extend(require_gone(writer, place, keys));
+    let mut deleted = needed_deleted_rows(writer, layout, tables);
+    for (index, keys) in erased.iter().enumerate() {
+        deleted.extend(require_deleted(writer, index, keys));
     }
-    let mut flags = spread(writer, &mut gone).into_iter();
-    let left_out = writer.writes.extract_if(.., |_| flags.next() == Some(true));
-    left_out.collect()
+    let mut flags = propagate_loss(writer, &mut deleted).into_iter();
+    let excluded = writer.writes.extract_if(.., |_| flags.next() == Some(true));
+    excluded.collect()
 }
 
 /// Refuses an erased row that still exists, unless it has outlived its person through ON DELETE SET NULL. Returns the others.
-fn require_gone(writer: &UndoWriter, place: usize, keys: &[PackedRow]) -> Vec<GoneRow> {
-    let target = &writer.targets[place];
+fn require_deleted(writer: &UndoWriter, index: usize, keys: &[PackedRow]) -> Vec<DeletedRow> {
+    let target = &writer.targets[index];
     let keys: Vec<_> = keys.iter().filter(|key| !key.is_empty()).collect();
     let resets = writer.keys.iter().filter(|key| {
-        key.child_target == Some(place)
+        key.child_target == Some(index)
             && key.constraint.on_delete == KeyAction::Reset
             && guards::has_people(&writer.attachments, key.constraint.referenced)
     });
     let mut columns = target.key.clone();
     columns.extend(resets.flat_map(|key| key.child_columns.clone()));
-    let mut gone = Vec::new();
+    let mut deleted = Vec::new();
     for (key, live) in keys.iter().zip(target.rows(&keys, &columns, "")) {
         match live {
-            None => gone.push(GoneRow {
+            None => deleted.push(DeletedRow {
                 table: target.table.oid,
                 row: (*key).clone(),
                 is_lost: true,
@@ -87,11 +87,14 @@ fn require_gone(writer: &UndoWriter, place: usize, keys: &[PackedRow]) -> Vec<Go
             )),
         }
     }
-    gone
+    deleted
 }
 
 /// Returns the parent's columns to which a child with these values refers.
-fn parent_of<'a>(key: &TargetLink, value: impl Fn(&str) -> Option<&'a str>) -> Option<PackedRow> {
+fn parent_of<'a>(
+    key: &TargetForeignKey,
+    value: impl Fn(&str) -> Option<&'a str>,
+) -> Option<PackedRow> {
     let known = |name: &str| value(name).filter(|value| *value != "null" && !has_pseudonym(value));
     let pairs = key.parent_columns.iter().zip(&key.child_columns);
     pairs
@@ -100,23 +103,23 @@ fn parent_of<'a>(key: &TargetLink, value: impl Fn(&str) -> Option<&'a str>) -> O
 }
 
 /// Returns the parent that a write gives to its row.
-pub fn new_parent(key: &TargetLink, write: &UndoWrite) -> Option<PackedRow> {
+pub fn new_parent(key: &TargetForeignKey, write: &UndoWrite) -> Option<PackedRow> {
     let is_new = Some(write.table) == key.child_target && write.changes(&key.child_columns);
     is_new.then(|| parent_of(key, |name| write.after(name)))?
 }
 
 /// Finds the rows that the writes need and that are gone, and then those of their parents that are gone too.
-fn gone_rows(
+fn needed_deleted_rows(
     writer: &UndoWriter,
     layout: &EntryLayout,
     tables: &[Rc<ListedTable>],
-) -> Vec<GoneRow> {
+) -> Vec<DeletedRow> {
     let mut needed = Vec::<(Oid, HashSet<PackedRow>)>::new();
-    for (place, own) in by_table(&writer.writes) {
-        let target = &writer.targets[place];
+    for (index, own) in by_table(&writer.writes) {
+        let target = &writer.targets[index];
         let missing = own
             .iter()
-            .filter(|write| write.is_missing() && !names_erased(target, write));
+            .filter(|write| write.is_missing() && !contains_pseudonym(target, write));
         needed.push((
             target.table.oid,
             missing
@@ -126,7 +129,7 @@ fn gone_rows(
         for key in writer
             .keys
             .iter()
-            .filter(|key| key.child_target == Some(place))
+            .filter(|key| key.child_target == Some(index))
         {
             // The parent's key may not accept the logged value of a converted column.
             if key
@@ -143,19 +146,19 @@ fn gone_rows(
                 .iter()
                 .filter(|write| Some(write.table) == key.parent_target)
             {
-                parents.remove(&write.wanted.part(&key.parent_columns));
+                parents.remove(&write.wanted.project(&key.parent_columns));
             }
             needed.push((key.constraint.referenced, parents));
         }
     }
     let mut seen = HashSet::new();
-    let mut gone = Vec::new();
+    let mut deleted = Vec::new();
     while let Some((table, mut keys)) = needed.pop() {
         keys.retain(|key| seen.insert((table, key.clone())));
         if keys.is_empty() {
             continue;
         }
-        let found = look_up(writer, layout, tables, table, &keys);
+        let found = read_deleted_rows(writer, layout, tables, table, &keys);
         for key in writer
             .keys
             .iter()
@@ -166,34 +169,34 @@ fn gone_rows(
                 .filter_map(|one| parent_of(key, |name| one.row.get(name)));
             needed.push((key.constraint.referenced, parents.collect()));
         }
-        gone.extend(found);
+        deleted.extend(found);
     }
-    gone
+    deleted
 }
 
 /// Returns those of the rows that are gone, each as its last DELETE found it. A person who is gone without an entry is lost.
-fn look_up(
+fn read_deleted_rows(
     writer: &UndoWriter,
     layout: &EntryLayout,
     tables: &[Rc<ListedTable>],
     table: Oid,
     keys: &HashSet<PackedRow>,
-) -> Vec<GoneRow> {
-    let place = tables.iter().position(|one| one.oid == table);
+) -> Vec<DeletedRow> {
+    let index = tables.iter().position(|one| one.oid == table);
     let has_people = guards::has_people(&writer.attachments, table);
-    if place.is_none() && !has_people {
+    if index.is_none() && !has_people {
         return Vec::new();
     }
     let target = UndoTarget::of(table, &Default::default(), &[]);
     let is_key =
         |key: &&PackedRow| !target.key.is_empty() && target.key.iter().all(|name| key.has(name));
     let keys: Vec<_> = keys.iter().filter(is_key).collect();
-    let mut gone = HashMap::new();
+    let mut deleted = HashMap::new();
     for (key, live) in keys.iter().zip(target.rows(&keys, &target.key, "")) {
         if live.is_none() {
-            gone.insert(
+            deleted.insert(
                 target.key_text(key),
-                GoneRow {
+                DeletedRow {
                     table,
                     row: (*key).clone(),
                     is_lost: has_people,
@@ -201,39 +204,39 @@ fn look_up(
             );
         }
     }
-    if let Some(place) = place.filter(|_| !gone.is_empty()) {
-        for entry in entries::deletions(layout, gone.keys().cloned().collect()) {
-            if table_index_of_entry(tables, &entry.origin) == Some(place)
-                && !tables[place].timeline().has_former_key(entry.moment)
-                && let Some(one) = entry.key.and_then(|id| gone.get_mut(&id))
+    if let Some(index) = index.filter(|_| !deleted.is_empty()) {
+        for entry in entries::deletions(layout, deleted.keys().cloned().collect()) {
+            if table_index_of_entry(tables, &entry.origin) == Some(index)
+                && !tables[index].timeline().has_former_key(entry.moment)
+                && let Some(one) = entry.key.and_then(|id| deleted.get_mut(&id))
             {
                 one.is_lost = entry.old.is_none();
-                let moment = tables[place].timeline().date(&layout.log, entry.moment);
-                let old = tables[place].as_of_today(entry.old.unwrap_or_default(), moment);
+                let moment = tables[index].timeline().date(&layout.log, entry.moment);
+                let old = tables[index].with_current_names(entry.old.unwrap_or_default(), moment);
                 one.row = one.row.with(&old);
             }
         }
     }
-    gone.into_values().collect()
+    deleted.into_values().collect()
 }
 
 /// Checks whether an erasure has put a pseudonym in the place of a value that the write needs.
-fn names_erased(target: &UndoTarget, write: &UndoWrite) -> bool {
+fn contains_pseudonym(target: &UndoTarget, write: &UndoWrite) -> bool {
     let mut values = write.wanted.iter().chain(write.expected.iter());
     values.any(|(name, value)| has_pseudonym(value) && !target.columns[name].is_computed())
 }
 
 /// Marks the gone rows that refer to lost ones. Returns for each write whether it is left out.
-fn spread(writer: &UndoWriter, gone: &mut [GoneRow]) -> Vec<bool> {
+fn propagate_loss(writer: &UndoWriter, deleted: &mut [DeletedRow]) -> Vec<bool> {
     let UndoWriter {
         targets,
         writes,
         keys,
         ..
     } = writer;
-    let mut is_left_out: Vec<_> = writes
+    let mut is_excluded: Vec<_> = writes
         .iter()
-        .map(|write| names_erased(&targets[write.table], write))
+        .map(|write| contains_pseudonym(&targets[write.table], write))
         .collect();
     let inserted = |write: &UndoWrite| {
         (write.operation == Operation::Insert)
@@ -241,11 +244,12 @@ fn spread(writer: &UndoWriter, gone: &mut [GoneRow]) -> Vec<bool> {
     };
     let unwritten = writes
         .iter()
-        .zip(&is_left_out)
-        .filter(|(_, is_left_out)| **is_left_out);
+        .zip(&is_excluded)
+        .filter(|(_, is_excluded)| **is_excluded);
     let mut lost: Vec<_> = unwritten.filter_map(|(write, _)| inserted(write)).collect();
     lost.extend(
-        gone.iter()
+        deleted
+            .iter()
             .filter(|one| one.is_lost)
             .map(|one| (one.table, one.row.clone())),
     );
@@ -254,14 +258,14 @@ fn spread(writer: &UndoWriter, gone: &mut [GoneRow]) -> Vec<bool> {
         let level = std::mem::take(&mut lost);
         let lost_of = |table: Oid, columns: &[String]| -> HashSet<PackedRow> {
             let own = level.iter().filter(|(other, _)| *other == table);
-            own.map(|(_, row)| row.part(columns)).collect()
+            own.map(|(_, row)| row.project(columns)).collect()
         };
         let lost_keys: Vec<_> = targets
             .iter()
             .map(|target| lost_of(target.table.oid, &target.key))
             .collect();
-        for (write, is_left_out) in writes.iter().zip(&mut is_left_out) {
-            *is_left_out |= write.is_missing()
+        for (write, is_excluded) in writes.iter().zip(&mut is_excluded) {
+            *is_excluded |= write.is_missing()
                 && lost_keys[write.table].contains(&targets[write.table].key_of(&write.expected));
         }
         for key in keys {
@@ -271,13 +275,13 @@ fn spread(writer: &UndoWriter, gone: &mut [GoneRow]) -> Vec<bool> {
             }
             let is_lost =
                 |parent: Option<PackedRow>| parent.is_some_and(|parent| parents.contains(&parent));
-            for (write, is_left_out) in writes.iter().zip(&mut is_left_out) {
-                if !*is_left_out && is_lost(new_parent(key, write)) {
-                    *is_left_out = true;
+            for (write, is_excluded) in writes.iter().zip(&mut is_excluded) {
+                if !*is_excluded && is_lost(new_parent(key, write)) {
+                    *is_excluded = true;
                     lost.extend(inserted(write));
                 }
             }
-            for one in gone
+            for one in deleted
                 .iter_mut()
                 .filter(|one| one.table == key.constraint.table)
             {
@@ -288,5 +292,5 @@ fn spread(writer: &UndoWriter, gone: &mut [GoneRow]) -> Vec<bool> {
             }
         }
     }
-    is_left_out
+    is_excluded
 }

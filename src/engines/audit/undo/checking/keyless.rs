@@ -17,7 +17,7 @@ pub fn count(
     writes: &[UndoWrite],
     is_compared: fn(&TargetColumn) -> bool,
 ) -> usize {
-    let mut columns = target.recorded();
+    let mut columns = target.audited();
     columns.retain(|name| {
         let column = &target.columns[name];
         is_compared(column)

@@ -13,8 +13,8 @@ use crate::engines::audit::undo::planning::column::Bookkeeping;
 use crate::engines::audit::undo::planning::target::{UndoTarget, WritePurpose, equal};
 use crate::engines::audit::undo::planning::write::{UndoWrite, by_table};
 use crate::engines::audit::undo::reading::packed_row::PackedRow;
-use crate::engines::audit::undo::writing::bookkeeping::{self, Stamps};
-use crate::engines::audit::undo::writing::constraints::TargetLink;
+use crate::engines::audit::undo::writing::bookkeeping::{self, BookkeepingValues};
+use crate::engines::audit::undo::writing::constraints::TargetForeignKey;
 use crate::error::{self, undo as errors};
 use crate::pg::catalog::constraints::KeyAction;
 use crate::pg::catalog::{lookup, quote_ident, triggers};
@@ -65,11 +65,11 @@ pub fn lock_visible(
     lock: &str,
 ) -> Vec<Option<PackedRow>> {
     let rows = target.rows(keys, columns, lock);
-    for (place, is_visible) in target.visible(keys).into_iter().enumerate() {
-        if rows[place].is_some() && !is_visible {
+    for (index, is_visible) in target.visible(keys).into_iter().enumerate() {
+        if rows[index].is_some() && !is_visible {
             error::raise(errors::hidden_row(
                 &target.name,
-                &target.key_text(keys[place]),
+                &target.key_text(keys[index]),
             ));
         }
     }
@@ -77,18 +77,18 @@ pub fn lock_visible(
 }
 
 /// Checks whether a write would only set the bookkeeping of a row that is gone.
-pub fn is_missing_touch(target: &UndoTarget, write: &UndoWrite) -> bool {
+pub fn only_touches_missing_row(target: &UndoTarget, write: &UndoWrite) -> bool {
     write.operation == Operation::Update
         && write.is_missing()
         && write
             .columns
             .iter()
-            .all(|name| target.columns[name].is_stamp())
+            .all(|name| target.columns[name].is_bookkeeping_by_name())
 }
 
 /// Finds the locked rows that have changed since. A bookkeeping column that has changed moves on instead.
 pub fn find_changes(target: &UndoTarget, writes: &mut [UndoWrite], conflicts: &mut Conflicts) {
-    let mut stamps = Stamps::default();
+    let mut stamps = BookkeepingValues::default();
     for write in writes.iter_mut() {
         pgrx::check_for_interrupts!();
         if write.is_missing() {
@@ -114,11 +114,11 @@ pub fn find_changes(target: &UndoTarget, writes: &mut [UndoWrite], conflicts: &m
     if !target.key.is_empty() {
         find_taken_keys(target, writes, conflicts);
     }
-    probe_doubtful(target, writes, Operation::Delete, conflicts);
+    probe_possible_conflicts(target, writes, Operation::Delete, conflicts);
 }
 
 /// Refuses to insert a value from before its column was converted. A bookkeeping time becomes the present instead.
-fn renew_converted(target: &UndoTarget, write: &mut UndoWrite, stamps: &mut Stamps) {
+fn renew_converted(target: &UndoTarget, write: &mut UndoWrite, stamps: &mut BookkeepingValues) {
     for name in write.columns.iter().filter(|one| target.is_converted(one)) {
         let column = &target.columns[name];
         if column.bookkeeping == Some(Bookkeeping::SaveTime) {
@@ -132,7 +132,7 @@ fn renew_converted(target: &UndoTarget, write: &mut UndoWrite, stamps: &mut Stam
 fn compare(
     target: &UndoTarget,
     write: &mut UndoWrite,
-    stamps: &mut Stamps,
+    stamps: &mut BookkeepingValues,
     conflicts: &mut Conflicts,
 ) {
     for (name, value) in write.expected.iter() {
@@ -161,8 +161,8 @@ fn compare(
         if let Some(next) = next.filter(|_| write.operation == Operation::Update) {
             write.wanted.set(name, &next);
         }
-        if !column.is_stamp() {
-            write.doubtful.push(name.to_owned());
+        if !column.is_bookkeeping_by_name() {
+            write.possible_conflicts.push(name.to_owned());
         }
     }
 }
@@ -280,7 +280,7 @@ fn find_taken_keys(target: &UndoTarget, writes: &[UndoWrite], conflicts: &mut Co
 }
 
 /// Finds out whether a trigger sets the doubtful columns of one operation's writes, by an UPDATE that is rolled back.
-pub fn probe_doubtful(
+pub fn probe_possible_conflicts(
     target: &UndoTarget,
     writes: &[UndoWrite],
     operation: Operation,
@@ -288,7 +288,7 @@ pub fn probe_doubtful(
 ) {
     let mut by_column = BTreeMap::<&String, Vec<&UndoWrite>>::new();
     for write in writes.iter().filter(|write| write.operation == operation) {
-        for name in &write.doubtful {
+        for name in &write.possible_conflicts {
             by_column.entry(name).or_default().push(write);
         }
     }
@@ -303,12 +303,12 @@ pub fn probe_doubtful(
 
 /// Finds a row that the undo would remove, or whose children it would reset, although a later row references it.
 pub fn find_new_children(
-    key: &TargetLink,
+    key: &TargetForeignKey,
     targets: &[UndoTarget],
     writes: &[UndoWrite],
     conflicts: &mut Conflicts,
 ) {
-    let (Some(place), Some(child)) = (key.parent_target, Table::of(key.constraint.table)) else {
+    let (Some(index), Some(child)) = (key.parent_target, Table::of(key.constraint.table)) else {
         return;
     };
     let leaves = |write: &&UndoWrite| match write.operation {
@@ -318,15 +318,15 @@ pub fn find_new_children(
         other => other == Operation::Delete,
     };
     let (parent, parents) = (
-        &targets[place],
-        writes.iter().filter(|write| write.table == place),
+        &targets[index],
+        writes.iter().filter(|write| write.table == index),
     );
     let parents: Vec<_> = parents.filter(leaves).collect();
     if parents.is_empty() {
         return;
     }
-    let child_key = key.child_target.map_or("NULL".to_owned(), |place| {
-        targets[place].image(&targets[place].key, ImageColumn::logged)
+    let child_key = key.child_target.map_or("NULL".to_owned(), |index| {
+        targets[index].image(&targets[index].key, ImageColumn::logged)
     });
     let moved = writes
         .iter()
@@ -409,9 +409,9 @@ pub fn read_back(target: &UndoTarget, writes: &[UndoWrite], conflicts: &mut Conf
         &writes.iter().map(UndoWrite::row).collect::<Vec<_>>(),
         &columns,
         "",
-        &mut |place, row| {
-            let write = &writes[place];
-            rows[place] = Some(match write.operation {
+        &mut |index, row| {
+            let write = &writes[index];
+            rows[index] = Some(match write.operation {
                 Operation::Delete => target.key_of(&row),
                 _ => row.filter(|name, value| {
                     write.wanted.get(name).is_some_and(|wanted| wanted != value)
@@ -422,10 +422,10 @@ pub fn read_back(target: &UndoTarget, writes: &[UndoWrite], conflicts: &mut Conf
     let taken = LazyCell::new(|| {
         HashSet::<PackedRow>::from_iter(writes.iter().map(|write| target.key_of(&write.wanted)))
     });
-    let is_filtered = LazyCell::new(|| target.is_filtered());
+    let is_row_security_active = LazyCell::new(|| target.is_row_security_active());
     // Row security skips a row in silence.
     let blame_row_security = |write: &UndoWrite, is_untouched: bool| {
-        if is_untouched && write.operation != Operation::Insert && *is_filtered {
+        if is_untouched && write.operation != Operation::Insert && *is_row_security_active {
             error::raise(errors::hidden_row(
                 &target.name,
                 &target.key_text(&write.expected),
@@ -449,7 +449,9 @@ pub fn read_back(target: &UndoTarget, writes: &[UndoWrite], conflicts: &mut Conf
                 blame_row_security(write, write.changes(&target.key));
                 refuse(write, "a trigger or a cascade removed it")
             }
-            (_, Some(differences)) if differences.is_empty() && write.doubtful.is_empty() => {
+            (_, Some(differences))
+                if differences.is_empty() && write.possible_conflicts.is_empty() =>
+            {
                 continue;
             }
             (_, Some(differences)) => write.wanted.with(&differences),
@@ -467,7 +469,7 @@ pub fn read_back(target: &UndoTarget, writes: &[UndoWrite], conflicts: &mut Conf
                 && !column.is_computed()
                 && (is_exact || !target.has_value(&row, name, value));
             blame_row_security(write, differs && is_untouched);
-            if write.doubtful.iter().any(|doubtful| doubtful == name)
+            if write.possible_conflicts.iter().any(|one| one == name)
                 || differs && column.bookkeeping == Some(Bookkeeping::TriggerTime)
             {
                 doubts.entry(name).or_default().push(write);
@@ -485,7 +487,7 @@ pub fn read_back(target: &UndoTarget, writes: &[UndoWrite], conflicts: &mut Conf
             if is_set {
                 continue;
             }
-            if write.doubtful.iter().any(|doubtful| doubtful == name) {
+            if write.possible_conflicts.iter().any(|one| one == name) {
                 add_later_change(target, write, name, conflicts);
             } else if conflicts.is_empty() {
                 refuse(write, &other_value(name));

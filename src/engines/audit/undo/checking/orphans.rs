@@ -8,7 +8,7 @@ use crate::engines::audit::log::{Log, note, table_name};
 use crate::engines::audit::recording::operation::Operation;
 use crate::engines::audit::undo::planning::target::UndoTarget;
 use crate::engines::audit::undo::planning::write::UndoWrite;
-use crate::engines::audit::undo::writing::constraints::TargetLink;
+use crate::engines::audit::undo::writing::constraints::TargetForeignKey;
 use crate::engines::audit::undo::writing::writer::UndoWriter;
 use crate::error::undo as errors;
 use crate::pg::catalog::constraints::KeyAction;
@@ -31,7 +31,7 @@ pub fn find(writer: &UndoWriter, writes: &[UndoWrite], log: Oid) -> Vec<Orphan> 
     let awaits_erasure = LazyCell::new(|| awaits_erasure(log));
     let mut orphans = Vec::new();
     for key in &writer.keys {
-        let Some(target) = key.child_target.map(|place| &writer.targets[place]) else {
+        let Some(target) = key.child_target.map(|index| &writer.targets[index]) else {
             continue;
         };
         let is_converted = key
@@ -54,24 +54,24 @@ pub fn find(writer: &UndoWriter, writes: &[UndoWrite], log: Oid) -> Vec<Orphan> 
         if !needed.is_empty() {
             for write in writer.writes.iter().chain(writes) {
                 if Some(write.table) == key.parent_target && !write.is_deleted_since {
-                    needed.remove(&write.live.with(&write.wanted).part(&key.parent_columns));
+                    needed.remove(&write.live.with(&write.wanted).project(&key.parent_columns));
                 }
             }
             let mut parent = UndoTarget::of(key.constraint.referenced, &Default::default(), &[]);
             parent.key.clone_from(&key.parent_columns);
             let keys: Vec<_> = needed.iter().collect();
             gone.extend(keys.iter().copied());
-            parent.each_image(&keys, &parent.key, "", &mut |place, _| {
-                gone.remove(keys[place]);
+            parent.each_image(&keys, &parent.key, "", &mut |index, _| {
+                gone.remove(keys[index]);
             });
         }
-        for (place, write) in candidates {
+        for (index, write) in candidates {
             let is_erased = |name: &String| write.wanted.get(name).is_some_and(has_pseudonym);
             let is_gone = key.child_columns.iter().any(is_erased)
                 || new_parent(key, write).is_some_and(|parent| gone.contains(&parent));
             if is_gone && (write.operation == Operation::Update || !*awaits_erasure) {
                 orphans.push(Orphan {
-                    write: place,
+                    write: index,
                     columns: optional_columns(key, target, write),
                     parent: key.constraint.referenced,
                 });
@@ -82,7 +82,12 @@ pub fn find(writer: &UndoWriter, writes: &[UndoWrite], log: Oid) -> Vec<Orphan> 
 }
 
 /// Adds a conflict for each orphan among the writes.
-pub fn list(writer: &UndoWriter, writes: &[UndoWrite], log: Oid, conflicts: &mut Conflicts) {
+pub fn add_conflicts(
+    writer: &UndoWriter,
+    writes: &[UndoWrite],
+    log: Oid,
+    conflicts: &mut Conflicts,
+) {
     for orphan in find(writer, writes, log) {
         let write = &writes[orphan.write];
         let (columns, parent) = (orphan.columns.join(", "), table_name(orphan.parent));
@@ -96,7 +101,7 @@ pub fn list(writer: &UndoWriter, writes: &[UndoWrite], log: Oid, conflicts: &mut
     }
 }
 
-fn optional_columns(key: &TargetLink, target: &UndoTarget, write: &UndoWrite) -> Vec<String> {
+fn optional_columns(key: &TargetForeignKey, target: &UndoTarget, write: &UndoWrite) -> Vec<String> {
     let written = key
         .child_columns
         .iter()

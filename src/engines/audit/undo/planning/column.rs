@@ -14,11 +14,11 @@ pub struct TargetColumn {
     pub is_nullable: bool,
     pub is_generated: bool,
     /// A rollup maintains it.
-    pub is_derived: bool,
+    pub is_rollup_column: bool,
     /// An INSERT must name it.
     pub is_required: bool,
     /// It is GENERATED ALWAYS AS IDENTITY.
-    pub is_fixed: bool,
+    pub is_identity_always: bool,
     pub is_excluded: bool,
     pub bookkeeping: Option<Bookkeeping>,
     pub image: ImageColumn,
@@ -64,7 +64,7 @@ impl TargetColumn {
     }
 
     /// Checks whether the column is bookkeeping by its name alone.
-    pub fn is_stamp(&self) -> bool {
+    pub fn is_bookkeeping_by_name(&self) -> bool {
         matches!(
             self.bookkeeping,
             Some(Bookkeeping::SaveTime | Bookkeeping::LockVersion)
@@ -79,11 +79,11 @@ impl TargetColumn {
 
     /// Checks whether the database computes the column.
     pub fn is_computed(&self) -> bool {
-        self.is_generated || self.is_derived
+        self.is_generated || self.is_rollup_column
     }
 
     /// Returns the reason why a value of an image does not lead back to the value that the row had.
-    pub fn loss(&self, value: &str) -> Option<String> {
+    pub fn loss_reason(&self, value: &str) -> Option<String> {
         let name = &self.image.name;
         if is_hash(value) {
             return Some(format!(

@@ -12,7 +12,7 @@ pub struct NetChange {
     pub before: Option<PackedRow>,
     pub after: Option<PackedRow>,
     /// Values that the row had only within the transaction.
-    pub passed: PackedRow,
+    pub intermediate_values: PackedRow,
     pub was_deleted: bool,
     /// Only an engine changed the row.
     pub is_rollup_write: bool,
@@ -50,7 +50,7 @@ impl Tallies {
 
     /// Adds an entry. Each of its images has the key.
     pub fn add(&mut self, old: Option<PackedRow>, new: Option<PackedRow>, is_rollup_write: bool) {
-        let key_of = |image: Option<&PackedRow>| image.map(|image| image.part(&self.key));
+        let key_of = |image: Option<&PackedRow>| image.map(|image| image.project(&self.key));
         let (Some(from), Some(to)) = (
             key_of(old.as_ref().or(new.as_ref())),
             key_of(new.as_ref().or(old.as_ref())),
@@ -60,11 +60,11 @@ impl Tallies {
         let leaving = old.as_ref().filter(|_| from != to || new.is_none());
         let is_moved = self.is_deferrable && from != to;
         let mut holders = self.holders.remove(&from).unwrap_or_default();
-        let fits = |place: &usize| match (leaving, &self.rows[*place].moved) {
+        let fits = |index: &usize| match (leaving, &self.rows[*index].moved) {
             (Some(old), Some(moved)) => old == moved,
             _ => true,
         };
-        let place = match holders.iter().rposition(fits) {
+        let index = match holders.iter().rposition(fits) {
             Some(found) => holders.remove(found),
             None => {
                 self.rows.push(RowTally::default());
@@ -76,8 +76,8 @@ impl Tallies {
         }
         // A deleted row gives way to one that still has the key.
         let holders = self.holders.entry(to.clone()).or_default();
-        holders.insert(if new.is_some() { holders.len() } else { 0 }, place);
-        let row = &mut self.rows[place];
+        holders.insert(if new.is_some() { holders.len() } else { 0 }, index);
+        let row = &mut self.rows[index];
         if is_moved || row.moved.is_some() {
             let moved = row.moved.get_or_insert_default();
             *moved = moved.with(&new.clone().unwrap_or_default());
@@ -108,13 +108,13 @@ impl Tallies {
 impl RowTally {
     fn finish(&self) -> Result<Option<NetChange>, PackedRow> {
         let mut counts = BTreeMap::<(&str, &str), i32>::new();
-        let mut passed = BTreeMap::new();
+        let mut intermediate_values = BTreeMap::new();
         for (image, sign) in &self.images {
             for (column, value) in image.iter() {
                 let count = counts.entry((column, value)).or_default();
                 *count += sign;
                 if *count == 0 {
-                    passed.entry(column).or_insert(value);
+                    intermediate_values.entry(column).or_insert(value);
                 }
             }
         }
@@ -134,7 +134,7 @@ impl RowTally {
                 if before.is_empty() {
                     return Ok(None);
                 }
-                passed.retain(|column, value| {
+                intermediate_values.retain(|column, value| {
                     before.get(column).is_some_and(|first| first != value)
                         && after[column] != *value
                 });
@@ -146,7 +146,7 @@ impl RowTally {
         Ok(Some(NetChange {
             before,
             after,
-            passed: PackedRow::from_iter(passed),
+            intermediate_values: PackedRow::from_iter(intermediate_values),
             was_deleted: self.was_deleted,
             is_rollup_write: !self.has_own_change,
         }))
@@ -167,7 +167,7 @@ pub fn without_key(images: impl Iterator<Item = [Option<PackedRow>; 2]>) -> Opti
         changes.extend(rows.map(|row| NetChange {
             before: Some(row),
             after: None,
-            passed: PackedRow::default(),
+            intermediate_values: PackedRow::default(),
             was_deleted: true,
             is_rollup_write: false,
         }));

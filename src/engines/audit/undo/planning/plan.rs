@@ -51,39 +51,41 @@ pub fn take_erased(
 
 /// `first` is the time of the earliest entry.
 pub fn writes(
-    place: usize,
+    index: usize,
     target: &UndoTarget,
     table: &ListedTable,
     entries: Vec<UndoEntry>,
     first: i64,
     sent: &SentWarnings,
 ) -> Vec<UndoWrite> {
-    let recorded = target.recorded();
+    let audited = target.audited();
     let lacks_key =
         |reason: &str| -> ! { error::raise(errors::refused_table(&target.name, reason)) };
-    if !target.key.iter().all(|name| recorded.contains(name)) {
+    if !target.key.iter().all(|name| audited.contains(name)) {
         lacks_key("it has no recorded primary key");
     }
     let last = entries.iter().filter_map(|entry| entry.moment).max();
     let [fills, later_fills] =
-        [first, last.unwrap_or(first)].map(|moment| table.fills_since(moment).part(&recorded));
+        [first, last.unwrap_or(first)].map(|moment| table.fills_since(moment).project(&audited));
     // A required `updated_at` needs a value also if it is excluded.
-    let stamps = bookkeeping::next_stamps(target, &PackedRow::default())
+    let stamps = bookkeeping::next_bookkeeping_values(target, &PackedRow::default())
         .filter(|name, _| target.columns[name].is_required);
     let fills = stamps.with(&fills.filter(|_, value| value != "null"));
     let images = entries
         .into_iter()
-        .map(|entry| images(target, table, &recorded, entry, first));
+        .map(|entry| images(target, table, &audited, entry, first));
     let mut lists = HashSet::new();
     let plan = |mut change: NetChange| {
         pgrx::check_for_interrupts!();
         match (&mut change.before, &mut change.after) {
-            (Some(row), None) => *row = write::filled(target, std::mem::take(row), &fills),
+            (Some(row), None) => {
+                *row = write::with_missing_values(target, std::mem::take(row), &fills)
+            }
             // Deleting the row would also lose what was written to a later column.
             (None, Some(row)) => *row = row.with(&later_fills),
             _ => (),
         }
-        let mut write = write_of(place, target, change)?;
+        let mut write = write_of(index, target, change)?;
         // Writes of the same columns share their list.
         lists.insert(write.columns.clone());
         write.columns = lists.get(&write.columns)?.clone();
@@ -139,7 +141,7 @@ fn tally(
 fn images(
     target: &UndoTarget,
     table: &ListedTable,
-    recorded: &[String],
+    audited: &[String],
     entry: UndoEntry,
     first: i64,
 ) -> [Option<PackedRow>; 2] {
@@ -162,16 +164,18 @@ fn images(
     };
     let is_uneven = !is_mapped(Source::Old) && is_mapped(Source::New);
     let is_removal = !is_uneven && old.as_ref().is_some_and(has_lost_value);
-    let [old, new] = table.change_as_of_today([old, new], moment).map(|image| {
-        let mut image = image?;
-        if image.names().ne(recorded) {
-            image = image.part(recorded);
-        }
-        if let Some(id) = record_id.as_deref().filter(|_| lacks_key) {
-            image = key_of_id(target, id).with(&image);
-        }
-        Some(image)
-    });
+    let [old, new] = table
+        .change_with_current_names([old, new], moment)
+        .map(|image| {
+            let mut image = image?;
+            if image.names().ne(audited) {
+                image = image.project(audited);
+            }
+            if let Some(id) = record_id.as_deref().filter(|_| lacks_key) {
+                image = key_of_id(target, id).with(&image);
+            }
+            Some(image)
+        });
     let has = |image: &Option<PackedRow>, columns: &[String]| {
         image
             .as_ref()
@@ -181,7 +185,7 @@ fn images(
         Operation::Insert => has(&new, &target.key),
         Operation::Delete => {
             has(&old, &target.key)
-                && (has(&old, recorded) || has(&old, &table.known_at(recorded, moment)))
+                && (has(&old, audited) || has(&old, &table.columns_existing_at(audited, moment)))
         }
         _ => has(&old, &target.key) && has(&new, &target.key) && !is_removal,
     };
@@ -239,12 +243,12 @@ fn is_rollup_write(target: &UndoTarget, old: &PackedRow, new: &PackedRow) -> boo
                 && value != "null"
                 && new.get(name).is_some_and(|new| new != "null")
     };
-    changed().any(|(name, _)| target.columns[name].is_derived) && changed().all(follows)
+    changed().any(|(name, _)| target.columns[name].is_rollup_column) && changed().all(follows)
 }
 
 fn write_of(table: usize, target: &UndoTarget, change: NetChange) -> Option<UndoWrite> {
     let write = UndoWrite {
-        passed: change.passed,
+        intermediate_values: change.intermediate_values,
         was_deleted: change.was_deleted,
         ..UndoWrite::new(
             table,
@@ -259,10 +263,10 @@ fn write_of(table: usize, target: &UndoTarget, change: NetChange) -> Option<Undo
     }
     for (name, value) in write.wanted.iter() {
         let column = &target.columns[name];
-        if let Some(reason) = column.loss(value).filter(|_| !column.is_computed()) {
+        if let Some(reason) = column.loss_reason(value).filter(|_| !column.is_computed()) {
             target.refuse(errors::lost_value, write.row(), &reason);
         }
-        if is_update && column.is_fixed && write.expected.get(name) != Some(value) {
+        if is_update && column.is_identity_always && write.expected.get(name) != Some(value) {
             target.refuse(
                 errors::unrestorable_row,
                 write.row(),

@@ -67,9 +67,9 @@ impl UndoTarget {
                 type_name: catalog::type_name(base_type, modifier),
                 is_nullable: !column.refuses_null(),
                 is_generated: column.generated.is_some(),
-                is_derived: derived.iter().any(is_own),
+                is_rollup_column: derived.iter().any(is_own),
                 is_required: column.refuses_null() && !column.fills_itself(),
-                is_fixed: column.identity == Some(columns::IdentityKind::Always),
+                is_identity_always: column.identity == Some(columns::IdentityKind::Always),
                 is_excluded: recording.excludes(name),
                 bookkeeping: Bookkeeping::of(name, base_type).filter(|_| !key.contains(name)),
                 image,
@@ -91,12 +91,12 @@ impl UndoTarget {
     }
 
     /// Returns the names of the recorded columns, sorted.
-    pub fn recorded(&self) -> Vec<String> {
-        let recorded = self
+    pub fn audited(&self) -> Vec<String> {
+        let audited = self
             .columns
             .iter()
             .filter(|(_, column)| !column.is_excluded);
-        recorded.map(|(name, _)| name.clone()).collect()
+        audited.map(|(name, _)| name.clone()).collect()
     }
 
     /// Refuses a converted column that has become part of the key since.
@@ -136,7 +136,7 @@ impl UndoTarget {
     }
 
     pub fn key_of(&self, image: &PackedRow) -> PackedRow {
-        image.part(&self.key)
+        image.project(&self.key)
     }
 
     /// Returns the key in an image as `audit_history` takes it.
@@ -169,7 +169,7 @@ impl UndoTarget {
 
     /// Returns some columns of an image as [`UndoTarget::record`] reads them.
     pub fn encode(&self, image: &PackedRow, columns: &[String]) -> String {
-        let mut image = image.part(columns).unpack();
+        let mut image = image.project(columns).unpack();
         for (name, value) in &mut image {
             if self.columns[name].type_name.ends_with(".hstore")
                 && let Ok(pairs) = serde_json::from_str(value)
@@ -223,7 +223,7 @@ impl UndoTarget {
         let mut rows = format!("{} r WHERE {}", self.name, self.has_key());
         // The statistics can take a table for empty whose rows have just returned, and a join would then compare each row with
         // each key. So each key is looked up by itself, unless row security may keep the index from serving that.
-        if rest.is_empty() && !self.is_filtered() {
+        if rest.is_empty() && !self.is_row_security_active() {
             rows = format!("LATERAL (SELECT {value} FROM {rows} OFFSET 0) r (value)");
             value = "r.value";
         }
@@ -245,7 +245,7 @@ impl UndoTarget {
     /// Checks for each key whether the caller sees its row.
     pub fn visible(&self, keys: &[&PackedRow]) -> Vec<bool> {
         let mut is_visible = vec![false; keys.len()];
-        self.select(keys, "true", "", &mut |place, _| is_visible[place] = true);
+        self.select(keys, "true", "", &mut |index, _| is_visible[index] = true);
         is_visible
     }
 
@@ -283,9 +283,9 @@ impl UndoTarget {
         RoleSwitch::restricted(self.table.owner)
             .with_settings(&ENTRY_SETTINGS)
             .run(|| {
-                self.select(keys, &image, &order, &mut |place, row| {
+                self.select(keys, &image, &order, &mut |index, row| {
                     read(
-                        place,
+                        index,
                         row.text(2)
                             .as_deref()
                             .and_then(PackedRow::parse)
@@ -303,8 +303,8 @@ impl UndoTarget {
         lock: &str,
     ) -> Vec<Option<PackedRow>> {
         let mut rows = vec![None; keys.len()];
-        self.each_image(keys, columns, lock, &mut |place, row| {
-            rows[place] = Some(row)
+        self.each_image(keys, columns, lock, &mut |index, row| {
+            rows[index] = Some(row)
         });
         rows
     }
@@ -343,7 +343,7 @@ impl UndoTarget {
     }
 
     /// Checks whether row security applies to the caller.
-    pub fn is_filtered(&self) -> bool {
+    pub fn is_row_security_active(&self) -> bool {
         catalog::is_row_security_active(self.table.oid)
     }
 }

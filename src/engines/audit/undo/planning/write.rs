@@ -20,7 +20,7 @@ pub struct UndoWrite {
     pub columns: Rc<[String]>,
     pub cascaded: Vec<String>,
     /// Values that the row had only within the transaction.
-    pub passed: PackedRow,
+    pub intermediate_values: PackedRow,
     /// The transaction deleted the row, so its cascades ran.
     pub was_deleted: bool,
     /// A later transaction deleted the row.
@@ -28,7 +28,7 @@ pub struct UndoWrite {
     /// The locked row.
     pub live: PackedRow,
     /// Columns that have changed since. They pass if a trigger turns out to set them.
-    pub doubtful: Vec<String>,
+    pub possible_conflicts: Vec<String>,
     /// The columns of `keep_later` that do not get their logged values.
     pub kept: Vec<String>,
 }
@@ -63,11 +63,11 @@ impl UndoWrite {
             expected,
             wanted,
             cascaded: Vec::new(),
-            passed: PackedRow::default(),
+            intermediate_values: PackedRow::default(),
             was_deleted: false,
             is_deleted_since: false,
             live: PackedRow::default(),
-            doubtful: Vec::new(),
+            possible_conflicts: Vec::new(),
             kept: Vec::new(),
         }
     }
@@ -127,7 +127,11 @@ pub fn by_table(writes: &[UndoWrite]) -> impl Iterator<Item = (usize, &[UndoWrit
 }
 
 /// Completes a deleted row. `fills` are the values that the other rows got in the columns that were added since.
-pub fn filled(target: &UndoTarget, mut row: PackedRow, fills: &PackedRow) -> PackedRow {
+pub fn with_missing_values(
+    target: &UndoTarget,
+    mut row: PackedRow,
+    fills: &PackedRow,
+) -> PackedRow {
     for (name, column) in &target.columns {
         let fill = fills.get(name).filter(|value| *value != "null");
         let is_secret = column.is_excluded

@@ -1,6 +1,6 @@
 //! Remembers which transactions the running one has undone, so that one query can pass all entries of a request.
 
-use super::entries::TransactionName;
+use super::entries::LoggedTransaction;
 use crate::pg::transaction;
 use pgrx::pg_sys::{Oid, TransactionId};
 use std::cell::RefCell;
@@ -11,7 +11,7 @@ struct UndoneTransactions {
     /// The start of the transaction that has undone them.
     start: i64,
     /// The subtransaction of each undo, by the log and the undone transaction.
-    by: HashMap<(Oid, TransactionName), TransactionId>,
+    by: HashMap<(Oid, LoggedTransaction), TransactionId>,
 }
 
 backend_state! {
@@ -19,12 +19,12 @@ backend_state! {
 }
 
 /// Checks whether the running transaction has undone this one, and has not rolled that back.
-pub fn is_undone(log: Oid, name: &TransactionName) -> bool {
+pub fn is_undone(log: Oid, name: &LoggedTransaction) -> bool {
     let by = UNDONE.with_borrow(|undone| undone.by.get(&(log, name.clone())).copied());
     by.is_some_and(transaction::is_own)
 }
 
-pub fn remember(log: Oid, name: TransactionName) {
+pub fn record(log: Oid, name: LoggedTransaction) {
     let by = transaction::current_subtransaction();
     // The lower half of an xid8 is the transaction's id.
     let id = name

@@ -22,14 +22,14 @@ pub type UndoEntry = LogEntry<PackedRow>;
 
 /// A restored log meets its transaction ids again, so the start is part of a transaction's name.
 #[derive(Clone, PartialEq, Eq, Hash)]
-pub struct TransactionName {
+pub struct LoggedTransaction {
     pub id: String,
     pub start: Option<i64>,
 }
 
-impl TransactionName {
-    pub fn of(origin: &EntryOrigin) -> Option<TransactionName> {
-        Some(TransactionName {
+impl LoggedTransaction {
+    pub fn of(origin: &EntryOrigin) -> Option<LoggedTransaction> {
+        Some(LoggedTransaction {
             id: origin.transaction.clone()?,
             start: origin.start,
         })
@@ -38,7 +38,7 @@ impl TransactionName {
 
 /// The most memory that an undo may need. It takes about `ROW_BYTES` for each changed row, and `TEXT_FACTOR` times the text
 /// of the images.
-const MOST_BYTES: i64 = 4096 * MB as i64;
+const MAX_BYTES: i64 = 4096 * MB as i64;
 const ROW_BYTES: i64 = 1024;
 const TEXT_FACTOR: i64 = 3;
 
@@ -53,7 +53,7 @@ const SOURCES: [&[Source]; 6] = [
 ];
 
 // These statements qualify every name: they run under the caller's search path, which the log's policies may need.
-const NAMED: &str = "SELECT <facts>, NULL, NULL FROM ONLY <log> l WHERE <is_named>";
+const BY_ID: &str = "SELECT <facts>, NULL, NULL FROM ONLY <log> l WHERE <is_named>";
 
 const OF_TRANSACTION: &str = "
 SELECT <facts>, r.before, r.after FROM ONLY <log> l <join_rows> WHERE <is_of_transaction> ORDER BY <order>, bulk.place";
@@ -115,17 +115,17 @@ pub fn require_columns(layout: &EntryLayout) {
 }
 
 /// Checks whether another recording fills these columns in the same way.
-pub fn fits(layout: &EntryLayout, other: &Recording) -> bool {
+pub fn has_same_columns(layout: &EntryLayout, other: &Recording) -> bool {
     let is_shared = |sources| other.column_of(sources) == layout.names(sources).pop();
     SOURCES.into_iter().all(is_shared)
 }
 
 /// Returns an entry without its images.
-pub fn named(layout: &EntryLayout, id: &str) -> Option<UndoEntry> {
+pub fn by_id(layout: &EntryLayout, id: &str) -> Option<UndoEntry> {
     if !layout.is_entry_id(id) {
         return None;
     }
-    read(layout, NAMED, &[id.into()]).pop()
+    read(layout, BY_ID, &[id.into()]).pop()
 }
 
 /// Checks whether the entry's id is also the key of a row that its transaction left alone, and a later one changed.
@@ -181,7 +181,7 @@ pub fn of_context(layout: &EntryLayout, context: &str) -> Vec<String> {
         let entry = LogEntry::read(layout, row, PackedRow::parse);
         position += 1;
         if is_change(&entry) {
-            latest.insert(TransactionName::of(&entry.origin), (position, entry.id));
+            latest.insert(LoggedTransaction::of(&entry.origin), (position, entry.id));
         }
     });
     if latest.is_empty() {
@@ -217,8 +217,8 @@ fn require_memory(layout: &EntryLayout, entry: &str) {
         })
     });
     let bytes = ROW_BYTES * rows + TEXT_FACTOR * text;
-    if bytes > MOST_BYTES {
-        let [needed, limit] = [bytes, MOST_BYTES].map(|bytes| bytes / MB as i64);
+    if bytes > MAX_BYTES {
+        let [needed, limit] = [bytes, MAX_BYTES].map(|bytes| bytes / MB as i64);
         error::raise(errors::too_large(entry, rows, needed, limit));
     }
     require_free_memory(bytes as usize);
@@ -274,7 +274,7 @@ pub fn each_of_rows(
     });
 }
 
-pub fn has_transaction(layout: &EntryLayout, name: &TransactionName) -> bool {
+pub fn has_transaction(layout: &EntryLayout, name: &LoggedTransaction) -> bool {
     let arguments = [timestamp(name.start).into(), name.id.as_str().into()];
     let find = || query::values::<bool>(&layout.sql(HAS_TRANSACTION), &arguments);
     layout.is_dated_by_start && layout.log.owner_switch().run(find) == [true]

@@ -2,7 +2,7 @@
 //!
 //! These are the columns that a migration has converted, and those in `keep_later` that the transaction left unchanged.
 
-use super::entries::{self, TransactionName};
+use super::entries::{self, LoggedTransaction};
 use crate::engines::audit::reading::layout::EntryLayout;
 use crate::engines::audit::reading::scope::ListedTable;
 use crate::engines::audit::recording::operation::Operation;
@@ -14,7 +14,7 @@ pub struct LaterEntries<'a> {
     pub layout: &'a EntryLayout,
     pub table: &'a ListedTable,
     pub target: &'a UndoTarget,
-    pub transaction: &'a TransactionName,
+    pub transaction: &'a LoggedTransaction,
     /// The time of the transaction's first entry about the table.
     pub first: i64,
 }
@@ -54,12 +54,12 @@ impl LaterEntries<'_> {
         let mut counts = HashMap::<_, i64>::new();
         entries::each_of_rows(self.layout, self.table, &keys, since, &mut |entry| {
             let moment = entry.moment.unwrap_or(self.first);
-            if TransactionName::of(&entry.origin).as_ref() == Some(self.transaction) {
+            if LoggedTransaction::of(&entry.origin).as_ref() == Some(self.transaction) {
                 return;
             }
             let [old, new] = self
                 .table
-                .change_as_of_today([entry.old, entry.new], moment);
+                .change_with_current_names([entry.old, entry.new], moment);
             for (image, sign) in [(old, 1), (new, -1)] {
                 let image = image.unwrap_or_default();
                 let key = match &entry.key {

@@ -26,7 +26,7 @@ impl ListedTable {
 
     /// Returns a reason if the transaction dropped a column. Its changes may then hold the only copy of the values. Without
     /// its `start`, any migration counts that was running at its `first` entry, whose time may be rounded to milliseconds.
-    pub fn drop_by(&self, start: Option<i64>, first: i64) -> Option<String> {
+    pub fn column_dropped_by(&self, start: Option<i64>, first: i64) -> Option<String> {
         let migrations = self.timeline().columns.0.iter();
         migrations
             .filter(|one| match start {
@@ -51,7 +51,7 @@ impl ListedTable {
     }
 
     /// Gives an entry's image the present names of the columns.
-    pub fn as_of_today(&self, image: PackedRow, moment: i64) -> PackedRow {
+    pub fn with_current_names(&self, image: PackedRow, moment: i64) -> PackedRow {
         let columns = &self.timeline().columns;
         match columns.version(moment) {
             version if version == columns.present() => image,
@@ -63,7 +63,7 @@ impl ListedTable {
 
     /// Gives the old and the new image of an entry the present names. If the entry changed a column that was replaced since,
     /// the values appear under the replacement, which counts as converted. So an undo sees the change, and refuses to write it.
-    pub fn change_as_of_today(
+    pub fn change_with_current_names(
         &self,
         images: [Option<PackedRow>; 2],
         moment: i64,
@@ -78,18 +78,18 @@ impl ListedTable {
         images.map(|image| {
             let image = image?;
             if replaced.is_empty() {
-                return Some(self.as_of_today(image, moment));
+                return Some(self.with_current_names(image, moment));
             }
             let values = replaced
                 .iter()
                 .filter_map(|one| Some((&one.present, image.get(&one.logged)?)))
                 .collect();
-            Some(self.as_of_today(image, moment).with(&values))
+            Some(self.with_current_names(image, moment).with(&values))
         })
     }
 
     /// Returns those of the recorded columns that an entry of this time has.
-    pub fn known_at(&self, columns: &[String], moment: i64) -> Vec<String> {
+    pub fn columns_existing_at(&self, columns: &[String], moment: i64) -> Vec<String> {
         let existed = |name: &&String| self.timeline().columns.existed(name, moment);
         columns.iter().filter(existed).cloned().collect()
     }

@@ -31,7 +31,7 @@ impl PackedRow {
             let start = text.len();
             text.extend([*name, *value]);
             // PostgreSQL limits the text of an image to 1 GB.
-            [start, start + name.len(), text.len()].map(|place| place as u32)
+            [start, start + name.len(), text.len()].map(|index| index as u32)
         });
         PackedRow {
             spans: spans.collect(),
@@ -63,10 +63,10 @@ impl PackedRow {
     }
 
     pub fn get(&self, name: &str) -> Option<&str> {
-        let place = self
+        let index = self
             .spans
             .binary_search_by_key(&name, |span| self.pair(span).0);
-        Some(self.pair(&self.spans[place.ok()?]).1)
+        Some(self.pair(&self.spans[index.ok()?]).1)
     }
 
     pub fn has(&self, name: &str) -> bool {
@@ -78,7 +78,7 @@ impl PackedRow {
     }
 
     /// Returns those of the columns that the row has.
-    pub fn part(&self, columns: &[String]) -> PackedRow {
+    pub fn project(&self, columns: &[String]) -> PackedRow {
         let pairs = columns
             .iter()
             .filter_map(|name| Some((name.as_str(), self.get(name)?)));

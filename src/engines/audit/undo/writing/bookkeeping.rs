@@ -16,9 +16,9 @@ use std::collections::BTreeMap;
 
 /// The present time as a value of each type that was asked for. A type without a time zone has it in UTC, as ORMs write it.
 #[derive(Default)]
-pub struct Stamps(BTreeMap<String, String>);
+pub struct BookkeepingValues(BTreeMap<String, String>);
 
-impl Stamps {
+impl BookkeepingValues {
     /// Returns the value that an ORM's save would give to `lock_version`, or to a time such as `updated_at`.
     pub fn next(&mut self, column: &TargetColumn, latest: Option<&str>) -> String {
         if column.bookkeeping == Some(Bookkeeping::LockVersion) {
@@ -37,12 +37,12 @@ impl Stamps {
 }
 
 /// Returns the bookkeeping of a save that follows the row's latest version.
-pub fn next_stamps(target: &UndoTarget, latest: &PackedRow) -> PackedRow {
-    let mut stamps = Stamps::default();
+pub fn next_bookkeeping_values(target: &UndoTarget, latest: &PackedRow) -> PackedRow {
+    let mut stamps = BookkeepingValues::default();
     let columns = target
         .columns
         .iter()
-        .filter(|(_, column)| column.is_stamp());
+        .filter(|(_, column)| column.is_bookkeeping_by_name());
     columns
         .map(|(name, column)| (name, stamps.next(column, latest.get(name))))
         .collect()
@@ -53,8 +53,8 @@ pub fn is_set_by_trigger(target: &UndoTarget, rows: &[&PackedRow], name: &str) -
     let column = &target.columns[name];
     let mut found = vec![false; rows.len()];
     if column.bookkeeping == Some(Bookkeeping::TriggerVersion) {
-        target.each_image(rows, &[name.to_owned()], "", &mut |place, live| {
-            found[place] = live.get(name) != rows[place].get(name)
+        target.each_image(rows, &[name.to_owned()], "", &mut |index, live| {
+            found[index] = live.get(name) != rows[index].get(name)
         });
         return found;
     }
@@ -69,8 +69,8 @@ pub fn is_set_by_trigger(target: &UndoTarget, rows: &[&PackedRow], name: &str) -
         _ => between(""),
     };
     owner_rights::as_owner(target.table.owner, || {
-        target.select(rows, &test, "", &mut |place, row| {
-            found[place] = row.value(2)
+        target.select(rows, &test, "", &mut |index, row| {
+            found[index] = row.value(2)
         })
     });
     found

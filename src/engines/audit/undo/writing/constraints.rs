@@ -1,6 +1,6 @@
 //! Reads the foreign keys and unique indexes that decide in which order an undo writes its rows.
 
-use super::schedule::{Bond, Edge};
+use super::schedule::{Edge, EdgeKind};
 use crate::engines::audit::log::ENTRY_SETTINGS;
 use crate::engines::audit::recording::operation::Operation;
 use crate::engines::audit::undo::planning::target::UndoTarget;
@@ -13,7 +13,7 @@ use crate::pg::role_switch::RoleSwitch;
 use std::collections::HashMap;
 
 /// A foreign key, as it links the tables of an undo.
-pub struct TargetLink {
+pub struct TargetForeignKey {
     pub constraint: ForeignKey,
     /// The places of both tables among the targets.
     pub child_target: Option<usize>,
@@ -23,9 +23,9 @@ pub struct TargetLink {
 }
 
 /// Returns all foreign keys of the database, without their places among the targets.
-pub fn foreign_keys() -> Vec<TargetLink> {
+pub fn foreign_keys() -> Vec<TargetForeignKey> {
     let keys = constraints::declared_foreign_keys(None).into_iter();
-    keys.map(|key| TargetLink {
+    keys.map(|key| TargetForeignKey {
         child_target: None,
         parent_target: None,
         child_columns: key.column_names(),
@@ -51,7 +51,7 @@ fn values<'a>(write: &'a UndoWrite, columns: &[String]) -> [Option<Vec<&'a str>>
     ]
 }
 
-impl TargetLink {
+impl TargetForeignKey {
     /// Puts a parent's arrival before that of its children, and its leaving after theirs. Marks the columns that its cascade writes.
     pub fn order(&self, writes: &mut [UndoWrite], edges: &mut Vec<Edge>) {
         let of = |table| {
@@ -72,20 +72,20 @@ impl TargetLink {
             let left = before.and_then(|values| leaving.get(&values).copied());
             let joined = after.and_then(|values| arriving.get(&values).copied());
             let follows = self.constraint.on_update == KeyAction::Cascade && left == joined;
-            let mut add = |first, then, bond| {
-                edges.extend((first != then).then_some(Edge { first, then, bond }))
+            let mut add = |first, then, kind| {
+                edges.extend((first != then).then_some(Edge { first, then, kind }))
             };
             match joined {
                 Some(parent) if follows && parent != child => {
-                    add(parent, child, Bond::Cascade);
+                    add(parent, child, EdgeKind::Cascade);
                     cascaded.push(child);
                 }
                 _ => {
                     joined
                         .into_iter()
-                        .for_each(|parent| add(parent, child, Bond::Loose));
+                        .for_each(|parent| add(parent, child, EdgeKind::AfterStatement));
                     left.into_iter()
-                        .for_each(|parent| add(child, parent, Bond::Loose));
+                        .for_each(|parent| add(child, parent, EdgeKind::AfterStatement));
                 }
             }
         }
@@ -151,7 +151,7 @@ impl UniqueIndex {
                     && !is_cascade
             };
             (0..writes.len())
-                .filter(|place| is_concerned(&writes[*place]))
+                .filter(|position| is_concerned(&writes[*position]))
                 .collect::<Vec<_>>()
         };
         let (freeing, taking) = (all_but(Operation::Insert), all_but(Operation::Delete));
@@ -160,9 +160,9 @@ impl UniqueIndex {
         }
         let before = freeing
             .iter()
-            .map(|place| target.encode(&writes[*place].live, &self.columns));
-        let after = taking.iter().map(|place| {
-            let pair = |name: &String| Some((name.clone(), writes[*place].after(name)?));
+            .map(|position| target.encode(&writes[*position].live, &self.columns));
+        let after = taking.iter().map(|position| {
+            let pair = |name: &String| Some((name.clone(), writes[*position].after(name)?));
             target.encode(
                 &PackedRow::from_iter(self.columns.iter().filter_map(pair)),
                 &self.columns,
@@ -181,10 +181,10 @@ impl UniqueIndex {
             "WITH a AS MATERIALIZED {a}, b AS MATERIALIZED {b} SELECT a.place, b.place FROM a JOIN b ON {}",
             self.conflict
         );
-        let bond = if self.is_deferrable {
-            Bond::Loose
+        let kind = if self.is_deferrable {
+            EdgeKind::AfterStatement
         } else {
-            Bond::Unique
+            EdgeKind::Unique
         };
         let arguments = [
             before.collect::<Vec<_>>().into(),
@@ -196,7 +196,7 @@ impl UniqueIndex {
                 query::for_each(&sql, &arguments, |row| {
                     let [first, then] = [(&freeing, 1), (&taking, 2)]
                         .map(|(all, column)| all[row.value::<i64>(column) as usize - 1]);
-                    edges.extend((first != then).then_some(Edge { first, then, bond }));
+                    edges.extend((first != then).then_some(Edge { first, then, kind }));
                 })
             });
     }

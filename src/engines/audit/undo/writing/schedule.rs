@@ -6,9 +6,9 @@ use std::collections::BTreeMap;
 
 /// The reason for which one write must not come after another.
 #[derive(Clone, Copy, PartialEq)]
-pub enum Bond {
+pub enum EdgeKind {
     /// A foreign key or a deferrable constraint, which PostgreSQL checks after the statement.
-    Loose,
+    AfterStatement,
     /// The first write frees a unique value that the other one takes.
     Unique,
     /// The cascade of the first write changes the other one's row.
@@ -18,7 +18,7 @@ pub enum Bond {
 pub struct Edge {
     pub first: usize,
     pub then: usize,
-    pub bond: Bond,
+    pub kind: EdgeKind,
 }
 
 pub enum UndoStep {
@@ -31,7 +31,7 @@ pub enum UndoStep {
 struct Graph<'a> {
     groups: &'a [usize],
     edges: &'a [Edge],
-    is_open: Vec<bool>,
+    is_pending: Vec<bool>,
     /// The edges that start at each write, and those that end there.
     leaving: Vec<Vec<usize>>,
     arriving: Vec<Vec<usize>>,
@@ -40,7 +40,7 @@ struct Graph<'a> {
     is_done: Vec<bool>,
     /// For each group: the writes that wait for nothing, and the number of open edges from other groups.
     ready: Vec<Vec<usize>>,
-    foreign_waits: Vec<usize>,
+    waits_for_other_groups: Vec<usize>,
 }
 
 /// `groups` has the group of each write.
@@ -51,10 +51,10 @@ pub fn steps<'a>(
 ) -> impl Iterator<Item = UndoStep> + 'a {
     let mut graph = Graph::new(groups, edges);
     std::iter::from_fn(move || {
-        let statement = graph.next_group().map(|group| graph.take(group));
+        let statement = graph.next_group().map(|group| graph.take_ready(group));
         statement
             .or_else(|| graph.park(&can_park))
-            .or_else(|| graph.share())
+            .or_else(|| graph.merge_cycles())
     })
 }
 
@@ -64,19 +64,20 @@ impl<'a> Graph<'a> {
         let mut graph = Graph {
             groups,
             edges,
-            is_open: vec![true; edges.len()],
+            is_pending: vec![true; edges.len()],
             leaving: vec![Vec::new(); writes],
             arriving: vec![Vec::new(); writes],
             waits: vec![0; writes],
             is_done: vec![false; writes],
             ready: vec![Vec::new(); group_count],
-            foreign_waits: vec![0; group_count],
+            waits_for_other_groups: vec![0; group_count],
         };
         for (number, &Edge { first, then, .. }) in edges.iter().enumerate() {
             graph.leaving[first].push(number);
             graph.arriving[then].push(number);
             graph.waits[then] += 1;
-            graph.foreign_waits[groups[then]] += usize::from(groups[first] != groups[then]);
+            graph.waits_for_other_groups[groups[then]] +=
+                usize::from(groups[first] != groups[then]);
         }
         for write in (0..writes).filter(|write| graph.waits[*write] == 0) {
             graph.ready[groups[write]].push(write);
@@ -87,33 +88,33 @@ impl<'a> Graph<'a> {
     /// Prefers a group that waits for no other, since one statement can then serve all of it.
     fn next_group(&self) -> Option<usize> {
         let ready = (0..self.ready.len()).filter(|group| !self.ready[*group].is_empty());
-        ready.min_by_key(|group| self.foreign_waits[*group] > 0)
+        ready.min_by_key(|group| self.waits_for_other_groups[*group] > 0)
     }
 
-    fn take(&mut self, group: usize) -> UndoStep {
+    fn take_ready(&mut self, group: usize) -> UndoStep {
         let mut writes = Vec::new();
         while !self.ready[group].is_empty() {
             for write in std::mem::take(&mut self.ready[group]) {
                 self.is_done[write] = true;
-                self.close(write, |bond| bond == Bond::Loose);
+                self.satisfy_edges(write, |kind| kind == EdgeKind::AfterStatement);
                 writes.push(write);
             }
         }
         for &write in &writes {
-            self.close(write, |_| true);
+            self.satisfy_edges(write, |_| true);
         }
         UndoStep::Write(vec![writes])
     }
 
-    fn close(&mut self, write: usize, is_met: impl Fn(Bond) -> bool) {
+    fn satisfy_edges(&mut self, write: usize, is_met: impl Fn(EdgeKind) -> bool) {
         for &number in &self.leaving[write] {
-            let Edge { then, bond, .. } = self.edges[number];
-            if !(is_met(bond) && std::mem::take(&mut self.is_open[number])) {
+            let Edge { then, kind, .. } = self.edges[number];
+            if !(is_met(kind) && std::mem::take(&mut self.is_pending[number])) {
                 continue;
             }
             let group = self.groups[then];
             self.waits[then] -= 1;
-            self.foreign_waits[group] -= usize::from(self.groups[write] != group);
+            self.waits_for_other_groups[group] -= usize::from(self.groups[write] != group);
             if self.waits[then] == 0 && !self.is_done[then] {
                 self.ready[group].push(then);
             }
@@ -121,59 +122,60 @@ impl<'a> Graph<'a> {
     }
 
     fn park(&mut self, can_park: impl Fn(usize) -> bool) -> Option<UndoStep> {
-        let circles = self.circles(|bond| bond == Bond::Unique);
-        let write = circles.into_iter().find(|write| can_park(*write))?;
-        self.close(write, |bond| bond == Bond::Unique);
+        let cycles = self.cycles(|kind| kind == EdgeKind::Unique);
+        let write = cycles.into_iter().find(|write| can_park(*write))?;
+        self.satisfy_edges(write, |kind| kind == EdgeKind::Unique);
         Some(UndoStep::Park(write))
     }
 
     /// Puts the circles into one statement, in which a write still follows the one that frees its unique value.
-    fn share(&mut self) -> Option<UndoStep> {
-        let mut rest = self.circles(|_| true);
-        let mut parts = Vec::new();
-        for &write in &rest {
+    fn merge_cycles(&mut self) -> Option<UndoStep> {
+        let mut remaining = self.cycles(|_| true);
+        let mut commands = Vec::new();
+        for &write in &remaining {
             self.is_done[write] = true;
         }
-        while !rest.is_empty() {
-            let blocks =
-                |edge: &usize| self.is_open[*edge] && self.edges[*edge].bond != Bond::Loose;
+        while !remaining.is_empty() {
+            let blocks = |edge: &usize| {
+                self.is_pending[*edge] && self.edges[*edge].kind != EdgeKind::AfterStatement
+            };
             let mut free;
-            (rest, free) = rest
+            (remaining, free) = remaining
                 .into_iter()
                 .partition(|write| self.arriving[*write].iter().any(blocks));
             // No order serves these, and the constraint will say so.
             if free.is_empty() {
-                free = std::mem::take(&mut rest);
+                free = std::mem::take(&mut remaining);
             }
             let mut by_group = BTreeMap::<usize, Vec<usize>>::new();
             for write in free {
-                self.close(write, |_| true);
+                self.satisfy_edges(write, |_| true);
                 by_group.entry(self.groups[write]).or_default().push(write);
             }
-            parts.extend(by_group.into_values());
+            commands.extend(by_group.into_values());
         }
-        (!parts.is_empty()).then_some(UndoStep::Write(parts))
+        (!commands.is_empty()).then_some(UndoStep::Write(commands))
     }
 
     /// Returns the writes on circles of open edges with such bonds, and on the paths between circles.
-    fn circles(&self, counts: impl Fn(Bond) -> bool) -> Vec<usize> {
-        let is_kept = |edge: &&usize| self.is_open[**edge] && counts(self.edges[**edge].bond);
+    fn cycles(&self, counts: impl Fn(EdgeKind) -> bool) -> Vec<usize> {
+        let is_kept = |edge: &&usize| self.is_pending[**edge] && counts(self.edges[**edge].kind);
         let count = |edges: &Vec<usize>| edges.iter().filter(is_kept).count();
         let [mut ins, mut outs] =
             [&self.arriving, &self.leaving].map(|all| all.iter().map(count).collect::<Vec<_>>());
         let mut is_left = vec![true; self.groups.len()];
-        let mut doubtful = Vec::from_iter(0..self.groups.len());
-        while let Some(write) = doubtful.pop() {
+        let mut to_check = Vec::from_iter(0..self.groups.len());
+        while let Some(write) = to_check.pop() {
             if ins[write] > 0 && outs[write] > 0 || !std::mem::take(&mut is_left[write]) {
                 continue;
             }
             for &edge in self.leaving[write].iter().filter(is_kept) {
                 ins[self.edges[edge].then] -= 1;
-                doubtful.push(self.edges[edge].then);
+                to_check.push(self.edges[edge].then);
             }
             for &edge in self.arriving[write].iter().filter(is_kept) {
                 outs[self.edges[edge].first] -= 1;
-                doubtful.push(self.edges[edge].first);
+                to_check.push(self.edges[edge].first);
             }
         }
         (0..is_left.len()).filter(|write| is_left[*write]).collect()

@@ -31,40 +31,44 @@ pub fn apply(
     indexes: &[UniqueIndex],
     late: &[usize],
 ) -> Vec<usize> {
-    let detour = |place: usize| detour(&targets[writes[place].table], &writes[place], indexes);
+    let parking_values = |position: usize| {
+        parking_values(&targets[writes[position].table], &writes[position], indexes)
+    };
     let (mut order, mut parked) = (Vec::new(), HashMap::<usize, PackedRow>::new());
     let groups = groups(writes, late);
-    for step in schedule::steps(&groups, edges, |place| !detour(place).is_empty()) {
+    for step in schedule::steps(&groups, edges, |position| {
+        !parking_values(position).is_empty()
+    }) {
         pgrx::check_for_interrupts!();
-        let key = |place: usize| {
-            let write = &writes[place];
+        let key = |position: usize| {
+            let write = &writes[position];
             let target = &targets[write.table];
             let key = target
                 .key_of(&write.expected)
-                .with(&write.wanted.part(&write.cascaded));
+                .with(&write.wanted.project(&write.cascaded));
             parked
-                .get(&place)
+                .get(&position)
                 .map(|values| key.with(values))
                 .unwrap_or(key)
         };
         match step {
-            UndoStep::Park(place) => {
-                let values = detour(place);
+            UndoStep::Park(position) => {
+                let values = parking_values(position);
                 run(&[UndoCommand {
-                    target: &targets[writes[place].table],
+                    target: &targets[writes[position].table],
                     operation: Operation::Update,
                     columns: values.names().map(str::to_owned).collect(),
-                    rows: vec![(key(place), &values)],
+                    rows: vec![(key(position), &values)],
                 }]);
-                parked.insert(place, values);
+                parked.insert(position, values);
             }
             UndoStep::Write(parts) => {
-                let command = |places: &Vec<usize>| {
-                    let first = &writes[*places.first()?];
+                let command = |positions: &Vec<usize>| {
+                    let first = &writes[*positions.first()?];
                     let columns = first.written();
-                    let rows = places
+                    let rows = positions
                         .iter()
-                        .map(|place| (key(*place), &writes[*place].wanted));
+                        .map(|position| (key(*position), &writes[*position].wanted));
                     (first.operation != Operation::Update || !columns.is_empty()).then(|| {
                         UndoCommand {
                             target: &targets[first.table],
@@ -103,7 +107,7 @@ fn groups(writes: &[UndoWrite], late: &[usize]) -> Vec<usize> {
 }
 
 /// Returns values with which a row leaves its unique values: those by which the transaction did so, or else NULL.
-fn detour(target: &UndoTarget, write: &UndoWrite, indexes: &[UniqueIndex]) -> PackedRow {
+fn parking_values(target: &UndoTarget, write: &UndoWrite, indexes: &[UniqueIndex]) -> PackedRow {
     let is_unique = |name: &String| {
         indexes
             .iter()
@@ -111,7 +115,7 @@ fn detour(target: &UndoTarget, write: &UndoWrite, indexes: &[UniqueIndex]) -> Pa
     };
     let value = |name: &String| {
         let null = target.columns[name].is_nullable.then_some("null");
-        Some((name.clone(), write.passed.get(name).or(null)?))
+        Some((name.clone(), write.intermediate_values.get(name).or(null)?))
     };
     write
         .written()
@@ -126,7 +130,7 @@ pub fn run(commands: &[UndoCommand]) {
     let texts = commands
         .iter()
         .enumerate()
-        .map(|(place, command)| command.sql(place, commands.len()));
+        .map(|(position, command)| command.sql(position, commands.len()));
     let sql = match &texts.collect::<Vec<_>>()[..] {
         [] => return,
         [one] => one.clone(),
@@ -134,7 +138,7 @@ pub fn run(commands: &[UndoCommand]) {
             let named = texts
                 .iter()
                 .enumerate()
-                .map(|(place, text)| format!("part{place} AS ({text} RETURNING 1)"));
+                .map(|(position, text)| format!("part{position} AS ({text} RETURNING 1)"));
             let named = named.collect::<Vec<_>>().join(", ");
             format!(
                 "WITH {named} SELECT pg_catalog.count(*) FROM part{}",
@@ -145,15 +149,15 @@ pub fn run(commands: &[UndoCommand]) {
     with_argument_rows(
         &[pg_sys::INT4OID, pg_sys::TEXTOID, pg_sys::TEXTOID],
         |rows| {
-            for (place, command) in (0_i32..).zip(commands) {
+            for (position, command) in (0_i32..).zip(commands) {
                 let target = command.target;
-                for portion in command.rows.chunks(100) {
+                for batch in command.rows.chunks(100) {
                     pgrx::check_for_interrupts!();
                     // The connection frees the texts.
                     query::connect(|_| {
-                        for (key, values) in portion {
+                        for (key, values) in batch {
                             rows.add(&[
-                                place.into(),
+                                position.into(),
                                 target.encode(key, &target.key).into(),
                                 target.encode(values, &command.columns).into(),
                             ]);
@@ -171,7 +175,7 @@ pub fn run(commands: &[UndoCommand]) {
 
 impl UndoCommand<'_> {
     /// `place` is the number of the statement's `commands` that come before it.
-    fn sql(&self, place: usize, commands: usize) -> String {
+    fn sql(&self, position: usize, commands: usize) -> String {
         let UndoCommand {
             target, columns, ..
         } = self;
@@ -179,9 +183,11 @@ impl UndoCommand<'_> {
         // The planner takes any filter for a strict one.
         let rows = match commands {
             1 => "(SELECT p2, p3 FROM undo_rows)".to_owned(),
-            _ => format!("(SELECT p2, p3 FROM undo_rows WHERE p1 OPERATOR(pg_catalog.=) {place})"),
+            _ => {
+                format!("(SELECT p2, p3 FROM undo_rows WHERE p1 OPERATOR(pg_catalog.=) {position})")
+            }
         };
-        let is_due = place.checked_sub(1).map_or("true".to_owned(), |before| {
+        let is_due = position.checked_sub(1).map_or("true".to_owned(), |before| {
             format!("(SELECT pg_catalog.count(*) FROM part{before}) IS NOT NULL")
         });
         let value = |name: &String| {

@@ -1,6 +1,6 @@
 //! Locks, orders, runs and checks the writes of an undo or of `restore_row`.
 
-use super::constraints::{self, TargetLink, UniqueIndex};
+use super::constraints::{self, TargetForeignKey, UniqueIndex};
 use super::statements;
 use crate::attachment::feature::{DerivedData, Engine};
 use crate::attachment::store::{self, Attachment};
@@ -33,7 +33,7 @@ pub struct UndoWriter {
     pub derived_tables: Vec<Oid>,
     pub sources: Vec<usize>,
     /// All foreign keys of the database. [`UndoWriter::lock`] links them to the targets.
-    pub keys: Vec<TargetLink>,
+    pub keys: Vec<TargetForeignKey>,
     /// The unique indexes of the targets, and those of every table that has been a target.
     indexes: Vec<UniqueIndex>,
     indexes_by_table: HashMap<Oid, Vec<UniqueIndex>>,
@@ -78,13 +78,13 @@ impl UndoWriter {
 
     /// Locks the rows of the writes, and reads their live values.
     pub fn lock(&mut self) {
-        let place = |table| {
+        let target_of = |table| {
             let mut targets = self.targets.iter();
             targets.position(|target| target.relatives.contains(&table))
         };
         for key in &mut self.keys {
-            key.child_target = place(key.constraint.table);
-            key.parent_target = place(key.constraint.referenced);
+            key.child_target = target_of(key.constraint.table);
+            key.parent_target = target_of(key.constraint.referenced);
         }
 
         for (table, target) in self.targets.iter().enumerate() {
@@ -121,7 +121,7 @@ impl UndoWriter {
             targets, writes, ..
         } = self;
         // A row that the transaction only touched need not exist any more.
-        writes.retain(|write| !live_rows::is_missing_touch(&targets[write.table], write));
+        writes.retain(|write| !live_rows::only_touches_missing_row(&targets[write.table], write));
         for own in writes.chunk_by_mut(|a, b| a.table == b.table) {
             let target = &targets[own[0].table];
             live_rows::find_changes(target, own, conflicts);
@@ -131,12 +131,12 @@ impl UndoWriter {
         }
         for key in self.keys.iter().filter(|key| key.parent_target.is_some()) {
             // A rollup such as `max(id)` finds another row by itself.
-            let is_derived = |name: &String| {
+            let is_rollup_column = |name: &String| {
                 self.derived
                     .contains(&DerivedData::Column(key.constraint.table, name.clone()))
             };
             let is_rollup = key.constraint.on_delete != KeyAction::Cascade
-                && key.child_columns.iter().all(is_derived);
+                && key.child_columns.iter().all(is_rollup_column);
             if !is_rollup && !self.derived_tables.contains(&key.constraint.table) {
                 live_rows::find_new_children(key, targets, writes, conflicts);
             }
@@ -146,7 +146,12 @@ impl UndoWriter {
     /// Adds the conflicts that only the UPDATEs would reveal, for a call that fails before it runs them.
     pub fn probe_updates(&self, conflicts: &mut Conflicts) {
         for (table, own) in by_table(&self.writes) {
-            live_rows::probe_doubtful(&self.targets[table], own, Operation::Update, conflicts);
+            live_rows::probe_possible_conflicts(
+                &self.targets[table],
+                own,
+                Operation::Update,
+                conflicts,
+            );
         }
     }
 
@@ -170,7 +175,7 @@ impl UndoWriter {
         let before: Vec<_> = by_table(writes)
             .map(|(table, own)| equal_rows(table, own))
             .collect();
-        let order = consent::adding_none(&self.attachments, targets, writes, || {
+        let order = consent::refusing_new_consents(&self.attachments, targets, writes, || {
             live_rows::explaining_missing_values(targets, writes, || {
                 statements::apply(targets, writes, &edges, &self.indexes, &self.sources)
             })

@@ -79,7 +79,7 @@ impl AuditedRow {
         let mut changes =
             preferring_indexes(|| self.read_unmoved().unwrap_or_else(|| self.read_by_images()));
         for period in 0..self.reader.timeline.former_keys.len() {
-            self.drop_other_row(&mut changes, period);
+            self.remove_entries_of_other_row(&mut changes, period);
         }
         changes
     }
@@ -115,7 +115,7 @@ impl AuditedRow {
     }
 
     /// Drops the entries that have the same text under a former primary key, unless they show that they are this row's.
-    fn drop_other_row(&self, changes: &mut Vec<LogEntry<StoredJsonb>>, period: usize) {
+    fn remove_entries_of_other_row(&self, changes: &mut Vec<LogEntry<StoredJsonb>>, period: usize) {
         let HistoryReader { timeline, key, .. } = &*self.reader;
         let is_older = |change: &LogEntry<_>| {
             change.key.is_some() && timeline.key_period(change.moment) == period
