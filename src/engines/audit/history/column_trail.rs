@@ -16,10 +16,13 @@ const TRIES: usize = 200;
 /// Returns the places of the changes in an order in which each finds its old values, and moves `state` behind them.
 /// Prefers the given order, and keeps it if no order fits.
 pub fn column_trail<'a>(changes: &[ImagePair<'a>], state: &mut RowState<'a>) -> Vec<usize> {
-    let found = (changes.len() > 1).then(|| search(changes, start(changes, state)));
-    let order = found
-        .flatten()
-        .unwrap_or_else(|| (0..changes.len()).collect());
+    let order = if changes.len() > 1
+        && let Some(found) = search(changes, start(changes, state))
+    {
+        found
+    } else {
+        (0..changes.len()).collect()
+    };
     for index in &order {
         state.extend(moves(changes[*index]).map(|(column, [_, to])| (column, to)));
     }
@@ -48,7 +51,8 @@ fn moves(images: ImagePair<'_>) -> impl Iterator<Item = (&str, [Option<&str>; 2]
 /// Returns the values that the changes replace more often than they write them. A column that returns to its first value
 /// has none, and begins as in `before` if a change replaces that value.
 fn start<'a>(changes: &[ImagePair<'a>], before: &RowState<'a>) -> RowState<'a> {
-    let (mut start, mut surplus) = (RowState::new(), BTreeMap::<_, i64>::new());
+    let mut start = RowState::new();
+    let mut surplus = BTreeMap::<_, i64>::new();
     for (column, [from, to]) in changes.iter().copied().flat_map(moves) {
         *surplus.entry((column, from)).or_default() += 1;
         *surplus.entry((column, to)).or_default() -= 1;

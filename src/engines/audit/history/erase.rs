@@ -73,7 +73,10 @@ pub fn erase_records(readers: &[Rc<HistoryReader>], keys: &[String]) -> (i64, i6
 /// Returns readers for the present log, and for each whose notes say that the table has left it.
 pub fn all_readers(table: Oid) -> Vec<Rc<HistoryReader>> {
     let present = recording::present_log(table);
-    let mut readers = Vec::from_iter(present.map(|_| HistoryReader::of(table, None)));
+    let mut readers = Vec::new();
+    if present.is_some() {
+        readers.push(HistoryReader::of(table, None));
+    }
     let names = readers
         .first()
         .map(|reader| reader.timeline.aliases.clone())

@@ -20,7 +20,8 @@ pub fn find<S: Ord + Copy>(steps: &[[S; 2]], start: Option<S>) -> Option<Vec<usi
     let start = forced
         .or(start.filter(|state| leaving.contains_key(state)))
         .unwrap_or(steps.first()?[0]);
-    let (mut path, mut order) = (Vec::<usize>::new(), Vec::new());
+    let mut path = Vec::<usize>::new();
+    let mut order = Vec::new();
     loop {
         let state = path.last().map_or(start, |last| steps[*last][1]);
         match leaving.get_mut(&state).and_then(VecDeque::pop_front) {

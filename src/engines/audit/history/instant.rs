@@ -95,7 +95,8 @@ impl Instant {
 
 /// Returns the time up to which notes count. Like entries, those of a transaction that was still at work do not.
 pub fn notes_cutoff(reader: &HistoryReader, time: TimestampWithTimeZone) -> i64 {
-    let (notes, moment) = (&reader.timeline.notes, time.into_inner());
+    let notes = &reader.timeline.notes;
+    let moment = time.into_inner();
     // A note locks its chain until the commit, which leaves only the transaction of the last one in doubt.
     let last = notes.iter().find(|(at, _)| *at <= moment);
     let Some(start) = last
@@ -113,10 +114,10 @@ pub fn notes_cutoff(reader: &HistoryReader, time: TimestampWithTimeZone) -> i64 
     let is_open = own().any(|at| at > moment)
         || TimestampWithTimeZone::try_from(start)
             .is_ok_and(|start| wrote_after(reader, time, start, None));
-    own()
-        .min()
-        .filter(|_| is_open)
-        .map_or(moment, |first| first - 1)
+    match own().min() {
+        Some(first) if is_open => first - 1,
+        _ => moment,
+    }
 }
 
 /// Checks whether the transaction with this start and id wrote an entry after the time.

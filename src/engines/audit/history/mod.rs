@@ -154,7 +154,8 @@ fn erase_audit_record(
     log: default!(Option<Regclass>, "NULL"),
 ) -> TableIterator<'static, (name!(erased, i64), name!(kept, i64))> {
     let _snapshot = Snapshot::PerQuery.enter();
-    let (target, key) = (required(target, "target"), required(key, "key"));
+    let target = required(target, "target");
+    let key = required(key, "key");
     TableIterator::once(erase::erase_record(
         target.oid(),
         key,
@@ -189,7 +190,8 @@ fn verify_recording(
 }
 
 fn find(target: Option<Regclass>, key: Option<Short>, log: Option<Regclass>) -> AuditedRow {
-    let (target, key) = (required(target, "target"), required(key, "key"));
+    let target = required(target, "target");
+    let key = required(key, "key");
     spelling::as_in_table(AuditedRow::new(
         HistoryReader::of(target.oid(), log.map(Regclass::oid)),
         &key,

@@ -47,7 +47,8 @@ pub fn stored_changes(audited_row: &AuditedRow) -> Vec<LogEntry<StoredJsonb>> {
 
 fn in_order(audited_row: &AuditedRow, mut changes: Vec<LogEntry>) -> Vec<LogEntry> {
     order(&audited_row.reader, &mut changes, None);
-    let (reader, mut listed) = (&audited_row.reader, Vec::<LogEntry>::new());
+    let reader = &audited_row.reader;
+    let mut listed = Vec::<LogEntry>::new();
     for change in changes {
         let removes = |last: &LogEntry| {
             let row = last.new.as_ref().map(|new| {
@@ -81,7 +82,10 @@ pub fn order(reader: &HistoryReader, changes: &mut [LogEntry], end: Option<Optio
         }
         return link_columns(changes, end);
     }
-    let start = end.filter(|_| changes.len() > 1).and_then(|end| {
+    let start = end.and_then(|end| {
+        if changes.len() < 2 {
+            return None;
+        }
         let steps = all_images(changes)?;
         Some(steps[find(&steps, Some(end))?[0]][0].cloned())
     });
@@ -90,7 +94,7 @@ pub fn order(reader: &HistoryReader, changes: &mut [LogEntry], end: Option<Optio
         link(transaction, state);
         state = transaction
             .last()
-            .map(|last| last.new.as_ref().filter(|_| last.exists));
+            .map(|last| if last.exists { last.new.as_ref() } else { None });
     }
     if !is_numbered {
         link(changes, None);
@@ -125,7 +129,8 @@ pub fn link_columns(changes: &mut [LogEntry], end: Option<Option<&Image>>) {
         return;
     }
     let start = end.and_then(|end| Some(state_before(&all_images(changes)?, end)));
-    let (mut state, mut order) = (start.unwrap_or_default(), Vec::new());
+    let mut state = start.unwrap_or_default();
+    let mut order = Vec::new();
     for transaction in transactions {
         let first = order.len();
         match all_images(transaction) {

@@ -104,9 +104,9 @@ impl HistoryReader {
         let last_note = note::last(&log);
         let timeline = Timeline::read(&log, &tables, former);
         let is_present = present == Some(log.table);
-        let recording = store::read::<Recording>(table)
-            .filter(|_| is_present)
-            .unwrap_or_else(|| {
+        let recording = match store::read::<Recording>(table) {
+            Some(recording) if is_present => recording,
+            _ => {
                 let mut mapping = timeline
                     .left
                     .clone()
@@ -118,7 +118,8 @@ impl HistoryReader {
                     mapping,
                     ..Recording::default()
                 }
-            });
+            }
+        };
         recording::require_own_entries(&log, &recording, &tables);
         let key = KeyReader::of(&relation);
         let names = timeline
@@ -200,10 +201,11 @@ impl HistoryReader {
 
     /// Returns the time until which the entry of an UPDATE may hold only the changed columns.
     pub fn partial_until(&self) -> Option<i64> {
-        let is_partial = self.recording.changes_only || !self.has(Source::New);
-        is_partial
-            .then_some(i64::MAX)
-            .or(self.timeline.partial_until)
+        if self.recording.changes_only || !self.has(Source::New) {
+            Some(i64::MAX)
+        } else {
+            self.timeline.partial_until
+        }
     }
 
     pub fn require_time(&self) {
@@ -287,7 +289,7 @@ impl HistoryReader {
     fn has_key(&self, image: &str, wrap: &str) -> String {
         let tests = (2..self.key_names.len() + 2)
             .map(|number| format!("{image} OPERATOR(pg_catalog.@>) {wrap}(${number})"));
-        format!("({})", Vec::from_iter(tests).join(" OR "))
+        format!("({})", tests.collect::<Vec<_>>().join(" OR "))
     }
 
     /// Returns SQL for the key in an image, as text.
@@ -297,7 +299,7 @@ impl HistoryReader {
                 .key_names
                 .iter()
                 .map(|names| format!("{image} -> {}", quote_literal(&names[index])));
-            format!("coalesce({})", Vec::from_iter(names).join(", "))
+            format!("coalesce({})", names.collect::<Vec<_>>().join(", "))
         };
         match &(0..self.key.columns.len()).map(part).collect::<Vec<_>>()[..] {
             [one] => format!("({one} #>> '{{}}')"),

@@ -35,7 +35,8 @@ impl Removals {
 
     /// Checks whether the row was removed after the change that left it as `row`.
     pub fn was_removed(&mut self, latest: &LogEntry, row: &Image) -> bool {
-        let (reader, columns) = (&self.reader, &self.reader.timeline.columns);
+        let reader = &self.reader;
+        let columns = &reader.timeline.columns;
         let truncated = self
             .truncations
             .iter()

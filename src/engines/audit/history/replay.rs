@@ -77,8 +77,12 @@ impl<'a> Replay<'a> {
             if self.has_gap(since, change.moment) || change.operation == Operation::Truncate {
                 return;
             }
-            let Some(old) = change.old.clone().filter(|_| change.existed) else {
-                self.is_erased = change.existed;
+            if !change.existed {
+                self.is_erased = false;
+                return;
+            }
+            let Some(old) = change.old.clone() else {
+                self.is_erased = true;
                 return;
             };
             let old = self.convert(old, change);
@@ -140,10 +144,8 @@ impl<'a> Replay<'a> {
 
     /// Returns the columns of the replay's version that still existed at a change.
     fn columns_existing_at(&self, change: &LogEntry) -> Vec<String> {
-        let (columns, to) = (
-            &self.reader.timeline.columns,
-            self.reader.version_of(change),
-        );
+        let columns = &self.reader.timeline.columns;
+        let to = self.reader.version_of(change);
         let mut names = self.reader.names(self.version);
         names.retain(|name| columns.name(name.clone(), self.version, to).is_some());
         names
@@ -176,5 +178,9 @@ impl<'a> Replay<'a> {
 
 /// Returns the image with which a change left the row under its key.
 fn image_after(change: &LogEntry) -> Option<&Image> {
-    change.new.as_ref().filter(|_| change.exists)
+    if change.exists {
+        change.new.as_ref()
+    } else {
+        None
+    }
 }

@@ -42,14 +42,16 @@ fn rebuild(
 ) -> Option<Image> {
     let reader = &audited_row.reader;
     let version = instant.version(reader);
-    let (mut replay, names) = (Replay::new(reader, version), reader.names(version));
+    let mut replay = Replay::new(reader, version);
+    let names = reader.names(version);
     // A mapping to `new.changed` promises only the columns that entries hold.
     let promises_whole = reader.has(Source::New);
     let since = match earlier.last() {
         Some(_) if !replay.apply(earlier, promises_whole) => return None,
         Some(last) => last.moment,
         // A row that is older than the recording starts as its first change found it.
-        None => later.first().filter(|first| first.existed).map(|_| None)?,
+        None if later.first().is_some_and(|first| first.existed) => None,
+        None => return None,
     };
     let was_whole = replay.is_whole;
     if let Some(first) = earlier

@@ -22,7 +22,8 @@ pub fn as_in_table(audited_row: AuditedRow) -> AuditedRow {
 
 /// Returns the record under each spelling that the log has, if its own has no entries. Reads the whole log then.
 pub fn as_in_log(audited_row: AuditedRow) -> Vec<AuditedRow> {
-    let (reader, log) = (&audited_row.reader, &audited_row.reader.log);
+    let reader = &audited_row.reader;
+    let log = &reader.log;
     let id = reader.recording.column_of(&[Source::Key]);
     let ([column], [Some(collate)], [text], Some(id)) = (
         &reader.key.columns[..],
@@ -63,7 +64,9 @@ fn respelled(audited_row: &AuditedRow, key: &str) -> AuditedRow {
 fn key_in_table(audited_row: &AuditedRow) -> Option<String> {
     let _snapshot = Snapshot::Active.enter();
     let key = &audited_row.reader.key.columns;
-    audited_row.reader.key.loose.iter().flatten().next()?;
+    if audited_row.reader.key.loose.iter().all(Option::is_none) {
+        return None;
+    }
     let of_row = |column: &Column| format!("r.{}", quote_ident(&column.name));
     let texts: Vec<_> = key.iter().map(|column| of_row(column) + "::text").collect();
     let sql = format!(
@@ -100,7 +103,7 @@ pub fn has_key(audited_row: &AuditedRow) -> String {
         let value = format!("r.{}", quote_ident(&column.name));
         is_equal(&value, catalog::base_type(column.type_oid), text)
     });
-    Vec::from_iter(tests).join(" AND ")
+    tests.collect::<Vec<_>>().join(" AND ")
 }
 
 fn is_equal(value: &str, base_type: Oid, text: &str) -> String {

@@ -164,7 +164,11 @@ pub fn access_error(table: Oid) -> Option<ErrorReport> {
 
 /// Locks a table and its log, whose rows the caller must see, and runs `work` under one snapshot that shows both.
 fn open<T>(table: Oid, work: impl FnOnce(Rc<HistoryReader>) -> T) -> T {
-    let require = |table| access_error(table).map(|refusal| error::raise(refusal));
+    let require = |table| {
+        if let Some(refusal) = access_error(table) {
+            error::raise(refusal);
+        }
+    };
     require(table);
     let log = HistoryReader::of(table, None).log.table;
     require(log);
@@ -191,7 +195,9 @@ pub fn rows_at(table: Oid, at: TimestampWithTimeZone) -> impl Iterator<Item = Im
         let merge = MergeJoin::open(reader, Some(at), instant.starts());
         (instant, merge)
     });
-    let (reader, name, mut erased) = (merge.reader.clone(), table_name(table), 0);
+    let reader = merge.reader.clone();
+    let name = table_name(table);
+    let mut erased = 0;
     let version = instant.version(&reader);
     let names = lasting_columns(&reader, version);
     std::iter::from_fn(move || {
@@ -238,7 +244,8 @@ fn lasting_columns(reader: &HistoryReader, version: usize) -> Vec<String> {
 
 /// Returns the reason why the entries do not lead back to a time.
 fn unknown_past_reason(reader: &HistoryReader, at: TimestampWithTimeZone) -> Option<String> {
-    let (breaks, settled) = (&reader.timeline.breaks, instant::notes_cutoff(reader, at));
+    let breaks = &reader.timeline.breaks;
+    let settled = instant::notes_cutoff(reader, at);
     if let Some(later) = breaks
         .iter()
         .filter(|one| match one.kind {
@@ -299,7 +306,8 @@ pub fn differences(table: Oid) -> impl Iterator<Item = (String, String, Vec<Stri
         reader.require_new_values();
         MergeJoin::open(reader, None, Vec::new())
     });
-    let (reader, mut removals) = (merge.reader.clone(), Removals::new(merge.reader.clone()));
+    let reader = merge.reader.clone();
+    let mut removals = Removals::new(reader.clone());
     let cut = reader.timeline.last_cut().map(|cut| cut.at);
     merge.filter_map(
         move |RowWithChanges {

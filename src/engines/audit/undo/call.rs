@@ -207,7 +207,9 @@ impl UndoCall<'_> {
         referring: &[UndoWrite],
     ) {
         for (target, keys) in writer.targets.iter().zip(erased) {
-            keys.iter().for_each(|key| self.erased.add(target, key));
+            for key in keys {
+                self.erased.add(target, key);
+            }
         }
         for write in referring {
             self.referring

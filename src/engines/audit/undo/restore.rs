@@ -177,10 +177,12 @@ fn known_values(
             }
             continue;
         }
-        match (
-            column.loss_reason(value).filter(|_| !column.is_computed()),
-            live,
-        ) {
+        let loss = if column.is_computed() {
+            None
+        } else {
+            column.loss_reason(value)
+        };
+        match (loss, live) {
             (None, _) => known.push((name, value)),
             (Some(reason), None) => target.refuse(errors::lost_value, key, &reason),
             (Some(_), Some(live)) if target.has_value(live, name, value) => (),

@@ -105,17 +105,13 @@ impl<'a> Undo<'a> {
                 error::raise(errors::shared_transaction(context, other, entry));
             }
         }
-        let concerned = BTreeSet::from_iter(table_indexes(&tables, &entries)).into_iter();
-        table_lock::lock_all(
-            &concerned
-                .map(|index| {
-                    (
-                        tables[index].oid,
-                        pg_sys::RowExclusiveLock as pg_sys::LOCKMODE,
-                    )
-                })
-                .collect::<Vec<_>>(),
-        );
+        let changed_tables = BTreeSet::from_iter(table_indexes(&tables, &entries));
+        let mode = pg_sys::RowExclusiveLock as pg_sys::LOCKMODE;
+        let locks: Vec<_> = changed_tables
+            .into_iter()
+            .map(|index| (tables[index].oid, mode))
+            .collect();
+        table_lock::lock_all(&locks);
         // A migration or a cut may have ended meanwhile.
         let tables = log_tables::all(log);
         let times = entries.iter().map(|one| one.origin.time);
@@ -237,9 +233,9 @@ impl<'a> Undo<'a> {
                     "it has no primary key, and has a row like a deleted one again",
                 ));
             }
-            writer
-                .sources
-                .extend(sources.contains(&table.oid).then_some(writer.targets.len()));
+            if sources.contains(&table.oid) {
+                writer.sources.push(writer.targets.len());
+            }
             writer.writes.extend(writes);
             writer.targets.push(target);
             planned_tables.push(planned);

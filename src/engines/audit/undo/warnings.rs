@@ -194,7 +194,8 @@ pub fn of_cascades(
         .into_iter()
         .flat_map(|table| targets[table].relatives.clone())
         .collect();
-    let (mut names, mut next) = (BTreeSet::new(), 0);
+    let mut names = BTreeSet::new();
+    let mut next = 0;
     while let Some(&parent) = parents.get(next) {
         next += 1;
         let reached = keys

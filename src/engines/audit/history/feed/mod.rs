@@ -224,7 +224,9 @@ fn key_in(table: &ListedTable, image: &Image) -> Option<String> {
 }
 
 fn changes(images: [Option<Image>; 2]) -> Option<String> {
-    images.iter().flatten().next()?;
+    if images.iter().all(Option::is_none) {
+        return None;
+    }
     let [old, new] = images.map(Option::unwrap_or_default);
     let changed = old
         .keys()

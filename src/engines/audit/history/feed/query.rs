@@ -160,10 +160,12 @@ impl FeedQuery {
             return;
         }
         for source in [Source::Key, Source::OldKey] {
-            let column = audited_row.reader.recording.column_of(&[source]);
+            let Some(column) = audited_row.reader.recording.column_of(&[source]) else {
+                continue;
+            };
             for id in &audited_row.key.ids {
-                let test = column.map(|column| self.equals(column, id));
-                self.branches.extend(test);
+                let test = self.equals(column, id);
+                self.branches.push(test);
             }
         }
     }
@@ -234,14 +236,16 @@ impl FeedQuery {
     fn batch_sql(&self, before: Option<&str>, count: usize) -> String {
         let layout = &self.scope.layout;
         let mut conditions = self.conditions.clone();
-        conditions.extend(before.map(|_| match &self.order[..] {
-            [number] => format!("{number} OPERATOR(pg_catalog.<) $2::pg_catalog.int8"),
-            order => format!(
-                "({0}) OPERATOR(pg_catalog.<) (SELECT {0} {1})",
-                order.join(", "),
-                layout.sql(ONE_ENTRY)
-            ),
-        }));
+        if before.is_some() {
+            conditions.push(match &self.order[..] {
+                [number] => format!("{number} OPERATOR(pg_catalog.<) $2::pg_catalog.int8"),
+                order => format!(
+                    "({0}) OPERATOR(pg_catalog.<) (SELECT {0} {1})",
+                    order.join(", "),
+                    layout.sql(ONE_ENTRY)
+                ),
+            });
+        }
         let conditions = conditions.join(" AND ");
         let newest = format!("ORDER BY {} DESC LIMIT {count}", self.order.join(" DESC, "));
         let log = self.scope.layout.log.name();

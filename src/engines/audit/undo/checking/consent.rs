@@ -49,10 +49,9 @@ pub fn refusing_new_consents<T>(
 
 /// Returns the values that a column has in the rows before and after their writes, if all are known.
 fn column_values(target: &UndoTarget, writes: &[UndoWrite], column: &str) -> Option<Vec<String>> {
-    target
-        .columns
-        .get(column)
-        .filter(|column| !column.is_computed())?;
+    if target.columns.get(column)?.is_computed() {
+        return None;
+    }
     let mut values = BTreeSet::new();
     let mut live = Vec::new();
     for write in writes {

@@ -104,8 +104,10 @@ fn parent_of<'a>(
 
 /// Returns the parent that a write gives to its row.
 pub fn new_parent(key: &TargetForeignKey, write: &UndoWrite) -> Option<PackedRow> {
-    let is_new = Some(write.table) == key.child_target && write.changes(&key.child_columns);
-    is_new.then(|| parent_of(key, |name| write.after(name)))?
+    if Some(write.table) != key.child_target || !write.changes(&key.child_columns) {
+        return None;
+    }
+    parent_of(key, |name| write.after(name))
 }
 
 /// Finds the rows that the writes need and that are gone, and then those of their parents that are gone too.
@@ -204,7 +206,9 @@ fn read_deleted_rows(
             );
         }
     }
-    if let Some(index) = index.filter(|_| !deleted.is_empty()) {
+    if let Some(index) = index
+        && !deleted.is_empty()
+    {
         for entry in entries::deletions(layout, deleted.keys().cloned().collect()) {
             if table_index_of_entry(tables, &entry.origin) == Some(index)
                 && !tables[index].timeline().has_former_key(entry.moment)

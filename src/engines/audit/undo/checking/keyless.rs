@@ -29,7 +29,8 @@ pub fn count(
         .map(|write| target.encode(&write.wanted, &columns))
         .collect();
     let test = |name: &String| {
-        let (base_type, quoted) = (target.columns[name].base_type, quote_ident(name));
+        let base_type = target.columns[name].base_type;
+        let quoted = quote_ident(name);
         let is_simple = INTEGERS.contains(&base_type)
             || base_type == pg_sys::UUIDOID
             || mapping::is_string(base_type);

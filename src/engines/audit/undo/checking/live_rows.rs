@@ -158,7 +158,9 @@ fn compare(
             Some(Bookkeeping::TriggerVersion) => live.map(str::to_owned),
             Some(Bookkeeping::TriggerTime) => None,
         };
-        if let Some(next) = next.filter(|_| write.operation == Operation::Update) {
+        if write.operation == Operation::Update
+            && let Some(next) = next
+        {
             write.wanted.set(name, &next);
         }
         if !column.is_bookkeeping_by_name() {
@@ -260,9 +262,9 @@ fn find_taken_keys(target: &UndoTarget, writes: &[UndoWrite], conflicts: &mut Co
             .iter()
             .filter(move |write| write.operation != except && write.changes(&target.key))
     };
-    let freed = HashSet::<PackedRow>::from_iter(
-        moving(Operation::Insert).map(|write| target.key_of(&write.live)),
-    );
+    let freed: HashSet<_> = moving(Operation::Insert)
+        .map(|write| target.key_of(&write.live))
+        .collect();
     let keys: Vec<_> = moving(Operation::Delete)
         .filter(|write| !write.is_deleted_since)
         .map(|write| &write.wanted)
@@ -317,10 +319,8 @@ pub fn find_new_children(
         }
         other => other == Operation::Delete,
     };
-    let (parent, parents) = (
-        &targets[index],
-        writes.iter().filter(|write| write.table == index),
-    );
+    let parent = &targets[index];
+    let parents = writes.iter().filter(|write| write.table == index);
     let parents: Vec<_> = parents.filter(leaves).collect();
     if parents.is_empty() {
         return;
@@ -331,9 +331,9 @@ pub fn find_new_children(
     let moved = writes
         .iter()
         .filter(|write| Some(write.table) == key.child_target && write.changes(&key.child_columns));
-    let moved = HashSet::<PackedRow>::from_iter(
-        moved.map(|write| targets[write.table].key_of(&write.live)),
-    );
+    let moved: HashSet<_> = moved
+        .map(|write| targets[write.table].key_of(&write.live))
+        .collect();
     let refers = key
         .child_columns
         .iter()
@@ -360,7 +360,7 @@ pub fn find_new_children(
             "ONLY"
         },
         child.name,
-        Vec::from_iter(refers).join(" AND "),
+        refers.collect::<Vec<_>>().join(" AND "),
         moved.len() + 1
     );
     let values: Vec<_> = parents

@@ -90,7 +90,8 @@ pub fn add_conflicts(
 ) {
     for orphan in find(writer, writes, log) {
         let write = &writes[orphan.write];
-        let (columns, parent) = (orphan.columns.join(", "), table_name(orphan.parent));
+        let columns = orphan.columns.join(", ");
+        let parent = table_name(orphan.parent);
         conflicts.add(
             errors::missing_parent,
             &writer.targets[write.table],

@@ -57,11 +57,11 @@ impl Tallies {
         ) else {
             return;
         };
-        let leaving = old.as_ref().filter(|_| from != to || new.is_none());
+        let leaves_key = from != to || new.is_none();
         let is_moved = self.is_deferrable && from != to;
         let mut holders = self.holders.remove(&from).unwrap_or_default();
-        let fits = |index: &usize| match (leaving, &self.rows[*index].moved) {
-            (Some(old), Some(moved)) => old == moved,
+        let fits = |index: &usize| match (&old, &self.rows[*index].moved) {
+            (Some(old), Some(moved)) if leaves_key => old == moved,
             _ => true,
         };
         let index = match holders.iter().rposition(fits) {
@@ -93,7 +93,8 @@ impl Tallies {
                 .images
                 .extend([(differing(&old, &new), 1), (differing(&new, &old), -1)]),
             (Some(old), None) => row.images.push((old, 1)),
-            (None, new) => row.images.extend(new.map(|new| (new, -1))),
+            (None, Some(new)) => row.images.push((new, -1)),
+            (None, None) => (),
         }
     }
 
@@ -118,7 +119,8 @@ impl RowTally {
                 }
             }
         }
-        let (mut before, mut after) = (BTreeMap::new(), BTreeMap::new());
+        let mut before = BTreeMap::new();
+        let mut after = BTreeMap::new();
         for ((column, value), count) in counts.into_iter().filter(|(_, count)| *count != 0) {
             let side = if count > 0 { &mut before } else { &mut after };
             if count.abs() > 1 || side.insert(column, value).is_some() {

@@ -119,7 +119,9 @@ fn tally(
     for [old, new] in images {
         pgrx::check_for_interrupts!();
         // An UPDATE that changes only subscripts leaves equal images.
-        if let Some(old) = old.as_ref().filter(|_| old == new) {
+        if old == new
+            && let Some(old) = &old
+        {
             let own = old
                 .iter()
                 .filter(|(name, value)| target.columns[*name].has_array(value));
@@ -171,7 +173,7 @@ fn images(
             if image.names().ne(audited) {
                 image = image.project(audited);
             }
-            if let Some(id) = record_id.as_deref().filter(|_| lacks_key) {
+            if lacks_key && let Some(id) = &record_id {
                 image = key_of_id(target, id).with(&image);
             }
             Some(image)
@@ -218,11 +220,13 @@ fn key_of_id(target: &UndoTarget, id: &str) -> PackedRow {
                 pg_sys::INT8OID,
                 pg_sys::NUMERICOID,
             ];
-            let number = id
-                .parse()
-                .ok()
-                .filter(|_| numbers.contains(&target.columns[name].base_type));
-            vec![number.map_or_else(|| Value::from(id), Value::Number)]
+            if numbers.contains(&target.columns[name].base_type)
+                && let Ok(number) = id.parse()
+            {
+                vec![Value::Number(number)]
+            } else {
+                vec![Value::from(id)]
+            }
         }
         _ => serde_json::from_str(id).unwrap_or_default(),
     };
@@ -263,7 +267,9 @@ fn write_of(table: usize, target: &UndoTarget, change: NetChange) -> Option<Undo
     }
     for (name, value) in write.wanted.iter() {
         let column = &target.columns[name];
-        if let Some(reason) = column.loss_reason(value).filter(|_| !column.is_computed()) {
+        if !column.is_computed()
+            && let Some(reason) = column.loss_reason(value)
+        {
             target.refuse(errors::lost_value, write.row(), &reason);
         }
         if is_update && column.is_identity_always && write.expected.get(name) != Some(value) {

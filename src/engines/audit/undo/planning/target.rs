@@ -71,7 +71,11 @@ impl UndoTarget {
                 is_required: column.refuses_null() && !column.fills_itself(),
                 is_identity_always: column.identity == Some(columns::IdentityKind::Always),
                 is_excluded: recording.excludes(name),
-                bookkeeping: Bookkeeping::of(name, base_type).filter(|_| !key.contains(name)),
+                bookkeeping: if key.contains(name) {
+                    None
+                } else {
+                    Bookkeeping::of(name, base_type)
+                },
                 image,
             };
             Some((name.clone(), described))
@@ -147,7 +151,8 @@ impl UndoTarget {
 
     /// Returns the words that follow "cannot" in an error about the row whose key the image has.
     pub fn action(&self, row: &PackedRow) -> String {
-        let (key, name) = (self.key_text(row), &self.name);
+        let key = self.key_text(row);
+        let name = &self.name;
         match self.purpose {
             WritePurpose::Undo if self.key_of(row).is_empty() => {
                 format!("undo the change of a row of {name}")
@@ -202,7 +207,8 @@ impl UndoTarget {
     /// Returns SQL that checks whether row `r` has the key of record `k`.
     pub fn has_key(&self) -> String {
         let test = |name: &String| {
-            let (type_oid, name) = (self.columns[name].base_type, quote_ident(name));
+            let type_oid = self.columns[name].base_type;
+            let name = quote_ident(name);
             format!("r.{name} {} k.{name}", equal(type_oid, type_oid))
         };
         self.key.iter().map(test).collect::<Vec<_>>().join(" AND ")

@@ -34,14 +34,15 @@ pub fn record(log: Oid, name: LoggedTransaction) {
     let is_running = name.start.is_none_or(|start| start == transaction::start())
         && id.ok() == transaction::id();
     UNDONE.with_borrow_mut(|undone| {
-        if std::mem::replace(&mut undone.start, transaction::start()) != transaction::start() {
+        if undone.start != transaction::start() {
+            undone.start = transaction::start();
             undone.by.clear();
         }
         // A transaction that undoes itself takes its earlier undos back. It may write more, and undo that too.
         if is_running {
-            undone.by.retain(|(other, _), _| *other != log)
+            undone.by.retain(|(other, _), _| *other != log);
         } else {
-            undone.by.extend([((log, name), by)])
+            undone.by.insert((log, name), by);
         }
     });
 }

@@ -210,10 +210,12 @@ fn require_visible(layout: &EntryLayout, count: &str, arguments: &[DatumWithOid]
 
 /// Raises 54000 for a transaction that is too large, before any of it is in memory.
 fn require_memory(layout: &EntryLayout, entry: &str) {
-    let (mut rows, mut text) = (0_i64, 0_i64);
+    let mut rows = 0_i64;
+    let mut text = 0_i64;
     layout.log.owner_switch().run(|| {
         query::for_each(&sql(layout, SIZE), &[entry.into()], |row| {
-            (rows, text) = (row.value(1), row.value(2))
+            rows = row.value(1);
+            text = row.value(2);
         })
     });
     let bytes = ROW_BYTES * rows + TEXT_FACTOR * text;

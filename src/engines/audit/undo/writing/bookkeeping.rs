@@ -59,7 +59,8 @@ pub fn is_set_by_trigger(target: &UndoTarget, rows: &[&PackedRow], name: &str) -
         return found;
     }
     let between = |zone: &str| {
-        let (name, type_name) = (quote_ident(name), &column.type_name);
+        let name = quote_ident(name);
+        let type_name = &column.type_name;
         format!(
             "r.{name} BETWEEN (now(){zone})::{type_name} AND (clock_timestamp(){zone})::{type_name}"
         )

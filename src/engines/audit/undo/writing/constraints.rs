@@ -60,12 +60,17 @@ impl TargetForeignKey {
                 .enumerate()
                 .filter(move |(_, write)| Some(write.table) == table)
         };
-        let (mut leaving, mut arriving, mut cascaded) =
-            (HashMap::new(), HashMap::new(), Vec::new());
+        let mut leaving = HashMap::new();
+        let mut arriving = HashMap::new();
+        let mut cascaded = Vec::new();
         for (parent, write) in of(self.parent_target) {
             let [before, after] = values(write, &self.parent_columns);
-            leaving.extend(before.map(|values| (values, parent)));
-            arriving.extend(after.map(|values| (values, parent)));
+            if let Some(values) = before {
+                leaving.insert(values, parent);
+            }
+            if let Some(values) = after {
+                arriving.insert(values, parent);
+            }
         }
         for (child, write) in of(self.child_target) {
             let [before, after] = values(write, &self.child_columns);
@@ -73,7 +78,9 @@ impl TargetForeignKey {
             let joined = after.and_then(|values| arriving.get(&values).copied());
             let follows = self.constraint.on_update == KeyAction::Cascade && left == joined;
             let mut add = |first, then, kind| {
-                edges.extend((first != then).then_some(Edge { first, then, kind }))
+                if first != then {
+                    edges.push(Edge { first, then, kind });
+                }
             };
             match joined {
                 Some(parent) if follows && parent != child => {
@@ -81,11 +88,12 @@ impl TargetForeignKey {
                     cascaded.push(child);
                 }
                 _ => {
-                    joined
-                        .into_iter()
-                        .for_each(|parent| add(parent, child, EdgeKind::AfterStatement));
-                    left.into_iter()
-                        .for_each(|parent| add(child, parent, EdgeKind::AfterStatement));
+                    if let Some(parent) = joined {
+                        add(parent, child, EdgeKind::AfterStatement);
+                    }
+                    if let Some(parent) = left {
+                        add(child, parent, EdgeKind::AfterStatement);
+                    }
                 }
             }
         }
@@ -154,7 +162,8 @@ impl UniqueIndex {
                 .filter(|position| is_concerned(&writes[*position]))
                 .collect::<Vec<_>>()
         };
-        let (freeing, taking) = (all_but(Operation::Insert), all_but(Operation::Delete));
+        let freeing = all_but(Operation::Insert);
+        let taking = all_but(Operation::Delete);
         if freeing.is_empty() || taking.is_empty() || self.columns.is_empty() {
             return;
         }
@@ -196,7 +205,9 @@ impl UniqueIndex {
                 query::for_each(&sql, &arguments, |row| {
                     let [first, then] = [(&freeing, 1), (&taking, 2)]
                         .map(|(all, column)| all[row.value::<i64>(column) as usize - 1]);
-                    edges.extend((first != then).then_some(Edge { first, then, kind }));
+                    if first != then {
+                        edges.push(Edge { first, then, kind });
+                    }
                 })
             });
     }

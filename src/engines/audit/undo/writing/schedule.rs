@@ -60,7 +60,8 @@ pub fn steps<'a>(
 
 impl<'a> Graph<'a> {
     fn new(groups: &'a [usize], edges: &'a [Edge]) -> Graph<'a> {
-        let (writes, group_count) = (groups.len(), groups.iter().max().map_or(0, |last| last + 1));
+        let writes = groups.len();
+        let group_count = groups.iter().max().map_or(0, |last| last + 1);
         let mut graph = Graph {
             groups,
             edges,
@@ -109,9 +110,10 @@ impl<'a> Graph<'a> {
     fn satisfy_edges(&mut self, write: usize, is_met: impl Fn(EdgeKind) -> bool) {
         for &number in &self.leaving[write] {
             let Edge { then, kind, .. } = self.edges[number];
-            if !(is_met(kind) && std::mem::take(&mut self.is_pending[number])) {
+            if !is_met(kind) || !self.is_pending[number] {
                 continue;
             }
+            self.is_pending[number] = false;
             let group = self.groups[then];
             self.waits[then] -= 1;
             self.waits_for_other_groups[group] -= usize::from(self.groups[write] != group);
@@ -166,9 +168,10 @@ impl<'a> Graph<'a> {
         let mut is_left = vec![true; self.groups.len()];
         let mut to_check = Vec::from_iter(0..self.groups.len());
         while let Some(write) = to_check.pop() {
-            if ins[write] > 0 && outs[write] > 0 || !std::mem::take(&mut is_left[write]) {
+            if ins[write] > 0 && outs[write] > 0 || !is_left[write] {
                 continue;
             }
+            is_left[write] = false;
             for &edge in self.leaving[write].iter().filter(is_kept) {
                 ins[self.edges[edge].then] -= 1;
                 to_check.push(self.edges[edge].then);

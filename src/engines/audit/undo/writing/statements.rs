@@ -34,7 +34,8 @@ pub fn apply(
     let parking_values = |position: usize| {
         parking_values(&targets[writes[position].table], &writes[position], indexes)
     };
-    let (mut order, mut parked) = (Vec::new(), HashMap::<usize, PackedRow>::new());
+    let mut order = Vec::new();
+    let mut parked = HashMap::<usize, PackedRow>::new();
     let groups = groups(writes, late);
     for step in schedule::steps(&groups, edges, |position| {
         !parking_values(position).is_empty()
@@ -69,13 +70,14 @@ pub fn apply(
                     let rows = positions
                         .iter()
                         .map(|position| (key(*position), &writes[*position].wanted));
-                    (first.operation != Operation::Update || !columns.is_empty()).then(|| {
-                        UndoCommand {
-                            target: &targets[first.table],
-                            operation: first.operation,
-                            columns,
-                            rows: rows.collect(),
-                        }
+                    if first.operation == Operation::Update && columns.is_empty() {
+                        return None;
+                    }
+                    Some(UndoCommand {
+                        target: &targets[first.table],
+                        operation: first.operation,
+                        columns,
+                        rows: rows.collect(),
                     })
                 };
                 run(&parts.iter().filter_map(command).collect::<Vec<_>>());

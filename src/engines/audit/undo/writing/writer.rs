@@ -193,8 +193,9 @@ impl UndoWriter {
             }
         }
         conflicts.raise_any(arguments);
-        by_table(writes)
-            .for_each(|(table, own)| warnings::of_values(&self.sent, &targets[table], own));
+        for (table, own) in by_table(writes) {
+            warnings::of_values(&self.sent, &targets[table], own);
+        }
         order
     }
 }
