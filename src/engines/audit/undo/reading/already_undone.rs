@@ -1,4 +1,7 @@
-//! Remembers which transactions the running one has undone, so that one query can pass all entries of a request.
+//! Tracks which logged transactions the current transaction has undone.
+//!
+//! A query may call `undo_transaction` for every audit entry of a request. The first call for each
+//! transaction undoes it, and the others must do nothing.
 
 use super::entries::LoggedTransaction;
 use crate::pg::transaction;
@@ -8,9 +11,11 @@ use std::collections::HashMap;
 
 #[derive(Default)]
 struct UndoneTransactions {
-    /// The start of the transaction that has undone them.
+    /// The start time of the transaction that filled `by`. A later transaction clears the map
+    /// before adding to it.
     start: i64,
-    /// The subtransaction of each undo, by the log and the undone transaction.
+    /// Maps an audit log and an undone transaction to the subtransaction that ran the undo, so that
+    /// an undo no longer counts after ROLLBACK TO SAVEPOINT.
     by: HashMap<(Oid, LoggedTransaction), TransactionId>,
 }
 
@@ -18,7 +23,7 @@ backend_state! {
     static UNDONE: RefCell<UndoneTransactions> = RefCell::default();
 }
 
-/// Checks whether the running transaction has undone this one, and has not rolled that back.
+/// Checks whether the current transaction has undone `name` in `log`, and has not rolled that back.
 pub fn is_undone(log: Oid, name: &LoggedTransaction) -> bool {
     let by = UNDONE.with_borrow(|undone| undone.by.get(&(log, name.clone())).copied());
     by.is_some_and(transaction::is_own)
@@ -26,19 +31,22 @@ pub fn is_undone(log: Oid, name: &LoggedTransaction) -> bool {
 
 pub fn record(log: Oid, name: LoggedTransaction) {
     let by = transaction::current_subtransaction();
-    // The lower half of an xid8 is the transaction's id.
+    // The log stores a 64-bit `xid8`, whose lower 32 bits are the `TransactionId`.
     let id = name
         .id
         .parse::<u64>()
         .map(|id| TransactionId::from(id as u32));
     let is_running = name.start.is_none_or(|start| start == transaction::start())
         && id.ok() == transaction::id();
+
     UNDONE.with_borrow_mut(|undone| {
         if undone.start != transaction::start() {
             undone.start = transaction::start();
             undone.by.clear();
         }
-        // A transaction that undoes itself takes its earlier undos back. It may write more, and undo that too.
+
+        // A transaction that undoes itself also reverts its earlier undos in this log, so forget
+        // them. It is not marked as undone, because it may write more and undo that too.
         if is_running {
             undone.by.retain(|(other, _), _| *other != log);
         } else {

@@ -1,4 +1,9 @@
-//! Reads the entries of one transaction, with the caller's grants and policies.
+//! The queries with which an undo reads the audit log.
+//!
+//! An *entry* is a row of the audit log, and its *images* are the changed row as JSON before and
+//! after the change. A *bulk entry* covers many rows. A *context* is a string, such as a request
+//! id, that groups transactions. The entries to undo are read with the caller's privileges and
+//! policies. Most searches for other entries run as the log's owner.
 
 use super::packed_row::PackedRow;
 use crate::engines::audit::log::{KeyType, OpenLog};
@@ -20,7 +25,8 @@ use std::collections::{HashMap, HashSet};
 
 pub type UndoEntry = LogEntry<PackedRow>;
 
-/// A restored log meets its transaction ids again, so the start is part of a transaction's name.
+/// Identifies a transaction in the log. Transaction ids repeat after a dump is restored into
+/// another cluster, so the start time is included if the log has it.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub struct LoggedTransaction {
     pub id: String,
@@ -36,13 +42,14 @@ impl LoggedTransaction {
     }
 }
 
-/// The most memory that an undo may need. It takes about `ROW_BYTES` for each changed row, and `TEXT_FACTOR` times the text
-/// of the images.
+/// The undo of a transaction is refused if it would need more memory than this. The estimate is
+/// `ROW_BYTES` for each changed row, plus `TEXT_FACTOR` times the size of the images as text.
 const MAX_BYTES: i64 = 4096 * MB as i64;
 const ROW_BYTES: i64 = 1024;
 const TEXT_FACTOR: i64 = 3;
 
-/// The sources that an undo reads. Those in one list can stand for each other.
+/// The values that an undo reads from an entry. Each inner list has alternatives, such as the whole
+/// old row or only its changed columns. [`require_columns`] requires the first four.
 const SOURCES: [&[Source]; 6] = [
     &[Source::Transaction],
     &[Source::Operation],
@@ -52,7 +59,8 @@ const SOURCES: [&[Source]; 6] = [
     &[Source::Schema],
 ];
 
-// These statements qualify every name: they run under the caller's search path, which the log's policies may need.
+/// Reads the entry with the id $1, without its images. Like all queries that run as the caller, it
+/// qualifies every name: it uses the caller's search path, which the log's policies may need.
 const BY_ID: &str = "SELECT <facts>, NULL, NULL FROM ONLY <log> l WHERE <is_named>";
 
 const OF_TRANSACTION: &str = "
@@ -60,7 +68,8 @@ SELECT <facts>, r.before, r.after FROM ONLY <log> l <join_rows> WHERE <is_of_tra
 
 const COUNT: &str = "SELECT pg_catalog.count(*) FROM ONLY <log> l WHERE <is_of_transaction>";
 
-/// The tests of the hash and of the length let the planner use the partial index of a new log, or that of an older one.
+/// Selects the entries with the context $1. The redundant conditions let the planner use an index:
+/// new logs have one on `hashtext(context)`, and older logs a partial one on short contexts.
 const OF_CONTEXT: &str = "
 FROM ONLY <log> l WHERE <context>::pg_catalog.text <is> $1
   AND pg_catalog.hashtext(<context>::pg_catalog.text) <is> pg_catalog.hashtext($1)
@@ -71,7 +80,8 @@ SELECT true FROM ONLY <log> l
 WHERE <key> <is> $1 AND <table>::pg_catalog.text <is> $2 AND NOT <operation>::pg_catalog.text <is> 'INSERT'
   AND <time> OPERATOR(pg_catalog.>) $3 AND <time> OPERATOR(pg_catalog.<) pg_catalog.now() LIMIT 1";
 
-// These run as the log's owner, under the safe search path.
+/// Returns the number of row changes in a transaction, and the bytes of their images. Like all
+/// queries that run only as the log's owner, it has a safe search path, and need not qualify names.
 const SIZE: &str = "
 SELECT sum(coalesce(CASE jsonb_typeof(coalesce(<old>, <new>)) WHEN 'array' THEN jsonb_array_length(coalesce(<old>, <new>)) END, 1)),
        sum(coalesce(octet_length(<old>::text), 0) + coalesce(octet_length(<new>::text), 0))
@@ -91,14 +101,15 @@ WHERE (<key> = ANY ($1) OR <had_key> OR <lacks_key>) AND (greatest(<happened_at>
 const HAS_TRANSACTION: &str = "
 SELECT true FROM ONLY <log> l WHERE <time> = $1 AND coalesce(<transaction>::text = $2, true) LIMIT 1";
 
-/// Returns the layout of the columns that an undo reads. The caller needs no privilege on the others.
+/// Describes the log without its columns for the actor, the context and a row's previous key, so
+/// that the caller needs no SELECT privilege on these three.
 pub fn layout(log: OpenLog, recording: &Recording) -> EntryLayout {
     let mut mapping = recording.mapping.clone();
     mapping.retain(|_, source| !matches!(source, Source::User | Source::Context | Source::OldKey));
     EntryLayout::new(log, vec![mapping])
 }
 
-/// Raises 55000 unless the log has the columns that an undo reads.
+/// Raises 55000 unless the log stores the transaction id, the operation and both images.
 pub fn require_columns(layout: &EntryLayout) {
     let columns = [
         "transaction_id xid8",
@@ -114,13 +125,14 @@ pub fn require_columns(layout: &EntryLayout) {
     }
 }
 
-/// Checks whether another recording fills these columns in the same way.
+/// Checks whether another audited table stores the transaction id, operation, images, table and
+/// schema in the same log columns as `layout`, so that one query can read the entries of both.
 pub fn has_same_columns(layout: &EntryLayout, other: &Recording) -> bool {
     let is_shared = |sources| other.column_of(sources) == layout.names(sources).pop();
     SOURCES.into_iter().all(is_shared)
 }
 
-/// Returns an entry without its images.
+/// Returns an entry without its images, or `None` if the caller sees no entry with this id.
 pub fn by_id(layout: &EntryLayout, id: &str) -> Option<UndoEntry> {
     if !layout.is_entry_id(id) {
         return None;
@@ -128,7 +140,9 @@ pub fn by_id(layout: &EntryLayout, id: &str) -> Option<UndoEntry> {
     read(layout, BY_ID, &[id.into()]).pop()
 }
 
-/// Checks whether the entry's id is also the key of a row that its transaction left alone, and a later one changed.
+/// Checks whether the caller may have passed a row's id instead of an entry's. For the `named`
+/// entry 42, that is so if its transaction (`all`) did not change row 42 of the table, but a later
+/// one updated or deleted it.
 pub fn may_be_meant_as_key(layout: &EntryLayout, named: &UndoEntry, all: &[UndoEntry]) -> bool {
     let LogEntry { id, origin, .. } = named;
     let may_touch = |one: &UndoEntry| {
@@ -136,6 +150,7 @@ pub fn may_be_meant_as_key(layout: &EntryLayout, named: &UndoEntry, all: &[UndoE
             && one.origin.table == origin.table
             && one.key.iter().all(|key| key == id)
     };
+
     let mut is_found = false;
     if layout.log.key_type() == KeyType::Integer && !all.iter().any(may_touch) {
         let table = origin.table.as_deref();
@@ -153,7 +168,8 @@ pub fn may_be_meant_as_key(layout: &EntryLayout, named: &UndoEntry, all: &[UndoE
     is_found
 }
 
-/// Returns the entries of the named entry's transaction. Raises 42501 if row security hides one.
+/// Returns the entries of the transaction that wrote `entry`, with bulk entries split into their
+/// rows. Raises 42501 if row-level security hides one.
 pub fn of_transaction(layout: &EntryLayout, entry: &str) -> Vec<UndoEntry> {
     let arguments = [DatumWithOid::from(entry)];
     require_visible(layout, COUNT, &arguments, "transaction");
@@ -165,13 +181,15 @@ pub fn of_transaction(layout: &EntryLayout, entry: &str) -> Vec<UndoEntry> {
     entries
 }
 
-/// Entries with another word for their operation are those that the application writes itself.
+/// Returns false for an entry that the application wrote with an operation of its own, such as
+/// `LOGIN`.
 fn is_change(entry: &UndoEntry) -> bool {
     entry.origin.word.as_deref() == Some(entry.operation.name())
 }
 
-/// Returns the id of the last entry of each of a context's transactions, newest first. Of two transactions that changed one
-/// row, the second had to wait for the commit of the first, so it has the later last entry.
+/// Returns the id of the last entry of each of a context's transactions, newest first. Of two
+/// transactions that changed one row, the second had to wait for the commit of the first, so it has
+/// the later last entry.
 pub fn of_context(layout: &EntryLayout, context: &str) -> Vec<String> {
     let arguments = [DatumWithOid::from(Utf8(context.to_owned()))];
     let query = format!("SELECT <facts>, NULL, NULL {OF_CONTEXT} ORDER BY <order>");
@@ -184,17 +202,20 @@ pub fn of_context(layout: &EntryLayout, context: &str) -> Vec<String> {
             latest.insert(LoggedTransaction::of(&entry.origin), (position, entry.id));
         }
     });
+
     if latest.is_empty() {
         error::raise(errors::unknown_context(&layout.log.name(), context));
     }
     let count = format!("SELECT pg_catalog.count(*) {OF_CONTEXT}");
     require_visible(layout, &count, &arguments, "context");
+
     let mut latest: Vec<_> = latest.into_values().collect();
     latest.sort();
     latest.into_iter().rev().map(|(_, id)| id).collect()
 }
 
-/// Raises 42501 if the caller counts fewer entries than the log's owner.
+/// Raises 42501 if row-level security hides entries, so that the query `count` has another result
+/// for the caller than for the log's owner.
 fn require_visible(layout: &EntryLayout, count: &str, arguments: &[DatumWithOid], subject: &str) {
     let log = &layout.log;
     if catalog::is_row_security_active(log.table) {
@@ -208,7 +229,8 @@ fn require_visible(layout: &EntryLayout, count: &str, arguments: &[DatumWithOid]
     }
 }
 
-/// Raises 54000 for a transaction that is too large, before any of it is in memory.
+/// Raises 54000 if undoing `entry`'s transaction would need more than `MAX_BYTES` of memory. A
+/// query estimates that before the entries are loaded.
 fn require_memory(layout: &EntryLayout, entry: &str) {
     let mut rows = 0_i64;
     let mut text = 0_i64;
@@ -218,6 +240,7 @@ fn require_memory(layout: &EntryLayout, entry: &str) {
             text = row.value(2);
         })
     });
+
     let bytes = ROW_BYTES * rows + TEXT_FACTOR * text;
     if bytes > MAX_BYTES {
         let [needed, limit] = [bytes, MAX_BYTES].map(|bytes| bytes / MB as i64);
@@ -226,13 +249,14 @@ fn require_memory(layout: &EntryLayout, entry: &str) {
     require_free_memory(bytes as usize);
 }
 
-/// Returns the DELETE entries of all tables that have one of these keys, the oldest first.
+/// Returns the DELETE entries whose row key is in `ids`, oldest first. They can be of any table.
 pub fn deletions(layout: &EntryLayout, ids: Vec<String>) -> Vec<UndoEntry> {
     let as_owner = layout.log.owner_switch();
     as_owner.run(|| read(layout, DELETIONS, &[ids.into()]))
 }
 
-/// Passes each entry of an operation that names no row, from a time on, to `take`.
+/// Calls `take` for each entry of `operation` from `since` on that has no row key: TRUNCATEs, bulk
+/// entries, and changes of tables without a primary key. The images are not read.
 pub fn each_without_key(
     layout: &EntryLayout,
     operation: Operation,
@@ -247,8 +271,9 @@ pub fn each_without_key(
     });
 }
 
-/// Passes the entries about some rows of a table to `take`, and all parts of its bulk entries.
-/// If the log has no column for the former key, any UPDATE may concern the rows, so all are passed.
+/// Calls `take` for each entry of `table` from `since` on that may concern one of the primary
+/// `keys`. That includes every row of a bulk entry, and every UPDATE if the log has no column for a
+/// row's previous key, so `take` must check the key itself.
 pub fn each_of_rows(
     layout: &EntryLayout,
     table: &ListedTable,
@@ -256,7 +281,7 @@ pub fn each_of_rows(
     since: Option<i64>,
     take: &mut dyn FnMut(UndoEntry),
 ) {
-    // The undo's own layout omits the column of the former key.
+    // The given `layout` omits the log's column for a row's previous key, so build a complete one.
     let mappings = table.recording.iter().map(|one| one.mapping.clone());
     let layout = &EntryLayout::new(layout.log.clone(), mappings.collect());
     let had_key = match layout.find(&[Source::OldKey]) {
@@ -286,7 +311,9 @@ fn read(layout: &EntryLayout, statement: &str, arguments: &[DatumWithOid]) -> Ve
     let mut entries = Vec::<UndoEntry>::new();
     query::for_each(Unpinned(&sql(layout, statement)), arguments, |row| {
         let mut entry = LogEntry::read(layout, row, PackedRow::parse);
-        // A million entries of one statement keep one copy of their origin.
+
+        // Share the origin (table, time, transaction) with the previous entry if it is equal, so
+        // that a million entries of one statement need only one copy.
         if let Some(last) = entries.last().filter(|last| last.origin == entry.origin) {
             entry.origin = last.origin.clone();
         }
@@ -295,7 +322,8 @@ fn read(layout: &EntryLayout, statement: &str, arguments: &[DatumWithOid]) -> Ve
     entries
 }
 
-/// Fills the holes of a statement about the entry $1.
+/// Fills the placeholders of a query. `<is_named>` matches the entry with the id $1, and
+/// `<is_of_transaction>` matches all entries of that entry's transaction.
 fn sql(layout: &EntryLayout, statement: &str) -> String {
     let log = layout.log.name();
     let is_named = layout.sql("<entry_id> <is> $1::<id_type>");
@@ -305,6 +333,7 @@ fn sql(layout: &EntryLayout, statement: &str) -> String {
     if layout.is_dated_by_start {
         tests.extend(layout.time_column().map(|name| is_shared(of_log(name))));
     }
+
     template::fill(statement, |hole| match hole {
         "is_named" => Some(is_named.clone()),
         "is_of_transaction" => Some(tests.join(" AND ")),

@@ -1,6 +1,8 @@
-//! Finds later changes in the log, for columns whose live values cannot be compared with logged ones.
+//! Searches the audit log for changes after the undone transaction, where comparing the current row
+//! with the logged values cannot reveal them.
 //!
-//! These are the columns that a migration has converted, and those in `keep_later` that the transaction left unchanged.
+//! That concerns *converted* columns, which a migration has given another type or replaced. It also
+//! concerns the columns in `keep_later` that the undone transaction left unchanged.
 
 use super::entries::{self, LoggedTransaction};
 use crate::engines::audit::reading::layout::EntryLayout;
@@ -15,12 +17,14 @@ pub struct LaterEntries<'a> {
     pub table: &'a ListedTable,
     pub target: &'a UndoTarget,
     pub transaction: &'a LoggedTransaction,
-    /// The time of the transaction's first entry about the table.
+    /// The time of the undone transaction's first audit entry for the table, in microseconds.
     pub first: i64,
 }
 
 impl LaterEntries<'_> {
-    /// Exempts the unchanged converted values of the rows to delete from the comparison. `keys` are those of the transaction's entries.
+    /// Allows an INSERT to be undone after a conversion. Removes a converted column from the
+    /// `expected` values of each row to delete, unless another transaction changed it, so that it
+    /// causes no conflict. `keys` are the row keys in the undone transaction's audit entries.
     pub fn exempt_unchanged(&self, writes: &mut [UndoWrite], keys: Vec<String>) {
         let target = self.target;
         let mut deletes = HashMap::new();
@@ -33,6 +37,7 @@ impl LaterEntries<'_> {
         if deletes.is_empty() {
             return;
         }
+
         let keys = deletes.keys().cloned().chain(keys).collect();
         let since = self.layout.has_exact_times().then_some(self.first);
         let changed = self.changed_values(keys, since, &|name| target.is_converted(name));
@@ -43,7 +48,8 @@ impl LaterEntries<'_> {
         }
     }
 
-    /// Returns the key and the column of each value that other transactions have changed, and not changed back.
+    /// Returns the row key and the column name of each value that other transactions have changed
+    /// from `since` on, and not changed back. `keys` selects the rows, and `is_wanted` the columns.
     pub fn changed_values(
         &self,
         keys: HashSet<String>,
@@ -57,6 +63,7 @@ impl LaterEntries<'_> {
             if LoggedTransaction::of(&entry.origin).as_ref() == Some(self.transaction) {
                 return;
             }
+
             let [old, new] = self
                 .table
                 .change_with_current_names([entry.old, entry.new], moment);
@@ -74,6 +81,7 @@ impl LaterEntries<'_> {
                 }
             }
         });
+
         counts.retain(|_, count| *count != 0);
         counts.into_keys().map(|(cell, _)| cell).collect()
     }

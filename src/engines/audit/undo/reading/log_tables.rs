@@ -1,4 +1,8 @@
-//! Answers an undo's questions about a table from its timeline.
+//! Finds out how migrations have changed an audited table since an entry was written.
+//!
+//! An *entry* is a row of the audit log, and its *images* are the changed row as JSON before and
+//! after the change. An image has the column names of its time. Times (`moment`) are in
+//! microseconds.
 
 use super::packed_row::PackedRow;
 use crate::engines::audit::log::Log;
@@ -6,7 +10,7 @@ use crate::engines::audit::reading::scope::{ListedTable, LogScope};
 use crate::engines::audit::recording;
 use std::rc::Rc;
 
-/// Returns the recorded tables without their partitions, the oldest first.
+/// Returns the tables that are currently audited in `log`, without their partitions, in OID order.
 pub fn all(log: &Log) -> Vec<Rc<ListedTable>> {
     let mut tables = LogScope::of(log.table).tables.clone();
     tables.retain(|table| table.recording.is_some());
@@ -14,7 +18,8 @@ pub fn all(log: &Log) -> Vec<Rc<ListedTable>> {
 }
 
 impl ListedTable {
-    /// Returns the reason why the entries from a time on may not show all that happened to the table.
+    /// Returns the reason why the log may lack changes of the table after `moment`, such as
+    /// disabled audit triggers, or `None` if there is no such reason.
     pub fn gap_since(&self, moment: Option<i64>) -> Option<String> {
         let gap = self.timeline().breaks_since(moment).next();
         let reason = gap.map(|one| one.reason());
@@ -24,8 +29,10 @@ impl ListedTable {
         })
     }
 
-    /// Returns a reason if the transaction dropped a column. Its changes may then hold the only copy of the values. Without
-    /// its `start`, any migration counts that was running at its `first` entry, whose time may be rounded to milliseconds.
+    /// Returns a reason to refuse the undo if the transaction that began at `start` dropped a
+    /// column or excluded it from auditing. It may have moved the values elsewhere, and the undo
+    /// would destroy that only copy. If `start` is unknown, any migration counts that was running
+    /// at `first`, the time of the transaction's first entry, which may be rounded to milliseconds.
     pub fn column_dropped_by(&self, start: Option<i64>, first: i64) -> Option<String> {
         let migrations = self.timeline().columns.0.iter();
         migrations
@@ -44,13 +51,15 @@ impl ListedTable {
             })
     }
 
-    /// Returns the values that rows got in the columns that were added after a time.
+    /// Returns the values that existing rows got in the columns added after `moment`, such as 0 for
+    /// `ADD COLUMN stock integer DEFAULT 0`.
     pub fn fills_since(&self, moment: i64) -> PackedRow {
         let columns = &self.timeline().columns;
         PackedRow::from_iter(columns.fills(columns.version(moment), columns.present()))
     }
 
-    /// Gives an entry's image the present names of the columns.
+    /// Renames the columns of an image from `moment` to their current names, and removes dropped
+    /// ones.
     pub fn with_current_names(&self, image: PackedRow, moment: i64) -> PackedRow {
         let columns = &self.timeline().columns;
         match columns.version(moment) {
@@ -61,8 +70,10 @@ impl ListedTable {
         }
     }
 
-    /// Gives the old and the new image of an entry the present names. If the entry changed a column that was replaced since,
-    /// the values appear under the replacement, which counts as converted. So an undo sees the change, and refuses to write it.
+    /// Renames the columns of an entry's old and new image to their current names. If the entry
+    /// changed `price`, and another column has since taken that name, the values are also listed
+    /// under that new column. The undo then refuses to write them, instead of overlooking the
+    /// change.
     pub fn change_with_current_names(
         &self,
         images: [Option<PackedRow>; 2],
@@ -75,6 +86,7 @@ impl ListedTable {
                 .map(|image| image.as_ref()?.get(&one.logged));
             old != new
         });
+
         images.map(|image| {
             let image = image?;
             if replaced.is_empty() {
@@ -88,7 +100,8 @@ impl ListedTable {
         })
     }
 
-    /// Returns those of the recorded columns that an entry of this time has.
+    /// Returns those of `columns`, given by their current names, that were already audited at
+    /// `moment`.
     pub fn columns_existing_at(&self, columns: &[String], moment: i64) -> Vec<String> {
         let existed = |name: &&String| self.timeline().columns.existed(name, moment);
         columns.iter().filter(existed).cloned().collect()

@@ -1,4 +1,8 @@
-//! The reading step of an undo.
+//! The first step of an undo: reads the audit log.
+//!
+//! [`entries`] loads the log's rows for a transaction, unless it is [`already_undone`], and keeps
+//! their old and new values as [`packed_row`]s. [`log_tables`] translates them to the current
+//! column names. [`later_entries`] searches for the changes of other transactions.
 
 pub mod already_undone;
 pub mod entries;

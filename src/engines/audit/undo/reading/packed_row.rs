@@ -1,12 +1,15 @@
-//! Holds an image in two allocations, because an undo keeps all its rows in memory. Contains no calls to PostgreSQL.
+//! Stores a row's values in only two allocations, because an undo keeps all rows of a transaction
+//! in memory. Contains no calls to PostgreSQL.
 
 use crate::engines::audit::reading::image::{self, Image};
 
-/// The JSON text of some columns of a row, ordered by their names. An [`Image`] takes about five times the room.
+/// Column names with their values as JSON text, sorted by name. The same data takes about five
+/// times as much memory in an [`Image`], which is a map of strings.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct PackedRow {
     text: Box<str>,
-    /// For each column, the places in the text at which its name starts, its value starts, and its value ends.
+    /// For each column, the byte offsets in `text` of its name, of its value, and of the value's
+    /// end.
     spans: Box<[[u32; 3]]>,
 }
 
@@ -22,15 +25,17 @@ impl<N: AsRef<str>, V: AsRef<str>> FromIterator<(N, V)> for PackedRow {
 }
 
 impl PackedRow {
+    /// Of several values for one name, the first one counts.
     fn pack(mut pairs: Vec<(&str, &str)>) -> PackedRow {
         pairs.sort_by_key(|(name, _)| *name);
         pairs.dedup_by_key(|(name, _)| *name);
+
         let size = pairs.iter().map(|(name, value)| name.len() + value.len());
         let mut text = String::with_capacity(size.sum());
         let spans = pairs.iter().map(|(name, value)| {
             let start = text.len();
             text.extend([*name, *value]);
-            // PostgreSQL limits the text of an image to 1 GB.
+            // The offsets fit into `u32`, because PostgreSQL limits a row's JSON text to 1 GB.
             [start, start + name.len(), text.len()].map(|index| index as u32)
         });
         PackedRow {
@@ -39,7 +44,7 @@ impl PackedRow {
         }
     }
 
-    /// Reads the text of a `jsonb`. Returns `None` unless it is an object with a key.
+    /// Parses the text of a `jsonb`. Returns `None` unless it is a non-empty object.
     pub fn parse(text: &str) -> Option<PackedRow> {
         image::parse(text).map(PackedRow::from_iter)
     }
@@ -77,7 +82,7 @@ impl PackedRow {
         self.spans.is_empty()
     }
 
-    /// Returns those of the columns that the row has.
+    /// Returns a copy with only the given `columns`. Those that the row lacks are ignored.
     pub fn project(&self, columns: &[String]) -> PackedRow {
         let pairs = columns
             .iter()
@@ -93,7 +98,7 @@ impl PackedRow {
         )
     }
 
-    /// Returns the row with further columns, which replace its own.
+    /// Returns the columns of both rows. Where both have a column, the value of `other` wins.
     pub fn with(&self, other: &PackedRow) -> PackedRow {
         PackedRow::pack(other.iter().chain(self.iter()).collect())
     }
