@@ -1,4 +1,7 @@
-//! Describes a column that an undo writes, and says which of its logged values cannot be written back.
+//! Describes a column that an undo writes, and detects logged values that cannot be written back.
+//!
+//! The audit log stores values as JSON. A *bookkeeping* column only stores when or how often a row
+//! was saved, so a later change of it does not block an undo.
 
 use crate::engines::audit::reading::image;
 use crate::engines::audit::recording::images::ImageColumn;
@@ -7,39 +10,42 @@ use pgrx::pg_sys::{self, Oid};
 use serde_json::Value;
 
 pub struct TargetColumn {
-    /// The type, its modifier and its name. For a domain, these are of its base type.
+    /// The column's type, or the base type of its domain. `modifier` and `type_name` describe it
+    /// too.
     pub base_type: Oid,
     pub modifier: i32,
     pub type_name: String,
     pub is_nullable: bool,
     pub is_generated: bool,
-    /// A rollup maintains it.
+    /// The extension maintains the column as an aggregate of other rows, like `posts.like_count`.
     pub is_rollup_column: bool,
-    /// An INSERT must name it.
+    /// The column is NOT NULL without a default or identity, so an INSERT must supply a value.
     pub is_required: bool,
-    /// It is GENERATED ALWAYS AS IDENTITY.
+    /// The column is GENERATED ALWAYS AS IDENTITY, so an UPDATE cannot restore its value.
     pub is_identity_always: bool,
+    /// The column is omitted from the audit log, as passwords are.
     pub is_excluded: bool,
     pub bookkeeping: Option<Bookkeeping>,
     pub image: ImageColumn,
 }
 
-/// The kinds of column that only say when or how often a row was saved.
 #[derive(Clone, Copy, PartialEq)]
 pub enum Bookkeeping {
-    /// A time that is named like `updated_at`.
+    /// A timestamp or date with a name like `updated_at` or `lastModified`.
     SaveTime,
     LockVersion,
-    /// Another time. It counts only if a trigger sets it to the present.
+    /// A timestamp that is not named like `updated_at`, such as `edited_at`. It is bookkeeping only
+    /// if a trigger sets it to the current time.
     TriggerTime,
-    /// The column `version`. It counts only if a trigger overrides it.
+    /// A column named `version`. It is bookkeeping only if a trigger overrides the written value.
     TriggerVersion,
 }
 
 pub const INTEGERS: [Oid; 3] = [pg_sys::INT2OID, pg_sys::INT4OID, pg_sys::INT8OID];
 
 impl Bookkeeping {
-    /// Judges a column outside the primary key.
+    /// Classifies a column by its name and type. Not for primary key columns, which are never
+    /// bookkeeping.
     pub fn of(name: &str, base_type: Oid) -> Option<Bookkeeping> {
         let is_timestamp = [pg_sys::TIMESTAMPTZOID, pg_sys::TIMESTAMPOID].contains(&base_type);
         let mut words = words(name);
@@ -63,7 +69,8 @@ impl TargetColumn {
         [pg_sys::JSONOID, pg_sys::JSONBOID].contains(&self.base_type)
     }
 
-    /// Checks whether the column is bookkeeping by its name alone.
+    /// Checks for a column like `updated_at` or `lock_version`, which is bookkeeping even if no
+    /// trigger sets it.
     pub fn is_bookkeeping_by_name(&self) -> bool {
         matches!(
             self.bookkeeping,
@@ -71,18 +78,20 @@ impl TargetColumn {
         )
     }
 
-    /// Checks whether a value of an image is an SQL array with elements, or a composite value that has one.
+    /// Checks whether a logged value is a non-empty SQL array, or a composite value that contains
+    /// an array. Always false for a JSON column.
     pub fn has_array(&self, value: &str) -> bool {
         let is_nested = || value.starts_with('{') && value.contains("\": [");
         !self.is_json() && (value.starts_with('[') && value != "[]" || is_nested())
     }
 
-    /// Checks whether the database computes the column.
+    /// Checks for a generated column, or for a rollup such as a counter cache.
     pub fn is_computed(&self) -> bool {
         self.is_generated || self.is_rollup_column
     }
 
-    /// Returns the reason why a value of an image does not lead back to the value that the row had.
+    /// Returns the reason why the original cannot be recovered from a logged `value`, for example
+    /// because only its hash was stored. Returns `None` if it can be written back.
     pub fn loss_reason(&self, value: &str) -> Option<String> {
         let name = &self.image.name;
         if is_hash(value) {
@@ -100,7 +109,8 @@ impl TargetColumn {
         })
     }
 
-    /// Checks whether a `json[]` or `jsonb[]` has an array as an element. Its image is then that of an array with more dimensions.
+    /// Checks whether a logged `json[]` or `jsonb[]` has nested arrays. `[[1], [2]]` could be two
+    /// JSON arrays, or a two-dimensional SQL array.
     fn has_unclear_dimensions(&self, value: &str) -> bool {
         let is_flat = |elements: Vec<Value>| !elements.iter().any(Value::is_array);
         [pg_sys::JSONARRAYOID, pg_sys::JSONBARRAYOID].contains(&self.base_type)
@@ -109,7 +119,7 @@ impl TargetColumn {
     }
 }
 
-/// Checks whether a value of an image is the object that replaces a large value.
+/// Checks for `{"length": …, "sha256": …}`, which the log stores instead of a very large value.
 pub fn is_hash(value: &str) -> bool {
     value.len() < 120
         && image::parse(value).is_some_and(|object| object.keys().eq(["length", "sha256"]))

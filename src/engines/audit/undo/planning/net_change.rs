@@ -1,39 +1,48 @@
-//! Adds up the entries of one transaction to the net change of each row. Contains no calls to PostgreSQL.
+//! Adds up the audit entries of one transaction to the net change of each row. Contains no calls to
+//! PostgreSQL.
 //!
-//! A nested statement writes its entries before the statement around it. So values are not replayed in order, but
-//! counted: a value that one entry writes and another one replaces cancels out.
+//! An *entry* is a row of the audit log, and its *images* are the changed row as JSON before and
+//! after the change. A nested statement, such as one in a trigger, writes its entries before the
+//! statement around it. So values are not replayed in order, but counted: +1 as an old value, and
+//! -1 as a new one. If `products.price` goes from 30 to 25 to 20, the 25 cancels out in either
+//! order, and the net change is from 30 to 20.
 
 use crate::engines::audit::undo::reading::packed_row::PackedRow;
 use std::collections::{BTreeMap, HashMap};
 
-/// The net change of one row. If the row existed before and after, both images have its key and the changed columns.
+/// The net change of one row. `before` is `None` for an inserted row, and `after` for a deleted
+/// one. For an updated row, both have the primary key and the changed columns.
 #[derive(Debug, PartialEq)]
 pub struct NetChange {
     pub before: Option<PackedRow>,
     pub after: Option<PackedRow>,
-    /// Values that the row had only within the transaction.
+    /// Values that cancelled out, at most one per column: 25 if a price went from 30 to 25 to 20.
     pub intermediate_values: PackedRow,
     pub was_deleted: bool,
-    /// Only an engine changed the row.
+    /// Every entry of the row came from the update of a rollup, such as a counter cache.
     pub is_rollup_write: bool,
 }
 
 #[derive(Default)]
 struct RowTally {
     key: PackedRow,
-    /// The old images with the sign 1, and the new ones with -1. Those of an UPDATE lack its unchanged columns.
+    /// The row's old images with the sign 1, and its new ones with -1. Those of an UPDATE have only
+    /// the changed columns.
     images: Vec<(PackedRow, i32)>,
     was_deleted: bool,
     has_own_change: bool,
-    /// The row since it took another deferrable key. It tells the row from another that still has that key.
+    /// The row's latest values, once its deferrable primary key has changed. While two rows swap
+    /// keys, these values distinguish it from the other row that still has its new key.
     moved: Option<PackedRow>,
 }
 
-/// The rows of one table.
+/// Collects the entries of one table by row, and follows each row through changes of its primary
+/// key.
 pub struct Tallies {
     key: Vec<String>,
     is_deferrable: bool,
-    /// The rows that took each key, the latest last. Several rows can have a deferrable key at once.
+    /// For each primary key, the indexes in `rows` of the rows that took it, the latest last.
+    /// Several rows can have a deferrable key at once.
     holders: HashMap<PackedRow, Vec<usize>>,
     rows: Vec<RowTally>,
 }
@@ -48,7 +57,8 @@ impl Tallies {
         }
     }
 
-    /// Adds an entry. Each of its images has the key.
+    /// Adds the images of one entry, which must contain the primary key. `old` is `None` for an
+    /// INSERT, and `new` for a DELETE.
     pub fn add(&mut self, old: Option<PackedRow>, new: Option<PackedRow>, is_rollup_write: bool) {
         let key_of = |image: Option<&PackedRow>| image.map(|image| image.project(&self.key));
         let (Some(from), Some(to)) = (
@@ -57,6 +67,7 @@ impl Tallies {
         ) else {
             return;
         };
+
         let leaves_key = from != to || new.is_none();
         let is_moved = self.is_deferrable && from != to;
         let mut holders = self.holders.remove(&from).unwrap_or_default();
@@ -74,9 +85,12 @@ impl Tallies {
         if self.is_deferrable {
             self.holders.insert(from, holders);
         }
-        // A deleted row gives way to one that still has the key.
+
+        // The rows with a key are searched from the end. Put a deleted row first, so that the next
+        // entry for this key is attributed to a row that still exists.
         let holders = self.holders.entry(to.clone()).or_default();
         holders.insert(if new.is_some() { holders.len() } else { 0 }, index);
+
         let row = &mut self.rows[index];
         if is_moved || row.moved.is_some() {
             let moved = row.moved.get_or_insert_default();
@@ -85,6 +99,7 @@ impl Tallies {
         row.key = to;
         row.was_deleted |= new.is_none();
         row.has_own_change |= !is_rollup_write;
+
         let differing = |image: &PackedRow, other: &PackedRow| {
             image.filter(|name, value| other.get(name) != Some(value))
         };
@@ -98,7 +113,8 @@ impl Tallies {
         }
     }
 
-    /// Returns each row that differs after the transaction, or its key if its entries contradict each other.
+    /// Returns the net change of each row that differs after the transaction. Yields `Err` with the
+    /// row's key if its entries contradict each other, for example by replacing a value twice.
     pub fn finish(self) -> impl Iterator<Item = Result<NetChange, PackedRow>> {
         self.rows
             .into_iter()
@@ -119,6 +135,7 @@ impl RowTally {
                 }
             }
         }
+
         let mut before = BTreeMap::new();
         let mut after = BTreeMap::new();
         for ((column, value), count) in counts.into_iter().filter(|(_, count)| *count != 0) {
@@ -127,6 +144,8 @@ impl RowTally {
                 return Err(self.key.clone());
             }
         }
+
+        // The signs add up to 1 for a deleted row, -1 for an inserted one, and 0 otherwise.
         let (before, after) = match self.images.iter().map(|(_, sign)| sign).sum() {
             1_i32 => (Some(PackedRow::from_iter(before)), None),
             -1 => (None, Some(PackedRow::from_iter(after))),
@@ -145,6 +164,7 @@ impl RowTally {
             }
             _ => return Err(self.key.clone()),
         };
+
         Ok(Some(NetChange {
             before,
             after,
@@ -155,7 +175,8 @@ impl RowTally {
     }
 }
 
-/// Returns the rows that a table without a key has lost, given the old and new images. Returns `None` if it has gained one.
+/// Returns the deleted rows of a table without a primary key, including duplicates. Returns `None`
+/// if an inserted or updated row remains, because the undo could not identify it.
 pub fn without_key(images: impl Iterator<Item = [Option<PackedRow>; 2]>) -> Option<Vec<NetChange>> {
     let mut counts = BTreeMap::<PackedRow, i64>::new();
     for (image, sign) in images.flat_map(|[old, new]| [(old, 1), (new, -1)]) {
@@ -163,6 +184,7 @@ pub fn without_key(images: impl Iterator<Item = [Option<PackedRow>; 2]>) -> Opti
             *counts.entry(image).or_default() += sign;
         }
     }
+
     let mut changes = Vec::new();
     for (row, count) in counts {
         let rows = std::iter::repeat_n(row, usize::try_from(count).ok()?);

@@ -1,4 +1,9 @@
-//! Turns the entries of one table into the writes that undo them. Refuses entries that lack a needed value.
+//! Turns a transaction's entries for one table into the writes that undo them. Refuses entries that
+//! lack a needed value.
+//!
+//! An *entry* is a row of the audit log, and its *images* are the changed row as JSON before and
+//! after the change. A *write* is the INSERT, UPDATE or DELETE that reverts one row. An *erasure*
+//! removes a person's images from the log, and replaces their id with a pseudonym.
 
 use super::net_change::{self, NetChange, Tallies};
 use super::target::UndoTarget;
@@ -16,8 +21,9 @@ use pgrx::pg_sys;
 use serde_json::Value;
 use std::collections::{BTreeSet, HashSet};
 
-/// Removes the entries of the rows whose values were erased, and returns the keys of these rows. A key that was erased too is
-/// empty. Refuses if the caller has named an erased entry.
+/// Removes all entries of each row that has an erased entry, and returns the primary keys of these
+/// rows. A key that was erased too is returned empty. Raises an error if `named`, the entry that
+/// the caller passed, is erased.
 pub fn take_erased(
     target: &UndoTarget,
     entries: &mut Vec<UndoEntry>,
@@ -39,17 +45,20 @@ pub fn take_erased(
                 "its values were erased from the log",
             );
         }
+
         if entry.key.as_ref().is_none_or(|id| ids.insert(id.clone())) {
             let is_known = !key.iter().any(|(_, value)| has_pseudonym(value));
             keys.push(if is_known { key } else { PackedRow::default() });
         }
     }
+
     entries
         .retain(|entry| !is_erased(entry) && entry.key.as_ref().is_none_or(|id| !ids.contains(id)));
     keys
 }
 
-/// `first` is the time of the earliest entry.
+/// Returns at most one write for each changed row. `index` is the table's index in
+/// `UndoWriter::targets`, and `first` is the time of the earliest of the `entries`.
 pub fn writes(
     index: usize,
     target: &UndoTarget,
@@ -64,13 +73,16 @@ pub fn writes(
     if !target.key.iter().all(|name| audited.contains(name)) {
         lacks_key("it has no recorded primary key");
     }
+
     let last = entries.iter().filter_map(|entry| entry.moment).max();
     let [fills, later_fills] =
         [first, last.unwrap_or(first)].map(|moment| table.fills_since(moment).project(&audited));
-    // A required `updated_at` needs a value also if it is excluded.
+    // A NOT NULL `updated_at` or `lock_version` without a default may be missing from the log. A
+    // reinserted row then gets the current time, or 1.
     let stamps = bookkeeping::next_bookkeeping_values(target, &PackedRow::default())
         .filter(|name, _| target.columns[name].is_required);
     let fills = stamps.with(&fills.filter(|_, value| value != "null"));
+
     let images = entries
         .into_iter()
         .map(|entry| images(target, table, &audited, entry, first));
@@ -81,16 +93,18 @@ pub fn writes(
             (Some(row), None) => {
                 *row = write::with_missing_values(target, std::mem::take(row), &fills)
             }
-            // Deleting the row would also lose what was written to a later column.
+            // The undo deletes this row. Expect the columns that were added since to have their
+            // initial values, so that an edit of one is a conflict instead of being lost.
             (None, Some(row)) => *row = row.with(&later_fills),
             _ => (),
         }
         let mut write = write_of(index, target, change)?;
-        // Writes of the same columns share their list.
+        // To save memory, writes of the same columns share one list of names.
         lists.insert(write.columns.clone());
         write.columns = lists.get(&write.columns)?.clone();
         Some(write)
     };
+
     if target.key.is_empty() {
         let changes = net_change::without_key(images).unwrap_or_else(|| {
             lacks_key("it has no recorded primary key, so only deleted rows can return")
@@ -118,7 +132,9 @@ fn tally(
     let mut arrays = BTreeSet::new();
     for [old, new] in images {
         pgrx::check_for_interrupts!();
-        // An UPDATE that changes only subscripts leaves equal images.
+
+        // Images omit array subscripts, so an UPDATE with equal images may have changed them.
+        // Collect its array columns for a warning.
         if old == new
             && let Some(old) = &old
         {
@@ -127,19 +143,22 @@ fn tally(
                 .filter(|(name, value)| target.columns[*name].has_array(value));
             arrays.extend(own.map(|(name, _)| name.to_owned()));
         }
+
         let is_rollup_write = old
             .as_ref()
             .zip(new.as_ref())
             .is_some_and(|(old, new)| is_rollup_write(target, old, new));
         tallies.add(old, new, is_rollup_write);
     }
+
     for name in arrays {
         sent.warn_once(errors::unknown_bounds(&target.name, &name));
     }
     tallies
 }
 
-/// Returns the old and the new image of an entry, each with the key and with the present names of the columns.
+/// Returns the old and the new image of an entry, each with the primary key and with the current
+/// column names. Raises an error if values that the undo needs were removed from the entry.
 fn images(
     target: &UndoTarget,
     table: &ListedTable,
@@ -155,10 +174,14 @@ fn images(
         ..
     } = entry;
     let moment = entry.moment.unwrap_or(first);
+
     let sources = table.recording.iter().flat_map(|one| one.mapping.values());
     let is_mapped = |wanted| sources.clone().any(|source| *source == wanted);
     let lacks_key = operation == Operation::Update
         && (is_mapped(Source::OldChanged) || is_mapped(Source::NewChanged));
+
+    // If only the new image has a column, its old value was removed from the log, so the undo is
+    // refused. The exception is a log that stores whole new rows, but only the changed old values.
     let has_lost_value = |old: &PackedRow| {
         new.iter()
             .flat_map(PackedRow::names)
@@ -166,6 +189,7 @@ fn images(
     };
     let is_uneven = !is_mapped(Source::Old) && is_mapped(Source::New);
     let is_removal = !is_uneven && old.as_ref().is_some_and(has_lost_value);
+
     let [old, new] = table
         .change_with_current_names([old, new], moment)
         .map(|image| {
@@ -178,6 +202,7 @@ fn images(
             }
             Some(image)
         });
+
     let has = |image: &Option<PackedRow>, columns: &[String]| {
         image
             .as_ref()
@@ -199,9 +224,11 @@ fn images(
             "its values were erased from the log",
         );
     }
+
     match (operation, old, new) {
         (Operation::Insert, _, new) => [None, new],
-        // A mapping can have one image whole, and only the changed columns of the other.
+        // A log can store one image whole, and only the changed columns of the other. Keep the
+        // columns that both have.
         (Operation::Update, Some(old), Some(new)) => [
             Some(old.filter(|name, _| new.has(name))),
             Some(new.filter(|name, _| old.has(name))),
@@ -210,7 +237,8 @@ fn images(
     }
 }
 
-/// Reads the source `key` as an image.
+/// Converts the primary key that an entry stores as text, such as `42`, to an image like
+/// `{id: 42}`. A composite key is stored as a JSON array.
 fn key_of_id(target: &UndoTarget, id: &str) -> PackedRow {
     let values = match &target.key[..] {
         [name] => {
@@ -234,7 +262,8 @@ fn key_of_id(target: &UndoTarget, id: &str) -> PackedRow {
     target.key.iter().cloned().zip(texts).collect()
 }
 
-/// Checks whether an UPDATE is that of a rollup. The application's trigger may have moved a time or a version on with it.
+/// Checks whether an UPDATE only maintained a rollup, such as `posts.like_count`. It may also have
+/// changed generated columns, and timestamps or version numbers that a trigger could have advanced.
 fn is_rollup_write(target: &UndoTarget, old: &PackedRow, new: &PackedRow) -> bool {
     let changed = || {
         old.iter()
@@ -265,6 +294,7 @@ fn write_of(table: usize, target: &UndoTarget, change: NetChange) -> Option<Undo
     if is_update && (write.columns.is_empty() || change.is_rollup_write) {
         return None;
     }
+
     for (name, value) in write.wanted.iter() {
         let column = &target.columns[name];
         if !column.is_computed()

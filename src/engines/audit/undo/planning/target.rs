@@ -1,4 +1,9 @@
-//! Describes a table that an undo writes, and finds its rows by their keys.
+//! Describes a table that an undo or `restore_row` writes, and finds its rows by their primary
+//! keys.
+//!
+//! An *image* is a row's values as JSON, as the audit log stores them. A column is *converted* if a
+//! migration changed its type or replaced it, so that its logged values no longer fit. In the
+//! generated SQL, `r` is a row of the table, and `k` is a key to look up.
 
 use super::column::{Bookkeeping, TargetColumn, is_hash};
 use crate::attachment::feature::DerivedData;
@@ -21,7 +26,7 @@ use pgrx::pg_sys::panic::ErrorReport;
 use serde_json::{Map, Value};
 use std::collections::BTreeMap;
 
-/// The call that writes a table, which its errors name.
+/// The kind of call, which decides whether errors begin with "cannot undo" or "cannot restore".
 pub enum WritePurpose {
     Undo,
     Restore,
@@ -29,19 +34,21 @@ pub enum WritePurpose {
 
 pub struct UndoTarget {
     pub table: Table,
-    /// The qualified name.
+    /// The schema-qualified name, quoted for use in SQL.
     pub name: String,
     /// The table, its partitions, and the tables of which it is a partition.
     pub relatives: Vec<Oid>,
     pub key: Vec<String>,
-    /// All columns but the virtual ones.
+    /// All columns by name, including unaudited ones, except virtual generated columns.
     pub columns: BTreeMap<String, TargetColumn>,
     pub purpose: WritePurpose,
-    /// The columns whose logged values no longer fit, each with its conversion.
+    /// The converted columns by name, each with a description of its migration for error messages.
     pub conversions: BTreeMap<String, String>,
-    /// The columns that the caller has specified in `keep_later`.
+    /// The columns in the argument `keep_later`. If one has changed since the undone transaction,
+    /// it keeps its value instead of causing a conflict.
     pub keep_later: Vec<String>,
-    /// `keep_later` contains the name of the table, so its deleted rows stay deleted.
+    /// The argument `keep_later` contains the table's name, so rows that were deleted after the
+    /// undone transaction stay deleted instead of causing a conflict.
     pub keeps_deletions: bool,
 }
 
@@ -52,6 +59,7 @@ impl UndoTarget {
         if key.is_empty() && !recording.dropped_key.is_empty() {
             crate::error::raise(crate::error::undo::dropped_key(&table.name.to_string()));
         }
+
         let relatives = [vec![oid], lookup::partitions(oid), lookup::ancestors(oid)].concat();
         let all = columns::all(oid);
         let describe = |image: ImageColumn| {
@@ -80,6 +88,7 @@ impl UndoTarget {
             };
             Some((name.clone(), described))
         };
+
         let images = Snapshot::Latest.run(|| images::columns(oid, &Recording::default()));
         UndoTarget {
             columns: images.into_iter().filter_map(describe).collect(),
@@ -94,7 +103,7 @@ impl UndoTarget {
         }
     }
 
-    /// Returns the names of the recorded columns, sorted.
+    /// Returns the sorted names of the columns that are not excluded from the audit log.
     pub fn audited(&self) -> Vec<String> {
         let audited = self
             .columns
@@ -103,7 +112,8 @@ impl UndoTarget {
         audited.map(|(name, _)| name.clone()).collect()
     }
 
-    /// Refuses a converted column that has become part of the key since.
+    /// Raises an error if a converted column is in the primary key, because the logged keys then no
+    /// longer identify the rows.
     pub fn set_conversions(&mut self, conversions: BTreeMap<String, String>) {
         if let Some(reason) = self.key.iter().find_map(|name| conversions.get(name)) {
             error::raise(error::undo::gap(&self.name, reason));
@@ -111,7 +121,8 @@ impl UndoTarget {
         self.conversions = conversions;
     }
 
-    /// Ignores the columns that the database computes.
+    /// Stores those of the `named` columns that belong to this table, except generated and rollup
+    /// columns, which never cause a conflict.
     pub fn set_keep_later(&mut self, named: &[(lookup::RelationName, String)]) {
         for (name, column) in &self.columns {
             if !column.is_computed()
@@ -143,13 +154,15 @@ impl UndoTarget {
         image.project(&self.key)
     }
 
-    /// Returns the key in an image as `audit_history` takes it.
+    /// Returns an image's primary key as `audit_history` accepts it: `42`, or `[7, "a"]` for two
+    /// columns.
     pub fn key_text(&self, image: &PackedRow) -> String {
         let values = self.key.iter().filter_map(|name| image.get(name));
         key::text_of(&values.collect::<Vec<_>>())
     }
 
-    /// Returns the words that follow "cannot" in an error about the row whose key the image has.
+    /// Returns the words that follow "cannot" in an error, such as "restore row 42 of
+    /// public.products".
     pub fn action(&self, row: &PackedRow) -> String {
         let key = self.key_text(row);
         let name = &self.name;
@@ -162,7 +175,8 @@ impl UndoTarget {
         }
     }
 
-    /// Raises an error about the row whose key the image has.
+    /// Raises the error that `report` builds from `reason` and from a phrase such as "undo the
+    /// change of row 42 of public.products".
     pub fn refuse(
         &self,
         report: fn(&str, &str) -> ErrorReport,
@@ -172,7 +186,7 @@ impl UndoTarget {
         error::raise(report(&self.action(row), reason))
     }
 
-    /// Returns some columns of an image as [`UndoTarget::record`] reads them.
+    /// Returns the given `columns` of an image as a JSON object that `jsonb_to_record` can read.
     pub fn encode(&self, image: &PackedRow, columns: &[String]) -> String {
         let mut image = image.project(columns).unpack();
         for (name, value) in &mut image {
@@ -185,7 +199,8 @@ impl UndoTarget {
         image::json(&image)
     }
 
-    /// Returns a FROM item that reads the columns from an encoded image. It works under any search path.
+    /// Returns a FROM item that converts `encoded`, an SQL expression for a JSON object, to typed
+    /// `columns`. It works under any search path.
     pub fn record(&self, encoded: &str, alias: &str, columns: &[String]) -> String {
         let define =
             |name: &String| format!("{} {}", quote_ident(name), self.columns[name].type_name);
@@ -195,7 +210,8 @@ impl UndoTarget {
         )
     }
 
-    /// Returns the FROM item `k`, which has the key in the first column of `rows`, and their second column as `"audit rest"`.
+    /// Returns the FROM item `k`. `rows` is SQL for a relation with two columns: a primary key as
+    /// JSON, which `k` expands to typed columns, and any value, which becomes `k."audit rest"`.
     /// Without the OFFSET, the planner can choose to scan the table once for each key.
     pub fn keys(&self, rows: &str) -> String {
         let key = self.record("u.key", "k", &self.key);
@@ -214,8 +230,9 @@ impl UndoTarget {
         self.key.iter().map(test).collect::<Vec<_>>().join(" AND ")
     }
 
-    /// Selects one `value` of the rows `r` that have these keys, with the current rights. Passes the place of each key to
-    /// `read`, whose row has the value in column 2.
+    /// Evaluates the SQL expression `value` for each row `r` that has one of the `keys`, as the
+    /// current user. `rest` is appended to the query, for example a locking clause. `read` gets the
+    /// key's index, and a record with the value in column 2.
     pub fn select(
         &self,
         keys: &[&PackedRow],
@@ -226,16 +243,19 @@ impl UndoTarget {
         if keys.is_empty() {
             return;
         }
+
         let mut rows = format!("{} r WHERE {}", self.name, self.has_key());
-        // The statistics can take a table for empty whose rows have just returned, and a join would then compare each row with
-        // each key. So each key is looked up by itself, unless row security may keep the index from serving that.
+        // After a mass DELETE, the statistics can show the table as empty although the undo has
+        // refilled it, and a join would compare each row with each key. So force one lookup per
+        // key, unless row-level security may prevent the use of the index.
         if rest.is_empty() && !self.is_row_security_active() {
             rows = format!("LATERAL (SELECT {value} FROM {rows} OFFSET 0) r (value)");
             value = "r.value";
         }
         let from = self.keys("pg_catalog.unnest($1) WITH ORDINALITY");
         let sql = format!(r#"SELECT k."audit rest", {value} FROM {from}, {rows} {rest}"#);
-        // The connection frees the argument.
+
+        // Build the array of keys inside an SPI connection, so that closing it frees the memory.
         query::connect(|_| {
             let keys = [keys
                 .iter()
@@ -255,7 +275,8 @@ impl UndoTarget {
         is_visible
     }
 
-    /// Returns SQL for some columns of row `r` as an image.
+    /// Returns SQL that builds a `jsonb` object from `columns` of row `r`. `value` supplies the SQL
+    /// for each column.
     pub fn image(&self, columns: &[String], value: fn(&ImageColumn) -> String) -> String {
         let images = columns.iter().map(|name| &self.columns[name].image);
         let values: Vec<_> = images
@@ -267,8 +288,9 @@ impl UndoTarget {
         )
     }
 
-    /// Passes the place of each key and the columns of its row to `read`, whatever row security hides. `lock` is a locking
-    /// clause, or empty.
+    /// Calls `read` with the index of each key whose row exists, and with that row's `columns`.
+    /// Runs as the table's owner, so it also finds rows hidden from the caller. `lock` is empty, or
+    /// a clause such as `FOR UPDATE`, which locks the rows in key order.
     pub fn each_image(
         &self,
         keys: &[&PackedRow],
@@ -285,6 +307,7 @@ impl UndoTarget {
             "" => String::new(),
             _ => format!("ORDER BY {} {lock} OF r", key.join(", ")),
         };
+
         let image = self.image(columns, ImageColumn::logged);
         RoleSwitch::restricted(self.table.owner)
             .with_settings(&ENTRY_SETTINGS)
@@ -301,7 +324,8 @@ impl UndoTarget {
             });
     }
 
-    /// Collects what [`UndoTarget::each_image`] reads.
+    /// Returns `columns` of each key's row, or `None` if it does not exist. Reads as the table's
+    /// owner. `lock` is empty, or a clause such as `FOR UPDATE`.
     pub fn rows(
         &self,
         keys: &[&PackedRow],
@@ -315,14 +339,16 @@ impl UndoTarget {
         rows
     }
 
-    /// Checks whether a live row has a value. If its image differs, the table decides: one of the two can be a hash, an older
-    /// entry's GeoJSON, or an override in the caller's spelling.
+    /// Checks whether column `name` of the current row `live` equals the JSON `value`. If the texts
+    /// differ, a query decides, because one value can have several forms: the hash that is logged
+    /// for a large value, GeoJSON in older logs, or the caller's spelling in `restore_row`.
     pub fn has_value(&self, live: &PackedRow, name: &str, value: &str) -> bool {
         let holds = |test: &str| {
             let mut holds = false;
             self.select(&[live], test, "", &mut |_, row| holds = row.value(2));
             holds
         };
+
         let image = &self.columns[name].image;
         let has_other_form = || {
             let form = if is_hash(value) {
@@ -335,6 +361,7 @@ impl UndoTarget {
                 switch.run(|| holds(&format!("{form} = {}", quote_literal(value))))
             })
         };
+
         let has_same_text = || {
             let columns = [name.to_owned()];
             let encoded = self.encode(&PackedRow::from_iter([(name, value)]), &columns);
@@ -345,23 +372,24 @@ impl UndoTarget {
             );
             owner_rights::as_owner(self.table.owner, || holds(&test))
         };
+
         live.get(name) == Some(value) || has_other_form() || !is_hash(value) && has_same_text()
     }
 
-    /// Checks whether row security applies to the caller.
     pub fn is_row_security_active(&self) -> bool {
         catalog::is_row_security_active(self.table.oid)
     }
 }
 
-/// Returns `=` for two types, as SQL that no search path changes.
+/// Returns the schema-qualified equality operator of two types, such as `OPERATOR(pg_catalog.=)`.
 pub fn equal(left: Oid, right: Oid) -> String {
     let qualified =
         operators::equal(left, right).filter(|operator| operator.starts_with("OPERATOR"));
     qualified.unwrap_or_else(|| "OPERATOR(pg_catalog.=)".to_owned())
 }
 
-/// An image has an `hstore` as an object, which the type cannot read.
+/// Converts `{"a": "1"}` to `"a"=>"1"`. Images store an `hstore` as a JSON object, which the type's
+/// input function does not accept.
 fn hstore(pairs: &Map<String, Value>) -> String {
     let quote = |text: &str| format!("\"{}\"", text.replace('\\', "\\\\").replace('"', "\\\""));
     let pair = |(key, value): (&String, &Value)| {

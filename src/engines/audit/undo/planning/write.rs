@@ -1,4 +1,8 @@
-//! The change of one row that an undo or `restore_row` makes.
+//! Describes a *write*: the INSERT, UPDATE or DELETE of one row that an undo or `restore_row` runs.
+//!
+//! If the undone transaction changed the price of product 42 from 30 to 3, the write is an UPDATE
+//! with `expected` = `{id: 42, price: 3}` and `wanted` = `{id: 42, price: 30}`. The argument
+//! `keep_later` of `undo_changes` lists columns that may keep a later value.
 
 use super::target::UndoTarget;
 use crate::engines::audit::recording::mapping;
@@ -9,27 +13,33 @@ use pgrx::pg_sys;
 use std::rc::Rc;
 
 pub struct UndoWrite {
-    /// The place of its table among the targets.
+    /// The index of the row's table in `UndoWriter::targets`.
     pub table: usize,
     pub operation: Operation,
-    /// The row as the transaction left it, and as the undo must leave it. For an UPDATE, both have the key and the columns
-    /// that differ. The image of a row that does not exist is empty.
+    /// The row as the undone transaction left it. Empty if the write is an INSERT. For an UPDATE,
+    /// it has the primary key and the changed columns, or only the key in `restore_row`.
     pub expected: PackedRow,
+    /// The values that the row must have after the write. Empty if the write is a DELETE.
     pub wanted: PackedRow,
-    /// The columns that get their wanted value, and those of them that a cascade of the undo writes.
+    /// The columns to set to their values in `wanted`.
     pub columns: Rc<[String]>,
+    /// The foreign key columns that ON UPDATE CASCADE sets when the undo reverts the parent's key.
     pub cascaded: Vec<String>,
-    /// Values that the row had only within the transaction.
+    /// Values that the undone transaction wrote and replaced again, such as a temporary -1 while it
+    /// swapped two unique positions. The undo reuses them to swap the rows back.
     pub intermediate_values: PackedRow,
-    /// The transaction deleted the row, so its cascades ran.
+    /// The undone transaction deleted the row, so its ON DELETE actions ran, even if it then
+    /// inserted the row again.
     pub was_deleted: bool,
-    /// A later transaction deleted the row.
+    /// The row was deleted after the undone transaction.
     pub is_deleted_since: bool,
-    /// The locked row.
+    /// The row's current values, read when it is locked. Empty until then, and if there is no row.
     pub live: PackedRow,
-    /// Columns that have changed since. They pass if a trigger turns out to set them.
+    /// Timestamp or `version` columns that have changed since the undone transaction. They block
+    /// the undo unless a trigger turns out to set them.
     pub possible_conflicts: Vec<String>,
-    /// The columns of `keep_later` that do not get their logged values.
+    /// The `keep_later` columns that are not reverted. An UPDATE leaves them unchanged, and an
+    /// INSERT sets them to NULL because they would reference a deleted row.
     pub kept: Vec<String>,
 }
 
@@ -47,11 +57,13 @@ impl UndoWrite {
         };
         let is_written = |(name, value): &(&str, &str)| {
             let column = &target.columns[*name];
-            // A rollup corrects the figure with which a row arrives.
+            // An undo normally omits a rollup column such as `like_count`. An INSERT must supply it
+            // if it is NOT NULL without a default, and the rollup then corrects the value.
             let is_needed =
                 operation == Operation::Insert && column.is_required && !column.is_generated;
             (is_needed || !column.is_computed()) && expected.get(name) != Some(value)
         };
+
         UndoWrite {
             columns: wanted
                 .iter()
@@ -72,7 +84,8 @@ impl UndoWrite {
         }
     }
 
-    /// Returns an image with the key that names the row to the caller.
+    /// Returns the values whose primary key identifies the row in results and errors: `expected`
+    /// for a DELETE, and otherwise `wanted`.
     pub fn row(&self) -> &PackedRow {
         match self.operation {
             Operation::Delete => &self.expected,
@@ -80,7 +93,7 @@ impl UndoWrite {
         }
     }
 
-    /// Checks whether the lock has found no row to update or delete.
+    /// Checks whether the row to update or delete does not exist. Valid once the rows are locked.
     pub fn is_missing(&self) -> bool {
         self.operation != Operation::Insert && self.live.is_empty()
     }
@@ -98,7 +111,8 @@ impl UndoWrite {
         }
     }
 
-    /// Checks whether the undo gives the row another value in one of the columns, or adds or removes the row.
+    /// Checks whether the undo gives the row another value in one of the columns, or adds or
+    /// removes the row.
     pub fn changes(&self, columns: &[String]) -> bool {
         self.operation != Operation::Update
             || columns
@@ -106,7 +120,8 @@ impl UndoWrite {
                 .any(|column| self.wanted.get(column) != self.expected.get(column))
     }
 
-    /// Returns the columns that its own statement writes.
+    /// Returns the columns that the write's own statement sets: `columns`, without those that a
+    /// parent's ON UPDATE CASCADE sets.
     pub fn written(&self) -> Rc<[String]> {
         if self.cascaded.is_empty() {
             return self.columns.clone();
@@ -119,14 +134,16 @@ impl UndoWrite {
     }
 }
 
-/// Splits writes that are ordered by their tables.
+/// Yields the index of each table with its writes. `writes` must be sorted by `table`.
 pub fn by_table(writes: &[UndoWrite]) -> impl Iterator<Item = (usize, &[UndoWrite])> {
     writes
         .chunk_by(|a, b| a.table == b.table)
         .map(|own| (own[0].table, own))
 }
 
-/// Completes a deleted row. `fills` are the values that the other rows got in the columns that were added since.
+/// Completes a deleted row for reinsertion. A column that was added since gets its value in
+/// `fills`, which the other rows got then. An unaudited NOT NULL string without a default, such as
+/// a password, gets a random value.
 pub fn with_missing_values(
     target: &UndoTarget,
     mut row: PackedRow,
@@ -147,7 +164,7 @@ pub fn with_missing_values(
     row
 }
 
-/// Returns a random JSON string that fits a string type with this modifier.
+/// Returns a random JSON string within the length limit of a type modifier, as of `varchar(20)`.
 fn random_text(modifier: i32) -> String {
     let mut text = hex::encode(random::bytes());
     if let Ok(length) = usize::try_from(modifier - pg_sys::VARHDRSZ as i32) {
