@@ -1,7 +1,8 @@
 //! Collects the later changes that block an undo, so that one error reports them all.
 //!
-//! The message is that of the first conflict. The DETAIL has a line for each table and reason, and a last line from which
-//! programs read the arguments of `undo_changes`. `docs/undo.md` documents that line.
+//! The message is that of the first conflict. The DETAIL has a line for each table and reason. Its
+//! last line, documented in `docs/undo.md`, has the arguments of `undo_changes` that resolve the
+//! conflicts: `keep_later` retains later changes, and `skip` ignores whole tables.
 
 use crate::attachment::{literal::text_array, store};
 use crate::engines::audit::spec::Recording;
@@ -20,10 +21,11 @@ const LISTED_ROWS: usize = 10;
 #[derive(PartialEq)]
 pub enum Resolution {
     KeepLater(Vec<String>),
-    /// The name of the table in `keep_later`.
+    /// Pass the table's name alone in `keep_later`, so that rows deleted since then stay deleted.
     KeepDeleted,
     Skip,
-    /// As `Skip`, for rows that an unaudited table references. No later change need be the cause.
+    /// Pass the table in `skip`, because an unaudited table references a row to remove. The undone
+    /// transaction itself may have added that reference, so the hint does not blame a later change.
     SkipForUnauditedChild,
 }
 
@@ -55,6 +57,8 @@ impl Conflicts {
     ) {
         self.first
             .get_or_insert_with(|| report(&target.action(row), reason));
+
+        // Store one key more than the DETAIL lists, so that it can add "and more".
         let keys = self.keys(&target.table.name, reason, resolution);
         if keys.len() <= LISTED_ROWS
             && !target.key.is_empty()
@@ -70,7 +74,8 @@ impl Conflicts {
         self.keys(table, errors::UNRECORDED, Resolution::Skip);
     }
 
-    /// Checks whether a further row with this conflict would add nothing to the error.
+    /// Checks whether this conflict already has more rows than the DETAIL lists, so that a further
+    /// row would not change the error.
     pub fn is_full(&self, table: &RelationName, reason: &str, resolution: &Resolution) -> bool {
         self.find(table, reason, resolution)
             .is_some_and(|index| self.all[index].keys.len() > LISTED_ROWS)
@@ -100,7 +105,8 @@ impl Conflicts {
         &mut self.all[index].keys
     }
 
-    /// Raises the first conflict, if there is one. `restore_row` has no `arguments`, and its error no DETAIL.
+    /// Raises the first conflict, if there is one. `restore_row` passes `None`, and gets an error
+    /// without the DETAIL and without suggested arguments.
     pub fn raise_any(&mut self, arguments: Option<&UndoArguments>) {
         if let Some(first) = self.first.take() {
             error::raise(match arguments {
@@ -125,7 +131,8 @@ impl Conflicts {
         }
     }
 
-    /// Returns the values of `keep_later` and `skip` that resolve the conflicts, including those of the present call.
+    /// Returns the values of `keep_later` and `skip` that resolve the conflicts, including those
+    /// that the caller has already passed.
     fn resolution(&self, arguments: &UndoArguments) -> [BTreeSet<String>; 2] {
         let names = arguments.table_names();
         let spell =
@@ -139,7 +146,8 @@ impl Conflicts {
         let to_skip = self.tables_to_skip();
         for one in &self.all {
             let table = names.spell(&one.table);
-            // In `keep_later`, the name `mail.jobs` means a column if a table `mail` has that column.
+            // `keep_later` would read the table name `mail.jobs` as a column, if a table `mail` has
+            // a column `jobs`. Suggest `skip` then, and also if the table must be skipped anyway.
             let can_keep = !to_skip.contains(&&one.table) && names.column(&table).is_none();
             match &one.resolution {
                 Resolution::KeepLater(columns) => {
@@ -160,12 +168,14 @@ impl Conflicts {
         conflicts.map(|one| &one.table).collect()
     }
 
-    /// Returns a caution for each table to skip that has audited children. Skipping an order does not retain its items.
+    /// Returns a DETAIL line for each table to skip whose audited child tables are not skipped.
+    /// With only `orders` skipped, the undo of a checkout would still delete its `order_items`.
     fn cautions(&self, arguments: &UndoArguments) -> BTreeSet<String> {
         let to_skip = self.tables_to_skip();
         if to_skip.is_empty() {
             return BTreeSet::new();
         }
+
         let keys = constraints::declared_foreign_keys(None);
         let mut cautions = BTreeSet::new();
         for parent in &to_skip {
@@ -189,11 +199,12 @@ impl Conflicts {
         cautions
     }
 
-    /// Adds the DETAIL to a report.
+    /// Sets the DETAIL of `report` to the list of conflicts, if there are any.
     pub fn describe(&self, report: ErrorReport, arguments: &UndoArguments) -> ErrorReport {
         if self.is_empty() {
             return report;
         }
+
         let mut lines = Vec::new();
         for one in &self.all {
             let rows = match one.keys.len() {
@@ -208,6 +219,7 @@ impl Conflicts {
             };
             lines.push(format!("{}{rows}: {}{remark}", one.table, one.reason));
         }
+
         lines.extend(self.cautions(arguments));
         let [keep_later, skip] = self.resolution(arguments);
         let json = serde_json::json!({"keep_later": keep_later, "skip": skip});

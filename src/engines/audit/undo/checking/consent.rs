@@ -1,4 +1,5 @@
-//! Refuses writes that give a consent back. The engines say who consents, before the writes and afterwards.
+//! Refuses an undo or `restore_row` that would restore a person's consent to group statistics, or
+//! their yes in a mutual choice. These features report who consents, before and after the writes.
 
 use crate::attachment::store::Attachment;
 use crate::engines::audit::reading::image::plain_text;
@@ -9,14 +10,16 @@ use crate::error::{self, undo as errors};
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Runs `work`, which makes the writes, and raises 55000 if a person consents afterwards who did not before.
+/// Runs `work`, which makes the writes, and raises 55000 if a person consents afterwards who did
+/// not before.
 pub fn refusing_new_consents<T>(
     attachments: &[Attachment],
     targets: &[UndoTarget],
     writes: &[UndoWrite],
     work: impl FnOnce() -> T,
 ) -> T {
-    // Both rounds must ask about the same people, although the writes replace the live values.
+    // Cache the column values, such as `user_id`, that select the people to check. The writes can
+    // change or delete them, and the checks before and after must cover the same people.
     let known = RefCell::new(BTreeMap::new());
     let consents = || {
         let mut all = BTreeSet::new();
@@ -39,6 +42,7 @@ pub fn refusing_new_consents<T>(
         }
         all
     };
+
     let before = consents();
     let result = work();
     if let Some((index, consent)) = consents().difference(&before).next() {
@@ -47,11 +51,14 @@ pub fn refusing_new_consents<T>(
     result
 }
 
-/// Returns the values that a column has in the rows before and after their writes, if all are known.
+/// Returns the non-NULL values that `column` has in the rows before and after their writes. Returns
+/// `None` if one is not known in advance, as in a generated column. The whole table is then
+/// checked.
 fn column_values(target: &UndoTarget, writes: &[UndoWrite], column: &str) -> Option<Vec<String>> {
     if target.columns.get(column)?.is_computed() {
         return None;
     }
+
     let mut values = BTreeSet::new();
     let mut live = Vec::new();
     for write in writes {
@@ -62,6 +69,7 @@ fn column_values(target: &UndoTarget, writes: &[UndoWrite], column: &str) -> Opt
         }
         values.extend(write.wanted.get(column).map(str::to_owned));
     }
+
     target.each_image(&live, &[column.to_owned()], "", &mut |_, row| {
         values.extend(row.get(column).map(str::to_owned))
     });

@@ -1,10 +1,11 @@
-//! Finds the rows that were deleted after the undone transaction. They stay deleted if `keep_later`
-//! contains the name of their table, and are a conflict otherwise.
+//! Finds the rows that were deleted after the undone transaction. They stay deleted if the argument
+//! `keep_later` contains the name of their table, and are a conflict otherwise.
 //!
-//! A DELETE entry with the key of a missing row is not proof enough. Product `b` may have become
+//! A logged DELETE with the key of a missing row is not proof enough. Product `b` may have become
 //! `z`, before another product `b` was inserted and deleted. So the search follows all later key
-//! changes, and a row counts as deleted only if they lead to a DELETE and to no live row. It ignores
-//! the order of the entries, which nested statements and swapped keys make unreliable.
+//! changes, and a row counts as deleted only if they lead to a DELETE and to no existing row. It
+//! ignores the order of the audit entries, which nested statements and swapped keys make
+//! unreliable.
 
 use super::live_rows;
 use crate::engines::audit::reading::key::KeyReader;
@@ -18,14 +19,17 @@ use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::pg_sys::Oid;
 use std::collections::{HashMap, HashSet};
 
-/// The rows that stay deleted, each with the key that it had before the transactions undone so far.
-/// Without them, the undo of an import that deleted a voucher and inserted it again in a second
-/// transaction would restore the voucher after it was redeemed.
+/// The rows that stay deleted, carried from one undone transaction of a request to the next older
+/// one, each under its key of that time. Suppose that an import deleted a voucher and reinserted it
+/// in a second transaction, and redeeming it then deleted it. Without this set, undoing the first
+/// transaction would restore the voucher.
 #[derive(Default)]
 pub struct DeletedRows(HashSet<(Oid, String)>);
 
 impl DeletedRows {
-    /// Sets `is_deleted_since` in the writes of one table, whose rows must have been locked.
+    /// Sets `is_deleted_since` in each planned write whose row was deleted after the undone
+    /// transaction. `writes` belong to one table, and locking must already have shown which rows
+    /// are missing.
     pub fn mark(&mut self, later: &LaterEntries, writes: &mut [UndoWrite]) {
         let target = later.target;
         let missing: HashSet<_> = writes
@@ -53,12 +57,15 @@ impl DeletedRows {
                 write.is_deleted_since = deleted.contains(&key.1);
             } else if is_known {
                 write.is_deleted_since = true;
-                // If the lock found a row, that is another one, which has reused the key.
+                // The undo of a newer transaction left this row deleted. Any row that was locked
+                // under its key is a different one, so discard its values.
                 write.live = PackedRow::default();
             }
         }
 
-        // This needs a second pass, because one row can return to the key that another one leaves.
+        // Store the deleted rows under their reverted keys, for the next older transaction. This
+        // needs a second pass, because one row's reverted key can be another row's key before the
+        // undo.
         for write in writes {
             if write.is_deleted_since {
                 self.0.insert(row(write.row()));
@@ -113,8 +120,9 @@ fn deleted_keys(later: &LaterEntries, missing: HashSet<String>) -> HashSet<Strin
     &with_former_keys(deleted, &former_keys) - &with_former_keys(live, &former_keys)
 }
 
-/// Returns the keys as the column `record_id` spells them, which differs for types such as
-/// `timestamptz`. `KeyReader` rejects the JSON of an array, whose row then remains a conflict.
+/// Converts keys from their JSON spelling to that of the log's column `record_id`, which differs
+/// for types such as `timestamptz`. If that fails, as for an array key, they are returned
+/// unchanged. The DELETE is then not found, and the row remains a conflict.
 fn record_ids(table: Oid, keys: &HashSet<String>) -> HashSet<String> {
     let reader = KeyReader::of(&catalog::open(table));
     let read = || keys.iter().flat_map(|key| reader.read(key).ids).collect();

@@ -1,7 +1,12 @@
-//! Leaves out the rows of an erased person who is gone, and the rows that refer to them.
+//! Excludes from an undo the rows of erased people, and the rows that reference them.
 //!
-//! A row is *lost* if it is gone and its entries were erased, or if it is gone and refers to a lost row. The path from a write
-//! to an erased row can lead through rows that other transactions deleted, so their last entries are read too.
+//! An *erasure* removes a person's values from the audit log's rows (*entries*), and replaces their
+//! id with a pseudonym. A *write* is the INSERT, UPDATE or DELETE that reverts one row.
+//!
+//! A deleted row is *lost* if its entries were erased, or if it references a lost row. Suppose that
+//! an undo would restore a row of `replies`, whose row of `posts` was later deleted with its
+//! author. The author is lost, so the post is too, and the reply is excluded. Other transactions
+//! may have deleted the rows on such a path, so their last DELETE entries are read too.
 
 use crate::engines::audit::history::order::has_pseudonym;
 use crate::engines::audit::reading::layout::EntryLayout;
@@ -20,14 +25,15 @@ use pgrx::pg_sys::Oid;
 use std::collections::{HashMap, HashSet};
 use std::rc::Rc;
 
-/// A deleted row that no write inserts. An erased one has only its key.
+/// A deleted row that the undo does not restore. If it was erased, `row` has only its primary key.
 struct DeletedRow {
     table: Oid,
     row: PackedRow,
     is_lost: bool,
 }
 
-/// Counts each row once, although several transactions of a request may have changed it.
+/// Counts the excluded rows for the final warning. A row counts once, even if several undone
+/// transactions changed it.
 #[derive(Default)]
 pub struct RowCount {
     pub total: usize,
@@ -35,7 +41,8 @@ pub struct RowCount {
 }
 
 impl RowCount {
-    /// A row without a known key cannot be recognized, so it always counts.
+    /// Counts the row unless it was counted before. A row whose key is unknown is counted every
+    /// time.
     pub fn add(&mut self, target: &UndoTarget, row: &PackedRow) {
         let key = target.key_of(row);
         if key.is_empty() || self.seen.insert((target.table.oid, key)) {
@@ -44,8 +51,9 @@ impl RowCount {
     }
 }
 
-/// Removes and returns the writes that need a lost row. `erased` has, for each target, the keys of the rows whose entries were erased.
-/// A key that was erased too is empty.
+/// Removes and returns the writes that would change or reference a lost row, or that contain a
+/// pseudonym. `erased` is parallel to `writer.targets`, and has the primary keys of the rows whose
+/// entries were erased. A key that was erased too is empty.
 pub fn exclude_writes(
     writer: &mut UndoWriter,
     layout: &EntryLayout,
@@ -61,7 +69,8 @@ pub fn exclude_writes(
     excluded.collect()
 }
 
-/// Refuses an erased row that still exists, unless it has outlived its person through ON DELETE SET NULL. Returns the others.
+/// Takes the `keys` of rows with erased entries, and returns the deleted ones as lost. Raises an
+/// error if one still exists, unless ON DELETE SET NULL has cleared its reference to the person.
 fn require_deleted(writer: &UndoWriter, index: usize, keys: &[PackedRow]) -> Vec<DeletedRow> {
     let target = &writer.targets[index];
     let keys: Vec<_> = keys.iter().filter(|key| !key.is_empty()).collect();
@@ -72,6 +81,7 @@ fn require_deleted(writer: &UndoWriter, index: usize, keys: &[PackedRow]) -> Vec
     });
     let mut columns = target.key.clone();
     columns.extend(resets.flat_map(|key| key.child_columns.clone()));
+
     let mut deleted = Vec::new();
     for (key, live) in keys.iter().zip(target.rows(&keys, &columns, "")) {
         match live {
@@ -90,7 +100,8 @@ fn require_deleted(writer: &UndoWriter, index: usize, keys: &[PackedRow]) -> Vec
     deleted
 }
 
-/// Returns the parent's columns to which a child with these values refers.
+/// Returns the key that a child row references, such as `{id: 7}` for `post_id` = 7. `value` reads
+/// the child's columns. Returns `None` if one is unknown, NULL or a pseudonym.
 fn parent_of<'a>(
     key: &TargetForeignKey,
     value: impl Fn(&str) -> Option<&'a str>,
@@ -102,7 +113,8 @@ fn parent_of<'a>(
         .collect()
 }
 
-/// Returns the parent that a write gives to its row.
+/// Returns the key that the row will reference through the foreign `key` after the write. Returns
+/// `None` if the write does not set that foreign key, or sets it to NULL or a pseudonym.
 pub fn new_parent(key: &TargetForeignKey, write: &UndoWrite) -> Option<PackedRow> {
     if Some(write.table) != key.child_target || !write.changes(&key.child_columns) {
         return None;
@@ -110,7 +122,7 @@ pub fn new_parent(key: &TargetForeignKey, write: &UndoWrite) -> Option<PackedRow
     parent_of(key, |name| write.after(name))
 }
 
-/// Finds the rows that the writes need and that are gone, and then those of their parents that are gone too.
+/// Returns the deleted rows that the writes would change or reference, and their deleted ancestors.
 fn needed_deleted_rows(
     writer: &UndoWriter,
     layout: &EntryLayout,
@@ -128,12 +140,14 @@ fn needed_deleted_rows(
                 .map(|write| target.key_of(&write.expected))
                 .collect(),
         ));
+
         for key in writer
             .keys
             .iter()
             .filter(|key| key.child_target == Some(index))
         {
-            // The parent's key may not accept the logged value of a converted column.
+            // Skip a foreign key whose column a migration has converted to another type. The logged
+            // value may be invalid for the parent's type, so that the lookup would fail.
             if key
                 .child_columns
                 .iter()
@@ -141,6 +155,7 @@ fn needed_deleted_rows(
             {
                 continue;
             }
+
             let mut parents =
                 HashSet::from_iter(own.iter().filter_map(|write| new_parent(key, write)));
             for write in writer
@@ -153,6 +168,7 @@ fn needed_deleted_rows(
             needed.push((key.constraint.referenced, parents));
         }
     }
+
     let mut seen = HashSet::new();
     let mut deleted = Vec::new();
     while let Some((table, mut keys)) = needed.pop() {
@@ -160,6 +176,7 @@ fn needed_deleted_rows(
         if keys.is_empty() {
             continue;
         }
+
         let found = read_deleted_rows(writer, layout, tables, table, &keys);
         for key in writer
             .keys
@@ -176,7 +193,9 @@ fn needed_deleted_rows(
     deleted
 }
 
-/// Returns those of the rows that are gone, each as its last DELETE found it. A person who is gone without an entry is lost.
+/// Returns the rows with these `keys` that no longer exist, with the values of their last DELETE
+/// entry. A deleted person without such an entry counts as lost. Returns nothing for a table that
+/// is neither audited in this log nor a table of people.
 fn read_deleted_rows(
     writer: &UndoWriter,
     layout: &EntryLayout,
@@ -189,6 +208,7 @@ fn read_deleted_rows(
     if index.is_none() && !has_people {
         return Vec::new();
     }
+
     let target = UndoTarget::of(table, &Default::default(), &[]);
     let is_key =
         |key: &&PackedRow| !target.key.is_empty() && target.key.iter().all(|name| key.has(name));
@@ -206,6 +226,7 @@ fn read_deleted_rows(
             );
         }
     }
+
     if let Some(index) = index
         && !deleted.is_empty()
     {
@@ -224,13 +245,15 @@ fn read_deleted_rows(
     deleted.into_values().collect()
 }
 
-/// Checks whether an erasure has put a pseudonym in the place of a value that the write needs.
+/// Checks whether an old or new value of the write contains a pseudonym, outside generated and
+/// rollup columns.
 fn contains_pseudonym(target: &UndoTarget, write: &UndoWrite) -> bool {
     let mut values = write.wanted.iter().chain(write.expected.iter());
     values.any(|(name, value)| has_pseudonym(value) && !target.columns[name].is_computed())
 }
 
-/// Marks the gone rows that refer to lost ones. Returns for each write whether it is left out.
+/// Marks the `deleted` rows that reference lost rows as lost, transitively. Returns for each of the
+/// writer's writes whether it must be excluded. A row whose INSERT is excluded is lost too.
 fn propagate_loss(writer: &UndoWriter, deleted: &mut [DeletedRow]) -> Vec<bool> {
     let UndoWriter {
         targets,
@@ -242,6 +265,7 @@ fn propagate_loss(writer: &UndoWriter, deleted: &mut [DeletedRow]) -> Vec<bool> 
         .iter()
         .map(|write| contains_pseudonym(&targets[write.table], write))
         .collect();
+
     let inserted = |write: &UndoWrite| {
         (write.operation == Operation::Insert)
             .then(|| (targets[write.table].table.oid, write.wanted.clone()))
@@ -257,6 +281,8 @@ fn propagate_loss(writer: &UndoWriter, deleted: &mut [DeletedRow]) -> Vec<bool> 
             .filter(|one| one.is_lost)
             .map(|one| (one.table, one.row.clone())),
     );
+
+    // Each round finds the children of the rows that the previous round found to be lost.
     while !lost.is_empty() {
         pgrx::check_for_interrupts!();
         let level = std::mem::take(&mut lost);
@@ -264,6 +290,7 @@ fn propagate_loss(writer: &UndoWriter, deleted: &mut [DeletedRow]) -> Vec<bool> 
             let own = level.iter().filter(|(other, _)| *other == table);
             own.map(|(_, row)| row.project(columns)).collect()
         };
+
         let lost_keys: Vec<_> = targets
             .iter()
             .map(|target| lost_of(target.table.oid, &target.key))
@@ -272,11 +299,13 @@ fn propagate_loss(writer: &UndoWriter, deleted: &mut [DeletedRow]) -> Vec<bool> 
             *is_excluded |= write.is_missing()
                 && lost_keys[write.table].contains(&targets[write.table].key_of(&write.expected));
         }
+
         for key in keys {
             let parents = lost_of(key.constraint.referenced, &key.parent_columns);
             if parents.is_empty() {
                 continue;
             }
+
             let is_lost =
                 |parent: Option<PackedRow>| parent.is_some_and(|parent| parents.contains(&parent));
             for (write, is_excluded) in writes.iter().zip(&mut is_excluded) {

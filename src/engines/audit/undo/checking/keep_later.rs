@@ -1,7 +1,8 @@
-//! Applies the argument `keep_later` to the locked rows.
+//! Applies the argument `keep_later` of `undo_changes`. It specifies columns that keep their
+//! current values if they have changed since the undone transaction.
 //!
-//! The specified columns of a row belong together, like the id and the title of a board's last topic. So an UPDATE writes
-//! either all of them or none.
+//! The specified columns of a row belong together, like `last_topic_id` and `last_topic_title` in
+//! `boards`. So the undo reverts either all of them or none.
 
 use super::orphans::Orphan;
 use crate::engines::audit::history::order::has_pseudonym;
@@ -13,13 +14,14 @@ use crate::engines::audit::undo::reading::packed_row::PackedRow;
 use pgrx::pg_sys::Oid;
 use std::collections::HashSet;
 
-/// The rows that keep their later values. A row stays here for the older transactions of a context, whose logged values
-/// could equal the live ones by chance.
+/// The table and key of each row that keeps its later values. It also keeps them while the older
+/// transactions of the request are undone, whose logged values could match the row by chance.
 #[derive(Default)]
 pub struct KeptRows(HashSet<(Oid, PackedRow)>);
 
 impl KeptRows {
-    /// Avoids the reference to a parent that is gone, if the caller has specified its column.
+    /// Avoids restoring a reference to a deleted row, if its column is in `keep_later`. An INSERT
+    /// sets the column to NULL. For an UPDATE, the row is marked to keep its current values.
     pub fn avoid_parent(&mut self, target: &UndoTarget, write: &mut UndoWrite, orphan: Orphan) {
         for name in orphan.columns {
             if !target.keep_later.contains(&name) {
@@ -35,11 +37,13 @@ impl KeptRows {
         }
     }
 
-    /// Removes the specified columns from the UPDATE of each row of one table in which one of them has changed since.
+    /// Removes all `keep_later` columns from a row's UPDATE if one of them has changed since, or if
+    /// the row is already marked to keep its values. `writes` belong to one table.
     pub fn keep_changed(&mut self, later: &LaterEntries, writes: &mut [UndoWrite]) {
         let target = later.target;
         let is_named = |name: &str| target.keep_later.iter().any(|one| one == name);
         let row = |image: &PackedRow| (target.table.oid, target.key_of(image));
+
         let mut undecided = Vec::new();
         let mut kept = Vec::new();
         for write in writes {
@@ -56,7 +60,9 @@ impl KeptRows {
                 undecided.push(write);
             }
         }
-        // A write has no logged value for the columns that its transaction left unchanged.
+
+        // The `undecided` writes revert only some `keep_later` columns, and have no logged values
+        // to compare the others with. Search the audit log for later changes of those others.
         if !undecided.is_empty() {
             let keys = undecided
                 .iter()
@@ -71,6 +77,7 @@ impl KeptRows {
                     .any(|name| changed.contains(&(target.key_text(&write.expected), name.clone())))
             }));
         }
+
         for write in kept {
             self.0.insert(row(&write.wanted));
             let (named, others): (Vec<_>, Vec<_>) = write
@@ -86,7 +93,8 @@ impl KeptRows {
     }
 }
 
-/// Checks whether a written column has changed since, or one of its logged values is the id of an erased person.
+/// Checks whether column `name` has changed since the undone transaction, or whether its logged old
+/// or new value is the pseudonym of an erased person.
 fn differs(target: &UndoTarget, write: &UndoWrite, name: &str) -> bool {
     write.wanted.get(name).is_some_and(has_pseudonym)
         || write.expected.get(name).is_some_and(|value| {

@@ -1,4 +1,5 @@
-//! Counts the live rows that equal the deleted rows of a table without a primary key, where no key can find them.
+//! Finds rows by their values in a table without a primary key. An undo uses this to detect that
+//! deleted rows were already restored, and to verify its own INSERTs.
 
 use crate::engines::audit::log::ENTRY_SETTINGS;
 use crate::engines::audit::recording::mapping;
@@ -11,7 +12,8 @@ use crate::pg::role_switch::RoleSwitch;
 use pgrx::pg_sys;
 use std::collections::BTreeSet;
 
-/// Returns the number of live rows that equal the row of a write in the recorded columns that `is_compared` chooses.
+/// Counts the table's rows that equal a row that `writes` would insert. Compares the audited
+/// columns that `is_compared` accepts and all writes have, except generated and rollup columns.
 pub fn count(
     target: &UndoTarget,
     writes: &[UndoWrite],
@@ -28,13 +30,16 @@ pub fn count(
         .iter()
         .map(|write| target.encode(&write.wanted, &columns))
         .collect();
+
     let test = |name: &String| {
         let base_type = target.columns[name].base_type;
         let quoted = quote_ident(name);
         let is_simple = INTEGERS.contains(&base_type)
             || base_type == pg_sys::UUIDOID
             || mapping::is_string(base_type);
-        // An index can serve the first form. The second suits every type and NULL, and a hash join can serve it.
+
+        // Prefer `=`, which can use an index. Otherwise compare as text, which works for every type
+        // and for NULL, and still allows a hash join.
         if is_simple
             && writes
                 .iter()
@@ -45,6 +50,7 @@ pub fn count(
             format!("coalesce(r.{quoted}::text, 'null') = coalesce(k.{quoted}::text, 'null')")
         }
     };
+
     let mut sql = format!("SELECT count(*) FROM {} r", target.name);
     if !columns.is_empty() {
         sql += &format!(

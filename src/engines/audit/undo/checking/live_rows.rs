@@ -1,6 +1,12 @@
-//! Compares the live rows with the entries: before the undo writes, and afterwards.
+//! Compares the rows that are in the tables now (the *live* rows) with the logged values: before an
+//! undo writes, to find conflicts with later changes, and afterwards, to verify the result.
 //!
-//! These queries run as the owner of each table, so that row security hides no row that the undo would harm.
+//! A *write* is the INSERT, UPDATE or DELETE that reverts one row. A *bookkeeping* column, such as
+//! `updated_at`, only stores when or how often a row was saved. A column is *converted* if a
+//! migration changed its type or replaced it, so that its logged values no longer fit.
+//!
+//! Rows are read as the table's owner, so that the caller's row-level security hides no row that
+//! the undo would harm.
 
 use super::conflicts::{Conflicts, Resolution};
 use crate::attachment::table::Table;
@@ -26,7 +32,8 @@ use pgrx::pg_sys::panic::ErrorReport;
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
-/// Locks the rows that the undo changes, and reads them with the columns `constrained`.
+/// Locks the rows to update or delete, and stores their values in `UndoWrite::live`. Also reads the
+/// `constrained` columns, whose foreign keys and unique indexes decide the order of the writes.
 pub fn lock(target: &UndoTarget, writes: &mut [UndoWrite], constrained: &[String]) {
     let mut columns: BTreeSet<_> = constrained
         .iter()
@@ -40,7 +47,8 @@ pub fn lock(target: &UndoTarget, writes: &mut [UndoWrite], constrained: &[String
         columns.extend(write.expected.names().chain(write.wanted.names()));
     }
     let columns: Vec<_> = columns.into_iter().map(str::to_owned).collect();
-    // The stronger lock keeps new children away.
+
+    // Rows to delete need FOR UPDATE, which also blocks the insertion of rows that reference them.
     for (operation, lock) in [
         (Operation::Update, "FOR NO KEY UPDATE"),
         (Operation::Delete, "FOR UPDATE"),
@@ -57,7 +65,8 @@ pub fn lock(target: &UndoTarget, writes: &mut [UndoWrite], constrained: &[String
     }
 }
 
-/// Locks and reads the row of each key. Raises 42501 if the caller may not see one.
+/// Locks and reads the row of each key, or returns `None` for it if there is none. Raises 42501 if
+/// a row exists, but row-level security hides it from the caller.
 pub fn lock_visible(
     target: &UndoTarget,
     keys: &[&PackedRow],
@@ -76,7 +85,8 @@ pub fn lock_visible(
     rows
 }
 
-/// Checks whether a write would only set the bookkeeping of a row that is gone.
+/// Checks whether an UPDATE would only set columns like `updated_at` or `lock_version`, in a row
+/// that no longer exists.
 pub fn only_touches_missing_row(target: &UndoTarget, write: &UndoWrite) -> bool {
     write.operation == Operation::Update
         && write.is_missing()
@@ -86,7 +96,8 @@ pub fn only_touches_missing_row(target: &UndoTarget, write: &UndoWrite) -> bool 
             .all(|name| target.columns[name].is_bookkeeping_by_name())
 }
 
-/// Finds the locked rows that have changed since. A bookkeeping column that has changed moves on instead.
+/// Adds a conflict for each row that was changed or deleted after the undone transaction, or whose
+/// key is taken. A changed `updated_at` or `lock_version` is no conflict, and gets its next value.
 pub fn find_changes(target: &UndoTarget, writes: &mut [UndoWrite], conflicts: &mut Conflicts) {
     let mut stamps = BookkeepingValues::default();
     for write in writes.iter_mut() {
@@ -111,13 +122,15 @@ pub fn find_changes(target: &UndoTarget, writes: &mut [UndoWrite], conflicts: &m
             renew_converted(target, write, &mut stamps);
         }
     }
+
     if !target.key.is_empty() {
         find_taken_keys(target, writes, conflicts);
     }
     probe_possible_conflicts(target, writes, Operation::Delete, conflicts);
 }
 
-/// Refuses to insert a value from before its column was converted. A bookkeeping time becomes the present instead.
+/// Refuses to reinsert a row with the logged value of a converted column, unless the database
+/// computes that column. A column like `updated_at` gets the current time instead.
 fn renew_converted(target: &UndoTarget, write: &mut UndoWrite, stamps: &mut BookkeepingValues) {
     for name in write.columns.iter().filter(|one| target.is_converted(one)) {
         let column = &target.columns[name];
@@ -142,9 +155,11 @@ fn compare(
         if column.is_computed() || is_comparable && live == Some(value) {
             continue;
         }
+
         let next = match column.bookkeeping {
             None => {
-                // `has_value` runs a query, and a million rows may have the same conflict.
+                // Skip `has_value` once the error lists enough rows with this conflict. It runs a
+                // query, and a million rows may have changed.
                 let (reason, resolution) = later_change(write, name);
                 let is_listed = conflicts.is_full(&target.table.name, &reason, &resolution);
                 if !(is_listed || is_comparable && target.has_value(&write.live, name, value)) {
@@ -158,6 +173,7 @@ fn compare(
             Some(Bookkeeping::TriggerVersion) => live.map(str::to_owned),
             Some(Bookkeeping::TriggerTime) => None,
         };
+
         if write.operation == Operation::Update
             && let Some(next) = next
         {
@@ -169,7 +185,8 @@ fn compare(
     }
 }
 
-/// Returns the reason and the resolution of a changed column. `keep_later` never lets an undo delete an edited row.
+/// Returns the message for a column that has changed since, and the argument of `undo_changes` to
+/// suggest. That is `keep_later` for an UPDATE, but `skip` for a DELETE, which would lose the edit.
 fn later_change(write: &UndoWrite, column: &str) -> (String, Resolution) {
     let resolution = if write.operation == Operation::Update {
         Resolution::KeepLater(vec![column.to_owned()])
@@ -199,7 +216,8 @@ fn add_later_change(
     }
 }
 
-/// Refuses to insert a row that lacks a required value, unless a trigger may supply it.
+/// Refuses to insert a row that lacks a value for a NOT NULL column without a default, unless the
+/// table has a BEFORE INSERT trigger, which may supply it.
 pub fn require_values(target: &UndoTarget, writes: &[UndoWrite]) {
     if let Some((_, refusal)) = missing_values(target, writes).into_iter().next()
         && !triggers::may_fill_new_rows(&target.relatives)
@@ -208,8 +226,8 @@ pub fn require_values(target: &UndoTarget, writes: &[UndoWrite]) {
     }
 }
 
-/// Runs `apply`. If a BEFORE INSERT trigger did not supply a required value after all, this raises
-/// the error of [`require_values`], because PostgreSQL's own has no hint.
+/// Runs `apply`, which executes the writes. If it violates NOT NULL in a column for which the log
+/// has no value, raises our own error instead, because PostgreSQL's has no hint.
 pub fn explaining_missing_values<T>(
     targets: &[UndoTarget],
     writes: &[UndoWrite],
@@ -225,7 +243,7 @@ pub fn explaining_missing_values<T>(
     attempt(apply).unwrap_or_else(|failure| {
         if sql_error_code(&failure) == PgSqlErrorCode::ERRCODE_NOT_NULL_VIOLATION {
             for (column, refusal) in missing {
-                // pgrx does not expose an error's column name.
+                // Search the message for the column, because pgrx does not expose that error field.
                 if message(&failure).contains(&format!("\"{column}\"")) {
                     error::raise(refusal);
                 }
@@ -246,7 +264,8 @@ fn missing_values(target: &UndoTarget, writes: &[UndoWrite]) -> Vec<(String, Err
             && let Some(write) = writes.iter().find(lacks_value)
         {
             let mut refusal = errors::required_value(&target.action(write.row()), name);
-            // A default would give every new row the same secret.
+            // Suggest adding a default, unless the column looks like a password or token: every new
+            // row would get the same secret.
             if !secrets::suspects(target.table.oid, &[]).contains(name) {
                 refusal = refusal.set_hint(errors::default_hint(&target.name, &quote_ident(name)));
             }
@@ -256,6 +275,8 @@ fn missing_values(target: &UndoTarget, writes: &[UndoWrite]) -> Vec<(String, Err
     missing
 }
 
+/// Adds a conflict for each primary key to restore that another row now has, unless the undo also
+/// deletes that row or changes its key.
 fn find_taken_keys(target: &UndoTarget, writes: &[UndoWrite], conflicts: &mut Conflicts) {
     let moving = |except| {
         writes
@@ -269,6 +290,7 @@ fn find_taken_keys(target: &UndoTarget, writes: &[UndoWrite], conflicts: &mut Co
         .filter(|write| !write.is_deleted_since)
         .map(|write| &write.wanted)
         .collect();
+
     let holders = target.rows(&keys, &target.key, "").into_iter().flatten();
     for holder in holders.filter(|holder| !freed.contains(holder)) {
         conflicts.add(
@@ -281,7 +303,9 @@ fn find_taken_keys(target: &UndoTarget, writes: &[UndoWrite], conflicts: &mut Co
     }
 }
 
-/// Finds out whether a trigger sets the doubtful columns of one operation's writes, by an UPDATE that is rolled back.
+/// Decides whether the later changes of timestamp and `version` columns are conflicts, for the
+/// writes of one `operation`. They are, unless a trigger sets the column in a trial UPDATE, which
+/// is rolled back.
 pub fn probe_possible_conflicts(
     target: &UndoTarget,
     writes: &[UndoWrite],
@@ -303,7 +327,9 @@ pub fn probe_possible_conflicts(
     }
 }
 
-/// Finds a row that the undo would remove, or whose children it would reset, although a later row references it.
+/// Adds a conflict if the undo would delete a row that is still referenced through `key`, such as a
+/// post that has since got a comment. Reverting a referenced key counts too, under ON UPDATE SET
+/// NULL or SET DEFAULT. Ignores children that the undo itself deletes or moves to another parent.
 pub fn find_new_children(
     key: &TargetForeignKey,
     targets: &[UndoTarget],
@@ -313,6 +339,7 @@ pub fn find_new_children(
     let (Some(index), Some(child)) = (key.parent_target, Table::of(key.constraint.table)) else {
         return;
     };
+
     let leaves = |write: &&UndoWrite| match write.operation {
         Operation::Update => {
             key.constraint.on_update == KeyAction::Reset && write.changes(&key.parent_columns)
@@ -325,6 +352,7 @@ pub fn find_new_children(
     if parents.is_empty() {
         return;
     }
+
     let child_key = key.child_target.map_or("NULL".to_owned(), |index| {
         targets[index].image(&targets[index].key, ImageColumn::logged)
     });
@@ -334,6 +362,7 @@ pub fn find_new_children(
     let moved: HashSet<_> = moved
         .map(|write| targets[write.table].key_of(&write.live))
         .collect();
+
     let refers = key
         .child_columns
         .iter()
@@ -363,6 +392,7 @@ pub fn find_new_children(
         refers.collect::<Vec<_>>().join(" AND "),
         moved.len() + 1
     );
+
     let values: Vec<_> = parents
         .iter()
         .map(|write| parent.encode(&write.live, &key.parent_columns))
@@ -382,6 +412,7 @@ pub fn find_new_children(
                 }
             })
         });
+
     if let Some(write) = referred {
         let resolution = if store::has::<Recording>(child.oid) {
             Resolution::Skip
@@ -398,12 +429,16 @@ pub fn find_new_children(
     }
 }
 
-/// Refuses a row that is not as the undo wrote it. Bookkeeping passes, and so does an excluded column, which a trigger may hash.
+/// Verifies that the rows are as the undo wrote them, and raises an error if a trigger or a policy
+/// interfered. Bookkeeping and computed columns may differ, and so may an unaudited column, such as
+/// a password that a trigger hashes.
 pub fn read_back(target: &UndoTarget, writes: &[UndoWrite], conflicts: &mut Conflicts) {
     let mut columns = BTreeSet::from_iter(&target.key);
     columns.extend(writes.iter().flat_map(|write| write.columns.iter()));
     let columns: Vec<_> = columns.into_iter().cloned().collect();
-    // Only the differences stay in memory, or the key of a row that should be gone.
+
+    // To save memory, keep only the values that differ from the written ones. For a row that should
+    // have been deleted, keep its key.
     let mut rows = vec![None; writes.len()];
     target.each_image(
         &writes.iter().map(UndoWrite::row).collect::<Vec<_>>(),
@@ -419,11 +454,13 @@ pub fn read_back(target: &UndoTarget, writes: &[UndoWrite], conflicts: &mut Conf
             })
         },
     );
+
     let taken = LazyCell::new(|| {
         HashSet::<PackedRow>::from_iter(writes.iter().map(|write| target.key_of(&write.wanted)))
     });
     let is_row_security_active = LazyCell::new(|| target.is_row_security_active());
-    // Row security skips a row in silence.
+    // An UPDATE or DELETE silently skips the rows that a policy forbids. If a row is untouched and
+    // row-level security applies, report a missing privilege instead of blaming a trigger.
     let blame_row_security = |write: &UndoWrite, is_untouched: bool| {
         if is_untouched && write.operation != Operation::Insert && *is_row_security_active {
             error::raise(errors::hidden_row(
@@ -436,6 +473,7 @@ pub fn read_back(target: &UndoTarget, writes: &[UndoWrite], conflicts: &mut Conf
         target.refuse(errors::beyond_repair, write.row(), reason)
     };
     let other_value = |name: &str| format!("a trigger gave column \"{name}\" another value");
+
     let mut doubts = BTreeMap::<&str, Vec<&UndoWrite>>::new();
     for (write, differences) in writes.iter().zip(rows) {
         pgrx::check_for_interrupts!();
@@ -456,13 +494,15 @@ pub fn read_back(target: &UndoTarget, writes: &[UndoWrite], conflicts: &mut Conf
             }
             (_, Some(differences)) => write.wanted.with(&differences),
         };
+
         let is_untouched = write
             .columns
             .iter()
             .all(|name| row.get(name) == write.live.get(name));
         for (name, value) in write.wanted.iter() {
             let column = &target.columns[name];
-            // Asking the table takes a query. Of the bookkeeping values, only an override can have another spelling.
+            // In an undo, compare bookkeeping values as text, which saves the query of `has_value`.
+            // Only the overrides of `restore_row` can spell an equal value differently.
             let is_exact =
                 column.bookkeeping.is_some() && matches!(target.purpose, WritePurpose::Undo);
             let differs = row.get(name) != Some(value)
@@ -478,6 +518,8 @@ pub fn read_back(target: &UndoTarget, writes: &[UndoWrite], conflicts: &mut Conf
             }
         }
     }
+
+    // Accept an unexpected value in a timestamp or `version` column only if a trigger maintains it.
     for (name, writes) in doubts {
         let rows: Vec<_> = writes.iter().map(|write| &write.wanted).collect();
         for (write, is_set) in writes

@@ -1,4 +1,14 @@
-//! The checking step of an undo.
+//! The third step of an undo: decides whether the planned writes may run, and verifies their
+//! result.
+//!
+//! 1. [`live_rows`] locks the rows, table by table, and [`deleted`] marks those that a later
+//!    transaction has deleted.
+//! 2. [`keep_later`] removes the columns that keep their later values, and then [`erased`] excludes
+//!    the rows of erased people.
+//! 3. [`live_rows`] finds other later changes, and [`orphans`] finds references to deleted rows.
+//!    [`conflicts`] reports them all in one error.
+//! 4. After the writes, [`consent`] verifies that no consent was restored, and [`live_rows`] reads
+//!    the rows back. In a table without a primary key, [`keyless`] counts them instead.
 
 pub mod conflicts;
 pub mod consent;

@@ -1,4 +1,9 @@
-//! Finds the writes whose foreign key would reference a row that is gone, where `keep_later` can avoid that.
+//! Finds *orphans*: rows that an undo would make reference a deleted row, where the argument
+//! `keep_later` can avoid that.
+//!
+//! For example, the logged `posts.editor_id` is that of a user who has since been deleted. With
+//! that column in `keep_later`, the undo's UPDATE leaves it unchanged, and its INSERT sets it to
+//! NULL.
 
 use super::conflicts::{Conflicts, Resolution};
 use super::erased::new_parent;
@@ -19,14 +24,16 @@ use std::cell::LazyCell;
 use std::collections::HashSet;
 
 pub struct Orphan {
-    /// The place of the write.
+    /// The orphan's index in the `writes` that were passed to [`find`].
     pub write: usize,
-    /// The columns of the foreign key that an UPDATE can leave unchanged, or that an INSERT can set to NULL.
+    /// The columns of the foreign key that an UPDATE can leave unchanged, or that an INSERT can set
+    /// to NULL.
     pub columns: Vec<String>,
     parent: Oid,
 }
 
-/// `writes` are those of the writer, or those that it has excluded. A parent that either of them restores is not gone.
+/// Returns the orphans among `writes`, which are either `writer.writes` or the writes that were
+/// excluded because of an erased person. A parent that either list restores counts as existing.
 pub fn find(writer: &UndoWriter, writes: &[UndoWrite], log: Oid) -> Vec<Orphan> {
     let awaits_erasure = LazyCell::new(|| awaits_erasure(log));
     let mut orphans = Vec::new();
@@ -41,6 +48,7 @@ pub fn find(writer: &UndoWriter, writes: &[UndoWrite], log: Oid) -> Vec<Orphan> 
         if is_converted || key.constraint.is_temporal || !key.constraint.is_enforced {
             continue;
         }
+
         let candidates = writes.iter().enumerate().filter(|(_, write)| {
             Some(write.table) == key.child_target
                 && !write.is_deleted_since
@@ -50,6 +58,7 @@ pub fn find(writer: &UndoWriter, writes: &[UndoWrite], log: Oid) -> Vec<Orphan> 
             .clone()
             .filter_map(|(_, write)| new_parent(key, write))
             .collect();
+
         let mut gone = HashSet::new();
         if !needed.is_empty() {
             for write in writer.writes.iter().chain(writes) {
@@ -65,6 +74,7 @@ pub fn find(writer: &UndoWriter, writes: &[UndoWrite], log: Oid) -> Vec<Orphan> 
                 gone.remove(keys[index]);
             });
         }
+
         for (index, write) in candidates {
             let is_erased = |name: &String| write.wanted.get(name).is_some_and(has_pseudonym);
             let is_gone = key.child_columns.iter().any(is_erased)
@@ -81,7 +91,7 @@ pub fn find(writer: &UndoWriter, writes: &[UndoWrite], log: Oid) -> Vec<Orphan> 
     orphans
 }
 
-/// Adds a conflict for each orphan among the writes.
+/// Adds a conflict for each orphan among the writes, which suggests its columns for `keep_later`.
 pub fn add_conflicts(
     writer: &UndoWriter,
     writes: &[UndoWrite],
@@ -109,7 +119,8 @@ fn optional_columns(key: &TargetForeignKey, target: &UndoTarget, write: &UndoWri
         .filter(|name| write.columns.contains(name));
     let is_optional = |name: &&String| {
         if write.operation == Operation::Insert {
-            // A cascade would have deleted the row with its parent.
+            // Do not offer NULL under ON DELETE CASCADE: had the row still existed, it would have
+            // been deleted with its parent.
             target.columns[*name].is_nullable && key.constraint.on_delete != KeyAction::Cascade
         } else {
             !write.is_missing() && !target.key.contains(name)
@@ -118,8 +129,9 @@ fn optional_columns(key: &TargetForeignKey, target: &UndoTarget, write: &UndoWri
     written.filter(is_optional).cloned().collect()
 }
 
-/// Checks whether the log may still contain the rows of deleted people: during a legal hold, and until `maintain()` has run the
-/// deferred erasures. A row that returned without its reference to the person would escape them.
+/// Checks whether the audit log may still contain the data of deleted people: during a legal hold,
+/// and until `maintain()` has run the deferred erasures. No row may then be reinserted with a NULL
+/// reference, because the erasure would no longer recognize it as the person's.
 fn awaits_erasure(log: Oid) -> bool {
     let sql = "SELECT true FROM community_state.erasure WHERE searched_at = '-infinity' LIMIT 1";
     note::is_on_hold(&Log::open(log))
