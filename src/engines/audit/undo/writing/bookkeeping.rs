@@ -1,4 +1,8 @@
-//! Moves bookkeeping columns on, so that caches and optimistic locks notice a write, and finds those that a trigger sets.
+//! Handles *bookkeeping* columns, such as `updated_at` and `lock_version`, which only store when or
+//! how often a row was saved.
+//!
+//! Computes their next values, so that caches and optimistic locks notice an undo. Also finds out
+//! whether a trigger sets another timestamp or a column `version`, which makes it bookkeeping too.
 
 use super::statements::{self, UndoCommand};
 use crate::engines::audit::log::ENTRY_SETTINGS;
@@ -14,12 +18,13 @@ use crate::pg::transaction::subtransaction::{attempt_unless_locked, run_and_roll
 use pgrx::pg_sys;
 use std::collections::BTreeMap;
 
-/// The present time as a value of each type that was asked for. A type without a time zone has it in UTC, as ORMs write it.
+/// Caches `now()` as JSON, by type name. A type without a time zone gets UTC, as ORMs write it.
 #[derive(Default)]
 pub struct BookkeepingValues(BTreeMap<String, String>);
 
 impl BookkeepingValues {
-    /// Returns the value that an ORM's save would give to `lock_version`, or to a time such as `updated_at`.
+    /// Returns the value that an ORM would save: `latest` + 1 for `lock_version`, and otherwise the
+    /// current time.
     pub fn next(&mut self, column: &TargetColumn, latest: Option<&str>) -> String {
         if column.bookkeeping == Some(Bookkeeping::LockVersion) {
             let count = latest.and_then(|count| count.parse::<i64>().ok());
@@ -36,7 +41,8 @@ impl BookkeepingValues {
     }
 }
 
-/// Returns the bookkeeping of a save that follows the row's latest version.
+/// Returns new values for the columns named like `updated_at` or `lock_version`: the current time,
+/// or one more than in the row `latest`.
 pub fn next_bookkeeping_values(target: &UndoTarget, latest: &PackedRow) -> PackedRow {
     let mut stamps = BookkeepingValues::default();
     let columns = target
@@ -48,7 +54,8 @@ pub fn next_bookkeeping_values(target: &UndoTarget, latest: &PackedRow) -> Packe
         .collect()
 }
 
-/// Checks for each row whether a trigger has set a column: a time to the present, or `version` to another value than the row's.
+/// Checks for each of the `rows` just written whether a trigger has set column `name`. A timestamp
+/// must lie within the current transaction, and `version` must differ from the written value.
 pub fn is_set_by_trigger(target: &UndoTarget, rows: &[&PackedRow], name: &str) -> Vec<bool> {
     let column = &target.columns[name];
     let mut found = vec![false; rows.len()];
@@ -58,6 +65,7 @@ pub fn is_set_by_trigger(target: &UndoTarget, rows: &[&PackedRow], name: &str) -
         });
         return found;
     }
+
     let between = |zone: &str| {
         let name = quote_ident(name);
         let type_name = &column.type_name;
@@ -77,7 +85,8 @@ pub fn is_set_by_trigger(target: &UndoTarget, rows: &[&PackedRow], name: &str) -
     found
 }
 
-/// Writes some columns of the rows, asks [`is_set_by_trigger`], and rolls the write back.
+/// Updates `columns` of the rows, checks for each whether a trigger has set column `name`, and
+/// rolls back. If the UPDATE is rejected, the result is false for all rows.
 pub fn probe(
     target: &UndoTarget,
     rows: &[&PackedRow],

@@ -1,4 +1,7 @@
-//! Reads the foreign keys and unique indexes that decide in which order an undo writes its rows.
+//! Derives the order of an undo's writes from foreign keys and unique indexes.
+//!
+//! A *write* is the INSERT, UPDATE or DELETE that reverts one row. An [`Edge`] says that one write
+//! must not run after another, as when a product is restored before its reviews.
 
 use super::schedule::{Edge, EdgeKind};
 use crate::engines::audit::log::ENTRY_SETTINGS;
@@ -12,17 +15,17 @@ use crate::pg::query;
 use crate::pg::role_switch::RoleSwitch;
 use std::collections::HashMap;
 
-/// A foreign key, as it links the tables of an undo.
 pub struct TargetForeignKey {
     pub constraint: ForeignKey,
-    /// The places of both tables among the targets.
+    /// The index of the referencing table in `UndoWriter::targets`, if the undo writes that table.
     pub child_target: Option<usize>,
+    /// The index of the referenced table in `UndoWriter::targets`, if the undo writes that table.
     pub parent_target: Option<usize>,
     pub child_columns: Vec<String>,
     pub parent_columns: Vec<String>,
 }
 
-/// Returns all foreign keys of the database, without their places among the targets.
+/// Returns all foreign keys of the database, with `child_target` and `parent_target` still unset.
 pub fn foreign_keys() -> Vec<TargetForeignKey> {
     let keys = constraints::declared_foreign_keys(None).into_iter();
     keys.map(|key| TargetForeignKey {
@@ -35,7 +38,8 @@ pub fn foreign_keys() -> Vec<TargetForeignKey> {
     .collect()
 }
 
-/// Returns the values of the columns before and after a write that changes them. A list with a NULL counts as none.
+/// Returns the values of `columns` before and after a write. A side is `None` if the row does not
+/// exist then, or if a value is NULL or unknown. Both are `None` if the write changes none of them.
 fn values<'a>(write: &'a UndoWrite, columns: &[String]) -> [Option<Vec<&'a str>>; 2] {
     let known =
         |value: Option<&'a str>| value.filter(|value| *value != "null" && write.changes(columns));
@@ -52,7 +56,9 @@ fn values<'a>(write: &'a UndoWrite, columns: &[String]) -> [Option<Vec<&'a str>>
 }
 
 impl TargetForeignKey {
-    /// Puts a parent's arrival before that of its children, and its leaving after theirs. Marks the columns that its cascade writes.
+    /// Adds edges so that a parent key is written before the rows that will reference it, and
+    /// removed after those that referenced it. If ON UPDATE CASCADE will revert a child's columns,
+    /// adds them to the child's `cascaded`.
     pub fn order(&self, writes: &mut [UndoWrite], edges: &mut Vec<Edge>) {
         let of = |table| {
             writes
@@ -60,6 +66,7 @@ impl TargetForeignKey {
                 .enumerate()
                 .filter(move |(_, write)| Some(write.table) == table)
         };
+
         let mut leaving = HashMap::new();
         let mut arriving = HashMap::new();
         let mut cascaded = Vec::new();
@@ -72,6 +79,7 @@ impl TargetForeignKey {
                 arriving.insert(values, parent);
             }
         }
+
         for (child, write) in of(self.child_target) {
             let [before, after] = values(write, &self.child_columns);
             let left = before.and_then(|values| leaving.get(&values).copied());
@@ -97,21 +105,24 @@ impl TargetForeignKey {
                 }
             }
         }
+
         for child in cascaded {
             writes[child].cascaded.extend(self.child_columns.clone());
         }
     }
 }
 
-/// A unique index or an exclusion constraint.
+/// A unique index or an exclusion constraint, as SQL fragments that test whether two rows collide.
 #[derive(Clone)]
 pub struct UniqueIndex {
     pub table: usize,
-    /// The columns that it reads.
+    /// The columns that the index uses, including those in its expressions and its WHERE clause.
     pub columns: Vec<String>,
-    /// SQL for its values `v1`, `v2` and so on, for its predicate, and for the conflict of rows `a` and `b`.
+    /// A select list of the index's keys, such as `lower(email) AS v1, site_id AS v2`.
     values: String,
+    /// The WHERE condition of a partial index, or `true`.
     predicate: String,
+    /// SQL that is true if the index forbids rows `a` and `b` together, like `a.v1 = b.v1`.
     conflict: String,
     is_deferrable: bool,
 }
@@ -148,7 +159,8 @@ pub fn unique_indexes(table: usize, target: &UndoTarget) -> Vec<UniqueIndex> {
 }
 
 impl UniqueIndex {
-    /// Puts the write that frees a value before the one that takes it.
+    /// Adds an edge from each write that frees a unique value, such as an email address, to the
+    /// write that gives this value to another row.
     pub fn order(&self, target: &UndoTarget, writes: &[UndoWrite], edges: &mut Vec<Edge>) {
         let all_but = |operation| {
             let is_concerned = |write: &UndoWrite| {
@@ -167,6 +179,7 @@ impl UniqueIndex {
         if freeing.is_empty() || taking.is_empty() || self.columns.is_empty() {
             return;
         }
+
         let before = freeing
             .iter()
             .map(|position| target.encode(&writes[*position].live, &self.columns));
@@ -177,6 +190,7 @@ impl UniqueIndex {
                 &self.columns,
             )
         });
+
         let [a, b] = [1, 2].map(|number| {
             format!(
                 r#"(SELECT u."audit place" AS place, {} FROM unnest(${number}) WITH ORDINALITY u ("audit image", "audit place"), {}
@@ -190,6 +204,7 @@ impl UniqueIndex {
             "WITH a AS MATERIALIZED {a}, b AS MATERIALIZED {b} SELECT a.place, b.place FROM a JOIN b ON {}",
             self.conflict
         );
+
         let kind = if self.is_deferrable {
             EdgeKind::AfterStatement
         } else {

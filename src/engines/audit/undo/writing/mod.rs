@@ -1,4 +1,8 @@
-//! The writing step of an undo.
+//! The fourth step of an undo: changes the rows.
+//!
+//! The [`writer`] owns the planned writes, and calls the checks before and after them.
+//! [`constraints`] finds the dependencies between the writes, [`schedule`] orders them, and
+//! [`statements`] runs them. [`bookkeeping`] supplies the values of columns such as `updated_at`.
 
 pub mod bookkeeping;
 pub mod constraints;

@@ -1,17 +1,25 @@
-//! Orders the writes of an undo, and puts them into few statements. Contains no calls to PostgreSQL.
+//! Orders the writes of an undo, and combines them into few statements. Contains no calls to
+//! PostgreSQL.
 //!
-//! Writes are numbered, and each belongs to a group: those that one command can do. Lower groups go first if they can.
+//! A *write* changes one row, and is identified by its index. A *group* is the writes that one
+//! INSERT, UPDATE or DELETE command can perform. Lower groups go first if they can. An *edge* says
+//! that write `first` must not run after write `then`, and is *pending* until that is ensured.
+//!
+//! This is a topological sort with two ways to break a cycle. If two rows of `seats` swap a unique
+//! number, one is first *parked* at a temporary value. If rows of `teams` and `users` reference
+//! each other, their commands are merged into one statement.
 
 use std::collections::BTreeMap;
 
 /// The reason for which one write must not come after another.
 #[derive(Clone, Copy, PartialEq)]
 pub enum EdgeKind {
-    /// A foreign key or a deferrable constraint, which PostgreSQL checks after the statement.
+    /// A foreign key or a deferrable constraint. PostgreSQL checks it no earlier than the end of
+    /// the statement, so both writes may share one.
     AfterStatement,
     /// The first write frees a unique value that the other one takes.
     Unique,
-    /// The cascade of the first write changes the other one's row.
+    /// The first write changes a key, and ON UPDATE CASCADE then changes the other write's row.
     Cascade,
 }
 
@@ -22,7 +30,8 @@ pub struct Edge {
 }
 
 pub enum UndoStep {
-    /// One statement. Each of its parts has writes of one group. Only a circle needs several parts.
+    /// One statement, as a list of commands, each with writes of one group. Only a cycle needs
+    /// several commands.
     Write(Vec<Vec<usize>>),
     /// Moves a row to values that no other row needs, so that rows can swap unique values.
     Park(usize),
@@ -32,18 +41,21 @@ struct Graph<'a> {
     groups: &'a [usize],
     edges: &'a [Edge],
     is_pending: Vec<bool>,
-    /// The edges that start at each write, and those that end there.
+    /// For each write, the indexes of the edges in which it is `first`.
     leaving: Vec<Vec<usize>>,
+    /// For each write, the indexes of the edges in which it is `then`.
     arriving: Vec<Vec<usize>>,
-    /// The number of open edges that end at each write.
+    /// For each write, the number of pending edges in which it is `then`. It can run at 0.
     waits: Vec<usize>,
     is_done: Vec<bool>,
-    /// For each group: the writes that wait for nothing, and the number of open edges from other groups.
+    /// For each group, the unscheduled writes that no longer depend on another write.
     ready: Vec<Vec<usize>>,
+    /// For each group, the number of pending edges that lead into it from other groups.
     waits_for_other_groups: Vec<usize>,
 }
 
-/// `groups` has the group of each write.
+/// Yields the steps in the order in which they must run. `groups` has the group of each write, and
+/// `can_park` says whether a write has temporary values available.
 pub fn steps<'a>(
     groups: &'a [usize],
     edges: &'a [Edge],
@@ -73,6 +85,7 @@ impl<'a> Graph<'a> {
             ready: vec![Vec::new(); group_count],
             waits_for_other_groups: vec![0; group_count],
         };
+
         for (number, &Edge { first, then, .. }) in edges.iter().enumerate() {
             graph.leaving[first].push(number);
             graph.arriving[then].push(number);
@@ -86,7 +99,8 @@ impl<'a> Graph<'a> {
         graph
     }
 
-    /// Prefers a group that waits for no other, since one statement can then serve all of it.
+    /// Returns the lowest group with a write that can run. Prefers a group that depends on no
+    /// other, since it is less likely to need a second statement.
     fn next_group(&self) -> Option<usize> {
         let ready = (0..self.ready.len()).filter(|group| !self.ready[*group].is_empty());
         ready.min_by_key(|group| self.waits_for_other_groups[*group] > 0)
@@ -130,13 +144,15 @@ impl<'a> Graph<'a> {
         Some(UndoStep::Park(write))
     }
 
-    /// Puts the circles into one statement, in which a write still follows the one that frees its unique value.
+    /// Puts the writes of all cycles into one statement. Its commands are ordered so that a write
+    /// still follows the one that frees its unique value. Returns `None` if no cycle is left.
     fn merge_cycles(&mut self) -> Option<UndoStep> {
         let mut remaining = self.cycles(|_| true);
         let mut commands = Vec::new();
         for &write in &remaining {
             self.is_done[write] = true;
         }
+
         while !remaining.is_empty() {
             let blocks = |edge: &usize| {
                 self.is_pending[*edge] && self.edges[*edge].kind != EdgeKind::AfterStatement
@@ -145,10 +161,12 @@ impl<'a> Graph<'a> {
             (remaining, free) = remaining
                 .into_iter()
                 .partition(|write| self.arriving[*write].iter().any(blocks));
-            // No order serves these, and the constraint will say so.
+            // If all remaining writes block each other, no valid order exists. Run them anyway, so
+            // that PostgreSQL reports the violated constraint.
             if free.is_empty() {
                 free = std::mem::take(&mut remaining);
             }
+
             let mut by_group = BTreeMap::<usize, Vec<usize>>::new();
             for write in free {
                 self.satisfy_edges(write, |_| true);
@@ -159,12 +177,16 @@ impl<'a> Graph<'a> {
         (!commands.is_empty()).then_some(UndoStep::Write(commands))
     }
 
-    /// Returns the writes on circles of open edges with such bonds, and on the paths between circles.
+    /// Returns the writes on cycles, and on paths between cycles. Considers only the pending edges
+    /// whose kind `counts` accepts.
     fn cycles(&self, counts: impl Fn(EdgeKind) -> bool) -> Vec<usize> {
         let is_kept = |edge: &&usize| self.is_pending[**edge] && counts(self.edges[**edge].kind);
         let count = |edges: &Vec<usize>| edges.iter().filter(is_kept).count();
         let [mut ins, mut outs] =
             [&self.arriving, &self.leaving].map(|all| all.iter().map(count).collect::<Vec<_>>());
+
+        // Repeatedly remove the writes that lack an incoming or an outgoing edge, and so are on no
+        // cycle.
         let mut is_left = vec![true; self.groups.len()];
         let mut to_check = Vec::from_iter(0..self.groups.len());
         while let Some(write) = to_check.pop() {

@@ -1,5 +1,9 @@
-//! Writes rows with the caller's rights. The statements qualify every name: they run under the caller's search path,
-//! which the application's triggers may need.
+//! Builds and runs the SQL of an undo, with the caller's privileges. It qualifies every name,
+//! because it runs under the caller's search path, which the application's triggers may need.
+//!
+//! A *write* is the INSERT, UPDATE or DELETE that reverts one row. A *command* combines writes with
+//! the same table, operation and columns. It reads their values as JSON from the relation
+//! `undo_rows`.
 
 use super::constraints::UniqueIndex;
 use super::schedule::{self, Edge, UndoStep};
@@ -14,16 +18,17 @@ use pgrx::prelude::*;
 use std::collections::{BTreeSet, HashMap};
 use std::rc::Rc;
 
-/// One INSERT, UPDATE or DELETE.
 pub struct UndoCommand<'a> {
     pub target: &'a UndoTarget,
     pub operation: Operation,
     pub columns: Rc<[String]>,
-    /// The key and the new values of each row.
+    /// The current primary key of each row (empty for an INSERT), and the values to write.
     pub rows: Vec<(PackedRow, &'a PackedRow)>,
 }
 
-/// Runs the writes in an order that the edges allow, and returns that order. The tables `late` get their rows after the others.
+/// Runs the writes in an order that satisfies the dependencies in `edges`, and returns their
+/// indexes in that order. For each operation, the `targets` whose indexes are in `late` come last
+/// if possible.
 pub fn apply(
     targets: &[UndoTarget],
     writes: &[UndoWrite],
@@ -37,10 +42,13 @@ pub fn apply(
     let mut order = Vec::new();
     let mut parked = HashMap::<usize, PackedRow>::new();
     let groups = groups(writes, late);
+
     for step in schedule::steps(&groups, edges, |position| {
         !parking_values(position).is_empty()
     }) {
         pgrx::check_for_interrupts!();
+        // Returns the row's primary key at this step. A parent's ON UPDATE CASCADE, or a temporary
+        // value for a swap, may already have changed it.
         let key = |position: usize| {
             let write = &writes[position];
             let target = &targets[write.table];
@@ -52,6 +60,7 @@ pub fn apply(
                 .map(|values| key.with(values))
                 .unwrap_or(key)
         };
+
         match step {
             UndoStep::Park(position) => {
                 let values = parking_values(position);
@@ -88,8 +97,9 @@ pub fn apply(
     order
 }
 
-/// Returns the group of each write: inserts, then updates, then deletes. Without a foreign key that says otherwise, older
-/// tables are taken for parents.
+/// Returns a number for each write, which is equal for writes that can share a command. The numbers
+/// give the preferred order: inserts, updates, deletes. Older tables are assumed to be parents, so
+/// they are inserted into first and deleted from last.
 fn groups(writes: &[UndoWrite], late: &[usize]) -> Vec<usize> {
     let group = |write: &UndoWrite| {
         let (phase, table) = match write.operation {
@@ -99,6 +109,7 @@ fn groups(writes: &[UndoWrite], late: &[usize]) -> Vec<usize> {
         };
         (phase, late.contains(&write.table), table, write.written())
     };
+
     let mut all = BTreeSet::new();
     all.extend(writes.iter().map(group));
     let all = Vec::from_iter(all);
@@ -108,7 +119,8 @@ fn groups(writes: &[UndoWrite], late: &[usize]) -> Vec<usize> {
         .collect()
 }
 
-/// Returns values with which a row leaves its unique values: those by which the transaction did so, or else NULL.
+/// Returns temporary values for the unique columns of a write, so that two rows can swap values.
+/// Uses the temporary value that the undone transaction itself used, or else NULL if allowed.
 fn parking_values(target: &UndoTarget, write: &UndoWrite, indexes: &[UniqueIndex]) -> PackedRow {
     let is_unique = |name: &String| {
         indexes
@@ -127,7 +139,8 @@ fn parking_values(target: &UndoTarget, write: &UndoWrite, indexes: &[UniqueIndex
         .collect()
 }
 
-/// Runs the commands one after the other, as one statement. Their rows wait in a temporary file if they are many.
+/// Runs the commands in order as one statement, so that foreign keys are checked only after the
+/// last. `undo_rows` spills to a temporary file if it is large.
 pub fn run(commands: &[UndoCommand]) {
     let texts = commands
         .iter()
@@ -148,6 +161,7 @@ pub fn run(commands: &[UndoCommand]) {
             )
         }
     };
+
     with_argument_rows(
         &[pg_sys::INT4OID, pg_sys::TEXTOID, pg_sys::TEXTOID],
         |rows| {
@@ -155,7 +169,8 @@ pub fn run(commands: &[UndoCommand]) {
                 let target = command.target;
                 for batch in command.rows.chunks(100) {
                     pgrx::check_for_interrupts!();
-                    // The connection frees the texts.
+                    // Open an SPI connection for each batch of rows, because closing it frees the
+                    // `text` values that were allocated for them.
                     query::connect(|_| {
                         for (key, values) in batch {
                             rows.add(&[
@@ -167,6 +182,7 @@ pub fn run(commands: &[UndoCommand]) {
                     });
                 }
             }
+
             query::connect(|connection| {
                 rows.register(connection, c"undo_rows");
                 connection.execute(Unpinned(&sql), &[])
@@ -176,25 +192,33 @@ pub fn run(commands: &[UndoCommand]) {
 }
 
 impl UndoCommand<'_> {
-    /// `place` is the number of the statement's `commands` that come before it.
+    /// Returns the SQL of the command at the zero-based `position`, in a statement with a total of
+    /// `commands` commands.
     fn sql(&self, position: usize, commands: usize) -> String {
         let UndoCommand {
             target, columns, ..
         } = self;
         let table = &target.name;
-        // The planner takes any filter for a strict one.
+
+        // `p1` is the position of a row's command. Omit the filter for a single command, because
+        // the planner assumes that it is selective, and would plan for far too few rows.
         let rows = match commands {
             1 => "(SELECT p2, p3 FROM undo_rows)".to_owned(),
             _ => {
                 format!("(SELECT p2, p3 FROM undo_rows WHERE p1 OPERATOR(pg_catalog.=) {position})")
             }
         };
+
+        // PostgreSQL runs data-modifying CTEs in no fixed order. Counting the result of the
+        // previous command forces that one to finish first.
         let is_due = position.checked_sub(1).map_or("true".to_owned(), |before| {
             format!("(SELECT pg_catalog.count(*) FROM part{before}) IS NOT NULL")
         });
+
         let value = |name: &String| {
             let column = &target.columns[name];
-            // An image has the same null for both kinds.
+            // The log stores both SQL NULL and JSON null as `null`, which is read back as SQL NULL.
+            // In a NOT NULL column it must have been JSON null, so write that.
             if column.is_json() && !column.is_nullable {
                 format!("coalesce(v.{}, 'null')", quote_ident(name))
             } else {
@@ -210,6 +234,7 @@ impl UndoCommand<'_> {
         let keys = target.keys(&rows);
         let values = target.record(r#"k."audit rest""#, "v", columns);
         let has_key = target.has_key();
+
         match self.operation {
             Operation::Insert => format!(
                 r#"INSERT INTO {table} ({names}) OVERRIDING SYSTEM VALUE

@@ -1,4 +1,8 @@
-//! Locks, orders, runs and checks the writes of an undo or of `restore_row`.
+//! Locks, checks, orders and runs the writes of an undo or of `restore_row`.
+//!
+//! A *write* is the INSERT, UPDATE or DELETE that reverts one row, and its *target* is that row's
+//! table. A *conflict* is a later change that blocks the undo. An *attachment* is a feature
+//! configured on a table, such as a rollup (a counter cache or another stored aggregate).
 
 use super::constraints::{self, TargetForeignKey, UniqueIndex};
 use super::statements;
@@ -23,26 +27,35 @@ use std::collections::{HashMap, HashSet};
 
 #[derive(Default)]
 pub struct UndoWriter {
-    /// All attachments of the database, and all that they derive.
+    /// The attachments of all tables in the database, not only of the targets.
     pub attachments: Vec<Attachment>,
+    /// The columns and tables that attachments maintain, such as a rollup's `posts.like_count`.
     pub derived: Vec<DerivedData>,
     pub targets: Vec<UndoTarget>,
-    /// Ordered by their targets.
+    /// Sorted by `UndoWrite::table`, so that the writes of each target are adjacent.
     pub writes: Vec<UndoWrite>,
-    /// The tables whose rows an engine derives from the targets, and the targets from which it does.
+    /// The tables that an attachment inserts into when a target changes, such as `matches` for a
+    /// mutual choice on `swipes`.
     pub derived_tables: Vec<Oid>,
+    /// The indexes of the targets whose changes make an attachment insert rows elsewhere, as
+    /// `swipes` fills `matches`. They are written later, so that a restored match is not created
+    /// anew first.
     pub sources: Vec<usize>,
-    /// All foreign keys of the database. [`UndoWriter::lock`] links them to the targets.
+    /// All foreign keys of the database. [`UndoWriter::lock`] stores in each which targets it
+    /// connects.
     pub keys: Vec<TargetForeignKey>,
-    /// The unique indexes of the targets, and those of every table that has been a target.
+    /// The unique indexes and exclusion constraints of the current targets.
     indexes: Vec<UniqueIndex>,
+    /// Caches each table's unique indexes for a call that undoes several transactions.
     indexes_by_table: HashMap<Oid, Vec<UniqueIndex>>,
-    /// The tables that were locked when `attachments` and `keys` were read.
+    /// The tables that were already locked when `attachments` and `keys` were read from the
+    /// catalog. A transaction with any other table requires reading them again.
     locked_tables: HashSet<Oid>,
     pub sent: SentWarnings,
 }
 
-/// Runs `work` under the settings that read an entry's values. Its entries get this context, unless the session has set one.
+/// Runs `work` with the settings under which values were logged, such as `IntervalStyle`. Its own
+/// changes are audited with `context`, unless the session has set `community_core.audit_context`.
 pub fn in_context<T>(context: &str, work: impl FnOnce() -> T) -> T {
     let has_context = "SELECT current_setting('community_core.audit_context') <> ''";
     let mut settings = TEXT_SETTINGS.to_vec();
@@ -76,7 +89,7 @@ impl UndoWriter {
         }
     }
 
-    /// Locks the rows of the writes, and reads their live values.
+    /// Locks the rows to update or delete, and stores their current values in `UndoWrite::live`.
     pub fn lock(&mut self) {
         let target_of = |table| {
             let mut targets = self.targets.iter();
@@ -115,12 +128,15 @@ impl UndoWriter {
         }
     }
 
-    /// Compares the locked rows with the entries. Other errors are raised only until the first conflict is found.
+    /// Compares the locked rows with the logged values, and adds the `conflicts`. Once there is
+    /// one, errors such as a missing NOT NULL value are not raised, so that they do not hide it.
     pub fn check(&mut self, conflicts: &mut Conflicts) {
         let UndoWriter {
             targets, writes, ..
         } = self;
-        // A row that the transaction only touched need not exist any more.
+
+        // If the transaction only changed a column like `updated_at`, it is no conflict that the
+        // row has since been deleted. Drop that write.
         writes.retain(|write| !live_rows::only_touches_missing_row(&targets[write.table], write));
         for own in writes.chunk_by_mut(|a, b| a.table == b.table) {
             let target = &targets[own[0].table];
@@ -129,8 +145,11 @@ impl UndoWriter {
                 live_rows::require_values(target, own);
             }
         }
+
         for key in self.keys.iter().filter(|key| key.parent_target.is_some()) {
-            // A rollup such as `max(id)` finds another row by itself.
+            // A foreign key that a rollup maintains, such as `last_post_id` = `max(id)`, does not
+            // block deleting the post, because the rollup selects another. Under ON DELETE CASCADE
+            // it does.
             let is_rollup_column = |name: &String| {
                 self.derived
                     .contains(&DerivedData::Column(key.constraint.table, name.clone()))
@@ -143,7 +162,9 @@ impl UndoWriter {
         }
     }
 
-    /// Adds the conflicts that only the UPDATEs would reveal, for a call that fails before it runs them.
+    /// Completes the `conflicts` of a call that will fail before it writes. A changed timestamp or
+    /// `version` is a conflict unless a trigger sets it, which normally shows after the real
+    /// UPDATE. This runs a trial UPDATE instead, and rolls it back.
     pub fn probe_updates(&self, conflicts: &mut Conflicts) {
         for (table, own) in by_table(&self.writes) {
             live_rows::probe_possible_conflicts(
@@ -155,7 +176,8 @@ impl UndoWriter {
         }
     }
 
-    /// Writes the checked rows, and returns the places of the writes in the order in which they ran.
+    /// Runs the writes and verifies the resulting rows. Returns the indexes of `self.writes` in the
+    /// order in which they ran.
     pub fn write(&mut self, arguments: Option<&UndoArguments>) -> Vec<usize> {
         let UndoWriter {
             targets, writes, ..
@@ -167,6 +189,9 @@ impl UndoWriter {
         for index in &self.indexes {
             index.order(&targets[index.table], writes, &mut edges);
         }
+
+        // Rows without a primary key cannot be read back. Count the rows with the restored values
+        // before and after the writes instead: each INSERT must add one.
         let equal_rows = |table: usize, own: &[UndoWrite]| {
             let count =
                 || keyless::count(&targets[table], own, |column| column.bookkeeping.is_none());
@@ -175,11 +200,13 @@ impl UndoWriter {
         let before: Vec<_> = by_table(writes)
             .map(|(table, own)| equal_rows(table, own))
             .collect();
+
         let order = consent::refusing_new_consents(&self.attachments, targets, writes, || {
             live_rows::explaining_missing_values(targets, writes, || {
                 statements::apply(targets, writes, &edges, &self.indexes, &self.sources)
             })
         });
+
         let mut conflicts = Conflicts::default();
         for ((table, own), before) in by_table(writes).zip(before) {
             match before {
@@ -193,6 +220,7 @@ impl UndoWriter {
             }
         }
         conflicts.raise_any(arguments);
+
         for (table, own) in by_table(writes) {
             warnings::of_values(&self.sent, &targets[table], own);
         }
