@@ -1,7 +1,11 @@
 //! The arguments of an undo, and the tables and columns that `keep_later` and `skip` specify.
 //!
-//! As in `audit_tables`, a name has no quotes and no schema. If a log has tables of one name in several schemas, the name means
-//! the table in the target's schema, and `schema.table` means any other.
+//! In `undo_changes('topics', …, keep_later => '{boards.topic_count}', skip => '{jobs}')`, the
+//! *target* is `topics`. A later change of `topic_count` is retained, and `jobs` is not reverted.
+//!
+//! As in `audit_tables`, a name has no quotes and needs no schema. If an audit log has tables of
+//! one name in several schemas, the name means the table in the target's schema, and `schema.table`
+//! means any other.
 
 use super::reading::entries;
 use crate::attachment::table::Table;
@@ -22,11 +26,13 @@ pub enum UndoSelection<'a> {
     Context(&'a str),
 }
 
-/// How a call fails if its only conflicts are references to deleted rows.
+/// How an undo fails if its only problem is that a restored foreign key would reference a deleted
+/// row.
 #[derive(Clone, Copy, PartialEq)]
 pub enum MissingParents {
     /// `undo_transaction` passes on the foreign key's own error, which may be deferred.
     LeaveToConstraint,
+    /// `undo_changes` reports a conflict, with the `keep_later` that avoids the reference.
     Report,
 }
 
@@ -38,18 +44,20 @@ pub struct UndoRequest<'a> {
     pub missing_parents: MissingParents,
 }
 
-/// The names of a request, resolved.
+/// The arguments `keep_later` and `skip`, resolved to schema-qualified tables.
 pub struct UndoArguments {
     pub log: Oid,
     pub keep_later: Vec<(RelationName, String)>,
-    /// The tables that `keep_later` specifies without a column.
+    /// The tables that `keep_later` specifies without a column. Rows that were deleted from them
+    /// after the undone transaction stay deleted.
     pub keep_deleted: Vec<RelationName>,
     pub skip: Vec<RelationName>,
     target: Oid,
 }
 
 impl UndoArguments {
-    /// `named` has one entry of each transaction to undo.
+    /// Raises an error for an unknown table or column, and for a primary key column in
+    /// `keep_later`. `entry_ids` has the id of one audit entry of each transaction to undo.
     pub fn resolve(
         layout: &EntryLayout,
         request: &UndoRequest,
@@ -68,6 +76,7 @@ impl UndoArguments {
             skip: Vec::new(),
             target,
         };
+
         if !keep_later.is_empty() || !skip.is_empty() {
             let names = arguments.table_names();
             let table = |item: &String| {
@@ -94,7 +103,8 @@ impl UndoArguments {
         arguments
     }
 
-    /// Finds a table that no note mentions, such as a partition that was dropped with its parent.
+    /// Searches the audit entries of the transactions to undo for a table called `item`. This finds
+    /// tables that the log's metadata lacks, such as a partition that was dropped with its parent.
     fn find_in_entries(
         &self,
         layout: &EntryLayout,
@@ -116,7 +126,9 @@ impl UndoArguments {
             .iter()
             .filter_map(|one| RelationName::of(one.oid))
             .collect();
-        // Only the notes have the name of a dropped table.
+
+        // Add the dropped tables, whose names remain in the log's metadata (its notes). Ignore the
+        // previous names of tables that still exist.
         for note in notes::of(&Log::open(self.log)).iter() {
             for table in note.event.tables() {
                 let mut aliases = tables.iter().flat_map(|one| &one.aliases);
@@ -126,13 +138,14 @@ impl UndoArguments {
                 }
             }
         }
+
         LogTableNames {
             all,
             schema: Table::existing(self.target).name.schema,
         }
     }
 
-    /// Returns the present name of an entry's table, or the logged name of a dropped one.
+    /// Returns the current name of an audit entry's table, or the logged name of a dropped one.
     pub fn table_of(
         &self,
         tables: &[Rc<ListedTable>],
@@ -149,7 +162,7 @@ impl UndoArguments {
     }
 }
 
-/// The tables that a log records or has recorded.
+/// The tables that are or were audited in one log.
 pub struct LogTableNames {
     all: HashSet<RelationName>,
     /// The schema of the call's target.
@@ -157,7 +170,8 @@ pub struct LogTableNames {
 }
 
 impl LogTableNames {
-    /// Returns the text by which an argument specifies a table.
+    /// Returns the name to write in `skip` or `keep_later`: `jobs`, or `mail.jobs` if the table is
+    /// outside the target's schema and the log has another `jobs`.
     pub fn spell(&self, table: &RelationName) -> String {
         let is_namesake = |other: &RelationName| other != table && other.relation == table.relation;
         if table.schema != self.schema && self.all.iter().any(is_namesake) {
@@ -172,7 +186,8 @@ impl LogTableNames {
             one.relation == item && self.spell(one) == item || qualified(one) == item
         };
         self.all.iter().find(is_meant).cloned().or_else(|| {
-            // An application may pass the same list as to `audit_tables`, with tables that were never recorded.
+            // Also accept a table that was never audited, because an application may pass the same
+            // `skip` list as to `audit_tables`.
             let mut others = self
                 .all
                 .iter()
@@ -186,7 +201,7 @@ impl LogTableNames {
         })
     }
 
-    /// Both names of `table.column` can contain dots, so each dot is tried.
+    /// Resolves `table.column`. Both names can contain dots, so each dot is tried as the separator.
     pub fn column(&self, item: &str) -> Option<(Table, String)> {
         for (dot, _) in item.match_indices('.') {
             pgrx::check_for_interrupts!();

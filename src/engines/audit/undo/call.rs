@@ -1,4 +1,9 @@
-//! One call of `undo_transaction` or `undo_changes`: chooses the transactions, and undoes one after the other.
+//! Runs one call of `undo_transaction` or `undo_changes`: selects the transactions, and undoes them
+//! one by one, newest first.
+//!
+//! An *entry* is a row of the audit log. Its *context* groups the transactions of a request. A
+//! *write* is the INSERT, UPDATE or DELETE that reverts one row. An *erasure* removes a person's
+//! values from the entries, so the undo must exclude the affected rows.
 
 use super::arguments::{MissingParents, UndoArguments, UndoRequest, UndoSelection};
 use super::checking::conflicts::Conflicts;
@@ -23,12 +28,14 @@ use pgrx::pg_sys::{Oid, panic::ErrorReport};
 pub struct UndoneRow {
     pub table: String,
     pub key: Option<String>,
-    /// `None` if the row keeps all its values, or stays deleted.
+    /// What the undo did to the row, such as `INSERT`. `None` if it did nothing because of
+    /// `keep_later`: the row keeps all its later values, or stays deleted.
     pub operation: Option<&'static str>,
+    /// The columns that were not reverted because `keep_later` specifies them.
     pub kept: Vec<String>,
 }
 
-/// Returns the rows in the order of the writes.
+/// Returns the result rows of the SQL function, in the order in which the writes ran.
 pub fn undo(request: &UndoRequest, engines: &[&'static Engine]) -> Vec<UndoneRow> {
     let (layout, entry_ids, context) = match request.selection {
         UndoSelection::Entry(entry) => {
@@ -47,6 +54,7 @@ pub fn undo(request: &UndoRequest, engines: &[&'static Engine]) -> Vec<UndoneRow
             (layout, entry_ids, format!("undo of context {context}"))
         }
     };
+
     let mut call = UndoCall {
         request,
         arguments: UndoArguments::resolve(&layout, request, &entry_ids),
@@ -84,7 +92,8 @@ pub fn undo(request: &UndoRequest, engines: &[&'static Engine]) -> Vec<UndoneRow
     call.rows
 }
 
-/// Refuses a log in which a table's entries lack their context: the undo could miss transactions of the request.
+/// Returns the log's columns for an undo by context. Raises an error unless all audited tables
+/// store the context in the same column, because the undo could then miss transactions.
 fn layout_with_context(target: Oid) -> EntryLayout {
     let (log, recording) = guards::open_log(guards::table_of_log(target));
     let column = recording.column_of(&[Source::Context]);
@@ -97,6 +106,7 @@ fn layout_with_context(target: Oid) -> EntryLayout {
             error::raise(errors::unmapped_context(&log.name(), &table.name));
         }
     }
+
     let mut layout = entries::layout(log, &recording);
     entries::require_columns(&layout);
     layout.mappings[0].extend(column.map(|name| (name.clone(), Source::Context)));
@@ -106,14 +116,17 @@ fn layout_with_context(target: Oid) -> EntryLayout {
 struct UndoCall<'a> {
     request: &'a UndoRequest<'a>,
     arguments: UndoArguments,
-    /// The number of transactions after the current one.
+    /// The number of transactions that are left to undo after the current one.
     remaining: usize,
     kept: KeptRows,
     deleted: DeletedRows,
-    /// The excluded rows: those whose entries were erased, and those that reference an erased row.
+    /// The rows that were excluded because their own entries were erased.
     erased: RowCount,
+    /// The rows that were excluded because they reference an erased row, such as replies to an
+    /// erased person's post.
     referring: RowCount,
-    /// The references to erased rows that `keep_later` could avoid.
+    /// The foreign keys to erased rows, such as `last_editor_id`, that the caller could pass in
+    /// `keep_later` to have the referencing rows restored. They appear in the report's DETAIL.
     avoidable: Conflicts,
     /// The error to raise if erasures leave the whole call nothing to write.
     erasure_error: Option<ErrorReport>,
@@ -131,10 +144,12 @@ impl UndoCall<'_> {
         if conflicts.is_empty() {
             self.prepare(undo, entries, writer, conflicts);
         } else {
-            // The call fails in any case. It looks for further conflicts, but another error must not hide the first one.
+            // A table is no longer audited, so the call will fail with that conflict. Look for
+            // further conflicts to report with it, and discard an error that would hide it.
             let _ = attempt_unless_locked(|| self.prepare(undo, entries, writer, conflicts));
         }
         conflicts.raise_any(Some(&self.arguments));
+
         let order = writer.write(Some(&self.arguments));
         undo.warn(writer);
         self.rows.extend(
@@ -161,6 +176,7 @@ impl UndoCall<'_> {
             self.deleted.mark(&later, own);
         }
 
+        // Apply `keep_later` before excluding erased rows, since it can remove a reference to one.
         if writer.targets.iter().any(|one| !one.keep_later.is_empty()) {
             for orphan in orphans::find(writer, &writer.writes, log) {
                 let write = &mut writer.writes[orphan.write];
@@ -199,7 +215,8 @@ impl UndoCall<'_> {
         }
     }
 
-    /// Counts the rows that an erasure excludes, or refuses if the call has no others.
+    /// Counts the rows that are excluded because of an erasure. At the call's last transaction,
+    /// raises an error if these exclusions have left the whole call nothing to write.
     fn count_erased(
         &mut self,
         writer: &UndoWriter,
@@ -229,6 +246,7 @@ impl UndoCall<'_> {
             self.erasure_error
                 .get_or_insert(errors::erased_context(context));
         }
+
         if self.remaining == 0
             && writer.writes.is_empty()
             && self.rows.iter().all(|row| row.operation.is_none())

@@ -1,4 +1,4 @@
-//! Refuses the callers and the tables that neither an undo nor `restore_row` serves.
+//! Checks whether the caller may use an undo or `restore_row`, and whether the table allows it.
 
 use crate::attachment::store;
 use crate::engines::audit::log::setup::create;
@@ -11,7 +11,8 @@ use crate::pg::query;
 use crate::state::module_tables;
 use pgrx::pg_sys::Oid;
 
-/// Returns the log and the recording of a table. Any role may call, so this checks the caller before anything reads the log.
+/// Returns the audit log and the audit configuration of a table. Any role may call an undo, so this
+/// first raises an error if the caller may not select any column of the log.
 pub fn open_log(table: Oid) -> (OpenLog, Recording) {
     let log = recording::present_log(table);
     if let Some(log) = log.filter(|log| !has_privilege(*log, "SELECT")) {
@@ -24,7 +25,8 @@ pub fn open_log(table: Oid) -> (OpenLog, Recording) {
     (Log::open(log), recording)
 }
 
-/// Returns a table that a log records. Any other target is returned unchanged.
+/// If `target` is an audit log, returns one of its audited tables. Returns `target` itself if it is
+/// another table, or a log without audited tables.
 pub fn table_of_log(target: Oid) -> Oid {
     if !store::has::<AuditLog>(target) {
         return target;
@@ -33,13 +35,15 @@ pub fn table_of_log(target: Oid) -> Oid {
     tables.first().map_or(target, |(table, _)| *table)
 }
 
-/// Checks whether the caller has one of the privileges on a column of the table.
+/// Checks whether the caller has one of `privileges`, such as `INSERT, UPDATE`, on at least one
+/// column of the table.
 pub fn has_privilege(table: Oid, privileges: &str) -> bool {
     let sql = "SELECT has_any_column_privilege($1, $2)";
     query::is_true(sql, &[table.into(), privileges.into()])
 }
 
-/// Checks whether deleting a row of the table erases a person.
+/// Checks whether the table stores people, like `auth.users`, so that deleting a row erases that
+/// person's data.
 pub fn has_people(attachments: &[store::Attachment], table: Oid) -> bool {
     let tables = [vec![table], lookup::ancestors(table)].concat();
     let is_declared =
@@ -47,6 +51,8 @@ pub fn has_people(attachments: &[store::Attachment], table: Oid) -> bool {
     attachments.iter().any(is_declared) || create::erases_accounts(table)
 }
 
+/// Refuses a table of an installed module, such as `spaces`. Writing it directly would bypass the
+/// rules that the module's functions enforce.
 pub fn refuse_module(table: Oid) {
     let name = lookup::RelationName::of(table).unwrap_or_default();
     if let Some(module) = module_tables::installed_module(&name) {

@@ -1,16 +1,18 @@
-//! Undoes what a transaction or a request did to the tables of a log, or [`restore`]s one row. The writes have the caller's
-//! privileges, and any error rolls back all of them.
+//! Undoes what a transaction or a request did to the tables of an audit log, or [`restore`]s one
+//! row. Rows are written with the caller's privileges, and any error rolls back the whole call.
 //!
-//! [`call`] resolves the [`arguments`], and runs these steps for each transaction, newest first:
+//! [`guards`] checks the caller. [`call`] then resolves the [`arguments`], and runs these steps for
+//! each [`transaction`], newest first:
 //!
-//! 1. [`entries`] reads the transaction's entries, and [`log_tables`] finds their tables.
-//! 2. [`plan`] turns each row's [`net`] change into one write. From here on, the [`writer`] also serves `restore_row`.
-//! 3. [`checks`] locks the rows, table by table and in the order of their keys. [`keep`] removes the columns that keep their later
-//!    values, and then [`erased`] excludes the rows of erased people. The remaining [`deleted`] rows may stay deleted.
-//! 4. Any other later change is one of the [`conflicts`], unless it is [`bookkeeping`]. So are [`orphans`].
-//! 5. [`constraints`] finds the dependencies between the writes, [`schedule`] orders them, and [`statements`] runs them.
-//! 6. [`consent`] verifies that no consent was restored. [`checks`] reads the rows back, since the application's triggers can
-//!    change what was written.
+//! 1. [`reading`] loads the transaction's *entries*, which are its rows in the log.
+//! 2. [`planning`] turns the entries of each changed row into one *write*: the INSERT, UPDATE or
+//!    DELETE that reverts the row.
+//! 3. [`checking`] locks the rows, and finds the later changes that conflict with the writes.
+//! 4. [`writing`] orders the writes and runs them. [`checking`] then reads the rows back, because
+//!    the application's triggers can change what was written.
+//! 5. [`warnings`] reports what could not be restored.
+//!
+//! `restore_row` plans its single write from the row's history, and shares the last three steps.
 
 pub mod arguments;
 pub mod call;

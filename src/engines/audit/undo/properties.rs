@@ -1,4 +1,5 @@
-//! Seeded property tests that compare the net changes and the schedule with plain models.
+//! Seeded property tests that compare two parts of an undo with simple models: the net change of
+//! each row, and the order of the writes.
 
 use super::planning::net_change::{self, Tallies};
 use super::reading::packed_row::PackedRow;
@@ -21,7 +22,8 @@ fn id(row: &PackedRow) -> String {
     row.get("id").expect("each image has the key").to_owned()
 }
 
-/// Runs a step on the row with this id: inserts it if it is missing, or else changes a column or deletes it. Returns the entry.
+/// Inserts the row `key` if it is missing. Otherwise sets column `a`, `b` or `id` (`column` 0 to 2)
+/// to `value`, unless that id is taken, or deletes the row (3). Returns the old and the new row.
 fn run(table: &mut ModelTable, (key, column, value): (u8, usize, u8)) -> [Option<PackedRow>; 2] {
     let old = table.remove(&key.to_string());
     let new = match (&old, ["a", "b", "id"].get(column)) {
@@ -45,7 +47,8 @@ fn changes_only(entry: [Option<PackedRow>; 2]) -> [Option<PackedRow>; 2] {
     }
 }
 
-/// Returns the statement and the part of each write, and the step at which each parked write was parked.
+/// Returns two maps by write: the numbers of the step and of the command within it that ran the
+/// write, and the number of the step that gave its row temporary values (`Park`), if one did.
 fn places(
     steps: impl Iterator<Item = UndoStep>,
 ) -> (BTreeMap<usize, (usize, usize)>, BTreeMap<usize, usize>) {
@@ -81,15 +84,19 @@ proptest! {
         let start = ModelTable::from([0, 1].map(|key| (key.to_string(), row(key, 0))));
         let mut table = start.clone();
         let mut entries = Vec::from_iter(steps.iter().map(|step| run(&mut table, *step)));
-        // Nested statements change the order of entries, which matters only if a key changes.
+
+        // Rotate the logged changes, because nested statements log theirs out of order. The result
+        // must be the same, unless a step changes the primary key (column 2).
         if steps.iter().all(|(_, column, _)| *column != 2) {
             entries.rotate_left(turn.min(steps.len()));
         }
+
         let mut tallies = Tallies::new(&["id".to_owned()], false);
         for entry in entries {
             let [old, new] = if is_partial { changes_only(entry) } else { entry };
             tallies.add(old, new, false);
         }
+
         let mut restored = Vec::new();
         for change in tallies.finish() {
             let change = change.expect("the entries of real changes agree");
@@ -123,11 +130,13 @@ proptest! {
         links in vec((0..8_usize, 0..8_usize, 0..3_usize), 0..12),
         has_swaps: bool,
     ) {
-        // Foreign keys may form circles, and so may unique values if rows can be parked. No order serves other circles.
+        // Generate only graphs that have a valid order. An edge may point backwards, and so form a
+        // cycle, if it is a foreign key, or if rows can take temporary unique values (`has_swaps`).
         let edges = Vec::from_iter(links.into_iter().filter_map(|(first, then, kind)| {
             let kind = [EdgeKind::AfterStatement, EdgeKind::Unique, if has_swaps { EdgeKind::Unique } else { EdgeKind::Cascade }][kind];
             (first < then || first > then && (has_swaps || kind == EdgeKind::AfterStatement)).then_some(Edge { first, then, kind })
         }));
+
         let (places, parked) = places(schedule::steps(&groups, &edges, |_| has_swaps));
         prop_assert_eq!(places.len(), groups.len());
         for Edge { first, then, kind } in &edges {
@@ -138,6 +147,7 @@ proptest! {
             };
             prop_assert!(is_kept, "{first} precedes {then}");
         }
+
         for (one, place) in &places {
             for (other, other_place) in &places {
                 let is_same_group = groups[*one] == groups[*other];

@@ -1,4 +1,8 @@
-//! Puts one row back to the version of an entry. The history's replay finds the values, and the undo's writer writes them.
+//! Implements `restore_row`, which resets one row to an earlier version.
+//!
+//! The caller selects the version by an *entry*, a row of the audit log, and can replace some of
+//! its values with *overrides*. [`version::at_entry`] finds the values, and [`UndoWriter`] writes
+//! them. The *live* row is the one in the table now.
 
 use super::checking::conflicts::Conflicts;
 use super::checking::live_rows;
@@ -30,19 +34,20 @@ pub struct RestoreRequest<'a> {
     pub table: Oid,
     pub key: &'a str,
     pub entry: &'a str,
-    /// The text of a `jsonb`.
+    /// A JSON object of columns and values, such as `{"price": 35}`.
     pub overrides: &'a str,
-    /// Chooses the row as the entry found it, or as the entry left it.
+    /// Selects the version before (`Old`) or after (`New`) the entry's change.
     pub side: RowSide,
 }
 
-/// Returns the row as a JSON object.
+/// Updates or reinserts the row. Returns the audited columns that the caller may read, as JSON.
 pub fn restore(request: &RestoreRequest, engines: &[&'static Engine]) -> String {
     guards::open_log(request.table);
     if !guards::has_privilege(request.table, "INSERT, UPDATE") {
         error::raise(errors::unwritable_table(&table_name(request.table)));
     }
     table_lock::lock_for_writing(request.table);
+
     let audited_row = spelling::as_in_table(AuditedRow::new(
         HistoryReader::of(request.table, None),
         request.key,
@@ -72,8 +77,10 @@ pub fn restore(request: &RestoreRequest, engines: &[&'static Engine]) -> String 
         );
     }
     let overrides = read_overrides(&target, request.overrides);
+
     writer::in_context(&format!("restore of entry {}", request.entry), || {
-        // The entries are read after the lock, so that they lead to the live row.
+        // Lock the row before reading its entries. Otherwise a concurrent UPDATE could commit in
+        // between, and the live row would have a change that the entries lack.
         let live =
             live_rows::lock_visible(&target, &[&key], &target.audited(), "FOR NO KEY UPDATE")
                 .remove(0);
@@ -83,6 +90,7 @@ pub fn restore(request: &RestoreRequest, engines: &[&'static Engine]) -> String 
             request.side,
             live.as_ref().map(PackedRow::unpack),
         );
+
         let mut conversions = version.conversions.clone();
         conversions.retain(|name, _| !overrides.has(name));
         target.set_conversions(conversions);
@@ -92,11 +100,13 @@ pub fn restore(request: &RestoreRequest, engines: &[&'static Engine]) -> String 
             None => Some(insert(&target, &version, key.with(&values), &overrides)),
         });
         writer.targets.push(target);
+
         writer.lock();
         let mut conflicts = Conflicts::default();
         writer.check(&mut conflicts);
         conflicts.raise_any(None);
         writer.write(None);
+
         let target = &writer.targets[0];
         warnings::of_fills(&writer.sent, target, &writer.writes, &overrides);
         warnings::of_uncommitted(&writer.sent, target, &key, &version, &overrides);
@@ -111,6 +121,7 @@ fn read_overrides(target: &UndoTarget, text: &str) -> PackedRow {
     if !text.starts_with('{') {
         error::raise(errors::overrides_not_object());
     }
+
     let overrides = PackedRow::parse(text).unwrap_or_default();
     for name in overrides.names() {
         if !catalog::has_column(&catalog::open(target.table.oid), name) {
@@ -138,7 +149,9 @@ fn read_overrides(target: &UndoTarget, text: &str) -> PackedRow {
     overrides
 }
 
-/// Returns the values of the version that can be written. Refuses a lost value, unless an override or the live row stands in.
+/// Returns the version's values that can be written, except overridden ones. Raises an error if a
+/// needed value was erased, or predates a conversion of its column's type. For a value that was
+/// logged inexactly, such as a hash, a live row keeps its own, and a deleted row is refused.
 fn known_values(
     target: &UndoTarget,
     key: &PackedRow,
@@ -152,6 +165,7 @@ fn known_values(
             target.refuse_if_converted(key, &replacement.present);
         }
     }
+
     let mut known = Vec::new();
     for name in version.names.iter().filter(|name| !overrides.has(name)) {
         let Some(column) = target.columns.get(name) else {
@@ -171,12 +185,14 @@ fn known_values(
             }
             continue;
         };
+
         if live.is_some() && target.is_converted(name) {
             if !is_renewed(target, key, name, value) {
                 target.refuse_if_converted(key, name);
             }
             continue;
         }
+
         let loss = if column.is_computed() {
             None
         } else {
@@ -194,7 +210,9 @@ fn known_values(
     known.into_iter().collect()
 }
 
-/// Checks whether an UPDATE of a row gives a column a new value, whatever the version has.
+/// Checks whether the column gets a new value anyway, so that the logged `value` is not needed.
+/// That holds for generated and rollup columns, for those named like `updated_at` or
+/// `lock_version`, and for a timestamp that a trigger sets in a trial UPDATE.
 fn is_renewed(target: &UndoTarget, key: &PackedRow, name: &str, value: &str) -> bool {
     let column = &target.columns[name];
     if column.bookkeeping != Some(Bookkeeping::TriggerTime) || column.is_computed() {
@@ -204,7 +222,8 @@ fn is_renewed(target: &UndoTarget, key: &PackedRow, name: &str, value: &str) -> 
     bookkeeping::probe(target, &[&trial], &[name.to_owned()], name) == [true]
 }
 
-/// Returns the write of the columns that differ, if any does.
+/// Plans the UPDATE of the live row. Returns `None` if no column needs restoring and there are no
+/// overrides.
 fn update(
     target: &UndoTarget,
     live: &PackedRow,
@@ -220,7 +239,9 @@ fn update(
             || key.has(name);
         !is_kept && live.get(name) != Some(value)
     });
-    // A column that a trigger sets is left to it. Otherwise the trigger might count on from the old version.
+
+    // Do not restore a column `version` if a trial UPDATE shows that a trigger sets it. A trigger
+    // that runs `NEW.version := NEW.version + 1` would continue from the old number.
     for name in changed
         .clone()
         .names()
@@ -237,6 +258,7 @@ fn update(
     if changed.is_empty() && overrides.is_empty() {
         return None;
     }
+
     let counted = target
         .rows(&[&key], &bookkeeping_columns(target), "")
         .remove(0);
@@ -270,7 +292,8 @@ fn bookkeeping_columns(target: &UndoTarget) -> Vec<String> {
     stamps.map(|(name, _)| name.clone()).collect()
 }
 
-/// Returns the recorded columns of the live row that the caller may read.
+/// Returns the audited columns of the live row that the caller may read, as a JSON object. It is
+/// empty if row-level security hides the row.
 fn readable_row(target: &UndoTarget, key: &PackedRow) -> String {
     let readable =
         "SELECT name FROM unnest($2) name WHERE has_column_privilege($1, name, 'SELECT')";

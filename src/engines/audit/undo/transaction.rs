@@ -1,4 +1,7 @@
-//! The undo of one transaction.
+//! Reads the audit entries of one transaction, and plans the writes that undo it.
+//!
+//! An *entry* is a row of the audit log. A *write* is the INSERT, UPDATE or DELETE that reverts one
+//! row, and its *target* is that row's table. Times are in microseconds.
 
 use super::arguments::{UndoArguments, UndoRequest, UndoSelection};
 use super::checking::conflicts::Conflicts;
@@ -27,33 +30,35 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::hash::BuildHasher;
 use std::rc::Rc;
 
-/// The undo of one transaction.
 pub struct Undo<'a> {
     pub layout: &'a EntryLayout,
-    /// All tables of the log.
+    /// The tables that are currently audited in the log, also those that the transaction did not
+    /// change.
     pub tables: Vec<Rc<ListedTable>>,
     pub transaction: LoggedTransaction,
-    /// The id of the entry that the caller has named, unless the call has a context.
+    /// The id of the entry that the caller passed. `None` for `undo_changes(context => …)`.
     named: Option<String>,
     /// The time of the transaction's earliest entry.
     time: Option<i64>,
 }
 
-/// The entries of a transaction, by the place of their table.
+/// The entries of a transaction, by the index of their table in `Undo::tables`.
 pub type GroupedEntries = BTreeMap<usize, Vec<UndoEntry>>;
 
-/// The facts about a target that come from the log.
+/// What the checks after planning need to know about the transaction's entries for one table.
 pub struct PlannedTable {
-    /// Its place among the log's tables.
+    /// The table's index in `Undo::tables`.
     index: usize,
-    /// The time of the transaction's first entry about it.
+    /// The time of the transaction's first entry for the table.
     first: i64,
-    /// The keys of the rows whose entries were erased.
+    /// The primary keys of the rows whose logged values were erased, for example with a deleted
+    /// account.
     pub erased: Vec<PackedRow>,
 }
 
 impl<'a> Undo<'a> {
-    /// Reads the entry's transaction and locks its tables, unless the running transaction has undone it.
+    /// Reads all entries of the transaction that wrote `entry`, and locks their tables. Returns
+    /// `None` if the current transaction has already undone it.
     pub fn read(
         layout: &'a EntryLayout,
         request: &UndoRequest,
@@ -69,10 +74,14 @@ impl<'a> Undo<'a> {
         let is_undone = transaction
             .as_ref()
             .is_some_and(|name| already_undone::is_undone(log.table, name));
-        // A query can pass each of a million entries. Those that have the table's present name need no reading of the notes.
+
+        // One query can call the undo for each of a million entries of one transaction. If the
+        // entry has the table's current name, return without looking up the previous names.
         if is_undone && origin?.table == RelationName::of(table).map(|name| name.relation) {
             return None;
         }
+
+        // Refuse an entry that does not exist, or that the caller passed with the wrong table.
         let tables = log_tables::all(log);
         let own = tables.iter().position(|one| one.includes(table));
         let is_own = origin
@@ -87,7 +96,9 @@ impl<'a> Undo<'a> {
         }
         let transaction =
             transaction.unwrap_or_else(|| error::raise(errors::no_transaction(&log.name(), entry)));
-        // Another session's undo of the same transaction waits, and then finds the first one's rows.
+
+        // If two sessions undo the same transaction, the second waits here until the first has
+        // ended, so that they cannot both restore its rows.
         key_lock::acquire(
             log.table,
             vec![FxBuildHasher.hash_one(&transaction.id) as i64],
@@ -96,6 +107,7 @@ impl<'a> Undo<'a> {
         if is_callers_entry && entries::may_be_meant_as_key(layout, &named, &entries) {
             errors::entry_or_key(entry, &table_name(table)).report(pgrx::PgLogLevel::WARNING);
         }
+
         remove_skipped(&mut entries, &tables, arguments, conflicts);
         if let UndoSelection::Context(context) = request.selection {
             let mut contexts = entries
@@ -105,6 +117,7 @@ impl<'a> Undo<'a> {
                 error::raise(errors::shared_transaction(context, other, entry));
             }
         }
+
         let changed_tables = BTreeSet::from_iter(table_indexes(&tables, &entries));
         let mode = pg_sys::RowExclusiveLock as pg_sys::LOCKMODE;
         let locks: Vec<_> = changed_tables
@@ -112,7 +125,9 @@ impl<'a> Undo<'a> {
             .map(|index| (tables[index].oid, mode))
             .collect();
         table_lock::lock_all(&locks);
-        // A migration or a cut may have ended meanwhile.
+
+        // List the tables again, because a migration or a pruning of the log may have committed
+        // while we waited for the locks.
         let tables = log_tables::all(log);
         let times = entries.iter().map(|one| one.origin.time);
         let time = times.fold(named.origin.time, Ord::min);
@@ -125,12 +140,15 @@ impl<'a> Undo<'a> {
                 error::raise(errors::other_mapping(&log.name(), &one.name));
             }
         }
-        // Each timeline has all cuts of the log.
+
+        // Refuse if pruning may have removed some of the transaction's entries. Pruning applies to
+        // the whole log, so any table's timeline shows it.
         if let Some(cut) = tables.first().and_then(|any| any.timeline().last_cut())
             && Some(cut.at) > time
         {
             error::raise(errors::cut(entry, &cut.reason()));
         }
+
         let mut grouped = GroupedEntries::new();
         for (index, entry) in table_indexes(&tables, &entries).into_iter().zip(entries) {
             grouped.entry(index).or_default().push(entry);
@@ -145,7 +163,7 @@ impl<'a> Undo<'a> {
         Some((undo, grouped))
     }
 
-    /// Gives the writer its targets and writes. The result has an element for each target.
+    /// Fills `writer.targets` and `writer.writes`. The result is parallel to `writer.targets`.
     pub fn plan(
         &self,
         writer: &mut UndoWriter,
@@ -163,6 +181,7 @@ impl<'a> Undo<'a> {
                 sources.push(source);
             }
         }
+
         let truncated = self.latest_without_key(Operation::Truncate);
         let mut planned_tables = Vec::new();
         for (index, mut entries) in entries {
@@ -173,6 +192,7 @@ impl<'a> Undo<'a> {
             guards::refuse_module(table.oid);
             let recording = table.recording.clone().unwrap_or_default();
             let mut target = UndoTarget::of(table.oid, &recording, &writer.derived);
+
             let moments = || entries.iter().map(|entry| entry.moment);
             let [first, last] = [moments().min(), moments().max()].map(Option::flatten);
             if truncated.get(&index) >= Some(&first) {
@@ -188,6 +208,7 @@ impl<'a> Undo<'a> {
             if let Some(reason) = table.column_dropped_by(self.transaction.start, first) {
                 error::raise(errors::refused_table(&target.name, &reason));
             }
+
             target.set_conversions(table.timeline().conversions_since(first));
             target.set_keep_later(&arguments.keep_later);
             target.keeps_deletions = arguments.keep_deleted.contains(&target.table.name);
@@ -197,6 +218,7 @@ impl<'a> Undo<'a> {
                 first,
                 erased,
             };
+
             let keys = entries.iter().filter_map(|entry| entry.key.clone());
             let keys = (!target.conversions.is_empty()).then(|| keys.collect());
             let mut writes = plan::writes(
@@ -211,8 +233,11 @@ impl<'a> Undo<'a> {
                 self.later_entries(&planned, &target)
                     .exempt_unchanged(&mut writes, keys);
             }
+
             if writer.derived_tables.contains(&table.oid) {
-                // The engine never takes a row back. It would make a deleted one again, but with a new key and time.
+                // This table stores the matches of a mutual choice, which never retracts a match,
+                // so drop the DELETEs. Restore a deleted match if the caller may insert it.
+                // Otherwise the trigger on the choices recreates it, but with a new key and time.
                 let may_write = may_insert(&target);
                 writes.retain(|write| match write.operation {
                     Operation::Insert => may_write,
@@ -220,8 +245,11 @@ impl<'a> Undo<'a> {
                 });
             }
             refuse_erasure(writer, &target, &writes);
-            // Without a key, a second undo would insert the rows once more. Under REPEATABLE READ,
-            // only the latest snapshot shows the rows of an undo for which this one has waited.
+
+            // Without a primary key, a second undo would insert duplicates. So refuse if the table
+            // has had an INSERT since, and contains a row equal to a deleted one. Under REPEATABLE
+            // READ, only the latest snapshot shows the rows of a concurrent undo that we waited
+            // for.
             let is_restored = || {
                 self.latest_without_key(Operation::Insert).get(&index) > Some(&last)
                     && keyless::count(&target, &writes, |column| !column.is_bookkeeping_by_name())
@@ -233,6 +261,7 @@ impl<'a> Undo<'a> {
                     "it has no primary key, and has a row like a deleted one again",
                 ));
             }
+
             if sources.contains(&table.oid) {
                 writer.sources.push(writer.targets.len());
             }
@@ -257,7 +286,8 @@ impl<'a> Undo<'a> {
         }
     }
 
-    /// Returns the time of each table's last entry of an operation that names no row, unless it precedes the transaction.
+    /// Returns, by index in `self.tables`, the time of the last `operation` that was logged without
+    /// a row's key, such as a TRUNCATE. Ignores entries from before the undone transaction.
     fn latest_without_key(&self, operation: Operation) -> HashMap<usize, Option<i64>> {
         let mut latest = HashMap::new();
         entries::each_without_key(self.layout, operation, self.time, &mut |entry| {
@@ -278,6 +308,7 @@ impl<'a> Undo<'a> {
                 warnings::of_secrets(sent, &writer.targets[index], &PackedRow::default());
             }
         }
+
         let log = self.layout.log.table;
         warnings::of_cascades(
             sent,
@@ -300,11 +331,13 @@ impl<'a> Undo<'a> {
                     || self.tables.iter().any(is_whole)
             },
         );
+
         warnings::of_other_logs(sent, &writer.attachments, log, &self.transaction);
     }
 }
 
-/// Removes the entries of the tables in `skip`. Those of a table that is no longer `recorded` become a conflict.
+/// Removes the entries of the tables in the argument `skip`. Also removes those of any other table
+/// that is no longer `audited`, and adds a conflict for that table.
 fn remove_skipped(
     entries: &mut Vec<UndoEntry>,
     audited: &[Rc<ListedTable>],
@@ -327,7 +360,7 @@ fn remove_skipped(
     });
 }
 
-/// Returns the place of each entry's table.
+/// Returns the index in `tables` of each entry's table. Raises an error if one is not among them.
 fn table_indexes(tables: &[Rc<ListedTable>], entries: &[UndoEntry]) -> Vec<usize> {
     let mut known = HashMap::new();
     let table_indexes = entries.iter().map(|UndoEntry { origin, .. }| {
@@ -346,7 +379,8 @@ fn may_insert(target: &UndoTarget) -> bool {
     query::is_true(sql, &[target.table.oid.into()]) && !target.is_row_security_active()
 }
 
-/// Refuses to delete a person: that starts an erasure, which nothing can undo.
+/// Refuses to delete a row of a table of people, such as `auth.users`. That would erase the
+/// person's data, which cannot be undone.
 fn refuse_erasure(writer: &UndoWriter, target: &UndoTarget, writes: &[UndoWrite]) {
     if let Some(write) = writes
         .iter()

@@ -1,4 +1,7 @@
-//! Warns of what an undo could not bring back.
+//! Warns about the values and rows that an undo or `restore_row` could not restore exactly.
+//!
+//! An *excluded* column, such as a password, is omitted from the audit log. `overrides` are the
+//! values that the caller of `restore_row` supplied, and need no warning.
 
 use super::planning::target::UndoTarget;
 use super::planning::write::UndoWrite;
@@ -22,7 +25,8 @@ use pgrx::pg_sys::{Oid, panic::ErrorReport};
 use std::cell::RefCell;
 use std::collections::BTreeSet;
 
-/// The messages of the warnings that a call has raised. Each transaction of a job would repeat them.
+/// The warnings that a call has already raised. An undo of many transactions would otherwise repeat
+/// the same message for each.
 #[derive(Default)]
 pub struct SentWarnings(RefCell<BTreeSet<String>>);
 
@@ -34,7 +38,8 @@ impl SentWarnings {
     }
 }
 
-/// Names each column of the inserted rows that got its default or a random value.
+/// Warns about each column of the reinserted rows that got its default or a random value, because
+/// the log has no value for it.
 pub fn of_fills(
     sent: &SentWarnings,
     target: &UndoTarget,
@@ -46,6 +51,7 @@ pub fn of_fills(
             .iter()
             .filter(|write| write.operation == Operation::Insert)
     };
+
     for (name, column) in target
         .columns
         .iter()
@@ -67,7 +73,8 @@ pub fn of_fills(
     }
 }
 
-/// Reports each foreign key that is NULL in a restored row because its parent is gone.
+/// Warns about each foreign key column that `keep_later` set to NULL in a reinserted row, because
+/// the referenced row has been deleted.
 pub fn of_cleared_keys(sent: &SentWarnings, target: &UndoTarget, writes: &[UndoWrite]) {
     let inserts = writes
         .iter()
@@ -78,7 +85,8 @@ pub fn of_cleared_keys(sent: &SentWarnings, target: &UndoTarget, writes: &[UndoW
     }
 }
 
-/// Names the excluded columns of an updated table that look secret. After a takeover, they hold the intruder's password.
+/// Warns that the excluded columns that look like passwords or tokens were not reverted. After the
+/// undo of an account takeover, they still contain the intruder's password.
 pub fn of_secrets(sent: &SentWarnings, target: &UndoTarget, overrides: &PackedRow) {
     let mut names = secrets::suspects(target.table.oid, &[]);
     names.retain(|name| {
@@ -90,7 +98,8 @@ pub fn of_secrets(sent: &SentWarnings, target: &UndoTarget, overrides: &PackedRo
     }
 }
 
-/// Warns of a version that differs both from what its transaction found and from what it left.
+/// Warns if `restore_row` wrote an intermediate version of a row: one transaction changed restored
+/// columns both before and after that version, so it was not the one committed.
 pub fn of_uncommitted(
     sent: &SentWarnings,
     target: &UndoTarget,
@@ -112,7 +121,8 @@ pub fn of_uncommitted(
     }
 }
 
-/// Names each written column whose values may differ from the former ones in a way that images do not show.
+/// Warns about each written column whose values may have lost a detail in the log's `jsonb`: the
+/// formatting of `json`, the difference between JSON null and SQL NULL, or array subscripts.
 pub fn of_values(sent: &SentWarnings, target: &UndoTarget, writes: &[UndoWrite]) {
     for (name, column) in target
         .columns
@@ -134,7 +144,8 @@ pub fn of_values(sent: &SentWarnings, target: &UndoTarget, writes: &[UndoWrite])
     }
 }
 
-/// Checks whether a sample of the live rows has an array that does not start at 1. The entries cannot tell.
+/// Checks whether a sample of 100 current rows has an array whose subscripts do not start at 1. The
+/// log does not store subscripts.
 fn has_other_subscripts(target: &UndoTarget, column: &str) -> bool {
     let sql = format!(
         "SELECT true FROM (SELECT {column}::text COLLATE \"C\" FROM {} LIMIT 100) r (value) WHERE value LIKE '%[%:%]={{%' LIMIT 1",
@@ -143,7 +154,8 @@ fn has_other_subscripts(target: &UndoTarget, column: &str) -> bool {
     owner_rights::as_owner(target.table.owner, || query::values::<bool>(&sql, &[])) == [true]
 }
 
-/// Names each other log that has entries of the transaction, unless the running transaction has undone those too.
+/// Warns about each audit log other than `own` that the undone transaction also wrote to, unless
+/// the current transaction has undone those changes too.
 pub fn of_other_logs(
     sent: &SentWarnings,
     attachments: &[Attachment],
@@ -166,7 +178,9 @@ pub fn of_other_logs(
                 let layout = entries::layout(Log::open(log), recording);
                 entries::has_transaction(&layout, transaction)
             };
-            // The rollback releases the locks, and a damaged log does not stop the undo in another.
+
+            // Read the other log in a subtransaction. Its rollback releases the locks, and an error
+            // from a damaged log is ignored, so that it does not fail this undo.
             if attempt_unless_locked(|| run_and_roll_back(has_entries)) == Ok(true) {
                 sent.warn_once(errors::other_log(&table_name(log)));
             }
@@ -174,8 +188,10 @@ pub fn of_other_logs(
     }
 }
 
-/// Names each table that a cascade of the restored rows can reach, unless the log shows what happened to it. A key without
-/// ON DELETE counts as a cascade, because Django and Rails delete the children themselves.
+/// Warns about each table that references restored rows, directly or through cascades, unless
+/// `is_shown` says that the log covers it. The undone DELETE may have changed its rows too. A
+/// foreign key without ON DELETE counts as a cascade, because Django and Rails delete the children
+/// themselves.
 pub fn of_cascades(
     sent: &SentWarnings,
     keys: &[TargetForeignKey],
@@ -194,6 +210,7 @@ pub fn of_cascades(
         .into_iter()
         .flat_map(|table| targets[table].relatives.clone())
         .collect();
+
     let mut names = BTreeSet::new();
     let mut next = 0;
     while let Some(&parent) = parents.get(next) {
@@ -210,6 +227,7 @@ pub fn of_cascades(
             }
         }
     }
+
     for name in names {
         sent.warn_once(errors::unrecorded_cascade(&name));
     }
