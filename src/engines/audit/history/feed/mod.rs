@@ -1,7 +1,10 @@
-//! Lists the changes of a table or of a whole log, the newest first.
+//! Implements `audit_feed`, which lists the changes of a table or of a whole log, newest first.
 //!
-//! A [`LogScope`] knows the tables and their former names. [`query`] reads a portion of entries from an index. This file turns
-//! each entry into lines, one for each changed row, and reads further portions until the page is full.
+//! An *entry* is a row of the audit log, and its *images* are the changed row as JSON before and
+//! after the change. A [`LogScope`] knows the tables and their previous names, and [`query`] reads
+//! a batch of entries. This file turns each entry into result rows (*lines*), one for each changed
+//! row, and reads further batches until the page is full. The lines of one entry are never split
+//! across pages.
 
 mod query;
 
@@ -27,10 +30,10 @@ use pgrx::pg_sys::Oid;
 use query::{FeedItem, FeedQuery};
 use std::collections::VecDeque;
 
-/// The most entries that are in memory at once.
+/// The most entries that one query reads, which limits the memory for a large page.
 const BATCH_SIZE: usize = 200;
 
-/// The optional arguments of `audit_feed`.
+/// The optional arguments of `audit_feed`. A filter that is `None` matches all entries.
 pub struct FeedRequest<'a> {
     pub key: Option<&'a str>,
     pub actor: Option<&'a str>,
@@ -42,22 +45,23 @@ pub struct FeedRequest<'a> {
     pub page_size: Option<i32>,
 }
 
-/// The change of one row.
 pub struct FeedLine {
     pub entry: LogEntry,
     pub version_at: Option<i64>,
     pub table: Option<String>,
-    /// An object with the old and the new value of each changed column, as JSON text.
+    /// The old and the new value of each changed column as JSON, such as `{"price": [30, 25]}`.
+    /// `None` if the entry has no images.
     pub changes: Option<String>,
 }
 
 pub struct Feed {
     query: FeedQuery,
-    /// The key of the wanted row, as [`key_in`] spells it.
+    /// The argument `key` as images spell it. It selects the wanted row from an entry that covers
+    /// many rows.
     key: Option<String>,
-    /// The number of lines that the page still lacks.
     remaining_lines: usize,
-    /// The last entry that was read.
+    /// The next batch has the entries older than this id: at first the argument `before`, and then
+    /// the last entry of the previous batch.
     before: Option<String>,
     has_more: bool,
     entries: VecDeque<FeedItem>,
@@ -71,6 +75,7 @@ impl Feed {
             Some(size @ 1..) => size as usize,
             Some(size) => error::raise(errors::wrong_page_size(size)),
         };
+
         let scope = LogScope::of(target);
         let mut query = FeedQuery::new(scope.clone(), request.since);
         let operation = request
@@ -87,6 +92,7 @@ impl Feed {
                 warn_if_empty(argument, value);
             }
         }
+
         let key = request.key.map(|key| {
             if scope.is_whole_log {
                 error::raise(errors::key_without_table(&scope.layout.log.name()));
@@ -98,6 +104,7 @@ impl Feed {
             let values = audited_row.key.values.iter().map(ToString::to_string);
             key::text_of(&values.collect::<Vec<_>>())
         });
+
         if let Some(entry) = request.before.filter(|entry| !query.is_valid_cursor(entry)) {
             error::raise(errors::wrong_cursor(&scope.layout.log.name(), entry));
         }
@@ -112,7 +119,8 @@ impl Feed {
         }
     }
 
-    /// Runs the query for one portion, after any rewrite of the log has finished.
+    /// Runs `read` with sequential scans discouraged, after waiting for any ALTER TABLE that is
+    /// rewriting the log.
     fn reading<T>(&self, read: impl FnOnce() -> T) -> T {
         rewrite::lock_and_read(&[self.query.scope.layout.log.table], || {
             preferring_indexes(read)
@@ -121,7 +129,8 @@ impl Feed {
 
     fn next_entry(&mut self) -> Option<FeedItem> {
         if self.entries.is_empty() && self.has_more {
-            // Entries of a namesake in another schema yield no line, so a tiny portion could take many queries.
+            // Read at least 10 entries even if fewer lines are needed. Those of a table with the
+            // same name in another schema are discarded, so tiny batches could take many queries.
             let count = self.remaining_lines.clamp(10, BATCH_SIZE);
             self.entries = self
                 .reading(|| self.query.entries(self.before.as_deref(), count))
@@ -145,12 +154,14 @@ impl Feed {
                 .as_ref()
                 .map(|name| quote_qualified(schema, name)),
         };
+
         let entries = if item.is_bulk {
             self.reading(|| self.query.bulk_rows(&item.entry.id))
         } else {
             vec![item.entry]
         };
         let virtual_columns = table.map_or(&[][..], |table| &table.virtual_columns);
+
         let mut lines = Vec::new();
         for mut entry in entries {
             let mut images = [entry.old.take(), entry.new.take()];
@@ -161,7 +172,9 @@ impl Feed {
             for image in images.iter_mut().flatten() {
                 image.retain(|name, value| value != "null" || !virtual_columns.contains(name));
             }
-            // The log has the hash of a long key.
+
+            // If the entry has no key of its own, or only the hash of a long key, show the primary
+            // key from its images.
             if entry.key.iter().all(|key| key.starts_with("sha256:")) {
                 let [old_key, new_key] = keys;
                 entry.key = new_key.or(old_key).or(entry.key);
@@ -190,14 +203,17 @@ impl Iterator for Feed {
     }
 }
 
-/// A form sends its blank field as an empty text. That never means all entries, because feeds drive undos.
+/// Warns about a filter that is an empty string, as a blank form field sends it. The filter still
+/// applies, because a caller who passes the result to an undo must not get all entries by mistake.
 fn warn_if_empty(argument: &str, value: &str) {
     if value.is_empty() {
         errors::empty_filter(argument).report(PgLogLevel::WARNING);
     }
 }
 
-/// Returns an operation as entries spell it. Only a log of the application's own can have words of its own.
+/// Converts the argument `operation` to the logged spelling, such as `delete` to `DELETE`, and
+/// rejects unknown words. Returns it unchanged for a log table of the application's own design,
+/// which may have operations such as `login`.
 fn normalize_operation<'a>(log: &Log, word: &'a str) -> &'a str {
     let columns: Vec<_> = log.column_types().into_keys().collect();
     if !AuditLog::engine()
@@ -214,7 +230,8 @@ fn normalize_operation<'a>(log: &Log, word: &'a str) -> &'a str {
     known.unwrap_or_else(|| error::raise(errors::unknown_operation(word)))
 }
 
-/// Returns the key in an image, which has it under the present or the former names of its columns.
+/// Returns the primary key in an image as text. Tries the current names of the key's columns, and
+/// then their previous names.
 fn key_in(table: &ListedTable, image: &Image) -> Option<String> {
     let keys = table.aliases.iter().rev().map(|alias| &alias.identity.key);
     let values = |names: &Vec<String>| names.iter().map(|name| image.get(name).cloned()).collect();

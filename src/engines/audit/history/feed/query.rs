@@ -1,5 +1,10 @@
-//! Builds and runs the queries of a feed. They qualify every name, because they run with the caller's rights and under the
-//! caller's search path, which the log's policies may need. Each is planned for its values, which decide about the index.
+//! Builds and runs the queries of `audit_feed`, which pages through the rows (*entries*) of an
+//! audit log, newest first. An entry has the changed row's primary key in `record_id`, unless it is
+//! a *bulk entry* for many rows. Its *context* is a string such as a request id.
+//!
+//! The queries for the entries run with the caller's privileges. They qualify every name, because
+//! they use the caller's search path, which the log's policies may need. Their plans are not
+//! cached, since the best index depends on the values of the filters.
 
 use crate::engines::audit::history::audited_row::AuditedRow;
 use crate::engines::audit::history::order;
@@ -24,26 +29,31 @@ const LEADS_INDEX: &str = "
 SELECT true FROM pg_index WHERE indrelid = $1 AND indkey[0] = $2 AND indisvalid AND indpred IS NULL
    AND pg_index_column_has_property(indexrelid, 1, 'orderable')";
 
-/// Finds the index of `ready_made_log.sql` on the hash of column $2. Row-level security keeps a query from using it, because
-/// `hashtext` is not leakproof.
+/// Checks whether log $1 has a usable index on `hashtext` of column $2, as `ready_made_log.sql`
+/// creates it. It is unusable under row-level security, because `hashtext` is not leakproof.
 const HAS_HASH_INDEX: &str = "
 SELECT true FROM pg_index WHERE indrelid = $1 AND indkey[0] = 0 AND indisvalid
    AND pg_get_expr(indexprs, indrelid) = format('hashtext(%I)', $2) AND NOT row_security_active($1)";
 
-/// The planner has no statistics for the expression of a partial index. It would read and sort a whole context for each page.
+/// Makes the planner read the index on `(hashtext(context), id)` in order. It has no statistics for
+/// the expression of a partial index, and would sort all entries of a context for each page.
 const IN_INDEX_ORDER: &[Setting] = &[(c"enable_sort", "off")];
 
-/// The longest context in the partial index on `(context, id)`, which older logs have and `status()` offers.
+/// The longest context in the partial index on `(context, id)`, which older logs have and
+/// `status()` offers.
 const INDEXED_CONTEXT_BYTES: usize = 1000;
 
-/// Reads the images of all but bulk entries, which [`BULK_ROWS`] reads one at a time.
+/// The select list for a batch of entries. It omits the old and new values of bulk entries, which
+/// can be huge. [`BULK_ROWS`] reads those for one entry at a time.
 const COLUMNS: &str = "<facts>, CASE WHEN NOT b.is_bulk THEN <old> END, CASE WHEN NOT b.is_bulk THEN <new> END, b.is_bulk";
 const IS_BULK: &str = "(<lacks_key> AND coalesce(<old_is_array>, <new_is_array>)) IS TRUE";
 
 const ONE_ENTRY: &str = "FROM ONLY <log> l WHERE <entry_id> <is> $2::<id_type>";
 const BULK_ROWS: &str = "SELECT <facts>, pg_catalog.jsonb_array_elements(<old>), pg_catalog.jsonb_array_elements(<new>)";
 
-/// With an equality, the planner could walk an index on the second time alone, back from the log's end.
+/// Finds the time of the last entry of each transaction, given their start times $1 and ids $2.
+/// BETWEEN makes the planner use the index on `(created_at, happened_at)`. With `=`, it could scan
+/// an index on `happened_at` alone, backwards from the log's end.
 const LAST_MOMENTS: &str = "
 SELECT t.start, t.id, (
     SELECT <happened_at> FROM ONLY <log> l
@@ -53,7 +63,8 @@ FROM unnest($1, $2) t (start, id)";
 
 pub struct FeedItem {
     pub entry: LogEntry,
-    /// The time of the last entry of its transaction.
+    /// The time of the last entry of this entry's transaction, from which `audit_row_at` shows the
+    /// change.
     pub version_at: Option<i64>,
     pub is_bulk: bool,
 }
@@ -61,13 +72,16 @@ pub struct FeedItem {
 pub struct FeedQuery {
     pub scope: Rc<LogScope>,
     order: Vec<String>,
-    /// An entry meets all of these.
+    /// SQL conditions that an entry must all meet, such as the filters by table and actor.
     conditions: Vec<String>,
-    /// An entry meets one of these. Each has an index scan of its own, since an OR would lose the order.
+    /// SQL conditions of which an entry must meet one, such as a match of `record_id` or of
+    /// `old_record_id`. Each gets its own scan in a UNION ALL, since an OR would lose the index
+    /// order.
     branches: Vec<String>,
-    /// The argument $1. $2 is the entry before which a portion begins.
+    /// Excludes the entries before this time. It is the query parameter $1.
     since: Option<TimestampWithTimeZone>,
-    /// The arguments from $3 on.
+    /// The values of the filters, which are the query parameters from $3 on. $1 is `since`, and $2
+    /// is an entry's id.
     texts: Vec<String>,
     planner_settings: &'static [Setting<'static>],
 }
@@ -86,6 +100,7 @@ impl FeedQuery {
             }
             conditions.push(layout.sql("<time> OPERATOR(pg_catalog.>=) $1"));
         }
+
         FeedQuery {
             scope,
             order,
@@ -97,7 +112,8 @@ impl FeedQuery {
         }
     }
 
-    /// Keeps the entries in which a source has the value of the feed's `argument`.
+    /// Restricts the feed to the entries whose column for `source`, such as the actor, equals
+    /// `value`. If the log has no such column, raises an error that mentions the SQL `argument`.
     pub fn filter_by(&mut self, argument: &str, source: Source, value: &str) {
         let scope = self.scope.clone();
         let spellings = match source {
@@ -112,11 +128,13 @@ impl FeedQuery {
                 argument,
             ));
         }
+
         let mut tests = Vec::new();
         for column in columns {
             for text in &spellings {
                 let mut test = self.equals(column, text);
-                // The planner cannot derive the index's predicate from the equality.
+                // Repeat the length limit of the partial index on `(context, id)`. The planner
+                // cannot derive it from the equality, and would not use the index.
                 if is_indexed_context {
                     test += &format!(
                         " AND pg_catalog.octet_length({}::pg_catalog.text) OPERATOR(pg_catalog.<=) {INDEXED_CONTEXT_BYTES}",
@@ -142,13 +160,17 @@ impl FeedQuery {
         Snapshot::Latest.run(|| query::is_true(HAS_HASH_INDEX, &arguments))
     }
 
-    /// Keeps the entries that `audit_history` lists for a row.
+    /// Restricts the feed to the entries that `audit_history` lists for one row.
     pub fn filter_by_row(&mut self, audited_row: &AuditedRow) {
         self.branches.clear();
-        // The index on the key finds few entries, but they need a sort.
+        // Allow sorting again, which a filter by context may have disabled. The index on the row's
+        // key finds few entries, but not in the feed's order.
         self.planner_settings = &[];
+
         if audited_row.has_unkeyed() || !audited_row.reader.timeline.former_keys.is_empty() {
-            // Only the row's whole history tells which bulk entries, TRUNCATEs and entries under a former key concern it.
+            // A filter on `record_id` cannot tell which bulk entries, TRUNCATEs and entries under a
+            // previous primary key concern the row. Read its whole history, and filter by those
+            // ids.
             let entries: Vec<_> = order::changes(audited_row)
                 .iter()
                 .map(|change| quote_literal(&change.id))
@@ -159,6 +181,7 @@ impl FeedQuery {
             self.branches.push(format!("{id} {IS} ANY ({list})"));
             return;
         }
+
         for source in [Source::Key, Source::OldKey] {
             let Some(column) = audited_row.reader.recording.column_of(&[source]) else {
                 continue;
@@ -170,7 +193,9 @@ impl FeedQuery {
         }
     }
 
-    /// Compares a column in its own type, so that a plain index serves.
+    /// Returns SQL for `column = value`, and adds `value` to the parameters. A uuid, integer or
+    /// `xid8` column is not cast to text, so that its index is usable. A value that is invalid for
+    /// that type yields `false`.
     fn equals(&mut self, column: &str, value: &str) -> String {
         let (cast, type_name, is_valid) = match self.scope.layout.log.type_of(column) {
             Some("uuid") => ("", "uuid", claims::uuid(value).is_some()),
@@ -185,6 +210,7 @@ impl FeedQuery {
         if !is_valid {
             return "false".to_owned();
         }
+
         self.texts.push(value.to_owned());
         format!(
             "{}{cast} {IS} ${}::pg_catalog.{type_name}",
@@ -202,7 +228,9 @@ impl FeedQuery {
         });
     }
 
-    /// Checks whether a page can begin before this entry. A number can, even if its entry was cut.
+    /// Checks whether `entry` is valid as the argument `before`. In a log with integer ids, any
+    /// integer is, even if its entry was pruned. Other ids must exist, because their entry's time
+    /// is needed.
     pub fn is_valid_cursor(&self, entry: &str) -> bool {
         let layout = &self.scope.layout;
         if !layout.is_entry_id(entry) {
@@ -216,7 +244,8 @@ impl FeedQuery {
         is_known
     }
 
-    /// Reads at most `count` entries before another one, the newest first.
+    /// Reads at most `count` entries, newest first. With `before`, reads only those older than that
+    /// entry.
     pub fn entries(&self, before: Option<&str>, count: usize) -> Vec<FeedItem> {
         let mut entries = Vec::new();
         self.run(&self.batch_sql(before, count), before, |row| {
@@ -247,6 +276,7 @@ impl FeedQuery {
             });
         }
         let conditions = conditions.join(" AND ");
+
         let newest = format!("ORDER BY {} DESC LIMIT {count}", self.order.join(" DESC, "));
         let log = self.scope.layout.log.name();
         let scan = |test: &String| {
@@ -265,7 +295,7 @@ impl FeedQuery {
         )
     }
 
-    /// Reads the rows of a bulk entry.
+    /// Reads the bulk entry with this id, and returns one element for each row that it covers.
     pub fn bulk_rows(&self, entry: &str) -> Vec<LogEntry> {
         let layout = &self.scope.layout;
         let sql = layout.sql(&format!("{BULK_ROWS} {ONE_ENTRY}"));
@@ -276,8 +306,8 @@ impl FeedQuery {
         rows
     }
 
-    /// Moves each `version_at` to the last entry of its transaction. The readers of the past also count the entries that a
-    /// policy hides, so this query alone runs as the log's owner.
+    /// Sets each `version_at` to the time of the last entry of its transaction. Runs as the log's
+    /// owner, because `audit_row_at` also considers entries that a policy hides from the caller.
     fn find_versions(&self, items: &mut [FeedItem]) {
         let layout = &self.scope.layout;
         let transaction = |item: &FeedItem| {
@@ -290,6 +320,7 @@ impl FeedQuery {
             .collect::<BTreeSet<_>>()
             .into_iter()
             .unzip();
+
         let sql = layout.sql(LAST_MOMENTS);
         let mut ends = BTreeMap::new();
         layout.log.owner_switch().run(|| {
@@ -297,6 +328,7 @@ impl FeedQuery {
                 ends.insert((row.get(1), row.text(2)), microseconds(row, 3));
             })
         });
+
         for item in items {
             let end = ends.get(&transaction(item)).copied().flatten();
             item.version_at = item.version_at.max(end);
@@ -304,7 +336,8 @@ impl FeedQuery {
     }
 }
 
-/// Returns SQL for the values that order the entries, or raises 55000 if no index begins with the first.
+/// Returns the ORDER BY expressions: an integer id alone, or else the entry's times and its id. In
+/// the second case, raises 55000 unless the log has a time column with which an index begins.
 fn page_order(layout: &EntryLayout) -> Vec<String> {
     let log = &layout.log;
     if log.key_type() == KeyType::Integer {
