@@ -1,4 +1,8 @@
-//! Finds the entries about one row of a recorded table.
+//! Finds the entries about one row of an audited table.
+//!
+//! An *entry* is a row of the audit log, and its *images* are the changed row as JSON before and
+//! after the change. Most entries have the row's primary key in `record_id`. *Unkeyed* ones do not,
+//! like a TRUNCATE or a bulk entry for many rows.
 
 use super::reader::{HistoryReader, parsed};
 use crate::engines::audit::reading::entry::{KEY_COLUMNS, LogEntry};
@@ -25,15 +29,19 @@ impl AuditedRow {
         }
     }
 
-    /// Returns the changes that the current user may read, and each TRUNCATE of the table, in no order.
+    /// Returns the row's entries that the current user may read, and each TRUNCATE of the table,
+    /// unsorted.
     pub fn changes(&self) -> Vec<LogEntry> {
         self.unparsed_changes().into_iter().map(parsed).collect()
     }
 
-    /// As [`AuditedRow::changes`], with the stored images only.
+    /// Returns the row's entries and the table's TRUNCATEs, unsorted, with the images as unparsed
+    /// `jsonb`.
     pub fn unparsed_changes(&self) -> Vec<LogEntry<StoredJsonb>> {
         let changes = self.read();
-        // A log that was rewritten after the snapshot looks empty, so only an empty result is in doubt.
+        // A log that ALTER TABLE rewrote after our snapshot looks empty, so check for that only if
+        // nothing was found. `lock_and_read` then uses a newer snapshot, or raises 40001 if the
+        // isolation level forbids one.
         if changes.is_empty() {
             rewrite::lock_and_read(&[self.reader.log.table], || self.read())
         } else {
@@ -41,7 +49,7 @@ impl AuditedRow {
         }
     }
 
-    /// Checks whether an entry without a key can concern the row, as a bulk entry or a TRUNCATE does.
+    /// Checks whether the table has an unkeyed entry that may concern this row.
     pub fn has_unkeyed(&self) -> bool {
         self.has_unkeyed_for(&self.arguments())
     }
@@ -75,7 +83,8 @@ impl AuditedRow {
     }
 
     fn read(&self) -> Vec<LogEntry<StoredJsonb>> {
-        // A log of few rows can hold huge bulk entries, which the planner does not expect a scan to read.
+        // Discourage sequential scans. The planner would choose one for a log with few entries,
+        // without knowing that it must then read huge bulk entries.
         let mut changes =
             preferring_indexes(|| self.read_unmoved().unwrap_or_else(|| self.read_by_images()));
         for period in 0..self.reader.timeline.former_keys.len() {
@@ -84,7 +93,9 @@ impl AuditedRow {
         changes
     }
 
-    /// Reads the usual history with one query. Returns `None` if an entry has no key, or has changed the key.
+    /// Reads the entries with a single query by `record_id`. Returns `None` if that may not
+    /// suffice: the table has an unkeyed entry, the row's key has changed, or the log cannot show
+    /// key changes.
     fn read_unmoved(&self) -> Option<Vec<LogEntry<StoredJsonb>>> {
         let reader = &self.reader;
         if reader.has_seen_unkeyed.get() {
@@ -101,7 +112,8 @@ impl AuditedRow {
         changes
     }
 
-    /// Reads any history, by also searching for the key in the images.
+    /// Reads the entries by `record_id`, and also searches the images for the key. This is slower,
+    /// but handles bulk entries and key changes.
     fn read_by_images(&self) -> Vec<LogEntry<StoredJsonb>> {
         let reader = &self.reader;
         let arguments = self.arguments();
@@ -114,7 +126,9 @@ impl AuditedRow {
         changes
     }
 
-    /// Drops the entries that have the same text under a former primary key, unless they show that they are this row's.
+    /// After a migration replaced the primary key, an older entry with `record_id` 42 can be about
+    /// another row than today's 42. Removes the entries logged under the previous key number
+    /// `period`, unless their images show that the current key columns had the same value.
     fn remove_entries_of_other_row(&self, changes: &mut Vec<LogEntry<StoredJsonb>>, period: usize) {
         let HistoryReader { timeline, key, .. } = &*self.reader;
         let is_older = |change: &LogEntry<_>| {
@@ -127,6 +141,7 @@ impl AuditedRow {
             .map(parsed)
             .collect();
         older.sort_by_key(|change| change.moment);
+
         let columns: Vec<_> = key
             .columns
             .iter()

@@ -1,20 +1,27 @@
-//! Orders the changes of one row and transaction whose images hold only some columns. A nested statement writes its entries
-//! before the statement around it, so their numbers do not tell the order. Contains no calls to PostgreSQL.
+//! Orders one transaction's changes to one row, if the audit log stores only the changed columns.
+//! Contains no calls to PostgreSQL.
+//!
+//! A nested statement is logged before the statement around it, so the log's ids do not give the
+//! order. It is derived from the values instead: a change of `products.price` from 30 to 25 must
+//! precede one from 25 to 20, while a change of only `name` fits anywhere.
 
 use crate::engines::audit::reading::image::Image;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The images before and after a change. `None` means that the row does not exist.
+/// The logged values before and after a change. `None` means that the row does not exist, as before
+/// an INSERT.
 pub type ImagePair<'a> = [Option<&'a Image>; 2];
 
-/// The value of each column, or `None` while the row does not exist.
+/// The value of each column, or `None` while the row does not exist. Unknown columns are absent.
 pub type RowState<'a> = BTreeMap<&'a str, Option<&'a str>>;
 
-/// The search gives up after this many tries for each change. Only entries that contradict each other need more.
+/// Limits the backtracking to this many steps times the number of changes. The search then gives up
+/// and keeps the logged order, so that contradictory changes cannot take exponential time.
 const TRIES: usize = 200;
 
-/// Returns the places of the changes in an order in which each finds its old values, and moves `state` behind them.
-/// Prefers the given order, and keeps it if no order fits.
+/// Returns the indexes of the changes in an order in which each one's old values match the row.
+/// Prefers the given order, and keeps it if none is found. Advances `state` from the row before the
+/// changes to the row after them.
 pub fn column_trail<'a>(changes: &[ImagePair<'a>], state: &mut RowState<'a>) -> Vec<usize> {
     let order = if changes.len() > 1
         && let Some(found) = search(changes, start(changes, state))
@@ -29,7 +36,8 @@ pub fn column_trail<'a>(changes: &[ImagePair<'a>], state: &mut RowState<'a>) -> 
     order
 }
 
-/// Returns the values with which the changes begin, if they end with the row `end`.
+/// Returns the values of the changed columns before all `changes`, given the row `end` after them.
+/// `end` is `None` if the row was deleted.
 pub fn state_before<'a>(changes: &[ImagePair<'a>], end: Option<&'a Image>) -> RowState<'a> {
     let columns = changes.iter().copied().flat_map(moves);
     let last = columns.filter_map(|(column, _)| match end {
@@ -48,8 +56,9 @@ fn moves(images: ImagePair<'_>) -> impl Iterator<Item = (&str, [Option<&str>; 2]
     })
 }
 
-/// Returns the values that the changes replace more often than they write them. A column that returns to its first value
-/// has none, and begins as in `before` if a change replaces that value.
+/// Returns each column's initial value: the one that the changes replace more often than they write
+/// it. A column that goes from A to B and back has no such value. It gets its value in `before` if
+/// a change replaces that, and is omitted otherwise.
 fn start<'a>(changes: &[ImagePair<'a>], before: &RowState<'a>) -> RowState<'a> {
     let mut start = RowState::new();
     let mut surplus = BTreeMap::<_, i64>::new();
@@ -65,16 +74,20 @@ fn start<'a>(changes: &[ImagePair<'a>], before: &RowState<'a>) -> RowState<'a> {
     start
 }
 
-/// Searches depth first. A column that `state` lacks fits any old value.
+/// Searches depth first for an order in which each change's old values match the row, starting from
+/// `state`. A column that `state` lacks matches any old value.
 fn search<'a>(changes: &[ImagePair<'a>], mut state: RowState<'a>) -> Option<Vec<usize>> {
     let mut left = BTreeSet::from_iter(0..changes.len());
-    // Each taken change, with the part of the state that it replaced.
+    // The index of each change chosen so far, with the values that it overwrote in `state`, which
+    // backtracking restores.
     let mut path = Vec::<(usize, Vec<_>)>::new();
     let mut first = 0;
+
     for _ in 0..TRIES * changes.len() {
         if left.is_empty() {
             return Some(path.into_iter().map(|(index, _)| index).collect());
         }
+
         let Some(&index) = left.range(first..).next() else {
             let (index, replaced) = path.pop()?;
             for (column, value) in replaced {
@@ -87,6 +100,7 @@ fn search<'a>(changes: &[ImagePair<'a>], mut state: RowState<'a>) -> Option<Vec<
             first = index + 1;
             continue;
         };
+
         first = index + 1;
         let change = changes[index];
         if moves(change).all(|(column, [from, _])| state.get(column).is_none_or(|now| *now == from))

@@ -1,4 +1,5 @@
-//! Erases the values of one row from its entries, in the table's log and in those that it used before.
+//! Implements `erase_audit_record`, which removes the values of one row from its audit entries
+//! (rows of the log). It covers the table's current log, and the logs that the table used earlier.
 
 use super::audited_row::AuditedRow;
 use super::reader::HistoryReader;
@@ -18,7 +19,8 @@ use pgrx::pg_sys::Oid;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-/// Returns the number of entries that lost their values, and of those that keep them. `log` limits this to one log.
+/// Returns the number of the row's entries that were erased, and the number that still have values.
+/// `log` limits the erasure to one log. Raises an error if a log defers erasures for a legal hold.
 pub fn erase_record(table: Oid, key: &str, log: Option<Oid>) -> (i64, i64) {
     let readers = match log {
         Some(_) => vec![HistoryReader::of(table, log)],
@@ -36,7 +38,9 @@ pub fn erase_record(table: Oid, key: &str, log: Option<Oid>) -> (i64, i64) {
     erase_records(&readers, &[key.to_owned()])
 }
 
-/// As [`erase_record`], for several rows in the logs of the readers. A log that waits is erased after its hold.
+/// Erases the rows with these `keys` from each reader's log. Returns the numbers of erased entries
+/// and of entries that still have values. If a log defers erasures for a legal hold, they are
+/// queued until the hold is lifted, and not counted.
 pub fn erase_records(readers: &[Rc<HistoryReader>], keys: &[String]) -> (i64, i64) {
     let mut sum = (0, 0);
     for reader in readers {
@@ -46,6 +50,7 @@ pub fn erase_records(readers: &[Rc<HistoryReader>], keys: &[String]) -> (i64, i6
             access::warn_of_erasure(reader.log.table);
             continue;
         }
+
         let records = keys.iter().map(|key| AuditedRow::new(reader.clone(), key));
         let records = records
             .map(spelling::as_in_table)
@@ -53,6 +58,7 @@ pub fn erase_records(readers: &[Rc<HistoryReader>], keys: &[String]) -> (i64, i6
         let records: Vec<_> = records.collect();
         let logged = LoggedTable::of(reader.clone());
         let earlier = earlier_entries(&logged, reader.table, &records);
+
         if postponed::must_wait(&reader.log) {
             records.iter().for_each(postpone);
             for (key, entries) in &earlier {
@@ -60,6 +66,7 @@ pub fn erase_records(readers: &[Rc<HistoryReader>], keys: &[String]) -> (i64, i6
             }
             continue;
         }
+
         let (erased, kept) = erase(reader, &records);
         sum = (sum.0 + erased, sum.1 + kept);
         if !earlier.is_empty() {
@@ -70,7 +77,8 @@ pub fn erase_records(readers: &[Rc<HistoryReader>], keys: &[String]) -> (i64, i6
     sum
 }
 
-/// Returns readers for the present log, and for each whose notes say that the table has left it.
+/// Returns a reader for the table's current log, and one for each log in which it was audited
+/// earlier.
 pub fn all_readers(table: Oid) -> Vec<Rc<HistoryReader>> {
     let present = recording::present_log(table);
     let mut readers = Vec::new();
@@ -82,7 +90,9 @@ pub fn all_readers(table: Oid) -> Vec<Rc<HistoryReader>> {
         .map(|reader| reader.timeline.aliases.clone())
         .unwrap_or_default();
     let tables = recording::with_partitions(table);
-    // A log that cannot be read stops no erasure from the others. A locked one does, since it may hold the values.
+
+    // Skip a damaged log, so that it does not prevent erasure from the others. A lock timeout or a
+    // deadlock is raised, because that log may contain the values to erase.
     let has_left = |log: &Oid| {
         attempt_unless_locked(|| {
             Timeline::read(&Log::open(*log), &tables, &names)
@@ -96,15 +106,17 @@ pub fn all_readers(table: Oid) -> Vec<Rc<HistoryReader>> {
         .filter(|log| Some(*log) != present)
         .filter(has_left);
     readers.extend(former.map(|log| HistoryReader::new(table, Some(log), &names).into()));
+
     if readers.is_empty() {
-        // This raises the error that the table is not recorded.
+        // No log knows the table, so this call raises the error that it is not audited.
         vec![HistoryReader::of(table, None)]
     } else {
         readers
     }
 }
 
-/// Rows of other tables can have the same key, so an erasure is limited to these entries.
+/// Returns the ids of the row's entries. An erasure is limited to them, because rows of other
+/// tables in the same log can have the same key.
 fn own_entries(audited_row: &AuditedRow) -> BTreeSet<String> {
     audited_row
         .changes()
@@ -113,7 +125,8 @@ fn own_entries(audited_row: &AuditedRow) -> BTreeSet<String> {
         .collect()
 }
 
-/// Returns the entries that the rows have under former primary keys, by those keys.
+/// Returns the ids of the rows' entries from before a migration replaced the table's primary key,
+/// grouped by the key under which they were logged.
 fn earlier_entries(
     logged: &LoggedTable,
     table: Oid,
@@ -149,6 +162,7 @@ fn erase(reader: &Rc<HistoryReader>, rows: &[AuditedRow]) -> (i64, i64) {
                 records.insert(personal::record(id), own.clone());
             }
         }
+
         let is_of_table = &LoggedTable::of(reader.clone()).is_own;
         let erased = erase_subjects(
             log,
@@ -157,6 +171,7 @@ fn erase(reader: &Rc<HistoryReader>, rows: &[AuditedRow]) -> (i64, i64) {
                 is_of_table,
             },
         );
+
         let changes = rows.iter().flat_map(AuditedRow::changes);
         let kept = changes.filter(|change| change.old.is_some() || change.new.is_some());
         (

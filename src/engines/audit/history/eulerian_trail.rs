@@ -1,10 +1,12 @@
-//! Orders steps between states so that each begins where the one before has ended: an Eulerian trail, found by
-//! Hierholzer's algorithm. Contains no calls to PostgreSQL.
+//! Orders steps between states so that each begins where the previous one ended: an Eulerian trail,
+//! found by Hierholzer's algorithm. The states are versions of a row, and the steps are its
+//! changes. Contains no calls to PostgreSQL.
 
 use std::collections::{BTreeMap, VecDeque};
 
-/// Returns the places of the steps in such an order, if there is one. Prefers the given order, and begins a round trip
-/// at `start`.
+/// Returns the indexes of the `[from, to]` steps in a connected order, if there is one: `[1, 0]`
+/// for `[[b, c], [a, b]]`. Prefers the given order. If the steps form a cycle through `start`, it
+/// begins there.
 pub fn find<S: Ord + Copy>(steps: &[[S; 2]], start: Option<S>) -> Option<Vec<usize>> {
     let mut leaving = BTreeMap::<S, VecDeque<usize>>::new();
     let mut surplus = BTreeMap::<S, i64>::new();
@@ -13,6 +15,7 @@ pub fn find<S: Ord + Copy>(steps: &[[S; 2]], start: Option<S>) -> Option<Vec<usi
         *surplus.entry(*from).or_default() += 1;
         *surplus.entry(*to).or_default() -= 1;
     }
+
     let forced = surplus
         .iter()
         .find(|(_, more)| **more > 0)
@@ -20,6 +23,7 @@ pub fn find<S: Ord + Copy>(steps: &[[S; 2]], start: Option<S>) -> Option<Vec<usi
     let start = forced
         .or(start.filter(|state| leaving.contains_key(state)))
         .unwrap_or(steps.first()?[0]);
+
     let mut path = Vec::<usize>::new();
     let mut order = Vec::new();
     loop {
@@ -31,6 +35,7 @@ pub fn find<S: Ord + Copy>(steps: &[[S; 2]], start: Option<S>) -> Option<Vec<usi
         }
     }
     order.reverse();
+
     let is_linked = order
         .windows(2)
         .all(|pair| steps[pair[0]][1] == steps[pair[1]][0]);

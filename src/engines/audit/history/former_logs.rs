@@ -1,5 +1,8 @@
-//! Per-backend cache of the logs that a recorded table has left. Without it, the erasure of each row would read the notes
-//! of every log.
+//! Caches, per backend, the audit logs in which some table has stopped being audited. An erasure
+//! must search these too, since they still contain that table's values.
+//!
+//! A log records such a stop in its metadata (its *notes*). Without the cache, the erasure of each
+//! row would read the notes of every log.
 
 use crate::attachment::argument;
 use crate::engines::audit::log::find;
@@ -16,7 +19,8 @@ struct FormerLogs {
 }
 
 impl Cacheable for FormerLogs {
-    /// Sealing a note announces a change of its log, and any table can have become a log.
+    /// The invalidation of any table clears the cache. Writing a note invalidates its log, and any
+    /// table may have become a log since the cache was filled.
     fn depends_on(&self, _table: Oid) -> bool {
         true
     }
@@ -26,7 +30,7 @@ backend_state! {
     static KNOWN: &'static TriggerCache<FormerLogs> = TriggerCache::leak();
 }
 
-/// Returns the logs with a note that a recording has stopped.
+/// Returns the logs with a note that the auditing of a table was stopped.
 pub fn all() -> Vec<Oid> {
     let read = || FormerLogs {
         left: find::all()
@@ -37,7 +41,8 @@ pub fn all() -> Vec<Oid> {
     KNOWN.with(|known| known.get(Oid::INVALID, read).left.clone())
 }
 
-/// A log that cannot be read stops no erasure from the others. A locked one does, since it may hold the values.
+/// Returns false for a damaged log, so that it does not prevent erasure from the others. A lock
+/// timeout or a deadlock is raised, because that log may contain the values to erase.
 fn has_stopped_recording(log: &Oid) -> bool {
     let read = || {
         let spec: AuditLog = argument::read("audit_append", "a log", &[find::argument_of(*log)?]);

@@ -1,4 +1,8 @@
-//! Decides which entries count at a time. Those of one transaction count together, from the last of them.
+//! Decides which audit entries (rows of the log) had taken effect at a given time.
+//!
+//! The log has no commit times, so the entries of a transaction take effect together, at the last
+//! of them. If a transfer updates `accounts` at 10:00 and 10:02, it is *open* at 10:01, and neither
+//! change counts yet. A *note* is metadata in the log, such as a record of a migration.
 
 use super::reader::HistoryReader;
 use super::statements;
@@ -10,15 +14,17 @@ use pgrx::prelude::*;
 use std::cell::LazyCell;
 use std::collections::BTreeSet;
 
-/// A time for which the past is read.
+/// The argument `at` of `audit_row_at` or `audit_table_at`, with the transactions open at that
+/// time.
 pub struct Instant {
     time: TimestampWithTimeZone,
-    /// The start and id of transactions that had begun then, and wrote an entry later.
+    /// The start time and id of transactions that had begun by `time`, and wrote an entry after it.
     open: BTreeSet<(i64, Option<String>)>,
 }
 
 impl Instant {
-    /// Finds all transactions that were open.
+    /// Finds all transactions that were open at `time`. Finds none if the log lacks `happened_at`,
+    /// the exact time of each entry.
     pub fn of_log(reader: &HistoryReader, time: TimestampWithTimeZone) -> Instant {
         let mut open = BTreeSet::new();
         if reader.layout.has_exact_times() {
@@ -33,7 +39,9 @@ impl Instant {
         Instant { time, open }
     }
 
-    /// Finds the transaction that was open among those of one row. The row's lock leaves only the last one in doubt.
+    /// Checks only whether the last transaction that changed one row by `time` was open. The
+    /// earlier ones must have committed, since they released the row's lock. `changes` are sorted,
+    /// oldest first.
     pub fn of_row(
         reader: &HistoryReader,
         time: TimestampWithTimeZone,
@@ -56,7 +64,7 @@ impl Instant {
         self.time.into_inner()
     }
 
-    /// Returns the starts of the open transactions.
+    /// Returns the start times of the open transactions.
     pub fn starts(&self) -> Vec<TimestampWithTimeZone> {
         let starts = self.open.iter();
         starts
@@ -64,7 +72,7 @@ impl Instant {
             .collect()
     }
 
-    /// Returns how many of a row's changes had happened.
+    /// Returns how many of a row's `changes`, which are sorted oldest first, had taken effect.
     pub fn count(&self, changes: &[LogEntry]) -> usize {
         let counts = |change: &&LogEntry| {
             let start = change.origin.time;
@@ -78,7 +86,8 @@ impl Instant {
         changes.iter().take_while(counts).count()
     }
 
-    /// Returns the version that the table's columns had.
+    /// Returns the number of migrations of the table's columns that had taken effect, which
+    /// identifies the column names of that time.
     pub fn version(&self, reader: &HistoryReader) -> usize {
         let migrations = reader.timeline.columns.0.iter();
         let settled = LazyCell::new(|| notes_cutoff(reader, self.time));
@@ -87,17 +96,22 @@ impl Instant {
             .count()
     }
 
-    /// The caller's own transaction counts from its start, so that `now()` includes its writes.
+    /// Checks whether `start` is that of the current transaction, and not after this instant. Its
+    /// writes count from its start, so that `at => now()` includes them.
     fn has_own(&self, start: Option<i64>) -> bool {
         start.is_some_and(|start| start == transaction::start() && start <= self.microseconds())
     }
 }
 
-/// Returns the time up to which notes count. Like entries, those of a transaction that was still at work do not.
+/// Returns the time up to which notes had taken effect, in microseconds. That is `time`, unless
+/// another transaction had written notes and was still open: then it is just before the first of
+/// them.
 pub fn notes_cutoff(reader: &HistoryReader, time: TimestampWithTimeZone) -> i64 {
     let notes = &reader.timeline.notes;
     let moment = time.into_inner();
-    // A note locks its chain until the commit, which leaves only the transaction of the last one in doubt.
+
+    // Writing a note blocks other writers of notes until the commit, so only the transaction of the
+    // last note up to `time` can have been open. `notes` is sorted newest first.
     let last = notes.iter().find(|(at, _)| *at <= moment);
     let Some(start) = last
         .and_then(|(_, start)| *start)
@@ -105,6 +119,7 @@ pub fn notes_cutoff(reader: &HistoryReader, time: TimestampWithTimeZone) -> i64 
     else {
         return moment;
     };
+
     let own = || {
         notes
             .iter()
@@ -136,7 +151,9 @@ fn wrote_after(
                 |_| is_found = true,
             )
         };
-        // After a large transaction, the planner expects a scan to find such an entry at once. Mostly there is none.
+
+        // Force an index scan. After a large transaction, the planner expects a sequential scan to
+        // find a match at once. Usually there is none, and it would read the whole log.
         let settings = [(c"enable_seqscan", "off")];
         reader
             .log

@@ -1,8 +1,13 @@
 //! Reads the history of an audited table from its log. This file has the SQL functions.
 //!
-//! A cached [`HistoryReader`] has the table's former names and the prepared queries. [`AuditedRow`] finds the entries of one row, and
-//! [`order`] sorts them. [`replay`] applies entries to rebuild a [`row`] or a whole [`table`] as of a given time. [`feed`]
-//! lists the changes of many rows, page by page.
+//! An *entry* is a row of the audit log, and its *images* are the changed row as JSON before and
+//! after the change. A cached [`HistoryReader`] has the table's previous names and the prepared
+//! [`statements`]. [`AuditedRow`] finds the entries of one row, and [`order`] sorts them.
+//!
+//! [`instant`] decides which entries had taken effect at a given time, and [`replay`] applies them
+//! to rebuild a [`row`] or a whole [`table`]. [`version`] rebuilds a row for `restore_row`.
+//! [`feed`] lists the changes of many rows page by page, and [`erase`] removes a row's logged
+//! values.
 
 pub(super) mod audited_row;
 mod column_trail;
@@ -117,6 +122,7 @@ fn audit_feed(
         before: before.as_deref(),
         page_size,
     };
+
     let feed = Feed::open(required(target, "target").oid(), request);
     TableIterator::new(Snapshot::Active.iterate(feed).map(|line| {
         let word = line.entry.operation_name().to_owned();

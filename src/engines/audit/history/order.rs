@@ -1,4 +1,10 @@
-//! Puts the changes of a row in order.
+//! Sorts the logged changes of one row.
+//!
+//! An *entry* is a row of the audit log, and its *images* are the changed row as JSON before and
+//! after the change. *Partial* images have only the changed columns. Ids and times do not suffice
+//! for sorting, because a nested statement writes its entries before the statement around it. So
+//! entries are also linked by their values: a change of `products.price` from 30 to 25 precedes one
+//! from 25 to 20.
 
 use super::audited_row::AuditedRow;
 use super::column_trail::{ImagePair, column_trail, state_before};
@@ -21,7 +27,8 @@ pub fn changes(audited_row: &AuditedRow) -> Vec<LogEntry> {
     in_order(audited_row, audited_row.changes())
 }
 
-/// As [`changes`], for a caller that needs the stored images only. Parses them only if their values can decide the order.
+/// Returns the changes of the row, oldest first, with their images as unparsed `jsonb`. Avoids all
+/// parsing if the ids are integers, each transaction made one change, and none is a TRUNCATE.
 pub fn stored_changes(audited_row: &AuditedRow) -> Vec<LogEntry<StoredJsonb>> {
     let mut changes = audited_row.unparsed_changes();
     if audited_row.reader.log.key_type() == KeyType::Integer {
@@ -35,8 +42,10 @@ pub fn stored_changes(audited_row: &AuditedRow) -> Vec<LogEntry<StoredJsonb>> {
             return changes;
         }
     }
+
     let ordered = in_order(audited_row, changes.iter().cloned().map(parsed).collect());
-    // Each change shares its origin with its parsed copy alone. The parts of a bulk entry have equal ids.
+    // Match each sorted, parsed copy with its original by the address of the `origin` that the two
+    // share. Ids are not unique here, because one entry can cover several changed rows.
     let by_origin = changes
         .into_iter()
         .map(|one| (Rc::as_ptr(&one.origin), one));
@@ -45,6 +54,7 @@ pub fn stored_changes(audited_row: &AuditedRow) -> Vec<LogEntry<StoredJsonb>> {
     origins.filter_map(|one| stored.remove(&one)).collect()
 }
 
+/// Sorts the changes, and drops each TRUNCATE that did not remove this row.
 fn in_order(audited_row: &AuditedRow, mut changes: Vec<LogEntry>) -> Vec<LogEntry> {
     order(&audited_row.reader, &mut changes, None);
     let reader = &audited_row.reader;
@@ -65,23 +75,28 @@ fn in_order(audited_row: &AuditedRow, mut changes: Vec<LogEntry>) -> Vec<LogEntr
     listed
 }
 
-/// Sorts the changes of one row, the oldest first. A transaction that ends with the values that it found has several
-/// possible orders. Earlier changes decide, or else `end`, the row after the last change.
+/// Sorts the changes of one row, oldest first. A transaction that changes A to B and B to A has two
+/// possible orders. Earlier changes decide then, or else `end`: the row after the last change,
+/// which is `Some(None)` if it was deleted, and `None` if it is unknown.
 pub fn order(reader: &HistoryReader, changes: &mut [LogEntry], end: Option<Option<&Image>>) {
-    // A sequence numbers an entry while the row is locked. A time can be only the start of a transaction.
+    // Prefer integer ids, which are drawn while the row is locked, and so follow the order of the
+    // transactions' writes. An entry's time may be only the start of its transaction.
     let is_numbered = reader.log.key_type() == KeyType::Integer;
     if is_numbered {
         changes.sort_by_cached_key(|change| change.id.parse::<i64>().ok())
     } else {
         changes.sort_by_key(|change| change.origin.time)
     }
-    // Partial images cannot link transactions. The numbers or exact times of their entries order those.
+
+    // With partial images, order the transactions by ids or exact times alone, because they may
+    // have changed different columns. Link by values only within each transaction.
     if reader.partial_until().is_some() && (is_numbered || reader.layout.has_exact_times()) {
         if !is_numbered {
             changes.sort_by_key(|change| change.moment);
         }
         return link_columns(changes, end);
     }
+
     let start = end.and_then(|end| {
         if changes.len() < 2 {
             return None;
@@ -96,12 +111,14 @@ pub fn order(reader: &HistoryReader, changes: &mut [LogEntry], end: Option<Optio
             .last()
             .map(|last| if last.exists { last.new.as_ref() } else { None });
     }
+
     if !is_numbered {
         link(changes, None);
     }
 }
 
-/// Checks whether a change can have followed one of another row or of the whole table.
+/// Checks whether `change` can have happened after `other`, by their integer ids or else their
+/// times. Serves entries that values cannot link, such as a TRUNCATE and an INSERT.
 pub fn may_follow(reader: &HistoryReader, change: &LogEntry, other: &LogEntry) -> bool {
     match reader.log.key_type() {
         KeyType::Integer => change.id.parse::<i64>().ok() > other.id.parse().ok(),
@@ -109,7 +126,8 @@ pub fn may_follow(reader: &HistoryReader, change: &LogEntry, other: &LogEntry) -
     }
 }
 
-/// Orders the changes so that each starts with the row that the one before has left, if their images allow it.
+/// Reorders the changes so that each old image equals the previous new image. Leaves them unchanged
+/// if there is no such order. `start` is the row before the first change, if known.
 fn link(changes: &mut [LogEntry], start: Option<Option<&Image>>) {
     if changes.len() < 2 {
         return;
@@ -119,7 +137,8 @@ fn link(changes: &mut [LogEntry], start: Option<Option<&Image>>) {
     }
 }
 
-/// Orders the changes of each transaction so that each replaces the values that the ones before have left.
+/// Reorders the changes within each transaction so that, column by column, each old value is the
+/// one last written. Works with partial images. `end` is the row after all changes, if known.
 pub fn link_columns(changes: &mut [LogEntry], end: Option<Option<&Image>>) {
     let transactions = changes.chunk_by(LogEntry::shares_transaction);
     if transactions
@@ -128,6 +147,7 @@ pub fn link_columns(changes: &mut [LogEntry], end: Option<Option<&Image>>) {
     {
         return;
     }
+
     let start = end.and_then(|end| Some(state_before(&all_images(changes)?, end)));
     let mut state = start.unwrap_or_default();
     let mut order = Vec::new();
@@ -152,7 +172,8 @@ fn all_images(changes: &[LogEntry]) -> Option<Vec<ImagePair<'_>>> {
     changes.iter().map(images).collect()
 }
 
-/// Returns the row before and after a change, unless the entry lacks one of them.
+/// Returns the row before and after a change, with `None` for a side on which it did not exist.
+/// Returns `None` altogether if an image is missing, for example after an erasure.
 fn images(change: &LogEntry) -> Option<ImagePair<'_>> {
     let old = if change.existed {
         Some(change.old.as_ref()?)
@@ -177,7 +198,8 @@ fn rearrange(changes: &mut [LogEntry], order: Vec<usize>) {
     }
 }
 
-/// Checks whether the row lies in `table`, which is the record's table or one of its partitions.
+/// Checks whether `row` belongs in `table`, which is the audited table or one of its partitions.
+/// Returns true if the row or the partition's bounds are unknown.
 fn is_in_partition(reader: &HistoryReader, table: pg_sys::Oid, row: Option<&Image>) -> bool {
     if table == reader.table {
         return true;
@@ -187,7 +209,9 @@ fn is_in_partition(reader: &HistoryReader, table: pg_sys::Oid, row: Option<&Imag
     let (Some(bounds), Some(row)) = (bounds, row) else {
         return true;
     };
-    // Other columns may have changed their types since.
+
+    // Keep only the partition key. Other columns may have changed their types, so that their logged
+    // values would fail to convert.
     let mut row = row.clone();
     let keys = lookup::partition_keys(&lookup::ancestors(table));
     row.retain(|name, _| keys.contains(name));
@@ -200,7 +224,8 @@ fn is_in_partition(reader: &HistoryReader, table: pg_sys::Oid, row: Option<&Imag
     }) == [true]
 }
 
-/// Checks whether a JSON text has a string that an erasure has put in the place of an id.
+/// Checks whether a JSON text contains `"erased <32 hex digits>"`, which replaces the id of an
+/// erased person in the log.
 pub fn has_pseudonym(value: &str) -> bool {
     let is_hash = |rest: &str| {
         rest.split('"')

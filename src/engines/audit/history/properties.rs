@@ -1,4 +1,5 @@
-//! Seeded property tests that compare the history of columns and the order of partial images with plain models.
+//! Seeded property tests that compare two algorithms with simple models: following columns through
+//! migrations, and ordering logged changes that contain only the changed columns.
 
 use super::column_trail::{RowState, column_trail, state_before};
 use crate::engines::audit::log::note::ColumnChange;
@@ -8,14 +9,15 @@ use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 
-/// Returns each version of a row in which each column has a value of its own, and the notes between the versions. A step adds
-/// the column with its first name if that is missing. Otherwise it gives it the second name, or drops it if that is taken.
+/// Simulates migrations of a row in which each column has a distinct value. Returns each version of
+/// the row, and the logged migrations. The step `(1, 2)` adds column `c1` if it is missing.
+/// Otherwise it renames `c1` to `c2`, or drops `c1` if `c2` exists.
 fn migrate(steps: &[(u8, u8)]) -> (Vec<Image>, ColumnHistory) {
     let mut row = Image::from([("c0".to_owned(), "0".to_owned())]);
     let mut versions = vec![row.clone()];
     let mut history = ColumnHistory::default();
     for (number, (name, other)) in (1_i16..).zip(steps) {
-        // Each note numbers the columns in its own way, as after a restore.
+        // Give the columns other numbers (`attnum`) in each migration, as a dump and restore can.
         let listed = |row: &Image| {
             let own = |value: &String| value.parse::<i16>().expect("values are numbers");
             row.iter()
@@ -23,6 +25,7 @@ fn migrate(steps: &[(u8, u8)]) -> (Vec<Image>, ColumnHistory) {
                 .collect::<Vec<_>>()
         };
         let before = listed(&row);
+
         let [name, other] = [name, other].map(|name| format!("c{name}"));
         let is_taken = row.contains_key(&other);
         let mut fills = Image::new();
@@ -31,6 +34,7 @@ fn migrate(steps: &[(u8, u8)]) -> (Vec<Image>, ColumnHistory) {
             Some(value) => row.extend((!is_taken).then_some((other, value))),
         }
         row.extend(fills.clone());
+
         let change = ColumnChange {
             before,
             after: listed(&row),
@@ -92,10 +96,12 @@ proptest! {
             entries.push((rank, [old, new]));
         }
         entries.sort();
+
         let changes = Vec::from_iter(entries.iter().map(|(_, images)| images.each_ref().map(Some)));
         let mut touched = first.clone();
         touched.retain(|name, _| entries.iter().any(|(_, [old, _])| old.contains_key(name)));
         prop_assert_eq!(state_before(&changes, Some(&last)), state(&touched));
+
         let mut end = state(&first);
         let mut order = column_trail(&changes, &mut end);
         let mut row = first.clone();

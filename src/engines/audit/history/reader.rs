@@ -1,4 +1,13 @@
-//! Per-backend cache of what reading a table's entries needs: its names, the columns of its log, and prepared statements.
+//! Caches, per backend, what is needed to read an audited table's history: its current and previous
+//! names, the columns of its log, and prepared statements.
+//!
+//! An *entry* is a row of the audit log, and its *images* are the changed row as JSON before and
+//! after the change. It has the row's primary key in `record_id`, and in `old_record_id` the
+//! previous key if that changed. An *unkeyed* entry has neither, like a TRUNCATE or a bulk entry
+//! for many rows.
+//!
+//! A *note* is metadata in the log, such as a record of a migration. The [`Timeline`] is built from
+//! the notes. Each migration of the audited columns begins a new, numbered *column version*.
 
 use super::statements;
 use crate::attachment::store;
@@ -38,25 +47,29 @@ pub struct HistoryReader {
     pub log: OpenLog,
     pub layout: EntryLayout,
     pub recording: Recording,
-    /// The table is recorded in this log now.
+    /// The table is currently audited in `log`. False for a log that it used earlier.
     pub is_present: bool,
     pub timeline: Timeline,
-    /// The number of the last note that the timeline has.
+    /// The number of the log's last note when `timeline` was built, to detect that it is outdated.
     last_note: i64,
-    /// Logical replication may bring notes, which invalidates no cache.
+    /// The log may receive notes through logical replication, which invalidates no cache. Each use
+    /// of the cached reader then checks for new notes.
     may_be_replica: bool,
-    /// The present names of the recorded columns.
+    /// The current names of the audited columns.
     columns: Vec<String>,
-    /// Earlier releases sealed null for these.
+    /// The table's virtual generated columns. Earlier releases logged them as null, and those nulls
+    /// are removed when an image is read.
     virtual_columns: Vec<String>,
     pub key: KeyReader,
-    /// The present and former names of the key's columns.
+    /// Each list of names that the primary key's columns have had, the current one first. After a
+    /// rename, that could be `[["id"], ["product_id"]]`.
     pub key_names: Vec<Vec<String>>,
-    /// Exists if the log has the former key of every row whose key changed.
+    /// The fast query for a row whose primary key never changed. `None` unless the log stores
+    /// `old_record_id` for every key change, from which the query can tell that.
     pub unmoved: Option<Statement>,
     pub keyed: Statement,
     pub any_unkeyed: Statement,
-    /// `any_unkeyed` has found an entry, so running it again would spare nothing.
+    /// The table is known to have an unkeyed entry, so the query `any_unkeyed` need not run again.
     pub has_seen_unkeyed: Cell<bool>,
     pub has_unkeyed: Statement,
     pub unkeyed: Statement,
@@ -75,13 +88,16 @@ backend_state! {
 }
 
 impl HistoryReader {
-    /// `log` is needed where the table is no longer recorded in it.
+    /// Returns the cached reader for the table's current log. If `log` is another one, which the
+    /// table used earlier, returns an uncached reader for that.
     pub fn of(table: Oid, log: Option<Oid>) -> Rc<HistoryReader> {
-        // Opening the table takes in the news of its changes.
+        // Locking the table processes pending invalidation messages, which evict an outdated
+        // reader.
         drop(catalog::open(table));
         if log.is_some() && log != recording::present_log(table) {
             return HistoryReader::new(table, log, &[]).into();
         }
+
         let new = || Rc::new(HistoryReader::new(table, None, &[]));
         let cached = READERS.with(|readers| readers.get(table, || RefCell::new(new())));
         let known = cached.borrow().clone();
@@ -93,7 +109,9 @@ impl HistoryReader {
         cached.borrow().clone()
     }
 
-    /// `former` are names that the table is known to have had.
+    /// Builds an uncached reader for `log`, or for the table's current log. `former` has previous
+    /// names of the table that `log` may not know of, because it was renamed after leaving that
+    /// log.
     pub fn new(table: Oid, log: Option<Oid>, former: &[TableAlias]) -> HistoryReader {
         let relation = catalog::open(table);
         let present = recording::present_log(table);
@@ -103,6 +121,7 @@ impl HistoryReader {
         let tables = recording::with_partitions(table);
         let last_note = note::last(&log);
         let timeline = Timeline::read(&log, &tables, former);
+
         let is_present = present == Some(log.table);
         let recording = match store::read::<Recording>(table) {
             Some(recording) if is_present => recording,
@@ -121,6 +140,7 @@ impl HistoryReader {
             }
         };
         recording::require_own_entries(&log, &recording, &tables);
+
         let key = KeyReader::of(&relation);
         let names = timeline
             .aliases
@@ -129,9 +149,11 @@ impl HistoryReader {
         let key_names: BTreeSet<_> = names
             .filter(|names| names.len() == key.columns.len())
             .collect();
-        // The present names come first, because another column may have taken a former one.
+        // Try the key's current column names first, because another column may have taken a
+        // previous name.
         let mut key_names = Vec::from_iter(key_names);
         key_names.sort_by_key(|names| names.iter().ne(key.columns.iter().map(|one| &one.name)));
+
         let unprepared = || Statement::new(String::new(), &[]);
         let recorded = recording.image_columns(table);
         let mut reader = HistoryReader {
@@ -157,6 +179,7 @@ impl HistoryReader {
             has_unkeyed: unprepared(),
             unkeyed: unprepared(),
         };
+
         let types = [
             vec![pg_sys::TEXTARRAYOID],
             vec![pg_sys::JSONBOID; reader.key_names.len()],
@@ -168,6 +191,7 @@ impl HistoryReader {
             statements::UNKEYED,
         ]
         .map(|statement| Statement::new(reader.sql(statement, None), &types).unpinned());
+
         let types = [
             pg_sys::TIMESTAMPTZOID,
             pg_sys::TIMESTAMPTZOID,
@@ -183,12 +207,13 @@ impl HistoryReader {
         reader
     }
 
-    /// A default log has always stored the former key, which spares the search in most images.
+    /// Checks for a log that the extension created, in which every change of a primary key has set
+    /// `old_record_id`. Entries without that value need no search for the key in their images.
     fn stores_old_keys(&self) -> bool {
         self.has(Source::OldKey) && stamps::is_ready_made(&self.log)
     }
 
-    /// Returns the names of the recorded columns in one of their versions.
+    /// Returns the names that the audited columns had in a column version.
     pub fn names(&self, version: usize) -> Vec<String> {
         self.timeline.columns.names(version, &self.columns)
     }
@@ -199,7 +224,8 @@ impl HistoryReader {
             .version(change.moment.unwrap_or(i64::MAX))
     }
 
-    /// Returns the time until which the entry of an UPDATE may hold only the changed columns.
+    /// Returns the time until which the images of an UPDATE may have only the changed columns:
+    /// `i64::MAX` if that is still so, and `None` if they were always whole rows.
     pub fn partial_until(&self) -> Option<i64> {
         if self.recording.changes_only || !self.has(Source::New) {
             Some(i64::MAX)
@@ -231,7 +257,8 @@ impl HistoryReader {
         self.recording.column_of(&[source]).is_some()
     }
 
-    /// Fills the holes of one of the [`statements`].
+    /// Fills the placeholders, such as `<log>`, of one of the [`statements`]. `images` is the
+    /// subquery over the audited table that replaces `<images>`.
     pub fn sql(&self, statement: &str, images: Option<&str>) -> String {
         let layout = &self.layout;
         template::fill(statement, |placeholder| {
@@ -266,7 +293,8 @@ impl HistoryReader {
         })
     }
 
-    /// Checks whether the log's column for a key can be compared with one.
+    /// Checks whether the log's column for a row's key or previous key can be compared with this
+    /// table's keys. A text column can, and a uuid or integer column can if the key has one column.
     fn can_compare(&self, source: Source) -> bool {
         match self.layout.format_of(source) {
             Some(ValueFormat::Uuid | ValueFormat::Integer) => self.key.columns.len() == 1,
@@ -285,14 +313,16 @@ impl HistoryReader {
         [Source::Key, Source::OldKey].map(test).join(" OR ")
     }
 
-    /// Returns SQL that checks whether an image has the key under its present or former names. `wrap` is applied to the key.
+    /// Returns SQL that checks whether `image` contains one of the parameters from $2 on, which are
+    /// the primary key under its current and previous column names. `wrap` is empty, or an SQL
+    /// function to apply to each, such as `jsonb_build_array` for the array in a bulk entry.
     fn has_key(&self, image: &str, wrap: &str) -> String {
         let tests = (2..self.key_names.len() + 2)
             .map(|number| format!("{image} OPERATOR(pg_catalog.@>) {wrap}(${number})"));
         format!("({})", tests.collect::<Vec<_>>().join(" OR "))
     }
 
-    /// Returns SQL for the key in an image, as text.
+    /// Returns SQL that extracts the primary key from an image as text, such as `42` or `[7, "a"]`.
     fn key_of(&self, image: &str) -> String {
         let part = |index: usize| {
             let names = self
@@ -311,7 +341,9 @@ impl HistoryReader {
         }
     }
 
-    /// Reads a row of the statements, unless it is about another table that had the name.
+    /// Converts a result row of the [`statements`] to a change. Returns `None` if it belongs to
+    /// another table that once had this name, or is neither about the wanted row nor a TRUNCATE of
+    /// the table or of a current partition.
     pub fn change(&self, row: &Record) -> Option<LogEntry<StoredJsonb>> {
         let images = IMAGE_COLUMNS.map(|column| {
             let image = row.jsonb(column).filter(StoredJsonb::has_members)?;
@@ -319,6 +351,10 @@ impl HistoryReader {
         });
         let mut change = LogEntry::with_images(&self.layout, row, images);
         let table = self.table_of(&change)?;
+
+        // Three booleans follow the images: the entry is about the wanted row, its old image has
+        // the wanted key, and its new image has it. The last two differ if an UPDATE changed the
+        // key.
         let is_about_row: bool = row.value(OWN_COLUMNS);
         let has_key = [1, 2].map(|offset| row.get(OWN_COLUMNS + offset));
         if change.origin.word.is_none() && !is_about_row {
@@ -331,7 +367,8 @@ impl HistoryReader {
             .then_some(change)
     }
 
-    /// Returns the table or partition that the entry's statement named.
+    /// Returns the table or partition under whose name the entry was logged. That is `Oid::INVALID`
+    /// for a partition that has left the table, and `None` for an unrelated table.
     pub fn table_of<I>(&self, change: &LogEntry<I>) -> Option<Oid> {
         Some(change.origin.among(&self.timeline.aliases)?.table)
     }

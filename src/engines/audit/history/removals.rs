@@ -1,4 +1,8 @@
-//! Checks whether a TRUNCATE, or a partition that left the table, explains that a row is gone.
+//! Checks whether a row was removed by a TRUNCATE, or with a detached or dropped partition. The
+//! audit log has no DELETE for such a row, but `verify_recording` must not report it as missing.
+//!
+//! *Bounds* are a partition's constraint as SQL. Those of a removed partition are stored in the
+//! log's metadata (its *notes*).
 
 use super::order;
 use super::reader::HistoryReader;
@@ -14,12 +18,13 @@ use pgrx::pg_sys;
 use std::collections::HashMap;
 use std::rc::Rc;
 
-/// An extent, and the version of the columns that its bounds name.
+/// The table or the bounds whose rows were removed, and the number of column migrations that the
+/// bounds reflect. That number determines which column names they use.
 type Area = (RemovalExtent, usize);
 
 pub struct Removals {
     reader: Rc<HistoryReader>,
-    /// The entries of the TRUNCATEs.
+    /// The logged TRUNCATEs of the table and its partitions, which the caller must fill in.
     pub truncations: Vec<LogEntry>,
     bounds_queries: HashMap<Area, Statement>,
 }
@@ -33,10 +38,12 @@ impl Removals {
         }
     }
 
-    /// Checks whether the row was removed after the change that left it as `row`.
+    /// Checks whether a TRUNCATE or a partition's removal covered `row` after `latest`, the row's
+    /// last logged change.
     pub fn was_removed(&mut self, latest: &LogEntry, row: &Image) -> bool {
         let reader = &self.reader;
         let columns = &reader.timeline.columns;
+
         let truncated = self
             .truncations
             .iter()
@@ -53,7 +60,9 @@ impl Removals {
             RemovalExtent::Table(_) => (one.extent.clone(), columns.present()),
             RemovalExtent::Bounds(_) => (one.extent.clone(), columns.version(one.at)),
         });
-        // A primary key has all columns by which its table is partitioned.
+
+        // The primary key suffices to evaluate bounds, because it must include all partitioning
+        // columns.
         let mut key = row.clone();
         key.retain(|name, _| reader.key.columns.iter().any(|column| column.name == *name));
         let key = image::json(&key);
@@ -70,16 +79,19 @@ impl Removals {
     }
 }
 
-/// Returns the query that checks whether the key $1 lies in an area.
+/// Returns the query that checks whether the primary key $1, a JSON object, lies within the bounds
+/// of a truncated or removed partition.
 fn bounds_query(reader: &HistoryReader, (extent, version): &Area) -> Statement {
     let bounds = match extent {
         RemovalExtent::Table(partition) => bounds::of(*partition, reader.table),
-        // The log's owner can write any note, and must not borrow the rights of the table's owner.
+        // Bounds run as SQL with the privileges of the table's owner, and the log's owner can forge
+        // them. If that would gain it privileges, do not run them, and assume that they match.
         RemovalExtent::Bounds(_) if !catalog::has_privileges_of(reader.log.owner, reader.owner) => {
             "true".to_owned()
         }
         RemovalExtent::Bounds(bounds) => bounds.clone(),
     };
+
     let columns = &reader.timeline.columns;
     let describe = |column: &Column| {
         let collate = "SELECT 'COLLATE ' || nullif($1, 0)::regcollation";
@@ -91,6 +103,7 @@ fn bounds_query(reader: &HistoryReader, (extent, version): &Area) -> Statement {
         (format!("{name} {type_name} {collate}"), former)
     };
     let (definitions, names): (Vec<_>, Vec<_>) = reader.key.columns.iter().map(describe).unzip();
+
     let sql = format!(
         "SELECT ({bounds}) IS TRUE FROM (SELECT * FROM jsonb_to_record($1::jsonb) r ({})) t ({})",
         definitions.join(", "),
@@ -99,7 +112,8 @@ fn bounds_query(reader: &HistoryReader, (extent, version): &Area) -> Statement {
     Statement::new(sql, &[pg_sys::TEXTOID, pg_sys::OIDOID])
 }
 
-/// Bounds that can no longer be evaluated, as after the rename of their type, may have held any row.
+/// Runs the query `test`, which checks whether `key` lies within a partition's bounds. Also returns
+/// true if the bounds can no longer be evaluated, for example because their type was renamed.
 fn may_be_in_bounds(reader: &HistoryReader, test: &Statement, key: &str) -> bool {
     let read = || {
         query::rows(test, &[key.into(), reader.table.into()], |row| {

@@ -1,7 +1,13 @@
-//! Rebuilds a row from its changes. Every reader of the past uses this one replay.
+//! Rebuilds a row at a point in its history, for `audit_row_at`, `audit_table_at`,
+//! `verify_recording` and `restore_row`.
 //!
-//! An image is whole, or has only the columns that an UPDATE changed. The earlier changes are applied in their order. A
-//! column that they leave unknown has the old value of the first later change that holds it, or else that of the live row.
+//! An *image* is a row's logged values before or after a change. It is *whole*, or has only the
+//! columns that an UPDATE changed. The earlier changes are applied in order. A column that they
+//! leave unknown, say `products.name`, gets the old value of the first later change that has it, or
+//! else its value in the current (*live*) row.
+//!
+//! A *gap* is a point at which changes may be missing from the log, as after disabled triggers or
+//! pruning. Each migration of the audited columns begins a new, numbered *column version*.
 
 use super::reader::HistoryReader;
 use crate::engines::audit::reading::entry::LogEntry;
@@ -11,18 +17,21 @@ use crate::engines::audit::recording::operation::Operation;
 use crate::engines::audit::source::Source;
 use std::collections::BTreeSet;
 
-/// The known values of a row, under the names of one version of the columns.
+/// The values of a row that are known so far, under the names of one column version.
 pub struct Replay<'a> {
     reader: &'a HistoryReader,
     version: usize,
     pub values: Image,
-    /// A whole image is among the sources.
+    /// A whole image or the live row has contributed to `values`.
     pub is_whole: bool,
-    /// The columns whose value was erased or removed by retention.
+    /// The columns whose old value an erasure or a retention policy removed from a later change.
+    /// They must stay unknown, since any still later value would be wrong.
     lost: BTreeSet<String>,
-    /// A later change was erased, so any unknown column may be lost.
+    /// The whole old image of a later change was erased, so the columns still unknown cannot be
+    /// recovered.
     is_erased: bool,
-    /// The caller discards the converted columns, so a conversion is no gap.
+    /// A migration that only converted the types of some columns is not treated as a gap.
+    /// `restore_row` sets this, because it does not write the logged values of those columns.
     pub skips_conversions: bool,
 }
 
@@ -39,8 +48,9 @@ impl<'a> Replay<'a> {
         }
     }
 
-    /// Applies changes, the oldest first. Returns false if the last one removed the row, or was erased. With
-    /// `forgets_at_gaps`, a partial image does not build on what lies before a gap.
+    /// Applies the new images of `changes`, which are sorted oldest first. Returns false if the
+    /// last one removed the row, or was erased. With `forgets_at_gaps`, values from before a gap
+    /// are ignored.
     pub fn apply(&mut self, changes: &[LogEntry], forgets_at_gaps: bool) -> bool {
         let cut = self.reader.timeline.last_cut().map(|cut| cut.at);
         let is_start = |index: &usize| {
@@ -48,13 +58,16 @@ impl<'a> Replay<'a> {
             let Some(before) = index.checked_sub(1).map(|index| &changes[index]) else {
                 return true;
             };
-            // A cut can leave an entry in one lane, and remove the row's next one from another.
+            // Start at this change if the previous ones are unnecessary or unreliable. One in the
+            // pruned period is unreliable: the log's parallel hash chains are pruned separately, so
+            // the row's next change may have been removed from another chain.
             self.is_whole_image(change, &change.new)
                 || image_after(before).is_none()
                 || before.moment.is_some() && before.moment < cut
                 || forgets_at_gaps && self.has_gap(before.moment, change.moment)
         };
         let start = (0..changes.len()).rev().find(is_start).unwrap_or(0);
+
         for change in &changes[start..] {
             let Some(new) = image_after(change) else {
                 return false;
@@ -66,7 +79,9 @@ impl<'a> Replay<'a> {
         true
     }
 
-    /// Takes unknown columns from the changes after `since`, and then from the live row. Stops at a gap.
+    /// Fills the unknown columns from the old images of the `later` changes, and then from the live
+    /// row. Stops at a gap after `since`, the time of the last applied change, or else of the first
+    /// later one.
     pub fn fill_from_later(
         &mut self,
         later: &[LogEntry],
@@ -85,9 +100,12 @@ impl<'a> Replay<'a> {
                 self.is_erased = true;
                 return;
             };
+
             let old = self.convert(old, change);
             let is_whole = self.is_whole_image(change, &change.old);
-            // Retention leaves the old values out of an UPDATE, and all but the key out of a DELETE.
+            // List the columns that the old image should have, to detect removed values. A
+            // retention policy removes old values from an UPDATE, and all but the primary key from
+            // a DELETE.
             let expected = match change.new.clone() {
                 Some(new) => self.convert(new, change).into_keys().collect::<Vec<_>>(),
                 None if old.len() <= self.reader.key.columns.len() => {
@@ -99,12 +117,14 @@ impl<'a> Replay<'a> {
             let lost = expected.into_iter();
             self.lost
                 .extend(lost.filter(|name| !self.values.contains_key(name)));
+
             self.is_whole |= is_whole;
             if is_whole || !change.exists {
                 return;
             }
             since = change.moment;
         }
+
         if !self.has_gap(since, Some(i64::MAX))
             && let Some(live) = live()
         {
@@ -114,7 +134,8 @@ impl<'a> Replay<'a> {
         }
     }
 
-    /// Takes the unknown columns that were added after a change from the notes of their migrations.
+    /// Gives each unknown column that was added after `change` the value that existing rows got
+    /// then, such as 0 for `ADD COLUMN stock integer DEFAULT 0`.
     pub fn add_columns_since(&mut self, change: &LogEntry) {
         let from = self.reader.version_of(change);
         self.fill(self.reader.timeline.columns.fills(from, self.version));
@@ -124,7 +145,8 @@ impl<'a> Replay<'a> {
         names.iter().all(|name| self.values.contains_key(name))
     }
 
-    /// Checks whether an erasure or retention has removed values that the row had.
+    /// Checks whether an erasure or a retention policy has removed logged values that the replay
+    /// tried to read.
     pub fn has_lost_values(&self) -> bool {
         self.is_erased || !self.lost.is_empty()
     }
@@ -142,7 +164,8 @@ impl<'a> Replay<'a> {
         columns.convert(image, self.reader.version_of(change), self.version)
     }
 
-    /// Returns the columns of the replay's version that still existed at a change.
+    /// Returns the columns of the replay's column version that still existed at the time of
+    /// `change`.
     fn columns_existing_at(&self, change: &LogEntry) -> Vec<String> {
         let columns = &self.reader.timeline.columns;
         let to = self.reader.version_of(change);
@@ -176,7 +199,7 @@ impl<'a> Replay<'a> {
     }
 }
 
-/// Returns the image with which a change left the row under its key.
+/// Returns the new image, unless the change deleted the row or moved it to another primary key.
 fn image_after(change: &LogEntry) -> Option<&Image> {
     if change.exists {
         change.new.as_ref()

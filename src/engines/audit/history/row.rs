@@ -1,4 +1,10 @@
-//! Reads one row as it was at a time.
+//! Implements `audit_row_at`, which rebuilds one row as it was at a given time.
+//!
+//! An *entry* is a row of the audit log, and its *images* are the changed row as JSON before and
+//! after the change. If images contain only the changed columns, they are replayed from the row's
+//! INSERT, which requires that no change in between is missing. Otherwise the unknown columns are
+//! computed backwards from the DELETE entry or from the current row. If neither method works, the
+//! call fails (55000).
 
 use super::audited_row::AuditedRow;
 use super::instant::Instant;
@@ -18,12 +24,15 @@ use crate::pg::role_switch::RoleSwitch;
 use crate::pg::transaction::rewrite;
 use pgrx::prelude::*;
 
-/// Returns the row as it was at `time`, or None if the log knows none.
+/// Returns the row as it was at `time`. Returns `None` if it did not exist then, has no entries, or
+/// its values were erased.
 pub fn row_at(audited_row: &AuditedRow, time: TimestampWithTimeZone) -> Option<Image> {
     let reader = &audited_row.reader;
     reader.require_time();
     reader.require_new_values();
-    // The entries and the live row must stem from one snapshot.
+
+    // Read the entries and the current row under one snapshot. Otherwise the row could contain a
+    // concurrent change that the entries lack.
     Snapshot::Active.run(|| {
         let changes = order::changes(audited_row);
         version::require_all_visible(audited_row, &changes);
@@ -44,12 +53,15 @@ fn rebuild(
     let version = instant.version(reader);
     let mut replay = Replay::new(reader, version);
     let names = reader.names(version);
-    // A mapping to `new.changed` promises only the columns that entries hold.
+
+    // If the log is configured with the source `new.changed` instead of `new`, an incomplete row is
+    // a valid result, and raises no error.
     let promises_whole = reader.has(Source::New);
     let since = match earlier.last() {
         Some(_) if !replay.apply(earlier, promises_whole) => return None,
         Some(last) => last.moment,
-        // A row that is older than the recording starts as its first change found it.
+        // No entry precedes the requested time. If the first later one changed an existing row, the
+        // row predates auditing, and is computed backwards from that entry.
         None if later.first().is_some_and(|first| first.existed) => None,
         None => return None,
     };
@@ -62,7 +74,9 @@ fn rebuild(
     {
         replay.add_columns_since(first);
     }
-    // Earlier releases noted no columns. Where the names of that time are unknown, a whole image has the last word.
+
+    // Earlier releases did not log which columns a migration changed, so `names` may be wrong for
+    // the requested time. In that case, trust a whole image, and neither add nor remove columns.
     let columns_since = reader.timeline.columns_since;
     let is_partial = |last: &LogEntry| !replay.is_whole_image(last, &last.new);
     let knows_names = match columns_since {
@@ -75,12 +89,14 @@ fn rebuild(
     if knows_names && columns_since.is_some() && reader.is_present && replay.has(&names) {
         replay.values.retain(|name, _| names.contains(name));
     }
+
     if !was_whole && replay.has_lost_values() && !replay.has(&names) {
         return None;
     }
     if !replay.is_whole && !replay.has(&names) && promises_whole {
         error::raise(error::audit::partial_past(&table_name(reader.table)));
     }
+
     let columns = &reader.timeline.columns;
     for name in names
         .iter()
@@ -93,12 +109,15 @@ fn rebuild(
             error::audit::dropped_past(&table_name(reader.table), name).report(PgLogLevel::WARNING);
         }
     }
+
     replay.values.retain(|name, value| {
         names.contains(name) || !compat::is_virtual_null(reader.table, name, value)
     });
     Some(replay.values)
 }
 
+/// Warns if changes of the row around `time` may be missing, because they were not logged or have
+/// been pruned. `earlier` is the number of `changes` that had taken effect by then.
 fn warn_of_breaks(audited_row: &AuditedRow, changes: &[LogEntry], earlier: usize, time: i64) {
     let reader = &audited_row.reader;
     let table = || table_name(reader.table);
@@ -113,7 +132,9 @@ fn warn_of_breaks(audited_row: &AuditedRow, changes: &[LogEntry], earlier: usize
     if let Some(gap) = gap {
         error::audit::doubtful_past(&table(), &gap.reason()).report(PgLogLevel::WARNING);
     }
-    // A mapping to the changed columns needs all entries before them.
+
+    // A log that stores only changed columns (`new.changed`) needs all entries since the INSERT. If
+    // the INSERT is missing, warn about any pruning of the log, however long ago.
     let lacks_start =
         !reader.has(Source::New) && changes.first().is_some_and(|first| first.existed);
     if let Some(cut) = reader.timeline.last_cut()
@@ -123,7 +144,8 @@ fn warn_of_breaks(audited_row: &AuditedRow, changes: &[LogEntry], earlier: usize
     }
 }
 
-/// Returns the live row if the caller may see all rows and entries, and each change of it has an entry.
+/// Returns the row as it is in the table now. Returns `None` unless the caller may read all rows of
+/// the table and the log, and the audit triggers are enabled and write to this log.
 fn live_row(audited_row: &AuditedRow) -> Option<Image> {
     let reader = &audited_row.reader;
     let may_see = |table| table::access_error(table).is_none();
@@ -134,6 +156,7 @@ fn live_row(audited_row: &AuditedRow) -> Option<Image> {
     if !is_usable {
         return None;
     }
+
     rewrite::require_not_rewritten(&[reader.table]);
     let columns = Snapshot::Latest.run(|| images::columns(reader.table, &reader.recording));
     let sql = format!(

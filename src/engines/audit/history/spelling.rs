@@ -1,4 +1,5 @@
-//! Finds the spelling that entries have for a key. Equal keys can differ as text, as `Ada` and `ada` do in `citext`.
+//! Finds the spelling under which the audit log stores a primary key. The log's rows (*entries*)
+//! are searched by text, but equal keys can differ as text, as `Ada` and `ada` do in `citext`.
 
 use super::audited_row::AuditedRow;
 use crate::engines::audit::log::{ENTRY_SETTINGS, table_name};
@@ -12,7 +13,8 @@ use crate::pg::transaction::subtransaction::{attempt, sql_error_code};
 use pgrx::PgSqlErrorCode;
 use pgrx::pg_sys::{self, Oid};
 
-/// Returns the record under the key of the table's equal row, unless the caller's spelling has entries of its own.
+/// Replaces the caller's spelling of the key with that of the equal row in the table. Keeps it if
+/// it has entries of its own, or if there is no such row.
 pub fn as_in_table(audited_row: AuditedRow) -> AuditedRow {
     let other = key_in_table(&audited_row).map(|key| respelled(&audited_row, &key));
     other
@@ -20,7 +22,8 @@ pub fn as_in_table(audited_row: AuditedRow) -> AuditedRow {
         .unwrap_or(audited_row)
 }
 
-/// Returns the record under each spelling that the log has, if its own has no entries. Reads the whole log then.
+/// If the key has no entries as spelled, scans the whole log and returns one row for each equal
+/// spelling. A composite key, or one whose type has only one spelling, is returned unchanged.
 pub fn as_in_log(audited_row: AuditedRow) -> Vec<AuditedRow> {
     let reader = &audited_row.reader;
     let log = &reader.log;
@@ -36,9 +39,11 @@ pub fn as_in_log(audited_row: AuditedRow) -> Vec<AuditedRow> {
     if !audited_row.changes().is_empty() {
         return vec![audited_row];
     }
+
     let base = catalog::base_type(column.type_oid);
     let id = format!("l.{}::text", quote_ident(id));
-    // The log also has the keys of other tables.
+    // The log also has the keys of other tables, such as uuids, whose cast to `numeric` would fail.
+    // Cast only those that look like numbers.
     let readable = match base {
         pg_sys::NUMERICOID => format!("CASE WHEN {id} ~ '^-?[0-9]+([.][0-9]+)?$' THEN {id} END"),
         _ => id.clone(),
@@ -49,6 +54,7 @@ pub fn as_in_log(audited_row: AuditedRow) -> Vec<AuditedRow> {
         log.name(),
         is_equal(&value, base, text)
     );
+
     let keys = log
         .owner_switch()
         .run(|| query::values::<String>(&sql, &[]));
@@ -67,6 +73,7 @@ fn key_in_table(audited_row: &AuditedRow) -> Option<String> {
     if audited_row.reader.key.loose.iter().all(Option::is_none) {
         return None;
     }
+
     let of_row = |column: &Column| format!("r.{}", quote_ident(&column.name));
     let texts: Vec<_> = key.iter().map(|column| of_row(column) + "::text").collect();
     let sql = format!(
@@ -78,10 +85,12 @@ fn key_in_table(audited_row: &AuditedRow) -> Option<String> {
         table_name(audited_row.reader.table),
         has_key(audited_row)
     );
+
     let read = || with_settings(&ENTRY_SETTINGS, || query::value::<String>(&sql, &[]));
     match attempt(|| owner_rights::as_owner(audited_row.reader.owner, read)) {
         Ok(key) => key,
-        // The history stays readable if the owner may not read the table.
+        // If the table's owner lacks the privilege to read it, keep the caller's spelling, so that
+        // the history can still be read.
         Err(failure)
             if sql_error_code(&failure) == PgSqlErrorCode::ERRCODE_INSUFFICIENT_PRIVILEGE =>
         {
@@ -91,7 +100,7 @@ fn key_in_table(audited_row: &AuditedRow) -> Option<String> {
     }
 }
 
-/// Returns SQL that checks whether row `r` of the table has the record's key.
+/// Returns SQL that checks whether row `r` of the table has the primary key of `audited_row`.
 pub fn has_key(audited_row: &AuditedRow) -> String {
     let parts = audited_row
         .reader

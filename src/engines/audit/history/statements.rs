@@ -1,29 +1,40 @@
-//! The statements that read a recording's entries. [`super::reader`] fills the holes in angle brackets. Those about one row
-//! qualify every name: they run under the caller's search path, which the log's policies may need.
+//! The queries that read an audited table's history. [`super::reader`] fills the placeholders in
+//! angle brackets.
 //!
-//! `$1` has the texts by which entries can name the row. Each further argument is the key as a part of an image.
+//! An *entry* is a row of the audit log, and its *images* are the changed row as JSON before and
+//! after the change. It has the row's primary key in `record_id`, and in `old_record_id` the
+//! previous key if that changed. An *unkeyed* entry has neither, like a TRUNCATE or a bulk entry
+//! for many rows.
+//!
+//! In the queries about one row, `$1` has its possible values of `record_id`, and each further
+//! parameter is its primary key as JSON, such as `{"id": 42}`. They qualify every name, because
+//! they run under the caller's search path, which the log's policies may need.
 
-/// Reads the entries that name the row.
+/// Reads the entries that have the row's key in `record_id` or `old_record_id`.
 pub const KEYED: &str = "
 SELECT <facts>, r.before, r.after, true, <may_move> AND <had_key>, <may_move> AND <has_key>
 FROM ONLY <log> l, LATERAL (SELECT <old>, <new>) r (before, after)
 WHERE (<is_wanted>) AND <id> IS NOT NULL AND <is_of_table>";
 
-/// Does the work of [`KEYED`] and [`ANY_UNKEYED`] for a row whose key never changed, and needs only `$1`.
+/// Reads the row's entries and all unkeyed entries of the table, without searching in images. The
+/// result is usable only if it contains no unkeyed entry and no change of the key. Needs only `$1`.
 pub const UNMOVED: &str = "
 SELECT <facts>, <old>, <new>, true, false, false FROM ONLY <log> l WHERE (<is_wanted> OR <id> IS NULL) AND <is_of_table>";
 
-/// Finds any entry of the table that names no row. Most tables have none, and then need neither statement below.
+/// Checks whether the table has any unkeyed entry. Most tables have none, so that [`HAS_UNKEYED`]
+/// and [`UNKEYED`] need not run.
 pub const ANY_UNKEYED: &str =
     "SELECT true FROM ONLY <log> l WHERE <id> IS NULL AND <is_of_table> LIMIT 1";
 
-/// Checks whether [`UNKEYED`] can find anything. It starts much faster, and reads no image.
+/// Checks whether an unkeyed entry may concern the row. This starts much faster than [`UNKEYED`],
+/// which fetches those entries, and it reads no image.
 pub const HAS_UNKEYED: &str = "
 SELECT EXISTS (SELECT FROM ONLY <log> l WHERE <id> IS NULL AND <bulk_ids> IS NULL AND <is_of_table>)
     OR (SELECT pg_catalog.count(*) FILTER (WHERE <is_of_table>) OPERATOR(pg_catalog.>) 0
         FROM ONLY <log> l WHERE <bulk_ids> OPERATOR(pg_catalog.&&) $1)";
 
-/// Reads the row's part of bulk entries, the entries that have its key in their images only, and each TRUNCATE.
+/// Reads the row's changes within bulk entries, other unkeyed entries whose images have its key,
+/// and entries without images, such as a TRUNCATE.
 pub const UNKEYED: &str = "
 SELECT <facts>, r.before, r.after, <had_key> OR <has_key>, <had_key>, <has_key>
 FROM (SELECT * FROM ONLY <log> l WHERE <id> IS NULL AND <bulk_ids> IS NULL
@@ -34,8 +45,9 @@ LEFT JOIN LATERAL ROWS FROM (
 LATERAL (SELECT coalesce(bulk.before, <old>), coalesce(bulk.after, <new>)) r (before, after)
 WHERE <is_of_table> AND (<had_key> OR <has_key> OR <old> IS NULL AND <new> IS NULL)";
 
-/// Reads the changes of all rows after the time $1, and those of transactions that began at the times $2, ordered by their
-/// keys. A change of the key appears under both.
+/// Reads the changes of all rows, sorted by primary key. Unless $1 is NULL, it reads only those
+/// after the time $1, and those of transactions that began at the times $2. An UPDATE of a key
+/// appears under both the old and the new key.
 pub const BY_KEY: &str = "
 SELECT <facts>, r.before, r.after, k.key IS NOT NULL OR <operation>::text <> 'TRUNCATE',
        keys.old = k.key, keys.new = k.key, convert_to(k.key, 'UTF8') AS sorted
@@ -46,7 +58,9 @@ LATERAL (SELECT coalesce(keys.old, keys.new) UNION ALL SELECT keys.new WHERE key
 WHERE <is_of_table> AND ($1::timestamptz IS NULL OR <happened_at> > $1 OR <time> > $1 OR <time> = ANY ($2::timestamptz[]))
 ORDER BY sorted NULLS FIRST";
 
-/// Reads the images of the live rows, in the order of [`BY_KEY`]. If $1 is true, it adds the hashes of compressed values.
+/// Reads the table's current rows as images, sorted by primary key like [`BY_KEY`]. If $1 is true,
+/// it adds the other forms in which a value may have been logged: the hash of a large value that is
+/// now compressed, and the GeoJSON of a geometry.
 pub const LIVE: &str = "
 SELECT convert_to(<key_after>, 'UTF8') AS sorted, r.after, CASE WHEN $1 THEN r.hashes END
 FROM (SELECT \"audit image\", \"audit hashes\" FROM <images> i) r (after, hashes) ORDER BY sorted";
@@ -58,6 +72,7 @@ pub const HAS_EARLIER: &str =
 /// Lists the transactions that had begun at the time $1, and wrote an entry later.
 pub const OPEN: &str = "SELECT DISTINCT <time>, <transaction>::text FROM ONLY <log> l WHERE <happened_at> > $1 AND <time> <= $1";
 
-/// Checks whether the transaction with the start $2 and the id $3, if it is known, wrote an entry after the time $1.
+/// Checks whether the transaction that began at $2 wrote an entry after the time $1. $3 is its id,
+/// or NULL if that is unknown.
 pub const IS_OPEN: &str = "
 SELECT true FROM ONLY <log> l WHERE <time> = $2 AND <happened_at> > $1 AND ($3 IS NULL OR <transaction>::text = $3) LIMIT 1";

@@ -1,7 +1,9 @@
-//! Reads a whole table beside its entries: the rows of an earlier time, and the rows that differ from their latest entry.
+//! Implements `audit_table_at`, which rebuilds a table as of an earlier time, and
+//! `verify_recording`, which finds the rows that differ from their logged values.
 //!
-//! PostgreSQL sorts the live rows and the changes by key, each as the owner of its table. This file merges both, and holds
-//! the changes of one key at a time.
+//! PostgreSQL sorts the table's current (*live*) rows and the audit log's rows (*entries*) by
+//! primary key, each as the owner of its table. This file merges the two cursors, and processes one
+//! key at a time. Each migration of the audited columns begins a new, numbered *column version*.
 
 use super::instant::{self, Instant};
 use super::reader::{HistoryReader, parsed};
@@ -28,16 +30,18 @@ use std::rc::Rc;
 
 const BATCH_SIZE: u32 = 200;
 
-/// Entries without a key have none, and come first.
+/// A row's primary key as UTF-8 text. It is `None` for an entry without a key, such as a TRUNCATE,
+/// which sorts first.
 type EntrySortKey = Option<Vec<u8>>;
 
 struct LiveRow {
     values: Image,
-    /// The hashes that an entry can have in the place of some of the values.
+    /// Other forms in which an entry may store the row's values, by column: the hash of a large
+    /// value, or the GeoJSON of a geometry.
     hashes: Image,
 }
 
-/// One key, with its live row and its changes, the oldest first.
+/// One primary key, with its live row if there is one, and its logged changes, oldest first.
 struct RowWithChanges {
     key: EntrySortKey,
     live: Option<LiveRow>,
@@ -50,12 +54,14 @@ struct MergeJoin {
     live: VecDeque<(EntrySortKey, Option<LiveRow>)>,
     changes_cursor: Cursor,
     changes: VecDeque<(EntrySortKey, LogEntry)>,
-    /// The earlier changes are not read, so the live row helps to order the later ones.
+    /// Only the entries after some time are read, so a row's starting values are unknown. The live
+    /// row then decides the order of changes such as A to B and B to A in one transaction.
     lacks_start: bool,
 }
 
 impl MergeJoin {
-    /// Reads the changes after a time, and those of the transactions that began at `starts`.
+    /// Opens the two cursors. With `after`, reads only the entries after that time, and those of
+    /// the transactions that began at `starts`.
     fn open(
         reader: Rc<HistoryReader>,
         after: Option<TimestampWithTimeZone>,
@@ -71,6 +77,7 @@ impl MergeJoin {
         {
             error::raise(error::audit::no_key(&name));
         }
+
         let live = reader.sql(statements::LIVE, Some(&images::of_table(&name, &columns)));
         let changes = reader.sql(statements::BY_KEY, None);
         MergeJoin {
@@ -108,6 +115,7 @@ impl MergeJoin {
                     })
                 });
         }
+
         while changes.is_empty() && !self.changes_cursor.is_over() {
             RoleSwitch::restricted(reader.log.owner)
                 .with_settings(&ENTRY_SETTINGS)
@@ -131,6 +139,7 @@ impl Iterator for MergeJoin {
             self.changes.front().map(|(key, _)| key),
         ];
         let key = fronts.into_iter().flatten().min()?.clone();
+
         let live = self
             .live
             .pop_front_if(|(own, _)| *own == key)
@@ -140,6 +149,7 @@ impl Iterator for MergeJoin {
             changes.push(change);
             self.fetch();
         }
+
         let end = self
             .lacks_start
             .then_some(live.as_ref().map(|row| &row.values));
@@ -152,7 +162,8 @@ const ACCESS: &str = "
 SELECT has_table_privilege(oid, 'SELECT') AND has_schema_privilege(relnamespace, 'USAGE'), row_security_active(oid)
 FROM pg_class WHERE oid = $1";
 
-/// Returns the error for a caller who may not see all rows of a table.
+/// Returns an error if the caller lacks the privileges to read the table, or if row-level security
+/// applies to the caller.
 pub fn access_error(table: Oid) -> Option<ErrorReport> {
     let access = query::rows(ACCESS, &[table.into()], |row| (row.get(1), row.get(2)));
     match access.first() {
@@ -162,7 +173,8 @@ pub fn access_error(table: Oid) -> Option<ErrorReport> {
     }
 }
 
-/// Locks a table and its log, whose rows the caller must see, and runs `work` under one snapshot that shows both.
+/// Locks a table and its log, and runs `work` under one snapshot of both. Raises an error unless
+/// the caller may read all their rows.
 fn open<T>(table: Oid, work: impl FnOnce(Rc<HistoryReader>) -> T) -> T {
     let require = |table| {
         if let Some(refusal) = access_error(table) {
@@ -173,12 +185,14 @@ fn open<T>(table: Oid, work: impl FnOnce(Rc<HistoryReader>) -> T) -> T {
     let log = HistoryReader::of(table, None).log.table;
     require(log);
     rewrite::lock_and_read(&[table, log], || {
-        // The locks may have brought the news of a migration.
+        // Get the reader again, because a migration may have committed while we waited for the
+        // locks.
         Snapshot::Active.run(|| work(HistoryReader::of(table, None)))
     })
 }
 
-/// Returns the live rows with the later changes undone.
+/// Returns the rows as of `at`, by reverting the later changes in memory. Omits rows whose logged
+/// values were erased, and warns about them at the end.
 pub fn rows_at(table: Oid, at: TimestampWithTimeZone) -> impl Iterator<Item = Image> {
     let (instant, mut merge) = open(table, |reader| {
         reader.require_time();
@@ -195,11 +209,13 @@ pub fn rows_at(table: Oid, at: TimestampWithTimeZone) -> impl Iterator<Item = Im
         let merge = MergeJoin::open(reader, Some(at), instant.starts());
         (instant, merge)
     });
+
     let reader = merge.reader.clone();
     let name = table_name(table);
     let mut erased = 0;
     let version = instant.version(&reader);
     let names = lasting_columns(&reader, version);
+
     std::iter::from_fn(move || {
         for RowWithChanges { key, live, changes } in merge.by_ref() {
             let later = &changes[instant.count(&changes)..];
@@ -207,6 +223,7 @@ pub fn rows_at(table: Oid, at: TimestampWithTimeZone) -> impl Iterator<Item = Im
                 let reason = "the table was truncated later";
                 error::raise(error::audit::unknown_past(&name, reason));
             }
+
             if key.is_none() {
                 erased += later.iter().filter(|change| change.existed).count() as i64;
             } else if later.first().map_or(live.is_some(), |first| first.existed) {
@@ -219,6 +236,7 @@ pub fn rows_at(table: Oid, at: TimestampWithTimeZone) -> impl Iterator<Item = Im
                 erased += 1;
             }
         }
+
         if erased > 0 {
             error::audit::erased_past(&name, std::mem::take(&mut erased))
                 .report(PgLogLevel::WARNING);
@@ -227,7 +245,8 @@ pub fn rows_at(table: Oid, at: TimestampWithTimeZone) -> impl Iterator<Item = Im
     })
 }
 
-/// Returns the columns of a version that the table still records, and warns of the others.
+/// Returns the columns of a column version that are still audited, under their names of that time.
+/// Warns about each one that was dropped or excluded since.
 fn lasting_columns(reader: &HistoryReader, version: usize) -> Vec<String> {
     let columns = &reader.timeline.columns;
     let lasts = |name: &String| {
@@ -242,7 +261,8 @@ fn lasting_columns(reader: &HistoryReader, version: usize) -> Vec<String> {
     lasting
 }
 
-/// Returns the reason why the entries do not lead back to a time.
+/// Returns the reason why the table cannot be rebuilt as of `at`, for example that auditing began
+/// later or was interrupted. Returns `None` if there is none.
 fn unknown_past_reason(reader: &HistoryReader, at: TimestampWithTimeZone) -> Option<String> {
     let breaks = &reader.timeline.breaks;
     let settled = instant::notes_cutoff(reader, at);
@@ -256,11 +276,15 @@ fn unknown_past_reason(reader: &HistoryReader, at: TimestampWithTimeZone) -> Opt
     {
         return Some(format!("{}, which is later", later.reason()));
     }
+
     let mut key = reader.key.columns.iter().map(|one| &one.name);
     if let Some(name) = key.find(|name| !reader.timeline.columns.existed(name, settled)) {
         return Some(format!("column {name} of its primary key was added later"));
     }
-    // Whole rows are paired by the names of the present key, which the former key's columns may have had.
+
+    // Refuse if the primary key was replaced later, and one of its columns was renamed, as `new_id`
+    // to `id`. Entries are matched with rows by column name, and their `id` may be the previous
+    // key.
     let columns = &reader.timeline.columns;
     let is_renamed = |name: &str| columns.all_names(name, i64::MAX).len() > 1;
     if reader.timeline.has_former_key(Some(settled))
@@ -268,9 +292,11 @@ fn unknown_past_reason(reader: &HistoryReader, at: TimestampWithTimeZone) -> Opt
     {
         return Some("its primary key was changed later".to_owned());
     }
+
     if !recording::is_on(reader.table) {
         return Some("a trigger of the recording is missing or disabled".to_owned());
     }
+
     let has_earlier = || {
         let sql = reader.sql(statements::HAS_EARLIER, None);
         !reader
@@ -287,7 +313,8 @@ fn unknown_past_reason(reader: &HistoryReader, at: TimestampWithTimeZone) -> Opt
     (!has_started).then(|| "the first entry of its recording is later".to_owned())
 }
 
-/// Checks by an index whether the table had an entry at a time, if the log has a chain for each table.
+/// Checks whether the table had an entry by `at`, with an index lookup of the start of its hash
+/// chains. Returns false unless the log keeps separate chains for each table name.
 fn has_earlier_chain(reader: &HistoryReader, at: TimestampWithTimeZone) -> bool {
     let column = reader.recording.column_of(&[Source::Table]);
     let aliases = reader.timeline.aliases.iter();
@@ -300,7 +327,8 @@ fn has_earlier_chain(reader: &HistoryReader, at: TimestampWithTimeZone) -> bool 
         && !reader.log.owner_switch().run(found).is_empty()
 }
 
-/// Returns key, latest entry and differing columns of each row that is not as this entry left it.
+/// Returns the key, the id of the latest entry and the differing columns of each row that does not
+/// match its logged values. Rows without entries are not reported.
 pub fn differences(table: Oid) -> impl Iterator<Item = (String, String, Vec<String>)> {
     let merge = open(table, |reader| {
         reader.require_new_values();
@@ -309,6 +337,7 @@ pub fn differences(table: Oid) -> impl Iterator<Item = (String, String, Vec<Stri
     let reader = merge.reader.clone();
     let mut removals = Removals::new(reader.clone());
     let cut = reader.timeline.last_cut().map(|cut| cut.at);
+
     merge.filter_map(
         move |RowWithChanges {
                   key,
@@ -320,17 +349,23 @@ pub fn differences(table: Oid) -> impl Iterator<Item = (String, String, Vec<Stri
                 removals.truncations = changes;
                 return None;
             };
+
             changes.retain(|change| !reader.timeline.has_former_key(change.moment));
-            // A cut can leave an entry in one lane, and remove the row's next one from another.
+            // Skip a row whose last entry lies in the pruned period. The log's parallel hash chains
+            // are pruned separately, so a newer entry of the row may have been removed from
+            // another.
             let latest = changes
                 .last()
                 .filter(|last| last.moment.is_none() || last.moment >= cut)?;
             let mut replay = Replay::new(&reader, reader.timeline.columns.present());
             let logged = replay.apply(&changes, false).then_some(replay.values);
+
             let columns = match (live, logged) {
                 (Some(live), _) if !latest.exists => live.values.into_keys().collect::<Vec<_>>(),
                 (Some(mut live), Some(logged)) => {
-                    // An erasure puts pseudonyms in the place of people's ids.
+                    // Keep the columns that differ. A logged hash of the live value is no
+                    // difference, and neither is a pseudonym that has replaced an erased person's
+                    // id.
                     live.values.retain(|name, now| {
                         let value = logged
                             .get(name)
@@ -346,13 +381,15 @@ pub fn differences(table: Oid) -> impl Iterator<Item = (String, String, Vec<Stri
                 }
                 _ => return None,
             };
+
             let key = String::from_utf8_lossy(&key).into_owned();
             (!columns.is_empty()).then(|| (key, latest.id.clone(), columns))
         },
     )
 }
 
-/// Entries from before another primary key, or with an erased one, cannot be paired with the row's later ones.
+/// Checks whether logged values contain the whole current primary key. If they predate that key, or
+/// it was erased, they cannot be matched with a live row, which is then not reported as missing.
 fn has_key(reader: &HistoryReader, logged: &Image) -> bool {
     reader.key.columns.iter().all(|column| {
         let value = logged.get(&column.name);

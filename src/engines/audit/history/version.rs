@@ -1,4 +1,9 @@
-//! Reads one row as an entry found it or left it, under the present names of its columns.
+//! Rebuilds the *version* of a row just before or after one entry, for `restore_row`. All columns
+//! have their current names.
+//!
+//! An *entry* is a row of the audit log. A *gap* is a change that has no entries, such as a write
+//! with disabled triggers. A column is *converted* if a migration changed its type or replaced it,
+//! so that its logged values no longer fit.
 
 use super::audited_row::AuditedRow;
 use super::order;
@@ -19,23 +24,31 @@ use pgrx::PgLogLevel;
 use std::collections::{BTreeMap, BTreeSet};
 
 pub struct RowVersion {
-    /// The recorded columns that existed then.
+    /// The currently audited columns that already existed in this version.
     pub names: Vec<String>,
-    /// Their values, as far as the entries and the live row tell them.
+    /// The row's values in this version. A column is absent if neither the entries nor the current
+    /// row reveal its value.
     pub values: Image,
-    /// The values that all rows got in the columns that were added since.
+    /// The values that existing rows got in the columns added after this version, such as 0 for
+    /// `ADD COLUMN stock integer DEFAULT 0`.
     pub fills: Image,
-    /// The last value that an entry has for each column.
+    /// The last logged value of each column, even if it is newer than this version. A reinserted
+    /// row continues its `lock_version` from there.
     pub latest: Image,
-    /// The columns that the entry's transaction changed before it reached this version, and afterwards.
+    /// The columns that the entry's transaction changed in this row before it reached this version,
+    /// and those that it changed afterwards.
     pub changed_around: [BTreeSet<String>; 2],
-    /// The columns that were converted since, each with its conversion. Their `values` no longer fit.
+    /// The columns that were converted after this version, each with a description of the
+    /// migration.
     pub conversions: BTreeMap<String, String>,
-    /// Those of the conversions in which another column took the name.
+    /// The logged columns whose name another column has since taken, such as a copy with a wider
+    /// type.
     pub replacements: Vec<ColumnReplacement>,
 }
 
-/// An entry that removed the row has only the old side. Refuses an erased version, and one from before a gap.
+/// Returns the row before or after `entry`, as `side` selects. A DELETE always yields the row
+/// before it. `live` is the current row. Raises an error if the version was erased, or precedes a
+/// gap. If triggers were only disabled for a while, a deleted row gets a warning instead.
 pub fn at_entry(
     audited_row: &AuditedRow,
     entry: &str,
@@ -50,7 +63,9 @@ pub fn at_entry(
         table_name(reader.table)
     );
     let changes = order::changes(audited_row);
-    // A bulk entry that swaps keys has two changes for one of them.
+
+    // One entry can cover many rows. If they swapped primary keys, it has two changes for this key:
+    // one row left it, and another took it. Prefer the change with a row on the requested side.
     let own = (0..changes.len()).filter(|index| changes[*index].id == entry);
     let has_side = |index: &usize| match side {
         RowSide::Old => changes[*index].existed,
@@ -65,6 +80,7 @@ pub fn at_entry(
     if is_before && !change.existed {
         error::raise(errors::no_earlier_version(&row, entry));
     }
+
     let moment = reader.timeline.date(&reader.log, change.moment);
     let timeline = &reader.timeline;
     let may_return = change.operation == Operation::Delete && live.is_none();
@@ -79,18 +95,21 @@ pub fn at_entry(
     if let Some(gap) = pause {
         errors::version_before_pause(&row, &gap.reason()).report(PgLogLevel::WARNING);
     }
+
     let (earlier, later) = changes.split_at(index + usize::from(!is_before));
     let changed_around =
         [earlier, later].map(|part| columns_changed_by_transaction(reader, change, part));
     let mut earlier = earlier.to_vec();
     if is_before && change.operation != Operation::Truncate {
-        // The entry's own old values outrank those that earlier entries left.
+        // The version before the entry is wanted. Replay the entry's old values last, as if they
+        // had been written, so that they override those from earlier entries.
         earlier.push(LogEntry {
             new: change.old.clone(),
             exists: true,
             ..change.clone()
         });
     }
+
     let columns = &timeline.columns;
     let mut replay = Replay::new(reader, columns.present());
     if !replay.apply(&earlier, true) {
@@ -98,6 +117,7 @@ pub fn at_entry(
     }
     replay.skips_conversions = true;
     replay.fill_from_later(later, change.moment, || live);
+
     let mut names = reader.names(columns.present());
     names.retain(|name| columns.existed(name, moment));
     let images = changes.iter().filter_map(|change| {
@@ -115,7 +135,9 @@ pub fn at_entry(
     }
 }
 
-/// Checks whether a break only switched triggers, which fire again. Once all are dropped, migrations leave no notes.
+/// Checks whether the gap only comes from audit triggers that were off and now fire again. Returns
+/// false if auditing was set up anew since, because migrations are not logged while a table has no
+/// audit triggers at all.
 fn is_pause(reader: &HistoryReader, gap: &HistoryBreak) -> bool {
     let mut later = reader.timeline.breaks_since(Some(gap.at));
     matches!(
@@ -125,7 +147,8 @@ fn is_pause(reader: &HistoryReader, gap: &HistoryBreak) -> bool {
         && recording::is_on(reader.table)
 }
 
-/// Raises 42501 if row security shows the caller only some of a row's changes. Those would add up to a wrong row.
+/// Raises 42501 if row-level security shows the caller some, but not all, of a row's entries.
+/// Replaying only the `visible` ones would produce a wrong row.
 pub fn require_all_visible(audited_row: &AuditedRow, visible: &[LogEntry]) {
     let log = &audited_row.reader.log;
     if !visible.is_empty()
@@ -136,7 +159,7 @@ pub fn require_all_visible(audited_row: &AuditedRow, visible: &[LogEntry]) {
     }
 }
 
-/// Returns the present names of the columns that an entry's transaction wrote in some of the row's changes.
+/// Returns the columns that were changed by those `changes` that belong to `entry`'s transaction.
 fn columns_changed_by_transaction(
     reader: &HistoryReader,
     entry: &LogEntry,
@@ -145,6 +168,7 @@ fn columns_changed_by_transaction(
     let columns = &reader.timeline.columns;
     let mut names = BTreeSet::new();
     let is_known = entry.origin.transaction.is_some() || entry.origin.time.is_some();
+
     for change in changes
         .iter()
         .filter(|one| is_known && one.shares_transaction(entry))
