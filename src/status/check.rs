@@ -6,7 +6,7 @@ use super::recurring::{self, ModuleCheck};
 use crate::attachment::finding::Finding;
 use crate::attachment::guard;
 use crate::engines::audit::recording::{self, OwnRecording};
-use crate::engines::person::questions::gaps::{self, OpenQuestions};
+use crate::engines::person::questions::open_questions::{self, OpenQuestions};
 use crate::installer::adopted::{self, AdoptionFindings};
 use crate::pg::context::with_standard_sql;
 use crate::pg::owner_rights::{as_owner, as_state_owner, engine_owners, is_state_owner};
@@ -96,7 +96,7 @@ impl Inspection {
 
     pub fn open_questions(&self) -> &[OpenQuestions] {
         self.open_questions
-            .get_or_init(|| gaps::all(&engines::all()))
+            .get_or_init(|| open_questions::all(&engines::all()))
     }
 
     pub fn adoption(&self) -> &AdoptionFindings {

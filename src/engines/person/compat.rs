@@ -3,7 +3,7 @@
 use crate::pg::catalog::constraints::KeyAction;
 
 use super::map;
-use super::map::case::{LinkCase, Takes};
+use super::map::case::{ErasureScope, LinkCase};
 use super::map::link::{Link, Withheld};
 use super::spec::Holds;
 use crate::engines::audit::log_copies::AuditedTable;
@@ -38,11 +38,11 @@ pub fn warn_of_narrower_defaults() {
 
 /// Names the defaults that differ from those of release 0.4.0.
 pub fn warn_of_new_defaults() {
-    let recorded = AuditedTable::tables();
+    let audited = AuditedTable::tables();
     for link in map::links() {
         if let Some((change, call)) = change(
             &link,
-            !link.people.is_empty() || recorded.contains(&link.table.oid),
+            !link.people.is_empty() || audited.contains(&link.table.oid),
         ) {
             errors::new_default(
                 &link.table.name.to_string(),
@@ -61,7 +61,7 @@ fn change(link: &Link, can_be_erased: bool) -> Option<(&'static str, String)> {
     if !link.is_default() {
         let is_new = link.action.is_none()
             && link.entry.holds == Holds::Person
-            && link.takes() == Takes::Deleted;
+            && link.erasure_scope() == ErasureScope::Deleted;
         return (is_new && can_be_erased).then(|| (MORE, link.call_that_keeps()));
     }
     let refuses = link.action == Some(KeyAction::Refuse);
@@ -73,7 +73,7 @@ fn change(link: &Link, can_be_erased: bool) -> Option<(&'static str, String)> {
         LinkCase::FurtherActor if link.is_nullable && refuses => {
             Some(("an erasure leaves its rows", link.call(false)))
         }
-        _ if link.takes() == Takes::Named && link.is_nullable => Some((
+        _ if link.erasure_scope() == ErasureScope::Named && link.is_nullable => Some((
             "an erasure leaves live rows that no longer name the person",
             link.call(true),
         )),

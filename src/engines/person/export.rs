@@ -44,7 +44,7 @@ pub fn export(person: Option<Uuid>) -> Vec<(String, String)> {
             && (has_people || link.action.is_some())
             && !search::holds_uuids(link)
     };
-    links.retain(|link| link.serves(None) && link.entry.exported && !is_number(link));
+    links.retain(|link| link.leads_to(None) && link.entry.exported && !is_number(link));
 
     let accounts = catalog::find("auth", "users");
     let tables: Vec<_> = links
@@ -93,7 +93,7 @@ pub fn person_of(people: Oid, id: &str) -> Person {
 pub fn export_of(people: Oid, id: &str) -> Vec<(String, String)> {
     let (person, table) = (person_of(people, id), Table::existing(people));
     let mut links = map::links();
-    links.retain(|link| link.serves(Some(people)) && link.entry.exported);
+    links.retain(|link| link.leads_to(Some(people)) && link.entry.exported);
     if links
         .iter()
         .any(|link| link.table.name.schema != table.name.schema)
@@ -113,7 +113,7 @@ fn require_complete_map() {
 }
 
 fn collect(links: &[Link], person: &Person) -> Vec<(String, String)> {
-    links.iter().for_each(search::require_fit);
+    links.iter().for_each(search::require_searchable);
     let values = search::in_tables(links, person);
     let conditions = links.iter().zip(values);
     let conditions: Vec<_> = conditions
@@ -126,7 +126,7 @@ fn collect(links: &[Link], person: &Person) -> Vec<(String, String)> {
         .collect();
     let mut rows = Vec::new();
     for own in conditions.chunk_by(|one, other| one.0.table.oid == other.0.table.oid) {
-        let (table, query) = (&own[0].0.table, query(own.to_vec()));
+        let (table, query) = (&own[0].0.table, export_query(own.to_vec()));
         let found = as_owner(table.owner, || query::values::<String>(&query, &[]));
         rows.extend(found.into_iter().map(|row| (table.name.to_string(), row)));
     }
@@ -134,13 +134,13 @@ fn collect(links: &[Link], person: &Person) -> Vec<(String, String)> {
 }
 
 /// Raises the error that an export would meet with this entry, so that one entry cannot break all exports.
-pub fn rehearse(link: &Link) {
-    search::require_fit(link);
+pub fn require_exportable(link: &Link) {
+    search::require_searchable(link);
     let anybody = Person {
         addresses: vec![(String::new(), "infinity".to_owned())],
         ..Person::default()
     };
-    let query = query(vec![(link, search::condition(link, &[], &anybody))]) + " LIMIT 0";
+    let query = export_query(vec![(link, search::condition(link, &[], &anybody))]) + " LIMIT 0";
     as_owner(link.table.owner, || query::values::<String>(&query, &[]));
 }
 
@@ -182,7 +182,7 @@ fn addresses_of(ids: &[Uuid]) -> Vec<(String, String)> {
 }
 
 /// A row that several entries find appears once, as the entry that excludes least shows it.
-fn query(mut conditions: Vec<(&Link, String)>) -> String {
+fn export_query(mut conditions: Vec<(&Link, String)>) -> String {
     let table = catalog::open(conditions[0].0.table.oid);
     conditions.sort_by_cached_key(|(link, _)| link.entry.columns_with(Role::Excluded).len());
     let case = |(link, condition): &(&Link, String)| {

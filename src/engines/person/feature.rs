@@ -126,11 +126,11 @@ impl FeatureSpec for Entry {
 impl Entry {
     /// A replaced column and its replacement have both inherited the role. It stays with the `former` name.
     fn keep_one_column_with(&mut self, role: Role, former: &[String]) {
-        let heirs = self.columns_with(role);
-        let kept = heirs
+        let candidates = self.columns_with(role);
+        let kept = candidates
             .iter()
             .find(|name| former.contains(name))
-            .or(heirs.first());
+            .or(candidates.first());
         self.columns.retain(|name, roles| {
             roles.retain(|own| *own != role || Some(name) == kept);
             !roles.is_empty()

@@ -19,7 +19,7 @@ pub mod spec;
 mod verification;
 
 use self::erasure::deletion::{self, DeletedFrom};
-use self::erasure::{due, notes, request};
+use self::erasure::{pending, request, soft_deleted};
 use self::map::foreign_keys::ColumnRef;
 use self::map::link::Link;
 use self::map::{declare, former, people};
@@ -133,7 +133,7 @@ fn erase_person(
 > {
     let _snapshot = Snapshot::PerQuery.enter();
     let (people, id) = (required(people, "people").oid(), required(id, "id"));
-    TableIterator::new(searching(|| request::erase_person(people, id)))
+    TableIterator::new(with_search_settings(|| request::erase_person(people, id)))
 }
 
 #[pg_extern(stable)]
@@ -152,7 +152,7 @@ fn verify_erasure(
 > {
     let _snapshot = Snapshot::showing_own_writes().enter();
     let (people, id) = (required(people, "people").oid(), required(id, "id"));
-    TableIterator::new(searching(|| {
+    TableIterator::new(with_search_settings(|| {
         verification::verify(people, id, &required(texts, "texts").0)
     }))
 }
@@ -167,17 +167,17 @@ fn settle_leftovers(table_name: Option<&str>, action: Option<&str>) -> i64 {
 #[pg_extern(stable)]
 fn has_due_erasures() -> bool {
     let _snapshot = Snapshot::showing_own_writes().enter();
-    notes::is_due() || !postponed::due().is_empty()
+    pending::is_due() || !postponed::due().is_empty()
 }
 
 #[pg_extern]
 fn repeat_erasures() {
     let _snapshot = Snapshot::PerQuery.enter();
-    searching(request::search_again);
-    searching(postponed::carry_out);
+    with_search_settings(request::search_again);
+    with_search_settings(postponed::carry_out);
 }
 
-fn searching<T>(work: impl FnOnce() -> T) -> T {
+fn with_search_settings<T>(work: impl FnOnce() -> T) -> T {
     with_settings(&[SAFE_SEARCH_PATH, (c"timezone", "UTC")], work)
 }
 
@@ -254,16 +254,16 @@ fn export_person_of(
 #[pg_extern(stable, strict)]
 fn account_deleted(account: Uuid) -> bool {
     let _snapshot = Snapshot::Active.enter();
-    let note = |accounts: &pg_sys::Oid| {
+    let erasure = |accounts: &pg_sys::Oid| {
         let source = DeletedFrom {
             key: ColumnRef::new(*accounts, "id"),
             people: None,
         };
-        deletion::note(source, |column| {
+        deletion::queue_erasure(source, |column| {
             (column == "id").then(|| account.to_string())
         });
     };
-    catalog::find("auth", "users").inspect(note).is_some()
+    catalog::find("auth", "users").inspect(erasure).is_some()
 }
 
 /// Row trigger of `declare_people`.
@@ -272,7 +272,7 @@ fn person_deleted<'a>(
     trigger: &'a PgTrigger<'a>,
 ) -> Result<Option<PgHeapTuple<'a, AllocatedByPostgres>>, PgHeapTupleError> {
     let _snapshot = Snapshot::PerQuery.enter();
-    people::note_deletion(trigger);
+    people::queue_erasure(trigger);
     Ok(None)
 }
 
@@ -339,10 +339,10 @@ fn delete_next_due_account(
     after: default!(Option<Uuid>, "NULL"),
 ) -> TableIterator<'static, (name!(account, Uuid), name!(refusal, Option<String>))> {
     let _snapshot = Snapshot::PerQuery.enter();
-    TableIterator::new(due::delete_next(
+    TableIterator::new(soft_deleted::delete_next(
         required(cutoff, "cutoff"),
         after,
-        due::OnLockError::ReturnAsRefusal,
+        soft_deleted::OnLockError::ReturnAsRefusal,
     ))
 }
 
@@ -352,7 +352,10 @@ fn try_delete_next_due_account(
     after: Option<Uuid>,
 ) -> TableIterator<'static, (name!(account, Uuid), name!(refusal, Option<String>))> {
     let _snapshot = Snapshot::PerQuery.enter();
-    TableIterator::new(due::try_delete_next(required(cutoff, "cutoff"), after))
+    TableIterator::new(soft_deleted::try_delete_next(
+        required(cutoff, "cutoff"),
+        after,
+    ))
 }
 
 /// Trigger function of the map's entries. It fires before TRUNCATE and does nothing: the trigger only stores the entry.

@@ -4,12 +4,12 @@
 use super::discovery::Discovery;
 use super::found;
 use super::logged_rows::LoggedRows;
-use super::notes::ErasureNote;
+use super::pending::PendingErasure;
 use super::row_history::{HistoryVersion, RowHistory, history_at};
 use super::unique_values::{self, ValuePeriod};
 use crate::attachment::argument;
 use crate::engines::audit::log_copies::logged_table::NOW;
-use crate::engines::person::map::case::Takes;
+use crate::engines::person::map::case::ErasureScope;
 use crate::engines::person::map::foreign_keys::{ColumnRef, ForeignKeys};
 use crate::engines::person::map::link::Link;
 use crate::engines::person::map::search::{self, LinkValue, Person, ValuesByLink};
@@ -22,7 +22,7 @@ use std::collections::{HashMap, HashSet};
 
 /// The one to whom a value leads. Of several, the greatest counts.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Holder {
+pub enum RowOwner {
     /// The value is NULL or unknown, or its person no longer exists.
     Nobody,
     Other,
@@ -31,7 +31,7 @@ pub enum Holder {
 
 /// The answer of a parent row on whose it was at a time.
 enum ParentState {
-    Known(Holder),
+    Known(RowOwner),
     /// It had these values in these links.
     Refers(Vec<(usize, LinkValue)>),
 }
@@ -47,7 +47,7 @@ pub struct Attribution<'a> {
     /// For each link, the parent rows that have had its values.
     periods: Vec<OnceCell<HashMap<LinkValue, Vec<ValuePeriod>>>>,
     /// The time at which each value of a link was noted, if the erasure runs later than the deletion.
-    noted_at: HashMap<(usize, &'a LinkValue), i64>,
+    stored_at: HashMap<(usize, &'a LinkValue), i64>,
 }
 
 impl<'a> Attribution<'a> {
@@ -55,20 +55,20 @@ impl<'a> Attribution<'a> {
         discovery: &'a Discovery<'a>,
         values: &'a ValuesByLink,
         people: &'a ColumnRef,
-        notes: &[&'a ErasureNote],
+        erasures: &[&'a PendingErasure],
     ) -> Attribution<'a> {
-        let mut noted_at = HashMap::new();
+        let mut stored_at = HashMap::new();
         for (link_index, link) in discovery.links.iter().enumerate() {
-            let Some(origin) = notes.first().and_then(|_| found::origin(link)) else {
+            let Some(origin) = erasures.first().and_then(|_| found::origin(link)) else {
                 continue;
             };
-            for note in notes {
-                let at = note
+            for erasure in erasures {
+                let at = erasure
                     .stamp
                     .as_ref()
-                    .map_or(note.searched_at, |stamp| stamp.at);
-                for value in note.parents.0.get(&origin).into_iter().flatten() {
-                    let latest = noted_at.entry((link_index, value)).or_insert(at);
+                    .map_or(erasure.searched_at, |stamp| stamp.at);
+                for value in erasure.parents.0.get(&origin).into_iter().flatten() {
+                    let latest = stored_at.entry((link_index, value)).or_insert(at);
                     *latest = at.max(*latest);
                 }
             }
@@ -80,12 +80,12 @@ impl<'a> Attribution<'a> {
             existing: RefCell::default(),
             shared: values.iter().map(|_| OnceCell::new()).collect(),
             periods: values.iter().map(|_| OnceCell::new()).collect(),
-            noted_at,
+            stored_at,
         }
     }
 
     /// Returns the versions that the erasure takes of a row that a link has found.
-    pub fn taken<'l>(
+    pub fn versions_to_erase<'l>(
         &self,
         link_index: usize,
         rows: &LoggedRows,
@@ -95,9 +95,10 @@ impl<'a> Attribution<'a> {
         let last = history
             .values(&rows.column_indexes(&link.columns()))
             .next_back();
-        let is_others = last
-            .is_some_and(|(value, moment)| self.holder(link_index, value, moment) == Holder::Other);
-        if is_others || self.was_handed_on(link, rows, history) {
+        let is_others = last.is_some_and(|(value, moment)| {
+            self.owner_at(link_index, value, moment) == RowOwner::Other
+        });
+        if is_others || self.was_transferred(link, rows, history) {
             return Vec::new();
         }
         // The person's own row was the person's under each former primary key too.
@@ -113,42 +114,43 @@ impl<'a> Attribution<'a> {
                 .links_of(rows)
                 .filter(|(_, one)| one.ended.is_some() && rows.applies(one, version.moment));
             former
-                .map(|(other, _)| self.holder_of(other, rows, version))
+                .map(|(other, _)| self.owner_of_version(other, rows, version))
                 .max()
         };
-        let is_taken = |version: &&HistoryVersion| match self.holder_of(link_index, rows, version) {
-            Holder::Nobody => match replaced(version) {
-                Some(holder) => holder != Holder::Other,
-                None => rows.applies(link, version.moment),
-            },
-            holder => holder == Holder::Person,
-        };
+        let should_erase =
+            |version: &&HistoryVersion| match self.owner_of_version(link_index, rows, version) {
+                RowOwner::Nobody => match replaced(version) {
+                    Some(owner) => owner != RowOwner::Other,
+                    None => rows.applies(link, version.moment),
+                },
+                owner => owner == RowOwner::Person,
+            };
         history
             .versions
             .iter()
             .filter(|version| version.moment <= link.until())
-            .filter(is_taken)
+            .filter(should_erase)
             .collect()
     }
 
     /// Returns the one whom a link names before or after a change. So the entry that hands a row to the person is the person's.
-    pub fn holder_of(
+    pub fn owner_of_version(
         &self,
         link_index: usize,
         rows: &LoggedRows,
         version: &HistoryVersion,
-    ) -> Holder {
+    ) -> RowOwner {
         let indexes = rows.column_indexes(&self.discovery.links[link_index].columns());
         let mut values: Vec<_> = version.values(&indexes).into_iter().flatten().collect();
         values.dedup();
-        let holders = values
+        let owners = values
             .into_iter()
-            .map(|value| self.holder(link_index, value, version.moment));
-        holders.max().unwrap_or(Holder::Nobody)
+            .map(|value| self.owner_at(link_index, value, version.moment));
+        owners.max().unwrap_or(RowOwner::Nobody)
     }
 
     /// Checks whether a column that outlasted the link has named the person, and last another one.
-    fn was_handed_on(&self, link: &Link, rows: &LoggedRows, history: &RowHistory) -> bool {
+    fn was_transferred(&self, link: &Link, rows: &LoggedRows, history: &RowHistory) -> bool {
         let mut successors = self
             .links_of(rows)
             .filter(|(_, other)| other.until() > link.until());
@@ -157,20 +159,20 @@ impl<'a> Attribution<'a> {
             let mut values = history.values(&indexes).map(|(value, _)| value);
             values
                 .next_back()
-                .is_some_and(|last| self.names_other(link_index, &last))
+                .is_some_and(|last| self.references_other(link_index, &last))
                 && values.any(|value| self.is_found(link_index, &value))
         })
     }
 
-    fn names_other(&self, link_index: usize, value: &LinkValue) -> bool {
+    fn references_other(&self, link_index: usize, value: &LinkValue) -> bool {
         !self.is_found(link_index, value)
-            && self.stranger(&self.discovery.links[link_index], value) == Holder::Other
+            && self.owner_of_unmatched(&self.discovery.links[link_index], value) == RowOwner::Other
     }
 
     fn links_of(&self, rows: &LoggedRows) -> impl Iterator<Item = (usize, &Link)> {
         let links = self.discovery.links.iter().enumerate();
         links.filter(|(_, link)| {
-            link.table.name == rows.table.name && link.takes() != Takes::Nothing
+            link.table.name == rows.table.name && link.erasure_scope() != ErasureScope::Nothing
         })
     }
 
@@ -180,57 +182,58 @@ impl<'a> Attribution<'a> {
     }
 
     /// Follows a value up through its parents, as they were at a time.
-    fn holder(&self, link_index: usize, value: LinkValue, moment: i64) -> Holder {
-        let mut holder = Holder::Nobody;
+    fn owner_at(&self, link_index: usize, value: LinkValue, moment: i64) -> RowOwner {
+        let mut owner = RowOwner::Nobody;
         let mut seen = HashSet::new();
         let mut open = vec![(link_index, value)];
         while let Some((link_index, value)) = open.pop() {
-            if holder == Holder::Person {
+            if owner == RowOwner::Person {
                 break;
             }
             pgrx::check_for_interrupts!();
             let link = &self.discovery.links[link_index];
             let state = match self.is_found(link_index, &value) {
-                false => Some(ParentState::Known(self.stranger(link, &value))),
+                false => Some(ParentState::Known(self.owner_of_unmatched(link, &value))),
                 true if self.meant_another_row(link, &value, moment) => {
-                    Some(ParentState::Known(Holder::Other))
+                    Some(ParentState::Known(RowOwner::Other))
                 }
                 true if link.is_owned() => self
                     .is_shared(link_index, &value)
-                    .then_some(ParentState::Known(Holder::Other)),
+                    .then_some(ParentState::Known(RowOwner::Other)),
                 true => self.parent_at(link_index, &value, moment),
             };
-            match state.unwrap_or(ParentState::Known(Holder::Person)) {
-                ParentState::Known(known) => holder = holder.max(known),
+            match state.unwrap_or(ParentState::Known(RowOwner::Person)) {
+                ParentState::Known(known) => owner = owner.max(known),
                 ParentState::Refers(values) => {
                     open.extend(values.into_iter().filter(|one| seen.insert(one.clone())))
                 }
             }
         }
-        holder
+        owner
     }
 
     /// Checks whether a new primary key of the parent or the people may have given the value to another row since a time.
     fn meant_another_row(&self, link: &Link, value: &LinkValue, moment: i64) -> bool {
-        let rows = self.discovery.rows_above(link, self.people.table);
+        let rows = self.discovery.referenced_rows(link, self.people.table);
         rows.filter(|rows| rows.has_new_key_since(moment))
             .is_some_and(|rows| {
-                key_of(rows, link, value).is_some_and(|key| rows.was_another_rows(&key, moment))
+                key_of(rows, link, value)
+                    .is_some_and(|key| rows.may_have_meant_another_row(&key, moment))
             })
     }
 
     /// Judges a value that does not lead to the person.
-    fn stranger(&self, link: &Link, value: &LinkValue) -> Holder {
+    fn owner_of_unmatched(&self, link: &Link, value: &LinkValue) -> RowOwner {
         let exists = || {
             let mut known = self.existing.borrow_mut();
             *known
                 .entry(value.concat())
-                .or_insert_with(|| !search::present(self.people, value.clone()).is_empty())
+                .or_insert_with(|| !search::existing_ids(self.people, value.clone()).is_empty())
         };
         if link.parent.is_some() || exists() {
-            Holder::Other
+            RowOwner::Other
         } else {
-            Holder::Nobody
+            RowOwner::Nobody
         }
     }
 
@@ -241,7 +244,7 @@ impl<'a> Attribution<'a> {
         let mut unlogged = self.discovery.unlogged.values();
         let rows = self
             .discovery
-            .rows_above(link, self.people.table)
+            .referenced_rows(link, self.people.table)
             .or_else(|| unlogged.find(|rows| link.is_child_of(&rows.table)))?;
         // The last entries of a dropped table are still its last state. Those of a stopped recording are not.
         let is_dropped = rows.table.oid == pgrx::pg_sys::InvalidOid;
@@ -252,8 +255,8 @@ impl<'a> Attribution<'a> {
         if is_logged && let Some(key) = key_of(rows, link, value) {
             return self.state_at(rows, history_at(&rows.histories(&key), moment)?, moment);
         }
-        let noted_at = self.noted_at.get(&(link_index, value)).copied();
-        if !is_logged && noted_at.is_none_or(|at| moment <= at) {
+        let stored_at = self.stored_at.get(&(link_index, value)).copied();
+        if !is_logged && stored_at.is_none_or(|at| moment <= at) {
             return None;
         }
         let periods = self.periods[link_index].get_or_init(|| {
@@ -261,7 +264,7 @@ impl<'a> Attribution<'a> {
             let values: Vec<_> = self.values[link_index].union(spellings).cloned().collect();
             unique_values::periods(rows, link, &unique_values::keys_with(rows, link, &values))
         });
-        let period = unique_values::period_at(periods.get(value)?, moment, noted_at)?;
+        let period = unique_values::period_at(periods.get(value)?, moment, stored_at)?;
         if !is_logged && period.end != NOW {
             return None;
         }
@@ -283,7 +286,7 @@ impl<'a> Attribution<'a> {
         links.retain(|(_, link)| rows.applies(link, moment.min(last_end)));
         // The row's foreign key led to another table of people then.
         if links.is_empty() {
-            return Some(ParentState::Known(Holder::Other));
+            return Some(ParentState::Known(RowOwner::Other));
         }
         let mut leading = Vec::new();
         let mut others = Vec::new();
@@ -295,17 +298,17 @@ impl<'a> Attribution<'a> {
                 .next_back()
                 .is_some_and(|(last, _)| self.is_found(link_index, &last))
             {
-                true if self.was_handed_on(link, rows, history) => {
-                    return Some(ParentState::Known(Holder::Other));
+                true if self.was_transferred(link, rows, history) => {
+                    return Some(ParentState::Known(RowOwner::Other));
                 }
                 true => leading.push(then.map(|value| (link_index, value)).collect::<Vec<_>>()),
-                false => others.extend(then.map(|value| self.names_other(link_index, &value))),
+                false => others.extend(then.map(|value| self.references_other(link_index, &value))),
             }
         }
         match (leading.concat(), leading.is_empty()) {
             (values, _) if !values.is_empty() => Some(ParentState::Refers(values)),
             (_, true) if !others.is_empty() && !others.contains(&false) => {
-                Some(ParentState::Known(Holder::Other))
+                Some(ParentState::Known(RowOwner::Other))
             }
             _ => None,
         }

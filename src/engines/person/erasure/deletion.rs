@@ -7,10 +7,10 @@
 use super::discovery::{Discovery, Reason};
 use super::found::FoundKeys;
 use super::job::{self, Job};
-use super::notes::{self, NoteKind};
+use super::pending::{self, PendingKind};
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::logged_table::LoggedTable;
-use crate::engines::person::map::case::Takes;
+use crate::engines::person::map::case::ErasureScope;
 use crate::engines::person::map::defaults;
 use crate::engines::person::map::foreign_keys::ColumnRef;
 use crate::engines::person::map::link::Link;
@@ -34,7 +34,7 @@ pub struct DeletedFrom {
 }
 
 struct Deleted {
-    by: TransactionId,
+    subtransaction: TransactionId,
     /// An engine deleted the person in a restricted context, and erases right after its DELETE.
     is_early: bool,
     source: DeletedFrom,
@@ -53,14 +53,14 @@ struct DeletedPeople {
 }
 
 backend_state! {
-    static NOTED: RefCell<DeletedPeople> = RefCell::default();
+    static QUEUE: RefCell<DeletedPeople> = RefCell::default();
 }
 
 /// Notes a person whose row was just deleted. `old` returns a column of that row.
-pub fn note(source: DeletedFrom, old: impl Fn(&str) -> Option<String>) {
-    let by = transaction::current_subtransaction();
-    if NOTED.with_borrow(|noted| noted.transaction != transaction::id()) {
-        NOTED.set(DeletedPeople {
+pub fn queue_erasure(source: DeletedFrom, old: impl Fn(&str) -> Option<String>) {
+    let subtransaction = transaction::current_subtransaction();
+    if QUEUE.with_borrow(|queue| queue.transaction != transaction::id()) {
+        QUEUE.set(DeletedPeople {
             transaction: transaction::id(),
             ..DeletedPeople::default()
         });
@@ -76,7 +76,9 @@ pub fn note(source: DeletedFrom, old: impl Fn(&str) -> Option<String>) {
     let mut values = search::start(&links, &person);
     let read = |visit: &Visit| {
         // Such a row outlives the person with its entries, and so do its children.
-        if visit.link.action == Some(KeyAction::Reset) && visit.link.takes() == Takes::Deleted {
+        if visit.link.action == Some(KeyAction::Reset)
+            && visit.link.erasure_scope() == ErasureScope::Deleted
+        {
             return Vec::new();
         }
         if visit.link.column != source.key {
@@ -117,41 +119,41 @@ pub fn note(source: DeletedFrom, old: impl Fn(&str) -> Option<String>) {
     });
     let values = FoundKeys::of(&links, values);
     let deleted = Deleted {
-        by,
+        subtransaction,
         is_early: deferred::is_finishing(Stage::Erasure),
         source,
         id,
         values,
     };
-    NOTED.with_borrow_mut(|noted| noted.deleted.push(deleted));
-    deferred::at_commit(Stage::Erasure, erase_noted);
+    QUEUE.with_borrow_mut(|queue| queue.deleted.push(deleted));
+    deferred::at_commit(Stage::Erasure, erase_queued);
 }
 
 /// Drops the cached links, because a statement may have changed the map.
-pub fn forget_links() {
-    NOTED.with_borrow_mut(|noted| noted.links.clear());
+pub fn clear_link_cache() {
+    QUEUE.with_borrow_mut(|queue| queue.links.clear());
 }
 
 fn cached_links(people: Option<Oid>) -> Rc<[Link]> {
-    let known = NOTED.with_borrow_mut(|noted| {
-        if noted.message_start != message_start() {
-            noted.message_start = message_start();
-            noted.links.clear();
+    let known = QUEUE.with_borrow_mut(|queue| {
+        if queue.message_start != message_start() {
+            queue.message_start = message_start();
+            queue.links.clear();
         }
-        noted.links.get(&people).cloned()
+        queue.links.get(&people).cloned()
     });
     known.unwrap_or_else(|| {
         let links = Rc::<[Link]>::from(job::links(people));
-        NOTED.with_borrow_mut(|noted| noted.links.insert(people, links.clone()));
+        QUEUE.with_borrow_mut(|queue| queue.links.insert(people, links.clone()));
         links
     })
 }
 
-fn erase_noted() {
+fn erase_queued() {
     let is_due = |one: &mut Deleted| one.is_early || !deferred::is_finishing(Stage::Erasure);
     let mut deleted =
-        NOTED.with_borrow_mut(|noted| noted.deleted.extract_if(.., is_due).collect::<Vec<_>>());
-    deleted.retain(|one| !transaction::is_rolled_back(one.by));
+        QUEUE.with_borrow_mut(|queue| queue.deleted.extract_if(.., is_due).collect::<Vec<_>>());
+    deleted.retain(|one| !transaction::is_rolled_back(one.subtransaction));
     while let Some(source) = deleted.first().map(|one| one.source.clone()) {
         let (own, others) = deleted.into_iter().partition(|one| one.source == source);
         with_settings(&[SAFE_SEARCH_PATH], || erase(&source, own));
@@ -168,16 +170,16 @@ fn erase(source: &DeletedFrom, mut deleted: Vec<Deleted>) {
         return errors::people_gone().report(pgrx::PgLogLevel::WARNING);
     };
     // An id has a row again after an UPDATE that moved it to another partition.
-    let present = search::present(&people, deleted.iter().map(|one| one.id.clone()).collect());
+    let present = search::existing_ids(&people, deleted.iter().map(|one| one.id.clone()).collect());
     deleted.retain(|one| !present.contains(&one.id));
     let links = job::links(source.people);
     let mut job = Job::new(&links, people, Reason::Deletion);
-    if let Some(log) = job.log_that(LoggedTable::defers_erasure) {
-        if !notes::exists() {
+    if let Some(log) = job.find_log(LoggedTable::defers_erasure) {
+        if !pending::exists() {
             crate::error::raise(errors::erasure_waits(&log));
         }
         for one in deleted {
-            notes::write(source.key.table, &one.id, one.values, NoteKind::Waiting);
+            pending::write(source.key.table, &one.id, one.values, PendingKind::Waiting);
         }
         return;
     }
@@ -191,7 +193,7 @@ fn erase(source: &DeletedFrom, mut deleted: Vec<Deleted>) {
         .fold(FoundKeys::default(), FoundKeys::with);
     let added = job.run(&person, known.clone()).without(&known);
     for one in deleted {
-        notes::write(source.key.table, &one.id, one.values, NoteKind::Deleted);
+        pending::write(source.key.table, &one.id, one.values, PendingKind::Deleted);
     }
-    notes::add(source.key.table, person.ids, added);
+    pending::add(source.key.table, person.ids, added);
 }

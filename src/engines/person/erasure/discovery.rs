@@ -7,7 +7,7 @@ use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::logged_table::LoggedTable;
 use crate::engines::audit::log_copies::row_key;
 use crate::engines::audit::log_copies::search::{self as log_search, EntrySearch};
-use crate::engines::person::map::case::Takes;
+use crate::engines::person::map::case::ErasureScope;
 use crate::engines::person::map::link::Link;
 use crate::engines::person::map::search::{
     self, LinkValue, Person, Referenced, ValuesByLink, Visit,
@@ -45,7 +45,7 @@ impl Reason {
     fn attempt<T>(self, work: impl FnOnce() -> T) -> Result<T, String> {
         match self {
             Reason::Deletion => attempt(work).map_err(|failure| {
-                if is_passing(sql_error_code(&failure)) {
+                if is_transient(sql_error_code(&failure)) {
                     failure.rethrow()
                 } else {
                     message(&failure)
@@ -75,7 +75,7 @@ pub struct LinkRows {
     /// The rows of the table that lead to the person now.
     pub live: BTreeSet<String>,
     /// The rows that go with the person, each with the index of that history.
-    pub going: BTreeSet<(String, usize)>,
+    pub to_erase: BTreeSet<(String, usize)>,
     /// The last values of these, as entries spell them. They can differ as text from the equal ones of the search.
     pub spellings: BTreeSet<LinkValue>,
 }
@@ -96,13 +96,13 @@ impl<'a> Discovery<'a> {
     pub fn new(
         links: &'a [Link],
         reason: Reason,
-        recorded: impl Fn(&Table) -> Vec<LoggedTable>,
+        audited: impl Fn(&Table) -> Vec<LoggedTable>,
     ) -> Discovery<'a> {
         let mut tables = HashMap::new();
         for Link { table, .. } in links {
             tables
                 .entry(table.name.clone())
-                .or_insert_with(|| LoggedRows::new(table, recorded(table), links));
+                .or_insert_with(|| LoggedRows::new(table, audited(table), links));
         }
         let (unlogged, tables) = tables
             .into_iter()
@@ -125,7 +125,7 @@ impl<'a> Discovery<'a> {
     }
 
     /// Returns the rows to which a link refers: its parent's, or those of the table of people.
-    pub fn rows_above(&self, link: &Link, people: Oid) -> Option<&LoggedRows> {
+    pub fn referenced_rows(&self, link: &Link, people: Oid) -> Option<&LoggedRows> {
         self.tables.values().find(|rows| match link.parent {
             Some(_) => link.is_child_of(&rows.table),
             None => rows.table.oid == people,
@@ -168,9 +168,12 @@ impl<'a> Discovery<'a> {
         let Some(rows) = self.tables.get(&link.table.name) else {
             return Vec::new();
         };
-        let takes = self.reason.since().map_or(link.takes(), |_| Takes::Deleted);
+        let scope = self
+            .reason
+            .since()
+            .map_or(link.erasure_scope(), |_| ErasureScope::Deleted);
         let counts_live = matches!(self.reason, Reason::Request | Reason::Verification);
-        let live = if link.ended.is_none() && (takes != Takes::Deleted || counts_live) {
+        let live = if link.ended.is_none() && (scope != ErasureScope::Deleted || counts_live) {
             live_keys(link, &visit.values, rows)
         } else {
             BTreeSet::new()
@@ -181,7 +184,7 @@ impl<'a> Discovery<'a> {
         let wanted: BTreeSet<_> = visit.values.iter().cloned().collect();
         let found = &mut self.found[visit.link_index];
         let mut referenced = vec![Vec::new(); visit.children.len()];
-        let mut going = Vec::new();
+        let mut to_erase = Vec::new();
         let continued = rows.continued(&keys);
         for key in &keys {
             for (history_index, history) in rows.histories(key).iter().enumerate() {
@@ -190,8 +193,8 @@ impl<'a> Discovery<'a> {
                     last.as_ref()
                         .is_some_and(|last| is_wanted(link, &wanted, last, history))
                 };
-                let goes = match (takes, history.status) {
-                    (Takes::Nothing, _) => false,
+                let should_erase = match (scope, history.status) {
+                    (ErasureScope::Nothing, _) => false,
                     // A row that continues the history decides about it. A later search does not read the live ones.
                     (_, RowStatus::Unpaired) => {
                         let mut first = history.versions[0].entry.iter();
@@ -199,19 +202,23 @@ impl<'a> Discovery<'a> {
                             && !first.any(|entry| continued.contains(entry))
                             && is_last()
                     }
-                    (Takes::Named | Takes::All, RowStatus::Live) if live.contains(key) => true,
-                    (Takes::All, _) | (_, RowStatus::Deleted) => is_last(),
-                    (Takes::Named, RowStatus::Moved) => !link.is_nullable && is_last(),
+                    (ErasureScope::Named | ErasureScope::All, RowStatus::Live)
+                        if live.contains(key) =>
+                    {
+                        true
+                    }
+                    (ErasureScope::All, _) | (_, RowStatus::Deleted) => is_last(),
+                    (ErasureScope::Named, RowStatus::Moved) => !link.is_nullable && is_last(),
                     _ => false,
                 };
-                if goes {
-                    going.push((key.clone(), history_index));
+                if should_erase {
+                    to_erase.push((key.clone(), history_index));
                     found.spellings.extend(last);
                 }
             }
         }
         let mut seen = BTreeSet::new();
-        while let Some((key, history_index)) = going.pop() {
+        while let Some((key, history_index)) = to_erase.pop() {
             let history = &rows.histories(&key)[history_index];
             if !seen.insert((key, history_index)) {
                 continue;
@@ -225,10 +232,10 @@ impl<'a> Discovery<'a> {
                 .next()
                 .is_some_and(|(first, _)| wanted.contains(&first))
             {
-                going.extend(rows.predecessor(history));
+                to_erase.extend(rows.predecessor(history));
             }
         }
-        found.going.extend(seen);
+        found.to_erase.extend(seen);
         found.keys.extend(keys);
         found.live.extend(live);
         referenced
@@ -309,7 +316,7 @@ fn values_for(
 }
 
 /// Checks for errors that the next attempt may not meet, such as a deadlock or a full disk.
-fn is_passing(code: PgSqlErrorCode) -> bool {
+fn is_transient(code: PgSqlErrorCode) -> bool {
     use PgSqlErrorCode::{
         ERRCODE_DISK_FULL, ERRCODE_LOCK_NOT_AVAILABLE, ERRCODE_TRANSACTION_ROLLBACK,
     };

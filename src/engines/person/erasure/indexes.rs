@@ -30,8 +30,8 @@ pub fn missing_indexes() -> BTreeMap<String, BTreeSet<String>> {
                 .collect();
             columns.retain(|column| !link.table.primary_key().contains(&column.name));
             columns.push(link.columns().remove(0));
-            let recorded = AuditedTable::erasable(link.table.oid).map(|one| one.searchable());
-            for logged in LoggedRows::new(&link.table, recorded.unwrap_or_default(), &links).logs {
+            let audited = AuditedTable::erasable(link.table.oid).map(|one| one.searchable());
+            for logged in LoggedRows::new(&link.table, audited.unwrap_or_default(), &links).logs {
                 let log = logged.log();
                 if query::is_true(IS_LARGE, &[log.oid.into()]) {
                     missing

@@ -1,18 +1,18 @@
 //! One erasure of people's rows from the erasable recordings. The commit of a deletion, `erase_person` and `maintain()`
 //! all run it.
 
-use super::attribution::{Attribution, Holder};
+use super::attribution::{Attribution, RowOwner};
 use super::discovery::{Discovery, Reason};
 use super::found::{FoundKeys, KeyOrigin};
 use super::logged_rows::LoggedRows;
-use super::notes::ErasureNote;
+use super::pending::PendingErasure;
 use super::row_history::{HistoryVersion, RowStatus};
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::logged_table::LoggedTable;
 use crate::engines::audit::log_copies::search::{self as log_search, EntrySearch};
 use crate::engines::audit::log_copies::{AuditedTable, entries, warn_of_kept};
 use crate::engines::person::map;
-use crate::engines::person::map::case::Takes;
+use crate::engines::person::map::case::ErasureScope;
 use crate::engines::person::map::foreign_keys::{ColumnRef, ForeignKeys};
 use crate::engines::person::map::former;
 use crate::engines::person::map::link::Link;
@@ -30,7 +30,7 @@ pub fn follows(link: &Link, people: Option<Oid>) -> bool {
             .and_then(Table::of)
             .is_some_and(|people| people.owner == link.table.owner)
     };
-    link.serves(people)
+    link.leads_to(people)
         && (!link.is_default() || has_same_owner())
         && match link.entry.holds {
             Holds::Person => people.is_some() || search::holds_uuids(link),
@@ -47,7 +47,7 @@ pub fn links(people: Option<Oid>) -> Vec<Link> {
     let mut links = former::merge(map::links(), &remembered, people, |link| {
         follows(link, people)
     });
-    links.retain(|link| link.takes() != Takes::Nothing);
+    links.retain(|link| link.erasure_scope() != ErasureScope::Nothing);
     let has_entries =
         |link: &&Link| link.ended.is_some() || AuditedTable::erasable(link.table.oid).is_some();
     let mut needed =
@@ -91,16 +91,16 @@ pub fn links(people: Option<Oid>) -> Vec<Link> {
 
 /// Returns the logs of a table's erasable recording, which its owner reads.
 pub fn erasable_logs(table: &Table, reason: Reason) -> Vec<LoggedTable> {
-    let read = |recorded: AuditedTable| {
-        recorded
+    let read = |audited: AuditedTable| {
+        audited
             .in_each_log()
             .into_iter()
             .filter(LoggedTable::is_in_reach)
             .collect::<Vec<_>>()
     };
-    let recorded = AuditedTable::erasable(table.oid);
-    recorded.map_or_else(Vec::new, |recorded| {
-        reason.guard(table, || as_owner(table.owner, || read(recorded)))
+    let audited = AuditedTable::erasable(table.oid);
+    audited.map_or_else(Vec::new, |audited| {
+        reason.guard(table, || as_owner(table.owner, || read(audited)))
     })
 }
 
@@ -124,7 +124,7 @@ impl ChosenEntries {
     }
 
     /// Counts the versions that keep their values.
-    fn left_out(&self, key: &str, versions: &[HistoryVersion]) -> i64 {
+    fn count_retained(&self, key: &str, versions: &[HistoryVersion]) -> i64 {
         let is_chosen = |version: &HistoryVersion| {
             let (log, id) = version.entry.as_ref()?;
             self.0.get(log)?.get(version.key_or(key))?.get(id)
@@ -141,7 +141,7 @@ pub struct Job<'a> {
     /// The key of the table of people.
     people: ColumnRef,
     /// The notes of the people, if the job repeats or resumes their erasure.
-    pub notes: &'a [&'a ErasureNote],
+    pub erasures: &'a [&'a PendingErasure],
     /// For each table, the numbers of entries that lost their values and that keep them.
     pub counts: BTreeMap<String, (i64, i64)>,
 }
@@ -151,7 +151,7 @@ impl<'a> Job<'a> {
         Job {
             discovery: Discovery::new(links, reason, |table| erasable_logs(table, reason)),
             people,
-            notes: &[],
+            erasures: &[],
             counts: BTreeMap::new(),
         }
     }
@@ -162,8 +162,9 @@ impl<'a> Job<'a> {
         let mut values = search::start(links, person);
         search::descend(links, &mut values, |visit| {
             let link = visit.link;
-            let only_mentions =
-                link.action.is_some() && link.parent.is_none() && link.takes() == Takes::Deleted;
+            let only_mentions = link.action.is_some()
+                && link.parent.is_none()
+                && link.erasure_scope() == ErasureScope::Deleted;
             if link.is_acting() || only_mentions {
                 Vec::new()
             } else {
@@ -174,7 +175,7 @@ impl<'a> Job<'a> {
     }
 
     /// Returns the name of a log of the job that passes a test.
-    pub fn log_that(&self, test: fn(&LoggedTable) -> bool) -> Option<String> {
+    pub fn find_log(&self, test: fn(&LoggedTable) -> bool) -> Option<String> {
         let logs = self.discovery.tables.values().flat_map(|rows| &rows.logs);
         let logs: BTreeMap<_, _> = logs.map(|one| (one.log().name.to_string(), one)).collect();
         logs.into_iter()
@@ -187,16 +188,16 @@ impl<'a> Job<'a> {
         let mut values = search::start(links, person);
         known.pass_to(links, &mut values);
         self.discovery.descend(&mut values);
-        let attribution = Attribution::new(&self.discovery, &values, &self.people, self.notes);
+        let attribution = Attribution::new(&self.discovery, &values, &self.people, self.erasures);
         let reason = self.discovery.reason;
         // The entries of a parent say whose its children were, so nothing is erased before all are chosen.
         let mut chosen = HashMap::<_, ChosenEntries>::new();
         for (link_index, link, rows) in self.discovery.logged_links() {
             let chosen = chosen.entry(&link.table.name).or_default();
-            if reason.since().is_some() && link.takes() == Takes::All {
+            if reason.since().is_some() && link.erasure_scope() == ErasureScope::All {
                 self.choose_outliving(&attribution, link_index, rows, &known, chosen);
             }
-            if !self.discovery.found[link_index].going.is_empty() {
+            if !self.discovery.found[link_index].to_erase.is_empty() {
                 self.counts.entry(link.table.name.to_string()).or_default();
                 reason.guard(&link.table, || {
                     self.choose(&attribution, link_index, rows, &mut known, chosen)
@@ -208,7 +209,7 @@ impl<'a> Job<'a> {
         chosen.sort_by_cached_key(|(name, _)| name.to_string());
         for (name, chosen) in chosen {
             let rows = &self.discovery.tables[name];
-            let mut sum = (0, self.withheld_entries(rows, &chosen));
+            let mut sum = (0, self.count_retained_of_live_children(rows, &chosen));
             for (log, keys) in &chosen.0 {
                 let (erased, kept) =
                     reason.guard(&rows.table, || entries::erase(&rows.logs[*log], keys));
@@ -232,16 +233,16 @@ impl<'a> Job<'a> {
         chosen: &mut ChosenEntries,
     ) {
         let found = &self.discovery.found[link_index];
-        for (key, history_index) in &found.going {
+        for (key, history_index) in &found.to_erase {
             let history = &rows.histories(key)[*history_index];
-            let taken = attribution.taken(link_index, rows, history);
-            if taken.is_empty() {
+            let versions = attribution.versions_to_erase(link_index, rows, history);
+            if versions.is_empty() {
                 continue;
             }
-            chosen.add(key, taken);
+            chosen.add(key, versions);
             let origin = match history.status {
                 RowStatus::Live if !found.live.contains(key) => KeyOrigin::Outliving,
-                _ if chosen.left_out(key, &history.versions) > 0 => KeyOrigin::PartlyKept,
+                _ if chosen.count_retained(key, &history.versions) > 0 => KeyOrigin::PartlyKept,
                 _ => continue,
             };
             known.add((rows.table.oid, origin), [vec![key.clone()]]);
@@ -283,7 +284,7 @@ impl<'a> Job<'a> {
                 };
                 let later = &history.versions[erased + 1..];
                 if later.iter().all(|version| {
-                    attribution.holder_of(link_index, rows, version) != Holder::Other
+                    attribution.owner_of_version(link_index, rows, version) != RowOwner::Other
                 }) {
                     chosen.add(key, later);
                 }
@@ -292,19 +293,23 @@ impl<'a> Job<'a> {
     }
 
     /// Counts the entries of a table's live rows that belong to the person's rows, but that no link takes while they live.
-    fn withheld_entries(&self, rows: &LoggedRows, chosen: &ChosenEntries) -> i64 {
+    fn count_retained_of_live_children(&self, rows: &LoggedRows, chosen: &ChosenEntries) -> i64 {
         let own = self
             .discovery
             .logged_links()
             .filter(|(_, link, _)| link.table.name == rows.table.name);
         let withheld = own.filter(|(_, link, _)| {
-            link.parent.is_some() && link.takes() == Takes::Deleted && !link.is_acting()
+            link.parent.is_some()
+                && link.erasure_scope() == ErasureScope::Deleted
+                && !link.is_acting()
         });
         let keys: BTreeSet<_> = withheld
             .flat_map(|(link_index, ..)| &self.discovery.found[link_index].live)
             .collect();
         keys.into_iter()
-            .filter_map(|key| Some(chosen.left_out(key, &rows.histories(key).last()?.versions)))
+            .filter_map(|key| {
+                Some(chosen.count_retained(key, &rows.histories(key).last()?.versions))
+            })
             .sum()
     }
 }

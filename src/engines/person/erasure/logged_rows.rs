@@ -14,7 +14,7 @@ use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::rc::Rc;
 
 /// The whole images of this many rows are in memory at a time.
-const PORTION: usize = 200;
+const BATCH_SIZE: usize = 200;
 
 /// The rows of one table that a search has read from its logs.
 pub struct LoggedRows {
@@ -186,7 +186,7 @@ impl LoggedRows {
             .add(missing.len() * BYTES_PER_ENTRY);
         // This query may scan the table, so it serves all portions.
         let mut live = entries::live_rows(&self.table, &missing, &self.columns);
-        for keys in missing.chunks(PORTION) {
+        for keys in missing.chunks(BATCH_SIZE) {
             let mut logged: Vec<_> = self
                 .logs
                 .iter()
@@ -250,7 +250,7 @@ impl LoggedRows {
     }
 
     /// Checks whether a row's present key may have meant another row at a time, under a former primary key.
-    pub fn was_another_rows(&self, key: &String, moment: i64) -> bool {
+    pub fn may_have_meant_another_row(&self, key: &String, moment: i64) -> bool {
         let histories = self.histories(key);
         let (older, newer): (Vec<_>, Vec<_>) = histories
             .iter()

@@ -6,18 +6,18 @@
 //!    Nothing is erased yet, because a parent's entries show who owned its children.
 //! 3. The job erases the chosen entries, one table after the other in the order of their names. Only this phase locks rows.
 //!
-//! `notes` then stores the person with the keys that were `found`, for the later searches. `due` deletes soft-deleted accounts.
+//! `pending` then stores the person with the keys that were `found`, for the later searches. `soft_deleted` deletes soft-deleted accounts.
 
 pub mod attribution;
 pub mod deletion;
 pub mod discovery;
-pub mod due;
 pub mod found;
 pub mod indexes;
 pub mod job;
 pub mod logged_rows;
-pub mod notes;
 pub mod owners;
+pub mod pending;
 pub mod request;
 pub mod row_history;
+pub mod soft_deleted;
 pub mod unique_values;

@@ -7,7 +7,7 @@ use crate::attachment::fix::{self, Fix};
 use crate::attachment::table::Table;
 use crate::attachment::trigger;
 use crate::engines::audit::log_copies::AuditedTable;
-use crate::engines::person::map::case::{LinkCase, Takes};
+use crate::engines::person::map::case::{ErasureScope, LinkCase};
 use crate::engines::person::map::link::Link;
 use crate::engines::person::map::{self, defaults};
 use crate::pg::catalog::{self, lookup};
@@ -24,7 +24,7 @@ pub fn findings() -> Vec<Finding> {
     for link in map::links() {
         // Under the owner of the people, an undeclared key with SET NULL could erase too.
         let is_demoted = link.case == LinkCase::OtherOwner;
-        if link.takes() != Takes::Nothing || is_demoted {
+        if link.erasure_scope() != ErasureScope::Nothing || is_demoted {
             findings.extend(
                 link.people
                     .iter()
@@ -52,7 +52,7 @@ fn finding(link: &Link, people: &Table) -> Option<Finding> {
         "deleting a person from {} does not erase this table's log entries, because {} has another owner",
         people.name, other.name
     );
-    let can_declare = owns_log && link.takes() != Takes::Nothing;
+    let can_declare = owns_log && link.erasure_scope() != ErasureScope::Nothing;
     let finding = Finding::warning(&table.name, detail)
         .with_fix(Fix::choice(
             "to give both the same owner",

@@ -3,7 +3,7 @@
 use super::discovery::Reason;
 use super::found::FoundKeys;
 use super::job::{self, Job};
-use super::notes::{self, ErasureNote, NoteKind};
+use super::pending::{self, PendingErasure, PendingKind};
 use crate::attachment::table::Table;
 use crate::attachment::{store, stored_rules};
 use crate::engines::audit::log_copies::logged_table::LoggedTable;
@@ -23,23 +23,23 @@ pub fn erase_person(people: Oid, id: &str) -> Vec<(String, i64, i64)> {
     let key = defaults::key_of(people).unwrap_or_default();
     let links = job::links(Some(people));
     let mut job = Job::new(&links, key.clone(), Reason::Request);
-    if let Some(log) = job.log_that(LoggedTable::is_on_hold) {
+    if let Some(log) = job.find_log(LoggedTable::is_on_hold) {
         error::raise(errors::held(&log));
     }
     let id = person.ids.concat();
-    let noted = notes::read(Some((people, &id))).pop();
+    let stored = pending::read(Some((people, &id))).pop();
     // The note of a deleted person still ends when the id returns.
-    let kind = if search::present(&key, person.ids.clone()).is_empty() {
-        NoteKind::Deleted
+    let kind = if search::existing_ids(&key, person.ids.clone()).is_empty() {
+        PendingKind::Deleted
     } else {
-        NoteKind::RowStays
+        PendingKind::RowStays
     };
-    let is_first_call = noted.is_none();
-    let noted = noted.map(|note| note.parents).unwrap_or_default();
-    let found = job.run(&person, job.in_tables(&person).with(&noted));
-    notes::write(people, &id, found.without(&noted), kind);
+    let is_first_call = stored.is_none();
+    let stored = stored.map(|erasure| erasure.parents).unwrap_or_default();
+    let found = job.run(&person, job.in_tables(&person).with(&stored));
+    pending::write(people, &id, found.without(&stored), kind);
     if is_first_call
-        && kind == NoteKind::RowStays
+        && kind == PendingKind::RowStays
         && job.counts.values().all(|(erased, _)| *erased == 0)
     {
         errors::nothing_erased(&Table::existing(people).name.to_string(), &id)
@@ -53,14 +53,14 @@ pub fn erase_person(people: Oid, id: &str) -> Vec<(String, i64, i64)> {
 
 /// Searches for all noted people, those of one table together. The first searches after a hold run apart from the others.
 pub fn search_again() {
-    let mut all = notes::read(None);
+    let mut all = pending::read(None);
     let orphans: Vec<_> = all
         .iter()
-        .filter(|note| key_of(note.people).is_none())
+        .filter(|erasure| key_of(erasure.people).is_none())
         .collect();
     if !orphans.is_empty() {
         orphans.into_iter().for_each(follow_table_name);
-        all = notes::read(None);
+        all = pending::read(None);
     }
     all.chunk_by(|one, other| {
         one.people == other.people && one.since.is_finite() == other.since.is_finite()
@@ -75,47 +75,58 @@ fn key_of(people: Oid) -> Option<ColumnRef> {
 }
 
 /// Keeps, moves or deletes a note whose table is no longer a table of people.
-fn follow_table_name(note: &ErasureNote) {
+fn follow_table_name(erasure: &PendingErasure) {
     const THIRTY_DAYS: i64 = 30 * 86_400 * 1_000_000;
-    let noted_name = note
+    let stored_name = erasure
         .stamp
         .as_ref()
         .and_then(|stamp| RelationName::parse(&stamp.table));
-    for name in RelationName::of(note.people).into_iter().chain(noted_name) {
+    for name in RelationName::of(erasure.people)
+        .into_iter()
+        .chain(stored_name)
+    {
         let table = name.find_table();
         if let Some(successor) = table.filter(|table| store::has::<People>(*table)) {
             // A live row with this id in the new table may be another person.
-            if !note.row_stays {
-                notes::move_to(note, successor);
+            if !erasure.row_stays {
+                pending::move_to(erasure, successor);
             }
             break;
         }
         // `status()` reports `rule_lost`, or will do so if the table is created again.
-        let is_recent = note.erased_at.into_inner() > transaction::start() - THIRTY_DAYS;
+        let is_recent = erasure.erased_at.into_inner() > transaction::start() - THIRTY_DAYS;
         if (table.is_some() || is_recent) && !stored_rules::definitions::<People>(&name).is_empty()
         {
             return;
         }
     }
-    notes::forget(note.people, vec![note.id.clone()]);
+    pending::forget(erasure.people, vec![erasure.id.clone()]);
 }
 
-fn search_table(noted: &[ErasureNote]) {
+fn search_table(stored: &[PendingErasure]) {
     let (people, ids) = (
-        noted[0].people,
-        noted.iter().map(|note| note.id.clone()).collect::<Vec<_>>(),
+        stored[0].people,
+        stored
+            .iter()
+            .map(|erasure| erasure.id.clone())
+            .collect::<Vec<_>>(),
     );
     let Some(key) = key_of(people) else {
         return;
     };
     let declared = store::has::<People>(people).then_some(people);
-    let present = search::present(&key, ids);
-    let (returned, noted): (Vec<_>, Vec<_>) = noted
+    let present = search::existing_ids(&key, ids);
+    let (returned, stored): (Vec<_>, Vec<_>) = stored
         .iter()
-        .partition(|note| !note.row_stays && present.contains(&note.id));
-    let ids = |notes: &[&ErasureNote]| notes.iter().map(|note| note.id.clone()).collect::<Vec<_>>();
-    notes::forget(people, ids(&returned));
-    let Some(earliest) = noted.first() else {
+        .partition(|erasure| !erasure.row_stays && present.contains(&erasure.id));
+    let ids = |erasures: &[&PendingErasure]| {
+        erasures
+            .iter()
+            .map(|erasure| erasure.id.clone())
+            .collect::<Vec<_>>()
+    };
+    pending::forget(people, ids(&returned));
+    let Some(earliest) = stored.first() else {
         return;
     };
     let reason = if earliest.since.is_finite() {
@@ -125,18 +136,20 @@ fn search_table(noted: &[ErasureNote]) {
     };
     let links = job::links(declared);
     let mut job = Job::new(&links, key, reason);
-    job.notes = &noted;
-    if job.log_that(LoggedTable::is_on_hold).is_some() {
+    job.erasures = &stored;
+    if job.find_log(LoggedTable::is_on_hold).is_some() {
         return;
     }
     let person = Person {
-        ids: ids(&noted),
+        ids: ids(&stored),
         ..Person::default()
     };
-    let keys = noted.iter().flat_map(|note| [&note.parents, &note.shared]);
+    let keys = stored
+        .iter()
+        .flat_map(|erasure| [&erasure.parents, &erasure.shared]);
     let known = keys.fold(FoundKeys::default(), FoundKeys::with);
     let found = job.run(&person, job.in_tables(&person).with(&known));
     // This search may have erased the only entries that lead to rows which are deleted later.
-    notes::add(people, person.ids.clone(), found.without(&known));
-    notes::finish(people, person.ids);
+    pending::add(people, person.ids.clone(), found.without(&known));
+    pending::finish(people, person.ids);
 }

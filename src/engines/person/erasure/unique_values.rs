@@ -58,11 +58,11 @@ pub fn periods(
 pub fn period_at(
     periods: &[ValuePeriod],
     moment: i64,
-    noted_at: Option<i64>,
+    stored_at: Option<i64>,
 ) -> Option<&ValuePeriod> {
     let (ended, later): (Vec<_>, Vec<_>) = periods.iter().partition(|one| one.end < moment);
     let next = later.into_iter().min_by_key(|one| one.end);
-    next.filter(|next| next.start.or(noted_at.filter(|at| *at < next.end)) <= Some(moment))
+    next.filter(|next| next.start.or(stored_at.filter(|at| *at < next.end)) <= Some(moment))
         .or_else(|| ended.into_iter().max_by_key(|one| one.end))
 }
 
@@ -95,7 +95,7 @@ fn live_keys(rows: &LoggedRows, link: &Link, values: &[LinkValue]) -> BTreeSet<S
 }
 
 /// Checks whether a link refers to the parent `rows` by another unique key than their primary key.
-pub fn is_referenced(rows: &LoggedRows, link: &Link) -> bool {
+pub fn references_unique_value(rows: &LoggedRows, link: &Link) -> bool {
     let (Some(parent), Some(logged)) = (&link.parent, rows.logs.first()) else {
         return false;
     };
@@ -107,13 +107,13 @@ pub fn is_referenced(rows: &LoggedRows, link: &Link) -> bool {
 }
 
 /// Returns the values that the `children` with these keys had before a live row of the `parent` took them. Scans no log.
-pub fn taken_since(
+pub fn reused_values(
     parent: &LoggedRows,
     link: &Link,
     children: &LoggedRows,
     keys: &[String],
 ) -> HashSet<LinkValue> {
-    if !is_referenced(parent, link) {
+    if !references_unique_value(parent, link) {
         return HashSet::new();
     }
     let mut used = children.values_of(keys, &link.columns());

@@ -10,7 +10,7 @@ use crate::engines::person::erasure::attribution::key_of;
 use crate::engines::person::erasure::discovery::{self, Discovery, Reason};
 use crate::engines::person::erasure::logged_rows::{self, LoggedRows};
 use crate::engines::person::erasure::row_history::{HistoryVersion, RowHistory, history_at};
-use crate::engines::person::erasure::{job, notes, unique_values};
+use crate::engines::person::erasure::{job, pending, unique_values};
 use crate::engines::person::map::defaults;
 use crate::engines::person::map::foreign_keys::ColumnRef;
 use crate::engines::person::map::link::Link;
@@ -26,7 +26,7 @@ use std::collections::HashSet;
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Lead {
     /// No entry has the link. The row is unknown unless another link says more.
-    Untold,
+    NotLogged,
     Nobody,
     /// A person or a parent that exists.
     Living,
@@ -39,7 +39,7 @@ pub enum Lead {
 
 impl Lead {
     fn is_leftover(self) -> bool {
-        matches!(self, Lead::Untold | Lead::Unknown | Lead::Departed)
+        matches!(self, Lead::NotLogged | Lead::Unknown | Lead::Departed)
     }
 }
 
@@ -47,17 +47,17 @@ impl Lead {
 type LinkReference = (usize, LinkValue);
 
 /// The erasing links of all tables of people.
-pub struct Trails<'a> {
+pub struct LinkGraph<'a> {
     pub discovery: Discovery<'a>,
     /// For each link, the key of its people.
     pub people: Vec<ColumnRef>,
     /// The time of the last search for each value of a noted person.
-    searched: FxHashMap<LinkReference, i64>,
+    last_searched_at: FxHashMap<LinkReference, i64>,
     /// The time at which the recording of a table of people last ended.
-    stopped: FxHashMap<Oid, i64>,
+    audit_stopped_at: FxHashMap<Oid, i64>,
 }
 
-pub fn with_trails<T>(work: impl FnOnce(&Trails) -> T) -> T {
+pub fn with_link_graph<T>(work: impl FnOnce(&LinkGraph) -> T) -> T {
     let settings = [SAFE_SEARCH_PATH, (c"cursor_tuple_fraction", "1")];
     with_settings(&settings, || {
         let accounts = ColumnRef::new(catalog::find("auth", "users").unwrap_or_default(), "id");
@@ -74,68 +74,71 @@ pub fn with_trails<T>(work: impl FnOnce(&Trails) -> T) -> T {
             .iter()
             .zip(&people)
             .filter(|(link, key)| link.column == **key);
-        let stopped = own_rows
+        let audit_stopped_at = own_rows
             .filter_map(|(link, key)| Some((key.table, link.ended.as_ref()?.at)))
             .collect();
         resume_links(&mut links);
-        work(&Trails {
+        work(&LinkGraph {
             discovery: Discovery::new(&links, Reason::Verification, logs_of),
-            searched: searched_values(&links, &people),
+            last_searched_at: last_search_times(&links, &people),
             people,
-            stopped,
+            audit_stopped_at,
         })
     })
 }
 
-fn searched_values(links: &[Link], people: &[ColumnRef]) -> FxHashMap<LinkReference, i64> {
-    let mut searched = FxHashMap::default();
-    for note in notes::read(None) {
+fn last_search_times(links: &[Link], people: &[ColumnRef]) -> FxHashMap<LinkReference, i64> {
+    let mut last_searched_at = FxHashMap::default();
+    for erasure in pending::read(None) {
         let mut values = search::start(
             links,
             &Person {
-                ids: vec![note.id],
+                ids: vec![erasure.id],
                 ..Person::default()
             },
         );
-        note.parents.with(&note.shared).pass_to(links, &mut values);
+        erasure
+            .parents
+            .with(&erasure.shared)
+            .pass_to(links, &mut values);
         for (index, values) in values.into_iter().enumerate() {
-            if people[index].table == note.people {
-                searched.extend(
+            if people[index].table == erasure.people {
+                last_searched_at.extend(
                     values
                         .into_iter()
-                        .map(|value| ((index, value), note.searched_at)),
+                        .map(|value| ((index, value), erasure.searched_at)),
                 );
             }
         }
     }
-    searched
+    last_searched_at
 }
 
-impl Trails<'_> {
+impl LinkGraph<'_> {
     fn links_of<'l>(&'l self, rows: &'l LoggedRows) -> impl Iterator<Item = (usize, &'l Link)> {
         let links = self.discovery.links.iter().enumerate();
         links.filter(|(_, link)| link.table.name == rows.table.name)
     }
 
-    fn rows_above(&self, index: usize) -> Option<&LoggedRows> {
+    fn referenced_rows(&self, index: usize) -> Option<&LoggedRows> {
         self.discovery
-            .rows_above(&self.discovery.links[index], self.people[index].table)
+            .referenced_rows(&self.discovery.links[index], self.people[index].table)
     }
 
     /// Judges the id that an entry of a time has in the link with this index.
-    fn missing_person(&self, index: usize, id: &String, moment: i64) -> Lead {
+    fn classify_missing_person(&self, index: usize, id: &String, moment: i64) -> Lead {
         let people = &self.people[index];
-        let interrupted = self.rows_above(index).filter(|rows| {
+        let interrupted = self.referenced_rows(index).filter(|rows| {
             let starts = rows
                 .logs
                 .iter()
                 .filter_map(|one| one.timeline().last_start());
             starts
-                .chain(self.stopped.get(&people.table).copied())
+                .chain(self.audit_stopped_at.get(&people.table).copied())
                 .any(|at| at > moment)
         });
         let Some(rows) = interrupted else {
-            return if is_id(people, id) {
+            return if is_valid_id(people, id) {
                 Lead::Departed
             } else {
                 Lead::Nobody
@@ -147,14 +150,14 @@ impl Trails<'_> {
             || Id::Uuid.accepts(id);
         match history_at(&rows.histories(id), moment) {
             Some(history) if rows.ends_with(history, |last| last.has_logged_end) => Lead::Departed,
-            None if !was_id && !is_id(people, id) => Lead::Nobody,
+            None if !was_id && !is_valid_id(people, id) => Lead::Nobody,
             _ => Lead::Unknown,
         }
     }
 
     /// Reads some rows, and level by level the people and parents that they have named.
-    pub fn read_parents(&self, rows: &LoggedRows, keys: &[String]) -> GoneParents<'_> {
-        let mut gone = FxHashMap::default();
+    pub fn read_parents(&self, rows: &LoggedRows, keys: &[String]) -> DeletedParents<'_> {
+        let mut deleted = FxHashMap::default();
         let mut seen = FxHashSet::default();
         let mut open = vec![(rows, keys.to_vec())];
         while let Some((rows, keys)) = open.pop() {
@@ -162,23 +165,30 @@ impl Trails<'_> {
                 let mut values: Vec<_> =
                     rows.values_of(&keys, &link.columns()).into_keys().collect();
                 values.retain(|value| seen.insert((index, value.clone())));
-                let reused = self.rows_above(index).map_or_else(HashSet::new, |parent| {
-                    unique_values::taken_since(parent, link, rows, &keys)
-                });
+                let reused = self
+                    .referenced_rows(index)
+                    .map_or_else(HashSet::new, |parent| {
+                        unique_values::reused_values(parent, link, rows, &keys)
+                    });
                 let mut parent_keys = Vec::new();
-                for (value, keys) in self.find_gone(index, values, &reused) {
+                for (value, keys) in self.find_deleted_parents(index, values, &reused) {
                     parent_keys.extend(keys.iter().cloned());
-                    gone.insert((index, value), keys);
+                    deleted.insert((index, value), keys);
                 }
-                let above = self.rows_above(index).filter(|_| !parent_keys.is_empty());
+                let above = self
+                    .referenced_rows(index)
+                    .filter(|_| !parent_keys.is_empty());
                 open.extend(above.map(|rows| (rows, parent_keys)));
             }
         }
-        GoneParents { trails: self, gone }
+        DeletedParents {
+            graph: self,
+            deleted,
+        }
     }
 
     /// Returns the values of a link that no live row has or that are `reused`, each with the keys under which the logs may have its row.
-    fn find_gone(
+    fn find_deleted_parents(
         &self,
         index: usize,
         values: Vec<LinkValue>,
@@ -206,15 +216,15 @@ impl Trails<'_> {
             .into_iter()
             .zip(is_live)
             .filter(|(value, is_live)| !is_live || reused.contains(value));
-        let mut gone: Vec<_> = missing.map(|(value, _)| (value, Vec::new())).collect();
-        let Some(rows) = self.rows_above(index) else {
-            return gone;
+        let mut deleted: Vec<_> = missing.map(|(value, _)| (value, Vec::new())).collect();
+        let Some(rows) = self.referenced_rows(index) else {
+            return deleted;
         };
         if rows.has_new_key_since(i64::MIN) {
             rows.read(&texts);
         }
         let mut unkeyed = Vec::new();
-        for (value, keys) in &mut gone {
+        for (value, keys) in &mut deleted {
             match key_of(rows, link, value) {
                 Some(key) => keys.push(key),
                 None => unkeyed.push(value[0].clone()),
@@ -229,11 +239,11 @@ impl Trails<'_> {
             };
             let found = Vec::from_iter(log_search::keys(&[wanted], None).remove(0));
             let mut by_value = rows.values_of(&found, &columns);
-            for (value, keys) in &mut gone {
+            for (value, keys) in &mut deleted {
                 keys.extend(by_value.remove(value).into_iter().flatten());
             }
         }
-        gone
+        deleted
     }
 }
 
@@ -242,16 +252,16 @@ impl Trails<'_> {
 enum ParentValues {
     Last,
     /// Those at the time of the child's entry.
-    Contemporary,
+    AtEntryTime,
 }
 
-pub struct GoneParents<'a> {
-    trails: &'a Trails<'a>,
+pub struct DeletedParents<'a> {
+    graph: &'a LinkGraph<'a>,
     /// The references that no live row answers, with the keys of their rows in the logs.
-    gone: FxHashMap<LinkReference, Vec<String>>,
+    deleted: FxHashMap<LinkReference, Vec<String>>,
 }
 
-impl GoneParents<'_> {
+impl DeletedParents<'_> {
     /// Returns a row's leftover versions. As in an erasure, those from the time of another, living person are left out.
     pub fn leftovers<'h>(
         &self,
@@ -259,7 +269,7 @@ impl GoneParents<'_> {
         history: &'h RowHistory,
     ) -> Vec<(&'h HistoryVersion, Lead)> {
         let mut leads = Vec::new();
-        for (index, link) in self.trails.links_of(rows) {
+        for (index, link) in self.graph.links_of(rows) {
             let lead = match self.last_value(rows, history, link, NOW) {
                 Ok(value) => self.follow(vec![(index, value)], history.end(), ParentValues::Last),
                 Err(lead) => lead,
@@ -276,7 +286,7 @@ impl GoneParents<'_> {
         }
         let mut leftovers = Vec::new();
         for (_, index) in leads.into_iter().filter(|(own, _)| *own == lead) {
-            let link = &self.trails.discovery.links[index];
+            let link = &self.graph.discovery.links[index];
             let indexes = rows.column_indexes(&link.columns());
             for version in history
                 .versions
@@ -284,14 +294,17 @@ impl GoneParents<'_> {
                 .filter(|one| one.keeps_values() && one.moment <= link.until())
             {
                 if !rows.applies(link, version.moment) {
-                    leftovers.extend(self.before_move(rows, version).map(|lead| (version, lead)));
+                    leftovers.extend(
+                        self.follow_former_links(rows, version)
+                            .map(|lead| (version, lead)),
+                    );
                     continue;
                 }
                 let values = version.values(&indexes).into_iter().flatten();
                 match self.follow(
                     values.map(|value| (index, value)).collect(),
                     version.moment,
-                    ParentValues::Contemporary,
+                    ParentValues::AtEntryTime,
                 ) {
                     Lead::Living => (),
                     Lead::Unknown => leftovers.push((version, Lead::Unknown)),
@@ -303,15 +316,15 @@ impl GoneParents<'_> {
     }
 
     /// Judges a version from before a foreign key moved to another parent, by the links of that time.
-    fn before_move(&self, rows: &LoggedRows, version: &HistoryVersion) -> Option<Lead> {
+    fn follow_former_links(&self, rows: &LoggedRows, version: &HistoryVersion) -> Option<Lead> {
         let mut references = Vec::new();
-        for (index, link) in self.trails.links_of(rows) {
+        for (index, link) in self.graph.links_of(rows) {
             if rows.applies(link, version.moment) {
                 let values = version.values(&rows.column_indexes(&link.columns()));
                 references.extend(values.into_iter().flatten().map(|value| (index, value)));
             }
         }
-        let lead = self.follow(references, version.moment, ParentValues::Contemporary);
+        let lead = self.follow(references, version.moment, ParentValues::AtEntryTime);
         lead.is_leftover().then_some(lead)
     }
 
@@ -328,11 +341,11 @@ impl GoneParents<'_> {
             .versions
             .iter()
             .rfind(|version| version.knows(&indexes));
-        let [_, value] = last.ok_or(Lead::Untold)?.values(&indexes);
+        let [_, value] = last.ok_or(Lead::NotLogged)?.values(&indexes);
         let value = value.ok_or(Lead::Nobody)?;
         // A column that has taken over the value says whose the row was afterwards.
         let mut later = self
-            .trails
+            .graph
             .links_of(rows)
             .filter(|(_, other)| other.until() > link.until() && rows.since(other) <= moment);
         let is_replaced = later.any(|(_, other)| {
@@ -350,12 +363,12 @@ impl GoneParents<'_> {
 
     /// Follows the references of an entry to any depth, and around any circle.
     fn follow(&self, mut open: Vec<LinkReference>, moment: i64, basis: ParentValues) -> Lead {
-        let mut lead = Lead::Untold;
+        let mut lead = Lead::NotLogged;
         let mut seen = FxHashSet::default();
         while let Some(reference) = open.pop() {
             pgrx::check_for_interrupts!();
             if !seen.contains(&reference) {
-                lead = lead.max(self.step(&reference, moment, basis, &mut open));
+                lead = lead.max(self.follow_one(&reference, moment, basis, &mut open));
                 seen.insert(reference);
             }
         }
@@ -363,7 +376,7 @@ impl GoneParents<'_> {
     }
 
     /// Judges one reference, and adds those of a parent that is gone to `open`.
-    fn step(
+    fn follow_one(
         &self,
         reference: &LinkReference,
         moment: i64,
@@ -371,29 +384,30 @@ impl GoneParents<'_> {
         open: &mut Vec<LinkReference>,
     ) -> Lead {
         let (index, value) = reference;
-        let link = &self.trails.discovery.links[*index];
-        let above = self.trails.rows_above(*index);
+        let link = &self.graph.discovery.links[*index];
+        let above = self.graph.referenced_rows(*index);
         let rekeyed = above.filter(|rows| rows.has_new_key_since(moment));
         if rekeyed.is_some_and(|rows| {
-            key_of(rows, link, value).is_some_and(|key| rows.was_another_rows(&key, moment))
+            key_of(rows, link, value)
+                .is_some_and(|key| rows.may_have_meant_another_row(&key, moment))
         }) {
             return Lead::Unknown;
         }
-        let Some(keys) = self.gone.get(reference) else {
+        let Some(keys) = self.deleted.get(reference) else {
             return Lead::Living;
         };
         if self
-            .trails
-            .searched
+            .graph
+            .last_searched_at
             .get(reference)
-            .is_some_and(|searched| *searched <= moment)
+            .is_some_and(|last_searched_at| *last_searched_at <= moment)
         {
             return Lead::Pending;
         }
-        let mut lead = Lead::Untold;
+        let mut lead = Lead::NotLogged;
         let mut references = Vec::new();
         let mut keys = keys.clone();
-        if let Some(rows) = above.filter(|rows| unique_values::is_referenced(rows, link))
+        if let Some(rows) = above.filter(|rows| unique_values::references_unique_value(rows, link))
             && let Some(periods) = unique_values::periods(rows, link, &keys).get(value)
         {
             match unique_values::period_at(periods, moment, None) {
@@ -421,13 +435,13 @@ impl GoneParents<'_> {
             if erased.last().is_some_and(|first| first.moment <= moment) {
                 continue;
             }
-            for (index, link) in self.trails.links_of(rows) {
+            for (index, link) in self.graph.links_of(rows) {
                 if moment < rows.since(link) {
                     continue;
                 }
                 let then = match basis {
                     ParentValues::Last => Vec::new(),
-                    ParentValues::Contemporary => {
+                    ParentValues::AtEntryTime => {
                         history.values_at(&rows.column_indexes(&link.columns()), moment)
                     }
                 };
@@ -441,8 +455,10 @@ impl GoneParents<'_> {
         match link.parent {
             // The person may live on under the new key.
             None if rekeyed.is_some() => Lead::Unknown,
-            None => self.trails.missing_person(*index, &value[0], moment),
-            Some(_) if references.is_empty() && lead == Lead::Untold && !link.is_owned() => {
+            None => self
+                .graph
+                .classify_missing_person(*index, &value[0], moment),
+            Some(_) if references.is_empty() && lead == Lead::NotLogged && !link.is_owned() => {
                 Lead::Unknown
             }
             Some(_) => {
@@ -454,7 +470,7 @@ impl GoneParents<'_> {
 }
 
 /// A declared column may also hold texts such as `system`, which are no person's id.
-fn is_id(people: &ColumnRef, text: &str) -> bool {
+fn is_valid_id(people: &ColumnRef, text: &str) -> bool {
     let column = catalog::columns::named(people.table, &people.name);
     let kind = column.and_then(|column| Id::of(catalog::base_type(column.type_oid)));
     kind.is_some_and(|kind| kind.accepts(text))

@@ -8,10 +8,10 @@ mod leads;
 mod search;
 mod sources;
 
-use self::leads::Trails;
+use self::leads::LinkGraph;
 use self::search::Leftover;
 use super::erasure::logged_rows::LoggedRows;
-use super::erasure::{notes, request};
+use super::erasure::{pending, request};
 use super::map::defaults;
 use crate::attachment::argument;
 use crate::attachment::daily::DailyCheck;
@@ -83,16 +83,16 @@ struct LeftoverCounts {
 
 fn count(log: &Table) {
     // The search leaves recent entries to the repeated erasures, whose own task may come later in this call.
-    if notes::is_due() {
+    if pending::is_due() {
         with_settings(&[(c"timezone", "UTC")], request::search_again);
     }
     let mut counts = BTreeMap::new();
-    leads::with_trails(|trails| {
-        search::with_tables_locked(trails, log, || {
+    leads::with_link_graph(|graph| {
+        search::with_tables_locked(graph, log, || {
             let add = |table: &RelationName, leftovers: Vec<_>| {
                 add_counts(&mut counts, table, &leftovers)
             };
-            if lock_waiters::unless_blocking(|| search::each_portion(trails, log, add)).is_none() {
+            if lock_waiters::unless_blocking(|| search::each_batch(graph, log, add)).is_none() {
                 error::raise(error::batch::search_blocked_session(&log.name.to_string()));
             }
         })
@@ -158,22 +158,22 @@ pub fn settle(table_name: &str, settlement: Settlement) -> i64 {
         .map(|schema| format!("{}.{table_name}", quote_ident(&schema)))
         .collect();
     names.push(table_name.to_owned());
-    leads::with_trails(|trails| {
-        let tables = &trails.discovery.tables;
+    leads::with_link_graph(|graph| {
+        let tables = &graph.discovery.tables;
         let mut names = names.iter().filter_map(|name| RelationName::parse(name));
         let name = names.find(|name| tables.contains_key(name) || name.find().is_some());
         let Some(rows) = name.and_then(|name| tables.get(&name)) else {
             error::raise(errors::no_mapped_entries(table_name))
         };
         (0..rows.logs.len())
-            .map(|index| Spool::scoped(|spool| settle_in(trails, rows, index, settlement, spool)))
+            .map(|index| Spool::scoped(|spool| settle_in(graph, rows, index, settlement, spool)))
             .sum()
     })
 }
 
 /// The search needs the entries of parents until its end, so its portions are kept in `spool` and erased afterwards.
 fn settle_in(
-    trails: &Trails,
+    graph: &LinkGraph,
     rows: &LoggedRows,
     log_index: usize,
     settlement: Settlement,
@@ -188,11 +188,11 @@ fn settle_in(
     let mut counts = BTreeMap::new();
     let mut chosen = Vec::new();
     let mut other_departed = Vec::new();
-    let mut save = |portion: Vec<Leftover>| {
-        (!portion.is_empty()).then(|| spool.append(argument::write(&portion).as_bytes()))
+    let mut save = |batch: Vec<Leftover>| {
+        (!batch.is_empty()).then(|| spool.append(argument::write(&batch).as_bytes()))
     };
-    search::with_tables_locked(trails, &log, || {
-        search::each_portion(trails, &log, |table, leftovers| {
+    search::with_tables_locked(graph, &log, || {
+        search::each_batch(graph, &log, |table, leftovers| {
             let (own, mut others): (Vec<_>, Vec<_>) = leftovers.into_iter().partition(|one| {
                 *table == rows.table.name
                     && one.is_departed == (settlement == Settlement::EraseDeparted)
@@ -206,22 +206,22 @@ fn settle_in(
     CHECK.store_finding(&log, &counts);
     let mut settled = 0;
     if settlement == Settlement::AcceptUnknown {
-        each_saved(spool, &chosen, |portion| {
-            write_marks(MARK, &log, &portion, settlement);
-            settled += portion.len() as i64;
+        each_saved(spool, &chosen, |batch| {
+            write_marks(MARK, &log, &batch, settlement);
+            settled += batch.len() as i64;
         });
     } else if !chosen.is_empty() {
         // Once a parent's entries are erased, nothing else tells that its children were a departed person's.
-        each_saved(spool, &other_departed, |portion| {
-            write_marks(MARK, &log, &portion, settlement)
+        each_saved(spool, &other_departed, |batch| {
+            write_marks(MARK, &log, &batch, settlement)
         });
         // The erasure records stay in memory until the commit seals them.
         let mut growth = MemoryGrowth::default();
-        each_saved(spool, &chosen, |portion| {
-            growth.add(portion.len() * BYTES_PER_ERASURE);
-            write_marks(UNMARK, &log, &portion, settlement);
+        each_saved(spool, &chosen, |batch| {
+            growth.add(batch.len() * BYTES_PER_ERASURE);
+            write_marks(UNMARK, &log, &batch, settlement);
             let mut by_key = BTreeMap::<String, BTreeSet<String>>::new();
-            for one in portion {
+            for one in batch {
                 by_key.entry(one.key).or_default().insert(one.entry);
             }
             settled += entries::erase(logged, &by_key).0;
@@ -230,11 +230,11 @@ fn settle_in(
     settled
 }
 
-fn each_saved(spool: &Spool, portions: &[Extent], mut visit: impl FnMut(Vec<Leftover>)) {
-    for extent in portions {
-        let portion = serde_json::from_slice(&spool.read(*extent))
+fn each_saved(spool: &Spool, batches: &[Extent], mut visit: impl FnMut(Vec<Leftover>)) {
+    for extent in batches {
+        let batch = serde_json::from_slice(&spool.read(*extent))
             .unwrap_or_else(|_| error::raise(error::audit::unreadable_spool()));
-        in_scratch_memory(|| visit(portion));
+        in_scratch_memory(|| visit(batch));
     }
 }
 

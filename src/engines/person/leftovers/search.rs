@@ -1,6 +1,6 @@
 //! Lists the leftover entries of one log, portion by portion. It reads the log and the tables under one snapshot, each as its owner.
 
-use super::leads::{Lead, Trails};
+use super::leads::{Lead, LinkGraph};
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::gone::{self, LogScan};
 use crate::engines::audit::log_copies::postponed;
@@ -18,7 +18,7 @@ use std::collections::{HashMap, HashSet};
 pub const MARKS: &str = "leftover_entry";
 
 /// The histories of this many rows, and those of their parents, are in memory at a time.
-const PORTION: usize = 10_000;
+const BATCH_SIZE: usize = 10_000;
 
 /// The memory that a set or a map needs for one entry's id.
 const BYTES_PER_ID: usize = 256;
@@ -48,12 +48,12 @@ struct TableSearch<'a> {
 
 /// Locks the tables that the search of a log reads, and runs `work` under one snapshot. Does nothing if no mapped table has
 /// entries in the log.
-pub fn with_tables_locked(trails: &Trails, log: &Table, work: impl FnOnce()) {
-    let logs = trails.discovery.tables.values().flat_map(|rows| &rows.logs);
+pub fn with_tables_locked(graph: &LinkGraph, log: &Table, work: impl FnOnce()) {
+    let logs = graph.discovery.tables.values().flat_map(|rows| &rows.logs);
     let mut tables: HashSet<_> = logs.map(|logged| logged.layout.log.table).collect();
     if tables.contains(&log.oid) {
-        tables.extend(trails.discovery.links.iter().map(|link| link.table.oid));
-        tables.extend(trails.people.iter().map(|key| key.table));
+        tables.extend(graph.discovery.links.iter().map(|link| link.table.oid));
+        tables.extend(graph.people.iter().map(|key| key.table));
         tables.remove(&Oid::INVALID);
         let tables: Vec<_> = tables.into_iter().collect();
         Snapshot::Latest.run(|| rewrite::lock_and_read(&tables, work));
@@ -61,14 +61,14 @@ pub fn with_tables_locked(trails: &Trails, log: &Table, work: impl FnOnce()) {
 }
 
 /// Passes a table's name to `visit`, with some of its leftovers. Call this within [`with_tables_locked`].
-pub fn each_portion(
-    trails: &Trails,
+pub fn each_batch(
+    graph: &LinkGraph,
     log: &Table,
     mut visit: impl FnMut(&RelationName, Vec<Leftover>),
 ) {
     let mut scan = LogScan(Vec::new());
     let mut searches = Vec::new();
-    for rows in trails.discovery.tables.values() {
+    for rows in graph.discovery.tables.values() {
         if let Some(log_index) = rows.logs.iter().position(|one| one.log().oid == log.oid) {
             scan.0.push((&rows.table, &rows.logs[log_index]));
             searches.push(TableSearch {
@@ -85,15 +85,16 @@ pub fn each_portion(
         let mut rest = found.into_iter().peekable();
         while rest.peek().is_some() {
             in_scratch_memory(|| {
-                let mut leftovers = erasable(&scan, index, rest.by_ref().take(PORTION).collect());
+                let mut leftovers =
+                    erasable(&scan, index, rest.by_ref().take(BATCH_SIZE).collect());
                 apply_marks(log.oid, &mut leftovers);
                 visit(&scan.0[index].0.name, leftovers);
             });
         }
     };
     scan.each_portion(|index, keys| {
-        for keys in keys.chunks(PORTION) {
-            in_scratch_memory(|| report(index, searches[index].judge(trails, keys)));
+        for keys in keys.chunks(BATCH_SIZE) {
+            in_scratch_memory(|| report(index, searches[index].classify(graph, keys)));
         }
     });
     for (index, search) in searches.into_iter().enumerate() {
@@ -104,19 +105,19 @@ pub fn each_portion(
 fn erasable(scan: &LogScan, index: usize, mut found: Leftovers) -> Vec<Leftover> {
     let entries = found.values().map(|one| (&*one.key, &*one.entry));
     let mut leftovers = Vec::new();
-    for (entry, is_bare) in scan.erasable(index, entries) {
+    for (entry, has_only_key) in scan.erasable(index, entries) {
         // Retention writes such entries. They name nobody, and an erasure would leave their key.
         let one = found.remove(&entry);
-        leftovers.extend(one.filter(|one| !is_bare || one.is_departed));
+        leftovers.extend(one.filter(|one| !has_only_key || one.is_departed));
     }
     leftovers
 }
 
 impl TableSearch<'_> {
     /// Returns the leftovers of some keys, except those that [`TableSearch::finish`] returns.
-    fn judge(&mut self, trails: &Trails, keys: &[String]) -> Leftovers {
+    fn classify(&mut self, graph: &LinkGraph, keys: &[String]) -> Leftovers {
         let rows = self.rows;
-        let parents = trails.read_parents(rows, keys);
+        let parents = graph.read_parents(rows, keys);
         let continued = rows.continued(keys);
         self.growth.add(continued.len() * BYTES_PER_ID);
         self.continued.extend(continued);
@@ -149,11 +150,7 @@ impl TableSearch<'_> {
                 }
             }
         }
-        trails
-            .discovery
-            .tables
-            .values()
-            .for_each(LoggedRows::forget);
+        graph.discovery.tables.values().for_each(LoggedRows::forget);
         found
     }
 
@@ -163,7 +160,7 @@ impl TableSearch<'_> {
         }
         if !self.unpaired.is_empty() {
             gone::each_live_portion(&self.rows.table, |keys| {
-                for keys in keys.chunks(PORTION) {
+                for keys in keys.chunks(BATCH_SIZE) {
                     in_scratch_memory(|| self.rows.read(keys));
                     for (_, entry) in self.rows.continued(keys) {
                         self.unpaired.remove(&entry);

@@ -9,12 +9,12 @@ use crate::pg::owner_rights::as_owner;
 
 /// Returns the logs of a table, for their owners to read. Without the columns of its key, all rows would seem to be gone.
 pub fn logs_of(table: &Table) -> Vec<LoggedTable> {
-    let Some(recorded) =
+    let Some(audited) =
         AuditedTable::erasable(table.oid).filter(|_| !key_columns(table.oid).is_empty())
     else {
         return Vec::new();
     };
-    let mut logs = as_owner(table.owner, || recorded.searchable());
+    let mut logs = as_owner(table.owner, || audited.searchable());
     for logged in &mut logs {
         logged.role = logged.log().owner;
     }

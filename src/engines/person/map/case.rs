@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 /// The rows of a link whose entries an erasure takes.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
-pub enum Takes {
+pub enum ErasureScope {
     Nothing,
     Deleted,
     /// Deleted rows, and live ones that still name the person.
@@ -71,23 +71,27 @@ impl LinkCase {
         matches!(self, Self::LoneActor | Self::FurtherActor)
     }
 
-    pub fn takes(self, key: KeyRules) -> Takes {
+    pub fn erasure_scope(self, key: KeyRules) -> ErasureScope {
         let is_reset = key.on_delete == Some(KeyAction::Reset);
         match self {
             Self::Declared(declaration) | Self::OwnedRow(declaration) => match declaration {
-                Declaration::Exported => Takes::All,
-                Declaration::Unexported if is_reset => Takes::Nothing,
-                Declaration::Unexported => Takes::Deleted,
-                Declaration::Kept => Takes::Nothing,
+                Declaration::Exported => ErasureScope::All,
+                Declaration::Unexported if is_reset => ErasureScope::Nothing,
+                Declaration::Unexported => ErasureScope::Deleted,
+                Declaration::Kept => ErasureScope::Nothing,
             },
-            Self::LoneKey if is_reset => Takes::All,
-            Self::LoneKey => Takes::Named,
-            Self::LoneCreator => Takes::Deleted,
-            Self::LoneActor | Self::FurtherActor if is_reset || key.is_nullable => Takes::Nothing,
-            Self::LoneActor | Self::FurtherActor => Takes::Deleted,
-            Self::OneOfSeveral | Self::Child | Self::OtherOwner if is_reset => Takes::Nothing,
-            Self::OneOfSeveral | Self::Child | Self::OtherOwner => Takes::Deleted,
-            Self::NobodysTable | Self::Unmapped => Takes::Nothing,
+            Self::LoneKey if is_reset => ErasureScope::All,
+            Self::LoneKey => ErasureScope::Named,
+            Self::LoneCreator => ErasureScope::Deleted,
+            Self::LoneActor | Self::FurtherActor if is_reset || key.is_nullable => {
+                ErasureScope::Nothing
+            }
+            Self::LoneActor | Self::FurtherActor => ErasureScope::Deleted,
+            Self::OneOfSeveral | Self::Child | Self::OtherOwner if is_reset => {
+                ErasureScope::Nothing
+            }
+            Self::OneOfSeveral | Self::Child | Self::OtherOwner => ErasureScope::Deleted,
+            Self::NobodysTable | Self::Unmapped => ErasureScope::Nothing,
         }
     }
 }
@@ -102,13 +106,13 @@ pub struct KeyRules {
 #[cfg(test)]
 mod claims_of_cases {
     use super::Declaration::*;
+    use super::ErasureScope::*;
     use super::KeyAction::*;
     use super::LinkCase::*;
-    use super::Takes::*;
     use super::*;
 
     /// Returns the decisions under CASCADE, NO ACTION with NOT NULL, NO ACTION without it, and SET NULL.
-    fn taken(case: LinkCase, column: &str) -> [Takes; 4] {
+    fn taken(case: LinkCase, column: &str) -> [ErasureScope; 4] {
         let keys = [
             (Cascade, false),
             (Refuse, false),
@@ -117,7 +121,7 @@ mod claims_of_cases {
         ];
         keys.map(|(action, is_nullable)| {
             let on_delete = Some(action);
-            case.with_name(column, on_delete).takes(KeyRules {
+            case.with_name(column, on_delete).erasure_scope(KeyRules {
                 on_delete,
                 is_nullable,
             })

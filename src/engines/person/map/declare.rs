@@ -6,7 +6,7 @@ use super::{defaults, former, migrations};
 use crate::attachment::table::Table;
 use crate::attachment::{module_script, secrets};
 use crate::engines::audit::log_copies::stopped;
-use crate::engines::person::questions::gaps;
+use crate::engines::person::questions::open_questions;
 use crate::engines::person::spec::{Entry, Holds, Role};
 use crate::engines::person::{export, map};
 use crate::error::{self, person as errors};
@@ -16,20 +16,20 @@ use pgrx::pg_sys::Oid;
 pub fn declare(table: Oid, mut entry: Entry) {
     let link = link_of(table, &entry);
     if entry.exported || link.is_owned() {
-        export::rehearse(&link);
+        export::require_exportable(&link);
     }
     if !module_script::is_running() {
         if link.may_hold_values() {
             entry.confirmed = map::declared(table, &entry.key())
                 .is_some_and(|old| old.holds == Holds::Person)
-                || gaps::is_look_alike(&link.column);
+                || open_questions::is_look_alike(&link.column);
             if !entry.confirmed {
                 errors::not_an_id(&link.table.name.to_string(), &entry.key())
                     .report(PgLogLevel::WARNING);
             }
         }
         warn_of_replaced(&link);
-        if link.frees_table() {
+        if link.ignores_table() {
             entry.known_keys = Some(
                 ForeignKeys::of_table(table)
                     .iter()
@@ -38,7 +38,7 @@ pub fn declare(table: Oid, mut entry: Entry) {
             );
         }
         if entry.stays || entry.holds == Holds::Nobody {
-            former::forget(table, (!link.frees_table()).then_some(&entry.key()));
+            former::forget(table, (!link.ignores_table()).then_some(&entry.key()));
         }
     }
     let (target, suspects) = (
@@ -54,7 +54,7 @@ pub fn declare(table: Oid, mut entry: Entry) {
     if !module_script::is_running() && !stopped::recordings(&link.table).is_empty() {
         let mut links = map::links();
         links.retain(|other| other.column == link.column);
-        migrations::remember_stopped(&links);
+        migrations::store_stopped_links(&links);
     }
 }
 
@@ -109,7 +109,7 @@ fn link_of(table: Oid, entry: &Entry) -> Link {
             .unwrap_or_else(refuse);
     }
     if !people.is_empty() {
-        defaults::assign(std::slice::from_mut(&mut link), &people, &keys);
+        defaults::assign_people(std::slice::from_mut(&mut link), &people, &keys);
     }
     link
 }

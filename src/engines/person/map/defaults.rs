@@ -47,10 +47,14 @@ pub fn key_of(people: Oid) -> Option<ColumnRef> {
 }
 
 /// Returns the columns that hold the ids of each declared table, and those that hold the ids of accounts.
-fn holders(all: &[Declared], keys: &ForeignKeys) -> (Vec<HashSet<ColumnRef>>, HashSet<ColumnRef>) {
-    let holders = |people: &Declared| keys.holders(ColumnRef::new(people.table.oid, &people.key));
+fn id_columns(
+    all: &[Declared],
+    keys: &ForeignKeys,
+) -> (Vec<HashSet<ColumnRef>>, HashSet<ColumnRef>) {
+    let holders =
+        |people: &Declared| keys.id_columns(ColumnRef::new(people.table.oid, &people.key));
     let accounts =
-        catalog::find("auth", "users").map(|table| keys.holders(ColumnRef::new(table, "id")));
+        catalog::find("auth", "users").map(|table| keys.id_columns(ColumnRef::new(table, "id")));
     (
         all.iter().map(holders).collect(),
         accounts.unwrap_or_default(),
@@ -58,8 +62,8 @@ fn holders(all: &[Declared], keys: &ForeignKeys) -> (Vec<HashSet<ColumnRef>>, Ha
 }
 
 /// Notes in each link that holds ids whose ids they are.
-pub fn assign(links: &mut [Link], all: &[Declared], keys: &ForeignKeys) {
-    let (holders, accounts) = holders(all, keys);
+pub fn assign_people(links: &mut [Link], all: &[Declared], keys: &ForeignKeys) {
+    let (holders, accounts) = id_columns(all, keys);
     for link in links
         .iter_mut()
         .filter(|link| link.entry.holds == Holds::Person)
@@ -73,25 +77,26 @@ pub fn assign(links: &mut [Link], all: &[Declared], keys: &ForeignKeys) {
         if let Some(action) = link.action.filter(|_| !link.people.is_empty()) {
             link.entry
                 .erasure
-                .get_or_insert(foreign_keys::sentence(action));
+                .get_or_insert(foreign_keys::describe_on_delete(action));
         }
         if link.people.is_empty() && link.action.is_none() {
-            link.people = by_type(link, all, &holders);
+            link.people = infer_people(link, all, &holders);
         }
     }
 }
 
 /// Completes the declared links with the defaults.
 pub fn add(links: &mut Vec<Link>, all: &[Declared], keys: &ForeignKeys) {
-    assign(links, all, keys);
-    let (holders, accounts) = holders(all, keys);
-    let mut parties: HashSet<_> = holders.iter().flatten().chain(&accounts).cloned().collect();
+    assign_people(links, all, keys);
+    let (holders, accounts) = id_columns(all, keys);
+    let mut keys_to_people: HashSet<_> =
+        holders.iter().flatten().chain(&accounts).cloned().collect();
     // A foreign key may refer to a person by another unique column, such as the name.
     let is_people = |table: Oid| all.iter().any(|people| people.table.oid == table);
     let by_name = keys
         .iter()
         .filter(|one| one.is_alone && is_people(one.parent.table));
-    parties.extend(by_name.map(|one| one.child.clone()));
+    keys_to_people.extend(by_name.map(|one| one.child.clone()));
     // A table stops being nobody's when it gains a key to people.
     for link in links.iter_mut() {
         if let Some(known) = &link.entry.known_keys {
@@ -100,38 +105,38 @@ pub fn add(links: &mut Vec<Link>, all: &[Declared], keys: &ForeignKeys) {
                     && *column != link.column
                     && !known.contains(&column.name)
             };
-            if link.frees_table() && parties.iter().any(is_new) {
+            if link.ignores_table() && keys_to_people.iter().any(is_new) {
                 link.case = LinkCase::Declared(Declaration::Kept);
             }
         }
     }
-    let freed: Vec<_> = links
+    let ignored_tables: Vec<_> = links
         .iter()
-        .filter(|link| link.frees_table())
+        .filter(|link| link.ignores_table())
         .map(|link| link.table.oid)
         .collect();
     for link in links
         .iter()
         .filter(|link| link.entry.holds == Holds::Nobody)
     {
-        parties.remove(&link.column);
+        keys_to_people.remove(&link.column);
     }
     for (people, holders) in all.iter().zip(&holders) {
         let mut defaults = Defaults {
             links,
             people,
             keys,
-            parties: &parties,
-            freed: &freed,
+            keys_to_people: &keys_to_people,
+            ignored_tables: &ignored_tables,
         };
-        defaults.add_parties(holders);
+        defaults.add_direct_links(holders);
         while defaults.add_children() {}
     }
 }
 
 /// Finds the people of a column without a foreign key. Only a uuid is unique across several tables of people.
 /// Otherwise the name decides, or else the model in a condition, or else a foreign key of the same name.
-fn by_type(link: &Link, all: &[Declared], holders: &[HashSet<ColumnRef>]) -> Vec<Oid> {
+fn infer_people(link: &Link, all: &[Declared], holders: &[HashSet<ColumnRef>]) -> Vec<Oid> {
     let own = link
         .table
         .column(&link.column.name)
@@ -181,16 +186,16 @@ struct Defaults<'a> {
     people: &'a Declared,
     keys: &'a ForeignKeys,
     /// The columns that refer to a person of any table.
-    parties: &'a HashSet<ColumnRef>,
+    keys_to_people: &'a HashSet<ColumnRef>,
     /// The tables that are declared to have nobody's rows.
-    freed: &'a [Oid],
+    ignored_tables: &'a [Oid],
 }
 
 impl Defaults<'_> {
-    fn add_parties(&mut self, holders: &HashSet<ColumnRef>) {
+    fn add_direct_links(&mut self, holders: &HashSet<ColumnRef>) {
         let people = self.people.table.oid;
-        let indirect = self.through_second_identity(holders);
-        for column in self.parties {
+        let indirect = self.keys_through_one_to_one(holders);
+        for column in self.keys_to_people {
             let holds = match self.keys.parent(column) {
                 _ if holders.contains(column) => Holds::Person,
                 Some(parent) if parent.table == people => Holds::Parent,
@@ -204,7 +209,7 @@ impl Defaults<'_> {
                 .iter()
                 .filter(|other| other.table == column.table)
                 .count();
-            let is_shared = self.parties_of(column.table) + others > 1 && !is_own_row();
+            let is_shared = self.count_keys_to_people(column.table) + others > 1 && !is_own_row();
             if is_shared {
                 self.add(column, holds, LinkCase::OneOfSeveral)
             } else {
@@ -212,14 +217,14 @@ impl Defaults<'_> {
             };
         }
         for column in &indirect {
-            if self.parties_of(column.table) > 0 {
+            if self.count_keys_to_people(column.table) > 0 {
                 self.add(column, Holds::Parent, LinkCase::OneOfSeveral);
             }
         }
     }
 
     /// Finds the foreign keys to tables with at most one row for each person, such as logins. They name a person too.
-    fn through_second_identity(&self, holders: &HashSet<ColumnRef>) -> Vec<ColumnRef> {
+    fn keys_through_one_to_one(&self, holders: &HashSet<ColumnRef>) -> Vec<ColumnRef> {
         let is_unique = |column: &&ColumnRef| {
             let keys = Table::of(column.table).map(|table| table.unique_keys(None));
             keys.is_some_and(|keys| keys.iter().any(|key| key.iter().eq([&column.name])))
@@ -234,22 +239,22 @@ impl Defaults<'_> {
             .iter()
             .filter(|key| key.is_alone && identities.contains(&key.parent.table));
         keys.map(|key| key.child.clone())
-            .filter(|column| !self.parties.contains(column))
+            .filter(|column| !self.keys_to_people.contains(column))
             .collect()
     }
 
     /// Goes one step down from the tables that lead to the people. Returns whether it found anything.
     fn add_children(&mut self) -> bool {
         let (people, mut has_grown) = (self.people.table.oid, false);
-        let reached = self.links.iter().filter(|link| link.serves(Some(people)));
-        let is_deleted = |link: &Link| link.takes_children() || link.table.oid == people;
+        let reached = self.links.iter().filter(|link| link.leads_to(Some(people)));
+        let is_deleted = |link: &Link| link.erases_children() || link.table.oid == people;
         let reached: Vec<_> = reached
             .map(|link| (link.table.oid, is_deleted(link)))
             .collect();
         for link in self
             .links
             .iter_mut()
-            .filter(|link| !link.serves(Some(people)))
+            .filter(|link| !link.leads_to(Some(people)))
         {
             if link
                 .parent
@@ -273,8 +278,8 @@ impl Defaults<'_> {
                         && !link.is_acting()
             };
             if reached.contains(&(key.parent.table, true))
-                && !self.has_party_that_owns(key.child.table)
-                && self.keys.leads(key)
+                && !self.has_owning_key(key.child.table)
+                && self.keys.represents_key(key)
                 && !self.links.iter().any(is_named)
             {
                 has_grown |= self.add(&key.child, Holds::Parent, LinkCase::Child);
@@ -284,19 +289,19 @@ impl Defaults<'_> {
     }
 
     /// Checks whether the table names a person otherwise than by acting keys.
-    fn has_party_that_owns(&self, table: Oid) -> bool {
+    fn has_owning_key(&self, table: Oid) -> bool {
         let acts = |column: &ColumnRef| match self.links.iter().find(|link| link.column == *column)
         {
             Some(link) => link.is_acting(),
             None => only_acts(&column.name) && self.keys.action(column) != Some(KeyAction::Cascade),
         };
-        self.parties
+        self.keys_to_people
             .iter()
             .any(|column| column.table == table && !acts(column))
     }
 
-    fn parties_of(&self, table: Oid) -> usize {
-        self.parties
+    fn count_keys_to_people(&self, table: Oid) -> usize {
+        self.keys_to_people
             .iter()
             .filter(|column| column.table == table)
             .count()
@@ -310,12 +315,13 @@ impl Defaults<'_> {
             .iter_mut()
             .find(|link| link.column == *column && !link.is_owned())
         {
-            if link.is_default() && !link.serves(Some(people.oid)) {
+            if link.is_default() && !link.leads_to(Some(people.oid)) {
                 link.people.push(people.oid);
             }
             return false;
         }
-        let Some(table) = Table::of(column.table).filter(|table| !self.freed.contains(&table.oid))
+        let Some(table) =
+            Table::of(column.table).filter(|table| !self.ignored_tables.contains(&table.oid))
         else {
             return false;
         };
@@ -342,7 +348,7 @@ impl Defaults<'_> {
             _ => None,
         };
         link.entry.exported = link.withheld.is_none();
-        link.entry.erasure = Some(foreign_keys::sentence(action));
+        link.entry.erasure = Some(foreign_keys::describe_on_delete(action));
         link.people = vec![people.oid];
         self.links.push(link);
         true

@@ -42,7 +42,7 @@ pub struct Parent {
 }
 
 /// Says what a foreign key does when the referenced row is deleted.
-pub fn sentence(on_delete: KeyAction) -> String {
+pub fn describe_on_delete(on_delete: KeyAction) -> String {
     match on_delete {
         KeyAction::Refuse => "The foreign key refuses the deletion.",
         KeyAction::Cascade => "The row is deleted.",
@@ -85,7 +85,7 @@ impl ForeignKeys {
     }
 
     /// Returns `key` and each column that a path of foreign keys gives its values.
-    pub fn holders(&self, key: ColumnRef) -> HashSet<ColumnRef> {
+    pub fn id_columns(&self, key: ColumnRef) -> HashSet<ColumnRef> {
         let (mut found, mut open) = (HashSet::new(), vec![key]);
         while let Some(next) = open.pop() {
             if found.insert(next.clone()) {
@@ -121,7 +121,7 @@ impl ForeignKeys {
 
     /// Checks whether the column stands for its foreign key on the map. That is the column which refers to `id`, or else
     /// the first that the fewest other keys share, as they share a tenant's id.
-    pub fn leads(&self, column: &ForeignKeyColumn) -> bool {
+    pub fn represents_key(&self, column: &ForeignKeyColumn) -> bool {
         let rank = |one: &&ForeignKeyColumn| {
             let sharing = self.iter().filter(|other| other.child == one.child);
             (one.parent.name != "id", sharing.count())

@@ -2,7 +2,7 @@
 //! still needs them. They consist of names, which outlast a dropped table and a dump. They hold no SQL, because the owner of the
 //! database can write the table.
 
-use super::case::{Declaration, LinkCase, Takes};
+use super::case::{Declaration, ErasureScope, LinkCase};
 use super::foreign_keys::{ForeignKeys, Parent};
 use super::link::{Ended, Link};
 use crate::attachment::argument;
@@ -81,7 +81,7 @@ pub struct FormerLink {
     columns: Vec<String>,
     /// The parent, and its columns that correspond to `columns`.
     parent: Option<(TableNames, Vec<String>)>,
-    takes: Takes,
+    takes: ErasureScope,
     is_nullable: bool,
     is_owned: bool,
     logs: Vec<(TableNames, EntryNames)>,
@@ -109,9 +109,9 @@ impl FormerLink {
                 .as_ref()
                 .and_then(|parent| Some((names(parent.table)?, parent.referenced.clone()))),
             takes: if needs_condition {
-                Takes::Nothing
+                ErasureScope::Nothing
             } else {
-                link.takes()
+                link.erasure_scope()
             },
             is_nullable: link.is_nullable,
             is_owned: link.is_owned(),
@@ -138,7 +138,7 @@ impl FormerLink {
         }
     }
 
-    fn serves(&self, people: Option<Oid>) -> bool {
+    fn leads_to(&self, people: Option<Oid>) -> bool {
         self.people.as_ref().map_or(people.is_none(), |names| {
             names.tables().any(|table| Some(table.oid) == people)
         })
@@ -156,7 +156,7 @@ impl FormerLink {
                 .people
                 .iter()
                 .chain(&people)
-                .any(|one| self.serves(Some(*one))),
+                .any(|one| self.leads_to(Some(*one))),
             (Some((names, referenced)), Some(parent)) => {
                 let name =
                     RelationName::of(parent.table).or_else(|| link.ended.as_ref()?.parent.clone());
@@ -252,7 +252,7 @@ impl StoredLink {
         self.ended_at >= moment
             && former.table.has(&link.table.name)
             && former.columns.first() == Some(&link.column.name)
-            && (former.serves(people) && !former.is_forgotten
+            && (former.leads_to(people) && !former.is_forgotten
                 || former.has_other_parent_than(link, people))
     }
 }
@@ -295,7 +295,7 @@ fn resolve(stored: &[StoredLink], people: Option<Oid>) -> Vec<Link> {
         .collect();
     let own = stored
         .iter()
-        .filter(|stored| stored.link.serves(people) && !stored.link.is_forgotten);
+        .filter(|stored| stored.link.leads_to(people) && !stored.link.is_forgotten);
     own.filter_map(|stored| {
         owners
             .iter()
@@ -340,7 +340,7 @@ pub fn merge(
                 .any(|column| present.keys_to_others.contains(column))
             && let Some(ended) = &mut link.ended
         {
-            ended.takes = present.takes();
+            ended.takes = present.erasure_scope();
             link.entry.condition = present
                 .entry
                 .condition

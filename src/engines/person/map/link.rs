@@ -1,6 +1,6 @@
 //! An entry of the map together with its table, and with the people to whom it leads.
 
-use super::case::{Declaration, KeyRules, LinkCase, Takes};
+use super::case::{Declaration, ErasureScope, KeyRules, LinkCase};
 use super::column_names::{is_named_like_an_id, only_acts};
 use super::foreign_keys::{ColumnRef, ForeignKeys, Parent};
 use crate::attachment::secrets;
@@ -39,7 +39,7 @@ impl Withheld {
 #[derive(Clone)]
 pub struct Ended {
     pub at: i64,
-    pub takes: Takes,
+    pub takes: ErasureScope,
     pub parent: Option<RelationName>,
     pub logs: Vec<LoggedTable>,
 }
@@ -178,11 +178,11 @@ impl Link {
         call + arguments + ")"
     }
 
-    pub fn takes(&self) -> Takes {
+    pub fn erasure_scope(&self) -> ErasureScope {
         if let Some(ended) = &self.ended {
             return ended.takes;
         }
-        self.case.takes(KeyRules {
+        self.case.erasure_scope(KeyRules {
             on_delete: self.action,
             is_nullable: self.is_nullable,
         })
@@ -200,7 +200,7 @@ impl Link {
         matches!(self.case, LinkCase::OwnedRow(_))
     }
 
-    pub fn frees_table(&self) -> bool {
+    pub fn ignores_table(&self) -> bool {
         self.case == LinkCase::NobodysTable
     }
 
@@ -254,13 +254,13 @@ impl Link {
     }
 
     /// Checks whether the children of the link's rows go with the person too.
-    pub fn leads_on(&self) -> bool {
+    pub fn includes_children(&self) -> bool {
         let stays_own = self.entry.stays && !only_acts(&self.column.name);
-        self.takes() != Takes::Nothing || stays_own || self.parent.is_some()
+        self.erasure_scope() != ErasureScope::Nothing || stays_own || self.parent.is_some()
     }
 
     /// Checks whether the entry belongs to a declared table of people, or to the accounts if `people` is `None`.
-    pub fn serves(&self, people: Option<Oid>) -> bool {
+    pub fn leads_to(&self, people: Option<Oid>) -> bool {
         people.map_or(self.is_of_accounts, |people| self.people.contains(&people))
     }
 
@@ -275,8 +275,9 @@ impl Link {
     }
 
     /// Checks whether the children of the link's rows go with the person by default.
-    pub fn takes_children(&self) -> bool {
-        (self.is_dependent() || self.action.is_none()) && self.takes() != Takes::Nothing
+    pub fn erases_children(&self) -> bool {
+        (self.is_dependent() || self.action.is_none())
+            && self.erasure_scope() != ErasureScope::Nothing
     }
 
     /// Checks whether the foreign key keeps a row from outliving the row that it refers to.

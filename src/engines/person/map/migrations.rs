@@ -31,15 +31,15 @@ use std::cell::{Cell, RefCell};
 use std::collections::HashMap;
 
 /// A link of a recorded table, for one table of people.
-struct RecordedLink {
+struct AuditedLink {
     link: Link,
     people: Option<Oid>,
     description: FormerLink,
 }
 
 /// The state before a statement.
-struct Before {
-    links: Vec<RecordedLink>,
+struct MapBeforeDdl {
+    links: Vec<AuditedLink>,
     /// The logs of the tables that the statement may drop.
     logs: HashMap<Oid, Vec<(Oid, EntryNames)>>,
     at: TimestampWithTimeZone,
@@ -47,7 +47,7 @@ struct Before {
 
 backend_state! {
     /// The running statements, by the client's message and their id.
-    static RUNNING: RefCell<HashMap<(TimestampTz, usize), Before>> = RefCell::default();
+    static RUNNING: RefCell<HashMap<(TimestampTz, usize), MapBeforeDdl>> = RefCell::default();
     static IS_WATCHING: Cell<bool> = const { Cell::new(true) };
 }
 
@@ -70,9 +70,9 @@ pub fn before_statement(event: &DdlEvent) {
         return;
     }
     if let Some(command) = TriggerCommand::of(event).filter(ends_recording) {
-        guarded(|| {
+        warn_on_error(|| {
             let end = clock_timestamp();
-            for one in recorded_links()
+            for one in audited_links()
                 .into_iter()
                 .filter(|one| one.link.table.oid == command.table)
             {
@@ -80,21 +80,24 @@ pub fn before_statement(event: &DdlEvent) {
             }
         });
     }
-    if let Some(before) = event.command().and_then(|command| look_ahead(&command)) {
+    if let Some(before) = event
+        .command()
+        .and_then(|command| read_map_before(&command))
+    {
         RUNNING.with_borrow_mut(|all| all.insert(id, before));
     }
 }
 
 pub fn after_statement(event: &DdlEvent) {
-    deletion::forget_links();
-    if let Some(Before { links, logs, at }) =
+    deletion::clear_link_cache();
+    if let Some(MapBeforeDdl { links, logs, at }) =
         RUNNING.with_borrow_mut(|all| all.remove(&(message_start(), event.id())))
         && state::has_table(former::TABLE)
     {
-        guarded(|| {
+        warn_on_error(|| {
             let end = clock_timestamp();
             let now = Snapshot::Latest.run(map::links);
-            for RecordedLink {
+            for AuditedLink {
                 link,
                 people,
                 description,
@@ -102,7 +105,7 @@ pub fn after_statement(event: &DdlEvent) {
             {
                 let parent = |link: &Link| link.parent.as_ref().map(|parent| parent.table);
                 let stays = now.iter().any(|new| {
-                    new.column == link.column && parent(new) == parent(&link) && new.serves(people)
+                    new.column == link.column && parent(new) == parent(&link) && new.leads_to(people)
                     // A declared column stays on the map without its foreign key, but its next one may have another parent.
                     && (new.action.is_some() || link.action.is_none())
                 });
@@ -135,7 +138,7 @@ fn ends_recording(command: &TriggerCommand) -> bool {
         && AuditedTable::erasable(command.table).is_some()
 }
 
-fn look_ahead(command: &DdlCommand) -> Option<Before> {
+fn read_map_before(command: &DdlCommand) -> Option<MapBeforeDdl> {
     let tables = || {
         let relations = command.targets.iter().flat_map(|target| match target {
             DdlTarget::Relation(relation) => vec![*relation],
@@ -153,14 +156,14 @@ fn look_ahead(command: &DdlCommand) -> Option<Before> {
         DdlAction::Alter | DdlAction::Drop | DdlAction::DropTable | DdlAction::Cascade
             if tables().any(may_have_links) =>
         {
-            guarded(|| {
-                let links = recorded_links();
+            warn_on_error(|| {
+                let links = audited_links();
                 let dropped = tables().filter(|table| {
                     command.action != DdlAction::Alter
                         && links.iter().any(|one| one.link.table.oid == *table)
                 });
                 let logs = dropped.map(|table| (table, logs_of(table))).collect();
-                (!links.is_empty()).then(|| Before {
+                (!links.is_empty()).then(|| MapBeforeDdl {
                     links,
                     logs,
                     at: clock_timestamp(),
@@ -172,7 +175,7 @@ fn look_ahead(command: &DdlCommand) -> Option<Before> {
 }
 
 /// Stores the links of the tables whose recording had stopped before they came onto the map.
-pub fn remember_stopped(links: &[Link]) {
+pub fn store_stopped_links(links: &[Link]) {
     let stored = former::read();
     let all_people = defaults::all_people();
     for link in links.iter().filter(|link| is_worth_storing(link)) {
@@ -187,7 +190,7 @@ pub fn remember_stopped(links: &[Link]) {
             }
         }
     }
-    deletion::forget_links();
+    deletion::clear_link_cache();
 }
 
 /// A `parent` entry that has lost its foreign key leads nowhere.
@@ -195,26 +198,26 @@ fn is_worth_storing(link: &Link) -> bool {
     !link.entry.stays && (link.entry.holds != Holds::Parent || link.parent.is_some())
 }
 
-fn recorded_links() -> Vec<RecordedLink> {
+fn audited_links() -> Vec<AuditedLink> {
     let all_people = defaults::all_people();
-    let recorded = if all_people.is_empty() {
+    let audited = if all_people.is_empty() {
         Vec::new()
     } else {
         AuditedTable::tables()
     };
     // Reading the map is slow. Without declared people, only an erasable recording needs its links remembered.
     let has_use = |table: &Oid| all_people != [None] || AuditedTable::erasable(*table).is_some();
-    if !recorded.iter().any(has_use) {
+    if !audited.iter().any(has_use) {
         return Vec::new();
     }
     let mut found = Vec::new();
     for link in Snapshot::Latest.run(map::links) {
-        if recorded.contains(&link.table.oid) && is_worth_storing(&link) {
+        if audited.contains(&link.table.oid) && is_worth_storing(&link) {
             let served = all_people
                 .iter()
                 .copied()
                 .filter(|people| job::follows(&link, *people));
-            found.extend(served.map(|people| RecordedLink {
+            found.extend(served.map(|people| AuditedLink {
                 link: link.clone(),
                 people,
                 description: FormerLink::of(&link, people),
@@ -226,18 +229,18 @@ fn recorded_links() -> Vec<RecordedLink> {
 
 /// Returns the logs from which the table's owner can erase its entries.
 fn logs_of(table: Oid) -> Vec<(Oid, EntryNames)> {
-    let Some(recorded) = AuditedTable::of(table) else {
+    let Some(audited) = AuditedTable::of(table) else {
         return Vec::new();
     };
-    let owner = recorded.table.owner;
-    let logs = as_owner(owner, || recorded.searchable()).into_iter();
+    let owner = audited.table.owner;
+    let logs = as_owner(owner, || audited.searchable()).into_iter();
     let own = logs.filter(|logged| catalog::has_privileges_of(owner, logged.log().owner));
     own.map(|logged| (logged.log().oid, logged.names()))
         .collect()
 }
 
 /// A map that cannot be read, as in the middle of a restore, stops no statement.
-fn guarded<T: Default>(work: impl FnOnce() -> T) -> T {
+fn warn_on_error<T: Default>(work: impl FnOnce() -> T) -> T {
     attempt_unless_locked(work).unwrap_or_else(|reason| {
         errors::map_not_remembered(&reason).report(PgLogLevel::WARNING);
         T::default()

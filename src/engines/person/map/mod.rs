@@ -52,7 +52,9 @@ pub fn links() -> Vec<Link> {
                 .get::<String>(3)
                 .and_then(|letter| letter.bytes().next())
                 .map(KeyAction::of);
-            entry.erasure = entry.erasure.or(action.map(foreign_keys::sentence));
+            entry.erasure = entry
+                .erasure
+                .or(action.map(foreign_keys::describe_on_delete));
             Table::of(row.required(1)).zip(Some(entry))
         })
     };

@@ -28,8 +28,8 @@ pub fn declare(table: Oid, engines: &[&'static Engine]) -> Vec<Link> {
     check::require_valid(table, &people);
     store::write(table, &people);
     let mut links = map::links();
-    links.retain(|link| link.serves(Some(table)));
-    migrations::remember_stopped(&links);
+    links.retain(|link| link.leads_to(Some(table)));
+    migrations::store_stopped_links(&links);
     links.retain(|link| !link.is_owned());
     for link in &links {
         report_withheld(link, engines);
@@ -65,7 +65,7 @@ pub fn undeclare(table: Oid) -> bool {
 }
 
 /// Notes the person whose deletion fired the trigger.
-pub fn note_deletion(trigger: &PgTrigger) {
+pub fn queue_erasure(trigger: &PgTrigger) {
     let People { key } = argument::of(trigger);
     let relation = catalog::trigger_identity(trigger).relation;
     let table = lookup::ancestors(relation.oid()).pop();
@@ -77,7 +77,7 @@ pub fn note_deletion(trigger: &PgTrigger) {
         key: ColumnRef::new(table, &key),
         people: Some(table),
     };
-    deletion::note(source, |column| {
+    deletion::queue_erasure(source, |column| {
         old.text(catalog::stored_column(&catalog::columns::named(
             relation.oid(),
             column,

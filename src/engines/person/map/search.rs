@@ -213,7 +213,7 @@ impl ComparedColumn {
 }
 
 /// Raises 22023 if an export would miss the link's rows.
-pub fn require_fit(link: &Link) {
+pub fn require_searchable(link: &Link) {
     let needed = match (link.entry.holds, &link.parent) {
         (Holds::Parent, None) => "a foreign key without a PERIOD, or a parent of declare_parent",
         (Holds::Parent, Some(parent)) if lookup::owner(parent.table) != Some(link.table.owner) => {
@@ -237,7 +237,7 @@ pub fn holds_uuids(link: &Link) -> bool {
 }
 
 /// Returns those of the ids that have a row in a table of people. Returns all if the table or its key is gone.
-pub fn present(key: &ColumnRef, mut ids: Vec<String>) -> HashSet<String> {
+pub fn existing_ids(key: &ColumnRef, mut ids: Vec<String>) -> HashSet<String> {
     let Some(table) = Table::of(key.table).filter(|table| table.column(&key.name).is_some()) else {
         return HashSet::from_iter(ids);
     };

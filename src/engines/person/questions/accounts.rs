@@ -2,14 +2,14 @@
 //! application's tables, so deleting one follows only declared columns.
 
 use super::wording::{
-    IS_CHILD, OTHERWISE, Question, about, dismissal, exports_plainly, leads_primary_key,
+    IS_CHILD, OTHERWISE, Question, about, dismissal, exports_plainly, is_first_in_primary_key,
 };
 use super::{form, mentions, paths};
 use crate::attachment::feature::Engine;
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::AuditedTable;
 use crate::engines::person::erasure::job;
-use crate::engines::person::map::case::{LinkCase, Takes};
+use crate::engines::person::map::case::{ErasureScope, LinkCase};
 use crate::engines::person::map::defaults;
 use crate::engines::person::map::foreign_keys::{ColumnRef, ForeignKeys};
 use crate::engines::person::map::link::{Link, Withheld};
@@ -34,7 +34,7 @@ pub fn questions(
 ) -> Vec<Question> {
     // As a declared table of people, the accounts have their own survey of their owner's tables.
     let surveyed_owner = defaults::key_of(accounts.oid).map(|_| accounts.owner);
-    let relevant = recorded_with_ancestors(keys);
+    let relevant = audited_with_ancestors(keys);
     tables.retain(|table| {
         relevant.contains(&table.oid)
             && Some(table.owner) != surveyed_owner
@@ -42,12 +42,12 @@ pub fn questions(
     });
     let followed = followed_links(accounts.oid, &tables, links);
     let personal = mentions::personal_tables(links);
-    let holders = keys.holders(ColumnRef::new(accounts.oid, "id"));
+    let holders = keys.id_columns(ColumnRef::new(accounts.oid, "id"));
     let decided = links
         .iter()
         .filter(|link| link.withheld != Some(Withheld::OtherOwner));
     let mut known = HashSet::<&ColumnRef>::from_iter(decided.map(|link| &link.column));
-    let mut questions = paths::unrecorded_parents(&followed, accounts.oid);
+    let mut questions = paths::unaudited_parents(&followed, accounts.oid);
     questions.extend(
         followed
             .iter()
@@ -73,7 +73,7 @@ pub fn questions(
                 && parent.owner == table.owner
                 && key.action != KeyAction::Reset
                 && !key.is_temporal
-                && keys.leads(key)
+                && keys.represents_key(key)
                 && known.insert(&key.child)
             {
                 let link = Link::of_default(table.clone(), &key.child.name, Holds::Parent, keys);
@@ -82,7 +82,8 @@ pub fn questions(
                     (IS_CHILD, link.call(true)),
                     (OTHERWISE, dismissal(table, &key.child.name)),
                 ];
-                let fits = exports_plainly(&link) && !leads_primary_key(table, &key.child.name);
+                let fits =
+                    exports_plainly(&link) && !is_first_in_primary_key(table, &key.child.name);
                 let question = Question::choice(about(&link, &doubt), calls);
                 questions.push(question.in_form(
                     fits.then_some(&form::CHILD_OF_ACCOUNT),
@@ -96,7 +97,7 @@ pub fn questions(
 }
 
 /// Returns the recorded tables, and those whose rows a recorded row cannot outlive.
-fn recorded_with_ancestors(keys: &ForeignKeys) -> HashSet<Oid> {
+fn audited_with_ancestors(keys: &ForeignKeys) -> HashSet<Oid> {
     let mut found = HashSet::new();
     let mut open = AuditedTable::tables();
     while let Some(table) = open.pop() {
@@ -114,7 +115,7 @@ fn recorded_with_ancestors(keys: &ForeignKeys) -> HashSet<Oid> {
 fn followed_links<'a>(accounts: Oid, tables: &[Table], links: &'a [Link]) -> Vec<&'a Link> {
     let erasing = links.iter().filter(|link| {
         job::follows(link, None)
-            && link.takes() != Takes::Nothing
+            && link.erasure_scope() != ErasureScope::Nothing
             && !link.is_acting()
             && link.people.iter().all(|people| *people == accounts)
             && tables.iter().any(|table| table.oid == link.table.oid)

@@ -3,7 +3,7 @@
 use super::wording::{IS_CHILD, OTHERWISE, Question, about, dismissal};
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::{AuditedTable, is_unerasable_by_default};
-use crate::engines::person::map::case::{LinkCase, Takes};
+use crate::engines::person::map::case::{ErasureScope, LinkCase};
 use crate::engines::person::map::foreign_keys::{ColumnRef, ForeignKeys};
 use crate::engines::person::map::link::Link;
 use crate::engines::person::spec::Holds;
@@ -12,10 +12,10 @@ use crate::pg::catalog::{columns, quote_literal};
 use pgrx::pg_sys::Oid;
 
 /// Asks about each recorded child of an unrecorded parent. Once such a parent is deleted, nothing says whose the child was.
-pub fn unrecorded_parents(links: &[&Link], people: Oid) -> Vec<Question> {
-    let recorded = AuditedTable::tables();
+pub fn unaudited_parents(links: &[&Link], people: Oid) -> Vec<Question> {
+    let audited = AuditedTable::tables();
     let mut erasing = links.to_vec();
-    erasing.retain(|link| link.takes() != Takes::Nothing && !link.is_acting());
+    erasing.retain(|link| link.erasure_scope() != ErasureScope::Nothing && !link.is_acting());
     let mut questions = Vec::new();
     for child in &erasing {
         let Some(key) = &child.parent else {
@@ -25,8 +25,8 @@ pub fn unrecorded_parents(links: &[&Link], people: Oid) -> Vec<Question> {
             continue;
         };
         // A deletion has the person's own row. Another check names a recording that is not erasable by default.
-        if !recorded.contains(&child.table.oid)
-            || recorded.contains(&key.table)
+        if !audited.contains(&child.table.oid)
+            || audited.contains(&key.table)
             || key.table == people
             || is_unerasable_by_default(key.table)
         {
@@ -62,7 +62,7 @@ pub fn unrecorded_parents(links: &[&Link], people: Oid) -> Vec<Question> {
 
 /// Asks about a recorded table's link if the log lacks one of its ends, as for a foreign key that is named like a secret.
 pub fn excluded_link(link: &Link, people: Oid) -> Option<Question> {
-    if link.takes() == Takes::Nothing || link.is_acting() {
+    if link.erasure_scope() == ErasureScope::Nothing || link.is_acting() {
         return None;
     }
     AuditedTable::erasable(link.table.oid)?;
@@ -76,12 +76,12 @@ pub fn excluded_link(link: &Link, people: Oid) -> Option<Question> {
         ends.extend(key.referenced.iter().map(|name| (key.table, name.clone())));
     }
     ends.iter().find_map(|(table, column)| {
-        let recorded = AuditedTable::of(*table)?;
+        let audited = AuditedTable::of(*table)?;
         let calls = vec![
-            ("if the column is no secret", recorded.call_that_records(column)?),
+            ("if the column is no secret", audited.call_that_records(column)?),
             ("if the entries may stay", dismissal_of(link)?),
         ];
-        let doubt = format!("needs \"{column}\", which the recording of {} excludes, so entries of deleted rows stay", recorded.table.name);
+        let doubt = format!("needs \"{column}\", which the recording of {} excludes, so entries of deleted rows stay", audited.table.name);
         Some(Question::choice(about(link, &doubt), calls))
     })
 }
@@ -127,16 +127,16 @@ pub fn lost_exports(links: &[&Link], former: &[Link]) -> Vec<Question> {
 
 /// Checks whether a former link said whose the rows were. That of a withheld child or an acting key did not.
 fn named_the_owner(former: &Link) -> bool {
-    match former.takes() {
-        Takes::All | Takes::Named => true,
-        Takes::Deleted => former.parent.is_none() && !former.is_acting(),
-        Takes::Nothing => false,
+    match former.erasure_scope() {
+        ErasureScope::All | ErasureScope::Named => true,
+        ErasureScope::Deleted => former.parent.is_none() && !former.is_acting(),
+        ErasureScope::Nothing => false,
     }
 }
 
 /// Checks whether the link names a person in a pure link table: one with only foreign keys and its primary key. It may have
 /// times if each link is unique. Otherwise its rows are events, such as the views of a product.
-pub fn is_in_link_table(link: &Link, keys: &ForeignKeys) -> bool {
+pub fn is_in_join_table(link: &Link, keys: &ForeignKeys) -> bool {
     let table = link.table.oid;
     let primary_key = link.table.primary_key();
     let mut unique_keys = link.table.unique_keys(None).into_iter();

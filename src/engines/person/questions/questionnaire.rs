@@ -57,7 +57,7 @@ fn with_shared_statement(form: &Form, questions: &[&Question]) -> Finding {
 
 fn with_own_calls(question: &Question) -> Finding {
     let confirmation = question
-        .harmless
+        .confirming_call
         .iter()
         .map(|call| FixStatement::new("to confirm that", select(call)));
     Finding::warning("", "")

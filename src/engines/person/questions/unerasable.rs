@@ -6,7 +6,7 @@ use crate::attachment::module_script;
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::is_unerasable_by_default;
 use crate::engines::person::map;
-use crate::engines::person::map::case::Takes;
+use crate::engines::person::map::case::ErasureScope;
 use crate::engines::person::map::defaults;
 use crate::error;
 use crate::pg::catalog;
@@ -23,7 +23,7 @@ fn find(related: Option<Oid>) -> Vec<(Table, ErrorReport)> {
     let mut links = map::links();
     links.retain(|link| {
         !link.people.is_empty()
-            && link.takes() != Takes::Nothing
+            && link.erasure_scope() != ErasureScope::Nothing
             && related.is_none_or(|table| link.table.oid == table || link.people.contains(&table))
             && catalog::has_privileges_of(catalog::current_user(), link.table.owner)
             && is_unerasable_by_default(link.table.oid)

@@ -8,7 +8,7 @@ use crate::attachment::feature::Engine;
 use crate::attachment::fix::{Fix, FixStatement, select};
 use crate::attachment::table::Table;
 use crate::attachment::{store, trigger};
-use crate::engines::person::map::case::{LinkCase, Takes};
+use crate::engines::person::map::case::{ErasureScope, LinkCase};
 use crate::engines::person::map::column_names::{is_type_of, model_of, only_acts};
 use crate::engines::person::map::defaults::{self, Declared};
 use crate::engines::person::map::foreign_keys::ForeignKeys;
@@ -32,7 +32,7 @@ enum ActorDefault {
 pub struct Question {
     pub text: String,
     /// A call that only confirms the default.
-    pub(super) harmless: Option<String>,
+    pub(super) confirming_call: Option<String>,
     /// Calls of which the owner chooses one, each with its case.
     choices: Vec<(&'static str, String)>,
     /// The column references a person itself. Its answer decides which other questions remain.
@@ -80,7 +80,7 @@ impl Question {
 
     /// Returns the question about an acting key. As a table's only key to people, it may well say whose the rows are.
     fn of_actor(link: &Link, default: ActorDefault, engines: &[&'static Engine]) -> Question {
-        let (harmless, confirmation, decision) = match default {
+        let (confirming_call, confirmation, decision) = match default {
             ActorDefault::KeepEntries => (
                 link.call_that_keeps(),
                 &form::EDITOR,
@@ -90,7 +90,7 @@ impl Question {
         };
         let mut question = Question {
             text: about(link, "names a person who may only have acted on the row"),
-            harmless: Some(harmless),
+            confirming_call: Some(confirming_call),
             ..Question::default()
         };
         if link.case != LinkCase::LoneActor || is_hidden_from_person(link, engines) {
@@ -147,7 +147,8 @@ impl Question {
                 );
             }
             Some(Withheld::Acting) => {
-                let keeps = link.takes() == Takes::Nothing && link.action != Some(KeyAction::Reset);
+                let keeps = link.erasure_scope() == ErasureScope::Nothing
+                    && link.action != Some(KeyAction::Reset);
                 let default = if keeps {
                     ActorDefault::KeepEntries
                 } else {
@@ -202,7 +203,7 @@ impl Question {
         if only_acts(&link.column.name) {
             let question = Question {
                 text,
-                harmless: Some(link.call_that_keeps()),
+                confirming_call: Some(link.call_that_keeps()),
                 ..Question::default()
             };
             return question.direct(&link, Some(&form::EDITOR));
@@ -216,9 +217,9 @@ impl Question {
                 quote_literal(&model)
             ));
         }
-        defaults::assign(std::slice::from_mut(&mut link), &defaults::declared(), keys);
+        defaults::assign_people(std::slice::from_mut(&mut link), &defaults::declared(), keys);
         let mut form = None;
-        let mut calls = if link.serves(Some(people.table.oid)) {
+        let mut calls = if link.leads_to(Some(people.table.oid)) {
             form = undeclared_id_form(&link, engines);
             vec![(IS_OWN, link.call(true)), (ONLY_MENTIONS, link.call(false))]
         } else {
@@ -237,7 +238,7 @@ impl Question {
 pub fn fixes(questions: &[Question]) -> Vec<Fix> {
     let mut fixes = Vec::new();
     for question in questions {
-        if let Some(call) = &question.harmless {
+        if let Some(call) = &question.confirming_call {
             fixes.push(Fix::repair("to confirm the default", select(call)));
         }
         let exclusion = question.copies.as_ref().map(CopiedColumns::exclusion);
@@ -256,12 +257,12 @@ pub(super) fn exports_plainly(link: &Link) -> bool {
 
 fn undeclared_id_form(link: &Link, engines: &[&'static Engine]) -> Option<&'static Form> {
     let fits = exports_plainly(link)
-        && !leads_primary_key(&link.table, &link.column.name)
+        && !is_first_in_primary_key(&link.table, &link.column.name)
         && !is_hidden_from_person(link, engines);
     fits.then_some(&form::UNDECLARED_ID)
 }
 
-pub(super) fn leads_primary_key(table: &Table, column: &str) -> bool {
+pub(super) fn is_first_in_primary_key(table: &Table, column: &str) -> bool {
     table.primary_key().first().is_some_and(|key| key == column)
 }
 
@@ -288,7 +289,7 @@ pub(super) fn parent_call(table: &Table, column: &str, parent: &Table) -> String
 
 /// Returns the call which says that a column leads to no person. `nobody` on the primary key would say so of the whole table.
 pub(super) fn dismissal(table: &Table, column: &str) -> String {
-    let is_key = leads_primary_key(table, column);
+    let is_key = is_first_in_primary_key(table, column);
     holds_call(table, column, if is_key { "copy" } else { "nobody" })
 }
 

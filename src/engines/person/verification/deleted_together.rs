@@ -25,12 +25,12 @@ pub fn time_of_deletion(people: &LoggedTable, id: &str) -> Option<TimestampWithT
 
 /// Returns the tables of one log that keep values of rows which a transaction with one of these starts has deleted.
 pub fn tables(
-    recorded: &[&(RelationName, LoggedTable)],
+    audited: &[&(RelationName, LoggedTable)],
     starts: &[TimestampWithTimeZone],
 ) -> Vec<String> {
     let mut found = Vec::new();
     for alike in
-        recorded.chunk_by(|(_, one), (_, other)| one.layout.mappings == other.layout.mappings)
+        audited.chunk_by(|(_, one), (_, other)| one.layout.mappings == other.layout.mappings)
     {
         let (_, first) = alike[0];
         let names = alike.iter().map(|(name, logged)| {

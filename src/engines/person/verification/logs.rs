@@ -5,10 +5,10 @@ use super::deleted_together;
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::logged_table::LoggedTable;
 use crate::engines::audit::log_copies::{AuditedTable, Source};
-use crate::engines::person::erasure::attribution::{Attribution, Holder};
+use crate::engines::person::erasure::attribution::{Attribution, RowOwner};
 use crate::engines::person::erasure::discovery::{Discovery, Reason};
 use crate::engines::person::erasure::found::{FoundKeys, KeyOrigin};
-use crate::engines::person::erasure::notes::ErasureNote;
+use crate::engines::person::erasure::pending::PendingErasure;
 use crate::engines::person::erasure::row_history::{RowHistory, RowStatus};
 use crate::engines::person::map::column_names::refers_to;
 use crate::engines::person::map::defaults;
@@ -46,9 +46,9 @@ impl SearchedLog {
     /// Returns those of the recordings that have entries in this log.
     fn own<'a>(
         &self,
-        recorded: &'a [(RelationName, LoggedTable)],
+        audited: &'a [(RelationName, LoggedTable)],
     ) -> Vec<&'a (RelationName, LoggedTable)> {
-        let all = recorded.iter();
+        let all = audited.iter();
         all.filter(|(_, logged)| logged.log().oid == self.table.oid)
             .collect()
     }
@@ -58,8 +58,8 @@ pub struct LogSearch<'a> {
     pub people: Table,
     pub id: String,
     pub links: &'a [Link],
-    pub noted: FoundKeys,
-    pub note: Option<ErasureNote>,
+    pub stored: FoundKeys,
+    pub erasure: Option<PendingErasure>,
     pub logs: &'a [SearchedLog],
 }
 
@@ -85,16 +85,16 @@ impl EntryCounts {
 impl LogSearch<'_> {
     /// Also adds the keys of the deleted parents that the logs still have to `values`.
     pub fn findings(&self, values: &mut ValuesByLink) -> Vec<RemainsRow> {
-        let mut recorded = Vec::new();
+        let mut audited = Vec::new();
         for one in AuditedTable::all() {
-            recorded.extend(
+            audited.extend(
                 one.searchable()
                     .into_iter()
                     .map(|logged| (one.table.name.clone(), logged)),
             );
         }
         let mut discovery = Discovery::new(self.links, Reason::Verification, |table| {
-            recorded
+            audited
                 .iter()
                 .filter(|(name, _)| *name == table.name)
                 .map(|(_, logged)| logged.clone())
@@ -109,8 +109,8 @@ impl LogSearch<'_> {
                 log.inspect(|log| logged.role = log.owner.unwrap_or_else(catalog::current_user))
                     .is_some()
             });
-            if recorded.iter().all(|(known, _)| known != name) {
-                recorded.extend(
+            if audited.iter().all(|(known, _)| known != name) {
+                audited.extend(
                     rows.logs
                         .iter()
                         .map(|logged| (name.clone(), logged.clone())),
@@ -120,11 +120,11 @@ impl LogSearch<'_> {
         });
         discovery.descend(values);
         warn_of_unknown_owners(&discovery);
-        self.warn_of_deleted_together(&recorded);
+        self.warn_of_deleted_together(&audited);
         let mut tally = EntryCounts::default();
         self.count_rows(&discovery, values, &mut tally);
         for log in self.logs {
-            let own = log.own(&recorded);
+            let own = log.own(&audited);
             log.as_reader(|| {
                 self.count_single_entries(log, &own, values, &mut tally);
                 self.count_by_column_names(log, &own, &mut tally);
@@ -137,15 +137,23 @@ impl LogSearch<'_> {
             .collect()
     }
 
-    fn warn_of_deleted_together(&self, recorded: &[(RelationName, LoggedTable)]) {
+    fn warn_of_deleted_together(&self, audited: &[(RelationName, LoggedTable)]) {
         // An erasure that waits for the end of a hold has left all values on purpose.
-        if self.note.iter().any(|note| !note.since.is_finite()) {
+        if self
+            .erasure
+            .iter()
+            .any(|erasure| !erasure.since.is_finite())
+        {
             return;
         }
         // `erase_person` moves the time of the note, so the person's own entry counts too.
-        let mut starts: Vec<_> = self.note.iter().map(|note| note.erased_at).collect();
+        let mut starts: Vec<_> = self
+            .erasure
+            .iter()
+            .map(|erasure| erasure.erased_at)
+            .collect();
         for log in self.logs {
-            for (name, logged) in log.own(recorded) {
+            for (name, logged) in log.own(audited) {
                 if *name == self.people.name {
                     starts.extend(
                         log.as_reader(|| deleted_together::time_of_deletion(logged, &self.id)),
@@ -155,7 +163,7 @@ impl LogSearch<'_> {
         }
         let mut tables = BTreeSet::new();
         for log in self.logs {
-            tables.extend(log.as_reader(|| deleted_together::tables(&log.own(recorded), &starts)));
+            tables.extend(log.as_reader(|| deleted_together::tables(&log.own(audited), &starts)));
         }
         if !tables.is_empty() {
             errors::deleted_together(&self.id, &Vec::from_iter(tables).join(", "))
@@ -169,24 +177,25 @@ impl LogSearch<'_> {
         let attribution = Attribution::new(discovery, values, &people, &[]);
         for (link_index, link, rows) in discovery.logged_links() {
             let found = &discovery.found[link_index];
-            let noted = [KeyOrigin::Outliving, KeyOrigin::PartlyKept]
-                .map(|origin| self.noted.rows(link.table.oid, origin));
-            let noted: BTreeSet<_> = noted
+            let stored = [KeyOrigin::Outliving, KeyOrigin::PartlyKept]
+                .map(|origin| self.stored.rows(link.table.oid, origin));
+            let stored: BTreeSet<_> = stored
                 .concat()
                 .into_iter()
-                .filter(|_| link.leads_on())
+                .filter(|_| link.includes_children())
                 .collect();
-            rows.read(&noted);
+            rows.read(&stored);
             let table = link.table.name.to_string();
             let logs: Vec<_> = rows.logs.iter().map(|logged| logged.log().oid).collect();
-            for key in found.keys.union(&noted) {
+            for key in found.keys.union(&stored) {
                 let named_person = |history: &&RowHistory| {
                     history.status == RowStatus::Live && found.live.contains(key)
                         || history.versions.iter().any(|version| {
                             if version.is_erased {
-                                noted.contains(key)
+                                stored.contains(key)
                             } else {
-                                attribution.holder_of(link_index, rows, version) == Holder::Person
+                                attribution.owner_of_version(link_index, rows, version)
+                                    == RowOwner::Person
                             }
                         })
                 };
@@ -209,7 +218,7 @@ impl LogSearch<'_> {
     fn count_single_entries(
         &self,
         log: &SearchedLog,
-        recorded: &[&(RelationName, LoggedTable)],
+        audited: &[&(RelationName, LoggedTable)],
         values: &ValuesByLink,
         tally: &mut EntryCounts,
     ) {
@@ -227,7 +236,7 @@ impl LogSearch<'_> {
             .collect();
         let mut actors = BTreeSet::from_iter(AuditedTable::actor_columns(&log.table));
         let mut table = String::new();
-        for (name, logged) in recorded {
+        for (name, logged) in audited {
             let is_own = &logged.is_own;
             table += &format!("WHEN {is_own} THEN {} ", quote_literal(&name.to_string()));
             actors.extend(logged.layout.filled(&[Source::User]));
@@ -304,14 +313,14 @@ impl LogSearch<'_> {
     fn count_by_column_names(
         &self,
         log: &SearchedLog,
-        recorded: &[&(RelationName, LoggedTable)],
+        audited: &[&(RelationName, LoggedTable)],
         tally: &mut EntryCounts,
     ) {
-        let any = recorded.first().map(|(_, logged)| logged.clone());
+        let any = audited.first().map(|(_, logged)| logged.clone());
         let Some(any) = any.or_else(|| LoggedTable::of_unknown_table(log.table.oid)) else {
             return;
         };
-        let known = recorded
+        let known = audited
             .iter()
             .enumerate()
             .map(|(index, (_, logged))| format!("WHEN {} THEN {index} ", logged.is_own));
@@ -344,7 +353,7 @@ impl LogSearch<'_> {
             }
             let name = match (row.get::<i32>(3), row.get::<String>(5)) {
                 (Some(index), _) => {
-                    let name = &recorded[index as usize].0;
+                    let name = &audited[index as usize].0;
                     // The other searches cover the present columns of a recorded table, and its entries without a key.
                     if row.required(6)
                         || Table::named(name).is_some_and(|table| table.column(&column).is_some())
@@ -373,7 +382,10 @@ impl LogSearch<'_> {
 /// Warns of entries whose person only the table knew, before it was dropped or its recording stopped.
 fn warn_of_unknown_owners(discovery: &Discovery) {
     for (_, link, rows) in discovery.logged_links() {
-        if link.ended.is_some() && link.leads_on() && AuditedTable::of(link.table.oid).is_none() {
+        if link.ended.is_some()
+            && link.includes_children()
+            && AuditedTable::of(link.table.oid).is_none()
+        {
             let count = rows
                 .logs
                 .iter()

@@ -5,11 +5,11 @@ mod logs;
 
 use self::logs::{LogSearch, RemainsRow, SearchedLog};
 use super::erasure::found::FoundKeys;
-use super::erasure::notes;
+use super::erasure::pending;
 use super::map::link::Link;
 use super::map::search::{self, Person, ValuesByLink};
 use super::map::{defaults, former};
-use super::questions::gaps;
+use super::questions::open_questions;
 use super::spec::Holds;
 use super::{export, map};
 use crate::attachment::table::Table;
@@ -65,9 +65,9 @@ pub fn verify(people: Oid, id: &str, texts: &[String]) -> Vec<RemainsRow> {
     let person = export::person_of(people, id);
     let pattern = pattern(texts);
     let (logs, tables) = readable_tables();
-    let note = notes::read(Some((people, &person.ids.concat()))).pop();
-    let noted = note.as_ref().map(|note| note.parents.clone());
-    let (links, values) = columns(people, &person, noted.as_ref());
+    let erasure = pending::read(Some((people, &person.ids.concat()))).pop();
+    let stored = erasure.as_ref().map(|erasure| erasure.parents.clone());
+    let (links, values) = links_to_search(people, &person, stored.as_ref());
     let mut search = RemainsSearch {
         person,
         links,
@@ -77,7 +77,7 @@ pub fn verify(people: Oid, id: &str, texts: &[String]) -> Vec<RemainsRow> {
     let logs: Vec<_> = logs
         .into_iter()
         .map(|table| SearchedLog {
-            owner: is_callers(&table).then_some(table.owner),
+            owner: has_owner_privileges(&table).then_some(table.owner),
             text_tests: search.text_tests(&table, "l"),
             table,
         })
@@ -86,15 +86,15 @@ pub fn verify(people: Oid, id: &str, texts: &[String]) -> Vec<RemainsRow> {
         people: Table::existing(people),
         id: search.person.ids.concat(),
         links: &search.links,
-        noted: noted.unwrap_or_default(),
-        note,
+        stored: stored.unwrap_or_default(),
+        erasure,
         logs: &logs,
     };
     let locked: Vec<_> = logs.iter().map(|log| log.table.oid).collect();
     let mut findings = rewrite::lock_and_read(&locked, || in_logs.findings(&mut search.values));
     for table in tables {
         findings.extend(rewrite::lock_and_read(&[table.oid], || {
-            if is_callers(&table) {
+            if has_owner_privileges(&table) {
                 as_owner(table.owner, || search.in_table(&table))
             } else {
                 search.in_table(&table)
@@ -106,7 +106,7 @@ pub fn verify(people: Oid, id: &str, texts: &[String]) -> Vec<RemainsRow> {
 }
 
 /// The caller's tables are read as their owner. The owner's code then never has a superuser's rights, and forced row security hides no row.
-fn is_callers(table: &Table) -> bool {
+fn has_owner_privileges(table: &Table) -> bool {
     catalog::has_privileges_of(catalog::current_user(), table.owner)
 }
 
@@ -130,7 +130,7 @@ fn readable_tables() -> (Vec<Table>, Vec<Table>) {
             errors::not_verified(&table.name.to_string()).report(PgLogLevel::WARNING);
             continue;
         }
-        if is_filtered && !is_callers(&table) {
+        if is_filtered && !has_owner_privileges(&table) {
             errors::partly_verified(&table.name.to_string()).report(PgLogLevel::WARNING);
         }
         if is_log {
@@ -143,22 +143,27 @@ fn readable_tables() -> (Vec<Table>, Vec<Table>) {
 }
 
 /// Returns every present and former column of the map, whatever an erasure does with it, and the look-alikes.
-fn columns(people: Oid, person: &Person, noted: Option<&FoundKeys>) -> (Vec<Link>, ValuesByLink) {
+fn links_to_search(
+    people: Oid,
+    person: &Person,
+    stored: Option<&FoundKeys>,
+) -> (Vec<Link>, ValuesByLink) {
     let links = map::links();
     let declared = defaults::declared()
         .into_iter()
         .find(|one| one.table.oid == people);
     let alike = declared
-        .map(|people| gaps::look_alikes(&people, &links))
+        .map(|people| open_questions::look_alikes(&people, &links))
         .unwrap_or_default();
     let links = former::merge(links, &former::read(), Some(people), |link| {
-        link.serves(Some(people)) && matches!(link.entry.holds, Holds::Person | Holds::Parent)
+        link.leads_to(Some(people)) && matches!(link.entry.holds, Holds::Person | Holds::Parent)
     });
     // The children of a row that the person only acted on are not the person's.
-    let (mut links, mut others): (Vec<_>, Vec<_>) = links.into_iter().partition(Link::leads_on);
+    let (mut links, mut others): (Vec<_>, Vec<_>) =
+        links.into_iter().partition(Link::includes_children);
     let mut values = search::in_tables(&links, person);
     let id = person.ids.concat();
-    match noted {
+    match stored {
         Some(keys) => {
             keys.pass_to(&links, &mut values);
             warn_of_shared_keys(people, &links);
@@ -184,11 +189,11 @@ fn columns(people: Oid, person: &Person, noted: Option<&FoundKeys>) -> (Vec<Link
 fn warn_of_shared_keys(people: Oid, links: &[Link]) {
     let nobody = Person::default();
     let mut values = search::start(links, &nobody);
-    for note in notes::read(None)
+    for erasure in pending::read(None)
         .iter()
-        .filter(|note| note.people == people)
+        .filter(|erasure| erasure.people == people)
     {
-        note.shared.pass_to(links, &mut values);
+        erasure.shared.pass_to(links, &mut values);
     }
     // A foreign key leaves no such row.
     let loose = links.iter().zip(values).filter(|(link, values)| {

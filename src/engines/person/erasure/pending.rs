@@ -14,14 +14,14 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
 #[derive(Clone, Copy, PartialEq)]
-pub enum NoteKind {
+pub enum PendingKind {
     Deleted,
     /// The person was deleted, and the first search waits for the end of a hold.
     Waiting,
     RowStays,
 }
 
-pub struct ErasureNote {
+pub struct PendingErasure {
     pub people: Oid,
     pub id: String,
     pub row_stays: bool,
@@ -35,12 +35,12 @@ pub struct ErasureNote {
     /// The start of the last search, in microseconds.
     pub searched_at: i64,
     /// Releases up to 0.7.0 stored none.
-    pub stamp: Option<NoteStamp>,
+    pub stamp: Option<ErasureStamp>,
 }
 
 /// Says where and when a person was last noted.
 #[derive(Serialize, Deserialize)]
-pub struct NoteStamp {
+pub struct ErasureStamp {
     /// The name of the table of people, which outlasts a DROP TABLE.
     pub table: String,
     /// The clock after the deletion and its cascades, in microseconds.
@@ -55,7 +55,7 @@ struct StoredKeys {
     is_shared: bool,
     /// An element with a stamp has no values.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    stamp: Option<NoteStamp>,
+    stamp: Option<ErasureStamp>,
 }
 
 const READ: &str = "
@@ -96,7 +96,7 @@ pub fn is_due() -> bool {
 }
 
 /// Notes a person with the keys of their parent rows. An earlier note keeps its keys, and its 30 days begin anew.
-pub fn write(people: Oid, id: &str, parents: FoundKeys, kind: NoteKind) {
+pub fn write(people: Oid, id: &str, parents: FoundKeys, kind: PendingKind) {
     if exists() {
         let (mut tables, mut keys) = stored(parents, false);
         tables.push(people);
@@ -104,7 +104,7 @@ pub fn write(people: Oid, id: &str, parents: FoundKeys, kind: NoteKind) {
             origin: KeyOrigin::Outliving,
             values: BTreeSet::new(),
             is_shared: false,
-            stamp: RelationName::of(people).map(|name| NoteStamp {
+            stamp: RelationName::of(people).map(|name| ErasureStamp {
                 table: name.to_string(),
                 at: transaction::clock(),
             }),
@@ -114,8 +114,8 @@ pub fn write(people: Oid, id: &str, parents: FoundKeys, kind: NoteKind) {
             id.into(),
             tables.into(),
             argument::write(&keys).into(),
-            (kind == NoteKind::RowStays).into(),
-            (kind == NoteKind::Waiting).into(),
+            (kind == PendingKind::RowStays).into(),
+            (kind == PendingKind::Waiting).into(),
         ];
         as_modules_owner(|| query::execute(Uncached(WRITE), &arguments));
     }
@@ -147,7 +147,7 @@ fn stored(found: FoundKeys, is_shared: bool) -> (Vec<Oid>, Vec<StoredKeys>) {
 }
 
 /// Returns the note of one person, or all notes by table, the earliest first.
-pub fn read(person: Option<(Oid, &str)>) -> Vec<ErasureNote> {
+pub fn read(person: Option<(Oid, &str)>) -> Vec<PendingErasure> {
     if !exists() {
         return Vec::new();
     }
@@ -170,7 +170,7 @@ pub fn read(person: Option<(Oid, &str)>) -> Vec<ErasureNote> {
                 };
                 found.add((table, keys.origin), keys.values);
             }
-            ErasureNote {
+            PendingErasure {
                 people: row.required(1),
                 id: row.required(2),
                 row_stays: row.required(3),
@@ -191,8 +191,12 @@ pub fn finish(people: Oid, ids: Vec<String>) {
 }
 
 /// Moves a note to another table of people, unless that has a note with the same id.
-pub fn move_to(note: &ErasureNote, people: Oid) {
-    let arguments = [note.people.into(), note.id.as_str().into(), people.into()];
+pub fn move_to(erasure: &PendingErasure, people: Oid) {
+    let arguments = [
+        erasure.people.into(),
+        erasure.id.as_str().into(),
+        people.into(),
+    ];
     as_modules_owner(|| query::execute(Uncached(MOVE), &arguments));
 }
 

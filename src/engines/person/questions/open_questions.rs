@@ -1,15 +1,15 @@
 //! Finds what the map does not know about a table of people, for `status()` and `verify_erasure`.
 
 use super::wording::{
-    IS_CHILD, OTHERWISE, Question, about, dismissal, holds_call, leads_primary_key, parent_call,
-    type_column,
+    IS_CHILD, OTHERWISE, Question, about, dismissal, holds_call, is_first_in_primary_key,
+    parent_call, type_column,
 };
 use super::{accounts, form, mentions, paths};
 use crate::attachment::feature::Engine;
 use crate::attachment::table::Table;
 use crate::attachment::{store, trigger};
 use crate::engines::audit::log_copies::AuditedTable;
-use crate::engines::person::map::case::Takes;
+use crate::engines::person::map::case::ErasureScope;
 use crate::engines::person::map::column_names::{
     has_role_of_person, is_named_after, names_a_doer, refers_to,
 };
@@ -51,7 +51,7 @@ pub struct OpenQuestions {
 /// Returns the application's tables, but for those that are declared to have nobody's rows.
 fn tables(links: &[Link]) -> Vec<Oid> {
     let mut tables = as_modules_owner(|| query::values::<Oid>(TABLES, &[]));
-    let nobodys: Vec<_> = links.iter().filter(|link| link.frees_table()).collect();
+    let nobodys: Vec<_> = links.iter().filter(|link| link.ignores_table()).collect();
     tables.retain(|table| nobodys.iter().all(|link| link.table.oid != *table));
     tables
 }
@@ -61,7 +61,7 @@ pub fn look_alikes(people: &Declared, links: &[Link]) -> Vec<Link> {
     let is_key = |link: &Link| link.column.name == people.key || link.column.name == "id";
     let mapped = links
         .iter()
-        .filter(|link| link.serves(Some(people.table.oid)));
+        .filter(|link| link.leads_to(Some(people.table.oid)));
     let mapped = mapped.filter(|link| {
         link.entry.holds == Holds::Person && !is_key(link) && !link.may_hold_values()
     });
@@ -115,7 +115,7 @@ pub fn all(engines: &[&'static Engine]) -> Vec<OpenQuestions> {
     let mut declared = defaults::declared();
     declared
         .retain(|people| catalog::has_privileges_of(catalog::current_user(), people.table.owner));
-    let accounts = accounts::table().filter(|_| records_own_table());
+    let accounts = accounts::table().filter(|_| audits_application_table());
     if declared.is_empty() && accounts.is_none() {
         return Vec::new();
     }
@@ -139,13 +139,13 @@ pub fn all(engines: &[&'static Engine]) -> Vec<OpenQuestions> {
     };
     let mut all: Vec<_> = declared
         .iter()
-        .map(|people| survey(people).gaps())
+        .map(|people| survey(people).open_questions())
         .collect();
     if let Some(accounts) = accounts {
         let people = accounts.name.to_string();
         let questions = accounts::questions(&accounts, tables, &links, &keys, engines);
-        match all.iter_mut().find(|gaps| gaps.people == people) {
-            Some(gaps) => gaps.questions.extend(questions),
+        match all.iter_mut().find(|open| open.people == people) {
+            Some(open) => open.questions.extend(questions),
             None => all.push(OpenQuestions {
                 people,
                 questions,
@@ -157,10 +157,10 @@ pub fn all(engines: &[&'static Engine]) -> Vec<OpenQuestions> {
 }
 
 /// Checks whether a table of the application has an erasable recording, without the slow reading of the map.
-fn records_own_table() -> bool {
-    let recorded = AuditedTable::tables();
+fn audits_application_table() -> bool {
+    let audited = AuditedTable::tables();
     // Before ALTER EXTENSION UPDATE, the registry may lack columns that `tables` reads.
-    crate::state::has_table("rule") && tables(&[]).iter().any(|table| recorded.contains(table))
+    crate::state::has_table("rule") && tables(&[]).iter().any(|table| audited.contains(table))
 }
 
 fn side_tables(engines: &[&'static Engine]) -> HashSet<Oid> {
@@ -189,7 +189,7 @@ struct MapSurvey<'a> {
 }
 
 impl MapSurvey<'_> {
-    fn gaps(&self) -> OpenQuestions {
+    fn open_questions(&self) -> OpenQuestions {
         let mut alike = look_alikes(self.people, self.links);
         alike.retain(|link| self.own(link.table.oid).is_some());
         let mut questions: Vec<_> = alike
@@ -205,12 +205,12 @@ impl MapSurvey<'_> {
         questions.extend(
             self.links
                 .iter()
-                .filter_map(|link| self.freed_despite_key(link)),
+                .filter_map(|link| self.ignored_despite_key(link)),
         );
         let is_personal = |link: &&Link| self.personal.contains(&link.table.oid);
         let links: Vec<_> = own().filter(is_personal).collect();
         let people = self.people.table.oid;
-        questions.extend(paths::unrecorded_parents(&links, people));
+        questions.extend(paths::unaudited_parents(&links, people));
         questions.extend(
             own()
                 .filter(|link| is_personal(link) || mentions::is_direct(link))
@@ -234,7 +234,7 @@ impl MapSurvey<'_> {
                 .iter()
                 .filter_map(|key| self.key_to_surviving_row(key)),
         );
-        let recorded = AuditedTable::tables();
+        let audited = AuditedTable::tables();
         // An acting key says nothing on whose the rows are.
         let reaching = self
             .links
@@ -245,7 +245,7 @@ impl MapSurvey<'_> {
         let unreached = self
             .tables
             .iter()
-            .filter(|table| recorded.contains(&table.oid) && !reached.contains(&table.oid));
+            .filter(|table| audited.contains(&table.oid) && !reached.contains(&table.oid));
         for table in unreached.filter_map(|table| self.own(table.oid)) {
             let text = format!("no erasure reaches the recording of {}", table.name);
             match self.calls_for_unreached(table, &alike) {
@@ -277,7 +277,7 @@ impl MapSurvey<'_> {
     fn mapped(&self) -> impl Iterator<Item = &Link> {
         self.links
             .iter()
-            .filter(|link| link.serves(Some(self.people.table.oid)))
+            .filter(|link| link.leads_to(Some(self.people.table.oid)))
     }
 
     /// Returns the links that make a table's rows a person's.
@@ -286,7 +286,7 @@ impl MapSurvey<'_> {
             link.table.oid == table
                 && self.personal.contains(&table)
                 && !link.is_acting()
-                && link.takes() != Takes::Nothing
+                && link.erasure_scope() != ErasureScope::Nothing
         })
     }
 
@@ -294,19 +294,20 @@ impl MapSurvey<'_> {
     fn unmapped_key(&self, key: &ForeignKeyColumn) -> Option<Question> {
         let parent = self
             .owning(key.parent.table)
-            .find(|link| link.takes_children() && !link.is_owned())?;
+            .find(|link| link.erases_children() && !link.is_owned())?;
         let table = self
             .own(key.child.table)
             .filter(|table| ![key.parent.table, self.people.table.oid].contains(&table.oid))?;
         if key.action == KeyAction::Reset
-            || !self.keys.leads(key)
+            || !self.keys.represents_key(key)
             || self.links.iter().any(|link| link.column == key.child)
         {
             return None;
         }
         let link = Link::of_default(table.clone(), &key.child.name, Holds::Parent, self.keys);
         let parent = &parent.table.name;
-        let form = (!leads_primary_key(table, &key.child.name)).then_some(&form::CHILD_OF_ANOTHER);
+        let form =
+            (!is_first_in_primary_key(table, &key.child.name)).then_some(&form::CHILD_OF_ANOTHER);
         Some(if key.is_temporal {
             Question::choice(
                 about(
@@ -346,9 +347,9 @@ impl MapSurvey<'_> {
         let table = self
             .own(key.child.table)
             .filter(|table| table.oid != parent.oid)?;
-        let is_known = self.owning(parent.oid).any(Link::takes_children)
+        let is_known = self.owning(parent.oid).any(Link::erases_children)
             || self.links.iter().any(|link| link.column == key.child);
-        (!is_known && key.action != KeyAction::Reset && self.keys.leads(key)).then(|| {
+        (!is_known && key.action != KeyAction::Reset && self.keys.represents_key(key)).then(|| {
             let link = Link::of_default(table.clone(), &key.child.name, Holds::Parent, self.keys);
             about(
                 &link,
@@ -361,8 +362,8 @@ impl MapSurvey<'_> {
     }
 
     /// Asks about a table of nobody's rows with a key to the people, if its entry does not say which keys it knew.
-    fn freed_despite_key(&self, link: &Link) -> Option<Question> {
-        let is_unsure = link.frees_table()
+    fn ignored_despite_key(&self, link: &Link) -> Option<Question> {
+        let is_unsure = link.ignores_table()
             && link.entry.known_keys.is_none()
             && link.table.owner == self.people.table.owner;
         let is_to_people = |key: &ForeignKeyColumn| {
@@ -406,7 +407,7 @@ impl MapSurvey<'_> {
         let mut joining = referring.clone();
         joining.retain(|key| {
             self.owning(key.child.table)
-                .any(|link| paths::is_in_link_table(link, self.keys))
+                .any(|link| paths::is_in_join_table(link, self.keys))
         });
         let is_only_peoples = referring
             .iter()
@@ -418,7 +419,7 @@ impl MapSurvey<'_> {
         };
         let keys = owners
             .iter()
-            .filter(|key| self.keys.leads(key) && !key.is_temporal);
+            .filter(|key| self.keys.represents_key(key) && !key.is_temporal);
         let call = |key: &&ForeignKeyColumn| {
             Some(holds_call(
                 self.own(key.child.table)?,
