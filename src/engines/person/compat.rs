@@ -78,7 +78,8 @@ fn change(link: &Link, can_be_erased: bool) -> Option<(&'static str, String)> {
             link.call(true),
         )),
         LinkCase::Child if refuses => {
-            let (table, key) = (link.table.literal(), quote_literal(&link.column.name));
+            let table = link.table.literal();
+            let key = quote_literal(&link.column.name);
             Some((
                 MORE,
                 format!("declare_personal_data({table}, {key}, holds => 'nobody')"),

@@ -53,7 +53,8 @@ pub fn export(person: Option<Uuid>) -> Vec<(String, String)> {
         .chain(accounts)
         .collect();
     rewrite::lock_and_read_consistently(&tables, || {
-        let (mut rows, mut addresses) = (Vec::new(), Vec::new());
+        let mut rows = Vec::new();
+        let mut addresses = Vec::new();
         if accounts.is_some() {
             as_modules_owner(|| {
                 addresses = addresses_of(&ids);
@@ -91,7 +92,8 @@ pub fn person_of(people: Oid, id: &str) -> Person {
 
 /// As [`export`], for a person of a declared table. EXECUTE on the function decides who may call it.
 pub fn export_of(people: Oid, id: &str) -> Vec<(String, String)> {
-    let (person, table) = (person_of(people, id), Table::existing(people));
+    let person = person_of(people, id);
+    let table = Table::existing(people);
     let mut links = map::links();
     links.retain(|link| link.leads_to(Some(people)) && link.entry.exported);
     if links
@@ -126,7 +128,8 @@ fn collect(links: &[Link], person: &Person) -> Vec<(String, String)> {
         .collect();
     let mut rows = Vec::new();
     for own in conditions.chunk_by(|one, other| one.0.table.oid == other.0.table.oid) {
-        let (table, query) = (&own[0].0.table, export_query(own.to_vec()));
+        let table = &own[0].0.table;
+        let query = export_query(own.to_vec());
         let found = as_owner(table.owner, || query::values::<String>(&query, &[]));
         rows.extend(found.into_iter().map(|row| (table.name.to_string(), row)));
     }
@@ -149,7 +152,8 @@ fn schemas_with(kind: &str, relation: &str, name: &str) -> Vec<String> {
 }
 
 fn ids_of(person: Uuid) -> Vec<Uuid> {
-    let (mut ids, schemas) = (vec![person], schemas_with("table", "auth_user_map", ""));
+    let mut ids = vec![person];
+    let schemas = schemas_with("table", "auth_user_map", "");
     for (from, to) in [("user_id", "auth_user_id"), ("auth_user_id", "user_id")] {
         for schema in &schemas {
             let query = format!("SELECT {to} FROM {schema}.auth_user_map WHERE {from} = ANY ($1)");

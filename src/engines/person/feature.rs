@@ -67,11 +67,13 @@ impl FeatureSpec for Entry {
             |lists| self.unaccepted(table, lists),
             |_| self.secret_fixes(table),
         );
-        let key = check.table.column(&self.key()).filter(|_| self.exported)?;
+        let key = check.table.column(&self.key())?;
+        if !self.exported {
+            return None;
+        }
         let title = format!("column \"{}\" of {}", key.name, key.table);
-        let (id, is_stored) = (Id::of(key.base_type), || {
-            map::declared(table.oid, &key.name).is_some()
-        });
+        let id = Id::of(key.base_type);
+        let is_stored = || map::declared(table.oid, &key.name).is_some();
         let has_numbers = || {
             defaults::declared()
                 .iter()
@@ -166,8 +168,10 @@ impl Entry {
 impl FeatureHooks for Entry {
     /// An entry whose key was dropped has no effect.
     fn marked_columns(&self) -> Vec<&String> {
-        let has_key = !self.key().is_empty();
-        self.columns.keys().filter(|_| has_key).collect()
+        if self.key().is_empty() {
+            return Vec::new();
+        }
+        self.columns.keys().collect()
     }
 
     fn rule_name(&self) -> String {

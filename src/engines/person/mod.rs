@@ -62,7 +62,7 @@ fn declare_personal_data(
         (Role::Key, vec![key.to_owned()]),
         (Role::Excluded, required(exclude, "exclude").0),
         (Role::Covered, required(covers, "covers").0),
-        (Role::Date, Vec::from_iter(dated_by)),
+        (Role::Date, dated_by.into_iter().collect()),
     ] {
         for name in names {
             columns
@@ -132,7 +132,8 @@ fn erase_person(
     ),
 > {
     let _snapshot = Snapshot::PerQuery.enter();
-    let (people, id) = (required(people, "people").oid(), required(id, "id"));
+    let people = required(people, "people").oid();
+    let id = required(id, "id");
     TableIterator::new(with_search_settings(|| request::erase_person(people, id)))
 }
 
@@ -151,7 +152,8 @@ fn verify_erasure(
     ),
 > {
     let _snapshot = Snapshot::showing_own_writes().enter();
-    let (people, id) = (required(people, "people").oid(), required(id, "id"));
+    let people = required(people, "people").oid();
+    let id = required(id, "id");
     TableIterator::new(with_search_settings(|| {
         verification::verify(people, id, &required(texts, "texts").0)
     }))
@@ -243,7 +245,8 @@ fn export_person_of(
     id: Option<&str>,
 ) -> TableIterator<'static, (name!(table_name, String), name!(data, JsonbText))> {
     let _snapshot = Snapshot::showing_own_writes().enter();
-    let (people, id) = (required(people, "people").oid(), required(id, "id"));
+    let people = required(people, "people").oid();
+    let id = required(id, "id");
     let rows = with_settings(&[(c"timezone", "UTC")], || export::export_of(people, id));
     TableIterator::new(
         rows.into_iter()
@@ -254,16 +257,17 @@ fn export_person_of(
 #[pg_extern(stable, strict)]
 fn account_deleted(account: Uuid) -> bool {
     let _snapshot = Snapshot::Active.enter();
-    let erasure = |accounts: &pg_sys::Oid| {
-        let source = DeletedFrom {
-            key: ColumnRef::new(*accounts, "id"),
-            people: None,
-        };
-        deletion::queue_erasure(source, |column| {
-            (column == "id").then(|| account.to_string())
-        });
+    let Some(accounts) = catalog::find("auth", "users") else {
+        return false;
     };
-    catalog::find("auth", "users").inspect(erasure).is_some()
+    let source = DeletedFrom {
+        key: ColumnRef::new(accounts, "id"),
+        people: None,
+    };
+    deletion::queue_erasure(source, |column| {
+        (column == "id").then(|| account.to_string())
+    });
+    true
 }
 
 /// Row trigger of `declare_people`.

@@ -59,7 +59,10 @@ impl<'a> Attribution<'a> {
     ) -> Attribution<'a> {
         let mut stored_at = HashMap::new();
         for (link_index, link) in discovery.links.iter().enumerate() {
-            let Some(origin) = erasures.first().and_then(|_| found::origin(link)) else {
+            if erasures.is_empty() {
+                break;
+            }
+            let Some(origin) = found::origin(link) else {
                 continue;
             };
             for erasure in erasures {

@@ -66,9 +66,12 @@ pub fn queue_erasure(source: DeletedFrom, old: impl Fn(&str) -> Option<String>) 
         });
     }
     let links = cached_links(source.people);
-    let Some(id) = old(&source.key.name).filter(|_| !links.is_empty()) else {
+    let Some(id) = old(&source.key.name) else {
         return;
     };
+    if links.is_empty() {
+        return;
+    }
     let person = Person {
         ids: vec![id.clone()],
         ..Person::default()
@@ -99,21 +102,21 @@ pub fn queue_erasure(source: DeletedFrom, old: impl Fn(&str) -> Option<String>) 
             Vec::new()
         }
     };
-    let discovery = source
-        .people
-        .is_none()
-        .then(|| Discovery::new(&links, Reason::Deletion, logs_of_parent));
-    let mut discovery = discovery.filter(|discovery| !discovery.tables.is_empty());
+    let mut discovery = None;
+    if source.people.is_none() {
+        let in_logs = Discovery::new(&links, Reason::Deletion, logs_of_parent);
+        if !in_logs.tables.is_empty() {
+            discovery = Some(in_logs);
+        }
+    }
     search::descend_by_level(&links, &mut values, |visits| {
         let mut found: Vec<_> = visits.iter().map(read).collect();
-        let logged = discovery
-            .iter_mut()
-            .flat_map(|discovery| discovery.read_logs(visits));
-        for (found, logged) in found.iter_mut().zip(logged) {
-            found
-                .iter_mut()
-                .zip(logged)
-                .for_each(|(found, logged)| found.extend(logged));
+        if let Some(discovery) = &mut discovery {
+            for (found, logged) in found.iter_mut().zip(discovery.read_logs(visits)) {
+                for (found, logged) in found.iter_mut().zip(logged) {
+                    found.extend(logged);
+                }
+            }
         }
         found
     });

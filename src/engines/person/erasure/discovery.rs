@@ -168,10 +168,10 @@ impl<'a> Discovery<'a> {
         let Some(rows) = self.tables.get(&link.table.name) else {
             return Vec::new();
         };
-        let scope = self
-            .reason
-            .since()
-            .map_or(link.erasure_scope(), |_| ErasureScope::Deleted);
+        let scope = match self.reason {
+            Reason::Repetition(_) => ErasureScope::Deleted,
+            _ => link.erasure_scope(),
+        };
         let counts_live = matches!(self.reason, Reason::Request | Reason::Verification);
         let live = if link.ended.is_none() && (scope != ErasureScope::Deleted || counts_live) {
             live_keys(link, &visit.values, rows)
@@ -197,9 +197,9 @@ impl<'a> Discovery<'a> {
                     (ErasureScope::Nothing, _) => false,
                     // A row that continues the history decides about it. A later search does not read the live ones.
                     (_, RowStatus::Unpaired) => {
-                        let mut first = history.versions[0].entry.iter();
+                        let first = history.versions[0].entry.as_ref();
                         self.reason.since().is_none()
-                            && !first.any(|entry| continued.contains(entry))
+                            && !first.is_some_and(|entry| continued.contains(entry))
                             && is_last()
                     }
                     (ErasureScope::Named | ErasureScope::All, RowStatus::Live)
@@ -286,7 +286,7 @@ fn is_wanted(
             && link.ended.is_none()
             && search::has_whole_key(link, &near).is_some_and(|test| meets(&test))
     };
-    (wanted.contains(last) || is_equal()) && link.entry.condition.iter().all(meets)
+    (wanted.contains(last) || is_equal()) && link.entry.condition.as_ref().is_none_or(meets)
 }
 
 /// Returns the values by which a child refers to the row. `own` are the indexes of the columns that lead to the person.

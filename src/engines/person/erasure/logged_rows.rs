@@ -230,10 +230,10 @@ impl LoggedRows {
         keys: impl IntoIterator<Item = &'a String>,
     ) -> HashSet<(usize, String)> {
         let mut entries = HashSet::new();
-        for key in keys
-            .into_iter()
-            .filter(|_| self.has_new_key_since(i64::MIN))
-        {
+        if !self.has_new_key_since(i64::MIN) {
+            return entries;
+        }
+        for key in keys {
             for history in self
                 .histories(key)
                 .iter()
@@ -326,7 +326,8 @@ impl LoggedRows {
         let readable = later
             .iter()
             .take_while(|(_, entry)| entry.existed && entry.has_values());
-        let live = live.filter(|_| readable.clone().count() == later.len());
+        let reaches_live_row = readable.clone().count() == later.len();
+        let live = if reaches_live_row { live } else { None };
         self.columns.iter().enumerate().any(|(index, column)| {
             let before = history
                 .versions
@@ -373,7 +374,7 @@ impl LoggedRows {
                 history.last.add(logged, &entry);
             }
             history.versions.push(HistoryVersion {
-                earlier_key: entry.key.as_ref().filter(|_| is_earlier).cloned(),
+                earlier_key: if is_earlier { entry.key.clone() } else { None },
                 moment: entry.moment.unwrap_or(i64::MIN),
                 is_erased: !entry.has_values(),
                 columns: self

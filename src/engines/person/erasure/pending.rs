@@ -155,7 +155,8 @@ pub fn read(person: Option<(Oid, &str)>) -> Vec<PendingErasure> {
     let mut growth = MemoryGrowth::default();
     as_modules_owner(|| {
         query::rows(READ, &[people.into(), id.into()], |row| {
-            let (mut parents, mut shared) = (FoundKeys::default(), FoundKeys::default());
+            let mut parents = FoundKeys::default();
+            let mut shared = FoundKeys::default();
             let text = row.required::<String>(6);
             growth.add(20 * text.len());
             let mut keys: Vec<StoredKeys> = serde_json::from_str(&text).unwrap_or_default();

@@ -104,13 +104,11 @@ fn follow_table_name(erasure: &PendingErasure) {
 }
 
 fn search_table(stored: &[PendingErasure]) {
-    let (people, ids) = (
-        stored[0].people,
-        stored
-            .iter()
-            .map(|erasure| erasure.id.clone())
-            .collect::<Vec<_>>(),
-    );
+    let people = stored[0].people;
+    let ids = stored
+        .iter()
+        .map(|erasure| erasure.id.clone())
+        .collect::<Vec<_>>();
     let Some(key) = key_of(people) else {
         return;
     };

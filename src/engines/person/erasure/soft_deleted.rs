@@ -39,10 +39,8 @@ pub fn delete_next(
 ) -> Option<(Uuid, Option<String>)> {
     let accounts =
         catalog::find("auth", "users").unwrap_or_else(|| error::raise(errors::no_accounts()));
-    let (caller, owner) = (
-        catalog::current_user(),
-        catalog::owner(&catalog::open(accounts)),
-    );
+    let caller = catalog::current_user();
+    let owner = catalog::owner(&catalog::open(accounts));
     // The owner's triggers must not run with a superuser's rights.
     let role = if catalog::has_privileges_of(caller, owner) {
         owner

@@ -60,24 +60,28 @@ pub struct LinkGraph<'a> {
 pub fn with_link_graph<T>(work: impl FnOnce(&LinkGraph) -> T) -> T {
     let settings = [SAFE_SEARCH_PATH, (c"cursor_tuple_fraction", "1")];
     with_settings(&settings, || {
-        let accounts = ColumnRef::new(catalog::find("auth", "users").unwrap_or_default(), "id");
+        let auth_users_id =
+            ColumnRef::new(catalog::find("auth", "users").unwrap_or_default(), "id");
         let mut links = Vec::new();
         let mut people = Vec::new();
         for table in defaults::all_people() {
             links.extend(job::links(table));
-            people.resize(
-                links.len(),
-                table.and_then(defaults::key_of).unwrap_or(accounts.clone()),
-            );
+            let person_key = table
+                .and_then(defaults::key_of)
+                .unwrap_or(auth_users_id.clone());
+            people.resize(links.len(), person_key);
         }
-        let own_rows = links
-            .iter()
-            .zip(&people)
-            .filter(|(link, key)| link.column == **key);
-        let audit_stopped_at = own_rows
-            .filter_map(|(link, key)| Some((key.table, link.ended.as_ref()?.at)))
-            .collect();
+
+        let mut audit_stopped_at = FxHashMap::default();
+        for (link, person_key) in links.iter().zip(&people) {
+            if link.column == *person_key
+                && let Some(ended) = &link.ended
+            {
+                audit_stopped_at.insert(person_key.table, ended.at);
+            }
+        }
         resume_links(&mut links);
+
         work(&LinkGraph {
             discovery: Discovery::new(&links, Reason::Verification, logs_of),
             last_searched_at: last_search_times(&links, &people),
@@ -88,99 +92,108 @@ pub fn with_link_graph<T>(work: impl FnOnce(&LinkGraph) -> T) -> T {
 }
 
 fn last_search_times(links: &[Link], people: &[ColumnRef]) -> FxHashMap<LinkReference, i64> {
-    let mut last_searched_at = FxHashMap::default();
+    let mut times = FxHashMap::default();
+
     for erasure in pending::read(None) {
-        let mut values = search::start(
-            links,
-            &Person {
-                ids: vec![erasure.id],
-                ..Person::default()
-            },
-        );
+        let person = Person {
+            ids: vec![erasure.id],
+            ..Person::default()
+        };
+        let mut values_by_link = search::start(links, &person);
         erasure
             .parents
             .with(&erasure.shared)
-            .pass_to(links, &mut values);
-        for (index, values) in values.into_iter().enumerate() {
-            if people[index].table == erasure.people {
-                last_searched_at.extend(
-                    values
-                        .into_iter()
-                        .map(|value| ((index, value), erasure.searched_at)),
-                );
+            .pass_to(links, &mut values_by_link);
+
+        for (link_index, values) in values_by_link.into_iter().enumerate() {
+            if people[link_index].table == erasure.people {
+                for value in values {
+                    times.insert((link_index, value), erasure.searched_at);
+                }
             }
         }
     }
-    last_searched_at
+
+    times
 }
 
 impl LinkGraph<'_> {
     fn links_of<'l>(&'l self, rows: &'l LoggedRows) -> impl Iterator<Item = (usize, &'l Link)> {
-        let links = self.discovery.links.iter().enumerate();
-        links.filter(|(_, link)| link.table.name == rows.table.name)
+        self.discovery
+            .links
+            .iter()
+            .enumerate()
+            .filter(|(_, link)| link.table.name == rows.table.name)
     }
 
-    fn referenced_rows(&self, index: usize) -> Option<&LoggedRows> {
-        self.discovery
-            .referenced_rows(&self.discovery.links[index], self.people[index].table)
+    fn referenced_rows(&self, link_index: usize) -> Option<&LoggedRows> {
+        self.discovery.referenced_rows(
+            &self.discovery.links[link_index],
+            self.people[link_index].table,
+        )
     }
 
     /// Judges the id that an entry of a time has in the link with this index.
-    fn classify_missing_person(&self, index: usize, id: &String, moment: i64) -> Lead {
-        let people = &self.people[index];
-        let interrupted = self.referenced_rows(index).filter(|rows| {
-            let starts = rows
-                .logs
-                .iter()
-                .filter_map(|one| one.timeline().last_start());
-            starts
-                .chain(self.audit_stopped_at.get(&people.table).copied())
-                .any(|at| at > moment)
-        });
-        let Some(rows) = interrupted else {
-            return if is_valid_id(people, id) {
-                Lead::Departed
-            } else {
-                Lead::Nobody
-            };
+    fn classify_missing_person(&self, link_index: usize, id: &String, entry_time: i64) -> Lead {
+        let person_key = &self.people[link_index];
+
+        let rows = match self.referenced_rows(link_index) {
+            Some(rows) if self.has_audit_gap_after(rows, person_key.table, entry_time) => rows,
+            _ if is_valid_id(person_key, id) => return Lead::Departed,
+            _ => return Lead::Nobody,
         };
-        // People may have got other ids, even of another type, while their table was not audited.
-        let was_id = self.discovery.links[index].action.is_some()
-            || Id::Integer.accepts(id)
-            || Id::Uuid.accepts(id);
-        match history_at(&rows.histories(id), moment) {
+
+        let has_foreign_key = self.discovery.links[link_index].action.is_some();
+        let may_be_former_id = has_foreign_key || Id::Integer.accepts(id) || Id::Uuid.accepts(id);
+        match history_at(&rows.histories(id), entry_time) {
             Some(history) if rows.ends_with(history, |last| last.has_logged_end) => Lead::Departed,
-            None if !was_id && !is_valid_id(people, id) => Lead::Nobody,
+            None if !may_be_former_id && !is_valid_id(person_key, id) => Lead::Nobody,
             _ => Lead::Unknown,
         }
+    }
+
+    fn has_audit_gap_after(&self, rows: &LoggedRows, table: Oid, time: i64) -> bool {
+        rows.logs
+            .iter()
+            .filter_map(|log| log.timeline().last_start())
+            .chain(self.audit_stopped_at.get(&table).copied())
+            .any(|changed_at| changed_at > time)
     }
 
     /// Reads some rows, and level by level the people and parents that they have named.
     pub fn read_parents(&self, rows: &LoggedRows, keys: &[String]) -> DeletedParents<'_> {
         let mut deleted = FxHashMap::default();
         let mut seen = FxHashSet::default();
-        let mut open = vec![(rows, keys.to_vec())];
-        while let Some((rows, keys)) = open.pop() {
-            for (index, link) in self.links_of(rows) {
-                let mut values: Vec<_> =
-                    rows.values_of(&keys, &link.columns()).into_keys().collect();
-                values.retain(|value| seen.insert((index, value.clone())));
-                let reused = self
-                    .referenced_rows(index)
-                    .map_or_else(HashSet::new, |parent| {
-                        unique_values::reused_values(parent, link, rows, &keys)
-                    });
+        let mut worklist = vec![(rows, keys.to_vec())];
+
+        while let Some((child_rows, child_keys)) = worklist.pop() {
+            for (link_index, link) in self.links_of(child_rows) {
+                let mut values: Vec<_> = child_rows
+                    .values_of(&child_keys, &link.columns())
+                    .into_keys()
+                    .collect();
+                values.retain(|value| seen.insert((link_index, value.clone())));
+
+                let parent_rows = self.referenced_rows(link_index);
+                let reused = match parent_rows {
+                    Some(rows) => unique_values::reused_values(rows, link, child_rows, &child_keys),
+                    None => HashSet::new(),
+                };
+
                 let mut parent_keys = Vec::new();
-                for (value, keys) in self.find_deleted_parents(index, values, &reused) {
+                for (value, keys) in self.find_deleted_parents(link_index, values, &reused) {
                     parent_keys.extend(keys.iter().cloned());
-                    deleted.insert((index, value), keys);
+                    deleted.insert((link_index, value), keys);
                 }
-                let above = self
-                    .referenced_rows(index)
-                    .filter(|_| !parent_keys.is_empty());
-                open.extend(above.map(|rows| (rows, parent_keys)));
+
+                if let Some(parent_rows) = parent_rows
+                    && !parent_keys.is_empty()
+                {
+                    worklist.push((parent_rows, parent_keys));
+                }
             }
         }
+
         DeletedParents {
             graph: self,
             deleted,
@@ -190,59 +203,68 @@ impl LinkGraph<'_> {
     /// Returns the values of a link that no live row has or that are `reused`, each with the keys under which the logs may have its row.
     fn find_deleted_parents(
         &self,
-        index: usize,
+        link_index: usize,
         values: Vec<LinkValue>,
         reused: &HashSet<LinkValue>,
     ) -> Vec<(LinkValue, Vec<String>)> {
-        let link = &self.discovery.links[index];
+        let link = &self.discovery.links[link_index];
+        let person_key = &self.people[link_index];
         let (table, columns) = match &link.parent {
             Some(parent) => (parent.table, parent.referenced.clone()),
-            None => (
-                self.people[index].table,
-                vec![self.people[index].name.clone()],
-            ),
+            None => (person_key.table, vec![person_key.name.clone()]),
         };
+
         let texts: Vec<_> = values
             .iter()
             .map(|value| match &value[..] {
-                [one] => one.clone(),
+                [single_column] => single_column.clone(),
                 _ => argument::write(value),
             })
             .collect();
-        let is_live = Table::of(table).map_or(vec![false; texts.len()], |table| {
-            live::has_keys(&table, &columns, &texts)
-        });
-        let missing = values
+        let is_live = match Table::of(table) {
+            Some(table) => live::has_keys(&table, &columns, &texts),
+            None => vec![false; texts.len()],
+        };
+        let mut deleted: Vec<_> = values
             .into_iter()
             .zip(is_live)
-            .filter(|(value, is_live)| !is_live || reused.contains(value));
-        let mut deleted: Vec<_> = missing.map(|(value, _)| (value, Vec::new())).collect();
-        let Some(rows) = self.referenced_rows(index) else {
+            .filter(|(value, is_live)| !is_live || reused.contains(value))
+            .map(|(value, _)| (value, Vec::new()))
+            .collect();
+
+        let Some(parent_rows) = self.referenced_rows(link_index) else {
             return deleted;
         };
-        if rows.has_new_key_since(i64::MIN) {
-            rows.read(&texts);
+
+        if parent_rows.has_new_key_since(i64::MIN) {
+            parent_rows.read(&texts);
         }
-        let mut unkeyed = Vec::new();
+
+        let mut unresolved = Vec::new();
         for (value, keys) in &mut deleted {
-            match key_of(rows, link, value) {
+            match key_of(parent_rows, link, value) {
                 Some(key) => keys.push(key),
-                None => unkeyed.push(value[0].clone()),
+                None => unresolved.push(value[0].clone()),
             }
         }
-        if !unkeyed.is_empty() {
+
+        if !unresolved.is_empty() {
             let columns = logged_rows::referenced(link);
-            let wanted = EntrySearch {
-                logs: &rows.logs,
+            let search = EntrySearch {
+                logs: &parent_rows.logs,
                 column: columns.first().cloned(),
-                values: unkeyed,
+                values: unresolved,
             };
-            let found = Vec::from_iter(log_search::keys(&[wanted], None).remove(0));
-            let mut by_value = rows.values_of(&found, &columns);
+            let candidates: Vec<_> = log_search::keys(&[search], None)
+                .remove(0)
+                .into_iter()
+                .collect();
+            let mut keys_by_value = parent_rows.values_of(&candidates, &columns);
             for (value, keys) in &mut deleted {
-                keys.extend(by_value.remove(value).into_iter().flatten());
+                keys.extend(keys_by_value.remove(value).into_iter().flatten());
             }
         }
+
         deleted
     }
 }
@@ -268,64 +290,75 @@ impl DeletedParents<'_> {
         rows: &LoggedRows,
         history: &'h RowHistory,
     ) -> Vec<(&'h HistoryVersion, Lead)> {
-        let mut leads = Vec::new();
-        for (index, link) in self.graph.links_of(rows) {
+        let mut link_leads = Vec::new();
+        for (link_index, link) in self.graph.links_of(rows) {
             let lead = match self.last_value(rows, history, link, NOW) {
-                Ok(value) => self.follow(vec![(index, value)], history.end(), ParentValues::Last),
+                Ok(value) => {
+                    self.follow(vec![(link_index, value)], history.end(), ParentValues::Last)
+                }
                 Err(lead) => lead,
             };
-            leads.push((lead, index));
+            link_leads.push((link_index, lead));
         }
-        let lead = leads
+        let row_lead = link_leads
             .iter()
-            .map(|(lead, _)| *lead)
+            .map(|(_, lead)| *lead)
             .max()
             .unwrap_or(Lead::Nobody);
-        if !lead.is_leftover() || rows.lives_on(history) {
+        if !row_lead.is_leftover() || rows.lives_on(history) {
             return Vec::new();
         }
+
         let mut leftovers = Vec::new();
-        for (_, index) in leads.into_iter().filter(|(own, _)| *own == lead) {
-            let link = &self.graph.discovery.links[index];
-            let indexes = rows.column_indexes(&link.columns());
-            for version in history
-                .versions
-                .iter()
-                .filter(|one| one.keeps_values() && one.moment <= link.until())
-            {
-                if !rows.applies(link, version.moment) {
-                    leftovers.extend(
-                        self.follow_former_links(rows, version)
-                            .map(|lead| (version, lead)),
-                    );
+        for (link_index, link_lead) in link_leads {
+            if link_lead != row_lead {
+                continue;
+            }
+            let link = &self.graph.discovery.links[link_index];
+            let columns = rows.column_indexes(&link.columns());
+
+            for version in &history.versions {
+                if !version.keeps_values() || version.moment > link.until() {
                     continue;
                 }
-                let values = version.values(&indexes).into_iter().flatten();
-                match self.follow(
-                    values.map(|value| (index, value)).collect(),
-                    version.moment,
-                    ParentValues::AtEntryTime,
-                ) {
+
+                if !rows.applies(link, version.moment) {
+                    let lead = self.follow_former_links(rows, version);
+                    if lead.is_leftover() {
+                        leftovers.push((version, lead));
+                    }
+                    continue;
+                }
+
+                let old_and_new = version.values(&columns).into_iter().flatten();
+                let references = old_and_new.map(|value| (link_index, value)).collect();
+                match self.follow(references, version.moment, ParentValues::AtEntryTime) {
                     Lead::Living => (),
                     Lead::Unknown => leftovers.push((version, Lead::Unknown)),
-                    _ => leftovers.push((version, lead)),
+                    _ => leftovers.push((version, row_lead)),
                 }
             }
         }
+
         leftovers
     }
 
     /// Judges a version from before a foreign key moved to another parent, by the links of that time.
-    fn follow_former_links(&self, rows: &LoggedRows, version: &HistoryVersion) -> Option<Lead> {
+    fn follow_former_links(&self, rows: &LoggedRows, version: &HistoryVersion) -> Lead {
         let mut references = Vec::new();
-        for (index, link) in self.graph.links_of(rows) {
+        for (link_index, link) in self.graph.links_of(rows) {
             if rows.applies(link, version.moment) {
                 let values = version.values(&rows.column_indexes(&link.columns()));
-                references.extend(values.into_iter().flatten().map(|value| (index, value)));
+                references.extend(
+                    values
+                        .into_iter()
+                        .flatten()
+                        .map(|value| (link_index, value)),
+                );
             }
         }
-        let lead = self.follow(references, version.moment, ParentValues::AtEntryTime);
-        lead.is_leftover().then_some(lead)
+
+        self.follow(references, version.moment, ParentValues::AtEntryTime)
     }
 
     /// Returns the last value of a link for an entry of a time, or else the lead that its absence gives.
@@ -334,44 +367,60 @@ impl DeletedParents<'_> {
         rows: &LoggedRows,
         history: &RowHistory,
         link: &Link,
-        moment: i64,
+        entry_time: i64,
     ) -> Result<LinkValue, Lead> {
-        let indexes = rows.column_indexes(&link.columns());
-        let last = history
+        let columns = rows.column_indexes(&link.columns());
+        let Some(last) = history
             .versions
             .iter()
-            .rfind(|version| version.knows(&indexes));
-        let [_, value] = last.ok_or(Lead::NotLogged)?.values(&indexes);
-        let value = value.ok_or(Lead::Nobody)?;
-        // A column that has taken over the value says whose the row was afterwards.
-        let mut later = self
+            .rfind(|version| version.knows(&columns))
+        else {
+            return Err(Lead::NotLogged);
+        };
+        let [_, Some(value)] = last.values(&columns) else {
+            return Err(Lead::Nobody);
+        };
+
+        let is_superseded = self
             .graph
             .links_of(rows)
-            .filter(|(_, other)| other.until() > link.until() && rows.since(other) <= moment);
-        let is_replaced = later.any(|(_, other)| {
-            history
-                .values(&rows.column_indexes(&other.columns()))
-                .any(|(one, _)| one == value)
-        });
-        let mut conditions = link.entry.condition.iter();
-        if is_replaced || conditions.any(|sql| !discovery::meets(link, history, sql)) {
-            Err(Lead::Nobody)
-        } else {
-            Ok(value)
+            .filter(|(_, other)| other.until() > link.until() && rows.since(other) <= entry_time)
+            .any(|(_, other)| {
+                history
+                    .values(&rows.column_indexes(&other.columns()))
+                    .any(|(other_value, _)| other_value == value)
+            });
+        if is_superseded {
+            return Err(Lead::Nobody);
         }
+
+        if let Some(condition) = &link.entry.condition
+            && !discovery::meets(link, history, condition)
+        {
+            return Err(Lead::Nobody);
+        }
+
+        Ok(value)
     }
 
     /// Follows the references of an entry to any depth, and around any circle.
-    fn follow(&self, mut open: Vec<LinkReference>, moment: i64, basis: ParentValues) -> Lead {
+    fn follow(
+        &self,
+        mut worklist: Vec<LinkReference>,
+        entry_time: i64,
+        version: ParentValues,
+    ) -> Lead {
         let mut lead = Lead::NotLogged;
         let mut seen = FxHashSet::default();
-        while let Some(reference) = open.pop() {
+
+        while let Some(reference) = worklist.pop() {
             pgrx::check_for_interrupts!();
             if !seen.contains(&reference) {
-                lead = lead.max(self.follow_one(&reference, moment, basis, &mut open));
+                lead = lead.max(self.follow_one(&reference, entry_time, version, &mut worklist));
                 seen.insert(reference);
             }
         }
+
         lead
     }
 
@@ -379,99 +428,143 @@ impl DeletedParents<'_> {
     fn follow_one(
         &self,
         reference: &LinkReference,
-        moment: i64,
-        basis: ParentValues,
-        open: &mut Vec<LinkReference>,
+        entry_time: i64,
+        version: ParentValues,
+        worklist: &mut Vec<LinkReference>,
     ) -> Lead {
-        let (index, value) = reference;
-        let link = &self.graph.discovery.links[*index];
-        let above = self.graph.referenced_rows(*index);
-        let rekeyed = above.filter(|rows| rows.has_new_key_since(moment));
-        if rekeyed.is_some_and(|rows| {
-            key_of(rows, link, value)
-                .is_some_and(|key| rows.may_have_meant_another_row(&key, moment))
-        }) {
+        let (link_index, value) = reference;
+        let link = &self.graph.discovery.links[*link_index];
+        let parent_rows = self.graph.referenced_rows(*link_index);
+
+        let is_rekeyed = parent_rows.is_some_and(|rows| rows.has_new_key_since(entry_time));
+        if is_rekeyed
+            && let Some(rows) = parent_rows
+            && let Some(key) = key_of(rows, link, value)
+            && rows.may_have_meant_another_row(&key, entry_time)
+        {
             return Lead::Unknown;
         }
-        let Some(keys) = self.deleted.get(reference) else {
+
+        let Some(parent_keys) = self.deleted.get(reference) else {
             return Lead::Living;
         };
-        if self
-            .graph
-            .last_searched_at
-            .get(reference)
-            .is_some_and(|last_searched_at| *last_searched_at <= moment)
+        if let Some(searched_at) = self.graph.last_searched_at.get(reference)
+            && *searched_at <= entry_time
         {
             return Lead::Pending;
         }
+
         let mut lead = Lead::NotLogged;
         let mut references = Vec::new();
-        let mut keys = keys.clone();
-        if let Some(rows) = above.filter(|rows| unique_values::references_unique_value(rows, link))
-            && let Some(periods) = unique_values::periods(rows, link, &keys).get(value)
-        {
-            match unique_values::period_at(periods, moment, None) {
-                Some(period) => keys.retain(|key| *key == period.key),
-                // A live row that took the value later says nothing about this entry.
-                None => {
-                    keys.retain(|key| !periods.iter().any(|one| one.key == *key && one.end == NOW))
+        if let Some(rows) = parent_rows {
+            for key in keys_at(rows, link, value, parent_keys, entry_time) {
+                let histories = rows.histories(&key);
+                let Some(history) = history_at(&histories, entry_time) else {
+                    continue;
+                };
+                if rows.lives_on(history) {
+                    return Lead::Living;
                 }
-            }
-        }
-        for (rows, key) in above.into_iter().cycle().zip(&keys) {
-            let histories = rows.histories(key);
-            let Some(history) = history_at(&histories, moment) else {
-                continue;
-            };
-            if rows.lives_on(history) {
-                return Lead::Living;
-            }
-            // The entries that an erasure has left are from an earlier person's time.
-            let erased = history
-                .versions
-                .iter()
-                .rev()
-                .take_while(|one| one.is_erased);
-            if erased.last().is_some_and(|first| first.moment <= moment) {
-                continue;
-            }
-            for (index, link) in self.graph.links_of(rows) {
-                if moment < rows.since(link) {
+                if is_erased_from(history, entry_time) {
                     continue;
                 }
-                let then = match basis {
-                    ParentValues::Last => Vec::new(),
-                    ParentValues::AtEntryTime => {
-                        history.values_at(&rows.column_indexes(&link.columns()), moment)
-                    }
-                };
-                match self.last_value(rows, history, link, moment) {
-                    Ok(last) if then.is_empty() => references.push((index, last)),
-                    Ok(_) => references.extend(then.into_iter().map(|value| (index, value))),
-                    Err(other) => lead = lead.max(other),
-                }
+                lead = lead.max(self.collect_references(
+                    rows,
+                    history,
+                    entry_time,
+                    version,
+                    &mut references,
+                ));
             }
         }
-        match link.parent {
-            // The person may live on under the new key.
-            None if rekeyed.is_some() => Lead::Unknown,
-            None => self
+
+        if link.parent.is_none() {
+            if is_rekeyed {
+                return Lead::Unknown;
+            }
+            return self
                 .graph
-                .classify_missing_person(*index, &value[0], moment),
-            Some(_) if references.is_empty() && lead == Lead::NotLogged && !link.is_owned() => {
-                Lead::Unknown
+                .classify_missing_person(*link_index, &value[0], entry_time);
+        }
+
+        if references.is_empty() && lead == Lead::NotLogged && !link.is_owned() {
+            return Lead::Unknown;
+        }
+
+        worklist.extend(references);
+        lead
+    }
+
+    fn collect_references(
+        &self,
+        rows: &LoggedRows,
+        history: &RowHistory,
+        entry_time: i64,
+        version: ParentValues,
+        references: &mut Vec<LinkReference>,
+    ) -> Lead {
+        let mut lead = Lead::NotLogged;
+
+        for (link_index, link) in self.graph.links_of(rows) {
+            if entry_time < rows.since(link) {
+                continue;
             }
-            Some(_) => {
-                open.extend(references);
-                lead
+
+            let values = match version {
+                ParentValues::Last => Vec::new(),
+                ParentValues::AtEntryTime => {
+                    history.values_at(&rows.column_indexes(&link.columns()), entry_time)
+                }
+            };
+            match self.last_value(rows, history, link, entry_time) {
+                Ok(last) if values.is_empty() => references.push((link_index, last)),
+                Ok(_) => references.extend(values.into_iter().map(|value| (link_index, value))),
+                Err(link_lead) => lead = lead.max(link_lead),
             }
         }
+
+        lead
     }
 }
 
+fn keys_at(
+    rows: &LoggedRows,
+    link: &Link,
+    value: &LinkValue,
+    candidates: &[String],
+    time: i64,
+) -> Vec<String> {
+    let mut keys = candidates.to_vec();
+
+    if unique_values::references_unique_value(rows, link)
+        && let Some(periods) = unique_values::periods(rows, link, candidates).get(value)
+    {
+        match unique_values::period_at(periods, time, None) {
+            Some(period) => keys.retain(|key| *key == period.key),
+            None => keys.retain(|key| {
+                !periods
+                    .iter()
+                    .any(|period| period.key == *key && period.end == NOW)
+            }),
+        }
+    }
+
+    keys
+}
+
+fn is_erased_from(history: &RowHistory, time: i64) -> bool {
+    let first_erased = history
+        .versions
+        .iter()
+        .rev()
+        .take_while(|version| version.is_erased)
+        .last();
+    first_erased.is_some_and(|version| version.moment <= time)
+}
+
 /// A declared column may also hold texts such as `system`, which are no person's id.
-fn is_valid_id(people: &ColumnRef, text: &str) -> bool {
-    let column = catalog::columns::named(people.table, &people.name);
-    let kind = column.and_then(|column| Id::of(catalog::base_type(column.type_oid)));
-    kind.is_some_and(|kind| kind.accepts(text))
+fn is_valid_id(person_key: &ColumnRef, text: &str) -> bool {
+    catalog::columns::named(person_key.table, &person_key.name)
+        .and_then(|column| Id::of(catalog::base_type(column.type_oid)))
+        .is_some_and(|id_type| id_type.accepts(text))
 }

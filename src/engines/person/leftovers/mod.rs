@@ -189,7 +189,10 @@ fn settle_in(
     let mut chosen = Vec::new();
     let mut other_departed = Vec::new();
     let mut save = |batch: Vec<Leftover>| {
-        (!batch.is_empty()).then(|| spool.append(argument::write(&batch).as_bytes()))
+        if batch.is_empty() {
+            return None;
+        }
+        Some(spool.append(argument::write(&batch).as_bytes()))
     };
     search::with_tables_locked(graph, &log, || {
         search::each_batch(graph, &log, |table, leftovers| {

@@ -107,8 +107,11 @@ fn erasable(scan: &LogScan, index: usize, mut found: Leftovers) -> Vec<Leftover>
     let mut leftovers = Vec::new();
     for (entry, has_only_key) in scan.erasable(index, entries) {
         // Retention writes such entries. They name nobody, and an erasure would leave their key.
-        let one = found.remove(&entry);
-        leftovers.extend(one.filter(|one| !has_only_key || one.is_departed));
+        if let Some(one) = found.remove(&entry)
+            && (!has_only_key || one.is_departed)
+        {
+            leftovers.push(one);
+        }
     }
     leftovers
 }

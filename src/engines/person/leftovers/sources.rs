@@ -9,11 +9,12 @@ use crate::pg::owner_rights::as_owner;
 
 /// Returns the logs of a table, for their owners to read. Without the columns of its key, all rows would seem to be gone.
 pub fn logs_of(table: &Table) -> Vec<LoggedTable> {
-    let Some(audited) =
-        AuditedTable::erasable(table.oid).filter(|_| !key_columns(table.oid).is_empty())
-    else {
+    let Some(audited) = AuditedTable::erasable(table.oid) else {
         return Vec::new();
     };
+    if key_columns(table.oid).is_empty() {
+        return Vec::new();
+    }
     let mut logs = as_owner(table.owner, || audited.searchable());
     for logged in &mut logs {
         logged.role = logged.log().owner;
@@ -30,7 +31,8 @@ pub fn resume_links(links: &mut [Link]) {
         .map(|link| link.column.clone())
         .collect();
     for link in links {
-        let (Some(ended), column) = (&mut link.ended, &link.column) else {
+        let column = &link.column;
+        let Some(ended) = &mut link.ended else {
             continue;
         };
         let has_same_meaning = match keys.parent(column) {

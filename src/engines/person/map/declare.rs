@@ -41,10 +41,8 @@ pub fn declare(table: Oid, mut entry: Entry) {
             former::forget(table, (!link.ignores_table()).then_some(&entry.key()));
         }
     }
-    let (target, suspects) = (
-        Table::existing(table),
-        entry.suspects(table, secrets::NameLists::All),
-    );
+    let target = Table::existing(table);
+    let suspects = entry.suspects(table, secrets::NameLists::All);
     if !suspects.is_empty() {
         errors::secrets_exported(&target.name.to_string(), &suspects.join(", "))
             .report(PgLogLevel::WARNING);
@@ -60,16 +58,19 @@ pub fn declare(table: Oid, mut entry: Entry) {
 
 /// Warns if the owner may have meant to add a second meaning to a polymorphic key.
 fn warn_of_replaced(link: &Link) {
-    let Some(old) =
-        map::declared(link.table.oid, &link.column.name).filter(|_| link.action.is_none())
-    else {
+    let Some(old) = map::declared(link.table.oid, &link.column.name) else {
         return;
     };
+    if link.action.is_some() {
+        return;
+    }
     let replaced = |old: Option<String>, new: &Option<String>| {
         old.filter(|old| new.as_ref().is_some_and(|new| new != old))
     };
-    let condition =
-        replaced(old.condition, &link.entry.condition).filter(|_| defaults::declared().len() > 1);
+    let mut condition = replaced(old.condition, &link.entry.condition);
+    if condition.is_some() && defaults::declared().len() <= 1 {
+        condition = None;
+    }
     if let Some(former) = replaced(old.parent, &link.entry.parent).or(condition) {
         errors::declaration_replaced(&link.table.name.to_string(), &link.column.name, &former)
             .report(PgLogLevel::WARNING);

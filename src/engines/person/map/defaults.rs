@@ -74,7 +74,9 @@ pub fn assign_people(links: &mut [Link], all: &[Declared], keys: &ForeignKeys) {
             .filter(|(_, ids)| ids.contains(&link.column));
         link.people = referring.map(|(people, _)| people.table.oid).collect();
         link.is_of_accounts = link.people.is_empty() || accounts.contains(&link.column);
-        if let Some(action) = link.action.filter(|_| !link.people.is_empty()) {
+        if let Some(action) = link.action
+            && !link.people.is_empty()
+        {
             link.entry
                 .erasure
                 .get_or_insert(foreign_keys::describe_on_delete(action));
@@ -245,7 +247,8 @@ impl Defaults<'_> {
 
     /// Goes one step down from the tables that lead to the people. Returns whether it found anything.
     fn add_children(&mut self) -> bool {
-        let (people, mut has_grown) = (self.people.table.oid, false);
+        let people = self.people.table.oid;
+        let mut has_grown = false;
         let reached = self.links.iter().filter(|link| link.leads_to(Some(people)));
         let is_deleted = |link: &Link| link.erases_children() || link.table.oid == people;
         let reached: Vec<_> = reached
@@ -330,10 +333,10 @@ impl Defaults<'_> {
         }
         let mut link = Link::of_default(table, &column.name, holds, self.keys);
         let is_key = *column == ColumnRef::new(people.oid, &self.people.key);
-        let action = link
-            .action
-            .filter(|_| !is_key)
-            .unwrap_or(KeyAction::Cascade);
+        let action = match link.action {
+            Some(action) if !is_key => action,
+            _ => KeyAction::Cascade,
+        };
         link.case = match case.with_name(&column.name, link.action) {
             // A person does not merely act on their own row, whatever its key is called.
             named if is_key && named.is_actor() => case,

@@ -86,7 +86,8 @@ impl ForeignKeys {
 
     /// Returns `key` and each column that a path of foreign keys gives its values.
     pub fn id_columns(&self, key: ColumnRef) -> HashSet<ColumnRef> {
-        let (mut found, mut open) = (HashSet::new(), vec![key]);
+        let mut found = HashSet::new();
+        let mut open = vec![key];
         while let Some(next) = open.pop() {
             if found.insert(next.clone()) {
                 let references = self.iter().filter(|one| one.parent == next);

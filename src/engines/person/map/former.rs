@@ -203,7 +203,9 @@ impl FormerLink {
             parent: None,
             logs: logs.collect(),
         };
-        ended.logs.first()?;
+        if ended.logs.is_empty() {
+            return None;
+        }
         let entry = Entry {
             columns: [(self.columns.first()?.clone(), vec![Role::Key])].into(),
             ..Entry::default()
@@ -233,7 +235,6 @@ impl FormerLink {
         Some(Link {
             ended: Some(ended),
             is_nullable: self.is_nullable,
-
             ..link
         })
     }
@@ -341,11 +342,10 @@ pub fn merge(
             && let Some(ended) = &mut link.ended
         {
             ended.takes = present.erasure_scope();
-            link.entry.condition = present
-                .entry
-                .condition
-                .clone()
-                .filter(|_| present.action.is_none());
+            link.entry.condition = match present.action {
+                None => present.entry.condition.clone(),
+                Some(_) => None,
+            };
         }
     }
     links.extend(former);
@@ -356,10 +356,10 @@ pub fn merge(
 pub fn forget(table: Oid, column: Option<&str>) -> bool {
     forget_if(|link| {
         // An `owned` entry was declared on the table that has the foreign key.
-        let declared = link.parent.as_ref().filter(|_| link.is_owned);
-        let (names, columns) = declared.map_or((&link.table, &link.columns), |(names, columns)| {
-            (names, columns)
-        });
+        let (names, columns) = match &link.parent {
+            Some((names, columns)) if link.is_owned => (names, columns),
+            _ => (&link.table, &link.columns),
+        };
         names.tables().next().is_some_and(|own| own.oid == table)
             && (column.is_none() || column == columns.first().map(String::as_str))
     })
@@ -388,7 +388,9 @@ pub fn follow_renames(renamed: &[(RelationName, RelationName)]) {
             let new = renamed
                 .iter()
                 .find(|(former, _)| names.0.contains(&former.to_string()));
-            names.0.extend(new.map(|(_, new)| new.to_string()));
+            if let Some((_, new)) = new {
+                names.0.push(new.to_string());
+            }
         }
         let after = argument::write(&link);
         if after != before {

@@ -88,9 +88,11 @@ impl Link {
         };
         Link {
             action: keys.action(&column),
-            parent: (entry.holds == Holds::Parent)
-                .then(|| declared().or_else(|| keys.parent(&column)))
-                .flatten(),
+            parent: if entry.holds == Holds::Parent {
+                declared().or_else(|| keys.parent(&column))
+            } else {
+                None
+            },
             is_of_accounts: !matches!(entry.holds, Holds::Nobody | Holds::Owned),
             case,
             table,
@@ -126,7 +128,10 @@ impl Link {
 
     /// Returns the link that leads from the rows of an `owned` entry to the rows that they refer to.
     pub fn to_owned_rows(&self, keys: &ForeignKeys) -> Option<Link> {
-        let key = (self.entry.holds == Holds::Owned).then(|| keys.parent(&self.column))??;
+        if self.entry.holds != Holds::Owned {
+            return None;
+        }
+        let key = keys.parent(&self.column)?;
         let mut link = Link::of_default(
             Table::of(key.table)?,
             &key.referenced[0],

@@ -59,10 +59,8 @@ pub fn links() -> Vec<Link> {
         })
     };
     with_standard_sql(|| {
-        let (entries, keys) = (
-            as_modules_owner(read).into_iter().flatten(),
-            ForeignKeys::read(),
-        );
+        let entries = as_modules_owner(read).into_iter().flatten();
+        let keys = ForeignKeys::read();
         let mut links: Vec<_> = entries
             .map(|(table, entry)| Link::new(table, entry, &keys))
             .collect();
@@ -107,8 +105,11 @@ pub fn lock_for_removal(table: pg_sys::Oid, key: &str) {
 
 /// Drops the entry of a column, and returns whether there was one.
 pub fn remove(table: pg_sys::Oid, key: &str) -> bool {
-    let entry = declared(table, key);
-    entry.inspect(|entry| store::remove(table, entry)).is_some()
+    let Some(entry) = declared(table, key) else {
+        return false;
+    };
+    store::remove(table, &entry);
+    true
 }
 
 pub fn declared(table: pg_sys::Oid, key: &str) -> Option<Entry> {
@@ -119,7 +120,9 @@ pub fn declared(table: pg_sys::Oid, key: &str) -> Option<Entry> {
 
 fn free_name(table: pg_sys::Oid, key: &str) -> String {
     let stem = format!("{TRIGGER}{}", &key[..key.floor_char_boundary(40)]);
-    let (taken, mut name, mut number) = (trigger::on(&[table]), stem.clone(), 1);
+    let taken = trigger::on(&[table]);
+    let mut name = stem.clone();
+    let mut number = 1;
     while taken.iter().any(|trigger| trigger.name == name) {
         number += 1;
         name = format!("{stem}_{number}");

@@ -75,7 +75,8 @@ pub fn descend_by_level(
         !own.is_empty() || links[*link_index].entry.holds == Holds::Address
     });
     let visit = |(link_index, values): (usize, _)| {
-        let (link, children) = (&links[link_index], links.iter().enumerate());
+        let link = &links[link_index];
+        let children = links.iter().enumerate();
         let (children, keys) = children
             .filter(|(_, child)| child.is_child_of(&link.table))
             .filter_map(|(link_index, child)| {
@@ -164,7 +165,9 @@ pub fn condition(link: &Link, values: &[LinkValue], person: &Person) -> String {
 /// Returns SQL that compares all columns of a foreign key with the values, or `None` if the key has one column.
 pub fn has_whole_key(link: &Link, values: &[LinkValue]) -> Option<String> {
     let parent = link.parent.as_ref().filter(|parent| parent.own.len() > 1)?;
-    let (mut lists, mut names, mut tests) = (Vec::new(), Vec::new(), Vec::new());
+    let mut lists = Vec::new();
+    let mut names = Vec::new();
+    let mut tests = Vec::new();
     for (index, name) in parent.own.iter().enumerate() {
         let part = ComparedColumn::of(&link.table, name);
         let list = array(&texts(values, index));

@@ -115,7 +115,10 @@ pub fn all(engines: &[&'static Engine]) -> Vec<OpenQuestions> {
     let mut declared = defaults::declared();
     declared
         .retain(|people| catalog::has_privileges_of(catalog::current_user(), people.table.owner));
-    let accounts = accounts::table().filter(|_| audits_application_table());
+    let accounts = match accounts::table() {
+        Some(table) if audits_application_table() => Some(table),
+        _ => None,
+    };
     if declared.is_empty() && accounts.is_none() {
         return Vec::new();
     }

@@ -88,9 +88,9 @@ pub fn excluded_link(link: &Link, people: Oid) -> Option<Question> {
 
 /// An owned row is declared on the column that refers to it.
 fn dismissal_of(link: &Link) -> Option<String> {
-    Some(match link.parent.as_ref().filter(|_| link.is_owned()) {
-        Some(key) => dismissal(&Table::of(key.table)?, &key.referenced[0]),
-        None => dismissal(&link.table, &link.column.name),
+    Some(match &link.parent {
+        Some(key) if link.is_owned() => dismissal(&Table::of(key.table)?, &key.referenced[0]),
+        _ => dismissal(&link.table, &link.column.name),
     })
 }
 

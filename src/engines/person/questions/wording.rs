@@ -180,16 +180,14 @@ impl Question {
         }
         let calls = vec![(case, link.call(true)), (OTHERWISE, link.call(false))];
         let form = match link.withheld {
+            _ if !exports_plainly(link) => None,
             Some(Withheld::Secret) if link.entry.holds == Holds::Person => {
                 Some(&form::SECRET_TABLE)
             }
             Some(Withheld::Secret) => None,
             _ => Some(&form::OWNER),
         };
-        Some(
-            Question::choice(about(link, doubt), calls)
-                .direct(link, form.filter(|_| exports_plainly(link))),
-        )
+        Some(Question::choice(about(link, doubt), calls).direct(link, form))
     }
 
     /// Returns the question about a column that has no foreign key, and is named like a key to the people.

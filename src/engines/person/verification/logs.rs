@@ -106,8 +106,11 @@ impl LogSearch<'_> {
                     .logs
                     .iter()
                     .find(|log| log.table.oid == logged.log().oid);
-                log.inspect(|log| logged.role = log.owner.unwrap_or_else(catalog::current_user))
-                    .is_some()
+                let Some(log) = log else {
+                    return false;
+                };
+                logged.role = log.owner.unwrap_or_else(catalog::current_user);
+                true
             });
             if audited.iter().all(|(known, _)| known != name) {
                 audited.extend(
@@ -139,10 +142,8 @@ impl LogSearch<'_> {
 
     fn warn_of_deleted_together(&self, audited: &[(RelationName, LoggedTable)]) {
         // An erasure that waits for the end of a hold has left all values on purpose.
-        if self
-            .erasure
-            .iter()
-            .any(|erasure| !erasure.since.is_finite())
+        if let Some(erasure) = &self.erasure
+            && !erasure.since.is_finite()
         {
             return;
         }
@@ -177,13 +178,12 @@ impl LogSearch<'_> {
         let attribution = Attribution::new(discovery, values, &people, &[]);
         for (link_index, link, rows) in discovery.logged_links() {
             let found = &discovery.found[link_index];
-            let stored = [KeyOrigin::Outliving, KeyOrigin::PartlyKept]
-                .map(|origin| self.stored.rows(link.table.oid, origin));
-            let stored: BTreeSet<_> = stored
-                .concat()
-                .into_iter()
-                .filter(|_| link.includes_children())
-                .collect();
+            let mut stored = BTreeSet::new();
+            if link.includes_children() {
+                for origin in [KeyOrigin::Outliving, KeyOrigin::PartlyKept] {
+                    stored.extend(self.stored.rows(link.table.oid, origin));
+                }
+            }
             rows.read(&stored);
             let table = link.table.name.to_string();
             let logs: Vec<_> = rows.logs.iter().map(|logged| logged.log().oid).collect();
@@ -263,7 +263,8 @@ impl LogSearch<'_> {
                     .iter()
                     .position(|part| *part == column.name);
                 if let Some(index) = index
-                    .filter(|_| link.entry.holds == Holds::Person && logged.key_columns().len() > 1)
+                    && link.entry.holds == Holds::Person
+                    && logged.key_columns().len() > 1
                 {
                     in_key.push(label(
                         &column.name,

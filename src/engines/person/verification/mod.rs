@@ -200,10 +200,8 @@ fn warn_of_shared_keys(people: Oid, links: &[Link]) {
         link.action.is_none() && link.ended.is_none() && !link.is_owned() && !values.is_empty()
     });
     for (link, values) in loose {
-        let (table, condition) = (
-            link.table.name.to_string(),
-            search::condition(link, &Vec::from_iter(values), &nobody),
-        );
+        let table = link.table.name.to_string();
+        let condition = search::condition(link, &Vec::from_iter(values), &nobody);
         let any = format!("SELECT true FROM {table} t WHERE {condition} LIMIT 1");
         if as_owner(link.table.owner, || query::values::<bool>(&any, &[])) == [true] {
             errors::rows_of_several(&table, &link.column.name).report(PgLogLevel::WARNING);
@@ -240,16 +238,18 @@ impl RemainsSearch {
         let tests = columns::all(table.oid).into_iter().filter_map(|columns::Column { name, type_oid, .. }| {
             let column = format!("{alias}.{}", quote_ident(&name));
             let test = if is_nested_text(type_oid)? {
-// `json` accepts a NUL and half a surrogate pair, which `jsonb` refuses.
-format!(
+                // `json` accepts a NUL and half a surrogate pair, which `jsonb` refuses.
+                format!(
                     r#"EXISTS (SELECT FROM jsonb_path_query(regexp_replace(replace(to_json({column})::text, '\u0000', '\u0020'),
                                    '(\\\\|\\ud[89ab]..\\ud[c-f]..)|\\ud[89a-f]..', '\1', 'gi')::jsonb, 'strict $.**') v
                                WHERE CASE jsonb_typeof(v) WHEN 'array' THEN false
                                      WHEN 'object' THEN EXISTS (SELECT FROM jsonb_object_keys(v) k WHERE k ~ {pattern})
                                      ELSE v #>> '{{}}' ~ {pattern} END)"#
-                )} else {
-// An output function runs no cast of another role.
-format!("concat({column}) COLLATE \"C\" ~ {pattern}")};
+                )
+            } else {
+                // An output function runs no cast of another role.
+                format!("concat({column}) COLLATE \"C\" ~ {pattern}")
+            };
             Some((name, test))
         });
         tests.collect()
