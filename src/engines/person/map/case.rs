@@ -1,60 +1,77 @@
-//! Decides which entries a person's erasure takes through one column. Contains no calls to PostgreSQL.
+//! Decides which rows have their audit log entries erased when a person is deleted. Contains no
+//! calls to PostgreSQL.
 //!
-//! An erasure cannot be undone. So the less a case knows about the rows, the fewer entries it takes.
+//! A *link* is a column of the personal data map that references a person, directly
+//! (`orders.user_id`) or through parent rows (`items.order_id`). An erasure cannot be undone, so
+//! the less certain it is that a link identifies the row's owner, the less it erases.
 
 use super::column_names::{is_creator, only_acts};
 use crate::pg::catalog::constraints::KeyAction;
 use serde::{Deserialize, Serialize};
 
-/// The rows of a link whose entries an erasure takes.
+/// Which of the rows that a link leads to have their log entries erased: from none, through only
+/// the deleted ones, to live rows too.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum ErasureScope {
     Nothing,
     Deleted,
-    /// Deleted rows, and live ones that still name the person.
+    /// Deleted rows, and live rows that still reference the person.
     Named,
-    /// Also live rows that named the person last.
+    /// Every row, deleted or live, whose last non-NULL value references the person. This includes
+    /// an order whose `user_id` was cleared by ON DELETE SET NULL.
     All,
 }
 
-/// The owner's statement on the rows of a declared column.
+/// What `declare_personal_data` said about a column's rows: `exported => true`,
+/// `exported => false`, or that their log entries are retained.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Declaration {
     Exported,
     Unexported,
-    /// The entry has `stays`, or its column leads to no person.
+    /// Nothing is erased through the column: it was declared with `stays => true`, or does not lead
+    /// to a person, as with `holds => 'nobody'`.
     Kept,
 }
 
-/// The reason why a column is a link.
+/// Classifies a link by its declaration, or else by its name and its table's foreign keys. The case
+/// determines the [`ErasureScope`]: a lone `user_id` erases more than a `reviewer_id`.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum LinkCase {
     Declared(Declaration),
-    /// The other end of an `owned` entry. Its parent is the table that has the foreign key.
+    /// The reverse of a column declared with `holds => 'owned'`. For `orders.address_id`, this link
+    /// is `addresses.id`, and `orders` counts as its parent.
     OwnedRow(Declaration),
-    /// The primary key of a table that is declared to have nobody's rows.
+    /// The first primary key column, declared with `holds => 'nobody'`. The map then derives no
+    /// links from the table's foreign keys.
     NobodysTable,
-    /// The table's only key to people.
+    /// The table's only foreign key to people, such as `orders.user_id`, or a person's id that is
+    /// the table's primary key. The row is assumed to belong to that person.
     LoneKey,
     /// The table's only key to people, which does not cascade and is named like `created_by`.
     LoneCreator,
     /// The table's only key to people, which does not cascade and is named like `updated_by`.
     LoneActor,
-    /// Such a key beside other keys to people, or in a table of another owner.
+    /// A key that does not cascade and is named like `updated_by`, in a table that has other keys
+    /// to people, or has a different owner than the table of people.
     FurtherActor,
-    /// Any other of several keys to people.
+    /// One of a table's several keys to people, such as `sender_id` beside `recipient_id`. At most
+    /// the entries of deleted rows are erased.
     OneOfSeveral,
-    /// A key to a row that goes with the person, in a table that names people only by acting keys.
+    /// A key to a row that is deleted with the person, such as `items.order_id`. Its table has no
+    /// key to people, other than keys like `updated_by`.
     Child,
-    /// A key in a table that has another owner than the people.
+    /// An undeclared key in a table that belongs to a different role than the table of people.
+    /// Erasures skip it until it is declared.
     OtherOwner,
-    /// A column that is not on the map, such as one that is only named like a key. Questions and verification read it.
+    /// A column that is not on the map, such as a `user_id` without a foreign key. It erases
+    /// nothing, but `status()` asks about it and `verify_erasure` searches it.
     Unmapped,
 }
 
 impl LinkCase {
-    /// Narrows the case that the foreign keys give by the column's name. A cascade counts more than any name.
+    /// Refines the case by the column's name: a `LoneKey` named `updated_by` becomes a `LoneActor`.
+    /// The name is ignored if the column has ON DELETE CASCADE, or no foreign key.
     pub fn with_name(self, column: &str, on_delete: Option<KeyAction>) -> LinkCase {
         if matches!(on_delete, None | Some(KeyAction::Cascade)) {
             return self;
@@ -96,9 +113,10 @@ impl LinkCase {
     }
 }
 
-/// The constraints that say whether a row can outlive its person.
+/// The constraints of a link's column, which show whether its row can remain after the person is
+/// deleted, as with ON DELETE SET NULL.
 pub struct KeyRules {
-    /// The effect of the column's foreign key, if it has one.
+    /// `None` if the column has no foreign key.
     pub on_delete: Option<KeyAction>,
     pub is_nullable: bool,
 }
@@ -111,7 +129,8 @@ mod claims_of_cases {
     use super::LinkCase::*;
     use super::*;
 
-    /// Returns the decisions under CASCADE, NO ACTION with NOT NULL, NO ACTION without it, and SET NULL.
+    /// Returns the decisions under CASCADE, NO ACTION with NOT NULL, NO ACTION without it, and SET
+    /// NULL.
     fn taken(case: LinkCase, column: &str) -> [ErasureScope; 4] {
         let keys = [
             (Cascade, false),

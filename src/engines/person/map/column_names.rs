@@ -1,12 +1,14 @@
-//! Reads from a column's name how it refers to a person. Contains no calls to PostgreSQL.
+//! Guesses from a column's name whether and how it references a person. Contains no calls to
+//! PostgreSQL.
 
 use crate::text::secret::words;
 
-/// Roles of a person who works on a row that is about something else.
+/// Words for a person who works on a row without owning it, as in `reviewer_id`.
 const ACTORS: &str = "reviewer assignee approver moderator editor updater modifier checker verifier resolver closer \
                       auditor inspector deleter handler";
 
-/// Deeds that make a row the person's own.
+/// Verbs that suggest ownership when followed by `by`. `posted_by` identifies the row's owner,
+/// whereas `approved_by` does not.
 const AUTHORSHIP: &str = "created authored written posted owned submitted uploaded sent";
 
 /// Checks whether the name says that the person only acted on the row, as `updated_by` does.
@@ -19,7 +21,8 @@ pub fn only_acts(column: &str) -> bool {
     words.iter().any(|word| is_in(ACTORS, word)) || words.windows(2).any(is_deed)
 }
 
-/// Checks whether the column is named like a key to the table, as `user_id` and `targetUserId` are to `auth_users`.
+/// Checks whether the column is named like a key to the table, as `user_id` and `targetUserId` are
+/// to `auth_users`.
 pub fn refers_to(column: &str, table: &str) -> bool {
     let (column, Some(noun)) = (words(column), words(table).pop()) else {
         return false;
@@ -32,7 +35,8 @@ pub fn refers_to(column: &str, table: &str) -> bool {
         && (plurals.contains(&noun) || (stem.as_str(), noun.as_str()) == ("person", "people"))
 }
 
-/// As [`refers_to`], if the name has no role in it: `user_id` and `blog_post_id` pass, and `reply_to_user_id` does not.
+/// Checks whether the column is named like a key to the table, without extra words. `user_id`
+/// passes for `users`, and `blog_post_id` for `blog_posts`, but `reply_to_user_id` does not.
 pub fn refers_plainly_to(column: &str, table: &str) -> bool {
     match (&words(column)[..], &words(table)[..]) {
         ([role @ .., _, _], [start @ .., _]) => start.ends_with(role) && refers_to(column, table),
@@ -40,8 +44,9 @@ pub fn refers_plainly_to(column: &str, table: &str) -> bool {
     }
 }
 
-/// Checks whether a column of `table` has the whole name of `parent`, but for a prefix that both tables share. So `tag_id`
-/// does not lead to `featured_tags`.
+/// Checks whether a column of `table` contains the whole name of `parent`, apart from a prefix that
+/// both tables share. `shop_items.order_id` matches `shop_orders`, but `posts.tag_id` does not
+/// match `featured_tags`.
 pub fn is_named_after(column: &str, table: &str, parent: &str) -> bool {
     let name = words(parent);
     let prefix = name.get(..(name.len() + 1).saturating_sub(words(column).len()));
@@ -49,14 +54,15 @@ pub fn is_named_after(column: &str, table: &str, parent: &str) -> bool {
         && prefix.is_some_and(|prefix| words(table).starts_with(prefix))
 }
 
-/// Checks whether the name says that the person entered the row, which may be about somebody else.
+/// Checks for a name like `created_by` or `creator_id`. That person entered the row, but it may
+/// describe somebody else.
 pub fn is_creator(column: &str) -> bool {
     let words = words(column);
     words.iter().any(|word| word == "creator")
         || words.windows(2).any(|pair| pair == ["created", "by"])
 }
 
-/// Last words of a column that holds a person's id.
+/// A column whose name ends in one of these words may contain a person's id, as `sent_to` does.
 const ID_WORDS: &str = "id ids uid uuid guid key pk fk ref by to user userid username person member account customer owner \
                         author creator actor sender recipient buyer";
 
@@ -65,7 +71,8 @@ pub fn is_named_like_an_id(column: &str) -> bool {
     only_acts(column) || ID_WORDS.split_whitespace().any(|word| word == last)
 }
 
-/// Checks whether `other` says to which table the column refers, as `owner_type` does for `owner_id`.
+/// Checks whether `other` says to which table the column refers, as `owner_type` does for
+/// `owner_id`.
 pub fn is_type_of(other: &str, column: &str) -> bool {
     match (&words(other)[..], &words(column)[..]) {
         ([stem @ .., last], [own @ .., _]) => last == "type" && !stem.is_empty() && stem == own,
@@ -79,7 +86,8 @@ pub fn has_role_of_person(column: &str) -> bool {
     matches!(&words(column)[..], [.., role, last] if last == "id" && roles.contains(&role.as_str()))
 }
 
-/// Checks whether the name says who did something, as `created_by` and `performedById` do, and `sort_by` does not.
+/// Checks whether the name says who did something, as `created_by` and `performedById` do, and
+/// `sort_by` does not.
 pub fn names_a_doer(column: &str) -> bool {
     let mut words = words(column);
     words.pop_if(|last| last == "id");

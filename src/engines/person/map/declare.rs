@@ -1,4 +1,5 @@
-//! Checks and stores an entry that an owner declares.
+//! Validates and stores a call of `declare_personal_data` or `declare_parent`, which says how a
+//! column links its rows to a person. An [`Entry`] contains the call's arguments.
 
 use super::foreign_keys::ForeignKeys;
 use super::link::Link;
@@ -18,6 +19,7 @@ pub fn declare(table: Oid, mut entry: Entry) {
     if entry.exported || link.is_owned() {
         export::require_exportable(&link);
     }
+
     if !module_script::is_running() {
         if link.may_hold_values() {
             entry.confirmed = map::declared(table, &entry.key())
@@ -41,6 +43,7 @@ pub fn declare(table: Oid, mut entry: Entry) {
             former::forget(table, (!link.ignores_table()).then_some(&entry.key()));
         }
     }
+
     let target = Table::existing(table);
     let suspects = entry.suspects(table, secrets::NameLists::All);
     if !suspects.is_empty() {
@@ -48,6 +51,7 @@ pub fn declare(table: Oid, mut entry: Entry) {
             .report(PgLogLevel::WARNING);
     }
     entry.accepted = secrets::to_accept(&target, suspects);
+
     map::store(table, entry);
     if !module_script::is_running() && !stopped::recordings(&link.table).is_empty() {
         let mut links = map::links();
@@ -56,7 +60,9 @@ pub fn declare(table: Oid, mut entry: Entry) {
     }
 }
 
-/// Warns if the owner may have meant to add a second meaning to a polymorphic key.
+/// Warns if a column without a foreign key is declared again with another parent, or with another
+/// condition while there are several tables of people. The caller may want a polymorphic `owner_id`
+/// to reference both `users` and `admins`, but the second declaration replaces the first.
 fn warn_of_replaced(link: &Link) {
     let Some(old) = map::declared(link.table.oid, &link.column.name) else {
         return;
@@ -64,6 +70,7 @@ fn warn_of_replaced(link: &Link) {
     if link.action.is_some() {
         return;
     }
+
     let replaced = |old: Option<String>, new: &Option<String>| {
         old.filter(|old| new.as_ref().is_some_and(|new| new != old))
     };
@@ -77,9 +84,13 @@ fn warn_of_replaced(link: &Link) {
     }
 }
 
-/// Returns the link by which an export would read the entry's rows.
+/// Resolves the declared column's parent table and tables of people. For `holds => 'owned'` on
+/// `orders.address_id`, returns the reverse link, `addresses.id`, by which an export reads
+/// addresses.
 fn link_of(table: Oid, entry: &Entry) -> Link {
-    // A module's entries are about accounts, so their check needs none of the application's foreign keys.
+    // The installation scripts of modules declare only columns that lead to `auth.users`. So skip
+    // the tables of `declare_people`, which would require reading every foreign key in the
+    // database.
     let people = if module_script::is_running() {
         Vec::new()
     } else {
@@ -91,6 +102,7 @@ fn link_of(table: Oid, entry: &Entry) -> Link {
         ForeignKeys::read()
     };
     let mut link = Link::new(Table::existing(table), entry.clone(), &keys);
+
     if entry.holds == Holds::Owned {
         if entry.condition.is_some() || !entry.columns_with(Role::Excluded).is_empty() {
             error::raise(errors::owned_takes_whole_rows());
@@ -109,6 +121,7 @@ fn link_of(table: Oid, entry: &Entry) -> Link {
             .filter(is_no_person)
             .unwrap_or_else(refuse);
     }
+
     if !people.is_empty() {
         defaults::assign_people(std::slice::from_mut(&mut link), &people, &keys);
     }

@@ -1,4 +1,9 @@
-//! Works out the entries that a declared table of people implies. They are never stored, so they follow each migration.
+//! Derives the *default* links of the personal data map from foreign keys. A link is a column that
+//! leads to a person, whose export and erasure follow it.
+//!
+//! After `declare_people('users')`, `users` is a *table of people*. `orders.user_id` then becomes a
+//! direct link, and `items.order_id` a link through the parent `orders`, unless these columns were
+//! declared explicitly. Defaults are never stored, so they reflect every migration.
 
 use super::case::{Declaration, LinkCase};
 use super::column_names::{model_of, only_acts, refers_to};
@@ -13,7 +18,7 @@ use crate::pg::catalog::constraints::KeyAction;
 use pgrx::pg_sys::Oid;
 use std::collections::HashSet;
 
-/// A declared table of people.
+/// A table that was passed to `declare_people`, with the name and type of its primary key.
 pub struct Declared {
     pub table: Table,
     pub key: String,
@@ -33,7 +38,7 @@ pub fn declared() -> Vec<Declared> {
     declared.collect()
 }
 
-/// Returns the declared tables of people, and `None` for the accounts if the database has them.
+/// Returns the declared tables of people, followed by `None` for `auth.users` if that table exists.
 pub fn all_people() -> Vec<Option<Oid>> {
     let declared = declared().into_iter().map(|people| Some(people.table.oid));
     declared
@@ -46,7 +51,8 @@ pub fn key_of(people: Oid) -> Option<ColumnRef> {
     store::read(people).map(|People { key }| ColumnRef::new(people, &key))
 }
 
-/// Returns the columns that hold the ids of each declared table, and those that hold the ids of accounts.
+/// Returns, for each table of people, its primary key and all columns that reference it through a
+/// chain of foreign keys. The second result is the corresponding set for `auth.users.id`.
 fn id_columns(
     all: &[Declared],
     keys: &ForeignKeys,
@@ -61,7 +67,8 @@ fn id_columns(
     )
 }
 
-/// Notes in each link that holds ids whose ids they are.
+/// Sets `Link::people` in each direct link to the tables of people whose ids the column contains. A
+/// column without a foreign key is matched by its type and name.
 pub fn assign_people(links: &mut [Link], all: &[Declared], keys: &ForeignKeys) {
     let (holders, accounts) = id_columns(all, keys);
     for link in links
@@ -74,6 +81,7 @@ pub fn assign_people(links: &mut [Link], all: &[Declared], keys: &ForeignKeys) {
             .filter(|(_, ids)| ids.contains(&link.column));
         link.people = referring.map(|(people, _)| people.table.oid).collect();
         link.is_of_accounts = link.people.is_empty() || accounts.contains(&link.column);
+
         if let Some(action) = link.action
             && !link.people.is_empty()
         {
@@ -87,9 +95,10 @@ pub fn assign_people(links: &mut [Link], all: &[Declared], keys: &ForeignKeys) {
     }
 }
 
-/// Completes the declared links with the defaults.
+/// Appends the default links of all tables of people to `links`, which contains the declared ones.
 pub fn add(links: &mut Vec<Link>, all: &[Declared], keys: &ForeignKeys) {
     assign_people(links, all, keys);
+
     let (holders, accounts) = id_columns(all, keys);
     let mut keys_to_people: HashSet<_> =
         holders.iter().flatten().chain(&accounts).cloned().collect();
@@ -99,7 +108,9 @@ pub fn add(links: &mut Vec<Link>, all: &[Declared], keys: &ForeignKeys) {
         .iter()
         .filter(|one| one.is_alone && is_people(one.parent.table));
     keys_to_people.extend(by_name.map(|one| one.child.clone()));
-    // A table stops being nobody's when it gains a key to people.
+
+    // `holds => 'nobody'` on a primary key makes the map ignore the whole table. Cancel that if the
+    // table has gained a foreign key to people since the declaration.
     for link in links.iter_mut() {
         if let Some(known) = &link.entry.known_keys {
             let is_new = |column: &ColumnRef| {
@@ -112,6 +123,7 @@ pub fn add(links: &mut Vec<Link>, all: &[Declared], keys: &ForeignKeys) {
             }
         }
     }
+
     let ignored_tables: Vec<_> = links
         .iter()
         .filter(|link| link.ignores_table())
@@ -123,6 +135,7 @@ pub fn add(links: &mut Vec<Link>, all: &[Declared], keys: &ForeignKeys) {
     {
         keys_to_people.remove(&link.column);
     }
+
     for (people, holders) in all.iter().zip(&holders) {
         let mut defaults = Defaults {
             links,
@@ -136,8 +149,11 @@ pub fn add(links: &mut Vec<Link>, all: &[Declared], keys: &ForeignKeys) {
     }
 }
 
-/// Finds the people of a column without a foreign key. Only a uuid is unique across several tables of people.
-/// Otherwise the name decides, or else the model in a condition, or else a foreign key of the same name.
+/// Guesses which tables of people a column without a foreign key references, among those with the
+/// same owner and a compatible id type. Uuids are globally unique, so all tables with uuids are
+/// returned. But id 7 may exist in both `users` and `admins`, so at most one other table is chosen:
+/// by the column's name (`admin_id`), by its declared condition (`owner_type = 'Admin'`), or by a
+/// foreign key column of the same name elsewhere.
 fn infer_people(link: &Link, all: &[Declared], holders: &[HashSet<ColumnRef>]) -> Vec<Oid> {
     let own = link
         .table
@@ -147,6 +163,7 @@ fn infer_people(link: &Link, all: &[Declared], holders: &[HashSet<ColumnRef>]) -
         people.table.owner == link.table.owner && (own == Some(Id::Text) || own == people.id)
     };
     let mut fitting: Vec<_> = all.iter().filter(fits).collect();
+
     if fitting
         .iter()
         .filter(|people| people.id != Some(Id::Uuid))
@@ -179,17 +196,19 @@ fn infer_people(link: &Link, all: &[Declared], holders: &[HashSet<ColumnRef>]) -
         });
         fitting.retain(|people| people.id == Some(Id::Uuid) || Some(people.table.oid) == named);
     }
+
     fitting.iter().map(|people| people.table.oid).collect()
 }
 
-/// Adds the defaults of one table of people.
 struct Defaults<'a> {
     links: &'a mut Vec<Link>,
     people: &'a Declared,
     keys: &'a ForeignKeys,
-    /// The columns that refer to a person of any table.
+    /// The columns that identify a person in any table of people or in `auth.users`. If a table has
+    /// several, such as `sender_id` and `recipient_id`, the owner of its rows is ambiguous.
     keys_to_people: &'a HashSet<ColumnRef>,
-    /// The tables that are declared to have nobody's rows.
+    /// The tables whose primary key is declared with `holds => 'nobody'`. They get no default
+    /// links.
     ignored_tables: &'a [Oid],
 }
 
@@ -197,6 +216,7 @@ impl Defaults<'_> {
     fn add_direct_links(&mut self, holders: &HashSet<ColumnRef>) {
         let people = self.people.table.oid;
         let indirect = self.keys_through_one_to_one(holders);
+
         for column in self.keys_to_people {
             let holds = match self.keys.parent(column) {
                 _ if holders.contains(column) => Holds::Person,
@@ -218,6 +238,7 @@ impl Defaults<'_> {
                 self.add(column, holds, LinkCase::LoneKey)
             };
         }
+
         for column in &indirect {
             if self.count_keys_to_people(column.table) > 0 {
                 self.add(column, Holds::Parent, LinkCase::OneOfSeveral);
@@ -225,7 +246,8 @@ impl Defaults<'_> {
         }
     }
 
-    /// Finds the foreign keys to tables with at most one row for each person, such as logins. They name a person too.
+    /// Finds the foreign keys to tables with at most one row per person. If `logins.user_id` is
+    /// unique, `posts.login_id` identifies a person just as a key to `users` does.
     fn keys_through_one_to_one(&self, holders: &HashSet<ColumnRef>) -> Vec<ColumnRef> {
         let is_unique = |column: &&ColumnRef| {
             let keys = Table::of(column.table).map(|table| table.unique_keys(None));
@@ -245,7 +267,8 @@ impl Defaults<'_> {
             .collect()
     }
 
-    /// Goes one step down from the tables that lead to the people. Returns whether it found anything.
+    /// Extends the map by one level of child tables: once `orders` is mapped, it adds
+    /// `items.order_id`. Returns false if there was nothing to add.
     fn add_children(&mut self) -> bool {
         let people = self.people.table.oid;
         let mut has_grown = false;
@@ -254,6 +277,7 @@ impl Defaults<'_> {
         let reached: Vec<_> = reached
             .map(|link| (link.table.oid, is_deleted(link)))
             .collect();
+
         for link in self
             .links
             .iter_mut()
@@ -268,12 +292,14 @@ impl Defaults<'_> {
                 has_grown = true;
             }
         }
+
         for key in self
             .keys
             .iter()
             .filter(|key| key.action != KeyAction::Reset && !key.is_temporal)
         {
-            // The rows of a table that names people itself are those people's.
+            // Skip a column that is mapped already, and a table with its own link to an owner: a
+            // comment belongs to its `author_id`, and not to the author of its parent post.
             let is_named = |link: &Link| {
                 link.column == key.child
                     || link.table.oid == key.child.table
@@ -291,7 +317,8 @@ impl Defaults<'_> {
         has_grown
     }
 
-    /// Checks whether the table names a person otherwise than by acting keys.
+    /// Checks whether the table has a key to people that may identify the row's owner, such as
+    /// `author_id`. A non-cascading key like `updated_by` does not count.
     fn has_owning_key(&self, table: Oid) -> bool {
         let acts = |column: &ColumnRef| match self.links.iter().find(|link| link.column == *column)
         {
@@ -310,7 +337,8 @@ impl Defaults<'_> {
             .count()
     }
 
-    /// Returns false if the column has an entry already.
+    /// Adds a default link for the column. Returns false if the column already has a link, or if
+    /// its table was dropped or declared free of personal data.
     fn add(&mut self, column: &ColumnRef, holds: Holds, mut case: LinkCase) -> bool {
         let people = &self.people.table;
         if let Some(link) = self
@@ -331,6 +359,7 @@ impl Defaults<'_> {
         if table.owner != people.owner {
             case = LinkCase::OtherOwner;
         }
+
         let mut link = Link::of_default(table, &column.name, holds, self.keys);
         let is_key = *column == ColumnRef::new(people.oid, &self.people.key);
         let action = match link.action {
@@ -338,10 +367,12 @@ impl Defaults<'_> {
             _ => KeyAction::Cascade,
         };
         link.case = match case.with_name(&column.name, link.action) {
-            // A person does not merely act on their own row, whatever its key is called.
+            // The primary key of the table of people identifies the row's owner, even if its name,
+            // such as `editors.editor_id`, suggests somebody who only worked on the row.
             named if is_key && named.is_actor() => case,
             named => named,
         };
+
         link.withheld = match link.case {
             _ if case == LinkCase::OtherOwner => Some(Withheld::OtherOwner),
             LinkCase::LoneActor | LinkCase::FurtherActor => Some(Withheld::Acting),
@@ -353,6 +384,7 @@ impl Defaults<'_> {
         link.entry.exported = link.withheld.is_none();
         link.entry.erasure = Some(foreign_keys::describe_on_delete(action));
         link.people = vec![people.oid];
+
         self.links.push(link);
         true
     }

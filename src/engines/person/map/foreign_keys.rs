@@ -1,11 +1,11 @@
-//! Follows the database's foreign keys from a table of people to the columns that hold its ids.
+//! Reads the database's foreign keys column by column, so that the personal data map can follow
+//! them from a table of people, such as `users`, to `orders.user_id` and `items.order_id`.
 
 use crate::pg::catalog::constraints;
 use crate::pg::catalog::constraints::KeyAction;
 use pgrx::pg_sys::Oid;
 use std::collections::HashSet;
 
-/// A table and the name of one of its columns.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
 pub struct ColumnRef {
     pub table: Oid,
@@ -21,19 +21,22 @@ impl ColumnRef {
     }
 }
 
-/// One column of a foreign key.
+/// One referencing column of a foreign key, and the column that it references. A composite key
+/// yields one value per column, except for its PERIOD.
 pub struct ForeignKeyColumn {
     constraint: Oid,
     pub child: ColumnRef,
     pub parent: ColumnRef,
-    /// The key has no other column.
+    /// False if the foreign key is composite.
     pub is_alone: bool,
     pub action: KeyAction,
-    /// The key also has a PERIOD, so equal values do not tell its parent row.
+    /// The foreign key has a PERIOD, so several parent rows can have the referenced value.
     pub is_temporal: bool,
 }
 
-/// A whole foreign key. Both lists begin with the column of the map's entry.
+/// A foreign key to `table`, with its referencing (`own`) and `referenced` columns in matching
+/// order. The column that the map lists comes first, as in `[order_id, tenant_id]` and
+/// `[id, tenant_id]`.
 #[derive(Clone)]
 pub struct Parent {
     pub table: Oid,
@@ -41,7 +44,7 @@ pub struct Parent {
     pub referenced: Vec<String>,
 }
 
-/// Says what a foreign key does when the referenced row is deleted.
+/// Describes an ON DELETE action in a sentence, for the column `erasure` of `personal_data()`.
 pub fn describe_on_delete(on_delete: KeyAction) -> String {
     match on_delete {
         KeyAction::Refuse => "The foreign key refuses the deletion.",
@@ -84,7 +87,9 @@ impl ForeignKeys {
         self.0.iter()
     }
 
-    /// Returns `key` and each column that a path of foreign keys gives its values.
+    /// Returns `key` and all columns that reference it through a chain of foreign keys. For
+    /// `users.id`, these may be `profiles.user_id`, and a column that references
+    /// `profiles.user_id`.
     pub fn id_columns(&self, key: ColumnRef) -> HashSet<ColumnRef> {
         let mut found = HashSet::new();
         let mut open = vec![key];
@@ -97,13 +102,14 @@ impl ForeignKeys {
         found
     }
 
-    /// Returns `None` if the column is in no foreign key.
+    /// Returns the ON DELETE action of the column's foreign key, or `None` if it has none.
     pub fn action(&self, column: &ColumnRef) -> Option<KeyAction> {
         let references = self.iter().filter(|one| one.child == *column);
         references.map(|one| one.action).min()
     }
 
-    /// Returns the foreign key that has the column. A key of this column alone comes first, and a temporal one never counts.
+    /// Returns the foreign key that contains the column. Prefers a single-column key to a composite
+    /// one, and ignores keys with a PERIOD.
     pub fn parent(&self, column: &ColumnRef) -> Option<Parent> {
         let references = self.iter().filter(|one| one.child == *column);
         let first = references
@@ -120,8 +126,9 @@ impl ForeignKeys {
         })
     }
 
-    /// Checks whether the column stands for its foreign key on the map. That is the column which refers to `id`, or else
-    /// the first that the fewest other keys share, as they share a tenant's id.
+    /// The map lists each foreign key under only one of its columns. Checks whether this is that
+    /// column: the one that references `id`, or else the first that is in the fewest foreign keys.
+    /// So `(tenant_id, order_no)` is listed as `order_no` if other keys contain `tenant_id` too.
     pub fn represents_key(&self, column: &ForeignKeyColumn) -> bool {
         let rank = |one: &&ForeignKeyColumn| {
             let sharing = self.iter().filter(|other| other.child == one.child);

@@ -1,6 +1,11 @@
-//! Stores the links that have left the map, in `community_state.former_link`. Their entries stay in the logs, so an erasure
-//! still needs them. They consist of names, which outlast a dropped table and a dump. They hold no SQL, because the owner of the
-//! database can write the table.
+//! Stores the links that have left the personal data map, in `community_state.former_link`.
+//!
+//! A *link* is a column that leads to a person, such as `diaries.user_id`. It *ends* when its
+//! table, column or foreign key is dropped, or when auditing stops. The audit log still has entries
+//! about the diaries then, and erasing a user needs the *former link* to find them.
+//!
+//! Former links consist of names, which survive DROP TABLE and a dump. They contain no SQL, because
+//! the database owner can write to the table.
 
 use super::case::{Declaration, ErasureScope, LinkCase};
 use super::foreign_keys::{ForeignKeys, Parent};
@@ -22,7 +27,8 @@ pub const TABLE: &str = "former_link";
 
 const READ: &str =
     "SELECT id, ended_at, link::text FROM community_state.former_link ORDER BY ended_at";
-/// A link that ends again replaces its earlier row, unless its column had another link in between.
+/// Stores a former link. If an identical one has ended before, its row is replaced, unless another
+/// link of the same columns ended in between, such as one to a different parent table.
 const INSERT: &str = "
 WITH repeated AS (
     DELETE FROM community_state.former_link f WHERE link = $2::jsonb AND NOT EXISTS (
@@ -34,7 +40,8 @@ const UPDATE: &str = "UPDATE community_state.former_link SET link = $2::jsonb WH
 const FORGET: &str = "
 UPDATE community_state.former_link SET link = jsonb_set(link, '{is_forgotten}', 'true') WHERE id = ANY ($1)";
 
-/// The name that a table had at the end of a link, and those that it got later.
+/// The qualified name that a table had when the link ended, followed by its names after each
+/// rename.
 #[derive(Clone, Serialize, Deserialize)]
 struct TableNames(Vec<String>);
 
@@ -50,7 +57,8 @@ impl TableNames {
     }
 
     fn has(&self, name: &RelationName) -> bool {
-        // Quoting a name is slow, and most names differ.
+        // `name.to_string()` quotes identifiers, which is slow. So first rule out most stored names
+        // by a substring test, with the part of the name that quoting cannot change.
         let start = name.relation.split('"').next().unwrap_or_default();
         self.0
             .iter()
@@ -61,7 +69,9 @@ impl TableNames {
         RelationName::parse(self.0.last()?)
     }
 
-    /// A table that has taken the first name continues the history. Without any table, the result has an invalid OID.
+    /// Returns the existing table with the oldest of the names. If `diaries` was renamed and a new
+    /// `diaries` created, that is the new table. If none exists, returns a placeholder with the
+    /// latest name and an invalid OID.
     fn resolve(&self, owner: Oid) -> Option<Table> {
         self.tables().next().or_else(|| {
             Some(Table {
@@ -75,27 +85,33 @@ impl TableNames {
 
 #[derive(Clone, Serialize, Deserialize)]
 pub struct FormerLink {
-    /// `None` stands for the accounts.
+    /// The table of people that the link led to. `None` stands for `auth.users`.
     people: Option<TableNames>,
     table: TableNames,
     columns: Vec<String>,
-    /// The parent, and its columns that correspond to `columns`.
+    /// The referenced table and columns, such as `orders` and `id` for `items.order_id`. `None` if
+    /// the link's column contains a person's id.
     parent: Option<(TableNames, Vec<String>)>,
     takes: ErasureScope,
     is_nullable: bool,
     is_owned: bool,
     logs: Vec<(TableNames, EntryNames)>,
-    /// No erasure follows the link, but it still shows what the column's older values meant.
+    /// Set by calls such as `undeclare_personal_data`. Erasures no longer follow the link. It is
+    /// kept so that the column's old values are not mistaken for keys of a new parent table.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     is_forgotten: bool,
 }
 
 impl FormerLink {
-    /// Describes a link of the present map, still without its logs.
+    /// Converts a current link to its stored form, with names instead of OIDs. The list of audit
+    /// logs stays empty until [`FormerLink::store`].
     pub fn of(link: &Link, people: Option<Oid>) -> FormerLink {
         let names = |table| Some(TableNames::of(&RelationName::of(table)?));
-        // Without its table, nothing can evaluate the condition that says which rows are meant.
+        // A polymorphic column needs its condition, such as `owner_type = 'User'`, to select the
+        // right rows. That cannot be evaluated without the table, so the former link erases
+        // nothing.
         let needs_condition = link.action.is_none() && link.entry.condition.is_some();
+
         FormerLink {
             people: people.and_then(names),
             table: TableNames::of(&link.table.name),
@@ -120,7 +136,8 @@ impl FormerLink {
         }
     }
 
-    /// Stores the link, unless its logs are gone too.
+    /// Inserts the link into `former_link`. Does nothing if all of its audit `logs` have been
+    /// dropped.
     pub fn store(mut self, logs: &[(Oid, EntryNames)], ended_at: TimestampWithTimeZone) {
         self.logs = logs
             .iter()
@@ -144,13 +161,17 @@ impl FormerLink {
         })
     }
 
-    /// Checks whether this is a link of the same table as `link`, to another parent. `link` leads to `people`.
+    /// Checks whether this former link starts in the same table as `link`, but references a
+    /// different table or column, such as `users` instead of `authors`. `link` leads to the table
+    /// `people`.
     fn has_other_parent_than(&self, link: &Link, people: Option<Oid>) -> bool {
         if self.is_owned || link.is_owned() || !self.table.has(&link.table.name) {
             return false;
         }
+
         match (&self.parent, &link.parent) {
-            // The uuid of an account means the same person in every table.
+            // One of the two links leads to `auth.users`. Its uuids identify the same person in
+            // every table, such as `profiles`, so the parents do not count as different.
             (None, None) if self.people.is_none() || people.is_none() => false,
             (None, None) => !link
                 .people
@@ -160,7 +181,9 @@ impl FormerLink {
             (Some((names, referenced)), Some(parent)) => {
                 let name =
                     RelationName::of(parent.table).or_else(|| link.ended.as_ref()?.parent.clone());
-                // A referenced column whose name is gone counts as renamed.
+                // A foreign key that moved from `orders.id` to `orders.number` has a different
+                // parent. But if `orders.id` no longer exists, assume that the column was only
+                // renamed.
                 let has_other_column = referenced.first().is_some_and(|column| {
                     !parent.referenced.contains(column)
                         && lookup::column_number(parent.table, column).is_some()
@@ -186,7 +209,8 @@ impl FormerLink {
             .chain(logs)
     }
 
-    /// A former link reaches only into the logs of `owner`.
+    /// Resolves the stored names to a link that ended at time `at`. It includes only the audit logs
+    /// whose owner's privileges the role `owner` has. Returns `None` if there is no such log.
     fn into_link(self, at: i64, owner: Oid) -> Option<Link> {
         let logs = self.logs.iter().filter_map(|(log, names)| {
             let log = log
@@ -206,15 +230,18 @@ impl FormerLink {
         if ended.logs.is_empty() {
             return None;
         }
+
         let entry = Entry {
             columns: [(self.columns.first()?.clone(), vec![Role::Key])].into(),
             ..Entry::default()
         };
         let mut link = Link::new(self.table.resolve(owner)?, entry, &ForeignKeys::default());
+
         if let Some((names, mut referenced)) = self.parent {
             let parent = names.resolve(owner)?;
             let key = parent.primary_key();
-            // The parent's key was renamed since.
+            // If the parent table no longer has the referenced column, assume that this was its
+            // primary key and has been renamed.
             if !self.is_owned
                 && key.len() == 1
                 && referenced.iter().all(|name| parent.column(name).is_none())
@@ -229,6 +256,7 @@ impl FormerLink {
             });
             ended.parent = Some(parent.name);
         }
+
         if self.is_owned {
             link.case = LinkCase::OwnedRow(Declaration::Unexported);
         }
@@ -247,7 +275,9 @@ pub struct StoredLink {
 }
 
 impl StoredLink {
-    /// Checks whether this row already says what the column of a present link meant at a time.
+    /// Checks whether `link` need not be stored for the log entries up to `moment`. That is so if
+    /// this row is about the same column, ended no earlier, and either still erases for the same
+    /// table of `people` or shows that the column had a different parent then.
     pub fn describes(&self, link: &Link, people: Option<Oid>, moment: i64) -> bool {
         let former = &self.link;
         self.ended_at >= moment
@@ -275,13 +305,15 @@ pub fn read() -> Vec<StoredLink> {
         .collect()
 }
 
-/// Returns the former links of a table of people, or of the accounts.
+/// Returns the former links that erasures follow for a table of people, or `auth.users` for `None`.
 pub fn of_people(people: Option<Oid>) -> Vec<Link> {
     resolve(&read(), people)
 }
 
 fn resolve(stored: &[StoredLink], people: Option<Oid>) -> Vec<Link> {
-    // On Supabase, the owner of the accounts owns no log. The role that can write the former links reaches its own logs anyway.
+    // Former links may only use the audit logs of the role that owns the people. On Supabase, the
+    // owner of `auth.users` owns no log, so also try the owner of `former_link`. That is safe,
+    // because a forged link could only reach that role's own logs.
     let tables = match people {
         Some(_) => vec![people],
         None => vec![
@@ -294,6 +326,7 @@ fn resolve(stored: &[StoredLink], people: Option<Oid>) -> Vec<Link> {
         .flatten()
         .filter_map(lookup::owner)
         .collect();
+
     let own = stored
         .iter()
         .filter(|stored| stored.link.leads_to(people) && !stored.link.is_forgotten);
@@ -305,8 +338,9 @@ fn resolve(stored: &[StoredLink], people: Option<Oid>) -> Vec<Link> {
     .collect()
 }
 
-/// Returns the wanted links of the `present` map, and the former links of the same people. A column that is on the map again
-/// with the same parent follows its present rule.
+/// Returns the links of the current map (`present`) that pass `is_wanted`, followed by the former
+/// links to `people`. If a former link's column is mapped again with the same parent, the current
+/// link's erasure scope and condition apply to the old log entries too.
 pub fn merge(
     present: Vec<Link>,
     stored: &[StoredLink],
@@ -319,6 +353,7 @@ pub fn merge(
         .cloned()
         .collect();
     let mut former = resolve(stored, people);
+
     for link in links.iter_mut().chain(&mut former) {
         let neighbours: Vec<_> = present
             .iter()
@@ -333,6 +368,7 @@ pub fn merge(
             .filter_map(|(other, at)| other.key_column(at))
             .collect();
     }
+
     for link in &mut former {
         if let Some(present) = links.iter().find(|present| present.column == link.column)
             && !link
@@ -348,14 +384,17 @@ pub fn merge(
             };
         }
     }
+
     links.extend(former);
     links
 }
 
-/// Forgets the former links of one column, or of a whole table. Returns whether there was one.
+/// Stops erasures from following the former links of one column, or of the whole table if `column`
+/// is `None`. Returns whether there were any.
 pub fn forget(table: Oid, column: Option<&str>) -> bool {
     forget_if(|link| {
-        // An `owned` entry was declared on the table that has the foreign key.
+        // `holds => 'owned'` on `orders.address_id` is stored in reverse, as `addresses.id` with
+        // the parent `orders`. The caller passes the declared column, so compare the parent's side.
         let (names, columns) = match &link.parent {
             Some((names, columns)) if link.is_owned => (names, columns),
             _ => (&link.table, &link.columns),
@@ -380,7 +419,8 @@ fn forget_if(is_meant: impl Fn(&FormerLink) -> bool) -> bool {
         && state::as_owner_of(TABLE, || query::execute(Uncached(FORGET), &[ids.into()])).is_some()
 }
 
-/// Adds the new names of renamed tables, given as pairs of the former name and the new one.
+/// Appends the new name of each renamed table to the former links that mention its old name.
+/// `renamed` contains (old, new) pairs.
 pub fn follow_renames(renamed: &[(RelationName, RelationName)]) {
     for StoredLink { id, mut link, .. } in read() {
         let before = argument::write(&link);

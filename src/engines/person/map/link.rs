@@ -1,4 +1,8 @@
-//! An entry of the map together with its table, and with the people to whom it leads.
+//! A *link* is a column of the personal data map that references a person, directly
+//! (`orders.user_id`) or through parent rows (`items.order_id`). Exports and erasures of audit log
+//! entries follow links. A link is either declared with `declare_personal_data`, or a *default*
+//! that is derived from a foreign key. It *ends* when its table, column or foreign key is dropped,
+//! or when auditing stops.
 
 use super::case::{Declaration, ErasureScope, KeyRules, LinkCase};
 use super::column_names::{is_named_like_an_id, only_acts};
@@ -13,7 +17,8 @@ use crate::pg::catalog::quote_literal;
 use pgrx::pg_sys::Oid;
 use std::collections::BTreeMap;
 
-/// The reason why a default keeps its rows from the export.
+/// Why the rows of a default link are not exported. For example, a letter has `Several` parties,
+/// and a person who is only in `approved_by` was `Acting` on somebody else's row.
 #[derive(Clone, Copy, PartialEq)]
 pub enum Withheld {
     Acting,
@@ -35,7 +40,9 @@ impl Withheld {
     }
 }
 
-/// The further facts of a link that has left the map. A dropped table, or parent, has an invalid OID.
+/// What an erasure needs to find the old log entries of an ended link: when it ended, which rows it
+/// erased, the name of its parent table, and the logs. If the link's table or parent was dropped,
+/// its OID in [`Link`] is invalid.
 #[derive(Clone)]
 pub struct Ended {
     pub at: i64,
@@ -48,22 +55,25 @@ pub struct Ended {
 pub struct Link {
     pub table: Table,
     pub entry: Entry,
-    /// The key column of the entry.
     pub column: ColumnRef,
-    /// The effect of the key column's foreign key, if it has one.
+    /// The ON DELETE action of the column's foreign key. `None` without one, and for an ended link.
     pub action: Option<KeyAction>,
-    /// The foreign key of a `parent` entry.
+    /// The referenced table and columns, such as `orders (id)` for `items.order_id`. `None` if the
+    /// column contains the person's id itself.
     pub parent: Option<Parent>,
-    /// The declared tables of people to which the entry leads.
+    /// The tables of `declare_people` that the link leads to, directly or through parents.
     pub people: Vec<Oid>,
-    /// `export_person` reads the entry.
+    /// The link applies to the accounts in `auth.users`, so `export_person` considers it.
     pub is_of_accounts: bool,
     pub case: LinkCase,
     pub withheld: Option<Withheld>,
-    /// Only a default knows this.
+    /// Whether the column allows NULL. It is not looked up for a declared column, and is false
+    /// there.
     pub is_nullable: bool,
     pub ended: Option<Ended>,
-    /// The columns of the table's present and former links to other parents. `former::merge` lists them.
+    /// The columns of this table's current and ended links to other parent tables. If `author_id`
+    /// referenced `users` before it referenced `authors`, this shows until when its logged values
+    /// were ids of users. Empty until `former::merge` fills it.
     pub keys_to_others: Vec<DatedColumn>,
 }
 
@@ -79,6 +89,7 @@ impl Link {
                 referenced: vec![key],
             })
         };
+
         let case = match entry.holds {
             Holds::Nobody if table.primary_key().first() == Some(&column.name) => {
                 LinkCase::NobodysTable
@@ -86,6 +97,7 @@ impl Link {
             Holds::Nobody | Holds::Owned => LinkCase::Declared(Declaration::Kept),
             _ => LinkCase::Declared(declaration(&entry)),
         };
+
         Link {
             action: keys.action(&column),
             parent: if entry.holds == Holds::Parent {
@@ -106,7 +118,8 @@ impl Link {
         }
     }
 
-    /// Returns a default that exports the rows without their secrets, and has no people yet.
+    /// Returns a link for the undeclared column `key`, which exports all columns except those that
+    /// look like secrets. Its list of `people` is still empty.
     pub fn of_default(table: Table, key: &str, holds: Holds, keys: &ForeignKeys) -> Link {
         let secrets = secrets::suspects(table.oid, &[]).into_iter();
         let mut columns: BTreeMap<_, _> =
@@ -126,12 +139,14 @@ impl Link {
         }
     }
 
-    /// Returns the link that leads from the rows of an `owned` entry to the rows that they refer to.
+    /// Reverses a link declared with `holds => 'owned'`. For `orders.address_id`, returns the link
+    /// `addresses.id` with the parent `orders`. Returns `None` for other links.
     pub fn to_owned_rows(&self, keys: &ForeignKeys) -> Option<Link> {
         if self.entry.holds != Holds::Owned {
             return None;
         }
         let key = keys.parent(&self.column)?;
+
         let mut link = Link::of_default(
             Table::of(key.table)?,
             &key.referenced[0],
@@ -140,6 +155,7 @@ impl Link {
         );
         link.entry.exported = self.entry.exported;
         link.entry.stays = self.entry.stays;
+
         Some(Link {
             parent: Some(Parent {
                 table: self.table.oid,
@@ -152,7 +168,8 @@ impl Link {
         })
     }
 
-    /// Returns the call that declares the column. An entry replaces the whole default, so the call repeats its secrets.
+    /// Returns the `declare_personal_data` call for this column, for use in a hint. A declaration
+    /// does not exclude secret columns automatically, so an exporting call lists them in `exclude`.
     pub fn call(&self, exported: bool) -> String {
         let secrets = self.entry.columns_with(Role::Excluded);
         let names: Vec<_> = secrets.iter().map(|name| quote_literal(name)).collect();
@@ -163,7 +180,8 @@ impl Link {
         }
     }
 
-    /// Returns the call after which the column neither exports nor erases a row.
+    /// Returns the `declare_personal_data` call after which no row is exported through this column,
+    /// and no log entry is erased through it.
     pub fn call_that_keeps(&self) -> String {
         self.call_with(", exported => false, stays => true, erasure => 'The entries stay.'")
     }
@@ -193,7 +211,6 @@ impl Link {
         })
     }
 
-    /// Checks that the owner has declared nothing for the column.
     pub fn is_default(&self) -> bool {
         !matches!(
             self.case,
@@ -214,14 +231,17 @@ impl Link {
             .is_some_and(|action| action != KeyAction::Cascade)
     }
 
-    /// Checks whether the column names a person who only acted on the row, by default or as declared.
+    /// Checks whether the person only acted on the row, without owning it. The column must be named
+    /// like `updated_by` and not cascade. If it is declared, it must also have `exported => false`.
     pub fn is_acting(&self) -> bool {
         let may_act =
             !self.is_default() && !self.entry.exported && self.action != Some(KeyAction::Cascade);
         self.case.is_actor() || may_act && only_acts(&self.column.name)
     }
 
-    /// Checks whether a declared column may hold values, such as an age, that would be taken for people's ids.
+    /// Checks whether a column seems to be declared as a person's id by mistake: it has no foreign
+    /// key, is no uuid, and is not named like an id. If `age` were declared, the export for user 42
+    /// would contain everybody aged 42.
     pub fn may_hold_values(&self) -> bool {
         let is_uuid = || {
             self.table
@@ -238,12 +258,14 @@ impl Link {
             && !is_uuid()
     }
 
-    /// Returns the time after which entries no longer count for the link.
+    /// Returns the time at which the link ended, or [`NOW`] for a current link. Log entries written
+    /// after that time are not erased through the link.
     pub fn until(&self) -> i64 {
         self.ended.as_ref().map_or(NOW, |ended| ended.at)
     }
 
-    /// Returns the key column, and the other columns of its foreign key.
+    /// Returns the link's column, followed by the other columns of a composite key to its parent.
+    /// Each name comes with the time at which it was valid, because columns can be renamed.
     pub fn columns(&self) -> Vec<DatedColumn> {
         let names = self
             .parent
@@ -258,13 +280,15 @@ impl Link {
             .collect()
     }
 
-    /// Checks whether the children of the link's rows go with the person too.
+    /// Checks whether `verify_erasure` also searches the children of the link's rows. It searches
+    /// the items of the person's orders, but not those of orders that only have the person in a
+    /// nullable `approved_by`.
     pub fn includes_children(&self) -> bool {
         let stays_own = self.entry.stays && !only_acts(&self.column.name);
         self.erasure_scope() != ErasureScope::Nothing || stays_own || self.parent.is_some()
     }
 
-    /// Checks whether the entry belongs to a declared table of people, or to the accounts if `people` is `None`.
+    /// Checks whether the link leads to the table `people`, or to `auth.users` if that is `None`.
     pub fn leads_to(&self, people: Option<Oid>) -> bool {
         people.map_or(self.is_of_accounts, |people| self.people.contains(&people))
     }
@@ -279,13 +303,16 @@ impl Link {
         }
     }
 
-    /// Checks whether the children of the link's rows go with the person by default.
+    /// Checks whether the foreign keys to this link's table can become default links.
+    /// `items.order_id` can if `orders.user_id` erases log entries, and is not ON DELETE SET NULL
+    /// or SET DEFAULT.
     pub fn erases_children(&self) -> bool {
         (self.is_dependent() || self.action.is_none())
             && self.erasure_scope() != ErasureScope::Nothing
     }
 
-    /// Checks whether the foreign key keeps a row from outliving the row that it refers to.
+    /// Checks whether the row cannot outlive the row that it references, because its foreign key is
+    /// CASCADE, RESTRICT or NO ACTION.
     pub fn is_dependent(&self) -> bool {
         self.action.is_some_and(|action| action != KeyAction::Reset)
     }

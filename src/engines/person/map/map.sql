@@ -1,4 +1,6 @@
--- The map of personal data: the declared entries, and for the modules' tables those that foreign keys imply.
+-- Lists the declared columns of the personal data map, and the undeclared columns of modules'
+-- tables whose foreign keys lead to a user's id. Returns the table, the settings as JSON, and the
+-- ON DELETE action.
 WITH RECURSIVE declared AS (
     SELECT t.table_id AS relation, k.key AS name, spec
     FROM pg_depend d
@@ -30,7 +32,8 @@ WITH RECURSIVE declared AS (
     JOIN reference r ON r.relation = o.relation AND r.name = a.attname
     WHERE (o.relation, a.attname::text) NOT IN (SELECT relation, name FROM declared)
 ), hidden AS MATERIALIZED (
-    -- A column that the application added to a module's table and hides from members may be a secret.
+    -- Exclude the columns that the application added to a module's table and that the role
+    -- authenticated may not read. They may be secrets.
     SELECT o.relation, jsonb_object_agg(a.attname, '["excluded"]'::jsonb) AS columns
     FROM own o JOIN pg_attribute a ON a.attrelid = o.relation AND a.attnum > 0 AND NOT a.attisdropped
     WHERE a.attname::text <> ALL (o.columns) AND NOT has_column_privilege('authenticated', o.relation, a.attnum, 'SELECT')

@@ -1,7 +1,10 @@
-//! Compares the map before and after each statement that can end a link, and remembers the links that ended.
+//! Detects DDL that removes a *link*, a column of the personal data map such as `orders.user_id`.
+//! The link is then stored in `community_state.former_link`, so that deleting a user still erases
+//! the old audit log entries of their orders.
 //!
-//! Most links are defaults without a trigger, and one dropped foreign key ends those of all tables below it. So this file
-//! watches statements, and not attachments.
+//! Most links are derived from foreign keys and have no trigger of their own. Dropping the key on
+//! `orders.user_id` also removes the link `items.order_id`. So the event triggers compare the whole
+//! map before and after each statement that could remove a link.
 
 use super::defaults;
 use super::former::{self, FormerLink};
@@ -30,28 +33,34 @@ use pgrx::pg_sys::{Oid, TimestampTz};
 use std::cell::{Cell, RefCell};
 use std::collections::HashMap;
 
-/// A link of a recorded table, for one table of people.
+/// A link of an audited table to one table of `people` (`None` is `auth.users`). Its `description`
+/// is prepared before the DDL runs, while the names of its tables can still be looked up.
 struct AuditedLink {
     link: Link,
     people: Option<Oid>,
     description: FormerLink,
 }
 
-/// The state before a statement.
+/// The links of audited tables before a DDL statement. Those that are missing afterwards get
+/// stored.
 struct MapBeforeDdl {
     links: Vec<AuditedLink>,
-    /// The logs of the tables that the statement may drop.
+    /// The audit logs of each table that the statement may drop. They cannot be looked up
+    /// afterwards.
     logs: HashMap<Oid, Vec<(Oid, EntryNames)>>,
     at: TimestampWithTimeZone,
 }
 
 backend_state! {
-    /// The running statements, by the client's message and their id.
+    /// The map as it was before each running DDL statement, since statements can nest. The key is
+    /// the start time of the client's query and the statement's id. What a failed statement leaves
+    /// here is discarded by the DDL of a later query.
     static RUNNING: RefCell<HashMap<(TimestampTz, usize), MapBeforeDdl>> = RefCell::default();
     static IS_WATCHING: Cell<bool> = const { Cell::new(true) };
 }
 
-/// Runs statements that end no link, which spares each of them two readings of the map.
+/// Runs `work` without comparing the map, which saves reading it twice per DDL statement. A link
+/// that `work` removes is not stored.
 pub fn unwatched(work: impl FnOnce()) {
     let before = IS_WATCHING.replace(false);
     scopeguard::defer!(IS_WATCHING.set(before));
@@ -69,6 +78,7 @@ pub fn before_statement(event: &DdlEvent) {
     {
         return;
     }
+
     if let Some(command) = TriggerCommand::of(event).filter(ends_recording) {
         warn_on_error(|| {
             let end = clock_timestamp();
@@ -80,6 +90,7 @@ pub fn before_statement(event: &DdlEvent) {
             }
         });
     }
+
     if let Some(before) = event
         .command()
         .and_then(|command| read_map_before(&command))
@@ -97,6 +108,7 @@ pub fn after_statement(event: &DdlEvent) {
         warn_on_error(|| {
             let end = clock_timestamp();
             let now = Snapshot::Latest.run(map::links);
+
             for AuditedLink {
                 link,
                 people,
@@ -106,14 +118,18 @@ pub fn after_statement(event: &DdlEvent) {
                 let parent = |link: &Link| link.parent.as_ref().map(|parent| parent.table);
                 let stays = now.iter().any(|new| {
                     new.column == link.column && parent(new) == parent(&link) && new.leads_to(people)
-                    // A declared column stays on the map without its foreign key, but its next one may have another parent.
+                    // A declared column stays on the map when its foreign key is dropped. Store its
+                    // link anyway, because the next foreign key may reference another table.
                     && (new.action.is_some() || link.action.is_none())
                 });
+
                 let table = link.table.oid;
                 match logs.get(&table) {
                     _ if stays => (),
                     Some(logs) => description.store(logs, end),
-                    // The column has its name as of the start, before the log's note on its removal.
+                    // Date the link at the statement's start (`at`). The log resolves column names
+                    // by time, and at the statement's end it may already list the column as
+                    // dropped.
                     None => description.store(&logs_of(table), at),
                 }
             }
@@ -121,7 +137,7 @@ pub fn after_statement(event: &DdlEvent) {
     }
 }
 
-/// Each element has a table before and after its rename.
+/// Adds the new names of renamed tables to `former_link`. Each pair is a table before and after.
 pub fn follow_renames(renamed: &[[Table; 2]]) {
     if !module_script::is_running() && state::has_table(former::TABLE) {
         let names = renamed
@@ -152,6 +168,7 @@ fn read_map_before(command: &DdlCommand) -> Option<MapBeforeDdl> {
             && (attachment::trigger::may_be_on(&[table])
                 || !constraints::linked_tables(table).is_empty())
     };
+
     match command.action {
         DdlAction::Alter | DdlAction::Drop | DdlAction::DropTable | DdlAction::Cascade
             if tables().any(may_have_links) =>
@@ -174,7 +191,8 @@ fn read_map_before(command: &DdlCommand) -> Option<MapBeforeDdl> {
     }
 }
 
-/// Stores the links of the tables whose recording had stopped before they came onto the map.
+/// Stores newly mapped links whose tables were audited once, but no longer are. The links were
+/// unknown when auditing stopped, so erasures would otherwise miss those tables' old log entries.
 pub fn store_stopped_links(links: &[Link]) {
     let stored = former::read();
     let all_people = defaults::all_people();
@@ -193,7 +211,8 @@ pub fn store_stopped_links(links: &[Link]) {
     deletion::clear_link_cache();
 }
 
-/// A `parent` entry that has lost its foreign key leads nowhere.
+/// Returns false for links that cannot erase anything: those declared with `stays => true`, and
+/// those with `holds => 'parent'` that have lost their foreign key.
 fn is_worth_storing(link: &Link) -> bool {
     !link.entry.stays && (link.entry.holds != Holds::Parent || link.parent.is_some())
 }
@@ -205,11 +224,13 @@ fn audited_links() -> Vec<AuditedLink> {
     } else {
         AuditedTable::tables()
     };
-    // Reading the map is slow. Without declared people, only an erasable recording needs its links remembered.
+    // Reading the map is slow. If `auth.users` is the only table of people (`[None]`), skip it
+    // unless some table is audited with `erasable => true`.
     let has_use = |table: &Oid| all_people != [None] || AuditedTable::erasable(*table).is_some();
     if !audited.iter().any(has_use) {
         return Vec::new();
     }
+
     let mut found = Vec::new();
     for link in Snapshot::Latest.run(map::links) {
         if audited.contains(&link.table.oid) && is_worth_storing(&link) {
@@ -227,7 +248,8 @@ fn audited_links() -> Vec<AuditedLink> {
     found
 }
 
-/// Returns the logs from which the table's owner can erase its entries.
+/// Returns the table's current and previous audit logs, each with the names that identify the
+/// table's entries in it. Omits a log if the table's owner lacks the privileges of the log's owner.
 fn logs_of(table: Oid) -> Vec<(Oid, EntryNames)> {
     let Some(audited) = AuditedTable::of(table) else {
         return Vec::new();
@@ -239,7 +261,8 @@ fn logs_of(table: Oid) -> Vec<(Oid, EntryNames)> {
         .collect()
 }
 
-/// A map that cannot be read, as in the middle of a restore, stops no statement.
+/// Turns an error in `work` into a warning, so that DDL still succeeds if the map cannot be read,
+/// as in the middle of a restore. Lock timeouts and deadlocks are raised.
 fn warn_on_error<T: Default>(work: impl FnOnce() -> T) -> T {
     attempt_unless_locked(work).unwrap_or_else(|reason| {
         errors::map_not_remembered(&reason).report(PgLogLevel::WARNING);

@@ -1,9 +1,10 @@
-//! Reads and changes the personal data map, which is a list of links. A `link` is a column that references a person, directly
-//! or through parent rows.
+//! Reads and changes the personal data map, which is a list of links. A `link` is a column that
+//! references a person, directly or through parent rows.
 //!
-//! `declare` and `people` store an owner's declarations, and `defaults` derives the other links from the `foreign_keys`. A link's
-//! `case` decides which log entries are erased. `migrations` detects DDL that removes a link, and `former` stores the removed
-//! links, which older entries still need. `search` finds a person's rows by following the links from parents to children.
+//! `declare` and `people` store an owner's declarations, and `defaults` derives the other links
+//! from the `foreign_keys`. A link's `case` decides which log entries are erased. `migrations`
+//! detects DDL that removes a link, and `former` stores the removed links, which older entries
+//! still need. `search` finds a person's rows by following the links from parents to children.
 
 pub mod case;
 pub mod column_names;
@@ -31,7 +32,8 @@ use pgrx::{PgRelation, pg_sys};
 
 const TRIGGER: &str = "personal_data_";
 
-/// Runs `work` as the owner of the modules, whatever privileges the caller has.
+/// Runs `work` as the owner of the table `community_state.module`, so that the caller needs no
+/// privileges in that schema. Uses the current user if the table does not exist.
 pub fn as_modules_owner<T>(work: impl FnOnce() -> T) -> T {
     let registry = catalog::find("community_state", "module");
     as_owner(
@@ -42,7 +44,7 @@ pub fn as_modules_owner<T>(work: impl FnOnce() -> T) -> T {
     )
 }
 
-/// Returns all entries, ordered by table and column.
+/// Returns all current links, both declared and derived, ordered by table and column name.
 pub fn links() -> Vec<Link> {
     let read = || {
         query::rows(include_str!("map.sql"), &[], |row| {
@@ -58,6 +60,7 @@ pub fn links() -> Vec<Link> {
             Table::of(row.required(1)).zip(Some(entry))
         })
     };
+
     with_standard_sql(|| {
         let entries = as_modules_owner(read).into_iter().flatten();
         let keys = ForeignKeys::read();
@@ -70,10 +73,12 @@ pub fn links() -> Vec<Link> {
                 .filter_map(|link| link.to_owned_rows(&keys))
                 .collect::<Vec<_>>(),
         );
+
         let people = defaults::declared();
         if !people.is_empty() {
             defaults::add(&mut links, &people, &keys);
         }
+
         links.sort_by_cached_key(|link| (link.table.name.to_string(), link.column.name.clone()));
         links
     })
@@ -85,7 +90,8 @@ pub fn open_own(table: pg_sys::Oid) -> PgRelation {
     catalog::open(table)
 }
 
-/// Stores an entry, in place of the one with the same key.
+/// Validates a column's declaration and stores it in a trigger on `table`. It replaces any earlier
+/// declaration of that column.
 pub fn store(table: pg_sys::Oid, mut entry: Entry) {
     let key = entry.key();
     entry.trigger = declared(table, &key).map_or_else(|| free_name(table, &key), |old| old.trigger);
@@ -93,7 +99,8 @@ pub fn store(table: pg_sys::Oid, mut entry: Entry) {
     store::write(table, &entry);
 }
 
-/// Checks that the caller owns the table, and locks it for [`remove`].
+/// Checks that the caller owns the table, and acquires the locks for dropping the trigger that
+/// stores the declaration of column `key`.
 pub fn lock_for_removal(table: pg_sys::Oid, key: &str) {
     catalog::require_own_table(table);
     let mut locks = SetupLocks::default().block_writers([table]);
@@ -103,7 +110,7 @@ pub fn lock_for_removal(table: pg_sys::Oid, key: &str) {
     locks.acquire();
 }
 
-/// Drops the entry of a column, and returns whether there was one.
+/// Drops the declaration of column `key`, and returns whether there was one.
 pub fn remove(table: pg_sys::Oid, key: &str) -> bool {
     let Some(entry) = declared(table, key) else {
         return false;

@@ -1,4 +1,8 @@
-//! Declares a table of people, and reports what that puts on the map.
+//! Implements `declare_people('users')`, `undeclare_people`, and the DELETE trigger on such a
+//! table.
+//!
+//! A *link* is a column of the personal data map that references a person, directly
+//! (`orders.user_id`) or through parent rows (`items.order_id`).
 
 use super::foreign_keys::ColumnRef;
 use super::link::{Link, Withheld};
@@ -18,7 +22,8 @@ use crate::pg::rows::row::TriggerTuple;
 use pgrx::pg_sys::Oid;
 use pgrx::{PgLogLevel, PgTrigger};
 
-/// Returns the entries that lead to the table's people.
+/// Marks `table` as a table of people, and returns the links that lead to it. Raises an error
+/// unless it has a single-column primary key.
 pub fn declare(table: Oid, engines: &[&'static Engine]) -> Vec<Link> {
     let name = qualified_name(&map::open_own(table));
     let Ok([key]) = <[String; 1]>::try_from(Table::existing(table).primary_key()) else {
@@ -27,6 +32,7 @@ pub fn declare(table: Oid, engines: &[&'static Engine]) -> Vec<Link> {
     let people = People { key };
     check::require_valid(table, &people);
     store::write(table, &people);
+
     let mut links = map::links();
     links.retain(|link| link.leads_to(Some(table)));
     migrations::store_stopped_links(&links);
@@ -37,7 +43,9 @@ pub fn declare(table: Oid, engines: &[&'static Engine]) -> Vec<Link> {
     links
 }
 
-/// Tells the owner of a key to the people whose rows the export leaves out, and gives the call that adds them.
+/// Sends a NOTICE if a link such as `letters.sender_id` is not exported by default, with the call
+/// that would export it. Stays silent about child tables such as `items`, and about rows that must
+/// be hidden from the person.
 fn report_withheld(link: &Link, engines: &[&'static Engine]) {
     if let Some(withheld) = link
         .withheld
@@ -64,7 +72,8 @@ pub fn undeclare(table: Oid) -> bool {
     store::take::<People>(table).is_some()
 }
 
-/// Notes the person whose deletion fired the trigger.
+/// Queues the person in the trigger's OLD row, whose audit log entries are then erased at the
+/// commit.
 pub fn queue_erasure(trigger: &PgTrigger) {
     let People { key } = argument::of(trigger);
     let relation = catalog::trigger_identity(trigger).relation;
@@ -73,6 +82,7 @@ pub fn queue_erasure(trigger: &PgTrigger) {
     let Some(old) = TriggerTuple::old_and_new(trigger).0 else {
         return;
     };
+
     let source = DeletedFrom {
         key: ColumnRef::new(table, &key),
         people: Some(table),

@@ -1,4 +1,9 @@
-//! Finds a person's rows: it passes the person's ids down the `parent` entries, to any depth and around any circle.
+//! Finds a person's rows by following the *links* of the personal data map from parents to
+//! children.
+//!
+//! For user 42, the link `orders.user_id` starts with the value 42. If that finds orders 1 and 2,
+//! the *child link* `items.order_id` gets the values 1 and 2, and so on to any depth. Each value is
+//! visited once per link, so cyclic foreign keys are safe.
 
 use super::foreign_keys::ColumnRef;
 use super::link::Link;
@@ -12,21 +17,23 @@ use crate::pg::query;
 use pgrx::pg_sys;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
-/// The values by which rows refer to one person.
+/// The ids and email addresses to search for.
 #[derive(Default)]
 pub struct Person {
     pub ids: Vec<String>,
-    /// Confirmed addresses, each with the time until which it was the person's.
+    /// Confirmed email addresses, each with the time until which it was the person's. That is
+    /// `infinity` for the current address.
     pub addresses: Vec<(String, String)>,
 }
 
-/// The text of a link's key column in one row, and those of the other columns of its foreign key.
+/// The value of a link in one row, as text: one element per column of its foreign key.
 pub type LinkValue = Vec<String>;
 
-/// For each link, its values in the person's rows.
+/// Parallel to a list of links: the values of each link that lead to the person.
 pub type ValuesByLink = Vec<BTreeSet<LinkValue>>;
 
-/// Returns the values of the links that name the person directly.
+/// Returns the initial values: the person's ids for links such as `orders.user_id`, and an empty
+/// set for the other links.
 pub fn start(links: &[Link], person: &Person) -> ValuesByLink {
     let ids = |link: &Link| match link.entry.holds {
         Holds::Person => person.ids.iter().map(|id| vec![id.clone()]).collect(),
@@ -35,20 +42,23 @@ pub fn start(links: &[Link], person: &Person) -> ValuesByLink {
     links.iter().map(ids).collect()
 }
 
-/// A link with values that it has newly got.
+/// One step of the search: read the rows in which `link` has one of the new `values`, to get the
+/// values for its child links.
 pub struct Visit<'a> {
     pub link_index: usize,
     pub link: &'a Link,
     pub values: Vec<LinkValue>,
-    /// The key to which each of its children refers.
+    /// For each child link, the columns of this link's table that it references, such as `["id"]`.
     pub keys: Vec<&'a [String]>,
     pub children: Vec<usize>,
 }
 
-/// For each key of a [`Visit`], its values in the link's rows.
+/// The result of visiting a link: for each of its child links, the referenced values in the rows
+/// that were found, such as the ids of the person's orders.
 pub type Referenced = Vec<Vec<LinkValue>>;
 
-/// Completes the values of the `parent` links, one link at a time.
+/// Fills in the `values` of all child links. `read` gets one link with its new values, and returns
+/// the keys of the matching rows that the child links reference.
 pub fn descend(
     links: &[Link],
     values: &mut ValuesByLink,
@@ -59,7 +69,8 @@ pub fn descend(
     });
 }
 
-/// As [`descend`], but `read` gets all links with new values together.
+/// Fills in the `values` of all child links. `read` is called once per level, with all links that
+/// have new values, so that it can look them up in a single scan of an audit log.
 pub fn descend_by_level(
     links: &[Link],
     values: &mut ValuesByLink,
@@ -74,6 +85,7 @@ pub fn descend_by_level(
     open.retain(|link_index, own| {
         !own.is_empty() || links[*link_index].entry.holds == Holds::Address
     });
+
     let visit = |(link_index, values): (usize, _)| {
         let link = &links[link_index];
         let children = links.iter().enumerate();
@@ -91,6 +103,7 @@ pub fn descend_by_level(
             children,
         }
     };
+
     while !open.is_empty() {
         let visits: Vec<_> = std::mem::take(&mut open).into_iter().map(visit).collect();
         for (visit, referenced) in visits.iter().zip(read(&visits)) {
@@ -104,14 +117,15 @@ pub fn descend_by_level(
     }
 }
 
-/// Returns the values of all links that the person's present rows have.
+/// Returns the values of each link that lead to the person. Reads only live rows, and no audit log.
 pub fn in_tables(links: &[Link], person: &Person) -> ValuesByLink {
     let mut values = start(links, person);
     descend(links, &mut values, |visit| read_table(visit, person));
     values
 }
 
-/// Reads keys of a link's present rows, as the table's owner.
+/// Selects the live rows that match the visit's values, as the table's owner, and returns the keys
+/// that child links reference. Returns no keys for a link that a migration has removed.
 pub fn read_table(visit: &Visit, person: &Person) -> Referenced {
     let Visit {
         link, values, keys, ..
@@ -124,6 +138,7 @@ pub fn read_table(visit: &Visit, person: &Person) -> Referenced {
         {
             return Vec::new();
         }
+
         let texts = key
             .iter()
             .map(|column| format!("t.{}::text", quote_ident(column)));
@@ -138,13 +153,15 @@ pub fn read_table(visit: &Visit, person: &Person) -> Referenced {
     keys.iter().map(read).collect()
 }
 
-/// Returns SQL that is true for the rows `t` that the link finds by these values.
+/// Returns an SQL condition on the alias `t` that selects the rows in which the link has one of
+/// `values`, or one of the person's email addresses. It includes the link's declared `condition`.
 pub fn condition(link: &Link, values: &[LinkValue], person: &Person) -> String {
     let key = ComparedColumn::of(&link.table, &link.column.name);
     let kind = Id::of(key.base);
     let mut ids = texts(values, 0);
     ids.retain(|id| kind.is_none_or(|kind| kind.accepts(id)));
     let ids = array(&ids);
+
     let found = match link.entry.holds {
         Holds::Address => has_address(link, &key.column, person),
         _ if key.base == pg_sys::UUIDARRAYOID => format!("{} && {ids}::uuid[]", key.column),
@@ -153,6 +170,7 @@ pub fn condition(link: &Link, values: &[LinkValue], person: &Person) -> String {
             key.column, key.equal, key.type_name
         ),
     };
+
     let conditions = [
         Some(found),
         has_whole_key(link, values),
@@ -162,7 +180,8 @@ pub fn condition(link: &Link, values: &[LinkValue], person: &Person) -> String {
     format!("({})", conditions.join(") AND ("))
 }
 
-/// Returns SQL that compares all columns of a foreign key with the values, or `None` if the key has one column.
+/// Returns SQL that compares all columns of a foreign key with the values, or `None` if the key has
+/// one column.
 pub fn has_whole_key(link: &Link, values: &[LinkValue]) -> Option<String> {
     let parent = link.parent.as_ref().filter(|parent| parent.own.len() > 1)?;
     let mut lists = Vec::new();
@@ -175,6 +194,7 @@ pub fn has_whole_key(link: &Link, values: &[LinkValue]) -> Option<String> {
         names.push(format!("part_{index}"));
         tests.push(format!("{} {} v.part_{index}", part.column, part.equal));
     }
+
     Some(format!(
         "EXISTS (SELECT FROM unnest({}) AS v ({}) WHERE {})",
         lists.join(", "),
@@ -183,13 +203,14 @@ pub fn has_whole_key(link: &Link, values: &[LinkValue]) -> Option<String> {
     ))
 }
 
-/// Returns the text that each value has for one column.
+/// Returns column number `index` of each value: `[[1, a], [2, b]]` gives `[1, 2]` for index 0.
 pub fn texts(values: &[LinkValue], index: usize) -> Vec<String> {
     let texts = values.iter().filter_map(|value| value.get(index));
     texts.cloned().collect()
 }
 
-/// A column of row `t`, with the operator and the type for a comparison, all as SQL.
+/// The SQL fragments for comparing a column with values given as text, such as `t.user_id`, its
+/// equality operator, and the type `bigint` to cast the values to.
 struct ComparedColumn {
     column: String,
     base: pg_sys::Oid,
@@ -201,7 +222,8 @@ impl ComparedColumn {
     fn of(table: &Table, name: &str) -> ComparedColumn {
         let column = catalog::column(&catalog::open(table.oid), name);
         let base = catalog::base_type(column.type_oid);
-        // The column may be narrower than the one that it refers to.
+        // Cast all integers to `bigint`. An `integer` column can reference a `bigint` key, and
+        // casting a large id to the column's own type would fail.
         let wide = match Id::of(base) {
             Some(Id::Integer) => pg_sys::INT8OID,
             _ => base,
@@ -215,7 +237,8 @@ impl ComparedColumn {
     }
 }
 
-/// Raises 22023 if an export would miss the link's rows.
+/// Raises 22023 if an export could not follow the link, for example because it is declared with
+/// `holds => 'parent'` but has no parent table.
 pub fn require_searchable(link: &Link) {
     let needed = match (link.entry.holds, &link.parent) {
         (Holds::Parent, None) => "a foreign key without a PERIOD, or a parent of declare_parent",
@@ -239,7 +262,8 @@ pub fn holds_uuids(link: &Link) -> bool {
     column.is_none_or(|column| matches!(Id::of(column.base_type), Some(Id::Uuid | Id::Text)))
 }
 
-/// Returns those of the ids that have a row in a table of people. Returns all if the table or its key is gone.
+/// Returns the `ids` that exist in the column `key`, such as `users.id`. If the table or column was
+/// dropped, returns all of them, so that nobody is mistaken for a deleted person.
 pub fn existing_ids(key: &ColumnRef, mut ids: Vec<String>) -> HashSet<String> {
     let Some(table) = Table::of(key.table).filter(|table| table.column(&key.name).is_some()) else {
         return HashSet::from_iter(ids);
@@ -250,6 +274,7 @@ pub fn existing_ids(key: &ColumnRef, mut ids: Vec<String>) -> HashSet<String> {
         equal,
         type_name,
     } = ComparedColumn::of(&table, &key.name);
+
     ids.retain(|id| Id::of(base).is_some_and(|kind| kind.accepts(id)));
     let sql = format!(
         "SELECT id FROM unnest($1) id WHERE EXISTS (SELECT FROM {} t WHERE {column} {equal} id.id::{type_name})",
@@ -265,7 +290,8 @@ fn has_address(link: &Link, key: &str, person: &Person) -> String {
     let date = date.map_or("'infinity'".to_owned(), |date| {
         format!("t.{}", quote_ident(&date))
     });
-    // A row without a time belongs to the present address.
+    // An email address matches only rows dated up to the time when the person gave it up. A row
+    // without a date matches only their current address.
     any_of(person.addresses.iter().map(|(address, until)| {
         format!(
             "lower({key}) = {} AND coalesce({date} <= {until}::timestamptz, {until} = 'infinity')",
