@@ -1,5 +1,13 @@
-//! Decides whose an entry is. A row's entries go with its last person, but for those from a time when it named another person
-//! who still exists. A child follows its parent of that time.
+//! Decides which audit log entries of a row belong to the person who is being erased.
+//!
+//! A row's entries are erased with its last owner, except those from a time when it belonged to
+//! another person who still exists. If Ann transfers an order to Bob, and Bob is deleted, the
+//! entries from Ann's time are retained. An item's entry belongs to whoever owned its order at that
+//! time.
+//!
+//! A *link* is a column of the personal data map that references a person, directly
+//! (`orders.user_id`) or through parent rows (`items.order_id`). A *version* is one entry of a row,
+//! or the live row.
 
 use super::discovery::Discovery;
 use super::found;
@@ -20,33 +28,40 @@ use crate::pg::query;
 use std::cell::{OnceCell, RefCell};
 use std::collections::{HashMap, HashSet};
 
-/// The one to whom a value leads. Of several, the greatest counts.
+/// Who a link's value leads to: nobody, another person, or the `Person` being erased. If several
+/// values give different results, the last variant wins.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum RowOwner {
-    /// The value is NULL or unknown, or its person no longer exists.
+    /// The value is NULL or was not logged, or it is the id of another person who no longer exists.
     Nobody,
     Other,
     Person,
 }
 
-/// The answer of a parent row on whose it was at a time.
+/// Who owned a parent row at some time: either the answer, or the foreign keys to follow next.
 enum ParentState {
     Known(RowOwner),
-    /// It had these values in these links.
+    /// The parent's own links must be followed, such as an order's `user_id`. Each element is the
+    /// index of a link and its value at that time.
     Refers(Vec<(usize, LinkValue)>),
 }
 
 pub struct Attribution<'a> {
     discovery: &'a Discovery<'a>,
     values: &'a ValuesByLink,
-    /// The key of the table of people.
+    /// The primary key column of the table of people, such as `users.id`.
     people: &'a ColumnRef,
     existing: RefCell<HashMap<String, bool>>,
-    /// For each link to owned rows, the values to which another person's row refers too.
+    /// A cache per link, for rows that are erased with the row that references them
+    /// (`holds => 'owned'`), such as an order's address. It has the keys of those that another
+    /// person's live row references too. Their entries are retained.
     shared: Vec<OnceCell<HashSet<LinkValue>>>,
-    /// For each link, the parent rows that have had its values.
+    /// A cache per link of which parent row had each referenced value at which time. For example,
+    /// two teams may have had the slug `acme` in turn.
     periods: Vec<OnceCell<HashMap<LinkValue, Vec<ValuePeriod>>>>,
-    /// The time at which each value of a link was noted, if the erasure runs later than the deletion.
+    /// For a repeated or deferred erasure: when each parent key, such as a team's slug, was stored
+    /// in `community_state.erasure`. A row that took the slug afterwards is a different parent.
+    /// Keyed by the link's index and the value.
     stored_at: HashMap<(usize, &'a LinkValue), i64>,
 }
 
@@ -76,6 +91,7 @@ impl<'a> Attribution<'a> {
                 }
             }
         }
+
         Attribution {
             discovery,
             values,
@@ -87,7 +103,8 @@ impl<'a> Attribution<'a> {
         }
     }
 
-    /// Returns the versions that the erasure takes of a row that a link has found.
+    /// Returns the versions to erase of a row that the link has found. Returns none if the row last
+    /// belonged to another person who still exists.
     pub fn versions_to_erase<'l>(
         &self,
         link_index: usize,
@@ -104,14 +121,18 @@ impl<'a> Attribution<'a> {
         if is_others || self.was_transferred(link, rows, history) {
             return Vec::new();
         }
-        // The person's own row was the person's under each former primary key too.
+
+        // The person's own row in `users` was always theirs. If the table's primary key was
+        // replaced, erase all its versions, although the older ones have a different id.
         if link.column == *self.people
             && link.ended.is_none()
             && history.versions[0].earlier_key.is_some()
         {
             return history.versions.iter().collect();
         }
-        // While a new column was still empty, the column that it replaced said whose the row was.
+
+        // A migration may have replaced `user_id` by `owner_id`. For a version in which `owner_id`
+        // was still empty, determine the owner from the removed links that were valid then.
         let replaced = |version: &HistoryVersion| {
             let former = self
                 .links_of(rows)
@@ -128,6 +149,7 @@ impl<'a> Attribution<'a> {
                 },
                 owner => owner == RowOwner::Person,
             };
+
         history
             .versions
             .iter()
@@ -136,7 +158,8 @@ impl<'a> Attribution<'a> {
             .collect()
     }
 
-    /// Returns the one whom a link names before or after a change. So the entry that hands a row to the person is the person's.
+    /// Returns the owner according to the link's old and new value in one entry. If either leads to
+    /// the person being erased, that person wins: the UPDATE from Ann to Bob is erased with Bob.
     pub fn owner_of_version(
         &self,
         link_index: usize,
@@ -152,7 +175,9 @@ impl<'a> Attribution<'a> {
         owners.max().unwrap_or(RowOwner::Nobody)
     }
 
-    /// Checks whether a column that outlasted the link has named the person, and last another one.
+    /// Checks whether the row was transferred after a migration removed `link`. The dropped
+    /// `user_id` may last have been Bob, while its replacement `owner_id` changed from Bob to Ann.
+    /// Deleting Bob must not erase that row's entries.
     fn was_transferred(&self, link: &Link, rows: &LoggedRows, history: &RowHistory) -> bool {
         let mut successors = self
             .links_of(rows)
@@ -184,16 +209,19 @@ impl<'a> Attribution<'a> {
             || self.discovery.found[link_index].spellings.contains(value)
     }
 
-    /// Follows a value up through its parents, as they were at a time.
+    /// Returns who a link's value led to at `moment`. For an item's `order_id`, that is whoever was
+    /// in the order's `user_id` at that time.
     fn owner_at(&self, link_index: usize, value: LinkValue, moment: i64) -> RowOwner {
         let mut owner = RowOwner::Nobody;
         let mut seen = HashSet::new();
         let mut open = vec![(link_index, value)];
+
         while let Some((link_index, value)) = open.pop() {
             if owner == RowOwner::Person {
                 break;
             }
             pgrx::check_for_interrupts!();
+
             let link = &self.discovery.links[link_index];
             let state = match self.is_found(link_index, &value) {
                 false => Some(ParentState::Known(self.owner_of_unmatched(link, &value))),
@@ -215,7 +243,9 @@ impl<'a> Attribution<'a> {
         owner
     }
 
-    /// Checks whether a new primary key of the parent or the people may have given the value to another row since a time.
+    /// Checks whether `value` may have identified a different row at `moment`, because the
+    /// referenced table has got a new primary key since. Order 7 of that time need not be today's
+    /// order 7.
     fn meant_another_row(&self, link: &Link, value: &LinkValue, moment: i64) -> bool {
         let rows = self.discovery.referenced_rows(link, self.people.table);
         rows.filter(|rows| rows.has_new_key_since(moment))
@@ -225,7 +255,8 @@ impl<'a> Attribution<'a> {
             })
     }
 
-    /// Judges a value that does not lead to the person.
+    /// Classifies a value that does not lead to the person being erased. The key of a parent row is
+    /// always `Other`. A person's id is `Other` if that person exists, and otherwise `Nobody`.
     fn owner_of_unmatched(&self, link: &Link, value: &LinkValue) -> RowOwner {
         let exists = || {
             let mut known = self.existing.borrow_mut();
@@ -240,7 +271,9 @@ impl<'a> Attribution<'a> {
         }
     }
 
-    /// Returns `None` if the logs say nothing of the parent at that time. It then counts as its last person's.
+    /// Looks up who owned the parent row that `value` referenced at `moment`. Returns `None` if the
+    /// link has no parent, or the logs do not show it. The caller then assumes the person being
+    /// erased, who is the parent's last owner.
     fn parent_at(&self, link_index: usize, value: &LinkValue, moment: i64) -> Option<ParentState> {
         let link = &self.discovery.links[link_index];
         link.parent.as_ref()?;
@@ -249,7 +282,9 @@ impl<'a> Attribution<'a> {
             .discovery
             .referenced_rows(link, self.people.table)
             .or_else(|| unlogged.find(|rows| link.is_child_of(&rows.table)))?;
-        // The last entries of a dropped table are still its last state. Those of a stopped recording are not.
+
+        // If the parent table is no longer audited, its rows may have changed since, so trust its
+        // log only until auditing stopped. The last entries of a dropped table remain valid.
         let is_dropped = rows.table.oid == pgrx::pg_sys::InvalidOid;
         let is_logged = rows
             .logs
@@ -258,10 +293,12 @@ impl<'a> Attribution<'a> {
         if is_logged && let Some(key) = key_of(rows, link, value) {
             return self.state_at(rows, history_at(&rows.histories(&key), moment)?, moment);
         }
+
         let stored_at = self.stored_at.get(&(link_index, value)).copied();
         if !is_logged && stored_at.is_none_or(|at| moment <= at) {
             return None;
         }
+
         let periods = self.periods[link_index].get_or_init(|| {
             let spellings = &self.discovery.found[link_index].spellings;
             let values: Vec<_> = self.values[link_index].union(spellings).cloned().collect();
@@ -287,10 +324,12 @@ impl<'a> Attribution<'a> {
         let last_end = self.links_of(rows).map(|(_, link)| link.until()).max()?;
         let mut links: Vec<_> = self.links_of(rows).collect();
         links.retain(|(_, link)| rows.applies(link, moment.min(last_end)));
-        // The row's foreign key led to another table of people then.
+        // None of the parent's links was valid yet: its foreign key still referenced another table,
+        // such as `admins` instead of `users`. So the row was somebody else's.
         if links.is_empty() {
             return Some(ParentState::Known(RowOwner::Other));
         }
+
         let mut leading = Vec::new();
         let mut others = Vec::new();
         for (link_index, link) in links {
@@ -308,6 +347,7 @@ impl<'a> Attribution<'a> {
                 false => others.extend(then.map(|value| self.references_other(link_index, &value))),
             }
         }
+
         match (leading.concat(), leading.is_empty()) {
             (values, _) if !values.is_empty() => Some(ParentState::Refers(values)),
             (_, true) if !others.is_empty() && !others.contains(&false) => {
@@ -323,7 +363,8 @@ impl<'a> Attribution<'a> {
             .contains(value)
     }
 
-    /// Returns the keys of the owned rows to which a live row of another person refers.
+    /// For a link declared with `holds => 'owned'`, such as from orders to their addresses, returns
+    /// the keys of the person's addresses that a live row of another person references too.
     fn read_shared(&self, link_index: usize) -> HashSet<LinkValue> {
         let links = self.discovery.links;
         let owned = &links[link_index];
@@ -334,6 +375,7 @@ impl<'a> Attribution<'a> {
                 &Person::default(),
             )
         };
+
         let keys = ForeignKeys::read();
         let mut shared = HashSet::new();
         for key in keys.iter().filter(|key| key.parent == owned.column) {
@@ -343,6 +385,7 @@ impl<'a> Attribution<'a> {
             let Some((_, first)) = own.clone().next() else {
                 continue;
             };
+
             let referring =
                 Link::of_default(first.table.clone(), &key.child.name, Holds::Parent, &keys);
             let columns = referring
@@ -369,7 +412,9 @@ impl<'a> Attribution<'a> {
     }
 }
 
-/// Returns the key that the entries of the person or the parent have, if the link refers to the primary key.
+/// Converts a link's value to the primary key of the referenced row, as the log writes it. Returns
+/// `None` if the link references another unique key, such as a slug, or the value has the wrong
+/// type.
 pub fn key_of(rows: &LoggedRows, link: &Link, value: &LinkValue) -> Option<String> {
     let Some(parent) = &link.parent else {
         return Some(value.concat());
@@ -383,6 +428,7 @@ pub fn key_of(rows: &LoggedRows, link: &Link, value: &LinkValue) -> Option<Strin
             .and_then(|column| Id::of(column.base_type));
         kind.is_none_or(|kind| kind.accepts(text)).then_some(text)
     };
+
     let key = match &Option::<Vec<_>>::from_iter(logged.key_columns().iter().map(part))?[..] {
         [] => return None,
         [text] => (*text).clone(),

@@ -1,8 +1,12 @@
-//! Erases the rows of a deleted person from erasable recordings.
+//! Erases a deleted person's values from the audit logs.
 //!
-//! The deletion notes the person, and reads the keys of the person's parent rows while they exist. The work is done right
-//! before the commit, when every cascade has written its entries. It finds rows in the log, so it also reaches those
-//! that were deleted earlier, as by an ORM that deletes the children first.
+//! The DELETE trigger queues the person, and reads the keys of their parent rows while these still
+//! exist, such as the ids of the orders that `items` reference. The erasure runs just before the
+//! commit, when every cascade has written its log entries. It finds rows in the log, so it also
+//! covers those that were deleted earlier, as by an ORM that deletes the children first.
+//!
+//! A *link* is a column of the personal data map that references a person, directly
+//! (`orders.user_id`) or through parent rows (`items.order_id`).
 
 use super::discovery::{Discovery, Reason};
 use super::found::FoundKeys;
@@ -25,21 +29,24 @@ use std::cell::RefCell;
 use std::collections::HashMap;
 use std::rc::Rc;
 
-/// The table from which a person was deleted.
+/// The table from which a person was deleted, and its primary key column, such as `users.id`.
 #[derive(Clone, PartialEq)]
 pub struct DeletedFrom {
     pub key: ColumnRef,
-    /// The declared table of people, or `None` for the accounts.
+    /// The table that was passed to `declare_people`, or `None` for `auth.users`.
     pub people: Option<Oid>,
 }
 
 struct Deleted {
     subtransaction: TransactionId,
-    /// An engine deleted the person in a restricted context, and erases right after its DELETE.
+    /// The erasure runs right after the DELETE instead of at the commit. Retention policies and
+    /// scheduled account deletions need this in a security-restricted context, which cannot defer
+    /// work.
     is_early: bool,
     source: DeletedFrom,
     id: String,
-    /// The keys of the parent rows, as far as the tables showed them.
+    /// The keys of the person's rows that child tables reference, as found at the time of the
+    /// DELETE.
     values: FoundKeys,
 }
 
@@ -47,7 +54,8 @@ struct Deleted {
 struct DeletedPeople {
     transaction: Option<TransactionId>,
     deleted: Vec<Deleted>,
-    /// Reading the map is slow, so the statements of one client message share the result.
+    /// The cached links of each table of people. Reading the map is slow, so all deletions within
+    /// one query from the client share the result.
     links: HashMap<Option<Oid>, Rc<[Link]>>,
     message_start: TimestampTz,
 }
@@ -56,7 +64,8 @@ backend_state! {
     static QUEUE: RefCell<DeletedPeople> = RefCell::default();
 }
 
-/// Notes a person whose row was just deleted. `old` returns a column of that row.
+/// Queues the erasure of a person whose row was just deleted. `old` returns a column of that row by
+/// name, as text.
 pub fn queue_erasure(source: DeletedFrom, old: impl Fn(&str) -> Option<String>) {
     let subtransaction = transaction::current_subtransaction();
     if QUEUE.with_borrow(|queue| queue.transaction != transaction::id()) {
@@ -65,6 +74,7 @@ pub fn queue_erasure(source: DeletedFrom, old: impl Fn(&str) -> Option<String>) 
             ..DeletedPeople::default()
         });
     }
+
     let links = cached_links(source.people);
     let Some(id) = old(&source.key.name) else {
         return;
@@ -72,13 +82,15 @@ pub fn queue_erasure(source: DeletedFrom, old: impl Fn(&str) -> Option<String>) 
     if links.is_empty() {
         return;
     }
+
     let person = Person {
         ids: vec![id.clone()],
         ..Person::default()
     };
     let mut values = search::start(&links, &person);
     let read = |visit: &Visit| {
-        // Such a row outlives the person with its entries, and so do its children.
+        // With ON DELETE SET NULL the row survives, and this link erases only deleted rows. Do not
+        // collect the row's key, or the entries of its children would be erased.
         if visit.link.action == Some(KeyAction::Reset)
             && visit.link.erasure_scope() == ErasureScope::Deleted
         {
@@ -94,7 +106,10 @@ pub fn queue_erasure(source: DeletedFrom, old: impl Fn(&str) -> Option<String>) 
             .map(|key| Vec::from_iter::<Option<_>>(value(key)))
             .collect::<Vec<_>>()
     };
-    // The audit engine is about to erase the entries that name an account, and they lead to the rows behind them.
+
+    // For `auth.users`, the trigger `audit_erase_person` is about to erase log entries that contain
+    // the account's id. Search the logs of parent tables now, while an entry still shows that a
+    // deleted order, and hence its items, belonged to the account.
     let logs_of_parent = |table: &Table| {
         if links.iter().any(|link| link.is_child_of(table)) {
             job::erasable_logs(table, Reason::Deletion)
@@ -109,6 +124,7 @@ pub fn queue_erasure(source: DeletedFrom, old: impl Fn(&str) -> Option<String>) 
             discovery = Some(in_logs);
         }
     }
+
     search::descend_by_level(&links, &mut values, |visits| {
         let mut found: Vec<_> = visits.iter().map(read).collect();
         if let Some(discovery) = &mut discovery {
@@ -120,6 +136,7 @@ pub fn queue_erasure(source: DeletedFrom, old: impl Fn(&str) -> Option<String>) 
         }
         found
     });
+
     let values = FoundKeys::of(&links, values);
     let deleted = Deleted {
         subtransaction,
@@ -132,7 +149,7 @@ pub fn queue_erasure(source: DeletedFrom, old: impl Fn(&str) -> Option<String>) 
     deferred::at_commit(Stage::Erasure, erase_queued);
 }
 
-/// Drops the cached links, because a statement may have changed the map.
+/// Clears the cached links, because DDL or a declaration may have changed the map.
 pub fn clear_link_cache() {
     QUEUE.with_borrow_mut(|queue| queue.links.clear());
 }
@@ -165,18 +182,25 @@ fn erase_queued() {
 }
 
 fn erase(source: &DeletedFrom, mut deleted: Vec<Deleted>) {
-    // A later statement of the transaction may have renamed the key.
+    // Look up the primary key of the table of people again, because the transaction may have
+    // renamed the column after the DELETE.
     let Some(people) = source
         .people
         .map_or(Some(source.key.clone()), defaults::key_of)
     else {
         return errors::people_gone().report(pgrx::PgLogLevel::WARNING);
     };
-    // An id has a row again after an UPDATE that moved it to another partition.
+
+    // Skip the people whose id exists again. For example, an UPDATE that moves a row to another
+    // partition fires the DELETE trigger too.
     let present = search::existing_ids(&people, deleted.iter().map(|one| one.id.clone()).collect());
     deleted.retain(|one| !present.contains(&one.id));
+
     let links = job::links(source.people);
     let mut job = Job::new(&links, people, Reason::Deletion);
+
+    // If a legal hold defers the erasure, only store the people. `maintain()` erases them
+    // afterwards.
     if let Some(log) = job.find_log(LoggedTable::defers_erasure) {
         if !pending::exists() {
             crate::error::raise(errors::erasure_waits(&log));
@@ -186,6 +210,7 @@ fn erase(source: &DeletedFrom, mut deleted: Vec<Deleted>) {
         }
         return;
     }
+
     let person = Person {
         ids: deleted.iter().map(|one| one.id.clone()).collect(),
         ..Person::default()
@@ -195,6 +220,7 @@ fn erase(source: &DeletedFrom, mut deleted: Vec<Deleted>) {
         .map(|one| &one.values)
         .fold(FoundKeys::default(), FoundKeys::with);
     let added = job.run(&person, known.clone()).without(&known);
+
     for one in deleted {
         pending::write(source.key.table, &one.id, one.values, PendingKind::Deleted);
     }

@@ -1,5 +1,12 @@
-//! Finds the rows whose last person is the one to erase. It passes the person's ids down the links, and searches the logs
-//! once for each level of parents that only the logs still have.
+//! Searches the audit logs for the rows that last belonged to the person who is being erased.
+//!
+//! A *link* is a column of the personal data map. For user 42, the link `orders.user_id` finds log
+//! entries about order 7, even if that order was deleted. The child link `items.order_id` is then
+//! searched for 7. The logs are scanned once for each level of parents that only the logs still
+//! have.
+//!
+//! A *history* is the sequence of one row's entries under one primary key value. A value that was
+//! deleted and inserted again has several.
 
 use super::logged_rows::{self, LoggedRows};
 use super::row_history::{RowHistory, RowStatus};
@@ -21,14 +28,15 @@ use pgrx::datum::TimestampWithTimeZone;
 use pgrx::pg_sys::Oid;
 use std::collections::{BTreeSet, HashMap};
 
-/// The reason for a search.
+/// What started the search. It determines which entries are read, and whether errors are raised.
 #[derive(Clone, Copy, PartialEq)]
 pub enum Reason {
-    /// The person was deleted. A log that cannot be erased stops no deletion.
+    /// The person's row was deleted. If a log cannot be erased, the DELETE succeeds with a warning.
     Deletion,
-    /// `erase_person` was called.
+    /// `erase_person` was called. The person's row may still exist, and all errors are raised.
     Request,
-    /// `maintain()` looks for deleted rows in the entries since this time.
+    /// `maintain()` repeats an erasure, to cover rows that were deleted after the person. It
+    /// searches only the entries written since this time.
     Repetition(TimestampWithTimeZone),
     Verification,
 }
@@ -41,7 +49,8 @@ impl Reason {
         }
     }
 
-    /// Returns the message of an error that must not stop a deletion, and raises any other.
+    /// Runs `work`. For [`Reason::Deletion`], an error is returned as its message so that the
+    /// DELETE can succeed, unless it is transient, such as a deadlock. All other errors are raised.
     fn attempt<T>(self, work: impl FnOnce() -> T) -> Result<T, String> {
         match self {
             Reason::Deletion => attempt(work).map_err(|failure| {
@@ -55,7 +64,9 @@ impl Reason {
         }
     }
 
-    /// Runs work on a table's entries. If that fails in a deletion, it warns and returns an empty result.
+    /// Runs `work` on the log entries of `table`. For [`Reason::Deletion`], a permanent error
+    /// becomes a warning that the log retains the person's values, and the result is
+    /// `T::default()`.
     pub fn guard<T: Default>(self, table: &Table, work: impl FnOnce() -> T) -> T {
         self.attempt(work).unwrap_or_else(|reason| {
             pgrx::warning!(
@@ -67,32 +78,38 @@ impl Reason {
     }
 }
 
-/// The rows that one link has found, by the keys that their entries have.
+/// The rows that one link has found, such as user 42's orders, identified by their primary keys as
+/// the log writes them.
 #[derive(Clone, Default)]
 pub struct LinkRows {
-    /// The rows with an entry that leads to the person, and those of `live`.
+    /// The primary keys of all candidates: rows that lead to the person now, or did in any entry.
+    /// This includes rows that were later transferred to somebody else.
     pub keys: BTreeSet<String>,
-    /// The rows of the table that lead to the person now.
+    /// The primary keys of the live rows that lead to the person now. An erasure may leave this
+    /// empty if it covers only deleted rows.
     pub live: BTreeSet<String>,
-    /// The rows that go with the person, each with the index of that history.
+    /// The rows selected for erasure: a primary key, and the index among that key's histories.
     pub to_erase: BTreeSet<(String, usize)>,
-    /// The last values of these, as entries spell them. They can differ as text from the equal ones of the search.
+    /// The link's last value in each row to erase, as the log writes it. This can differ from the
+    /// text that was searched for: a timestamp in a composite key has a `T` in JSON, but not in
+    /// SQL.
     pub spellings: BTreeSet<LinkValue>,
 }
 
 pub struct Discovery<'a> {
     pub links: &'a [Link],
     pub reason: Reason,
-    /// The tables of the links that have entries.
+    /// The tables of the links that have an audit log to search, with the histories read so far.
     pub tables: HashMap<RelationName, LoggedRows>,
-    /// The other tables, of which only the live rows are known.
+    /// The tables of the links that have no audit log to search. Only their live rows can be read.
     pub unlogged: HashMap<RelationName, LoggedRows>,
-    /// For each link, its rows.
+    /// Parallel to `links`: the person's rows that each link has found so far.
     pub found: Vec<LinkRows>,
 }
 
 impl<'a> Discovery<'a> {
-    /// `recorded` returns the logs of a table's present recording.
+    /// Prepares a search. `audited` returns the logs to search for a table that is audited now. The
+    /// logs of dropped and no longer audited tables come from the links themselves.
     pub fn new(
         links: &'a [Link],
         reason: Reason,
@@ -104,6 +121,7 @@ impl<'a> Discovery<'a> {
                 .entry(table.name.clone())
                 .or_insert_with(|| LoggedRows::new(table, audited(table), links));
         }
+
         let (unlogged, tables) = tables
             .into_iter()
             .partition(|(_, rows)| rows.logs.is_empty());
@@ -116,7 +134,8 @@ impl<'a> Discovery<'a> {
         }
     }
 
-    /// Returns each link that has entries, with its index and its table's rows.
+    /// Returns each link whose table has an audit log, with its index in `links` and the table's
+    /// rows.
     pub fn logged_links(&self) -> impl Iterator<Item = (usize, &Link, &LoggedRows)> {
         let links = self.links.iter().enumerate();
         links.filter_map(|(link_index, link)| {
@@ -124,7 +143,8 @@ impl<'a> Discovery<'a> {
         })
     }
 
-    /// Returns the rows to which a link refers: its parent's, or those of the table of people.
+    /// Returns the logged rows of the table that a link references: `orders` for `items.order_id`,
+    /// and the table `people` for `orders.user_id`. Returns `None` if that table has no log.
     pub fn referenced_rows(&self, link: &Link, people: Oid) -> Option<&LoggedRows> {
         self.tables.values().find(|rows| match link.parent {
             Some(_) => link.is_child_of(&rows.table),
@@ -132,12 +152,14 @@ impl<'a> Discovery<'a> {
         })
     }
 
-    /// Completes the values of the `parent` links from the logs.
+    /// Searches the logs level by level. Adds the keys of the parent rows that it finds, such as
+    /// order 7, to the `values` of their child links.
     pub fn descend(&mut self, values: &mut ValuesByLink) {
         search::descend_by_level(self.links, values, |visits| self.read_logs(visits));
     }
 
-    /// Notes the rows of each link, and returns the values to which its children refer.
+    /// Searches the logs for one level of links, and adds the matching rows to `self.found`.
+    /// Returns the keys that their child links must be searched for next.
     pub fn read_logs(&mut self, visits: &[Visit]) -> Vec<Referenced> {
         let wanted: Vec<_> = visits
             .iter()
@@ -150,14 +172,17 @@ impl<'a> Discovery<'a> {
                 values: search::texts(values, 0),
             })
             .collect();
+
         let reason = self.reason;
         let find = |wanted| log_search::keys(wanted, reason.since());
-        // One broken recording must not hide the rows of the others.
+        // Search all tables together. If that fails during a DELETE, search each link separately,
+        // so that one unreadable log does not prevent the erasure of the others.
         let candidates = reason.attempt(|| find(&wanted)).unwrap_or_else(|_| {
             let each = visits.iter().zip(wanted.chunks(1));
             each.map(|(visit, one)| reason.guard(&visit.link.table, || find(one).remove(0)))
                 .collect()
         });
+
         let each = visits.iter().zip(candidates);
         each.map(|(visit, keys)| reason.guard(&visit.link.table, || self.read_rows(visit, keys)))
             .collect()
@@ -168,6 +193,7 @@ impl<'a> Discovery<'a> {
         let Some(rows) = self.tables.get(&link.table.name) else {
             return Vec::new();
         };
+
         let scope = match self.reason {
             Reason::Repetition(_) => ErasureScope::Deleted,
             _ => link.erasure_scope(),
@@ -180,12 +206,14 @@ impl<'a> Discovery<'a> {
         };
         keys.extend(live.iter().cloned());
         rows.read(&keys);
+
         let indexes = rows.column_indexes(&link.columns());
         let wanted: BTreeSet<_> = visit.values.iter().cloned().collect();
         let found = &mut self.found[visit.link_index];
         let mut referenced = vec![Vec::new(); visit.children.len()];
         let mut to_erase = Vec::new();
         let continued = rows.continued(&keys);
+
         for key in &keys {
             for (history_index, history) in rows.histories(key).iter().enumerate() {
                 let last = history.values(&indexes).next_back().map(|(value, _)| value);
@@ -195,7 +223,10 @@ impl<'a> Discovery<'a> {
                 };
                 let should_erase = match (scope, history.status) {
                     (ErasureScope::Nothing, _) => false,
-                    // A row that continues the history decides about it. A later search does not read the live ones.
+                    // This history ends where a migration replaced the table's primary key. Skip it
+                    // if the row continues under the new key, whose history then decides. A
+                    // repeated erasure always skips it, because it does not look up the person's
+                    // live rows.
                     (_, RowStatus::Unpaired) => {
                         let first = history.versions[0].entry.as_ref();
                         self.reason.since().is_none()
@@ -217,6 +248,7 @@ impl<'a> Discovery<'a> {
                 }
             }
         }
+
         let mut seen = BTreeSet::new();
         while let Some((key, history_index)) = to_erase.pop() {
             let history = &rows.histories(&key)[history_index];
@@ -226,7 +258,8 @@ impl<'a> Discovery<'a> {
             for (child, values) in visit.children.iter().zip(&mut referenced) {
                 values.extend(values_for(&self.links[*child], rows, history, &indexes));
             }
-            // The row was already the person's when it got this key.
+            // If an UPDATE changed the row's primary key while the row was already the person's,
+            // also erase its history under the previous key.
             if history
                 .values(&indexes)
                 .next()
@@ -235,6 +268,7 @@ impl<'a> Discovery<'a> {
                 to_erase.extend(rows.predecessor(history));
             }
         }
+
         found.to_erase.extend(seen);
         found.keys.extend(keys);
         found.live.extend(live);
@@ -242,7 +276,8 @@ impl<'a> Discovery<'a> {
     }
 }
 
-/// The entry of an UPDATE may lack the column, so the table says which live rows lead to the person.
+/// Returns the primary keys of the live rows in which the link has one of `values`. Searching the
+/// log is not enough, because the entry of an UPDATE may contain only the changed columns.
 pub fn live_keys(link: &Link, values: &[LinkValue], rows: &LoggedRows) -> BTreeSet<String> {
     let condition = search::condition(link, values, &Person::default());
     let sql = format!(
@@ -257,7 +292,8 @@ pub fn live_keys(link: &Link, values: &[LinkValue], rows: &LoggedRows) -> BTreeS
     }
 }
 
-/// Evaluates a condition over the last values of a row.
+/// Evaluates an SQL condition, such as `owner_type = 'User'`, on the last non-NULL value that was
+/// logged for each column of a row.
 pub fn meets(link: &Link, history: &RowHistory, condition: &str) -> bool {
     let table = &link.table;
     let sql = format!(
@@ -268,7 +304,8 @@ pub fn meets(link: &Link, history: &RowHistory, condition: &str) -> bool {
     !as_owner(table.owner, || query::values::<bool>(&sql, &row)).is_empty()
 }
 
-/// Checks whether a row's last value is one of `wanted`, and the row meets the link's condition.
+/// Checks whether `last`, the link's last value in a row, is one of `wanted`, and the row meets the
+/// link's declared condition, if any, such as `owner_type = 'User'`.
 fn is_wanted(
     link: &Link,
     wanted: &BTreeSet<LinkValue>,
@@ -276,7 +313,8 @@ fn is_wanted(
     history: &RowHistory,
 ) -> bool {
     let meets = |condition: &String| meets(link, history, condition);
-    // A time in a key of several columns has another text in an entry than in its table.
+    // A timestamp in a composite foreign key has a different text in the log's JSON than in SQL. So
+    // if only the first column matches as text, let PostgreSQL compare the typed values.
     let is_equal = || {
         let near = wanted
             .range(last[..1].to_vec()..)
@@ -289,7 +327,8 @@ fn is_wanted(
     (wanted.contains(last) || is_equal()) && link.entry.condition.as_ref().is_none_or(meets)
 }
 
-/// Returns the values by which a child refers to the row. `own` are the indexes of the columns that lead to the person.
+/// Returns the values to search the link `child` for, given one of the person's rows: for
+/// `items.order_id`, the order's last `id`. `own` has the indexes of the row's own link, `user_id`.
 fn values_for(
     child: &Link,
     rows: &LoggedRows,
@@ -301,7 +340,9 @@ fn values_for(
     if !child.is_owned() {
         return Vec::from_iter(last(&indexes));
     }
-    // A row can have owned several rows in turn, also before it was this person's.
+
+    // With `holds => 'owned'` on `orders.address_id`, the order may have had several addresses.
+    // Return all from the time when it belonged to its last owner, but not a previous owner's.
     let person = last(own);
     let sides = history.versions.iter().flat_map(|version| {
         version
@@ -315,7 +356,7 @@ fn values_for(
         .collect()
 }
 
-/// Checks for errors that the next attempt may not meet, such as a deadlock or a full disk.
+/// Checks for errors that may not recur in a retry, such as a deadlock or a full disk.
 fn is_transient(code: PgSqlErrorCode) -> bool {
     use PgSqlErrorCode::{
         ERRCODE_DISK_FULL, ERRCODE_LOCK_NOT_AVAILABLE, ERRCODE_TRANSACTION_ROLLBACK,

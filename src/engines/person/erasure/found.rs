@@ -1,5 +1,8 @@
-//! The values that lead to a person's rows. They are kept by their origin and not by their link, so they outlast a rename
-//! and a change of the map.
+//! The keys of a person's rows that an erasure has found, such as the ids of their orders. Later
+//! searches need them to find the orders' items, because the orders' audit log entries are erased.
+//!
+//! A *link* is a column of the personal data map, such as `items.order_id`. Keys are stored under
+//! the referenced table and not under the link, so they survive a rename and a change of the map.
 
 use crate::attachment::table::Table;
 use crate::engines::person::map::link::Link;
@@ -11,21 +14,27 @@ use std::collections::{BTreeSet, HashMap};
 #[derive(Clone, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum KeyOrigin {
-    /// The columns at these indexes of the table's primary key.
+    /// The values are from these positions of the table's primary key: `[1, 0]` means
+    /// `(id, tenant_id)` if the primary key is `(tenant_id, id)`.
     PrimaryKey(Vec<usize>),
     UniqueKey(Vec<String>),
-    /// The keys of rows that were erased and stayed. Their column is NULL, so nothing else leads from their DELETE entry to the person.
+    /// The primary keys of live rows whose log entries were erased, and which no longer reference
+    /// the person, as after SET NULL. If one is deleted later, nothing else ties that entry to the
+    /// person.
     Outliving,
-    /// The keys of rows that were erased, but for the entries from the time of another person.
+    /// The primary keys of rows whose log entries were erased only in part, for example because
+    /// some belong to a previous owner. `verify_erasure` reports the remaining entries.
     PartlyKept,
 }
 
-/// The keys of a person's rows, by table.
+/// The key values of a person's rows, by table and kind of key, such as `(orders, PrimaryKey([0]))`
+/// for order ids.
 #[derive(Clone, Default)]
 pub struct FoundKeys(pub HashMap<(Oid, KeyOrigin), BTreeSet<LinkValue>>);
 
 impl FoundKeys {
-    /// Takes the values of the `parent` links.
+    /// Stores the `values` of each link under its parent table: those of `items.order_id` under
+    /// `orders`. Ignores links without a parent, which contain the person's own id.
     pub fn of(links: &[Link], values: ValuesByLink) -> FoundKeys {
         let mut found = FoundKeys::default();
         for (link, values) in links.iter().zip(values) {
@@ -42,7 +51,8 @@ impl FoundKeys {
         self.0.entry(origin).or_default().extend(values);
     }
 
-    /// Returns the keys of the rows of a table that are noted as outliving or partly kept.
+    /// Returns the keys stored for `table` and `origin` as a flat list. Use it for `Outliving` and
+    /// `PartlyKept`, which store each row's primary key as a single string.
     pub fn rows(&self, table: Oid, origin: KeyOrigin) -> Vec<String> {
         self.0
             .get(&(table, origin))
@@ -70,7 +80,8 @@ impl FoundKeys {
         self
     }
 
-    /// Adds the keys to the values of the links that refer to them.
+    /// Adds the stored keys to the `values` to search for: order ids go to every link that
+    /// references `orders.id`. `values` is parallel to `links`.
     pub fn pass_to(&self, links: &[Link], values: &mut ValuesByLink) {
         for (link, values) in links.iter().zip(values) {
             let found = origin(link).and_then(|origin| self.0.get(&origin));

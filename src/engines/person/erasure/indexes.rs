@@ -1,4 +1,5 @@
-//! Finds the indexes that would spare an erasure the scan of a large log.
+//! Suggests indexes for large audit logs, so that erasing a person can look up logged values such
+//! as `orders.user_id` without scanning the whole log.
 
 use super::job;
 use super::logged_rows::{self, LoggedRows};
@@ -12,16 +13,19 @@ SELECT true FROM pg_class c JOIN @triggers@ t ON table_id = c.oid AND trigger_na
 
 const IS_LARGE: &str = "SELECT true FROM pg_class WHERE oid = $1 AND pg_has_role(relowner, 'USAGE') AND reltuples >= 100000";
 
-/// Returns the large logs of the caller, each with the statements that create the indexes which an erasure lacks.
+/// Returns the missing CREATE INDEX statements by log name, for the current user's logs with an
+/// estimated 100,000 rows or more.
 pub fn missing_indexes() -> BTreeMap<String, BTreeSet<String>> {
     let mut missing = BTreeMap::<_, BTreeSet<_>>::new();
     if !query::is_true(HAS_LARGE, &[]) {
         return missing;
     }
+
     for people in defaults::all_people() {
         let links = job::links(people);
         for link in &links {
-            // An erasure also searches for the other rows that have had a referenced unique value.
+            // If a child references a unique column such as `teams.slug`, an erasure also searches
+            // for other teams that have had the same slug. So that column needs an index too.
             let children = links
                 .iter()
                 .filter(|child| child.is_child_of(&link.table) && !child.is_owned());
@@ -30,6 +34,7 @@ pub fn missing_indexes() -> BTreeMap<String, BTreeSet<String>> {
                 .collect();
             columns.retain(|column| !link.table.primary_key().contains(&column.name));
             columns.push(link.columns().remove(0));
+
             let audited = AuditedTable::erasable(link.table.oid).map(|one| one.searchable());
             for logged in LoggedRows::new(&link.table, audited.unwrap_or_default(), &links).logs {
                 let log = logged.log();
@@ -42,6 +47,7 @@ pub fn missing_indexes() -> BTreeMap<String, BTreeSet<String>> {
             }
         }
     }
+
     missing.retain(|_, statements| !statements.is_empty());
     missing
 }

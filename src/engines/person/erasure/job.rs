@@ -1,5 +1,9 @@
-//! One erasure of people's rows from the erasable recordings. The commit of a deletion, `erase_person` and `maintain()`
-//! all run it.
+//! Runs one erasure, which removes the values from the audit log entries of some people's rows. It
+//! is started by the commit of a DELETE, by `erase_person`, or by `maintain()`, which repeats each
+//! erasure daily for 30 days.
+//!
+//! A *link* is a column of the personal data map that references a person, directly
+//! (`orders.user_id`) or through parent rows (`items.order_id`).
 
 use super::attribution::{Attribution, RowOwner};
 use super::discovery::{Discovery, Reason};
@@ -22,9 +26,11 @@ use crate::pg::owner_rights::as_owner;
 use pgrx::pg_sys::Oid;
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
-/// Checks whether the deletion of a person follows a link. `None` stands for the accounts.
+/// Checks whether deleting a person from the table `people` (`None` is `auth.users`) follows a
+/// link. The link must lead to that table, by a person's id or a parent's key.
 pub fn follows(link: &Link, people: Option<Oid>) -> bool {
-    // A table's owner has to put it on the map before another owner's deletion reads it.
+    // If the link's table has a different owner than the table of people, follow it only if it was
+    // declared. One role's DELETE must not read another role's table without consent.
     let has_same_owner = || {
         people
             .and_then(Table::of)
@@ -38,21 +44,27 @@ pub fn follows(link: &Link, people: Option<Oid>) -> bool {
         }
 }
 
-/// Returns the links that lead to a recorded table, and of which an erasure takes rows.
+/// Returns the current and removed links that an erasure follows for a table of people (`None` is
+/// `auth.users`). Omits the links that erase nothing, and unaudited tables that no search needs. An
+/// unaudited `orders` is needed if its `items` are audited.
 pub fn links(people: Option<Oid>) -> Vec<Link> {
     let remembered = former::read();
     if remembered.is_empty() && !AuditedTable::any_is_erasable() {
         return Vec::new();
     }
+
     let mut links = former::merge(map::links(), &remembered, people, |link| {
         follows(link, people)
     });
     links.retain(|link| link.erasure_scope() != ErasureScope::Nothing);
+
     let has_entries =
         |link: &&Link| link.ended.is_some() || AuditedTable::erasable(link.table.oid).is_some();
     let mut needed =
         HashSet::<Oid>::from_iter(links.iter().filter(has_entries).map(|link| link.table.oid));
-    // Another person's row in any table keeps the entries of an owned row that it refers to.
+
+    // An address that is erased with its order (`holds => 'owned'`) keeps its entries if another
+    // person's row references it too. So include all tables that reference it, even unaudited ones.
     for owned in links
         .iter()
         .filter(|link| link.is_owned())
@@ -65,13 +77,18 @@ pub fn links(people: Option<Oid>) -> Vec<Link> {
                 .map(|key| key.child.table),
         );
     }
-    // `verify_erasure` needs the keys that lead to entries and rows which the erasure leaves.
+
+    // Also include child tables in which data can remain, because they lack a foreign key or their
+    // log is not erasable. Their parents' keys are then stored, so that `verify_erasure` can find
+    // them.
     if people.is_some() && !needed.is_empty() {
         let can_stay =
             |link: &&Link| link.action.is_none() || AuditedTable::of(link.table.oid).is_some();
         let children = links.iter().filter(|link| link.parent.is_some());
         needed.extend(children.filter(can_stay).map(|link| link.table.oid));
     }
+
+    // Include all ancestors of the needed tables: items are only found through their orders.
     let missing = |needed: &HashSet<Oid>| {
         let children = links.iter().filter(|link| needed.contains(&link.table.oid));
         children
@@ -82,14 +99,18 @@ pub fn links(people: Option<Oid>) -> Vec<Link> {
         needed.insert(parent);
     }
     links.retain(|link| needed.contains(&link.table.oid));
-    // Beside a foreign key, a condition only narrows the export. Without one, it says which rows are meant.
+
+    // On a foreign key, a declared condition such as `NOT is_draft` only limits the export, so
+    // ignore it. Without a foreign key, one such as `owner_type = 'User'` identifies the person's
+    // rows.
     for link in links.iter_mut().filter(|link| link.action.is_some()) {
         link.entry.condition = None;
     }
     links
 }
 
-/// Returns the logs of a table's erasable recording, which its owner reads.
+/// Returns the current and previous logs of a table, or none unless it is audited with
+/// `erasable => true`. Skips, with a warning, a previous log that the table's owner does not own.
 pub fn erasable_logs(table: &Table, reason: Reason) -> Vec<LoggedTable> {
     let read = |audited: AuditedTable| {
         audited
@@ -104,7 +125,8 @@ pub fn erasable_logs(table: &Table, reason: Reason) -> Vec<LoggedTable> {
     })
 }
 
-/// The entries to erase from one table, by the index of their log and by the key of their row.
+/// The ids of the entries to erase for one table, grouped by their log's index in
+/// `LoggedRows::logs` and then by their row's primary key.
 #[derive(Default)]
 struct ChosenEntries(BTreeMap<usize, BTreeMap<String, BTreeSet<String>>>);
 
@@ -123,7 +145,8 @@ impl ChosenEntries {
         }
     }
 
-    /// Counts the versions that keep their values.
+    /// Counts the log entries (`versions`) of one row that still have values and were not chosen
+    /// for erasure.
     fn count_retained(&self, key: &str, versions: &[HistoryVersion]) -> i64 {
         let is_chosen = |version: &HistoryVersion| {
             let (log, id) = version.entry.as_ref()?;
@@ -138,11 +161,12 @@ impl ChosenEntries {
 
 pub struct Job<'a> {
     discovery: Discovery<'a>,
-    /// The key of the table of people.
+    /// The primary key column of the table of people, such as `users.id`.
     people: ColumnRef,
-    /// The notes of the people, if the job repeats or resumes their erasure.
+    /// The people's rows in `community_state.erasure`, if `maintain()` is repeating their erasure
+    /// or resuming it after a legal hold. Otherwise empty.
     pub erasures: &'a [&'a PendingErasure],
-    /// For each table, the numbers of entries that lost their values and that keep them.
+    /// The numbers of erased and of retained entries by table name, as `erase_person` returns them.
     pub counts: BTreeMap<String, (i64, i64)>,
 }
 
@@ -156,7 +180,8 @@ impl<'a> Job<'a> {
         }
     }
 
-    /// Returns the keys of the person's present rows. A live row that is not the person's own leads nowhere.
+    /// Returns the keys of the person's live rows that child tables reference, such as order ids.
+    /// Skips rows that only mention the person, as in `approved_by`, and hence their children.
     pub fn in_tables(&self, person: &Person) -> FoundKeys {
         let links = self.discovery.links;
         let mut values = search::start(links, person);
@@ -174,7 +199,8 @@ impl<'a> Job<'a> {
         FoundKeys::of(links, values)
     }
 
-    /// Returns the name of a log of the job that passes a test.
+    /// Returns the name of the first audit log of this erasure that passes `test`, such as being
+    /// under a legal hold.
     pub fn find_log(&self, test: fn(&LoggedTable) -> bool) -> Option<String> {
         let logs = self.discovery.tables.values().flat_map(|rows| &rows.logs);
         let logs: BTreeMap<_, _> = logs.map(|one| (one.log().name.to_string(), one)).collect();
@@ -182,15 +208,18 @@ impl<'a> Job<'a> {
             .find_map(|(log, one)| test(one).then_some(log))
     }
 
-    /// Erases the rows that the ids and the known keys lead to. Returns these keys, with those that the logs added.
+    /// Erases the entries of the person's rows. `known` has the keys of parent rows found earlier,
+    /// such as order ids. Returns `known` together with the keys that this search has found.
     pub fn run(&mut self, person: &Person, mut known: FoundKeys) -> FoundKeys {
         let links = self.discovery.links;
         let mut values = search::start(links, person);
         known.pass_to(links, &mut values);
         self.discovery.descend(&mut values);
+
         let attribution = Attribution::new(&self.discovery, &values, &self.people, self.erasures);
         let reason = self.discovery.reason;
-        // The entries of a parent say whose its children were, so nothing is erased before all are chosen.
+        // Choose all entries before erasing any, because an order's entries show who owned its
+        // items.
         let mut chosen = HashMap::<_, ChosenEntries>::new();
         for (link_index, link, rows) in self.discovery.logged_links() {
             let chosen = chosen.entry(&link.table.name).or_default();
@@ -204,7 +233,9 @@ impl<'a> Job<'a> {
                 });
             }
         }
-        // Two erasures lock their seals in the same order.
+
+        // Erasing locks rows of `<log>_seal`. Process the tables in name order, so that concurrent
+        // erasures acquire these locks in the same order.
         let mut chosen = Vec::from_iter(chosen);
         chosen.sort_by_cached_key(|(name, _)| name.to_string());
         for (name, chosen) in chosen {
@@ -220,10 +251,13 @@ impl<'a> Job<'a> {
                 self.counts.insert(name.to_string(), sum);
             }
         }
+
         known.with(&FoundKeys::of(links, values))
     }
 
-    /// Chooses the entries that a link takes, and notes the rows that outlive the person or keep entries.
+    /// Adds the person's entries of the rows that a link has found to `chosen`. For later searches,
+    /// adds a row's key to `known` if the row lives on without referencing the person, as after SET
+    /// NULL, or if some of its entries are retained.
     fn choose(
         &self,
         attribution: &Attribution,
@@ -240,6 +274,7 @@ impl<'a> Job<'a> {
                 continue;
             }
             chosen.add(key, versions);
+
             let origin = match history.status {
                 RowStatus::Live if !found.live.contains(key) => KeyOrigin::Outliving,
                 _ if chosen.count_retained(key, &history.versions) > 0 => KeyOrigin::PartlyKept,
@@ -249,7 +284,9 @@ impl<'a> Job<'a> {
         }
     }
 
-    /// Chooses the later entries of the rows that outlived the person, and were deleted since the last search.
+    /// An order may survive its user through SET NULL, and be deleted after its entries were
+    /// erased. The DELETE logs its values again. Finds such rows by their keys in `known`, and
+    /// chooses their new entries, unless one of these shows another owner.
     fn choose_outliving(
         &self,
         attribution: &Attribution,
@@ -262,6 +299,7 @@ impl<'a> Job<'a> {
         if values.is_empty() {
             return;
         }
+
         let wanted = EntrySearch {
             logs: &rows.logs,
             column: None,
@@ -269,6 +307,7 @@ impl<'a> Job<'a> {
         };
         let keys = log_search::keys(&[wanted], self.discovery.reason.since()).remove(0);
         rows.read(&keys);
+
         for key in &keys {
             for history in rows
                 .histories(key)
@@ -292,7 +331,9 @@ impl<'a> Job<'a> {
         }
     }
 
-    /// Counts the entries of a table's live rows that belong to the person's rows, but that no link takes while they live.
+    /// Counts the entries that are retained because a link to a parent erases only deleted rows,
+    /// such as those of the live items of the person's orders. `erase_person` reports them as
+    /// `kept`.
     fn count_retained_of_live_children(&self, rows: &LoggedRows, chosen: &ChosenEntries) -> i64 {
         let own = self
             .discovery

@@ -1,5 +1,12 @@
-//! Groups the entries of a key into the histories of its rows, and works out the values that each entry's row had in the columns
-//! of the map. An INSERT begins a history, even under a key that an earlier row had.
+//! Reads a table's audit log entries by primary key value (*key*), and groups them into histories.
+//!
+//! A *history* has the entries of one row under one key. If order 7 is inserted, deleted and
+//! inserted again, key 7 has two histories. An UPDATE of its id to 8 ends the history and begins
+//! one under key 8. A migration can also *replace* the primary key, such as `id` by `uuid`. A row's
+//! history under the new key then begins with its older entries, if these can be identified.
+//!
+//! For each entry, a history keeps the values of the *links*, which are the columns that lead to a
+//! person, such as `orders.user_id`, and of the columns that child tables reference.
 
 use super::row_history::{HistoryVersion, RowHistory, RowStatus};
 use crate::attachment::table::Table;
@@ -13,21 +20,23 @@ use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::rc::Rc;
 
-/// The whole images of this many rows are in memory at a time.
+/// The complete entries, with all columns, are in memory for this many keys at a time.
 const BATCH_SIZE: usize = 200;
 
-/// The rows of one table that a search has read from its logs.
+/// A cache of one table's histories, which reads each key from the logs when it is first requested.
 pub struct LoggedRows {
     pub table: Table,
     pub logs: Vec<LoggedTable>,
-    /// The columns of the table's links, and those to which its children refer.
+    /// The columns whose values the histories keep. For `orders`, these are its link `user_id`, and
+    /// `id` if `items.order_id` references it.
     columns: Vec<KeyColumn>,
     needs_last_values: bool,
     histories: RefCell<HashMap<String, Rc<[RowHistory]>>>,
     growth: RefCell<MemoryGrowth>,
 }
 
-/// Returns the columns of its parent to which a link refers.
+/// Returns the columns of the parent table that a link references: `id` for `items.order_id`.
+/// Returns none for a link that contains the person's id.
 pub fn referenced(link: &Link) -> Vec<DatedColumn> {
     let names = link
         .parent
@@ -41,7 +50,8 @@ fn is_key_of(link: &Link, column: &DatedColumn) -> bool {
 }
 
 impl LoggedRows {
-    /// Adds the logs that the table's former links remember to those of its recording.
+    /// Creates an empty cache. It reads `logs`, and also the logs that were stored with the table's
+    /// removed links, so that it finds the entries of a dropped or no longer audited table.
     pub fn new(table: &Table, mut logs: Vec<LoggedTable>, links: &[Link]) -> LoggedRows {
         let own = || links.iter().filter(|link| link.table.name == table.name);
         let mut remembered: Vec<_> = own()
@@ -54,6 +64,7 @@ impl LoggedRows {
                 logs.push(logged.clone());
             }
         }
+
         let children = links.iter().filter(|link| link.is_child_of(table));
         let mut columns = Vec::<KeyColumn>::new();
         for column in own()
@@ -66,6 +77,7 @@ impl LoggedRows {
                 columns.push(KeyColumn::new(column, others, &logs));
             }
         }
+
         LoggedRows {
             table: table.clone(),
             logs,
@@ -77,7 +89,8 @@ impl LoggedRows {
         }
     }
 
-    /// Returns the indexes that columns have in each [`HistoryVersion`].
+    /// Returns the positions of `columns` among those whose values the histories keep, for passing
+    /// to [`HistoryVersion::values`].
     pub fn column_indexes(&self, columns: &[DatedColumn]) -> Vec<usize> {
         columns
             .iter()
@@ -89,13 +102,15 @@ impl LoggedRows {
             .collect()
     }
 
-    /// Returns the time before which a link's column referred to another parent.
+    /// Returns the time until which the link's column referenced another table, such as `users`
+    /// before its foreign key moved to `authors`. Returns `i64::MIN` if it never did.
     pub fn since(&self, link: &Link) -> i64 {
         let key = self.columns.iter().find(|key| is_key_of(link, &key.column));
         key.map_or(i64::MIN, |key| key.since)
     }
 
-    /// Checks whether a link applies to the entries of a time.
+    /// Checks whether a link was valid at `moment`: its column no longer referenced a previous
+    /// parent table, and no migration had removed the link yet.
     pub fn applies(&self, link: &Link, moment: i64) -> bool {
         (self.since(link)..=link.until()).contains(&moment)
     }
@@ -106,7 +121,8 @@ impl LoggedRows {
         self.histories.borrow()[key].clone()
     }
 
-    /// Returns the key and the index of the history that the same row had before its key changed.
+    /// If a history begins with an UPDATE of the key, returns the previous key, and the index of
+    /// the row's history among those of that key.
     pub fn predecessor(&self, history: &RowHistory) -> Option<(String, usize)> {
         let key = history.former_key.as_ref()?;
         let first = &history.versions.first()?.entry;
@@ -127,7 +143,7 @@ impl LoggedRows {
         self.ends_with(history, |last| last.status == RowStatus::Live)
     }
 
-    /// Tests the history that the row has under its last key.
+    /// Follows the row through all UPDATEs of its key, and applies `test` to its final history.
     pub fn ends_with(&self, history: &RowHistory, test: fn(&RowHistory) -> bool) -> bool {
         let mut result = test(history);
         let mut next = history.departure();
@@ -142,7 +158,8 @@ impl LoggedRows {
         result
     }
 
-    /// Returns each value that some columns have had in these rows, with the keys of the rows that had it.
+    /// Maps each value that `columns` have ever had in the rows with these `keys` to the keys of
+    /// the rows that had it, such as user 42 to orders 7 and 8.
     pub fn values_of(
         &self,
         keys: &[String],
@@ -151,6 +168,7 @@ impl LoggedRows {
         self.read(keys);
         let indexes = self.column_indexes(columns);
         let mut found = HashMap::<LinkValue, Vec<String>>::new();
+
         for key in keys {
             for (value, _) in self
                 .histories(key)
@@ -166,7 +184,7 @@ impl LoggedRows {
         found
     }
 
-    /// Frees the histories that were read.
+    /// Empties the cache of histories to free memory. They are read again when requested.
     pub fn forget(&self) {
         self.histories.take();
         self.growth.take();
@@ -181,11 +199,13 @@ impl LoggedRows {
         if missing.is_empty() {
             return;
         }
+
         self.growth
             .borrow_mut()
             .add(missing.len() * BYTES_PER_ENTRY);
-        // This query may scan the table, so it serves all portions.
+        // Look up the live rows once for all batches, because this query may scan the whole table.
         let mut live = entries::live_rows(&self.table, &missing, &self.columns);
+
         for keys in missing.chunks(BATCH_SIZE) {
             let mut logged: Vec<_> = self
                 .logs
@@ -196,6 +216,7 @@ impl LoggedRows {
                 .logs
                 .first()
                 .map_or_else(HashMap::new, |log| earlier::entries(log, &self.table, keys));
+
             for key in keys {
                 let mut entries_by_log: Vec<_> = logged
                     .iter_mut()
@@ -217,14 +238,15 @@ impl LoggedRows {
         }
     }
 
-    /// Checks whether the table has got another primary key since a time.
+    /// Checks whether a migration has replaced the table's primary key since `moment`.
     pub fn has_new_key_since(&self, moment: i64) -> bool {
         self.logs
             .iter()
             .any(|log| log.timeline().has_former_key(Some(moment)))
     }
 
-    /// Returns the entries from under former primary keys that the rows of these keys continue.
+    /// Returns the entries that the rows with these keys had before the primary key was replaced,
+    /// as pairs of the log's index and the entry's id.
     pub fn continued<'a>(
         &self,
         keys: impl IntoIterator<Item = &'a String>,
@@ -233,6 +255,7 @@ impl LoggedRows {
         if !self.has_new_key_since(i64::MIN) {
             return entries;
         }
+
         for key in keys {
             for history in self
                 .histories(key)
@@ -249,7 +272,9 @@ impl LoggedRows {
         entries
     }
 
-    /// Checks whether a row's present key may have meant another row at a time, under a former primary key.
+    /// Checks whether `key` may have identified a different row at `moment`, before the primary key
+    /// was replaced. After a renumbering, today's order 7 need not be the old order 7. Returns
+    /// false if the row's history shows that it kept its key.
     pub fn may_have_meant_another_row(&self, key: &String, moment: i64) -> bool {
         let histories = self.histories(key);
         let (older, newer): (Vec<_>, Vec<_>) = histories
@@ -258,6 +283,7 @@ impl LoggedRows {
         let Some(first) = newer.first() else {
             return false;
         };
+
         let timeline = self.logs[0].timeline();
         let mut columns = self.logs[0].key_columns().iter();
         let is_new = timeline.is_key_rewritten_since(moment)
@@ -269,7 +295,9 @@ impl LoggedRows {
         !is_kept && (is_new || !older.is_empty())
     }
 
-    /// Keeps the periods of the table's primary keys apart. Each begins with its first row's `earlier` entries.
+    /// Builds the histories of one key, separately for each period between replacements of the
+    /// primary key, because 7 may identify unrelated rows in two periods. `earlier` has, for each
+    /// period, the entries that its first row had under previous primary keys. They are put first.
     fn split_periods(
         &self,
         entries_by_log: Vec<(usize, Vec<LogEntry>)>,
@@ -281,6 +309,7 @@ impl LoggedRows {
             .flatten()
             .map(|entry| entry.id.clone())
             .collect();
+
         let mut present = Vec::new();
         let mut periods = BTreeMap::<_, Vec<_>>::new();
         for (period, entries) in earlier {
@@ -291,6 +320,7 @@ impl LoggedRows {
             };
             list.extend(entries.into_iter().map(|entry| (0, entry)));
         }
+
         for (log, entries) in entries_by_log {
             for entry in entries {
                 if !self.has_new_key_since(entry.moment.unwrap_or(NOW)) {
@@ -301,16 +331,20 @@ impl LoggedRows {
                 }
             }
         }
+
         let older = periods
             .into_values()
             .flat_map(|entries| self.split(entries, None, RowStatus::Unpaired));
-        // A row counts as deleted unless the table has its key, because TRUNCATE and DROP TABLE write no entry for it.
+        // A row counts as deleted unless the table has its key, because TRUNCATE and DROP TABLE
+        // write no entry for it.
         older
             .chain(self.split(present, live, RowStatus::Deleted))
             .collect()
     }
 
-    /// Checks whether the table was emptied after a history, and a row with other links then had its key without an INSERT.
+    /// Detects a reload that gave the key to a different row: the table was emptied after
+    /// `history`, as by TRUNCATE, and the key reappears without a logged INSERT, but with another
+    /// value in a column such as `user_id`. `later` has the key's remaining entries.
     fn was_replaced(
         &self,
         history: &RowHistory,
@@ -323,6 +357,7 @@ impl LoggedRows {
         if !removals.any(|removal| between.contains(&removal.at)) {
             return false;
         }
+
         let readable = later
             .iter()
             .take_while(|(_, entry)| entry.existed && entry.has_values());
@@ -346,7 +381,9 @@ impl LoggedRows {
         })
     }
 
-    /// A last history that neither an entry ends nor the live row continues gets the status `open`.
+    /// Splits one key's entries into histories at each INSERT, DELETE, key change or reload, and
+    /// appends the `live` row. If the last history has neither a logged end nor a live row, its
+    /// status is `open`.
     fn split(
         &self,
         entries: Vec<(usize, LogEntry)>,
@@ -356,6 +393,7 @@ impl LoggedRows {
         let mut histories = Vec::new();
         let mut history = RowHistory::default();
         let mut entries = entries.into_iter();
+
         loop {
             if self.was_replaced(&history, entries.as_slice(), live.as_deref()) {
                 histories.push(std::mem::take(&mut history));
@@ -363,6 +401,7 @@ impl LoggedRows {
             let Some((log, entry)) = entries.next() else {
                 break;
             };
+
             let logged = &self.logs[log];
             let is_earlier = entry.exists && self.has_new_key_since(entry.moment.unwrap_or(NOW));
             if !entry.existed {
@@ -370,6 +409,7 @@ impl LoggedRows {
                 history.has_logged_start = true;
                 history.former_key = entry.former_key.clone();
             }
+
             if self.needs_last_values {
                 history.last.add(logged, &entry);
             }
@@ -384,6 +424,7 @@ impl LoggedRows {
                     .collect(),
                 entry: Some((log, entry.id)),
             });
+
             if !entry.exists {
                 history.has_logged_end = true;
                 history.status = if entry.former_key.is_some() {
@@ -395,6 +436,7 @@ impl LoggedRows {
                 histories.push(std::mem::take(&mut history));
             }
         }
+
         history.status = open;
         if let Some(values) = live {
             let columns = values
@@ -410,6 +452,7 @@ impl LoggedRows {
             });
             history.status = RowStatus::Live;
         }
+
         histories.push(history);
         histories.retain(|history| !history.versions.is_empty());
         histories

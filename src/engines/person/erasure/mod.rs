@@ -1,12 +1,17 @@
-//! Erases a person's rows from the logs.
+//! Erases the values of a person's rows from the audit logs.
 //!
-//! The commit of a `deletion` starts a `job`, and so does a `request` by `erase_person` or `maintain()`. A job has three phases:
-//! 1. `discovery` finds the person's rows in the logs, from parents to children. `logged_rows` groups the entries by row.
-//! 2. `attribution` decides who owned the row at each entry, and asks `unique_values` about reused email addresses and slugs.
-//!    Nothing is erased yet, because a parent's entries show who owned its children.
-//! 3. The job erases the chosen entries, one table after the other in the order of their names. Only this phase locks rows.
+//! The commit of a `deletion` starts a `job`, and so does a `request` by `erase_person` or
+//! `maintain()`. A job has three phases:
 //!
-//! `pending` then stores the person with the keys that were `found`, for the later searches. `soft_deleted` deletes soft-deleted accounts.
+//! 1. `discovery` finds the person's rows in the logs, from parents to children. `logged_rows`
+//!    groups the log entries into a `row_history` for each row.
+//! 2. `attribution` decides who owned the row at each entry, and asks `unique_values` about reused
+//!    email addresses and slugs. Nothing is erased yet, because a parent's entries show who owned
+//!    its children.
+//! 3. The job erases the chosen entries, table by table in name order. Only this phase locks rows.
+//!
+//! `pending` then stores the person with the keys that were `found`, for the later searches.
+//! `soft_deleted` deletes expired accounts. `indexes` and `owners` are checks of `status()`.
 
 pub mod attribution;
 pub mod deletion;

@@ -1,5 +1,6 @@
-//! Reports the audited tables that erasures skip because of their owner. An erasure follows an undeclared key only within the
-//! tables of one owner, and changes a log with the privileges of the audited table's owner.
+//! Reports the audited tables whose log entries are not erased with a person because of table
+//! ownership. An erasure follows an undeclared foreign key only if its table has the same owner as
+//! the table of people. It changes a log with the privileges of the audited table's owner.
 
 use super::job;
 use crate::attachment::finding::Finding;
@@ -15,14 +16,17 @@ use crate::pg::query;
 use std::collections::HashSet;
 
 pub fn findings() -> Vec<Finding> {
-    // Reading the map is slow, and most databases have one owner.
+    // Reading the personal data map is slow. Skip it in the usual case that one role owns all
+    // tables with this extension's triggers.
     let owners: HashSet<_> = trigger::tables().into_iter().map(lookup::owner).collect();
     if owners.len() < 2 || defaults::declared().is_empty() {
         return Vec::new();
     }
+
     let mut findings = Vec::new();
     for link in map::links() {
-        // Under the owner of the people, an undeclared key with SET NULL could erase too.
+        // An undeclared SET NULL key in another role's table is classified as erasing nothing.
+        // Report it anyway, because it could erase entries if both tables had the same owner.
         let is_demoted = link.case == LinkCase::OtherOwner;
         if link.erasure_scope() != ErasureScope::Nothing || is_demoted {
             findings.extend(
@@ -32,6 +36,7 @@ pub fn findings() -> Vec<Finding> {
             );
         }
     }
+
     findings.dedup_by(|one, other| one.object == other.object);
     findings
 }
@@ -45,6 +50,7 @@ fn finding(link: &Link, people: &Table) -> Option<Finding> {
     {
         return None;
     }
+
     let other = if owns_log { people } else { &log };
     let owner = query::values::<String>("SELECT $1::regrole::text", &[other.owner.into()]).concat();
     let choice = |condition, call: String| Fix::choice(condition, fix::select(&call));
@@ -52,6 +58,7 @@ fn finding(link: &Link, people: &Table) -> Option<Finding> {
         "deleting a person from {} does not erase this table's log entries, because {} has another owner",
         people.name, other.name
     );
+
     let can_declare = owns_log && link.erasure_scope() != ErasureScope::Nothing;
     let finding = Finding::warning(&table.name, detail)
         .with_fix(Fix::choice(

@@ -1,4 +1,8 @@
-//! Remembers erased people in `community_state.erasure`, because applications delete the rest of their rows later.
+//! Stores *pending erasures*: one row of `community_state.erasure` for each erased person.
+//!
+//! An application may delete a user today and their orders' items next week, which writes new audit
+//! log entries. So the user's id and the keys of their parent rows (the order ids) are kept for 30
+//! days, during which `maintain()` searches the logs again daily.
 
 use super::found::{FoundKeys, KeyOrigin};
 use crate::attachment::argument;
@@ -16,8 +20,9 @@ use std::collections::BTreeSet;
 #[derive(Clone, Copy, PartialEq)]
 pub enum PendingKind {
     Deleted,
-    /// The person was deleted, and the first search waits for the end of a hold.
+    /// The person was deleted, but nothing is erased until a log's legal hold is lifted.
     Waiting,
+    /// `erase_person` was called for a person whose row still exists, such as an anonymized user.
     RowStays,
 }
 
@@ -25,35 +30,45 @@ pub struct PendingErasure {
     pub people: Oid,
     pub id: String,
     pub row_stays: bool,
-    /// The start of the transaction that wrote the note last.
+    /// The start of the last transaction that deleted the person or called `erase_person`. The 30
+    /// days count from here.
     pub erased_at: TimestampWithTimeZone,
     pub parents: FoundKeys,
-    /// Keys that belong to one of several people who shared a search.
+    /// Parent keys that were found in one search for several people. Each may belong to any of
+    /// them.
     pub shared: FoundKeys,
-    /// The time from which the next search reads entries. It is `-infinity` while the first search waits.
+    /// The next search reads the log entries from this time on, which is one day before the last
+    /// search. It is `-infinity` while a legal hold defers the first search.
     pub since: TimestampWithTimeZone,
-    /// The start of the last search, in microseconds.
+    /// The start of the transaction that last searched the logs for this person, in microseconds.
     pub searched_at: i64,
-    /// Releases up to 0.7.0 stored none.
+    /// The table name and exact time of the erasure. `None` in rows written by releases up to
+    /// 0.7.0.
     pub stamp: Option<ErasureStamp>,
 }
 
-/// Says where and when a person was last noted.
+/// The name of the person's table, and the clock time, at their last deletion or `erase_person`
+/// call. It is stored within the JSON column `keys`.
 #[derive(Serialize, Deserialize)]
 pub struct ErasureStamp {
-    /// The name of the table of people, which outlasts a DROP TABLE.
+    /// The qualified name of the table of people. If that table is dropped and created again, the
+    /// pending erasure finds the new one by this name.
     pub table: String,
-    /// The clock after the deletion and its cascades, in microseconds.
+    /// The clock time in microseconds after the deletion and its cascades, and hence after their
+    /// log entries were written.
     pub at: i64,
 }
 
-/// An element of column `keys`. Its table lies in `tables` as a `regclass`, which survives both a rename and a dump.
+/// An element of the JSON array in the column `keys`, with key values of one table. That table is
+/// at the same position in the column `tables`, as a `regclass`, which survives a rename and a
+/// dump.
 #[derive(Serialize, Deserialize)]
 struct StoredKeys {
     origin: KeyOrigin,
     values: BTreeSet<LinkValue>,
     is_shared: bool,
-    /// An element with a stamp has no values.
+    /// The table name and time of the erasure. [`write`] appends an extra element for this, whose
+    /// `values` are empty. It is `None` in the elements that contain keys.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     stamp: Option<ErasureStamp>,
 }
@@ -86,7 +101,8 @@ const MOVE: &str = "
 UPDATE community_state.erasure SET people = $3::regclass WHERE (people, id) = ($1::regclass, $2)
 AND NOT EXISTS (SELECT FROM community_state.erasure WHERE (people, id) = ($3::regclass, $2))";
 
-/// The table is missing before ALTER EXTENSION UPDATE, and in a restored dump of an earlier release.
+/// Checks whether `community_state.erasure` exists. A database or restored dump of an early release
+/// lacks it until it is upgraded.
 pub fn exists() -> bool {
     crate::state::has_table("erasure")
 }
@@ -95,7 +111,8 @@ pub fn is_due() -> bool {
     exists() && !as_modules_owner(|| query::values::<bool>(IS_DUE, &[])).is_empty()
 }
 
-/// Notes a person with the keys of their parent rows. An earlier note keeps its keys, and its 30 days begin anew.
+/// Stores a pending erasure. If the person already has one, adds `parents` to its keys and restarts
+/// its 30 days.
 pub fn write(people: Oid, id: &str, parents: FoundKeys, kind: PendingKind) {
     if exists() {
         let (mut tables, mut keys) = stored(parents, false);
@@ -109,6 +126,7 @@ pub fn write(people: Oid, id: &str, parents: FoundKeys, kind: PendingKind) {
                 at: transaction::clock(),
             }),
         });
+
         let arguments = [
             people.into(),
             id.into(),
@@ -121,7 +139,9 @@ pub fn write(people: Oid, id: &str, parents: FoundKeys, kind: PendingKind) {
     }
 }
 
-/// Adds the keys that a search for these people has found. It cannot tell them apart, so the youngest note gets all.
+/// Stores the parent keys that one search for the people `ids` has found. The search does not show
+/// whose each key is, so all are added to the most recent of their pending erasures, which expires
+/// last.
 pub fn add(people: Oid, ids: Vec<String>, found: FoundKeys) {
     if exists() && !found.0.is_empty() {
         let (tables, keys) = stored(found, ids.len() > 1);
@@ -146,11 +166,13 @@ fn stored(found: FoundKeys, is_shared: bool) -> (Vec<Oid>, Vec<StoredKeys>) {
     found.0.into_iter().map(split).unzip()
 }
 
-/// Returns the note of one person, or all notes by table, the earliest first.
+/// Returns the pending erasure of one person, given as table and id. For `None`, returns all,
+/// ordered by table and then by the time of their last search.
 pub fn read(person: Option<(Oid, &str)>) -> Vec<PendingErasure> {
     if !exists() {
         return Vec::new();
     }
+
     let (people, id) = person.unzip();
     let mut growth = MemoryGrowth::default();
     as_modules_owner(|| {
@@ -161,7 +183,9 @@ pub fn read(person: Option<(Oid, &str)>) -> Vec<PendingErasure> {
             growth.add(20 * text.len());
             let mut keys: Vec<StoredKeys> = serde_json::from_str(&text).unwrap_or_default();
             let stamp = keys.iter_mut().rev().find_map(|keys| keys.stamp.take());
-            // A table that was dropped before the erasure is NULL.
+
+            // An element of `tables` is NULL if that parent table was dropped before the erasure.
+            // Its keys are then listed under the invalid OID.
             let tables = row.required::<Vec<Option<Oid>>>(5);
             for (table, keys) in tables.into_iter().map(Option::unwrap_or_default).zip(keys) {
                 let found = if keys.is_shared {
@@ -171,6 +195,7 @@ pub fn read(person: Option<(Oid, &str)>) -> Vec<PendingErasure> {
                 };
                 found.add((table, keys.origin), keys.values);
             }
+
             PendingErasure {
                 people: row.required(1),
                 id: row.required(2),
@@ -186,12 +211,14 @@ pub fn read(person: Option<(Oid, &str)>) -> Vec<PendingErasure> {
     })
 }
 
-/// Records a finished search, which ends the notes that are older than 30 days.
+/// Sets `searched_at` after a search for these people. Those whose erasure is more than 30 days old
+/// are deleted from `community_state.erasure` instead.
 pub fn finish(people: Oid, ids: Vec<String>) {
     as_modules_owner(|| query::execute(Uncached(SEARCHED), &[people.into(), ids.into()]));
 }
 
-/// Moves a note to another table of people, unless that has a note with the same id.
+/// Assigns a pending erasure to the table `people`, for example after `users` was recreated. Does
+/// nothing if that table already has a pending erasure for the same id.
 pub fn move_to(erasure: &PendingErasure, people: Oid) {
     let arguments = [
         erasure.people.into(),

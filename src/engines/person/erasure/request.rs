@@ -1,4 +1,8 @@
-//! The searches that no deletion starts: that of `erase_person`, and the later ones of `maintain()`.
+//! Starts the erasures of audit log entries that no DELETE triggers: that of `erase_person`, and
+//! the repetitions by `maintain()`.
+//!
+//! Each erased person has a *pending erasure*, a row in `community_state.erasure`, for 30 days.
+//! During that time, `maintain()` erases the entries of their rows that are deleted later.
 
 use super::discovery::Reason;
 use super::found::FoundKeys;
@@ -17,7 +21,8 @@ use crate::pg::catalog::lookup::RelationName;
 use crate::pg::{catalog, transaction};
 use pgrx::pg_sys::Oid;
 
-/// Returns each table with the numbers of entries that lost their values and that keep them.
+/// Erases the log entries of one person's rows, and returns each table's name with the numbers of
+/// erased and retained entries. Raises an error if one of the logs is under a legal hold.
 pub fn erase_person(people: Oid, id: &str) -> Vec<(String, i64, i64)> {
     let person = export::person_of(people, id);
     let key = defaults::key_of(people).unwrap_or_default();
@@ -26,9 +31,11 @@ pub fn erase_person(people: Oid, id: &str) -> Vec<(String, i64, i64)> {
     if let Some(log) = job.find_log(LoggedTable::is_on_hold) {
         error::raise(errors::held(&log));
     }
+
     let id = person.ids.concat();
     let stored = pending::read(Some((people, &id))).pop();
-    // The note of a deleted person still ends when the id returns.
+    // If the person's row no longer exists, store them as `Deleted`. Their pending erasure is then
+    // cancelled if the id is inserted again, which is not so for `RowStays`.
     let kind = if search::existing_ids(&key, person.ids.clone()).is_empty() {
         PendingKind::Deleted
     } else {
@@ -36,8 +43,10 @@ pub fn erase_person(people: Oid, id: &str) -> Vec<(String, i64, i64)> {
     };
     let is_first_call = stored.is_none();
     let stored = stored.map(|erasure| erasure.parents).unwrap_or_default();
+
     let found = job.run(&person, job.in_tables(&person).with(&stored));
     pending::write(people, &id, found.without(&stored), kind);
+
     if is_first_call
         && kind == PendingKind::RowStays
         && job.counts.values().all(|(erased, _)| *erased == 0)
@@ -51,7 +60,9 @@ pub fn erase_person(people: Oid, id: &str) -> Vec<(String, i64, i64)> {
         .collect()
 }
 
-/// Searches for all noted people, those of one table together. The first searches after a hold run apart from the others.
+/// Repeats all pending erasures, with one search per table of people. Erasures that a legal hold
+/// has deferred get a separate search, because they must read the whole log, and not only new
+/// entries.
 pub fn search_again() {
     let mut all = pending::read(None);
     let orphans: Vec<_> = all
@@ -68,38 +79,46 @@ pub fn search_again() {
     .for_each(search_table);
 }
 
-/// Returns the key of a declared table of people, or of the accounts.
+/// Returns the primary key column of a table of `declare_people`, or `id` for `auth.users`. Returns
+/// `None` for any other table.
 fn key_of(people: Oid) -> Option<ColumnRef> {
     let is_accounts = catalog::find("auth", "users") == Some(people);
     defaults::key_of(people).or_else(|| is_accounts.then(|| ColumnRef::new(people, "id")))
 }
 
-/// Keeps, moves or deletes a note whose table is no longer a table of people.
+/// Handles a pending erasure whose table of people was dropped or is no longer declared. If a
+/// declared table now has that name, a deleted person's erasure moves there. If a migration has
+/// lost the declaration, the erasure is kept for a new `declare_people`. Otherwise it is deleted.
 fn follow_table_name(erasure: &PendingErasure) {
     const THIRTY_DAYS: i64 = 30 * 86_400 * 1_000_000;
     let stored_name = erasure
         .stamp
         .as_ref()
         .and_then(|stamp| RelationName::parse(&stamp.table));
+
     for name in RelationName::of(erasure.people)
         .into_iter()
         .chain(stored_name)
     {
         let table = name.find_table();
         if let Some(successor) = table.filter(|table| store::has::<People>(*table)) {
-            // A live row with this id in the new table may be another person.
+            // Move only a deleted person's erasure to the recreated table. If their row had
+            // remained, the row with this id in the new table may be somebody else's.
             if !erasure.row_stays {
                 pending::move_to(erasure, successor);
             }
             break;
         }
-        // `status()` reports `rule_lost`, or will do so if the table is created again.
+
+        // If `community_state.rule` still lists the `declare_people` call, a migration has lost it.
+        // Keep the erasure until the call is repeated, but at most 30 days if the table is missing.
         let is_recent = erasure.erased_at.into_inner() > transaction::start() - THIRTY_DAYS;
         if (table.is_some() || is_recent) && !stored_rules::definitions::<People>(&name).is_empty()
         {
             return;
         }
     }
+
     pending::forget(erasure.people, vec![erasure.id.clone()]);
 }
 
@@ -113,6 +132,8 @@ fn search_table(stored: &[PendingErasure]) {
         return;
     };
     let declared = store::has::<People>(people).then_some(people);
+
+    // Cancel the erasures of deleted people whose id exists again.
     let present = search::existing_ids(&key, ids);
     let (returned, stored): (Vec<_>, Vec<_>) = stored
         .iter()
@@ -127,6 +148,7 @@ fn search_table(stored: &[PendingErasure]) {
     let Some(earliest) = stored.first() else {
         return;
     };
+
     let reason = if earliest.since.is_finite() {
         Reason::Repetition(earliest.since)
     } else {
@@ -138,6 +160,7 @@ fn search_table(stored: &[PendingErasure]) {
     if job.find_log(LoggedTable::is_on_hold).is_some() {
         return;
     }
+
     let person = Person {
         ids: ids(&stored),
         ..Person::default()
@@ -147,7 +170,9 @@ fn search_table(stored: &[PendingErasure]) {
         .flat_map(|erasure| [&erasure.parents, &erasure.shared]);
     let known = keys.fold(FoundKeys::default(), FoundKeys::with);
     let found = job.run(&person, job.in_tables(&person).with(&known));
-    // This search may have erased the only entries that lead to rows which are deleted later.
+
+    // Store the newly found parent keys, such as order ids. The orders' entries are erased now, so
+    // nothing else would lead to items that are deleted later.
     pending::add(people, person.ids.clone(), found.without(&known));
     pending::finish(people, person.ids);
 }

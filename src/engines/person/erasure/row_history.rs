@@ -1,23 +1,30 @@
-//! The versions of one row, with the values that each had in the columns of the map.
+//! The *history* of one row: its audit log entries under one primary key value (*key*), oldest
+//! first. Each entry is a *version*, and so is the live row.
+//!
+//! A version keeps only the columns that an erasure follows, such as `user_id` and `id` of an
+//! order. Arguments named `indexes` select among these columns. Times are in microseconds.
 
 use crate::engines::audit::log_copies::entries::{KeyColumn, LastValues, LoggedValue};
 use crate::engines::audit::log_copies::logged_table::NOW;
 use crate::engines::person::map::search::LinkValue;
 
-/// One entry of a row, or the live row after its last entry.
+/// One logged INSERT, UPDATE or DELETE of a row, or the live row, which comes last in its history.
 pub struct HistoryVersion {
-    /// The index of the entry's log among those of the table, and the entry's id.
+    /// The index of the entry's log in `LoggedRows::logs`, and the entry's id. `None` for the live
+    /// row.
     pub entry: Option<(usize, String)>,
-    /// The key that the entry has, if that is one of a former primary key.
+    /// The key under which the entry was logged, if a migration has since replaced the table's
+    /// primary key. For example, the old integer id of a row that now has a uuid.
     pub earlier_key: Option<String>,
     pub moment: i64,
     pub is_erased: bool,
-    /// For each column of `LoggedRows`, its value before and after the change.
+    /// The old and the new value of each column, in the order of `LoggedRows::columns`.
     pub(super) columns: Vec<[LoggedValue; 2]>,
 }
 
 impl HistoryVersion {
-    /// Returns the value of some columns before and after the change, where all are known and none is NULL.
+    /// Returns the old and the new values of the selected columns. A side is `None` if one of its
+    /// values is NULL or unknown.
     pub fn values(&self, indexes: &[usize]) -> [Option<LinkValue>; 2] {
         [0, 1].map(|side| {
             indexes
@@ -27,12 +34,14 @@ impl HistoryVersion {
         })
     }
 
-    /// Returns the key under which the entry is sealed, given that of its history.
+    /// Returns the key under which this entry was logged. That is the history's `key`, unless the
+    /// entry is from before a migration that replaced the table's primary key.
     pub fn key_or<'a>(&'a self, key: &'a str) -> &'a str {
         self.earlier_key.as_deref().unwrap_or(key)
     }
 
-    /// Checks whether the values of some columns after the change are known, even as NULL.
+    /// Checks whether the new values of all selected columns are known. A logged NULL is known, but
+    /// a column that no entry contains is not.
     pub fn knows(&self, indexes: &[usize]) -> bool {
         indexes
             .iter()
@@ -44,19 +53,23 @@ impl HistoryVersion {
     }
 }
 
-/// The state of a row after its last entry under a key.
+/// What became of a row after the last entry of its history, such as being deleted or still live.
 #[derive(Clone, Copy, Default, PartialEq)]
 pub enum RowStatus {
     #[default]
     Deleted,
-    /// The last entry gave the row another key.
+    /// The last entry is an UPDATE that changed the row's key, so another history continues this
+    /// one.
     Moved,
-    /// The table got another primary key. The history of one of its rows may repeat these versions, and continue them.
+    /// The history ends because a migration replaced the table's primary key, such as `id` by
+    /// `uuid`. The row may still exist: its history under the new key can then contain these
+    /// versions too.
     Unpaired,
     Live,
 }
 
-/// The versions of one row, for the time in which it had one key.
+/// The versions of one row while it had one key. An UPDATE of `id` from 7 to 8 ends one history and
+/// begins another.
 #[derive(Default)]
 pub struct RowHistory {
     pub versions: Vec<HistoryVersion>,
@@ -65,31 +78,35 @@ pub struct RowHistory {
     pub has_logged_start: bool,
     /// The last entry deleted the row, or gave it another key.
     pub has_logged_end: bool,
-    /// The key that the row had before the first entry changed it.
+    /// The previous key, if the first entry is an UPDATE that changed the row's key.
     pub(super) former_key: Option<String>,
-    /// The key that the last entry gave to a moved row.
+    /// The new key, if the last entry is an UPDATE that changed the row's key.
     pub(super) next_key: Option<String>,
-    /// Is filled only for a table with a condition or a foreign key of several columns.
+    /// The last non-NULL logged value of every column of the row, for evaluating SQL conditions. It
+    /// is filled only if the table is mapped with a `condition` or through a composite foreign key.
     pub last: LastValues,
 }
 
 impl RowHistory {
-    /// Returns the next key of a moved row, and the entry that gave it.
+    /// If the last entry changed the row's key, returns the new key and that entry's log index and
+    /// id.
     pub(super) fn departure(&self) -> Option<(String, (usize, String))> {
         Some((self.next_key.clone()?, self.versions.last()?.entry.clone()?))
     }
 
-    /// Checks whether one of the entries changed the row's key. Such an entry is part of two histories.
+    /// Checks whether one of the entries changed the row's key. Such an entry is part of two
+    /// histories.
     pub fn changes_key(&self) -> bool {
         self.former_key.is_some() || self.next_key.is_some()
     }
 
-    /// Returns the time of the last version.
+    /// Returns the time of the last entry, or [`NOW`] if the row is live.
     pub fn end(&self) -> i64 {
         self.versions.last().map_or(NOW, |last| last.moment)
     }
 
-    /// Returns the values that some columns have had, the oldest first, each with the time of its version.
+    /// Returns the old and new values of the selected columns in each version, oldest first, with
+    /// the version's time. Skips NULL and unknown values.
     pub fn values(&self, indexes: &[usize]) -> impl DoubleEndedIterator<Item = (LinkValue, i64)> {
         self.versions.iter().flat_map(|version| {
             version
@@ -100,7 +117,8 @@ impl RowHistory {
         })
     }
 
-    /// Returns the values that the versions just before and after a time show. They differ only across a gap of the recording.
+    /// Returns what the selected columns contained at `moment`: the new value of the version before
+    /// it, and the old value of the version after it. They differ only if a change was not logged.
     pub fn values_at(&self, indexes: &[usize], moment: i64) -> Vec<LinkValue> {
         let next = self
             .versions
@@ -113,7 +131,9 @@ impl RowHistory {
         earlier.into_iter().chain(value(next, 0)).collect()
     }
 
-    /// Takes each value that an entry lacks from the entries before it, or else from those after it.
+    /// Fills in the values that entries lack, as when an UPDATE logged only the changed columns.
+    /// Each is copied from the nearest earlier version that has it, or else from the nearest later
+    /// one.
     pub(super) fn fill(&mut self, columns: &[KeyColumn]) {
         fn spread<'a>(values: impl Iterator<Item = &'a mut LoggedValue>) {
             values.fold(None, |known, value| {
@@ -121,7 +141,8 @@ impl RowHistory {
                 value.clone()
             });
         }
-        // An erased entry may have changed any column.
+
+        // Do not copy values across an erased entry, because it may have changed any column.
         for run in self.versions.split_mut(|version| version.is_erased) {
             for (index, column) in columns.iter().enumerate() {
                 let older = run
@@ -143,7 +164,8 @@ impl RowHistory {
     }
 }
 
-/// Returns the row that had a key at a time, among the key's histories.
+/// Selects the row that had a reused key at `moment`: the last of the key's `histories` that had
+/// begun by then, or the first if none had.
 pub fn history_at(histories: &[RowHistory], moment: i64) -> Option<&RowHistory> {
     let begun = histories
         .iter()

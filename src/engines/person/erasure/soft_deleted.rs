@@ -1,4 +1,5 @@
-//! Deletes accounts that were soft-deleted, one at a time.
+//! Permanently deletes the accounts in `auth.users` whose `deleted_at` is before a cutoff, one at a
+//! time.
 
 use crate::error::{self, person as errors};
 use crate::pg::catalog;
@@ -10,18 +11,21 @@ use crate::pg::transaction::subtransaction::{attempt, attempt_unless_locked, mes
 use pgrx::Uuid;
 use pgrx::prelude::*;
 
-/// The lock keeps an account from being restored between this query and its deletion.
+/// FOR UPDATE prevents another session from clearing `deleted_at` between this query and the
+/// DELETE.
 const NEXT: &str = "SELECT (SELECT id FROM auth.users WHERE deleted_at < $1 AND ($2 IS NULL OR id > $2) ORDER BY id LIMIT 1 FOR UPDATE)";
 
-/// What happens if a deletion fails with a lock timeout or a deadlock.
+/// Whether a lock timeout or deadlock in the DELETE is returned as the reason why the account
+/// remains, or is raised as an error.
 #[derive(Clone, Copy)]
 pub enum OnLockError {
     ReturnAsRefusal,
     Raise,
 }
 
-/// As [`delete_next`], but raises 55P03 if another transaction holds a lock for long. The timeout is
-/// far below the default `deadlock_timeout`, so that PostgreSQL does not abort that transaction.
+/// Deletes the next account with [`delete_next`], but raises 55P03 after waiting 50 ms for a lock.
+/// That is far below the default `deadlock_timeout`, so in a deadlock this call fails, and not the
+/// application's transaction.
 pub fn try_delete_next(
     cutoff: TimestampWithTimeZone,
     after: Option<Uuid>,
@@ -31,7 +35,8 @@ pub fn try_delete_next(
     })
 }
 
-/// Deletes the first due account behind `after`. Returns it, with the reason if it stays.
+/// Deletes the due account with the lowest id greater than `after`. Returns its id, with the reason
+/// if it could not be deleted, or `None` if no account is due.
 pub fn delete_next(
     cutoff: TimestampWithTimeZone,
     after: Option<Uuid>,
@@ -41,13 +46,16 @@ pub fn delete_next(
         catalog::find("auth", "users").unwrap_or_else(|| error::raise(errors::no_accounts()));
     let caller = catalog::current_user();
     let owner = catalog::owner(&catalog::open(accounts));
-    // The owner's triggers must not run with a superuser's rights.
+    // Delete as the owner of `auth.users` if the caller has that role's privileges, so that the
+    // owner's triggers never run as a calling superuser.
     let role = if catalog::has_privileges_of(caller, owner) {
         owner
     } else {
         caller
     };
-    // A deferred refusal would end the whole run at the commit.
+
+    // Check deferred constraints at the DELETE, where a violation is caught for this one account.
+    // At the commit, it would abort the whole run.
     query::execute_ddl("SET CONSTRAINTS ALL IMMEDIATE");
     as_owner(role, || {
         let account: Uuid = query::value(Uncached(NEXT), &[cutoff.into(), after.into()])?;
@@ -57,6 +65,7 @@ pub fn delete_next(
             OnLockError::ReturnAsRefusal => attempt(delete).map_err(|failure| message(&failure)),
             OnLockError::Raise => attempt_unless_locked(delete),
         });
+
         let refusal = match outcome {
             Ok(Some(0)) => Some("a trigger or a policy skipped the deletion".to_owned()),
             Ok(_) => None,

@@ -1,5 +1,9 @@
-//! Tracks which row had a unique value, such as an email address or a slug, at which time. A foreign key can refer to such a
-//! value, and another row can take it after its row is deleted or renamed.
+//! Determines from the audit log which row had a unique value, such as an email address, at which
+//! time.
+//!
+//! Suppose that the *link* (mapped foreign key) `pages.team_slug` references `teams.slug`. After
+//! Ann's team `acme` is deleted or renamed, Bob's team can take that slug. Erasing Ann must not
+//! erase the log entries of Bob's pages.
 
 use super::discovery;
 use super::logged_rows::{self, LoggedRows};
@@ -10,16 +14,18 @@ use crate::engines::person::map::search::{self, LinkValue};
 use crate::engines::person::spec::Holds;
 use std::collections::{BTreeSet, HashMap, HashSet};
 
-/// A time span in which one row had a value.
+/// A time span in which one parent row, with the primary key `key`, had a unique value.
 pub struct ValuePeriod {
     pub key: String,
     pub history_index: usize,
-    /// `None` if no entry shows how the row got the value.
+    /// When the row got the value. `None` if no entry shows that, as for a row from before
+    /// auditing.
     start: Option<i64>,
     pub end: i64,
 }
 
-/// Returns the periods of each value that the parent `rows` with these keys have had in the columns to which a link refers.
+/// Maps each value of the referenced columns, such as a slug, to the periods in which a parent row
+/// had it. Considers only the parent `rows` with these primary `keys`.
 pub fn periods(
     rows: &LoggedRows,
     link: &Link,
@@ -28,6 +34,7 @@ pub fn periods(
     rows.read(keys);
     let indexes = rows.column_indexes(&logged_rows::referenced(link));
     let mut all = HashMap::<_, Vec<ValuePeriod>>::new();
+
     for key in keys {
         for (history_index, history) in rows.histories(key).iter().enumerate() {
             let mut previous = None;
@@ -53,8 +60,11 @@ pub fn periods(
     all
 }
 
-/// Returns the period of the row that had a value at a time, or else of the row that had it last. A cascade is logged after
-/// the deletion of its parent. `noted_at` is a time at which no later row had the value yet.
+/// Returns the period that contains `moment`, or else the last one before it, because a cascaded
+/// DELETE is logged after the period of its parent has ended.
+///
+/// `stored_at` is the time when the person was erased, at which the value was still theirs. A
+/// period that ends later and has no logged start is assumed to begin then.
 pub fn period_at(
     periods: &[ValuePeriod],
     moment: i64,
@@ -66,7 +76,8 @@ pub fn period_at(
         .or_else(|| ended.into_iter().max_by_key(|one| one.end))
 }
 
-/// Returns the keys of the parent `rows` that have one of a link's values, in their table or in an entry.
+/// Returns the primary keys of the parent `rows` that have one of the referenced `values` now, or
+/// had it in any log entry.
 pub fn keys_with(rows: &LoggedRows, link: &Link, values: &[LinkValue]) -> Vec<String> {
     let wanted = EntrySearch {
         logs: &rows.logs,
@@ -94,7 +105,7 @@ fn live_keys(rows: &LoggedRows, link: &Link, values: &[LinkValue]) -> BTreeSet<S
     discovery::live_keys(&referenced, values, rows)
 }
 
-/// Checks whether a link refers to the parent `rows` by another unique key than their primary key.
+/// Checks whether a link references the parent `rows` by a unique key other than their primary key.
 pub fn references_unique_value(rows: &LoggedRows, link: &Link) -> bool {
     let (Some(parent), Some(logged)) = (&link.parent, rows.logs.first()) else {
         return false;
@@ -106,7 +117,8 @@ pub fn references_unique_value(rows: &LoggedRows, link: &Link) -> bool {
             .all(|name| parent.referenced.contains(name))
 }
 
-/// Returns the values that the `children` with these keys had before a live row of the `parent` took them. Scans no log.
+/// Returns the link's values, such as `acme`, that a live `parent` row took only after a child with
+/// that value was deleted. Considers the `children` with these primary `keys`. Scans no log.
 pub fn reused_values(
     parent: &LoggedRows,
     link: &Link,
@@ -116,10 +128,12 @@ pub fn reused_values(
     if !references_unique_value(parent, link) {
         return HashSet::new();
     }
+
     let mut used = children.values_of(keys, &link.columns());
     let values: Vec<_> = used.keys().cloned().collect();
     let holders: Vec<_> = live_keys(parent, link, &values).into_iter().collect();
     let periods = periods(parent, link, &holders);
+
     used.retain(|value, keys| {
         let start = periods
             .get(value)
