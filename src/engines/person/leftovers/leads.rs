@@ -1,4 +1,19 @@
-//! Follows the links of rows that are gone up to their people, through parents that only the logs still have.
+//! Determines which person the audit entries of a deleted row belonged to.
+//!
+//! Suppose that `order_items` references `orders`, which references `users`. To classify the
+//! entries of a deleted item, we read its `order_id` from the log. If that order still exists, the
+//! entries are not leftovers. Otherwise we read the order's `user_id` from the log, and so on up to
+//! the table of people. If the user has been deleted too, an erasure has missed the item.
+//!
+//! A [`Link`] is one such step: a foreign key, or a column declared to hold a person's id. It may
+//! be valid for a limited time, because migrations drop and redirect foreign keys.
+//!
+//! 1. [`with_link_graph`] loads the links, once per search.
+//! 2. [`LinkGraph::read_parents`] finds the deleted ancestors of a batch of rows.
+//! 3. [`DeletedParents::leftovers`] classifies the entries of each row in that batch.
+//!
+//! *Leftovers* are entries with values of deleted rows that no automatic erasure will remove. A
+//! *version* is one entry of a row. All times are timestamps in microseconds.
 
 use super::sources::{logs_of, resume_links};
 use crate::attachment::argument;
@@ -22,18 +37,25 @@ use pgrx::pg_sys::Oid;
 use rustc_hash::{FxHashMap, FxHashSet};
 use std::collections::HashSet;
 
-/// The place to which a link leads. Of several, the greatest counts.
+/// The result of following a link towards a person.
+///
+/// The order of the variants matters: if a row has several links, the last variant wins. A letter
+/// between a `Living` and a `Departed` person counts as `Departed`.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Lead {
-    /// No entry has the link. The row is unknown unless another link says more.
+    /// No audit entry contains the link's columns.
     NotLogged,
+    /// The value is NULL or not a person's id, or the link does not apply to this row, for example
+    /// because of its condition `owner_type = 'User'`.
     Nobody,
-    /// A person or a parent that exists.
+    /// The referenced person or parent row still exists.
     Living,
-    /// A parent that is gone, and tells nothing.
+    /// The logs do not show who the referenced row belonged to, or whether that person was deleted.
     Unknown,
+    /// The person has been deleted.
     Departed,
-    /// A person whose next search is still to read the entry.
+    /// The person has been erased, but the entry was written after the last search for their data.
+    /// The next search will read it.
     Pending,
 }
 
@@ -43,20 +65,23 @@ impl Lead {
     }
 }
 
-/// The index of a link, and a row's value in it.
+/// A foreign key value: an index into `Discovery::links`, and the value of that link's columns.
 type LinkReference = (usize, LinkValue);
 
-/// The erasing links of all tables of people.
+/// The links that erasures follow, for all tables of people.
 pub struct LinkGraph<'a> {
     pub discovery: Discovery<'a>,
-    /// For each link, the key of its people.
+    /// Parallel to `discovery.links`: the key column of the table of people that each link leads
+    /// to.
     pub people: Vec<ColumnRef>,
-    /// The time of the last search for each value of a noted person.
+    /// When the logs were last searched for each recently erased person, keyed by the references to
+    /// that person or their rows. Newer entries are left to the next search by `maintain()`.
     last_searched_at: FxHashMap<LinkReference, i64>,
-    /// The time at which the recording of a table of people last ended.
+    /// When auditing was last stopped for each table of people.
     audit_stopped_at: FxHashMap<Oid, i64>,
 }
 
+/// Loads the links, and runs `work` with them under a safe search path.
 pub fn with_link_graph<T>(work: impl FnOnce(&LinkGraph) -> T) -> T {
     let settings = [SAFE_SEARCH_PATH, (c"cursor_tuple_fraction", "1")];
     with_settings(&settings, || {
@@ -66,12 +91,15 @@ pub fn with_link_graph<T>(work: impl FnOnce(&LinkGraph) -> T) -> T {
         let mut people = Vec::new();
         for table in defaults::all_people() {
             links.extend(job::links(table));
+            // `None` stands for `auth.users`.
             let person_key = table
                 .and_then(defaults::key_of)
                 .unwrap_or(auth_users_id.clone());
             people.resize(links.len(), person_key);
         }
 
+        // The link on `users.id` itself ends when auditing of `users` stops. Read these end times
+        // first, because `resume_links` overwrites some of them.
         let mut audit_stopped_at = FxHashMap::default();
         for (link, person_key) in links.iter().zip(&people) {
             if link.column == *person_key
@@ -91,6 +119,8 @@ pub fn with_link_graph<T>(work: impl FnOnce(&LinkGraph) -> T) -> T {
     })
 }
 
+/// Maps each reference to a person in `community_state.erasure`, or to one of that person's rows,
+/// to the time at which the logs were last searched for the person.
 fn last_search_times(links: &[Link], people: &[ColumnRef]) -> FxHashMap<LinkReference, i64> {
     let mut times = FxHashMap::default();
 
@@ -118,6 +148,7 @@ fn last_search_times(links: &[Link], people: &[ColumnRef]) -> FxHashMap<LinkRefe
 }
 
 impl LinkGraph<'_> {
+    /// Returns the links that start in the table of `rows`, with their indexes.
     fn links_of<'l>(&'l self, rows: &'l LoggedRows) -> impl Iterator<Item = (usize, &'l Link)> {
         self.discovery
             .links
@@ -126,6 +157,7 @@ impl LinkGraph<'_> {
             .filter(|(_, link)| link.table.name == rows.table.name)
     }
 
+    /// Returns the logged rows of the table that a link references.
     fn referenced_rows(&self, link_index: usize) -> Option<&LoggedRows> {
         self.discovery.referenced_rows(
             &self.discovery.links[link_index],
@@ -133,16 +165,21 @@ impl LinkGraph<'_> {
         )
     }
 
-    /// Judges the id that an entry of a time has in the link with this index.
+    /// Classifies an `id` that an entry contains, but the table of people does not. It is normally
+    /// `Departed`, but `Nobody` for a value that is no valid id, such as `system`. If auditing of
+    /// that table was interrupted after the entry, it is `Unknown` unless the deletion was logged.
     fn classify_missing_person(&self, link_index: usize, id: &String, entry_time: i64) -> Lead {
         let person_key = &self.people[link_index];
 
+        // Unless auditing was interrupted, a missing id means that the person was deleted.
         let rows = match self.referenced_rows(link_index) {
             Some(rows) if self.has_audit_gap_after(rows, person_key.table, entry_time) => rows,
             _ if is_valid_id(person_key, id) => return Lead::Departed,
             _ => return Lead::Nobody,
         };
 
+        // While the table of people was not audited, a migration may have changed the ids, or even
+        // their type. Only a logged deletion proves that the person was deleted.
         let has_foreign_key = self.discovery.links[link_index].action.is_some();
         let may_be_former_id = has_foreign_key || Id::Integer.accepts(id) || Id::Uuid.accepts(id);
         match history_at(&rows.histories(id), entry_time) {
@@ -152,6 +189,7 @@ impl LinkGraph<'_> {
         }
     }
 
+    /// Returns true if auditing of a table of people was started or stopped after `time`.
     fn has_audit_gap_after(&self, rows: &LoggedRows, table: Oid, time: i64) -> bool {
         rows.logs
             .iter()
@@ -160,7 +198,8 @@ impl LinkGraph<'_> {
             .any(|changed_at| changed_at > time)
     }
 
-    /// Reads some rows, and level by level the people and parents that they have named.
+    /// Finds the deleted parents and people that the rows with these primary keys have ever
+    /// referenced, directly or through other deleted rows.
     pub fn read_parents(&self, rows: &LoggedRows, keys: &[String]) -> DeletedParents<'_> {
         let mut deleted = FxHashMap::default();
         let mut seen = FxHashSet::default();
@@ -174,6 +213,8 @@ impl LinkGraph<'_> {
                     .collect();
                 values.retain(|value| seen.insert((link_index, value.clone())));
 
+                // A live row with the referenced email address or slug need not be the original
+                // parent. Treat the parent as deleted if the live row took the value later.
                 let parent_rows = self.referenced_rows(link_index);
                 let reused = match parent_rows {
                     Some(rows) => unique_values::reused_values(rows, link, child_rows, &child_keys),
@@ -200,7 +241,9 @@ impl LinkGraph<'_> {
         }
     }
 
-    /// Returns the values of a link that no live row has or that are `reused`, each with the keys under which the logs may have its row.
+    /// Returns the foreign key `values` that match no live row, or that another row has `reused`,
+    /// as can happen to a slug. Each comes with the primary keys under which the original parent
+    /// may have been logged.
     fn find_deleted_parents(
         &self,
         link_index: usize,
@@ -214,6 +257,7 @@ impl LinkGraph<'_> {
             None => (person_key.table, vec![person_key.name.clone()]),
         };
 
+        // Look up the values in the referenced table, unless it has been dropped.
         let texts: Vec<_> = values
             .iter()
             .map(|value| match &value[..] {
@@ -236,10 +280,13 @@ impl LinkGraph<'_> {
             return deleted;
         };
 
+        // If the primary key was ever replaced, `follow_one` also needs the histories of live
+        // parents. Prefetch them in one batch.
         if parent_rows.has_new_key_since(i64::MIN) {
             parent_rows.read(&texts);
         }
 
+        // Most foreign keys reference the primary key, which is also the key of the audit entries.
         let mut unresolved = Vec::new();
         for (value, keys) in &mut deleted {
             match key_of(parent_rows, link, value) {
@@ -248,6 +295,8 @@ impl LinkGraph<'_> {
             }
         }
 
+        // If the link references another unique key, such as a slug, search the parent's log by the
+        // first column of that key, and then compare all columns.
         if !unresolved.is_empty() {
             let columns = logged_rows::referenced(link);
             let search = EntrySearch {
@@ -269,27 +318,34 @@ impl LinkGraph<'_> {
     }
 }
 
-/// The values by which a parent row is followed.
+/// Selects which `user_id` of a deleted order is followed for an item's entry: the order's last
+/// one, or the one that it had when the entry was written.
 #[derive(Clone, Copy)]
 enum ParentValues {
     Last,
-    /// Those at the time of the child's entry.
+    /// The version that was current when the child's audit entry was written.
     AtEntryTime,
 }
 
+/// The deleted ancestors of one batch of rows.
 pub struct DeletedParents<'a> {
     graph: &'a LinkGraph<'a>,
-    /// The references that no live row answers, with the keys of their rows in the logs.
+    /// Maps each reference to a deleted row to the primary keys under which it may have been
+    /// logged.
     deleted: FxHashMap<LinkReference, Vec<String>>,
 }
 
 impl DeletedParents<'_> {
-    /// Returns a row's leftover versions. As in an erasure, those from the time of another, living person are left out.
+    /// Returns the versions of a deleted row that an erasure may have missed.
+    ///
+    /// If an order passed from Ann to Bob, and only Bob was deleted, the entries from Ann's time
+    /// are excluded. An erasure preserves them too.
     pub fn leftovers<'h>(
         &self,
         rows: &LoggedRows,
         history: &'h RowHistory,
     ) -> Vec<(&'h HistoryVersion, Lead)> {
+        // Classify the row as a whole, by the last values of its links.
         let mut link_leads = Vec::new();
         for (link_index, link) in self.graph.links_of(rows) {
             let lead = match self.last_value(rows, history, link, NOW) {
@@ -309,6 +365,8 @@ impl DeletedParents<'_> {
             return Vec::new();
         }
 
+        // Check each entry separately, because it may be from a previous owner's time. Follow only
+        // the links that determined the result for the whole row.
         let mut leftovers = Vec::new();
         for (link_index, link_lead) in link_leads {
             if link_lead != row_lead {
@@ -322,6 +380,8 @@ impl DeletedParents<'_> {
                     continue;
                 }
 
+                // When this entry was written, the column still referenced a different table.
+                // Classify it by the links that were valid then.
                 if !rows.applies(link, version.moment) {
                     let lead = self.follow_former_links(rows, version);
                     if lead.is_leftover() {
@@ -343,7 +403,8 @@ impl DeletedParents<'_> {
         leftovers
     }
 
-    /// Judges a version from before a foreign key moved to another parent, by the links of that time.
+    /// Classifies an entry by the links that were valid when it was written. If `author_id`
+    /// referenced `users` then and references `authors` now, its value is looked up in `users`.
     fn follow_former_links(&self, rows: &LoggedRows, version: &HistoryVersion) -> Lead {
         let mut references = Vec::new();
         for (link_index, link) in self.graph.links_of(rows) {
@@ -361,7 +422,8 @@ impl DeletedParents<'_> {
         self.follow(references, version.moment, ParentValues::AtEntryTime)
     }
 
-    /// Returns the last value of a link for an entry of a time, or else the lead that its absence gives.
+    /// Returns the last logged value of a link's columns. If there is no value to follow, `Err`
+    /// contains the result for this link: [`Lead::NotLogged`] or [`Lead::Nobody`].
     fn last_value(
         &self,
         rows: &LoggedRows,
@@ -381,6 +443,8 @@ impl DeletedParents<'_> {
             return Err(Lead::Nobody);
         };
 
+        // A migration may have copied `user_id` to `owner_id` and dropped `user_id`. Ignore the old
+        // column then, because only the new one shows later changes of ownership.
         let is_superseded = self
             .graph
             .links_of(rows)
@@ -403,7 +467,9 @@ impl DeletedParents<'_> {
         Ok(value)
     }
 
-    /// Follows the references of an entry to any depth, and around any circle.
+    /// Follows foreign key values through deleted parents. If they lead to different results,
+    /// returns the greatest [`Lead`], so a deleted person outranks a living one. Each value is
+    /// visited once, so cyclic foreign keys are safe.
     fn follow(
         &self,
         mut worklist: Vec<LinkReference>,
@@ -424,7 +490,8 @@ impl DeletedParents<'_> {
         lead
     }
 
-    /// Judges one reference, and adds those of a parent that is gone to `open`.
+    /// Classifies one reference. If it points to a deleted parent, adds that parent's own
+    /// references to `worklist`.
     fn follow_one(
         &self,
         reference: &LinkReference,
@@ -436,6 +503,7 @@ impl DeletedParents<'_> {
         let link = &self.graph.discovery.links[*link_index];
         let parent_rows = self.graph.referenced_rows(*link_index);
 
+        // If the parent table has a new primary key, the value may now identify a different row.
         let is_rekeyed = parent_rows.is_some_and(|rows| rows.has_new_key_since(entry_time));
         if is_rekeyed
             && let Some(rows) = parent_rows
@@ -454,6 +522,7 @@ impl DeletedParents<'_> {
             return Lead::Pending;
         }
 
+        // Read the parent's own foreign keys from its audit entries.
         let mut lead = Lead::NotLogged;
         let mut references = Vec::new();
         if let Some(rows) = parent_rows {
@@ -465,6 +534,8 @@ impl DeletedParents<'_> {
                 if rows.lives_on(history) {
                     return Lead::Living;
                 }
+                // Skip a parent whose entries from the child's time onwards are erased. Its
+                // remaining entries describe a previous owner.
                 if is_erased_from(history, entry_time) {
                     continue;
                 }
@@ -478,8 +549,11 @@ impl DeletedParents<'_> {
             }
         }
 
+        // A link without a parent references the table of people, where the path ends.
         if link.parent.is_none() {
             if is_rekeyed {
+                // The id is missing, but a migration has replaced the primary key of the table of
+                // people. The person may still exist under a new id.
                 return Lead::Unknown;
             }
             return self
@@ -487,6 +561,8 @@ impl DeletedParents<'_> {
                 .classify_missing_person(*link_index, &value[0], entry_time);
         }
 
+        // The parent was deleted, and the logs contain none of its foreign keys, so its owner
+        // cannot be determined.
         if references.is_empty() && lead == Lead::NotLogged && !link.is_owned() {
             return Lead::Unknown;
         }
@@ -495,6 +571,9 @@ impl DeletedParents<'_> {
         lead
     }
 
+    /// Appends a deleted parent's foreign key values, such as an order's `user_id`, to
+    /// `references`. Returns `Nobody` if one of its links is NULL or does not apply, and otherwise
+    /// `NotLogged`, which every other result outranks.
     fn collect_references(
         &self,
         rows: &LoggedRows,
@@ -527,6 +606,8 @@ impl DeletedParents<'_> {
     }
 }
 
+/// Narrows `candidates` to the parent that had `value` at `time`. This matters if the link
+/// references a unique column, such as an email address, that several rows have had in turn.
 fn keys_at(
     rows: &LoggedRows,
     link: &Link,
@@ -541,6 +622,8 @@ fn keys_at(
     {
         match unique_values::period_at(periods, time, None) {
             Some(period) => keys.retain(|key| *key == period.key),
+            // No row is known to have had the unique value at `time`. Exclude the live row that has
+            // it now, because that row took it later.
             None => keys.retain(|key| {
                 !periods
                     .iter()
@@ -552,6 +635,7 @@ fn keys_at(
     keys
 }
 
+/// Returns true if the version that was current at `time` and all later versions are erased.
 fn is_erased_from(history: &RowHistory, time: i64) -> bool {
     let first_erased = history
         .versions
@@ -562,7 +646,8 @@ fn is_erased_from(history: &RowHistory, time: i64) -> bool {
     first_erased.is_some_and(|version| version.moment <= time)
 }
 
-/// A declared column may also hold texts such as `system`, which are no person's id.
+/// Returns true if `text` is valid for the type of `person_key`. A column without a foreign key can
+/// also contain values such as `system`.
 fn is_valid_id(person_key: &ColumnRef, text: &str) -> bool {
     catalog::columns::named(person_key.table, &person_key.name)
         .and_then(|column| Id::of(catalog::base_type(column.type_oid)))

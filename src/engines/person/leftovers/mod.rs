@@ -1,8 +1,14 @@
-//! Finds *leftovers*: log entries of deleted rows that an erasure may have missed.
+//! Finds *leftovers*: audit log entries with values of deleted rows, which no automatic erasure
+//! will remove. They are *departed* if the row belonged to a deleted person, such as a user removed
+//! by TRUNCATE, and *unknown* if the logs do not show its owner.
 //!
-//! An erasure starts at a person and finds their rows. The `search` works in the other direction: it lists the deleted rows of a
-//! log, and `leads` follows their foreign keys to a person. `maintain()` only counts, because a reload may be half done. This
-//! file reports the counts, and implements `settle_leftovers`, which alone locks rows.
+//! An erasure starts at a person and finds their rows. The `search` works in the other direction:
+//! it lists the deleted rows of a log, and `leads` follows their foreign keys to a person.
+//! `sources` selects the logs and foreign keys for that.
+//!
+//! `maintain()` only counts leftovers, because people are also missing while their table is
+//! reloaded. This file reports the counts, and implements `settle_leftovers`, which alone locks
+//! rows.
 
 mod leads;
 mod search;
@@ -82,10 +88,12 @@ struct LeftoverCounts {
 }
 
 fn count(log: &Table) {
-    // The search leaves recent entries to the repeated erasures, whose own task may come later in this call.
+    // `maintain()` repeats recent erasures daily, but that task may run after this one. Run it
+    // first, because the count skips the entries that the next repetition is expected to erase.
     if pending::is_due() {
         with_settings(&[(c"timezone", "UTC")], request::search_again);
     }
+
     let mut counts = BTreeMap::new();
     leads::with_link_graph(|graph| {
         search::with_tables_locked(graph, log, || {
@@ -113,7 +121,8 @@ fn add_counts(
     }
 }
 
-/// Returns a warning for each table in which the last search found leftover entries, with their number.
+/// Returns a warning for each table in which the last search found leftover entries, with their
+/// number.
 pub fn findings() -> Vec<Finding> {
     let mut findings = Vec::new();
     for (log, tables) in CHECK.findings::<BTreeMap<String, LeftoverCounts>>() {
@@ -139,6 +148,7 @@ pub fn findings() -> Vec<Finding> {
                     fixes.push(Fix::choice(case, call));
                 }
             }
+
             let detail = format!(
                 "entries of {} keep values of rows that are gone: {departed} of departed people, and {unknown} of unknown ones",
                 log.name
@@ -150,14 +160,17 @@ pub fn findings() -> Vec<Finding> {
     findings
 }
 
-/// Returns the number of entries that were erased or accepted.
+/// Implements `settle_leftovers`: erases a table's departed or unknown leftovers, or accepts the
+/// unknown ones so that they are no longer reported. Returns the number of affected entries.
 pub fn settle(table_name: &str, settlement: Settlement) -> i64 {
-    // A dropped table has only its name, so the caller's search path is tried by hand.
+    // The table may have been dropped, so PostgreSQL cannot resolve its name. Try each schema of
+    // the caller's search path, and then the name as it was given.
     let schemas = unpinned::search_path().into_iter();
     let mut names: Vec<_> = schemas
         .map(|schema| format!("{}.{table_name}", quote_ident(&schema)))
         .collect();
     names.push(table_name.to_owned());
+
     leads::with_link_graph(|graph| {
         let tables = &graph.discovery.tables;
         let mut names = names.iter().filter_map(|name| RelationName::parse(name));
@@ -171,7 +184,9 @@ pub fn settle(table_name: &str, settlement: Settlement) -> i64 {
     })
 }
 
-/// The search needs the entries of parents until its end, so its portions are kept in `spool` and erased afterwards.
+/// Erases or accepts a table's leftovers in one log, and returns their number. The search needs the
+/// entries of parent rows to classify their children. So its results are buffered in `spool`, and
+/// nothing is erased until it has finished.
 fn settle_in(
     graph: &LinkGraph,
     rows: &LoggedRows,
@@ -185,6 +200,7 @@ fn settle_in(
     if settlement != Settlement::AcceptUnknown && logged.is_on_hold() {
         error::raise(errors::held(&log.name.to_string()));
     }
+
     let mut counts = BTreeMap::new();
     let mut chosen = Vec::new();
     let mut other_departed = Vec::new();
@@ -207,6 +223,7 @@ fn settle_in(
         })
     });
     CHECK.store_finding(&log, &counts);
+
     let mut settled = 0;
     if settlement == Settlement::AcceptUnknown {
         each_saved(spool, &chosen, |batch| {
@@ -214,11 +231,14 @@ fn settle_in(
             settled += batch.len() as i64;
         });
     } else if !chosen.is_empty() {
-        // Once a parent's entries are erased, nothing else tells that its children were a departed person's.
+        // Once the entries of `orders` are erased, nothing shows that their `items` belonged to a
+        // deleted person. So first store the remaining departed entries in `leftover_entry`.
         each_saved(spool, &other_departed, |batch| {
             write_marks(MARK, &log, &batch, settlement)
         });
-        // The erasure records stay in memory until the commit seals them.
+
+        // The log keeps a record of each erasure in memory until the commit. Track that growth, to
+        // raise an error before memory runs out.
         let mut growth = MemoryGrowth::default();
         each_saved(spool, &chosen, |batch| {
             growth.add(batch.len() * BYTES_PER_ERASURE);

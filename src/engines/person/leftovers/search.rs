@@ -1,4 +1,10 @@
-//! Lists the leftover entries of one log, portion by portion. It reads the log and the tables under one snapshot, each as its owner.
+//! Lists the *leftovers* of one audit log: entries with values of deleted rows, whose owner is
+//! either a deleted (*departed*) person or unknown. The log and the tables are read under one
+//! snapshot, each as its owner.
+//!
+//! Leftovers are counted and erased in batches. Memory still grows with the entries of rows whose
+//! primary key has changed, and with the number of entries that one transaction erases. If that
+//! memory cannot be allocated, the call raises 53200.
 
 use super::leads::{Lead, LinkGraph};
 use crate::attachment::table::Table;
@@ -17,37 +23,40 @@ use std::collections::{HashMap, HashSet};
 
 pub const MARKS: &str = "leftover_entry";
 
-/// The histories of this many rows, and those of their parents, are in memory at a time.
+/// The logged histories of this many rows, and those of their parents, are in memory at a time.
 const BATCH_SIZE: usize = 10_000;
 
-/// The memory that a set or a map needs for one entry's id.
+/// The estimated memory per entry in a set or map, for checking that enough memory is free.
 const BYTES_PER_ID: usize = 256;
 
 #[derive(Serialize, Deserialize)]
 pub struct Leftover {
     pub key: String,
     pub entry: String,
-    /// Otherwise the entry's person is unknown.
+    /// True if the row belonged to a deleted person, and false if its owner is unknown.
     pub is_departed: bool,
 }
 
-/// Leftovers by the ids of their entries.
+/// Keyed by the id of the log entry, so that an entry that is found twice counts once.
 type Leftovers = HashMap<String, Leftover>;
 
-/// The search in one table's entries. Only the entries of rows whose key has changed are kept between two portions.
+/// The state of the search in one table's entries. Between batches, it retains only the entries of
+/// rows whose primary key has changed, because a later batch may find them under their other key.
 struct TableSearch<'a> {
     rows: &'a LoggedRows,
     log_index: usize,
-    /// Entries that the histories of two keys can share, and that must count once.
+    /// Leftovers that can be found under two keys, such as an UPDATE that changed `id` from 1 to 2.
+    /// They are collected until the end of the search, so that each counts once.
     shared: Leftovers,
-    /// Entries under a former primary key. They count only if no row turns out to continue them.
+    /// Entries written before a migration replaced the table's primary key, such as `id` by `uuid`.
+    /// They count as leftovers only if no row under the new key turns out to be the same row.
     unpaired: Leftovers,
     continued: HashSet<(usize, String)>,
     growth: MemoryGrowth,
 }
 
-/// Locks the tables that the search of a log reads, and runs `work` under one snapshot. Does nothing if no mapped table has
-/// entries in the log.
+/// Locks the tables of the personal data map and their logs for reading, and runs `work` under one
+/// snapshot. Does not run `work` if none of these tables was audited in `log`.
 pub fn with_tables_locked(graph: &LinkGraph, log: &Table, work: impl FnOnce()) {
     let logs = graph.discovery.tables.values().flat_map(|rows| &rows.logs);
     let mut tables: HashSet<_> = logs.map(|logged| logged.layout.log.table).collect();
@@ -60,7 +69,8 @@ pub fn with_tables_locked(graph: &LinkGraph, log: &Table, work: impl FnOnce()) {
     }
 }
 
-/// Passes a table's name to `visit`, with some of its leftovers. Call this within [`with_tables_locked`].
+/// Calls `visit` with each batch of leftovers and the name of their table. Call this within
+/// [`with_tables_locked`].
 pub fn each_batch(
     graph: &LinkGraph,
     log: &Table,
@@ -81,6 +91,7 @@ pub fn each_batch(
             });
         }
     }
+
     let mut report = |index: usize, found: Leftovers| {
         let mut rest = found.into_iter().peekable();
         while rest.peek().is_some() {
@@ -92,6 +103,7 @@ pub fn each_batch(
             });
         }
     };
+
     scan.each_portion(|index, keys| {
         for keys in keys.chunks(BATCH_SIZE) {
             in_scratch_memory(|| report(index, searches[index].classify(graph, keys)));
@@ -106,7 +118,8 @@ fn erasable(scan: &LogScan, index: usize, mut found: Leftovers) -> Vec<Leftover>
     let entries = found.values().map(|one| (&*one.key, &*one.entry));
     let mut leftovers = Vec::new();
     for (entry, has_only_key) in scan.erasable(index, entries) {
-        // Retention writes such entries. They name nobody, and an erasure would leave their key.
+        // A retention policy logs DELETEs that contain only the primary key, which an erasure would
+        // retain anyway. Do not report such an entry merely because its owner is unknown.
         if let Some(one) = found.remove(&entry)
             && (!has_only_key || one.is_departed)
         {
@@ -117,13 +130,16 @@ fn erasable(scan: &LogScan, index: usize, mut found: Leftovers) -> Vec<Leftover>
 }
 
 impl TableSearch<'_> {
-    /// Returns the leftovers of some keys, except those that [`TableSearch::finish`] returns.
+    /// Returns the leftovers of the rows with these primary keys. Those of rows whose key has
+    /// changed are held back until [`TableSearch::finish`], because another batch may find them
+    /// again.
     fn classify(&mut self, graph: &LinkGraph, keys: &[String]) -> Leftovers {
         let rows = self.rows;
         let parents = graph.read_parents(rows, keys);
         let continued = rows.continued(keys);
         self.growth.add(continued.len() * BYTES_PER_ID);
         self.continued.extend(continued);
+
         let mut found = HashMap::new();
         for key in keys {
             for history in rows.histories(key).iter() {
@@ -153,6 +169,7 @@ impl TableSearch<'_> {
                 }
             }
         }
+
         graph.discovery.tables.values().for_each(LoggedRows::forget);
         found
     }
@@ -161,6 +178,7 @@ impl TableSearch<'_> {
         for (_, entry) in &self.continued {
             self.unpaired.remove(entry);
         }
+
         if !self.unpaired.is_empty() {
             gone::each_live_portion(&self.rows.table, |keys| {
                 for keys in keys.chunks(BATCH_SIZE) {
@@ -172,13 +190,16 @@ impl TableSearch<'_> {
                 }
             });
         }
+
         self.growth.add(self.unpaired.len() * BYTES_PER_ID);
         self.shared.extend(self.unpaired);
         self.shared
     }
 }
 
-/// Applies earlier settlements, and leaves out the entries whose erasure waits for a hold.
+/// Applies what `settle_leftovers` has stored in `leftover_entry`: drops the unknown entries that
+/// were accepted, and marks as departed those that it had traced to a deleted person. Also drops
+/// the entries whose erasure is deferred by a legal hold.
 fn apply_marks(log: Oid, leftovers: &mut Vec<Leftover>) {
     let sql = "SELECT entry, is_accepted FROM community_state.leftover_entry WHERE log::oid = $1 AND entry = ANY ($2)";
     let entries: Vec<_> = leftovers.iter().map(|one| one.entry.as_str()).collect();
@@ -188,6 +209,7 @@ fn apply_marks(log: Oid, leftovers: &mut Vec<Leftover>) {
             is_accepted.insert(row.required(1), row.required(2));
         })
     });
+
     let waiting = postponed::entries(log, leftovers.iter().map(|one| &*one.key));
     leftovers.retain_mut(|one| {
         match is_accepted.get(&one.entry) {

@@ -1,4 +1,8 @@
-//! Chooses the logs and links that the search for leftovers reads. They cover more entries than those of an erasure.
+//! Selects the audit logs and links for the search for *leftovers*: log entries of deleted rows
+//! that an erasure has missed. The search covers more entries than an erasure does.
+//!
+//! A *link* is a column of the personal data map that references a person, directly
+//! (`orders.user_id`) or through parent rows (`items.order_id`).
 
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::logged_table::{LoggedTable, NOW};
@@ -7,7 +11,9 @@ use crate::engines::person::map::foreign_keys::ForeignKeys;
 use crate::engines::person::map::link::Link;
 use crate::pg::owner_rights::as_owner;
 
-/// Returns the logs of a table, for their owners to read. Without the columns of its key, all rows would seem to be gone.
+/// Returns the logs of a table that is audited with `erasable => true`, each to be read as its
+/// owner. Returns none if the table has no primary key, because all its rows would seem to be
+/// deleted.
 pub fn logs_of(table: &Table) -> Vec<LoggedTable> {
     let Some(audited) = AuditedTable::erasable(table.oid) else {
         return Vec::new();
@@ -22,7 +28,9 @@ pub fn logs_of(table: &Table) -> Vec<LoggedTable> {
     logs
 }
 
-/// Lets a column that has only lost its foreign key, or the one above it, speak of its later entries too. No erasure takes them.
+/// Treats a removed link as current if its column still exists and has been audited ever since.
+/// After the foreign key of `orders.user_id` is dropped, erasures ignore new entries of `orders`
+/// and `items`. The columns still lead to users, so the search can report these entries.
 pub fn resume_links(links: &mut [Link]) {
     let keys = ForeignKeys::read();
     let present: Vec<_> = links
@@ -30,6 +38,7 @@ pub fn resume_links(links: &mut [Link]) {
         .filter(|link| link.ended.is_none())
         .map(|link| link.column.clone())
         .collect();
+
     for link in links {
         let column = &link.column;
         let Some(ended) = &mut link.ended else {
@@ -44,6 +53,7 @@ pub fn resume_links(links: &mut [Link]) {
                     && present.iter().all(|other| other.table != column.table)
             }
         };
+
         if has_same_meaning
             && link.table.column(&column.name).is_some()
             && logs_of(&link.table)
