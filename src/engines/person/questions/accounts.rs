@@ -1,5 +1,8 @@
-//! Asks about the keys to `auth.users`, and then about their tables' children. The accounts imply no defaults in an
-//! application's tables, so deleting one follows only declared columns.
+//! Makes `status()` ask about undeclared foreign keys to `auth.users` (the *accounts*), such as
+//! `orders.user_id`. Once that column is declared, it asks about children such as `items.order_id`.
+//!
+//! In an application's tables, deleting an account erases audit log entries only through declared
+//! columns, which are called *links*.
 
 use super::wording::{
     IS_CHILD, OTHERWISE, Question, about, dismissal, exports_plainly, is_first_in_primary_key,
@@ -24,7 +27,8 @@ pub fn table() -> Option<Table> {
     (table.column("id")?.base_type == UUIDOID).then_some(table)
 }
 
-/// Returns the questions about those of the application's tables that the caller owns.
+/// Returns the questions about those `tables` that the current user owns, and that have an erasable
+/// audit log or are ancestors of a table that has one.
 pub fn questions(
     accounts: &Table,
     mut tables: Vec<Table>,
@@ -32,7 +36,8 @@ pub fn questions(
     keys: &ForeignKeys,
     engines: &[&'static Engine],
 ) -> Vec<Question> {
-    // As a declared table of people, the accounts have their own survey of their owner's tables.
+    // After `declare_people('auth.users')`, `open_questions` already asks about the tables that
+    // have the same owner as `auth.users`. Skip these here, to avoid duplicates.
     let surveyed_owner = defaults::key_of(accounts.oid).map(|_| accounts.owner);
     let relevant = audited_with_ancestors(keys);
     tables.retain(|table| {
@@ -40,6 +45,7 @@ pub fn questions(
             && Some(table.owner) != surveyed_owner
             && catalog::has_privileges_of(catalog::current_user(), table.owner)
     });
+
     let followed = followed_links(accounts.oid, &tables, links);
     let personal = mentions::personal_tables(links);
     let holders = keys.id_columns(ColumnRef::new(accounts.oid, "id"));
@@ -47,17 +53,20 @@ pub fn questions(
         .iter()
         .filter(|link| link.withheld != Some(Withheld::OtherOwner));
     let mut known = HashSet::<&ColumnRef>::from_iter(decided.map(|link| &link.column));
+
     let mut questions = paths::unaudited_parents(&followed, accounts.oid);
     questions.extend(
         followed
             .iter()
             .filter_map(|link| paths::excluded_link(link, accounts.oid)),
     );
+
     for table in &tables {
         let case = match holders.iter().filter(|one| one.table == table.oid).count() {
             1 => LinkCase::LoneKey,
             _ => LinkCase::OneOfSeveral,
         };
+
         for key in keys.iter().filter(|key| key.child.table == table.oid) {
             let parent = followed
                 .iter()
@@ -96,7 +105,8 @@ pub fn questions(
     questions
 }
 
-/// Returns the recorded tables, and those whose rows a recorded row cannot outlive.
+/// Returns the tables audited with `erasable => true`, and all tables that they reference, directly
+/// or indirectly. Foreign keys with ON DELETE SET NULL or SET DEFAULT are not followed.
 fn audited_with_ancestors(keys: &ForeignKeys) -> HashSet<Oid> {
     let mut found = HashSet::new();
     let mut open = AuditedTable::tables();
@@ -111,7 +121,8 @@ fn audited_with_ancestors(keys: &ForeignKeys) -> HashSet<Oid> {
     found
 }
 
-/// Returns the links that make rows of the tables an account's, but for those that another table of people surveys.
+/// Returns the links in `tables` through which deleting an account erases its own rows and their
+/// children. Omits links that also lead to another table of people, which has its own questions.
 fn followed_links<'a>(accounts: Oid, tables: &[Table], links: &'a [Link]) -> Vec<&'a Link> {
     let erasing = links.iter().filter(|link| {
         job::follows(link, None)
@@ -120,6 +131,7 @@ fn followed_links<'a>(accounts: Oid, tables: &[Table], links: &'a [Link]) -> Vec
             && link.people.iter().all(|people| *people == accounts)
             && tables.iter().any(|table| table.oid == link.table.oid)
     });
+
     let (mut open, mut children): (Vec<_>, Vec<_>) =
         erasing.partition(|link| link.entry.holds == Holds::Person);
     let mut followed = Vec::new();

@@ -1,4 +1,7 @@
-//! The kinds of questions that one statement can answer for many columns, with their wording in `doctor()`.
+//! The wording of the questions that `doctor()` asks about the personal data map. A [`Form`] asks
+//! one question about many columns. It prints one statement, which calls `declare_personal_data`
+//! for each row of a VALUES list, such as `('public.letters', 'sender_id', NULL)`. The user
+//! replaces each NULL with an answer.
 
 use crate::pg::catalog::quote_literal;
 
@@ -7,9 +10,11 @@ pub struct Form {
     pub heading: &'static str,
     pub explanation: &'static str,
     pub instruction: &'static str,
-    /// The arguments of `declare_personal_data` after the table and the column.
+    /// The SQL arguments of `declare_personal_data` after the table and the column, such as
+    /// `exported => own::bool`.
     arguments: &'static str,
-    /// The column of VALUES that the owner fills in. A question with only one offered answer has none.
+    /// The name of the VALUES column that the user fills in. `None` if there is nothing to fill in,
+    /// because running the statement confirms the only answer.
     answer: Option<&'static str>,
 }
 
@@ -21,7 +26,8 @@ pub const OWNER: Form = Form {
     answer: Some("own"),
 };
 
-/// For a key that references a person by a unique name, or through a table such as logins.
+/// Asks who owns the rows, for a key that references a person by a unique name, or through a table
+/// such as `logins`. It does not contain the person's id, so it needs `holds => 'parent'`.
 pub const INDIRECT_OWNER: Form = Form {
     arguments: "holds => 'parent', exported => own::bool",
     ..OWNER
@@ -94,7 +100,8 @@ pub const NOBODYS_TABLE: Form = Form {
 };
 
 impl Form {
-    /// Returns the statement for pairs of a table and a column. An answer that is still NULL declares nothing.
+    /// Returns the statement for pairs of a table and a column. An answer that is still NULL
+    /// declares nothing.
     pub fn statement(&self, columns: &[[String; 2]]) -> String {
         let call = format!(
             "SELECT community_core.declare_personal_data(t, c, {})",
@@ -110,7 +117,8 @@ impl Form {
     }
 }
 
-/// Returns a FROM clause with one line for each row, which ends with the SQL in `rest`.
+/// Returns `FROM (VALUES …)` with one line for each pair of strings. `rest` is SQL to append within
+/// each row, such as `, NULL`.
 pub fn from_values(rows: &[[String; 2]], rest: &str) -> String {
     let line = |[first, second]: &[String; 2]| {
         format!(

@@ -1,5 +1,9 @@
-//! Rows that only mention a person, as a board mentions its last poster. They outlive the person, and so do their audit
-//! entries, including any copy of the person's name.
+//! Recognizes rows that only mention a person, as a board mentions its last poster. Such rows
+//! outlive the person, and so do their audit log entries, including any copy of the person's name.
+//! `status()` therefore offers to exclude copied columns from the log.
+//!
+//! A *link* is a column of the personal data map that references a person, directly
+//! (`orders.user_id`) or through parent rows (`items.order_id`).
 
 use super::form::from_values;
 use crate::attachment::fix::{Fix, FixStatement};
@@ -15,10 +19,12 @@ use crate::text::secret::words;
 use pgrx::pg_sys::Oid;
 use std::collections::{BTreeMap, HashSet};
 
-/// The last words of columns that copy something from a person's row.
+/// The last words of column names that suggest a copy from a person's row, as in
+/// `last_poster_email`.
 const COPIED: &str = "name username nickname fullname firstname lastname surname displayname slug login handle email phone avatar";
 
-/// Checks whether the link's own column references a person.
+/// Checks whether the link references the table of people itself, by the id or another unique
+/// column.
 pub fn is_direct(link: &Link) -> bool {
     let parent = link.parent.as_ref();
     link.entry.holds == Holds::Person
@@ -35,7 +41,9 @@ fn only_mentions(link: &Link) -> bool {
             .is_some_and(|column| !column.not_null)
 }
 
-/// Returns the tables whose rows can be a person's: all on the map, except those that only mention people, and their children.
+/// Returns the mapped tables whose rows can belong to a person. A link only mentions a person if it
+/// is nullable, does not cascade and is declared with `exported => false`. Tables with only such
+/// links are omitted, and so are their undeclared children.
 pub fn personal_tables(links: &[Link]) -> HashSet<Oid> {
     let is_root = |link: &&Link| {
         if is_direct(link) {
@@ -44,6 +52,7 @@ pub fn personal_tables(links: &[Link]) -> HashSet<Oid> {
             link.parent.is_some() && link.case != LinkCase::Child
         }
     };
+
     let mut open: Vec<_> = links.iter().filter(is_root).collect();
     let mut tables = HashSet::new();
     while let Some(Link { table, .. }) = open.pop() {
@@ -58,7 +67,8 @@ pub fn personal_tables(links: &[Link]) -> HashSet<Oid> {
     tables
 }
 
-/// Checks whether the name of `column` suggests a value of the person whom `key` references.
+/// Checks whether `column` is named like a value of the person whom the column `key` references, as
+/// `last_poster_name` is for `last_poster_id`.
 fn is_named_like_copy(column: &str, key: &str) -> bool {
     let is_copied = |word: &str| COPIED.split(' ').any(|copied| copied == word);
     let name = words(column);
@@ -68,15 +78,19 @@ fn is_named_like_copy(column: &str, key: &str) -> bool {
         return false;
     };
 
-    // The examples are for the key last_post_user_id, whose role is last_post.
+    // For the key `last_post_user_id`, `role` is `last_post` and `noun` is `user`. Examine the
+    // words of the column's name that follow `last_post`.
     match name.strip_prefix(role) {
-        // last_post_user_display_name
+        // `last_post_user_display_name` is a copy for the key `last_post_user_id`: it repeats
+        // `user`, and ends in a word of `COPIED`.
         Some([first, .., last]) if first == noun => is_copied(last),
-        // last_post_email is a copy, but last_post_name and last_post_slug describe the post.
+        // For the key `last_post_user_id`, `last_post_email` is a copy, but `last_post_name` and
+        // `last_post_slug` describe the post.
         Some([word]) if !role.is_empty() && noun.starts_with("user") && is_copied(word) => {
             word != "name" && word != "slug"
         }
-        // last_post_useremail, lastpostusername
+        // Ignore word boundaries, so that `last_post_useremail` and `lastpostusername` count as
+        // copies for the key `last_post_user_id`.
         _ => name
             .concat()
             .strip_prefix(&stem.concat())
@@ -84,7 +98,8 @@ fn is_named_like_copy(column: &str, key: &str) -> bool {
     }
 }
 
-/// The audited columns that seem to copy values of the person whom a key references.
+/// The audited columns of one table that seem to copy a person's values, such as
+/// `last_poster_name`.
 pub struct CopiedColumns {
     table: RelationName,
     columns: Vec<String>,
@@ -96,6 +111,7 @@ impl CopiedColumns {
         if link.action == Some(KeyAction::Cascade) {
             return None;
         }
+
         let names = columns::all(link.table.oid)
             .into_iter()
             .map(|column| column.name);
@@ -131,11 +147,13 @@ impl CopiedColumns {
     }
 }
 
-/// Offers to exclude the copies beside several keys, with one statement for each schema.
+/// Returns the `audit_tables(…, exclude => …)` statements that keep the copied columns out of the
+/// log, one for each schema.
 pub fn exclusions(all: &[&CopiedColumns]) -> Vec<Fix> {
     if let [only] = all {
         return vec![Fix::Choice(only.exclusion())];
     }
+
     let mut by_schema = BTreeMap::<_, Vec<_>>::new();
     for CopiedColumns { table, columns } in all {
         let rows = columns
@@ -143,6 +161,7 @@ pub fn exclusions(all: &[&CopiedColumns]) -> Vec<Fix> {
             .map(|column| [table.relation.clone(), column.clone()]);
         by_schema.entry(&table.schema).or_default().extend(rows);
     }
+
     let offer = |(schema, rows): (&String, Vec<_>)| {
         Fix::choice(
             "if a row only mentions a user, a copied name outlives an erasure. \

@@ -1,4 +1,10 @@
-//! Finds what the map does not know about a table of people, for `status()` and `verify_erasure`.
+//! Finds the columns and tables that may contain a person's data, but that export and erasure do
+//! not clearly cover. `status()` asks about them, and suggests the declarations that answer each
+//! question.
+//!
+//! A *link* is a column of the personal data map that references a person, directly
+//! (`orders.user_id`) or through parent rows (`items.order_id`). A *table of people*, such as
+//! `users`, is one that was passed to `declare_people`.
 
 use super::wording::{
     IS_CHILD, OTHERWISE, Question, about, dismissal, holds_call, is_first_in_primary_key,
@@ -24,7 +30,8 @@ use crate::pg::query;
 use pgrx::pg_sys::Oid;
 use std::collections::HashSet;
 
-/// Lists the application's tables. The map of a module is complete, and the engines' own tables belong to no person.
+/// Lists the application's tables. Excludes the tables of the included modules, which are fully
+/// mapped already, and the audit logs with their internal tables.
 const TABLES: &str = "
 SELECT c.oid FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
 WHERE c.relkind IN ('r', 'p') AND NOT c.relispartition AND c.relpersistence <> 't'
@@ -40,15 +47,17 @@ WHERE attrelid = ANY ($1) AND attnum > 0 AND NOT attisdropped
   AND NOT EXISTS (SELECT FROM pg_constraint WHERE conrelid = a.attrelid AND contype = 'f' AND a.attnum = ANY (conkey))
 ORDER BY attrelid::regclass::text, attnum";
 
-/// The things that the owner of a table of people has yet to decide.
+/// The questions for one table of people, such as whether a letter belongs to its sender.
 pub struct OpenQuestions {
     pub people: String,
     pub questions: Vec<Question>,
-    /// Sentences on the tables that the defaults leave out, and that need no answer.
+    /// Sentences about tables that export or erasure omit by default, such as undeclared child
+    /// tables. They need no answer, and `status()` lists them as `personal_data_left_out`.
     pub left_out: Vec<String>,
 }
 
-/// Returns the application's tables, but for those that are declared to have nobody's rows.
+/// Returns the application's tables, except those whose primary key is declared with
+/// `holds => 'nobody'`.
 fn tables(links: &[Link]) -> Vec<Oid> {
     let mut tables = as_modules_owner(|| query::values::<Oid>(TABLES, &[]));
     let nobodys: Vec<_> = links.iter().filter(|link| link.ignores_table()).collect();
@@ -56,7 +65,9 @@ fn tables(links: &[Link]) -> Vec<Oid> {
     tables
 }
 
-/// Returns the columns without a foreign key or an entry that are named like the people, a mapped column or a person's role.
+/// Returns the unmapped columns without a foreign key that seem to contain ids of `people`. They
+/// have a suitable type, and are named after the table (`user_id`), like a mapped column, or after
+/// a role (`owner_id`, `created_by`).
 pub fn look_alikes(people: &Declared, links: &[Link]) -> Vec<Link> {
     let is_key = |link: &Link| link.column.name == people.key || link.column.name == "id";
     let mapped = links
@@ -66,13 +77,16 @@ pub fn look_alikes(people: &Declared, links: &[Link]) -> Vec<Link> {
         link.entry.holds == Holds::Person && !is_key(link) && !link.may_hold_values()
     });
     let names = HashSet::<&String>::from_iter(mapped.map(|link| &link.column.name));
+
     let columns = query::rows(WITHOUT_KEY, &[tables(links).into()], |row| {
         (
             ColumnRef::new(row.required(1), &row.required::<String>(2)),
             row.required::<Oid>(3),
         )
     });
-    // Among several tables of people, a name such as owner_id does not say which one it means.
+
+    // Report names such as `owner_id` only if there is one table of people. With several, the name
+    // does not show which one it references.
     let has_one_table = defaults::declared().len() == 1;
     let fits = |(column, type_oid): &(ColumnRef, Oid)| {
         let has_type = || {
@@ -89,6 +103,7 @@ pub fn look_alikes(people: &Declared, links: &[Link]) -> Vec<Link> {
             && [people.id, Some(Id::Text)].contains(&id)
             && links.iter().all(|link| link.column != *column)
     };
+
     let link = |(column, _): (ColumnRef, Oid)| {
         Some(Link::of_default(
             Table::of(column.table)?,
@@ -100,7 +115,8 @@ pub fn look_alikes(people: &Declared, links: &[Link]) -> Vec<Link> {
     columns.into_iter().filter(fits).filter_map(link).collect()
 }
 
-/// Checks whether the health check takes the column for a person's id as long as it is undeclared.
+/// Checks whether `status()` would report the column as looking like a person's id if it were not
+/// declared, as it does for a `user_id` without a foreign key.
 pub fn is_look_alike(column: &ColumnRef) -> bool {
     defaults::declared().iter().any(|people| {
         let mut links = map::links();
@@ -110,7 +126,8 @@ pub fn is_look_alike(column: &ColumnRef) -> bool {
     })
 }
 
-/// Returns the gaps of each table of people that the caller owns, and those of the caller's tables behind the accounts.
+/// Returns the questions for each table of people that the current user owns, and for that user's
+/// tables that lead to `auth.users`.
 pub fn all(engines: &[&'static Engine]) -> Vec<OpenQuestions> {
     let mut declared = defaults::declared();
     declared
@@ -122,6 +139,7 @@ pub fn all(engines: &[&'static Engine]) -> Vec<OpenQuestions> {
     if declared.is_empty() && accounts.is_none() {
         return Vec::new();
     }
+
     let links = map::links();
     let keys = ForeignKeys::read();
     let side_tables = side_tables(engines);
@@ -131,6 +149,7 @@ pub fn all(engines: &[&'static Engine]) -> Vec<OpenQuestions> {
         .filter_map(Table::of)
         .collect();
     tables.sort_by_cached_key(|table| table.name.to_string());
+
     let personal = mentions::personal_tables(&links);
     let survey = |people| MapSurvey {
         people,
@@ -144,6 +163,7 @@ pub fn all(engines: &[&'static Engine]) -> Vec<OpenQuestions> {
         .iter()
         .map(|people| survey(people).open_questions())
         .collect();
+
     if let Some(accounts) = accounts {
         let people = accounts.name.to_string();
         let questions = accounts::questions(&accounts, tables, &links, &keys, engines);
@@ -159,10 +179,12 @@ pub fn all(engines: &[&'static Engine]) -> Vec<OpenQuestions> {
     all
 }
 
-/// Checks whether a table of the application has an erasable recording, without the slow reading of the map.
+/// Checks whether one of the application's own tables is audited with `erasable => true`. This is
+/// much faster than reading the map.
 fn audits_application_table() -> bool {
     let audited = AuditedTable::tables();
-    // Before ALTER EXTENSION UPDATE, the registry may lack columns that `tables` reads.
+    // Return false if `community_state.rule` is missing. Such an old database has not had ALTER
+    // EXTENSION UPDATE, and may lack columns of `module_object` that `tables` reads.
     crate::state::has_table("rule") && tables(&[]).iter().any(|table| audited.contains(table))
 }
 
@@ -179,15 +201,16 @@ fn side_tables(engines: &[&'static Engine]) -> HashSet<Oid> {
     found
 }
 
-/// Looks at the map from one table of people.
 struct MapSurvey<'a> {
     people: &'a Declared,
     engines: &'a [&'static Engine],
     links: &'a [Link],
     keys: &'a ForeignKeys,
-    /// The application's tables, of any owner.
+    /// The application's tables, of any owner. Questions are asked only about those that have the
+    /// same owner as the table of people.
     tables: &'a [Table],
-    /// The tables whose rows do more than mention a person.
+    /// The mapped tables whose rows can belong to a person. This excludes a table such as `boards`
+    /// if its only link, `last_poster_id`, is declared to merely mention a person.
     personal: &'a HashSet<Oid>,
 }
 
@@ -199,6 +222,7 @@ impl MapSurvey<'_> {
             .iter()
             .map(|link| Question::of_look_alike(link.clone(), self.people, self.keys, self.engines))
             .collect();
+
         let own = || {
             self.mapped()
                 .filter(|link| self.own(link.table.oid).is_some())
@@ -210,6 +234,7 @@ impl MapSurvey<'_> {
                 .iter()
                 .filter_map(|link| self.ignored_despite_key(link)),
         );
+
         let is_personal = |link: &&Link| self.personal.contains(&link.table.oid);
         let links: Vec<_> = own().filter(is_personal).collect();
         let people = self.people.table.oid;
@@ -223,6 +248,7 @@ impl MapSurvey<'_> {
             &links,
             &former::of_people(Some(people)),
         ));
+
         let children = own().filter(|link| link.withheld == Some(Withheld::Indirect));
         let mut left_out: Vec<_> = children
             .map(|link| {
@@ -237,8 +263,10 @@ impl MapSurvey<'_> {
                 .iter()
                 .filter_map(|key| self.key_to_surviving_row(key)),
         );
+
         let audited = AuditedTable::tables();
-        // An acting key says nothing on whose the rows are.
+        // Find the audited tables that no link covers. A link such as `updated_by` does not count,
+        // because it does not show who owns the row.
         let reaching = self
             .links
             .iter()
@@ -253,7 +281,8 @@ impl MapSurvey<'_> {
             let text = format!("no erasure reaches the recording of {}", table.name);
             match self.calls_for_unreached(table, &alike) {
                 Some(calls) => {
-                    // The call that declares the table to be nobody's is always among them.
+                    // `calls` always contains `holds => 'nobody'`. If that is the only answer,
+                    // `doctor()` can offer it for all such tables in one statement.
                     let form = (calls.len() == 1).then_some(&form::NOBODYS_TABLE);
                     questions.push(Question::choice(text, calls).in_form(
                         form,
@@ -264,6 +293,7 @@ impl MapSurvey<'_> {
                 None => left_out.push(text),
             }
         }
+
         OpenQuestions {
             people: self.people.table.name.to_string(),
             questions,
@@ -283,7 +313,8 @@ impl MapSurvey<'_> {
             .filter(|link| link.leads_to(Some(self.people.table.oid)))
     }
 
-    /// Returns the links that make a table's rows a person's.
+    /// Returns the links of `table` that identify its rows' owner and erase log entries, such as
+    /// `user_id`, but not `updated_by`.
     fn owning(&self, table: Oid) -> impl Iterator<Item = &Link> {
         self.mapped().filter(move |link| {
             link.table.oid == table
@@ -293,7 +324,9 @@ impl MapSurvey<'_> {
         })
     }
 
-    /// Asks about a key to a person's row that no default follows: it is temporal, or its table names a person itself.
+    /// Asks about a foreign key to a person's row that did not become a link. Either it has a
+    /// PERIOD, or its table has its own key to people, as with `comments.post_id` beside
+    /// `author_id`.
     fn unmapped_key(&self, key: &ForeignKeyColumn) -> Option<Question> {
         let parent = self
             .owning(key.parent.table)
@@ -307,6 +340,7 @@ impl MapSurvey<'_> {
         {
             return None;
         }
+
         let link = Link::of_default(table.clone(), &key.child.name, Holds::Parent, self.keys);
         let parent = &parent.table.name;
         let form =
@@ -341,7 +375,9 @@ impl MapSurvey<'_> {
         })
     }
 
-    /// Describes a key to a row that is a person's and outlives them. No default follows it.
+    /// Returns a sentence for `personal_data_left_out` if an unmapped key references rows that
+    /// outlive their owner. If `orders.user_id` is SET NULL, `items.order_id` is neither exported
+    /// nor erased.
     fn key_to_surviving_row(&self, key: &ForeignKeyColumn) -> Option<String> {
         let parent = &self
             .owning(key.parent.table)
@@ -350,6 +386,7 @@ impl MapSurvey<'_> {
         let table = self
             .own(key.child.table)
             .filter(|table| table.oid != parent.oid)?;
+
         let is_known = self.owning(parent.oid).any(Link::erases_children)
             || self.links.iter().any(|link| link.column == key.child);
         (!is_known && key.action != KeyAction::Reset && self.keys.represents_key(key)).then(|| {
@@ -364,7 +401,9 @@ impl MapSurvey<'_> {
         })
     }
 
-    /// Asks about a table of nobody's rows with a key to the people, if its entry does not say which keys it knew.
+    /// Asks about a table that is declared with `holds => 'nobody'`, but has a foreign key to
+    /// people. This applies only to declarations without `known_keys`, as from release 0.5.0, which
+    /// do not show whether the foreign key was added later.
     fn ignored_despite_key(&self, link: &Link) -> Option<Question> {
         let is_unsure = link.ignores_table()
             && link.entry.known_keys.is_none()
@@ -375,6 +414,7 @@ impl MapSurvey<'_> {
         if !is_unsure || !self.keys.iter().any(is_to_people) {
             return None;
         }
+
         let undeclare = format!(
             "undeclare_personal_data({}, {})",
             link.table.literal(),
@@ -395,13 +435,22 @@ impl MapSurvey<'_> {
         ))
     }
 
-    /// Returns `None` unless a table that no link reaches may have people's rows.
+    /// Returns the possible declarations, each with the case in which it is right, for an audited
+    /// table that no erasure covers. `status()` asks about it in three cases:
+    ///
+    /// - only people's rows reference it, or a join table connects it to people;
+    /// - one of its columns is named after a mapped table, such as `order_id`;
+    /// - it takes part in no foreign key.
+    ///
+    /// Otherwise, or if it has no primary key, returns `None`, and the table is only listed in
+    /// `personal_data_left_out`.
     fn calls_for_unreached(
         &self,
         table: &Table,
         alike: &[Link],
     ) -> Option<Vec<(&'static str, String)>> {
         let mut calls = Vec::new();
+
         let referring: Vec<_> = self
             .keys
             .iter()
@@ -420,6 +469,7 @@ impl MapSurvey<'_> {
         } else {
             &joining
         };
+
         let keys = owners
             .iter()
             .filter(|key| self.keys.represents_key(key) && !key.is_temporal);
@@ -434,6 +484,7 @@ impl MapSurvey<'_> {
             keys.filter_map(call)
                 .map(|call| ("if each row belongs to the row that refers to it", call)),
         );
+
         let id = |table: &Table, column: &str| Id::of(table.column(column)?.base_type);
         let parents = self.mapped().filter(|link| !link.is_acting()).chain(alike);
         let parents: Vec<_> = parents
@@ -460,6 +511,7 @@ impl MapSurvey<'_> {
                     .map(|parent| (IS_CHILD, parent_call(table, &column, parent))),
             );
         }
+
         let is_touched = self
             .keys
             .iter()
@@ -467,11 +519,13 @@ impl MapSurvey<'_> {
         if calls.is_empty() && is_touched {
             return None;
         }
+
         let nobody = holds_call(table, table.primary_key().first()?, "nobody");
         if joining.is_empty() {
             calls.push(("if no row is a person's", nobody))
         } else {
-            // `owned` would export a shared row to each of its people.
+            // A join table connects the rows to people, as memberships do for teams. Offer
+            // `holds => 'nobody'` first, because `'owned'` would export a team to each member.
             calls.insert(0, ("if people share the rows", nobody))
         }
         Some(calls)

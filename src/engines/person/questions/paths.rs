@@ -1,4 +1,8 @@
-//! Finds the places where the path from a person to their rows breaks, although the foreign keys go on.
+//! Makes `status()` ask about rows that foreign keys connect to a person, but that an export, or an
+//! erasure of audit log entries, would miss.
+//!
+//! A *link* is a column of the personal data map that references a person, directly
+//! (`orders.user_id`) or through parent rows (`items.order_id`).
 
 use super::wording::{IS_CHILD, OTHERWISE, Question, about, dismissal};
 use crate::attachment::table::Table;
@@ -11,11 +15,13 @@ use crate::pg::catalog::types::PgType;
 use crate::pg::catalog::{columns, quote_literal};
 use pgrx::pg_sys::Oid;
 
-/// Asks about each recorded child of an unrecorded parent. Once such a parent is deleted, nothing says whose the child was.
+/// Asks about each audited child table whose parent has no erasable audit log. Once an unaudited
+/// order is deleted, nothing shows whose items the log entries describe.
 pub fn unaudited_parents(links: &[&Link], people: Oid) -> Vec<Question> {
     let audited = AuditedTable::tables();
     let mut erasing = links.to_vec();
     erasing.retain(|link| link.erasure_scope() != ErasureScope::Nothing && !link.is_acting());
+
     let mut questions = Vec::new();
     for child in &erasing {
         let Some(key) = &child.parent else {
@@ -24,7 +30,9 @@ pub fn unaudited_parents(links: &[&Link], people: Oid) -> Vec<Question> {
         let Some(parent) = erasing.iter().find(|link| link.table.oid == key.table) else {
             continue;
         };
-        // A deletion has the person's own row. Another check names a recording that is not erasable by default.
+        // The table of people needs no log, because its DELETE trigger sees the person's row. A
+        // parent that was audited without specifying `erasable` is reported by `unerasable.rs`
+        // instead.
         if !audited.contains(&child.table.oid)
             || audited.contains(&key.table)
             || key.table == people
@@ -32,6 +40,7 @@ pub fn unaudited_parents(links: &[&Link], people: Oid) -> Vec<Question> {
         {
             continue;
         }
+
         let parent = &parent.table;
         let record = match AuditedTable::of(parent.oid) {
             Some(_) => (
@@ -50,6 +59,7 @@ pub fn unaudited_parents(links: &[&Link], people: Oid) -> Vec<Question> {
         let Some(dismissal) = dismissal_of(child) else {
             continue;
         };
+
         let doubt = format!(
             "leads to its person through {}, which has no erasable recording, so entries behind a deleted parent stay",
             parent.name
@@ -60,21 +70,25 @@ pub fn unaudited_parents(links: &[&Link], people: Oid) -> Vec<Question> {
     questions
 }
 
-/// Asks about a recorded table's link if the log lacks one of its ends, as for a foreign key that is named like a secret.
+/// Asks about a link if its column, or the column that it references, is excluded from the audit
+/// log, for example because it is named like a secret. Erasures then cannot find deleted rows.
 pub fn excluded_link(link: &Link, people: Oid) -> Option<Question> {
     if link.erasure_scope() == ErasureScope::Nothing || link.is_acting() {
         return None;
     }
     AuditedTable::erasable(link.table.oid)?;
+
     let mut ends: Vec<_> = link
         .columns()
         .into_iter()
         .map(|column| (link.table.oid, column.name))
         .collect();
-    // A deletion has the person's own row.
+    // The referenced columns must be logged too, unless they are in the table of people. Its DELETE
+    // trigger reads them from the deleted row.
     if let Some(key) = link.parent.as_ref().filter(|key| key.table != people) {
         ends.extend(key.referenced.iter().map(|name| (key.table, name.clone())));
     }
+
     ends.iter().find_map(|(table, column)| {
         let audited = AuditedTable::of(*table)?;
         let calls = vec![
@@ -86,7 +100,9 @@ pub fn excluded_link(link: &Link, people: Oid) -> Option<Question> {
     })
 }
 
-/// An owned row is declared on the column that refers to it.
+/// Returns the call that declares a link to lead to no person. `holds => 'owned'` on
+/// `orders.address_id` creates the reverse link `addresses.id`, whose call must be for
+/// `orders.address_id`.
 fn dismissal_of(link: &Link) -> Option<String> {
     Some(match &link.parent {
         Some(key) if link.is_owned() => dismissal(&Table::of(key.table)?, &key.referenced[0]),
@@ -94,7 +110,9 @@ fn dismissal_of(link: &Link) -> Option<String> {
     })
 }
 
-/// Asks about the children that a migration took out of the export. Each other withheld default has a question of its own.
+/// Asks about tables that are no longer exported since a migration removed one of their links
+/// (`former`). For example, `items.user_id` was dropped, and the remaining `items.order_id` is not
+/// exported by default. Unexported direct keys to people have their own questions.
 pub fn lost_exports(links: &[&Link], former: &[Link]) -> Vec<Question> {
     let mut questions = Vec::new();
     for own in links.chunk_by(|one, other| one.table.oid == other.table.oid) {
@@ -109,6 +127,7 @@ pub fn lost_exports(links: &[&Link], former: &[Link]) -> Vec<Question> {
             .iter()
             .filter(|link| link.case == LinkCase::Child)
             .collect();
+
         if is_withheld
             && let Some(lost) = lost
             && let Some(first) = children.first()
@@ -125,7 +144,8 @@ pub fn lost_exports(links: &[&Link], former: &[Link]) -> Vec<Question> {
     questions
 }
 
-/// Checks whether a former link said whose the rows were. That of a withheld child or an acting key did not.
+/// Checks whether a link that a migration removed had identified the rows' owner, as `user_id`
+/// does. An unexported key to a parent did not, and neither did a key like `updated_by`.
 fn named_the_owner(former: &Link) -> bool {
     match former.erasure_scope() {
         ErasureScope::All | ErasureScope::Named => true,
@@ -134,8 +154,9 @@ fn named_the_owner(former: &Link) -> bool {
     }
 }
 
-/// Checks whether the link names a person in a pure link table: one with only foreign keys and its primary key. It may have
-/// times if each link is unique. Otherwise its rows are events, such as the views of a product.
+/// Checks whether the link is a person's id in a pure join table, such as `memberships`, which has
+/// only foreign keys and its primary key. Dates and times are allowed too if the link is part of a
+/// unique key. Otherwise they suggest that the rows are events, such as the views of a product.
 pub fn is_in_join_table(link: &Link, keys: &ForeignKeys) -> bool {
     let table = link.table.oid;
     let primary_key = link.table.primary_key();

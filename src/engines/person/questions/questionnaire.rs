@@ -1,4 +1,5 @@
-//! Arranges the open questions for `doctor()`: in two rounds, and with one statement for each kind of question.
+//! Arranges the open questions about the personal data map for `doctor()`: in two rounds, and with
+//! one statement for each kind of question.
 
 use super::form::Form;
 use super::mentions;
@@ -6,7 +7,9 @@ use super::wording::Question;
 use crate::attachment::finding::Finding;
 use crate::attachment::fix::{Fix, FixStatement, select};
 
-/// Returns the questions about direct keys to people, or else the others, which depend on those answers.
+/// Returns the questions about direct keys to people, such as `letters.sender_id`. Only when none
+/// is left does it return the others, such as those about child tables, which depend on the first
+/// answers.
 pub fn next_round(questions: &[Question]) -> Vec<Finding> {
     let (direct, others): (Vec<_>, Vec<_>) =
         questions.iter().partition(|question| question.is_direct);

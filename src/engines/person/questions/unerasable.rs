@@ -1,4 +1,5 @@
-//! Finds the recordings that hold people's rows and can never erase them.
+//! Warns about *unerasable* tables: those on the personal data map that were audited without
+//! specifying `erasable`, and whose log entries therefore keep a deleted person's values.
 
 use crate::attachment::finding::Finding;
 use crate::attachment::fix::Fix;
@@ -15,11 +16,13 @@ use pgrx::PgLogLevel;
 use pgrx::pg_sys::Oid;
 use pgrx::pg_sys::panic::ErrorReport;
 
-/// Returns such tables of the caller, each with its warning. `related` keeps one table, or the map of one table of people.
+/// Returns the current user's unerasable tables, each with its warning. `related` limits the result
+/// to that table and, if it is a table of people, to the tables that lead to it.
 fn find(related: Option<Oid>) -> Vec<(Table, ErrorReport)> {
     if module_script::is_running() || defaults::declared().is_empty() {
         return Vec::new();
     }
+
     let mut links = map::links();
     links.retain(|link| {
         !link.people.is_empty()
@@ -30,6 +33,7 @@ fn find(related: Option<Oid>) -> Vec<(Table, ErrorReport)> {
             && !module_tables::has(&link.table.name)
     });
     links.dedup_by_key(|link| link.table.oid);
+
     let described = links.into_iter().map(|link| {
         let warning = if link.table.primary_key().is_empty() {
             error::audit::unerasable_without_key
@@ -42,14 +46,14 @@ fn find(related: Option<Oid>) -> Vec<(Table, ErrorReport)> {
     described.collect()
 }
 
-/// Runs after a call has declared a table of people.
+/// Warns about each unerasable table whose rows lead to the table `people`, after `declare_people`.
 pub fn warn_of_map(people: Oid) {
     for (_, warning) in find(Some(people)) {
         warning.report(PgLogLevel::WARNING);
     }
 }
 
-/// Runs after a call has recorded a table, or has put it on the map.
+/// Warns if `table` is unerasable. Called when auditing starts, or one of its columns is declared.
 pub fn warn_of_table(table: Oid) {
     if is_unerasable_by_default(table)
         && let Some((_, warning)) = find(Some(table))
@@ -82,5 +86,6 @@ pub fn all() -> Vec<Finding> {
         };
         Finding::warning(&table.name, warning.message()).with_fixes(fixes)
     };
+
     find(None).into_iter().map(finding).collect()
 }

@@ -1,6 +1,9 @@
-//! Words what the map cannot know as questions, each with the calls that answer it.
+//! Words the questions that `status()` and `doctor()` ask about the personal data map, such as
+//! whether a letter belongs to its `sender_id`. Each comes with the SQL calls that answer it. A
+//! *link* is a column that leads to a person, whose export and audit log erasure follow it.
 //!
-//! A hint is valid SQL. Run unchanged, it changes no export and no erasure: every call that would stands in a comment.
+//! The hint of `status()` is valid SQL. Running it unchanged alters no export and no erasure,
+//! because every call that would do so is commented out.
 
 use super::form::{self, Form};
 use super::mentions::CopiedColumns;
@@ -22,7 +25,8 @@ const ONLY_MENTIONS: &str = "if the rows only mention the person";
 pub(super) const IS_CHILD: &str = "if the rows belong to that parent";
 pub(super) const OTHERWISE: &str = "otherwise";
 
-/// The declaration that confirms the default of an acting key.
+/// Which declaration preserves the current behaviour of a key like `updated_by`: `stays => true`,
+/// which erases nothing, or only `exported => false`.
 enum ActorDefault {
     KeepEntries,
     NoExport,
@@ -31,13 +35,15 @@ enum ActorDefault {
 #[derive(Default)]
 pub struct Question {
     pub text: String,
-    /// A call that only confirms the default.
+    /// A call that ends the question by declaring what already happens. It is not commented out.
     pub(super) confirming_call: Option<String>,
-    /// Calls of which the owner chooses one, each with its case.
+    /// Alternative calls, each preceded by its condition, such as "if the rows are the person's".
     choices: Vec<(&'static str, String)>,
-    /// The column references a person itself. Its answer decides which other questions remain.
+    /// The question is about a key to people, and not about a child table. `doctor()` asks these
+    /// first, because their answers determine which other questions remain.
     pub(super) is_direct: bool,
-    /// The statement that can answer the question together with others, and the table and column for it.
+    /// The template with which `doctor()` combines similar questions into one statement, and this
+    /// question's table and column. `None` if the question is printed separately.
     pub(super) form: Option<(&'static Form, [String; 2])>,
     pub(super) copies: Option<CopiedColumns>,
 }
@@ -78,7 +84,9 @@ impl Question {
             .map(|(case, call)| FixStatement::new(case, select(call)))
     }
 
-    /// Returns the question about an acting key. As a table's only key to people, it may well say whose the rows are.
+    /// Returns the question about a key like `updated_by`, whose person may only have acted on the
+    /// row. If it is the table's only key to people, it also offers to declare that person the
+    /// owner.
     fn of_actor(link: &Link, default: ActorDefault, engines: &[&'static Engine]) -> Question {
         let (confirming_call, confirmation, decision) = match default {
             ActorDefault::KeepEntries => (
@@ -93,6 +101,7 @@ impl Question {
             confirming_call: Some(confirming_call),
             ..Question::default()
         };
+
         if link.case != LinkCase::LoneActor || is_hidden_from_person(link, engines) {
             return question.direct(link, Some(confirmation));
         }
@@ -100,7 +109,8 @@ impl Question {
         question.direct(link, exports_plainly(link).then_some(decision))
     }
 
-    /// Returns the question about a key to `auth.users` that no erasure follows.
+    /// Returns the question about an undeclared foreign key to `auth.users`, which erasures ignore:
+    /// does the account own the row, is it only mentioned, or neither?
     pub(super) fn of_account_key(link: &Link, engines: &[&'static Engine]) -> Question {
         if link.case.is_actor() {
             return Question::of_actor(link, ActorDefault::KeepEntries, engines);
@@ -119,7 +129,8 @@ impl Question {
         .direct(link, undeclared_id_form(link, engines))
     }
 
-    /// Returns the question about a link, unless the map is sure of it.
+    /// Returns a question if it is doubtful that a link's rows belong to its person, or may be
+    /// exported. Returns `None` for a clear case, such as a lone `orders.user_id` that cascades.
     pub(super) fn of_link(link: &Link, engines: &[&'static Engine]) -> Option<Question> {
         let doubt = match link.withheld {
             _ if link.may_hold_values() && !link.entry.confirmed => {
@@ -168,6 +179,7 @@ impl Question {
             }
             _ => return None,
         };
+
         let case = match link.withheld {
             Some(Withheld::Secret) => "if no exported column is secret",
             _ => IS_OWN,
@@ -178,6 +190,7 @@ impl Question {
                 Question::choice(about(link, doubt), calls).direct(link, Some(&form::MENTION)),
             );
         }
+
         let calls = vec![(case, link.call(true)), (OTHERWISE, link.call(false))];
         let form = match link.withheld {
             _ if !exports_plainly(link) => None,
@@ -190,7 +203,8 @@ impl Question {
         Some(Question::choice(about(link, doubt), calls).direct(link, form))
     }
 
-    /// Returns the question about a column that has no foreign key, and is named like a key to the people.
+    /// Returns the question whether a column without a foreign key, but with a name like `user_id`,
+    /// contains ids of `people`.
     pub(super) fn of_look_alike(
         mut link: Link,
         people: &Declared,
@@ -206,6 +220,7 @@ impl Question {
             };
             return question.direct(&link, Some(&form::EDITOR));
         }
+
         let dismissal = (OTHERWISE, dismissal(&link.table, &link.column.name));
         if let Some(kind) = type_column(&link.table, &link.column.name) {
             let model = model_of(&people.table.name.relation);
@@ -216,6 +231,7 @@ impl Question {
             ));
         }
         defaults::assign_people(std::slice::from_mut(&mut link), &defaults::declared(), keys);
+
         let mut form = None;
         let mut calls = if link.leads_to(Some(people.table.oid)) {
             form = undeclared_id_form(&link, engines);
@@ -232,7 +248,8 @@ impl Question {
     }
 }
 
-/// Returns the fixes for the hint of `status()`.
+/// Returns the statements for the hint of `status()`. Calls that confirm the current behaviour are
+/// ready to run, and all other answers are offered as commented-out alternatives.
 pub fn fixes(questions: &[Question]) -> Vec<Fix> {
     let mut fixes = Vec::new();
     for question in questions {
@@ -248,7 +265,8 @@ pub fn fixes(questions: &[Question]) -> Vec<Fix> {
     fixes
 }
 
-/// Checks that exporting the rows needs neither `exclude` nor `condition`, which a shared statement cannot pass.
+/// Checks that declaring the link as exported needs neither `exclude` nor `condition`. The
+/// statement with which `doctor()` declares many columns at once cannot pass these arguments.
 pub(super) fn exports_plainly(link: &Link) -> bool {
     link.entry.condition.is_none() && link.entry.columns_with(Role::Excluded).is_empty()
 }
@@ -285,13 +303,14 @@ pub(super) fn parent_call(table: &Table, column: &str, parent: &Table) -> String
     )
 }
 
-/// Returns the call which says that a column leads to no person. `nobody` on the primary key would say so of the whole table.
+/// Returns the call which declares that a column leads to no person: `holds => 'nobody'`. On the
+/// first primary key column, that would make the map ignore the whole table, so `'copy'` is used.
 pub(super) fn dismissal(table: &Table, column: &str) -> String {
     let is_key = is_first_in_primary_key(table, column);
     holds_call(table, column, if is_key { "copy" } else { "nobody" })
 }
 
-/// Returns the column that says to which table a polymorphic key refers.
+/// Returns the type column of a polymorphic key, such as `owner_type` for `owner_id`.
 pub(super) fn type_column(table: &Table, column: &str) -> Option<String> {
     columns::all(table.oid)
         .into_iter()
@@ -299,7 +318,8 @@ pub(super) fn type_column(table: &Table, column: &str) -> Option<String> {
         .find(|other| is_type_of(other, column))
 }
 
-/// Checks whether the column names a person who must not learn of the row, such as the target of a mutual choice.
+/// Checks whether the person in the link's column must not learn of the row. For example, Bob's
+/// export must not reveal that Ann has chosen him in a mutual choice (a double opt-in match).
 pub fn is_hidden_from_person(link: &Link, engines: &[&'static Engine]) -> bool {
     let (attachments, _) = store::group(engines, trigger::on(&[link.table.oid]));
     attachments
