@@ -1,5 +1,8 @@
-//! Finds the tables that lost rows in a person's transaction, and whose entries keep the values. This needs no link, so it
-//! finds what the map lacks. It is a lead and no proof: the transaction may also have deleted other people's rows.
+//! Finds the tables whose audit log entries still have the values of rows that were deleted in the
+//! same transaction as a person. Transactions are identified by their start time.
+//!
+//! This lets `verify_erasure` warn about tables that the personal data map lacks. It is no proof,
+//! because the transaction may also have deleted other people's rows.
 
 use crate::engines::audit::log_copies::Source;
 use crate::engines::audit::log_copies::logged_table::LoggedTable;
@@ -23,7 +26,8 @@ pub fn time_of_deletion(people: &LoggedTable, id: &str) -> Option<TimestampWithT
     query::value(&sql, &[people.spellings(id).into()])
 }
 
-/// Returns the tables of one log that keep values of rows which a transaction with one of these starts has deleted.
+/// Returns the names of the `audited` tables, all of one log, that have an unerased DELETE entry
+/// from a transaction that began at one of `starts`.
 pub fn tables(
     audited: &[&(RelationName, LoggedTable)],
     starts: &[TimestampWithTimeZone],
@@ -40,6 +44,7 @@ pub fn tables(
                 quote_literal(&name.to_string())
             )
         });
+
         let kept = format!("{DELETIONS} AND <time> = ANY ($1) AND <old> IS NOT NULL");
         let sql = format!(
             "SELECT DISTINCT CASE {} END {}",

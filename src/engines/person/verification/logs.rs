@@ -1,5 +1,9 @@
-//! Counts the entries that still have something of a person. It finds their rows as an erasure does, but through every column
-//! that can name the person, and in recordings that are not erasable too.
+//! Counts the audit log entries that still contain a person's data, for `verify_erasure`. It finds
+//! rows as an erasure does, but also follows links that erase nothing, and reads logs that are not
+//! erasable.
+//!
+//! A *link* is a column of the personal data map that references a person, directly
+//! (`orders.user_id`) or through parent rows (`items.order_id`).
 
 use super::deleted_together;
 use crate::attachment::table::Table;
@@ -23,15 +27,18 @@ use crate::pg::query;
 use pgrx::pg_sys::Oid;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
-/// The table, the column, the kind of place, and the number of rows.
+/// A result row of `verify_erasure`: the table, the column, `found_in` (`table`, `log`, `key` or
+/// `actor`), and the number of rows or entries.
 pub type RemainsRow = (String, String, String, i64);
 
-/// A log that the caller may read.
+/// An audit log on which the caller has the SELECT privilege. Other logs are not searched.
 pub struct SearchedLog {
     pub table: Table,
-    /// The role that reads it, unless that is the caller.
+    /// The log's owner, if the caller has that role's privileges. The log is then read as its
+    /// owner, and otherwise as the caller.
     pub owner: Option<Oid>,
-    /// Each text column, with SQL that is true if entry `l` has one of the texts in it.
+    /// Each text or JSON column of the log, with an SQL condition on the alias `l` that is true if
+    /// it contains one of the strings passed to `verify_erasure`.
     pub text_tests: Vec<(String, String)>,
 }
 
@@ -43,7 +50,7 @@ impl SearchedLog {
         }
     }
 
-    /// Returns those of the recordings that have entries in this log.
+    /// Returns the elements of `audited` whose entries are stored in this log.
     fn own<'a>(
         &self,
         audited: &'a [(RelationName, LoggedTable)],
@@ -63,7 +70,8 @@ pub struct LogSearch<'a> {
     pub logs: &'a [SearchedLog],
 }
 
-/// The number of entries for each table, column and kind of place.
+/// The number of entries for each table, column and `found_in`, such as
+/// `["public.orders", "user_id", "log"]`.
 #[derive(Default)]
 struct EntryCounts {
     counts: BTreeMap<[String; 3], i64>,
@@ -71,7 +79,8 @@ struct EntryCounts {
 }
 
 impl EntryCounts {
-    /// An entry that several columns lead to counts for the first.
+    /// Counts an entry once. If it is found through both `sender_id` and `recipient_id`, it counts
+    /// for the column that is added first.
     fn add_entry(&mut self, log: Oid, entry: &str, table: &str, column: &str) {
         if self.seen.insert((log, entry.to_owned())) {
             *self
@@ -83,7 +92,9 @@ impl EntryCounts {
 }
 
 impl LogSearch<'_> {
-    /// Also adds the keys of the deleted parents that the logs still have to `values`.
+    /// Returns the result rows for all logs. Also adds the keys of parent rows that it finds in the
+    /// logs, such as deleted orders, to `values`, so that the caller can search for their live
+    /// items.
     pub fn findings(&self, values: &mut ValuesByLink) -> Vec<RemainsRow> {
         let mut audited = Vec::new();
         for one in AuditedTable::all() {
@@ -93,6 +104,7 @@ impl LogSearch<'_> {
                     .map(|logged| (one.table.name.clone(), logged)),
             );
         }
+
         let mut discovery = Discovery::new(self.links, Reason::Verification, |table| {
             audited
                 .iter()
@@ -100,6 +112,7 @@ impl LogSearch<'_> {
                 .map(|(_, logged)| logged.clone())
                 .collect()
         });
+
         discovery.tables.retain(|name, rows| {
             rows.logs.retain_mut(|logged| {
                 let log = self
@@ -121,9 +134,11 @@ impl LogSearch<'_> {
             }
             !rows.logs.is_empty()
         });
+
         discovery.descend(values);
         warn_of_unknown_owners(&discovery);
         self.warn_of_deleted_together(&audited);
+
         let mut tally = EntryCounts::default();
         self.count_rows(&discovery, values, &mut tally);
         for log in self.logs {
@@ -133,6 +148,7 @@ impl LogSearch<'_> {
                 self.count_by_column_names(log, &own, &mut tally);
             });
         }
+
         tally
             .counts
             .into_iter()
@@ -141,13 +157,16 @@ impl LogSearch<'_> {
     }
 
     fn warn_of_deleted_together(&self, audited: &[(RelationName, LoggedTable)]) {
-        // An erasure that waits for the end of a hold has left all values on purpose.
+        // `since` is `-infinity` while a legal hold defers the erasure. All values are then
+        // retained on purpose, so do not warn about them.
         if let Some(erasure) = &self.erasure
             && !erasure.since.is_finite()
         {
             return;
         }
-        // `erase_person` moves the time of the note, so the person's own entry counts too.
+
+        // Collect the start times of the transactions that may have deleted the person. A later
+        // `erase_person` overwrites `erased_at`, so also use the time of the person's DELETE entry.
         let mut starts: Vec<_> = self
             .erasure
             .iter()
@@ -162,6 +181,7 @@ impl LogSearch<'_> {
                 }
             }
         }
+
         let mut tables = BTreeSet::new();
         for log in self.logs {
             tables.extend(log.as_reader(|| deleted_together::tables(&log.own(audited), &starts)));
@@ -172,7 +192,8 @@ impl LogSearch<'_> {
         }
     }
 
-    /// Counts the entries with values of each row that ever named the person.
+    /// Counts all unerased entries of each row that has ever led to the person, including those
+    /// from the time of another owner.
     fn count_rows(&self, discovery: &Discovery, values: &ValuesByLink, tally: &mut EntryCounts) {
         let people = defaults::key_of(self.people.oid).unwrap_or_default();
         let attribution = Attribution::new(discovery, values, &people, &[]);
@@ -185,6 +206,7 @@ impl LogSearch<'_> {
                 }
             }
             rows.read(&stored);
+
             let table = link.table.name.to_string();
             let logs: Vec<_> = rows.logs.iter().map(|logged| logged.log().oid).collect();
             for key in found.keys.union(&stored) {
@@ -199,6 +221,7 @@ impl LogSearch<'_> {
                             }
                         })
                 };
+
                 let histories = rows.histories(key);
                 let versions = histories
                     .iter()
@@ -214,7 +237,9 @@ impl LogSearch<'_> {
         }
     }
 
-    /// Counts the entries that have a text, the actor or a key with the id, and those that name the person but no row.
+    /// Counts, in one scan of the log, the entries that contain a searched string, or have the
+    /// person's id as their actor or within a composite primary key. Also counts the entries
+    /// without a primary key, such as bulk entries, in which a link leads to the person.
     fn count_single_entries(
         &self,
         log: &SearchedLog,
@@ -234,12 +259,14 @@ impl LogSearch<'_> {
             .iter()
             .map(|(column, test)| label(column, "log", test))
             .collect();
+
         let mut actors = BTreeSet::from_iter(AuditedTable::actor_columns(&log.table));
         let mut table = String::new();
         for (name, logged) in audited {
             let is_own = &logged.is_own;
             table += &format!("WHEN {is_own} THEN {} ", quote_literal(&name.to_string()));
             actors.extend(logged.layout.filled(&[Source::User]));
+
             let key = logged.logged_key().unwrap_or("NULL::text".to_owned());
             let mut unkeyed = vec!["NULL".to_owned()];
             let mut in_key = unkeyed.clone();
@@ -258,6 +285,7 @@ impl LogSearch<'_> {
                     logged.has_value_in_bulk(column, &texts)
                 );
                 unkeyed.push(label(&column.name, "log", &has_value));
+
                 let index = logged
                     .key_columns()
                     .iter()
@@ -281,6 +309,7 @@ impl LogSearch<'_> {
                 ));
             }
         }
+
         actors.retain(|name| {
             log.table
                 .column(name)
@@ -293,6 +322,7 @@ impl LogSearch<'_> {
                 &format!("concat(l.{}) = {id}", quote_ident(column)),
             )
         }));
+
         let sql = format!(
             "SELECT CASE {table} WHEN false THEN NULL ELSE {} END, h.hit, count(*)
              FROM {} l, unnest(array_remove(ARRAY[{}]::text[], NULL)) h (hit) GROUP BY 1, 2",
@@ -310,7 +340,8 @@ impl LogSearch<'_> {
         });
     }
 
-    /// Counts the entries that have the id under the name of a person's key, in a column that the map does not remember.
+    /// Counts the entries that have the person's id in a field named like a key to people, such as
+    /// `user_id`. This finds tables and columns that were dropped before the map knew them.
     fn count_by_column_names(
         &self,
         log: &SearchedLog,
@@ -321,6 +352,7 @@ impl LogSearch<'_> {
         let Some(any) = any.or_else(|| LoggedTable::of_unknown_table(log.table.oid)) else {
             return;
         };
+
         let known = audited
             .iter()
             .enumerate()
@@ -341,21 +373,26 @@ impl LogSearch<'_> {
             log.table.name,
             any.images(),
         );
-        // A dropped table is likely to have had an `id` too, with another meaning.
+
+        // Look for fields that are named like a mapped column, except `id`: the `id` 42 of a
+        // dropped table probably has nothing to do with user 42.
         let mapped = self
             .links
             .iter()
             .filter(|link| link.entry.holds == Holds::Person && link.column.name != "id");
         let mapped = HashSet::<&String>::from_iter(mapped.map(|link| &link.column.name));
+
         query::rows(&sql, &[self.id.as_str().into()], |row| {
             let column = row.required::<String>(2);
             if !mapped.contains(&column) && !refers_to(&column, &self.people.name.relation) {
                 return;
             }
+
             let name = match (row.get::<i32>(3), row.get::<String>(5)) {
                 (Some(index), _) => {
                     let name = &audited[index as usize].0;
-                    // The other searches cover the present columns of a recorded table, and its entries without a key.
+                    // Skip entries without a primary key (column 6), and columns that the table
+                    // still has. `count_single_entries` and `count_rows` are responsible for these.
                     if row.required(6)
                         || Table::named(name).is_some_and(|table| table.column(&column).is_some())
                     {
@@ -380,7 +417,8 @@ impl LogSearch<'_> {
     }
 }
 
-/// Warns of entries whose person only the table knew, before it was dropped or its recording stopped.
+/// Warns about rows of a dropped or no longer audited table whose entries never contain the link's
+/// column, as when only changed columns were logged. They may be the person's, but cannot be found.
 fn warn_of_unknown_owners(discovery: &Discovery) {
     for (_, link, rows) in discovery.logged_links() {
         if link.ended.is_some()

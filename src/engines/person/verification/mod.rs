@@ -1,4 +1,11 @@
-//! Searches the data for what is left of a person. It counts with the caller's rights.
+//! Implements `verify_erasure`, which searches everything that the caller may read for a person's
+//! id and for given strings (`texts`), such as their email address.
+//!
+//! This file searches the live tables, and `logs` the audit logs. `deleted_together` finds tables
+//! that the map may lack.
+//!
+//! A *link* is a column of the personal data map that references a person, directly
+//! (`orders.user_id`) or through parent rows (`items.order_id`).
 
 mod deleted_together;
 mod logs;
@@ -23,7 +30,8 @@ use crate::pg::transaction::rewrite;
 use pgrx::PgLogLevel;
 use pgrx::pg_sys::Oid;
 
-/// Lists the tables, the logs last. Seals repeat what their entries hold.
+/// Lists the tables to search, with the audit logs last. Omits a log's internal tables, such as
+/// `<log>_seal`, which would only repeat what is found in its entries.
 const TABLES: &str = "
 SELECT c.oid, has_schema_privilege(n.oid, 'USAGE') AND has_table_privilege(c.oid, 'SELECT'), row_security_active(c.oid),
        EXISTS (SELECT FROM @triggers@ t WHERE table_id = c.oid AND trigger_name = 'audit_append') AS is_log
@@ -33,7 +41,9 @@ WHERE (c.relkind IN ('r', 'p') OR c.relkind = 'm' AND c.relispopulated) AND NOT 
   AND NOT EXISTS (SELECT FROM @triggers@ t WHERE table_id = c.oid AND trigger_name = 'audit_protect')
 ORDER BY is_log, 1";
 
-/// Checks whether a type holds its text in a document or an array. Returns `None` if it cannot hold text.
+/// Returns `Some(true)` for JSON and arrays of strings, whose strings are searched one by one, and
+/// `Some(false)` for types that are searched as one string, such as `text` and composite types.
+/// Returns `None` for types that are not searched, such as `integer`.
 fn is_nested_text(type_oid: Oid) -> Option<bool> {
     let mut found = PgType::of(type_oid);
     let mut is_array = false;
@@ -54,10 +64,11 @@ fn is_nested_text(type_oid: Oid) -> Option<bool> {
 
 struct RemainsSearch {
     person: Person,
-    /// The columns that can name the person, and for each the values that do.
+    /// The columns to search for the person's id or the keys of their rows, parallel to `values`.
     links: Vec<Link>,
     values: ValuesByLink,
-    /// A regular expression for the texts.
+    /// A regular expression that matches any of `texts`, ignoring case. `None` if there are no
+    /// texts.
     pattern: Option<String>,
 }
 
@@ -74,6 +85,7 @@ pub fn verify(people: Oid, id: &str, texts: &[String]) -> Vec<RemainsRow> {
         values,
         pattern,
     };
+
     let logs: Vec<_> = logs
         .into_iter()
         .map(|table| SearchedLog {
@@ -92,6 +104,7 @@ pub fn verify(people: Oid, id: &str, texts: &[String]) -> Vec<RemainsRow> {
     };
     let locked: Vec<_> = logs.iter().map(|log| log.table.oid).collect();
     let mut findings = rewrite::lock_and_read(&locked, || in_logs.findings(&mut search.values));
+
     for table in tables {
         findings.extend(rewrite::lock_and_read(&[table.oid], || {
             if has_owner_privileges(&table) {
@@ -105,7 +118,9 @@ pub fn verify(people: Oid, id: &str, texts: &[String]) -> Vec<RemainsRow> {
     findings
 }
 
-/// The caller's tables are read as their owner. The owner's code then never has a superuser's rights, and forced row security hides no row.
+/// Checks whether the caller has the privileges of the table's owner. Such a table is read as its
+/// owner, so that the owner's code never runs as a superuser, and forced row-level security hides
+/// no row.
 fn has_owner_privileges(table: &Table) -> bool {
     catalog::has_privileges_of(catalog::current_user(), table.owner)
 }
@@ -120,6 +135,7 @@ fn readable_tables() -> (Vec<Table>, Vec<Table>) {
             row.required::<bool>(4),
         )
     });
+
     let mut logs = Vec::new();
     let mut others = Vec::new();
     for (table, is_readable, is_filtered, is_log) in tables {
@@ -142,7 +158,9 @@ fn readable_tables() -> (Vec<Table>, Vec<Table>) {
     (logs, others)
 }
 
-/// Returns every present and former column of the map, whatever an erasure does with it, and the look-alikes.
+/// Returns the columns to search, and for each the values that lead to the person. These are the
+/// current and removed links, even those that erase nothing, and unmapped columns named like
+/// `user_id`. `stored` has the parent keys, such as order ids, that the person's erasure has saved.
 fn links_to_search(
     people: Oid,
     person: &Person,
@@ -158,7 +176,9 @@ fn links_to_search(
     let links = former::merge(links, &former::read(), Some(people), |link| {
         link.leads_to(Some(people)) && matches!(link.entry.holds, Holds::Person | Holds::Parent)
     });
-    // The children of a row that the person only acted on are not the person's.
+
+    // Search links such as `orders.approved_by` (`others`) only for the person's id, and do not
+    // descend from them: the items of an order that the person approved are not theirs.
     let (mut links, mut others): (Vec<_>, Vec<_>) =
         links.into_iter().partition(Link::includes_children);
     let mut values = search::in_tables(&links, person);
@@ -173,6 +193,7 @@ fn links_to_search(
         }
         None => (),
     }
+
     others.extend(alike.into_iter().map(|mut link| {
         link.entry.stays = true;
         link
@@ -185,7 +206,8 @@ fn links_to_search(
     (links, values)
 }
 
-/// Names each table with rows behind a deleted parent that a search for several people has found. They may be this person's.
+/// If several people were erased together, it is unknown whose each deleted order was. Warns about
+/// each table that still has rows referencing such a parent, because they may be this person's.
 fn warn_of_shared_keys(people: Oid, links: &[Link]) {
     let nobody = Person::default();
     let mut values = search::start(links, &nobody);
@@ -195,7 +217,8 @@ fn warn_of_shared_keys(people: Oid, links: &[Link]) {
     {
         erasure.shared.pass_to(links, &mut values);
     }
-    // A foreign key leaves no such row.
+
+    // Check only links without a foreign key, since only their rows can reference a deleted parent.
     let loose = links.iter().zip(values).filter(|(link, values)| {
         link.action.is_none() && link.ended.is_none() && !link.is_owned() && !values.is_empty()
     });
@@ -209,7 +232,8 @@ fn warn_of_shared_keys(people: Oid, links: &[Link]) {
     }
 }
 
-/// Spells out both cases of each letter, because PostgreSQL folds only those that the locale knows.
+/// Builds a regular expression that matches any of `texts`. It lists both cases of each letter,
+/// because PostgreSQL's case-insensitive matching covers only the letters that the locale knows.
 fn pattern(texts: &[String]) -> Option<String> {
     let letter = |letter: char| match letter {
         _ if letter.is_ascii_punctuation() => format!("\\{letter}"),
@@ -230,15 +254,18 @@ fn pattern(texts: &[String]) -> Option<String> {
 }
 
 impl RemainsSearch {
-    /// Returns each text column of row `alias`, with SQL that is true if it has one of the texts.
+    /// Returns each column that can contain text, with an SQL condition on `alias` that is true if
+    /// the column contains one of the searched strings.
     fn text_tests(&self, table: &Table, alias: &str) -> Vec<(String, String)> {
         let Some(pattern) = self.pattern.as_deref().map(quote_literal) else {
             return Vec::new();
         };
+
         let tests = columns::all(table.oid).into_iter().filter_map(|columns::Column { name, type_oid, .. }| {
             let column = format!("{alias}.{}", quote_ident(&name));
             let test = if is_nested_text(type_oid)? {
-                // `json` accepts a NUL and half a surrogate pair, which `jsonb` refuses.
+                // `json` accepts `\u0000` and unpaired surrogates, which would make the cast to
+                // `jsonb` fail. So replace or remove them first.
                 format!(
                     r#"EXISTS (SELECT FROM jsonb_path_query(regexp_replace(replace(to_json({column})::text, '\u0000', '\u0020'),
                                    '(\\\\|\\ud[89ab]..\\ud[c-f]..)|\\ud[89a-f]..', '\1', 'gi')::jsonb, 'strict $.**') v
@@ -247,7 +274,8 @@ impl RemainsSearch {
                                      ELSE v #>> '{{}}' ~ {pattern} END)"#
                 )
             } else {
-                // An output function runs no cast of another role.
+                // `concat` uses the type's output function. `::text` could run a cast function that
+                // another role has defined.
                 format!("concat({column}) COLLATE \"C\" ~ {pattern}")
             };
             Some((name, test))
@@ -261,7 +289,8 @@ impl RemainsSearch {
             if link.table.oid != table.oid || link.ended.is_some() || values.is_empty() {
                 continue;
             }
-            // The owner's condition must not run with the caller's rights.
+            // Ignore the link's declared `condition`. The table's owner wrote that SQL, so it must
+            // not run with the caller's privileges.
             let mut link = link.clone();
             link.entry.condition = None;
             let test = search::condition(
@@ -277,6 +306,7 @@ impl RemainsSearch {
         if tests.is_empty() {
             return Vec::new();
         }
+
         let counts: Vec<_> = tests
             .iter()
             .map(|(_, test)| format!("count(*) FILTER (WHERE {test})"))
@@ -288,6 +318,7 @@ impl RemainsSearch {
             search::any_of(tests.iter().map(|(_, test)| test.clone()))
         );
         let counts = query::values::<Vec<i64>>(&sql, &[]);
+
         let found = tests
             .into_iter()
             .zip(counts.concat())
