@@ -1,4 +1,5 @@
-//! Tells the owners of an earlier release which columns the present defaults treat differently.
+//! Warns during an upgrade about each column of the personal data map whose rows are now exported,
+//! or erased from the audit logs, differently than in the previous release.
 
 use crate::pg::catalog::constraints::KeyAction;
 
@@ -11,11 +12,13 @@ use crate::error::person as errors;
 use crate::pg::catalog::quote_literal;
 use pgrx::PgLogLevel;
 
-/// Names the defaults that are narrower than in release 0.5.0.
+/// Warns about the defaults that cover less than in release 0.5.0: tables that look secret, such as
+/// `sessions`, are no longer exported, and a lone `created_by` no longer erases live rows' history.
 pub fn warn_of_narrower_defaults() {
     if super::map::defaults::declared().is_empty() {
         return;
     }
+
     for link in map::links() {
         let change = match link.withheld {
             Some(Withheld::Secret) => {
@@ -36,7 +39,8 @@ pub fn warn_of_narrower_defaults() {
     }
 }
 
-/// Names the defaults that differ from those of release 0.4.0.
+/// Warns about each column that release 0.4.0 treated differently. For example, it exported the
+/// rows of a table whose only foreign key to people is a non-cascading `updated_by`.
 pub fn warn_of_new_defaults() {
     let audited = AuditedTable::tables();
     for link in map::links() {
@@ -55,7 +59,9 @@ pub fn warn_of_new_defaults() {
     }
 }
 
-/// Returns what has changed for the link's rows, and the call that restores it.
+/// Describes how the export or erasure through a column has changed since release 0.4.0, and
+/// returns the `declare_personal_data` call that restores the old behaviour. `None` means no
+/// change.
 fn change(link: &Link, can_be_erased: bool) -> Option<(&'static str, String)> {
     const MORE: &str = "an erasure now takes the entries of its deleted rows";
     if !link.is_default() {
@@ -64,6 +70,7 @@ fn change(link: &Link, can_be_erased: bool) -> Option<(&'static str, String)> {
             && link.erasure_scope() == ErasureScope::Deleted;
         return (is_new && can_be_erased).then(|| (MORE, link.call_that_keeps()));
     }
+
     let refuses = link.action == Some(KeyAction::Refuse);
     match link.case {
         LinkCase::LoneActor => Some((

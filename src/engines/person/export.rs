@@ -1,4 +1,8 @@
-//! Collects a person's rows by the map. Each table is read once, as its owner.
+//! Implements `export_person` (for `auth.users`) and `export_person_of` (for a table of
+//! `declare_people`), which return a person's rows as JSON. Each table is read as its owner.
+//!
+//! A *link* is a column of the personal data map that references a person, directly
+//! (`orders.user_id`) or through parent rows (`items.order_id`).
 
 use super::map::defaults;
 use super::map::link::Link;
@@ -25,7 +29,8 @@ const PRESENT_ADDRESS: &str = "SELECT i.value, 'infinity' FROM auth.users u, com
 const SCHEMAS_WITH: &str = "SELECT quote_ident(schema) FROM community_state.module_object
     WHERE origin = 'module' AND kind = $1 AND relation = $2 AND name = $3";
 
-/// Returns the table and the JSON text of each row. Raises 42501 unless the caller is the person or the service.
+/// Returns the table name and JSON text of each row of an account, by default the signed-in user's.
+/// Raises 42501 unless the caller is that user, or the backend (`is_service()`).
 pub fn export(person: Option<Uuid>) -> Vec<(String, String)> {
     let id = error::required(person.or_else(claims::user), "person");
     require_complete_map();
@@ -37,7 +42,8 @@ pub fn export(person: Option<Uuid>) -> Vec<(String, String)> {
     }
 
     let mut links = map::links();
-    // A number can be the id of another table's person, and no account has one.
+    // Accounts have uuids, so skip columns such as an integer `member_id`, which can only identify
+    // the people of another table.
     let has_people = !defaults::declared().is_empty();
     let is_number = |link: &Link| {
         link.entry.holds == Holds::Person
@@ -66,13 +72,15 @@ pub fn export(person: Option<Uuid>) -> Vec<(String, String)> {
                 );
             });
         }
+
         let ids = ids.iter().map(Uuid::to_string).collect();
         rows.extend(collect(&links, &Person { ids, addresses }));
         rows
     })
 }
 
-/// Returns a person of a declared table, with the id as the table spells it.
+/// Normalizes `id` by casting it to the type of the table's primary key, so that `042` becomes
+/// `42`. Raises an error unless `declare_people` was called for the table.
 pub fn person_of(people: Oid, id: &str) -> Person {
     let table = Table::existing(people);
     let Some(People { key }) = store::read(people) else {
@@ -90,7 +98,8 @@ pub fn person_of(people: Oid, id: &str) -> Person {
     }
 }
 
-/// As [`export`], for a person of a declared table. EXECUTE on the function decides who may call it.
+/// Returns the table name and JSON text of each row of the person `id` in the table `people`. Does
+/// not check who the caller is: the EXECUTE privilege on `export_person_of` controls access.
 pub fn export_of(people: Oid, id: &str) -> Vec<(String, String)> {
     let person = person_of(people, id);
     let table = Table::existing(people);
@@ -126,6 +135,7 @@ fn collect(links: &[Link], person: &Person) -> Vec<(String, String)> {
             )
         })
         .collect();
+
     let mut rows = Vec::new();
     for own in conditions.chunk_by(|one, other| one.0.table.oid == other.0.table.oid) {
         let table = &own[0].0.table;
@@ -136,7 +146,8 @@ fn collect(links: &[Link], person: &Person) -> Vec<(String, String)> {
     rows
 }
 
-/// Raises the error that an export would meet with this entry, so that one entry cannot break all exports.
+/// Runs the export query for a newly declared link with LIMIT 0. An unusable column then fails its
+/// declaration, instead of breaking every later export.
 pub fn require_exportable(link: &Link) {
     search::require_searchable(link);
     let anybody = Person {
@@ -151,6 +162,7 @@ fn schemas_with(kind: &str, relation: &str, name: &str) -> Vec<String> {
     query::values(SCHEMAS_WITH, &[kind.into(), relation.into(), name.into()])
 }
 
+/// Returns `person` and the other ids that a module's `auth_user_map` has for the same user.
 fn ids_of(person: Uuid) -> Vec<Uuid> {
     let mut ids = vec![person];
     let schemas = schemas_with("table", "auth_user_map", "");
@@ -175,6 +187,7 @@ fn addresses_of(ids: &[Uuid]) -> Vec<(String, String)> {
             row.get(1).zip(row.get(2))
         })
     };
+
     let mut addresses: Vec<_> = queries
         .chain([PRESENT_ADDRESS.to_owned()])
         .flat_map(read)
@@ -185,12 +198,16 @@ fn addresses_of(ids: &[Uuid]) -> Vec<(String, String)> {
     addresses
 }
 
-/// A row that several entries find appears once, as the entry that excludes least shows it.
+/// Builds the export query for one table, from its links and their WHERE conditions. A row that
+/// matches several links, such as a letter to oneself, appears once. It gets the shortest `exclude`
+/// list among the links that it matches.
 fn export_query(mut conditions: Vec<(&Link, String)>) -> String {
     let table = catalog::open(conditions[0].0.table.oid);
     conditions.sort_by_cached_key(|(link, _)| link.entry.columns_with(Role::Excluded).len());
+
     let case = |(link, condition): &(&Link, String)| {
-        // An excluded column that is missing may have another name now: the error keeps it from the export.
+        // `catalog::column` raises an error if an excluded column is missing. The column may have
+        // been renamed, and would otherwise be exported under its new name.
         let literal = |name: &String| quote_literal(&catalog::column(&table, name).name);
         let excluded: Vec<_> = link
             .entry

@@ -1,4 +1,7 @@
-//! Describes an entry of the map of personal data, and a table of people.
+//! Tells the shared code in `attachment/` how to store, validate and migrate the two declarations
+//! of the personal data map. An [`Entry`] stores one call such as
+//! `declare_personal_data('orders', 'buyer_id')`, where `buyer_id` is its *key column*. [`People`]
+//! stores a call of `declare_people`.
 
 use super::map;
 use super::map::defaults;
@@ -67,10 +70,12 @@ impl FeatureSpec for Entry {
             |lists| self.unaccepted(table, lists),
             |_| self.secret_fixes(table),
         );
+
         let key = check.table.column(&self.key())?;
         if !self.exported {
             return None;
         }
+
         let title = format!("column \"{}\" of {}", key.name, key.table);
         let id = Id::of(key.base_type);
         let is_stored = || map::declared(table.oid, &key.name).is_some();
@@ -79,6 +84,7 @@ impl FeatureSpec for Entry {
                 .iter()
                 .any(|people| people.id == Some(Id::Integer))
         };
+
         match self.holds {
             Holds::Person if id.is_none() || id == Some(Id::Integer) && !has_numbers() => {
                 let text = format!("{title} has the unsupported type {}", key.type_name);
@@ -86,7 +92,8 @@ impl FeatureSpec for Entry {
                 return None;
             }
             Holds::Person if id != Some(Id::Integer) => return None,
-            // These refuse no migration, because `pg_restore --clean` drops foreign keys before triggers.
+            // A missing foreign key is only a warning. An error would break `pg_restore --clean`,
+            // which drops foreign keys before the triggers that store the declarations.
             Holds::Parent | Holds::Owned => {
                 let parent = ForeignKeys::of_table(table.oid)
                     .parent(&ColumnRef::new(table.oid, &key.name))
@@ -109,7 +116,9 @@ impl FeatureSpec for Entry {
             Holds::Address if catalog::find("auth", "users").is_some() => return None,
             _ => (),
         }
-        // The entries of a chain can be declared in any order, so the create call says nothing.
+
+        // `items.order_id` may be declared before `orders.buyer_id`, and then leads to no person
+        // yet. So report that only for a stored declaration, and not during its first call.
         if check.wants_warnings && is_stored() && !reaches_a_person(table.oid, &key.name) {
             check.add_message(
                 format!("{title} leads to no person, so no export has its rows"),
@@ -126,7 +135,9 @@ impl FeatureSpec for Entry {
 }
 
 impl Entry {
-    /// A replaced column and its replacement have both inherited the role. It stays with the `former` name.
+    /// Ensures that only one column has `role`. If a migration renames `buyer_id` to `old_buyer_id`
+    /// and adds a new `buyer_id`, both inherit the role of key column. It stays with the column
+    /// whose name is in `former`, here the new `buyer_id`.
     fn keep_one_column_with(&mut self, role: Role, former: &[String]) {
         let candidates = self.columns_with(role);
         let kept = candidates
@@ -139,7 +150,9 @@ impl Entry {
         });
     }
 
-    /// Repeating the declaration accepts every column that it does not exclude, so one call covers all new secrets.
+    /// Returns the fixes for new exported columns that look like secrets, such as `api_token`:
+    /// repeat the declaration with all of them in `exclude`, or repeat it unchanged to accept their
+    /// export.
     fn secret_fixes(&self, table: &Table) -> Vec<Fix> {
         let mut excluding = self.clone();
         for column in self.unaccepted(table, NameLists::All) {
@@ -149,8 +162,9 @@ impl Entry {
                 .or_default()
                 .push(Role::Excluded);
         }
+
         let mut offers = vec![("to keep it out of the export", &excluding)];
-        // `declare_parent` always excludes secrets.
+        // Do not offer to export a secret column after `declare_parent`, which always excludes it.
         if self.parent.is_none() {
             offers.push(("if the person may read it", self));
         }
@@ -166,7 +180,8 @@ impl Entry {
 }
 
 impl FeatureHooks for Entry {
-    /// An entry whose key was dropped has no effect.
+    /// Returns all columns that the declaration mentions. Returns none if its key column was
+    /// dropped, because the declaration then has no effect.
     fn marked_columns(&self) -> Vec<&String> {
         if self.key().is_empty() {
             return Vec::new();
@@ -198,6 +213,7 @@ impl FeatureHooks for Entry {
                 quote_literal(parent)
             ));
         }
+
         let arguments = [
             ("erasure", nullable(self.erasure.as_ref()), "NULL"),
             ("holds", quote_literal(&self.holds.name()), "'person'"),
@@ -220,6 +236,7 @@ impl FeatureHooks for Entry {
                 "NULL",
             ),
         ];
+
         let named: String = arguments
             .iter()
             .filter(|(_, value, default)| value != default)
@@ -249,7 +266,8 @@ impl FeatureHooks for Entry {
 fn check_parent(check: &mut ProblemCollector, column: &TableColumn, parent: &Table) {
     let key = <[String; 1]>::try_from(parent.primary_key()).ok();
     match key.and_then(|[key]| parent.column(&key)) {
-        // `pg_restore --clean` drops primary keys before triggers.
+        // Only warn, because `pg_restore --clean` drops the parent's primary key before the trigger
+        // that stores the declaration.
         None => check.add_message(
             format!("table {} has no primary key of one column", parent.name),
             ProblemLevel::Warns,
@@ -279,6 +297,7 @@ fn reaches_a_person(table: Oid, column: &str) -> bool {
         Holds::Address => catalog::find("auth", "users").is_some(),
         Holds::Parent | Holds::Owned | Holds::Copy | Holds::Nobody => false,
     };
+
     let mut open: Vec<_> = links
         .iter()
         .filter(|link| link.column == ColumnRef::new(table, column))
@@ -306,7 +325,9 @@ impl FeatureSpec for People {
         &ENGINE
     }
 
-    /// Row triggers fire in the order of their names. The capital puts this one before the cascades of foreign keys.
+    /// Row triggers fire in the order of their names. The capital in `Person_deleted` sorts it
+    /// before `RI_ConstraintTrigger_…`, so it can read the person's child rows before they are
+    /// deleted.
     fn triggers(&self) -> Vec<TriggerDefinition> {
         vec![TriggerDefinition::per_row(
             "Person_deleted",
@@ -348,7 +369,9 @@ impl FeatureHooks for People {
         Some(format!("declare_people({})", table.literal()))
     }
 
-    /// The foreign keys say whose the other rows are, and they stay with a renamed table.
+    /// A migration may rename `users` to `users_old` (`former`) and create a new `users`. Foreign
+    /// keys then still reference `users_old`. Advises moving them before `declare_people` is
+    /// repeated, because export and erasure find child rows through them.
     fn advise_on_loss(&self, table: &Table, former: Option<&Table>) -> LostRuleAdvice {
         let mut keys = constraints::declared_foreign_keys(None);
         keys.retain(|key| key.table != key.referenced);
@@ -361,6 +384,7 @@ impl FeatureHooks for People {
         if children.is_empty() {
             return LostRuleAdvice::default();
         }
+
         let children = Vec::from_iter(children).join(", ");
         LostRuleAdvice {
             caution: Some(format!(

@@ -1,4 +1,5 @@
--- Modules that lack declared entries of the map. Their foreign keys alone would export reports and shadow bans.
+-- Lists the installed modules that lack some of their personal data declarations. An export then
+-- fails, because following only foreign keys would reveal reports and shadow bans to their target.
 SELECT m.schema FROM community_state.module m
 WHERE m.module <> 'identity' AND m.removed_at IS NULL AND (
     SELECT bool_and(EXISTS (

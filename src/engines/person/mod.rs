@@ -1,12 +1,14 @@
 //! Exports a person's rows, and erases their values from the audit logs when the person is deleted.
 //!
-//! Both use the personal data `map`, which lists the columns that link rows to people. Foreign keys to a declared table of
-//! people, and those of a module's tables, are mapped automatically. A declaration is stored in the argument of a trigger that
-//! does nothing, so it is dumped, renamed and dropped with its table.
+//! Both use the personal data `map`, which lists the columns that link rows to people. Foreign keys
+//! to a declared table of people, and those of a module's tables, are mapped automatically. A
+//! declaration is stored in the argument of a trigger that does nothing, so it is dumped, renamed
+//! and dropped with its table.
 //!
-//! `export` follows the map through the tables, and `erasure` follows it through the logs. `verification` searches both for what
-//! remains of one person, and `leftovers` finds entries that erasures have missed. `questions` makes `status()` ask about
-//! ambiguous columns. This file also defines `redact`, which removes a person's names from a string.
+//! `export` follows the map through the tables, and `erasure` follows it through the logs.
+//! `verification` searches both for what remains of one person, and `leftovers` finds entries that
+//! erasures have missed. `questions` makes `status()` ask about ambiguous columns. This file also
+//! defines `redact`, which removes a person's names from a string.
 
 pub mod compat;
 pub mod erasure;
@@ -57,6 +59,7 @@ fn declare_personal_data(
     let _snapshot = Snapshot::PerQuery.enter();
     let table = map::open_own(required(target, "target").oid());
     let key = required(column_name, "column_name");
+
     let mut columns: BTreeMap<String, Vec<Role>> = BTreeMap::new();
     for (role, names) in [
         (Role::Key, vec![key.to_owned()]),
@@ -71,6 +74,7 @@ fn declare_personal_data(
                 .push(role);
         }
     }
+
     let holds = Holds::named(required(holds, "holds"));
     let entry = Entry {
         columns,
@@ -84,6 +88,7 @@ fn declare_personal_data(
     if entry.stays && entry.erasure.is_none() {
         error::raise(errors::stays_without_reason(&qualified_name(&table), key));
     }
+
     declare::declare(table.oid(), entry);
     unerasable::warn_of_table(table.oid());
 }
@@ -97,6 +102,7 @@ fn declare_parent(target: Option<Regclass>, column_name: Option<&str>, parent: O
     if parent.primary_key().len() != 1 {
         error::raise(errors::no_key_of_people(&parent.name.to_string()));
     }
+
     let default = Link::of_default(
         Table::existing(table.oid()),
         &key,
@@ -111,6 +117,7 @@ fn declare_parent(target: Option<Regclass>, column_name: Option<&str>, parent: O
             secrets.join(", ")
         );
     }
+
     let entry = Entry {
         parent: Some(parent.name.to_string()),
         ..default.entry
@@ -270,7 +277,8 @@ fn account_deleted(account: Uuid) -> bool {
     true
 }
 
-/// Row trigger of `declare_people`.
+/// AFTER DELETE row trigger on a table of `declare_people`. It queues the erasure of the deleted
+/// person's values from the audit logs, which runs at the commit.
 #[pg_trigger]
 fn person_deleted<'a>(
     trigger: &'a PgTrigger<'a>,
@@ -280,7 +288,8 @@ fn person_deleted<'a>(
     Ok(None)
 }
 
-/// A mark replaces every match, so a long one would multiply the text.
+/// The string that `redact` substitutes for each name. Its length is limited, because a long one
+/// would multiply the size of a text with many matches.
 type Mark = Text<100>;
 
 #[pg_extern(immutable, parallel_safe)]
@@ -326,6 +335,7 @@ fn redactor<'a>(
             "own, shared, record and evidence",
         )),
     };
+
     let [names, contacts] =
         [names, contacts].map(|list| list.map(|list| list.0).unwrap_or_default());
     Redactor::new(
@@ -362,7 +372,8 @@ fn try_delete_next_due_account(
     ))
 }
 
-/// Trigger function of the map's entries. It fires before TRUNCATE and does nothing: the trigger only stores the entry.
+/// Function of the BEFORE TRUNCATE triggers that `declare_personal_data` creates. It does nothing:
+/// each trigger exists only to store a declaration in its argument.
 #[pg_trigger]
 fn personal_data_entry<'a>(
     _trigger: &'a PgTrigger<'a>,

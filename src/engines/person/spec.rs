@@ -1,4 +1,7 @@
-//! The arguments of the triggers that store an entry of the map, and a table of people.
+//! The declarations of the personal data map, which are stored as JSON in trigger arguments. The
+//! map lists the columns through which a person's rows are exported, and erased from audit logs.
+//!
+//! In `declare_personal_data('orders', 'buyer_id')`, `buyer_id` is called the *key column*.
 
 use crate::attachment::{argument, secrets};
 use crate::error::{self, person as errors};
@@ -7,13 +10,14 @@ use pgrx::pg_sys::{self, Oid};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// The argument of the trigger on a table of people.
+/// Stores a call of `declare_people`. `key` is the name of the table's primary key column.
 #[derive(Clone, Default, Serialize, Deserialize)]
 pub struct People {
     pub key: String,
 }
 
-/// The kinds of types that hold people's ids.
+/// The families of column types that can contain a person's id. For example, `smallint` and
+/// `bigint` are both `Integer`.
 #[derive(Clone, Copy, PartialEq)]
 pub enum Id {
     Uuid,
@@ -22,7 +26,8 @@ pub enum Id {
 }
 
 impl Id {
-    /// Checks whether a text from a log can be cast to this kind. An earlier column of the same name may have had another.
+    /// Checks whether `text` can be cast to this type. An audit log may contain `42` for a column
+    /// that a migration has since replaced by a uuid column of the same name.
     pub fn accepts(self, text: &str) -> bool {
         match self {
             Id::Uuid => uuid::Uuid::try_parse(text).is_ok(),
@@ -43,10 +48,11 @@ impl Id {
     }
 }
 
-/// An entry of the map: the argument of its trigger.
+/// The settings of one key column. Most fields are arguments of `declare_personal_data`.
 #[derive(Clone, Default, Serialize, Deserialize)]
 pub struct Entry {
-    /// The name of the trigger. The entry of a renamed column keeps it.
+    /// The name of the trigger that stores this declaration, such as `personal_data_buyer_id`. It
+    /// does not change when the column is renamed.
     #[serde(skip)]
     pub trigger: String,
     pub columns: BTreeMap<String, Vec<Role>>,
@@ -55,22 +61,26 @@ pub struct Entry {
     pub condition: Option<String>,
     pub erasure: Option<String>,
     pub stays: bool,
-    /// The exported columns that looked like secrets at the last create call.
+    /// The exported columns that looked like secrets, such as `api_token`, when the declaration was
+    /// last made. `status()` does not report them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub accepted: Vec<String>,
-    /// The table of `declare_parent`, as SQL writes it.
+    /// The parent table that was passed to `declare_parent`, schema-qualified and quoted for SQL.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub parent: Option<String>,
-    /// The column is not named like an id, but the owner has repeated the call, or has answered a
-    /// question of the health check with it.
+    /// Silences the warning that the key column, such as `host`, is not named like an id. It is set
+    /// if the declaration is repeated, or if `status()` itself has suggested the column.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub confirmed: bool,
-    /// For a table of nobody's rows, the columns that were in foreign keys at the call. Release 0.5.0 stored none.
+    /// Set if `holds => 'nobody'` on the primary key made the map ignore the whole table. Lists the
+    /// table's foreign key columns at that time, so that a key to people that is added later puts
+    /// the table back on the map. Release 0.5.0 did not store this.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub known_keys: Option<Vec<String>>,
 }
 
-/// The part that a column plays in an entry.
+/// The argument of `declare_personal_data` in which a column was given: `column_name`, `exclude`,
+/// `covers` or `dated_by`, respectively.
 #[derive(Clone, Copy, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Role {
@@ -80,7 +90,8 @@ pub enum Role {
     Date,
 }
 
-/// The way in which an entry's key column refers to a person.
+/// What the key column contains, such as a person's id, their email address, or the key of a parent
+/// row. This is the argument `holds` of `declare_personal_data`.
 #[derive(Clone, Copy, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Holds {
@@ -88,7 +99,8 @@ pub enum Holds {
     Person,
     Address,
     Parent,
-    /// The row that the column refers to belongs to this row.
+    /// The referenced row belongs to the referencing one. With `orders.address_id`, the address is
+    /// exported and erased with the order.
     Owned,
     Copy,
     Nobody,
