@@ -1,7 +1,7 @@
 //! Keeps pairs in canonical order: creates the trigger and the constraint, and runs the trigger.
 
 use super::existing_rows;
-use super::setup::{add_order_check, altering_tables, has_own_check, is_ordered, less};
+use super::setup::{add_order_check, altering_tables, has_strict_check, is_ordered, less};
 use super::spec::CanonicalPair;
 use crate::attachment::locks::SetupLocks;
 use crate::attachment::table::Table;
@@ -61,7 +61,7 @@ pub fn create(table: pg_sys::Oid, pair: &CanonicalPair) {
 
         let required = [&pair.low, &pair.high]
             .into_iter()
-            .filter(|column| !may_outlive_person(&table, column));
+            .filter(|column| !may_be_set_null(&table, column));
         let clauses: Vec<_> = required
             .map(|column| format!("ALTER {} SET NOT NULL", quote_ident(column)))
             .collect();
@@ -76,8 +76,8 @@ pub fn create(table: pg_sys::Oid, pair: &CanonicalPair) {
 fn lock_for_create(table: &Table, pair: &CanonicalPair) {
     let CanonicalPair { low, high } = pair;
     let mut locks = SetupLocks::default().for_write(table.oid, pair);
-    if !may_outlive_person(table, low)
-        || !may_outlive_person(table, high)
+    if !may_be_set_null(table, low)
+        || !may_be_set_null(table, high)
         || !as_owner(table.owner, || is_ordered(table, low, high))
     {
         locks = locks.block_everybody([table.oid]);
@@ -86,7 +86,7 @@ fn lock_for_create(table: &Table, pair: &CanonicalPair) {
 }
 
 /// Checks whether deleting a person may empty the column. Django does that itself, under a deferred key without an action.
-fn may_outlive_person(table: &Table, column: &String) -> bool {
+fn may_be_set_null(table: &Table, column: &String) -> bool {
     constraints::foreign_keys(table.oid).iter().any(|key| {
         key.column_names().contains(column)
             && match key.on_delete {
@@ -161,7 +161,7 @@ impl Pair {
         Pair {
             table: relation.oid(),
             order,
-            has_check: has_own_check(relation.oid(), &low.name, &high.name),
+            has_check: has_strict_check(relation.oid(), &low.name, &high.name),
         }
     }
 }

@@ -22,19 +22,19 @@ WHERE indrelid = $1 AND (indisunique OR indisexclusion) AND indisvalid AND (colu
 pub fn pair(check: &mut ProblemCollector, spec: &CanonicalPair) -> Option<()> {
     let table = check.table;
     let (low, high) = (table.column(&spec.low)?, table.column(&spec.high)?);
-    are_two_people(check, &low, &high);
+    expect_pair_columns(check, &low, &high);
     check.expect_assignable(&low);
     check.expect_assignable(&high);
-    has_order_check(check, table, &low, &high);
+    expect_order_check(check, table, &low, &high);
     if check.wants_warnings {
-        stores_pairs_once(check, &low, &high);
-        lets_people_go(check, &low);
-        lets_people_go(check, &high);
+        warn_of_missing_key(check, &low, &high);
+        warn_of_blocked_set_null(check, &low);
+        warn_of_blocked_set_null(check, &high);
     }
     Some(())
 }
 
-fn stores_pairs_once(check: &mut ProblemCollector, low: &TableColumn, high: &TableColumn) {
+fn warn_of_missing_key(check: &mut ProblemCollector, low: &TableColumn, high: &TableColumn) {
     let table = check.table;
     if !Snapshot::Latest.run(|| {
         query::is_true(
@@ -59,7 +59,7 @@ fn stores_pairs_once(check: &mut ProblemCollector, low: &TableColumn, high: &Tab
 }
 
 /// Reports a NOT NULL that makes ON DELETE SET NULL fail.
-fn lets_people_go(check: &mut ProblemCollector, column: &TableColumn) {
+fn warn_of_blocked_set_null(check: &mut ProblemCollector, column: &TableColumn) {
     let mut keys = constraints::foreign_keys(check.table.oid).into_iter();
     if column.not_null
         && !column.has_default
@@ -83,7 +83,7 @@ pub fn choices(check: &mut ProblemCollector, spec: &MutualChoice) -> Option<()> 
     if lookup::is_partitioned(choices.oid) || choices.has_parent_table() || choices.inherits() {
         check.refuse(errors::not_one_table(&choices.name.to_string()));
     }
-    are_two_people(
+    expect_pair_columns(
         check,
         &choices.column(&spec.chooser)?,
         &choices.column(&spec.target)?,
@@ -112,7 +112,7 @@ pub fn choices(check: &mut ProblemCollector, spec: &MutualChoice) -> Option<()> 
     check.expect_stored_columns(|name, _| {
         name == spec.choice || spec.choice_key().any(|key| key == name)
     });
-    is_unique(check, choices, spec.choice_key().collect());
+    expect_unique(check, choices, spec.choice_key().collect());
     Some(())
 }
 
@@ -120,20 +120,20 @@ pub fn matches(check: &mut ProblemCollector, spec: &MutualChoice) -> Option<()> 
     let choices = check.table;
     let matches = Table::named(&choices.name_in_schema(&spec.schema, &spec.matches))?;
     for (here, there) in spec.choice_key().zip(spec.match_key()) {
-        are_ordered_alike(check, &choices.column(here)?, &matches.column(there)?);
+        expect_same_order(check, &choices.column(here)?, &matches.column(there)?);
     }
-    is_unique(check, &matches, spec.match_key().collect());
+    expect_unique(check, &matches, spec.match_key().collect());
     check.expect_insertable(
         &matches,
         &spec.match_key().map(String::as_str).collect::<Vec<_>>(),
     );
     let (low, high) = (matches.column(&spec.low)?, matches.column(&spec.high)?);
-    has_order_check(check, &matches, &low, &high);
+    expect_order_check(check, &matches, &low, &high);
     check.warn_of_unpinned_triggers(&matches, TableWrite::Insert);
     Some(())
 }
 
-fn is_unique(check: &mut ProblemCollector, table: &Table, mut key: Vec<&String>) {
+fn expect_unique(check: &mut ProblemCollector, table: &Table, mut key: Vec<&String>) {
     if !check.is_unique(table, key.iter().copied()) {
         key.sort_by(Ord::cmp);
         let columns: Vec<_> = key.into_iter().map(|column| quote_ident(column)).collect();
@@ -144,18 +144,18 @@ fn is_unique(check: &mut ProblemCollector, table: &Table, mut key: Vec<&String>)
     }
 }
 
-fn are_two_people(check: &mut ProblemCollector, a: &TableColumn, b: &TableColumn) {
+fn expect_pair_columns(check: &mut ProblemCollector, a: &TableColumn, b: &TableColumn) {
     if a.number == b.number {
         check.refuse(errors::same_column(&a.table, &a.name));
     } else if a.base_type == b.base_type && !are_comparable(a, b) {
         check.refuse(errors::no_order(&a.table, &a.name, &a.type_name));
     } else {
-        are_ordered_alike(check, a, b);
+        expect_same_order(check, a, b);
     }
 }
 
 /// The types may differ, as they do while a migration widens one column after the other.
-fn are_ordered_alike(check: &mut ProblemCollector, a: &TableColumn, b: &TableColumn) {
+fn expect_same_order(check: &mut ProblemCollector, a: &TableColumn, b: &TableColumn) {
     if !are_comparable(a, b) || a.collation != b.collation {
         check.refuse(errors::different_types(
             &a.table,
@@ -169,7 +169,7 @@ fn are_ordered_alike(check: &mut ProblemCollector, a: &TableColumn, b: &TableCol
 }
 
 /// The engine orders its own rows without the CHECK, but other writers could then add a pair twice.
-fn has_order_check(
+fn expect_order_check(
     check: &mut ProblemCollector,
     table: &Table,
     low: &TableColumn,

@@ -2,7 +2,7 @@
 //! two people. The second to choose waits for that row's lock and then sees both flags. A statement about many pairs
 //! locks them in order, so that two such statements do not deadlock.
 
-use super::setup::{has_own_check, require_one_table, writing_matches};
+use super::setup::{has_strict_check, require_one_table, writing_matches};
 use super::single_choice::SingleChoice;
 use super::spec::MutualChoice;
 use crate::attachment::table::Table;
@@ -86,7 +86,7 @@ impl ChoiceNames {
 
 /// The choices among `rows` that are a yes, each with whether it counts from now on. A key is NULL only while a migration
 /// replaces its column.
-pub fn source(names: &ChoiceNames, rows: &str, yes: &str) -> String {
+pub fn yes_rows(names: &ChoiceNames, rows: &str, yes: &str) -> String {
     let columns = names.of_choices.join(", ");
     let has_key = names.of_choices.join(" IS DISTINCT FROM NULL AND ");
     format!(
@@ -140,7 +140,7 @@ pub fn unseen_pairs(names: &ChoiceNames, side: &str) -> String {
     format!(
         "SELECT * FROM (SELECT {pair} FROM ({}) AS c GROUP BY {pair} HAVING count(*) = 2) AS p ({key})
          WHERE NOT EXISTS (SELECT FROM {side} AS s ({key}) WHERE s.low_yes AND s.high_yes{same})",
-        source(names, &names.choices, "true"),
+        yes_rows(names, &names.choices, "true"),
     )
 }
 
@@ -167,7 +167,7 @@ pub fn withdrawn_choices(names: &ChoiceNames) -> String {
          FROM (SELECT {key}, true FROM {side} WHERE low_yes
                UNION ALL SELECT {scope}{high}, {low}, true FROM {side} WHERE high_yes
                EXCEPT {}) AS withdrawn",
-        source(names, &names.choices, "true")
+        yes_rows(names, &names.choices, "true")
     )
 }
 
@@ -181,7 +181,7 @@ pub fn insert_matches(names: &ChoiceNames, pairs: &str) -> String {
 }
 
 /// Deletes the rows of pairs in which no one says yes any more.
-fn forget(names: &ChoiceNames) -> String {
+fn delete_empty_pairs(names: &ChoiceNames) -> String {
     let pair = names.key_of_choice();
     let same = names.key.iter().zip(&names.equal).zip(pair);
     let same: Vec<_> = same
@@ -197,7 +197,7 @@ fn forget(names: &ChoiceNames) -> String {
 }
 
 /// The statements of one table of choices.
-struct Maintenance {
+struct ChoiceStatements {
     tables: Vec<pg_sys::Oid>,
     matches: Option<pg_sys::Oid>,
     owner: pg_sys::Oid,
@@ -212,36 +212,36 @@ struct Maintenance {
     insert: Statement,
     update: Statement,
     delete: Statement,
-    forget: Statement,
+    delete_empty_pairs: Statement,
     /// Finds people who choose themselves, while the matches lack the CHECK that refuses them.
     self_choices: Option<Statement>,
     name: String,
 }
 
-impl Cacheable for Maintenance {
+impl Cacheable for ChoiceStatements {
     fn depends_on(&self, table: pg_sys::Oid) -> bool {
         self.tables.contains(&table)
     }
 }
 
 backend_state! {
-    static BY_TRIGGER: &'static TriggerCache<Maintenance> = TriggerCache::leak();
-    static BY_TABLE: &'static TriggerCache<Maintenance> = TriggerCache::leak();
+    static BY_TRIGGER: &'static TriggerCache<ChoiceStatements> = TriggerCache::leak();
+    static BY_TABLE: &'static TriggerCache<ChoiceStatements> = TriggerCache::leak();
 }
 
 /// A yes that a trigger withdraws at once must make no match, so nested statements are applied together.
-static WHOLE_STATEMENTS: RowBuffer = RowBuffer {
+static CHOICE_BUFFER: RowBuffer = RowBuffer {
     engine: "mutual choice",
     drain: || {
-        WHOLE_STATEMENTS
+        CHOICE_BUFFER
             .pending_keys()
             .into_iter()
-            .for_each(apply_held)
+            .for_each(apply_buffered)
     },
 };
 
-impl Maintenance {
-    fn of(choice: &MutualChoice, choices: &PgRelation) -> Maintenance {
+impl ChoiceStatements {
+    fn of(choice: &MutualChoice, choices: &PgRelation) -> ChoiceStatements {
         let own = Table::existing(choices.oid());
         let found = choice.side(&own);
         let mut tables = vec![choices.oid()];
@@ -260,8 +260,8 @@ impl Maintenance {
                 *column = quote_ident(&name);
             }
         }
-        let said = source(&names, "new_rows", "true");
-        let unsaid = source(&names, "old_rows", "false");
+        let said = yes_rows(&names, "new_rows", "true");
+        let unsaid = yes_rows(&names, "old_rows", "false");
         let columns = names.of_choices.join(", ");
         // A yes that was given as often as it was withdrawn is no change.
         let balance = "sum(CASE WHEN yes THEN 1 ELSE -1 END)";
@@ -272,7 +272,7 @@ impl Maintenance {
         let matches = names.matches_id;
         tables.extend(matches);
         let is_unchecked =
-            matches.is_some_and(|matches| !has_own_check(matches, &choice.low, &choice.high));
+            matches.is_some_and(|matches| !has_strict_check(matches, &choice.low, &choice.high));
         let [a, b] = [&choice.chooser, &choice.target].map(|column| quote_ident(column));
         let self_choices = format!("{said} AND NOT {a} {0} {b} AND NOT {b} {0} {a}", names.less);
         let statement = |sql| Statement::new(sql, &[]).unpinned();
@@ -285,7 +285,7 @@ impl Maintenance {
             .iter()
             .map(|name| catalog::column(choices, name))
             .collect();
-        Maintenance {
+        ChoiceStatements {
             tables,
             matches,
             owner: catalog::owner(choices),
@@ -302,7 +302,7 @@ impl Maintenance {
             insert: statement(upsert(&names, &said)),
             update: statement(upsert(&names, &changes)),
             delete: statement(set_flags(&names, &unsaid)),
-            forget: statement(forget(&names)),
+            delete_empty_pairs: statement(delete_empty_pairs(&names)),
             self_choices: is_unchecked.then(|| statement(self_choices)),
             name: names.choices,
         }
@@ -325,8 +325,8 @@ impl Maintenance {
         }
         let statements: &[&Statement] = match (&changes.old, &changes.new) {
             (None, _) => &[&self.insert],
-            (Some(_), None) => &[&self.delete, &self.forget],
-            (Some(_), Some(_)) => &[&self.update, &self.forget],
+            (Some(_), None) => &[&self.delete, &self.delete_empty_pairs],
+            (Some(_), Some(_)) => &[&self.update, &self.delete_empty_pairs],
         };
         RoleSwitch::unrestricted(self.owner)
             .with_settings(SAFE_PATH)
@@ -360,39 +360,39 @@ impl Maintenance {
 }
 
 /// Applies the held rows of a table of choices, and those that this writes.
-fn apply_held(key: BufferKey) {
+fn apply_buffered(key: BufferKey) {
     let table = key.table;
-    for round in (0..).take_while(|_| WHOLE_STATEMENTS.has_rows(table)) {
+    for round in (0..).take_while(|_| CHOICE_BUFFER.has_rows(table)) {
         row_buffer::require_progress(round, table);
-        let changes = WHOLE_STATEMENTS.take(key);
+        let changes = CHOICE_BUFFER.take(key);
         let new = || {
             let choice = store::read(table).unwrap_or_default();
-            Maintenance::of(&choice, &catalog::open(table))
+            ChoiceStatements::of(&choice, &catalog::open(table))
         };
         let apply = || BY_TABLE.with(|cache| cache.get(table, new)).apply(&changes);
         if lookup::is_table(table) {
-            open_statements::during(WHOLE_STATEMENTS.engine, &[table], apply);
+            open_statements::during(CHOICE_BUFFER.engine, &[table], apply);
         }
     }
 }
 
 pub fn maintain(trigger: &PgTrigger) {
     let identity = catalog::trigger_identity(trigger);
-    let (choices, engine) = (&identity.relation, WHOLE_STATEMENTS.engine);
+    let (choices, engine) = (&identity.relation, CHOICE_BUFFER.engine);
     if open_statements::is_start(trigger) {
         return open_statements::start(engine, choices.oid(), trigger);
     }
     open_statements::end(engine, choices.oid(), trigger);
     let changes = RowChanges::of(trigger);
     let is_truncate = matches!(trigger.op(), Ok(PgTriggerOperation::Truncate));
-    if changes.count() == 0 && !is_truncate && !WHOLE_STATEMENTS.has_rows(choices.oid()) {
+    if changes.count() == 0 && !is_truncate && !CHOICE_BUFFER.has_rows(choices.oid()) {
         return;
     }
     let new = || {
         if !trigger.trigger_data().tg_newtable.is_null() {
             require_one_table(choices);
         }
-        Maintenance::of(&argument::of(trigger), choices)
+        ChoiceStatements::of(&argument::of(trigger), choices)
     };
     let maintenance = BY_TRIGGER.with(|cache| cache.get(identity.oid, new));
     if is_truncate {
@@ -410,13 +410,13 @@ pub fn maintain(trigger: &PgTrigger) {
         },
         !open_statements::is_open(engine, table),
     );
-    if !is_last || WHOLE_STATEMENTS.has_rows(table) {
-        WHOLE_STATEMENTS.add_rows(key, &changes, &maintenance.reads);
+    if !is_last || CHOICE_BUFFER.has_rows(table) {
+        CHOICE_BUFFER.add_rows(key, &changes, &maintenance.reads);
     } else {
         open_statements::during(engine, &[table], || maintenance.apply(&changes));
     }
     if is_last {
-        apply_held(key);
+        apply_buffered(key);
     }
-    WHOLE_STATEMENTS.apply_at_commit();
+    CHOICE_BUFFER.apply_at_commit();
 }

@@ -1,6 +1,6 @@
 //! Creates mutual choices. Each call builds the side table anew from the choices, so that a second call repairs it.
 
-use super::choice_rows::{ChoiceNames, insert_matches, set_flags, source, unseen_pairs, upsert};
+use super::choice_rows::{ChoiceNames, insert_matches, set_flags, unseen_pairs, upsert, yes_rows};
 use super::setup::{add_order_check, altering_tables, is_ordered, writing_matches};
 use super::spec::MutualChoice;
 use super::{checks, missing};
@@ -36,25 +36,25 @@ pub enum Matching {
     All,
 }
 
-pub fn create(wanted: &MutualChoiceRequest) {
-    catalog::require_own_table(wanted.choices);
-    catalog::require_own_table(wanted.matches);
-    lock_for_create(wanted);
+pub fn create(request: &MutualChoiceRequest) {
+    catalog::require_own_table(request.choices);
+    catalog::require_own_table(request.matches);
+    lock_for_create(request);
 
-    let choices = catalog::open(wanted.choices);
-    let matches = catalog::open(wanted.matches);
+    let choices = catalog::open(request.choices);
+    let matches = catalog::open(request.matches);
     let owner = catalog::owner(&choices);
-    for column in [wanted.chooser, wanted.target, wanted.choice] {
+    for column in [request.chooser, request.target, request.choice] {
         catalog::column(&choices, column);
     }
     // A migration may have renamed a column of the scope in one of the tables.
-    let running = store::read::<MutualChoice>(wanted.choices)
-        .filter(|running| running.scope == wanted.scope && running.matches == matches.name());
-    let match_scope = running
+    let existing = store::read::<MutualChoice>(request.choices)
+        .filter(|existing| existing.scope == request.scope && existing.matches == matches.name());
+    let match_scope = existing
         .as_ref()
-        .and_then(|running| running.match_scope.clone());
-    let scope_there = match_scope.clone().unwrap_or(wanted.scope.clone());
-    for (here, there) in wanted.scope.iter().zip(&scope_there) {
+        .and_then(|existing| existing.match_scope.clone());
+    let scope_there = match_scope.clone().unwrap_or(request.scope.clone());
+    for (here, there) in request.scope.iter().zip(&scope_there) {
         catalog::column(&choices, here);
         catalog::column(&matches, there);
     }
@@ -62,55 +62,59 @@ pub fn create(wanted: &MutualChoiceRequest) {
     let mut choice = MutualChoice {
         schema: (matches.namespace() != schema).then(|| matches.namespace().to_owned()),
         matches: matches.name().to_owned(),
-        chooser: wanted.chooser.to_owned(),
-        target: wanted.target.to_owned(),
-        choice: wanted.choice.to_owned(),
-        scope: wanted.scope.clone(),
+        chooser: request.chooser.to_owned(),
+        target: request.target.to_owned(),
+        choice: request.choice.to_owned(),
+        scope: request.scope.clone(),
         match_scope,
         side_tables: [format!("{}_mutual", choices.name())],
         ..MutualChoice::default()
     };
-    check::require_that(wanted.choices, |check| {
+    check::require_that(request.choices, |check| {
         checks::choices(check, &choice);
     });
-    let checked_pair = pair_of_matches(wanted, scope_there);
+    let checked_pair = pair_of_matches(request, scope_there);
     // A migration may have dropped the CHECK that tells the lower column.
-    let is_same_table = |running: &MutualChoice| running.schema == choice.schema;
-    let is_other =
-        store::has::<MutualChoice>(wanted.choices) && !running.as_ref().is_some_and(is_same_table);
+    let is_same_table = |existing: &MutualChoice| existing.schema == choice.schema;
+    let is_other = store::has::<MutualChoice>(request.choices)
+        && !existing.as_ref().is_some_and(is_same_table);
     let matching = if is_other {
         Matching::All
     } else {
         Matching::New
     };
-    let unchecked_pair = running.filter(|running| checked_pair.is_none() && is_same_table(running));
-    let unchecked_pair = unchecked_pair.map(|running| (running.low, running.high));
+    let unchecked_pair =
+        existing.filter(|existing| checked_pair.is_none() && is_same_table(existing));
+    let unchecked_pair = unchecked_pair.map(|existing| (existing.low, existing.high));
     let lacks_check = unchecked_pair.is_some();
     (choice.low, choice.high) = checked_pair.or(unchecked_pair).unwrap_or_else(|| {
         error::raise(errors::no_pair(
             &qualified_name(&matches),
-            &wanted.scope.join(", "),
+            &request.scope.join(", "),
         ))
     });
-    let table = Table::existing(wanted.choices);
+    let table = Table::existing(request.choices);
     place_side_table(&table, &mut choice);
-    check::require_valid(wanted.choices, &choice);
-    let former_side = former_side(wanted.choices);
+    check::require_valid(request.choices, &choice);
+    let current_side = current_side(request.choices);
     let state = choice.side_name(&table).to_string();
     let names = ChoiceNames::new(&choice, &choices, state);
     // PostgreSQL refuses to alter a table that is open.
     drop((choices, matches));
-    altering_tables(owner, &[wanted.choices, wanted.matches], || {
+    altering_tables(owner, &[request.choices, request.matches], || {
         if lacks_check {
-            add_order_check(&Table::existing(wanted.matches), &choice.low, &choice.high);
+            add_order_check(&Table::existing(request.matches), &choice.low, &choice.high);
         }
         // A side table outlives the triggers, which go with the extension.
         let outlived = choice.side(&table);
-        let remaining =
-            match_before_rebuild(&names, former_side.as_ref().or(outlived.as_ref()), matching);
-        former_side.inspect(SideTable::drop_table);
-        create_side_table(wanted.choices, &choice, &names);
-        store::write(wanted.choices, &choice);
+        let remaining = match_before_rebuild(
+            &names,
+            current_side.as_ref().or(outlived.as_ref()),
+            matching,
+        );
+        current_side.inspect(SideTable::drop_table);
+        create_side_table(request.choices, &choice, &names);
+        store::write(request.choices, &choice);
         fill_side_table(&names, remaining);
     });
 }
@@ -119,7 +123,7 @@ pub fn create(wanted: &MutualChoiceRequest) {
 fn side_table_locks(choices: pg_sys::Oid) -> SetupLocks {
     SetupLocks::default()
         .block_writers([choices])
-        .block_everybody(former_side(choices).map(|side| side.oid))
+        .block_everybody(current_side(choices).map(|side| side.oid))
 }
 
 /// Returns the table of matches that the triggers on the choices write, if there are any.
@@ -131,11 +135,11 @@ fn current_matches(choices: pg_sys::Oid) -> Option<pg_sys::Oid> {
 }
 
 /// Blocks the readers of the matches only if [`create`] must restore a dropped CHECK.
-fn lock_for_create(wanted: &MutualChoiceRequest) {
-    let mut locks = side_table_locks(wanted.choices).block_writers([wanted.matches]);
-    let matches = Table::existing(wanted.matches);
-    if current_matches(wanted.choices) == Some(matches.oid)
-        && let Some(MutualChoice { low, high, .. }) = store::read(wanted.choices)
+fn lock_for_create(request: &MutualChoiceRequest) {
+    let mut locks = side_table_locks(request.choices).block_writers([request.matches]);
+    let matches = Table::existing(request.matches);
+    if current_matches(request.choices) == Some(matches.oid)
+        && let Some(MutualChoice { low, high, .. }) = store::read(request.choices)
         && !as_owner(matches.owner, || is_ordered(&matches, &low, &high))
     {
         locks = locks.block_everybody([matches.oid]);
@@ -153,7 +157,7 @@ pub fn rebuild(table: pg_sys::Oid, matching: Matching) -> bool {
     locks.acquire();
 
     let choices = catalog::open(table);
-    let (Some(choice), Some(side)) = (store::read(table), former_side(table)) else {
+    let (Some(choice), Some(side)) = (store::read(table), current_side(table)) else {
         return false;
     };
     let (names, owner) = (
@@ -191,7 +195,7 @@ fn match_before_rebuild(
 }
 
 fn fill_side_table(names: &ChoiceNames, matching: Matching) {
-    let said = source(names, &names.choices, "true");
+    let said = yes_rows(names, &names.choices, "true");
     if matching == Matching::Nothing {
         query::execute_on_latest(&set_flags(names, &said), &[]);
     } else {
@@ -248,16 +252,16 @@ pub fn remove(choices: pg_sys::Oid) -> bool {
         .for_removal(choices, &MutualChoice::default())
         .acquire();
 
-    let side = former_side(choices);
+    let side = current_side(choices);
     let existed = store::take::<MutualChoice>(choices).is_some();
     side.inspect(SideTable::drop_table);
     existed
 }
 
 /// Finds the columns of a pair in the matches, the lower first.
-fn pair_of_matches(wanted: &MutualChoiceRequest, scope: Vec<String>) -> Option<(String, String)> {
-    let matches = Table::of(wanted.matches)?;
-    let chooser = Table::of(wanted.choices)?.column(wanted.chooser)?;
+fn pair_of_matches(request: &MutualChoiceRequest, scope: Vec<String>) -> Option<(String, String)> {
+    let matches = Table::of(request.matches)?;
+    let chooser = Table::of(request.choices)?.column(request.chooser)?;
     let scope = BTreeSet::from_iter(scope);
     let is_person = |name: &&String| {
         let column = matches.column(name);
@@ -277,16 +281,16 @@ fn pair_of_matches(wanted: &MutualChoiceRequest, scope: Vec<String>) -> Option<(
 }
 
 /// Returns the side table that the triggers on the choices use, if there are any.
-fn former_side(choices: pg_sys::Oid) -> Option<SideTable> {
+fn current_side(choices: pg_sys::Oid) -> Option<SideTable> {
     store::read::<MutualChoice>(choices)?.side(&Table::of(choices)?)
 }
 
 /// Chooses the schema of the side table. A repeated call keeps it.
 fn place_side_table(choices: &Table, choice: &mut MutualChoice) {
-    let running =
-        store::read::<MutualChoice>(choices.oid).filter(|running| running.side(choices).is_some());
-    let schema = match running {
-        Some(running) => running.side_name(choices).schema,
+    let existing = store::read::<MutualChoice>(choices.oid)
+        .filter(|existing| existing.side(choices).is_some());
+    let schema = match existing {
+        Some(existing) => existing.side_name(choices).schema,
         None => side_tables::schema_for(choices),
     };
     choice.side_schema = (schema != choices.name.schema).then_some(schema);

@@ -95,7 +95,7 @@ SELECT true FROM pg_constraint WHERE conrelid = $1 AND contype = 'c' AND cardina
   AND pg_get_constraintdef(oid) ~ '[ .](<|>|<>)[ )]' AND pg_get_constraintdef(oid) !~ ' OR '";
 
 /// Checks whether a CHECK refuses (a, a). Unlike [`is_ordered`], this needs no privilege on the table.
-pub fn has_own_check(table: pg_sys::Oid, low: &str, high: &str) -> bool {
+pub fn has_strict_check(table: pg_sys::Oid, low: &str, high: &str) -> bool {
     let columns: Vec<_> = [low, high]
         .into_iter()
         .filter_map(|name| lookup::column_number(table, name))

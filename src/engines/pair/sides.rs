@@ -5,12 +5,12 @@ use std::collections::BTreeSet;
 
 /// Checks whether the column's name has a word or number by which the names of the pair differ.
 pub fn names_a_side(column: &str, low: &str, high: &str) -> bool {
-    let mut marks = &parts(low) ^ &parts(high);
+    let mut marks = &words_and_numbers(low) ^ &words_and_numbers(high);
     marks.remove("id");
-    !marks.is_disjoint(&parts(column))
+    !marks.is_disjoint(&words_and_numbers(column))
 }
 
-fn parts(name: &str) -> BTreeSet<String> {
+fn words_and_numbers(name: &str) -> BTreeSet<String> {
     let letters: Vec<_> = name.chars().collect();
     let mut spaced = String::new();
     for (place, letter) in letters.iter().enumerate() {

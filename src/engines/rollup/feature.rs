@@ -40,17 +40,17 @@ impl FeatureSpec for Rollups {
     }
 
     fn resolve_names(&mut self, names: &mut NameResolver) {
-        for counter in &mut self.counters {
-            let parent = names.qualified_table(&mut counter.parent);
-            names.column(parent, &mut counter.column);
-            if let Some(value) = &mut counter.value {
+        for rollup in &mut self.counters {
+            let parent = names.qualified_table(&mut rollup.parent);
+            names.column(parent, &mut rollup.column);
+            if let Some(value) = &mut rollup.value {
                 names.own_column(value);
             }
-            for (reference, key) in &mut counter.key {
+            for (reference, key) in &mut rollup.key {
                 names.own_column(reference);
                 names.column(parent, key);
             }
-            for sql in counter.expressions_mut() {
+            for sql in rollup.expressions_mut() {
                 names.expression(sql);
             }
         }
@@ -59,12 +59,12 @@ impl FeatureSpec for Rollups {
     fn find_problems(&self, check: &mut ProblemCollector) -> Option<()> {
         self.counters
             .iter()
-            .try_for_each(|counter| checks::counter(check, counter))
+            .try_for_each(|rollup| checks::check_rollup(check, rollup))
     }
 
     fn detach_call(&self, table: &Table) -> String {
-        let calls = self.counters.iter().map(|counter| {
-            let key: Vec<_> = counter
+        let calls = self.counters.iter().map(|rollup| {
+            let key: Vec<_> = rollup
                 .key
                 .iter()
                 .map(|(child, _)| quote_literal(child))
@@ -73,9 +73,11 @@ impl FeatureSpec for Rollups {
                 [one] => one.clone(),
                 _ => format!("ARRAY[{}]", key.join(", ")),
             };
-            let [parent, column] =
-                [&counter.parent, &counter.column].map(|name| quote_literal(name));
-            if counter.protect || counter.kind.picks() || counter.kind == RollupKind::Distinct {
+            let [parent, column] = [&rollup.parent, &rollup.column].map(|name| quote_literal(name));
+            if rollup.protect
+                || rollup.kind.selects_one_row()
+                || rollup.kind == RollupKind::Distinct
+            {
                 return format!("drop_rollup({parent}, {column})");
             }
             format!(
@@ -100,8 +102,8 @@ impl FeatureHooks for Rollups {
     }
 
     fn set_partner_table(&mut self, partner: &RelationName) {
-        for counter in &mut self.counters {
-            counter.parent = partner.to_string();
+        for rollup in &mut self.counters {
+            rollup.parent = partner.to_string();
         }
     }
 
@@ -114,7 +116,7 @@ impl FeatureHooks for Rollups {
     }
 
     fn detachable_parts(&self) -> Vec<Box<dyn FeatureSpec>> {
-        let part = |counter| -> Box<dyn FeatureSpec> { Box::new(Rollups::of(counter)) };
+        let part = |rollup| -> Box<dyn FeatureSpec> { Box::new(Rollups::of(rollup)) };
         self.counters.iter().cloned().map(part).collect()
     }
 
@@ -148,10 +150,10 @@ impl FeatureHooks for Rollups {
     /// In a filter, a vacant label may have passed to another value, and a cast to text sees the new label.
     /// A new default is the new figure of the parents without children.
     fn follow_ddl(&self, step: &DdlChange) -> UnseenChange {
-        let has_new_start = |counter: &Rollup| {
-            !counter.kind.starts_at_zero()
-                && step.command.defaulted.contains(&counter.column)
-                && find_table(&counter.parent).is_some_and(|one| step.relations.contains(&one))
+        let has_new_start = |rollup: &Rollup| {
+            !rollup.kind.starts_at_zero()
+                && step.command.defaulted.contains(&rollup.column)
+                && find_table(&rollup.parent).is_some_and(|one| step.relations.contains(&one))
         };
         match step.command.action {
             _ if self.counters.iter().any(has_new_start) => UnseenChange::Values,
@@ -171,12 +173,12 @@ impl FeatureHooks for Rollups {
     }
 
     fn clean_up(&self, table: &Table) {
-        for counter in &self.counters {
+        for rollup in &self.counters {
             if let Some(parent) =
-                Table::parse(&counter.parent).filter(|one| one.owner == table.owner)
+                Table::parse(&rollup.parent).filter(|one| one.owner == table.owner)
             {
                 as_owner(table.owner, || {
-                    attach::remove_comment(parent.oid, &counter.column)
+                    attach::remove_comment(parent.oid, &rollup.column)
                 });
             }
         }

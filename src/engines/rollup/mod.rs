@@ -84,14 +84,14 @@ fn maintain_new_parent<'a>(trigger: &'a PgTrigger<'a>) -> TriggerResult<'a> {
 }
 
 /// An ordinary or partitioned table.
-fn table(argument: Option<Regclass>, name: &str) -> pg_sys::Oid {
+fn required_table(argument: Option<Regclass>, name: &str) -> pg_sys::Oid {
     let table = required(argument, name).oid();
     catalog::open(table);
     table
 }
 
 /// A column of a parent that `create` completes with the key and the parent's name.
-fn figure(
+fn new_rollup(
     kind: RollupKind,
     column: String,
     value: Option<String>,
@@ -106,17 +106,17 @@ fn figure(
     }
 }
 
-fn counts(counter: Option<String>, filter: Option<String>) -> Vec<Rollup> {
+fn count_rollups(counter: Option<String>, filter: Option<String>) -> Vec<Rollup> {
     let counter = required(counter, "counter");
-    vec![figure(RollupKind::Count, counter, None, filter)]
+    vec![new_rollup(RollupKind::Count, counter, None, filter)]
 }
 
-fn sums(value: Option<String>, sum: Option<String>, filter: Option<String>) -> Vec<Rollup> {
+fn sum_rollups(value: Option<String>, sum: Option<String>, filter: Option<String>) -> Vec<Rollup> {
     let (value, sum) = (required(value, "value"), required(sum, "sum"));
-    vec![figure(RollupKind::Sum, sum, Some(value), filter)]
+    vec![new_rollup(RollupKind::Sum, sum, Some(value), filter)]
 }
 
-fn averages(
+fn average_rollups(
     value: Option<String>,
     average: Option<String>,
     count: Option<String>,
@@ -124,8 +124,9 @@ fn averages(
 ) -> Vec<Rollup> {
     let value = Some(required(value, "value"));
     let average = required(average, "average");
-    let count = count.map(|count| figure(RollupKind::Count, count, value.clone(), filter.clone()));
-    let average = figure(RollupKind::Average, average, value, filter);
+    let count =
+        count.map(|count| new_rollup(RollupKind::Count, count, value.clone(), filter.clone()));
+    let average = new_rollup(RollupKind::Average, average, value, filter);
     [average].into_iter().chain(count).collect()
 }
 
@@ -136,7 +137,10 @@ fn create(
     parent_key: Option<Texts>,
     mut counters: Vec<Rollup>,
 ) {
-    let (child, parent) = (table(child, "child"), table(parent, "parent"));
+    let (child, parent) = (
+        required_table(child, "child"),
+        required_table(parent, "parent"),
+    );
     let Texts(child_key) = required(child_key, "child_key");
     let Texts(parent_key) = required(parent_key, "parent_key");
     let (key, parent_name) = (
@@ -153,7 +157,7 @@ fn create(
             *filter = Expression::of_condition("filter", filter, &catalog::open(child)).sql;
         }
     }
-    attach::create(child, parent, counters, attach::Call::Counter);
+    attach::create(child, parent, counters, attach::CreateFunction::Counter);
 }
 
 #[pg_extern(volatile, parallel_unsafe)]
@@ -171,7 +175,7 @@ fn create_counter(
         child_keys,
         parent,
         parent_keys,
-        counts(counter, filter),
+        count_rollups(counter, filter),
     );
 }
 
@@ -186,7 +190,7 @@ fn create_sum(
     filter: default!(Option<String>, "NULL"),
 ) {
     let _snapshot = Snapshot::PerQuery.enter();
-    let counters = sums(value, sum, filter);
+    let counters = sum_rollups(value, sum, filter);
     create(child, child_keys, parent, parent_keys, counters);
 }
 
@@ -203,7 +207,7 @@ fn create_average(
     filter: default!(Option<String>, "NULL"),
 ) {
     let _snapshot = Snapshot::PerQuery.enter();
-    let counters = averages(value, average, count, filter);
+    let counters = average_rollups(value, average, count, filter);
     create(child, child_keys, parent, parent_keys, counters);
 }
 
@@ -234,16 +238,16 @@ fn counters(
     let _snapshot = Snapshot::showing_own_writes().enter();
     let attached = inspect::attached(parent.map(Regclass::oid)).into_iter();
     TableIterator::new(attached.map(|one| {
-        let (child_key, parent_key): (Vec<_>, Vec<_>) = one.counter.key.into_iter().unzip();
+        let (child_key, parent_key): (Vec<_>, Vec<_>) = one.rollup.key.into_iter().unzip();
         (
             one.child,
             child_key.join(", "),
-            one.counter.parent,
+            one.rollup.parent,
             parent_key.join(", "),
-            one.counter.column,
-            one.counter.kind.name().to_owned(),
-            one.counter.value.or(one.counter.expression),
-            one.counter.filter,
+            one.rollup.column,
+            one.rollup.kind.name().to_owned(),
+            one.rollup.value.or(one.rollup.expression),
+            one.rollup.filter,
             one.problem,
         )
     }))

@@ -1,6 +1,6 @@
 //! Per-backend cache of the rollups of each child, with their prepared statements.
 
-use super::registry::{counters_of, is_tracked};
+use super::registry::{has_start_trigger, rollups_of};
 use super::resolve::{find_table, groups, is_partition};
 use super::spec::Rollups;
 use super::write::target::ParentTarget;
@@ -24,7 +24,7 @@ backend_state! {
 pub struct ChildPlan {
     pub child: Oid,
     pub owner: Oid,
-    pub is_tracked: bool,
+    pub has_start_trigger: bool,
     pub targets: Vec<ParentTarget>,
     tables: Vec<Oid>,
 }
@@ -44,7 +44,7 @@ pub fn of_trigger(trigger: &PgTrigger) -> Rc<Cached<ChildPlan>> {
 
 /// Returns the plan for held rows. They have the columns of the child itself, also if they were written to a partition.
 pub fn of_child(child: Oid) -> Rc<Cached<ChildPlan>> {
-    let new = || ChildPlan::of(&counters_of(child), &catalog::open(child));
+    let new = || ChildPlan::of(&rollups_of(child), &catalog::open(child));
     BY_CHILD.with(|plans| plans.get(child, new))
 }
 
@@ -88,7 +88,7 @@ impl ChildPlan {
         let mut plan = ChildPlan {
             child: child.oid(),
             owner,
-            is_tracked: is_tracked(child.oid()),
+            has_start_trigger: has_start_trigger(child.oid()),
             targets: Vec::new(),
             tables: vec![child.oid()],
         };
@@ -98,7 +98,7 @@ impl ChildPlan {
         {
             plan.tables.push(group.parent_oid);
             match plan.targets.last_mut() {
-                Some(last) if last.place() == (group.parent_oid, group.at_commit) => {
+                Some(last) if last.destination() == (group.parent_oid, group.at_commit) => {
                     last.add(group)
                 }
                 _ => plan.targets.push(ParentTarget::new(group)),

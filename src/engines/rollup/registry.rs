@@ -8,12 +8,12 @@ use crate::pg::catalog::constraints;
 use pgrx::pg_sys::Oid;
 
 /// The counters of a child table.
-pub fn counters_of(child: Oid) -> Rollups {
+pub fn rollups_of(child: Oid) -> Rollups {
     store::read(child).unwrap_or_default()
 }
 
 /// Checks whether the child's statements announce their start. Counters of earlier releases lack that trigger.
-pub fn is_tracked(child: Oid) -> bool {
+pub fn has_start_trigger(child: Oid) -> bool {
     let name = format!("{CHILD}_start");
     let triggers = trigger::on(&[child]);
     triggers
@@ -25,11 +25,11 @@ pub fn is_tracked(child: Oid) -> bool {
 pub fn of_parent(parent: Oid) -> Vec<(Oid, Rollup)> {
     let mut all = Vec::new();
     for child in children_of(parent) {
-        let spec = counters_of(child);
+        let spec = rollups_of(child);
         if spec.partition_of.is_none() {
             let counters = spec.counters.into_iter();
-            let own = counters.filter(|counter| find_table(&counter.parent) == Some(parent));
-            all.extend(own.map(|counter| (child, counter)));
+            let own = counters.filter(|rollup| find_table(&rollup.parent) == Some(parent));
+            all.extend(own.map(|rollup| (child, rollup)));
         }
     }
     all

@@ -1,9 +1,9 @@
 //! Looks up the tables, columns and operators that the counters in a trigger's argument name, and chooses how each figure
 //! is maintained. It runs as the tables' owner, because parsing an expression can run the owner's code.
 
-use super::queries::child_query::{Comparison, Siblings};
-use super::queries::figure::{Figure, Method};
+use super::queries::child_query::{ChildScan, Comparison};
 use super::queries::group::{Group, KeyColumns, ParentIdentityColumn};
+use super::queries::rollup_sql::{Method, RollupSql};
 use super::setup::indexes::{self, Indexes};
 use super::spec::{Rollup, RollupKind, Rollups, Sort};
 use super::write::extreme;
@@ -24,50 +24,50 @@ const FRACTIONS: [Oid; 3] = [pg_sys::NUMERICOID, pg_sys::FLOAT4OID, pg_sys::FLOA
 
 /// The counters of a child, grouped by parent, timing and key, in the order in which parents are locked.
 pub fn groups(spec: &Rollups, child: &PgRelation) -> Vec<Group> {
-    fn place<'a>(counter: &&'a Rollup) -> (&'a String, bool, &'a [(String, String)]) {
-        (&counter.parent, counter.at_commit, &counter.key)
+    fn grouping_key<'a>(rollup: &&'a Rollup) -> (&'a String, bool, &'a [(String, String)]) {
+        (&rollup.parent, rollup.at_commit, &rollup.key)
     }
-    let mut counters = spec.counters.clone();
-    for sql in counters.iter_mut().flat_map(Rollup::expressions_mut) {
+    let mut rollups = spec.counters.clone();
+    for sql in rollups.iter_mut().flat_map(Rollup::expressions_mut) {
         *sql = with_explicit_casts(sql, child);
     }
 
-    let mut sorted = Vec::from_iter(&counters);
-    sorted.sort_by_cached_key(place);
-    let same = sorted.chunk_by(|a, b| place(a) == place(b));
-    same.map(|counters| group(counters, child)).collect()
+    let mut sorted = Vec::from_iter(&rollups);
+    sorted.sort_by_cached_key(grouping_key);
+    let same = sorted.chunk_by(|a, b| grouping_key(a) == grouping_key(b));
+    same.map(|rollups| resolve_group(rollups, child)).collect()
 }
 
-fn group(counters: &[&Rollup], child: &PgRelation) -> Group {
-    let (first, child_name) = (counters[0], qualified_name(child));
+fn resolve_group(rollups: &[&Rollup], child: &PgRelation) -> Group {
+    let (first, child_name) = (rollups[0], qualified_name(child));
     let Some(parent) = find_table(&first.parent) else {
         error::raise(errors::parent_missing(&first.parent, &child_name))
     };
     let parent = catalog::open(parent);
     let keys = first.key.iter();
     let keys: Vec<_> = keys
-        .map(|(reference, key)| self::key(child, reference, &parent, key))
+        .map(|(reference, key)| self::resolve_key(child, reference, &parent, key))
         .collect();
     let mut reads: Vec<_> = first
         .key
         .iter()
         .map(|(reference, _)| reference.clone())
         .collect();
-    let figures = counters
+    let resolved = rollups
         .iter()
-        .map(|counter| figure(counter, child, &parent, &keys, &mut reads));
-    let mut figures: Vec<_> = figures.collect();
-    for i in 0..figures.len() {
-        if let Some(method) = quotient(counters[i], counters, &figures, child) {
-            figures[i].method = method;
+        .map(|rollup| resolve_rollup(rollup, child, &parent, &keys, &mut reads));
+    let mut resolved: Vec<_> = resolved.collect();
+    for i in 0..resolved.len() {
+        if let Some(method) = average_by_division(rollups[i], rollups, &resolved, child) {
+            resolved[i].method = method;
         }
     }
-    let is_served = |figure: &Figure| {
-        !matches!(figure.method, Method::Look | Method::Distinct(_)) || figure.children.is_indexed
+    let is_served = |sql: &RollupSql| {
+        !matches!(sql.method, Method::Reread | Method::Distinct(_)) || sql.children.is_indexed
     };
     let (table, own) = (
         child.oid(),
-        counters.iter().copied().cloned().collect::<Vec<_>>(),
+        rollups.iter().copied().cloned().collect::<Vec<_>>(),
     );
     let compares_alike = keys.iter().all(|key| comparison(key).types.is_some());
     let has_key_index = move || {
@@ -82,14 +82,14 @@ fn group(counters: &[&Rollup], child: &PgRelation) -> Group {
         parent: qualified_name(&parent),
         child: child_name,
         at_commit: first.at_commit,
-        child_first: referenced_index(child.oid(), parent.oid(), &first.key).is_none(),
-        is_indexed: figures.iter().all(is_served),
+        allows_orphans: referenced_index(child.oid(), parent.oid(), &first.key).is_none(),
+        is_indexed: resolved.iter().all(is_served),
         identity: identity(&parent, &keys),
-        extremes: extreme::all(counters, &figures, child, &parent),
+        extremes: extreme::all(rollups, &resolved, child, &parent),
         keys,
-        figures,
+        rollups: resolved,
         reads,
-        writes: counters.iter().map(|one| one.column.clone()).collect(),
+        writes: rollups.iter().map(|one| one.column.clone()).collect(),
     }
 }
 
@@ -116,7 +116,7 @@ fn identity(parent: &PgRelation, keys: &[KeyColumns]) -> Vec<ParentIdentityColum
     identity.collect()
 }
 
-fn key(child: &PgRelation, reference: &str, parent: &PgRelation, key: &str) -> KeyColumns {
+fn resolve_key(child: &PgRelation, reference: &str, parent: &PgRelation, key: &str) -> KeyColumns {
     let (key, reference) = (column(parent, key, child), column(child, reference, child));
     let equal = |a: &Column, b: &Column| {
         operators::equal(a.type_oid, b.type_oid).unwrap_or_else(|| {
@@ -163,16 +163,16 @@ pub fn collate(collation: Oid) -> String {
 }
 
 /// Adds the columns of the child that the figure reads to `reads`.
-fn figure(
-    counter: &Rollup,
+fn resolve_rollup(
+    rollup: &Rollup,
     child: &PgRelation,
     parent: &PgRelation,
     keys: &[KeyColumns],
     reads: &mut Vec<String>,
-) -> Figure {
-    let (kind, found) = (counter.kind, column(parent, &counter.column, child));
+) -> RollupSql {
+    let (kind, found) = (rollup.kind, column(parent, &rollup.column, child));
     let (base, modifier) = base_type(found.type_oid, found.type_mod);
-    counter
+    rollup
         .value
         .iter()
         .for_each(|name| drop(column(child, name, child)));
@@ -182,38 +182,38 @@ fn figure(
         reads.extend(numbers.filter_map(|number| lookup::column_name(child.oid(), *number)));
         base_type(expression.type_oid, expression.type_mod)
     };
-    let argument = counter.argument();
+    let argument = rollup.argument();
     let value_type = argument
         .as_ref()
         .map(&mut resolve)
         .unwrap_or((pg_sys::INT8OID, -1));
     let value = argument.map_or("*".to_owned(), |sql| format!("({sql})"));
-    let order = order(counter, &value, child);
+    let order = order(rollup, &value, child);
     let order_inputs = order.iter().map(|key| &key.expression);
-    for sql in order_inputs.clone().chain(&counter.filter) {
+    for sql in order_inputs.clone().chain(&rollup.filter) {
         resolve(sql);
     }
     let skips_null = matches!(
         kind,
         RollupKind::Distinct | RollupKind::Min | RollupKind::Max
     );
-    let conditions = counter.filter.iter().map(|filter| format!("({filter})"));
+    let conditions = rollup.filter.iter().map(|filter| format!("({filter})"));
     let conditions = conditions.chain(skips_null.then(|| format!("{value} IS DISTINCT FROM NULL")));
     let is_reversed = matches!(kind, RollupKind::Max | RollupKind::Last);
     let condition = conditions.reduce(|all, one| format!("{all} AND {one}"));
-    let adds = !counter.pending
+    let adds = !rollup.pending
         && (kind == RollupKind::Count
             || kind == RollupKind::Sum && scale((base, modifier)) >= scale(value_type));
-    let indexes = (!adds).then(|| Indexes::of(counter, child));
+    let indexes = (!adds).then(|| Indexes::of(rollup, child));
     let fit = |order: &[Sort]| indexes.as_ref()?.fit(order);
-    let siblings = Siblings {
+    let siblings = ChildScan {
         table: &qualified_name(child),
         key: &keys.iter().map(comparison).collect::<Vec<_>>(),
         condition: condition.as_deref(),
         is_indexed: indexes.as_ref().is_some_and(Indexes::has_key),
     };
     let scan = order.iter().map(|key| key.reversed_if(is_reversed));
-    let scan = indexes::varying(scan, counter, child);
+    let scan = indexes::varying(scan, rollup, child);
     let distinct = |equals: String| {
         let same = Comparison {
             known: "x.v".to_owned(),
@@ -222,27 +222,27 @@ fn figure(
             types: Some((value_type.0, value_type.0)),
         };
         // With few parents and few values, an equality would let the planner search the table for the first match.
-        let order = indexes::varying([Sort::ascending(value.clone())], counter, child);
+        let order = indexes::varying([Sort::ascending(value.clone())], rollup, child);
         let is_indexed = !order.is_empty() && fit(&order).is_some_and(|fit| fit.allows_range);
         Method::Distinct(match same.range().filter(|_| is_indexed) {
             Some(range) => format!("{range} ORDER BY {value}"),
             None => same.equality(),
         })
     };
-    Figure {
-        name: counter.column.clone(),
-        column: quote_ident(&counter.column),
+    RollupSql {
+        name: rollup.column.clone(),
+        column: quote_ident(&rollup.column),
         type_name: catalog::type_name(base, modifier),
         is_number: INTEGERS.contains(&base) || FRACTIONS.contains(&base),
         // The value of one certain child is copied as it is spelled.
-        equals: operators::equal(base, base).filter(|_| counter.order.is_empty()),
+        equals: operators::equal(base, base).filter(|_| rollup.order.is_empty()),
         kind,
         method: match kind {
             _ if adds => Method::Add {
                 is_numeric: kind == RollupKind::Sum && value_type.0 == pg_sys::NUMERICOID,
             },
-            RollupKind::Distinct if !counter.pending => {
-                operators::equal(value_type.0, value_type.0).map_or(Method::Look, distinct)
+            RollupKind::Distinct if !rollup.pending => {
+                operators::equal(value_type.0, value_type.0).map_or(Method::Reread, distinct)
             }
             RollupKind::Count
             | RollupKind::Sum
@@ -251,14 +251,14 @@ fn figure(
             | RollupKind::Min
             | RollupKind::Max
             | RollupKind::First
-            | RollupKind::Last => Method::Look,
+            | RollupKind::Last => Method::Reread,
         },
-        children: if kind.picks() {
+        children: if kind.selects_one_row() {
             siblings.first(&scan, fit(&scan))
         } else {
             siblings.all()
         },
-        filter: counter.filter.clone(),
+        filter: rollup.filter.clone(),
         condition,
         order: if scan.is_empty() {
             // All children of a parent have the same value.
@@ -270,7 +270,7 @@ fn figure(
                 .join(", ")
         },
         inputs: [&value].into_iter().chain(order_inputs).cloned().collect(),
-        start: start_of(counter, parent),
+        empty_value: empty_value(rollup, parent),
         value,
     }
 }
@@ -287,8 +287,8 @@ fn comparison(key: &KeyColumns) -> Comparison {
 }
 
 /// Returns the order in which a figure picks its child. The child's primary key breaks ties, or else the value's text.
-fn order(counter: &Rollup, value: &str, child: &PgRelation) -> Vec<Sort> {
-    match counter.kind {
+fn order(rollup: &Rollup, value: &str, child: &PgRelation) -> Vec<Sort> {
+    match rollup.kind {
         RollupKind::Min | RollupKind::Max => vec![Sort::ascending(value.to_owned())],
         RollupKind::First | RollupKind::Last => {
             let key = primary_key(child.oid());
@@ -299,7 +299,7 @@ fn order(counter: &Rollup, value: &str, child: &PgRelation) -> Vec<Sort> {
             if ties.is_empty() {
                 ties.push(format!("{value}::text COLLATE \"C\""));
             }
-            counter
+            rollup
                 .order
                 .iter()
                 .cloned()
@@ -313,10 +313,10 @@ fn order(counter: &Rollup, value: &str, child: &PgRelation) -> Vec<Sort> {
 }
 
 /// Finds the sum and the count that an average is the quotient of.
-fn quotient(
+fn average_by_division(
     average: &Rollup,
     all: &[&Rollup],
-    figures: &[Figure],
+    resolved: &[RollupSql],
     child: &PgRelation,
 ) -> Option<Method> {
     if average.kind != RollupKind::Average || average.pending {
@@ -327,10 +327,10 @@ fn quotient(
         .as_ref()
         .is_some_and(|name| constraints::has_no_nulls(child.oid(), &catalog::column(child, name)));
     let find = |kind: RollupKind| {
-        all.iter().zip(figures).position(|(other, figure)| {
+        all.iter().zip(resolved).position(|(other, sql)| {
             let argument = other.argument();
             other.kind == kind
-                && matches!(figure.method, Method::Add { .. })
+                && matches!(sql.method, Method::Add { .. })
                 && other.filter == average.filter
                 && (argument == average.argument() || argument.is_none() && is_never_null)
         })
@@ -374,11 +374,11 @@ pub fn constant_default(parent: &PgRelation, column: &str) -> Option<String> {
 }
 
 /// Returns the figure of a parent without children, unless it is NULL.
-pub fn start_of(counter: &Rollup, parent: &PgRelation) -> Option<String> {
-    if counter.kind.starts_at_zero() {
+pub fn empty_value(rollup: &Rollup, parent: &PgRelation) -> Option<String> {
+    if rollup.kind.starts_at_zero() {
         Some("0".to_owned())
     } else {
-        constant_default(parent, &counter.column)
+        constant_default(parent, &rollup.column)
     }
 }
 

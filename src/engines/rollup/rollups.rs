@@ -3,7 +3,7 @@
 use super::registry;
 use super::repair::inspect;
 use super::resolve::groups;
-use super::setup::attach::{self, Call};
+use super::setup::attach::{self, CreateFunction};
 use super::setup::request::Request;
 use super::spec::{Rollup, Rollups};
 use crate::attachment::check;
@@ -57,13 +57,18 @@ fn create_rollup(
         parent, column, aggregate, child, child_key, parent_key, filter,
     );
     refuse_partial_child(&Table::existing(request.child));
-    let counter = Rollup {
+    let rollup = Rollup {
         protect: required(protect, "protect"),
         at_commit: required(at_commit, "at_commit"),
         pending: !required(validate, "validate"),
-        ..request.counter()
+        ..request.rollup()
     };
-    attach::create(request.child, request.parent, vec![counter], Call::Rollup);
+    attach::create(
+        request.child,
+        request.parent,
+        vec![rollup],
+        CreateFunction::Rollup,
+    );
 }
 
 /// Refuses a child that some statements could not write correctly. The released create calls only warn of it.
@@ -101,7 +106,7 @@ fn compare_rollup(
     let request = request(
         parent, column, aggregate, child, child_key, parent_key, filter,
     );
-    let spec = Rollups::of(request.counter());
+    let spec = Rollups::of(request.rollup());
     check::require_valid(request.child, &spec);
 
     let rows = rewrite::lock_and_read(&[request.child, request.parent], || {
@@ -123,7 +128,7 @@ fn drop_rollup(parent: Option<Regclass>, column: Option<String>) {
     let (parent, column) = (required(parent, "parent").oid(), required(column, "column"));
     catalog::require_own_table(parent);
     let mut all = registry::of_parent(parent).into_iter();
-    let Some((child, _)) = all.find(|(_, counter)| counter.column == column) else {
+    let Some((child, _)) = all.find(|(_, rollup)| rollup.column == column) else {
         error::raise(errors::no_such_rollup(&column, &attach::name_of(parent)))
     };
     attach::drop(child, None, parent, &column);
@@ -154,10 +159,10 @@ fn rollups(
     let attached = inspect::attached(parent.map(Regclass::oid)).into_iter();
     TableIterator::new(attached.map(|one| {
         let (aggregate, definition) = (
-            one.counter.aggregate(),
+            one.rollup.aggregate(),
             format!(
                 "SELECT community_core.{}",
-                one.counter.create_call(&one.child)
+                one.rollup.create_call(&one.child)
             ),
         );
         let Rollup {
@@ -169,7 +174,7 @@ fn rollups(
             at_commit,
             pending,
             ..
-        } = one.counter;
+        } = one.rollup;
         let (child_key, parent_key) = key.into_iter().unzip();
         (
             parent,

@@ -90,9 +90,9 @@ pub struct Children {
 }
 
 impl Rollups {
-    pub fn of(counter: Rollup) -> Rollups {
+    pub fn of(rollup: Rollup) -> Rollups {
         Rollups {
-            counters: vec![counter],
+            counters: vec![rollup],
             partition_of: None,
         }
     }
@@ -123,7 +123,7 @@ impl RollupKind {
     }
 
     /// Checks whether the figure is the value of one child.
-    pub fn picks(self) -> bool {
+    pub fn selects_one_row(self) -> bool {
         match self {
             Self::Min | Self::Max | Self::First | Self::Last => true,
             Self::Count | Self::Sum | Self::Average | Self::Distinct => false,

@@ -1,8 +1,8 @@
 //! The SQL that applies written children to their parents. `d` is the change for one parent: its key and the amounts of
 //! each figure (`d0_0`, …). The other aliases are those of [`super::group`].
 
-use super::figure::{Figure, Method};
 use super::group::{Group, each};
+use super::rollup_sql::{Method, RollupSql};
 use crate::pg::catalog::type_name;
 use pgrx::pg_sys::Oid;
 
@@ -18,7 +18,7 @@ pub fn new_parents_name(child: Oid, parent: Oid) -> String {
 
 /// The sets of rows that there are. At least the old or the new rows exist.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
-pub struct Sets {
+pub struct PresentSets {
     pub has_old: bool,
     pub has_new: bool,
     /// New parents are recounted, so their children's changes are left out.
@@ -27,7 +27,7 @@ pub struct Sets {
 
 /// The changes to one group.
 #[derive(Clone, Copy)]
-pub struct Delta<'a>(pub &'a Group, pub Sets);
+pub struct Delta<'a>(pub &'a Group, pub PresentSets);
 
 impl Delta<'_> {
     /// Returns the sets of children, each with its sign.
@@ -44,7 +44,7 @@ impl Delta<'_> {
     }
 
     fn amounts(self, i: usize) -> Vec<(String, String)> {
-        let amounts = self.0.figures[i].amounts(self.has_both_sides()).into_iter();
+        let amounts = self.0.rollups[i].amounts(self.has_both_sides()).into_iter();
         amounts
             .enumerate()
             .map(|(j, amount)| (format!("d{i}_{j}"), amount))
@@ -78,7 +78,7 @@ impl Delta<'_> {
     /// Returns `d`. Parents whose figures cannot change are left out.
     fn changes(self) -> String {
         let group = self.0;
-        let amounts: Vec<_> = (0..group.figures.len())
+        let amounts: Vec<_> = (0..group.rollups.len())
             .flat_map(|i| self.amounts(i))
             .collect();
         let children = group.keys(|_, key| format!("t.{}", key.child));
@@ -119,8 +119,8 @@ impl Delta<'_> {
 
     /// Returns a row if a sum gains or loses NaN or an infinity. Its children are then read, because nothing can be subtracted.
     pub fn any_not_finite(self) -> Option<String> {
-        let figures = self.0.figures.iter().enumerate();
-        let sums = figures.filter(|(_, figure)| figure.method == Method::Add { is_numeric: true });
+        let rollups = self.0.rollups.iter().enumerate();
+        let sums = rollups.filter(|(_, rollup)| rollup.method == Method::Add { is_numeric: true });
         let any = sums.map(|(i, _)| format!("d.d{i}_0 - d.d{i}_0 <> 0"));
         let any = any.reduce(|all, one| format!("{all} OR {one}"))?;
         Some(format!(
@@ -140,19 +140,19 @@ impl Delta<'_> {
     pub fn apply(self) -> String {
         let group = self.0;
         if group.only_adds() {
-            let set = group.figures(|i, figure| format!("{} = {}", figure.column, self.next(i)));
+            let set = group.rollups(|i, rollup| format!("{} = {}", rollup.column, self.next(i)));
             let (changes, refers) = (self.changes(), self.refers_to("d"));
             return format!(
                 "UPDATE {} AS p SET {set} FROM {changes} WHERE {refers}",
                 group.parent
             );
         }
-        let distinct = each(&group.figures, "", |i, figure| match &figure.method {
+        let distinct = each(&group.rollups, "", |i, rollup| match &rollup.method {
             Method::Distinct(has_value) => {
                 let refers = self.refers_to(&format!("e{i}"));
                 format!(
                     " LEFT JOIN ({}) AS e{i} ON {refers}",
-                    self.distinct(figure, has_value)
+                    self.distinct(rollup, has_value)
                 )
             }
             _ => String::new(),
@@ -162,9 +162,9 @@ impl Delta<'_> {
 
     /// Returns a row for each changed parent on which a second look at its children finds another figure.
     pub fn wrong(self) -> String {
-        let again = |i: usize| match self.0.figures[i].method {
-            Method::Look | Method::Distinct(_) => self.look(i),
-            _ => self.0.figures[i].stored(),
+        let again = |i: usize| match self.0.rollups[i].method {
+            Method::Reread | Method::Distinct(_) => self.reread(i),
+            _ => self.0.rollups[i].stored(),
         };
         format!(
             "SELECT 1 FROM {} WHERE {}",
@@ -176,28 +176,28 @@ impl Delta<'_> {
     /// Returns `w` for the changed parents.
     fn compared(self, joins: &str, actual: impl Fn(usize) -> String) -> String {
         let group = self.0;
-        let figures = group.figures(|i, figure| {
+        let rollups = group.rollups(|i, rollup| {
             format!(
                 "{} AS s{i}, {} AS a{i}",
-                figure.stored(),
-                figure.cast(&actual(i))
+                rollup.stored(),
+                rollup.cast(&actual(i))
             )
         });
         let (identity, all) = (group.identity(), group.all_parents());
         let (changes, refers) = (self.changes(), self.refers_to("d"));
         format!(
-            "(SELECT {identity}, {figures} {all} JOIN {changes} ON {refers}{joins} OFFSET 0) AS w"
+            "(SELECT {identity}, {rollups} {all} JOIN {changes} ON {refers}{joins} OFFSET 0) AS w"
         )
     }
 
     /// Returns a figure after the change.
     fn next(self, i: usize) -> String {
-        let figure = &self.0.figures[i];
-        let added = |i: usize| self.0.figures[i].plus(&format!("d.d{i}_0"));
-        match figure.method {
+        let rollup = &self.0.rollups[i];
+        let added = |i: usize| self.0.rollups[i].plus(&format!("d.d{i}_0"));
+        match rollup.method {
             Method::Add { is_numeric: false } => added(i),
             Method::Add { is_numeric: true } => {
-                let (sum, look) = (added(i), figure.look());
+                let (sum, look) = (added(i), rollup.reread());
                 format!("CASE WHEN {sum} - ({sum}) = 0 THEN {sum} ELSE {look} END")
             }
             Method::Divide { sum, count } => {
@@ -208,33 +208,33 @@ impl Delta<'_> {
                 // Trailing zeros of the stored sum must not give the quotient more digits than avg() has.
                 format!(
                     "CASE WHEN {count} = 0 THEN {} WHEN scale({sum}) <= scale(trim_scale({sum}) / {count}) THEN {} ELSE {} END",
-                    figure.start(),
-                    figure.cast(&format!("{sum} / {count}")),
-                    figure.look()
+                    rollup.empty_value(),
+                    rollup.cast(&format!("{sum} / {count}")),
+                    rollup.reread()
                 )
             }
-            Method::Distinct(_) => figure.plus(&format!("COALESCE(e{i}.n, 0)")),
-            Method::Look => self.look(i),
+            Method::Distinct(_) => rollup.plus(&format!("COALESCE(e{i}.n, 0)")),
+            Method::Reread => self.reread(i),
         }
     }
 
     /// Reads the children of `p` if the figure can have changed.
-    fn look(self, i: usize) -> String {
-        let figure = &self.0.figures[i];
+    fn reread(self, i: usize) -> String {
+        let rollup = &self.0.rollups[i];
         let is_changed = each(&self.amounts(i), " OR ", |_, (name, _)| {
             format!("d.{name} <> 0")
         });
-        let look = figure.look();
+        let look = rollup.reread();
         format!(
             "CASE WHEN {is_changed} THEN {look} ELSE {} END",
-            figure.stored()
+            rollup.stored()
         )
     }
 
     /// Returns the change `n` in the number of distinct values for each key. A value is new if only the added children
     /// have it, and gone if no child has it.
-    fn distinct(self, figure: &Figure, has_value: &str) -> String {
-        let (group, value, condition) = (self.0, &figure.value, figure.and_condition());
+    fn distinct(self, rollup: &RollupSql, has_value: &str) -> String {
+        let (group, value, condition) = (self.0, &rollup.value, rollup.and_condition());
         let own_keys = group.keys(|i, key| format!("t.{} AS k{i}", key.child));
         let parts = each(&self.sides(), " UNION ALL ", |_, (rows, sign)| {
             format!(

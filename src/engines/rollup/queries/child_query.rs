@@ -4,7 +4,7 @@
 //! it then walks an index on `y`, through the children of all other parents. A range `key >= k AND key <= k` makes the key
 //! part of the order, which only the index on both has.
 
-use crate::engines::rollup::setup::indexes::Fit;
+use crate::engines::rollup::setup::indexes::IndexFit;
 use crate::engines::rollup::spec::Sort;
 use crate::pg::catalog::operators;
 use pgrx::pg_sys::Oid;
@@ -45,14 +45,14 @@ impl Comparison {
 }
 
 /// The children of `p` that count.
-pub struct Siblings<'a> {
+pub struct ChildScan<'a> {
     pub table: &'a str,
     pub key: &'a [Comparison],
     pub condition: Option<&'a str>,
     pub is_indexed: bool,
 }
 
-impl Siblings<'_> {
+impl ChildScan<'_> {
     /// `range` replaces the equality of one column of the key.
     fn rows(&self, range: Option<(usize, &str)>) -> String {
         let key = self.key.iter().enumerate().map(|(i, own)| match range {
@@ -77,7 +77,7 @@ impl Siblings<'_> {
     }
 
     /// Reads the first child in `order`.
-    pub fn first(&self, order: &[Sort], fit: Option<Fit>) -> ChildQuery {
+    pub fn first(&self, order: &[Sort], fit: Option<IndexFit>) -> ChildQuery {
         let range = fit.as_ref().filter(|fit| fit.allows_range).and_then(|fit| {
             let key = &self.key[fit.last_key];
             let sort = Sort {

@@ -4,7 +4,7 @@
 //! Aliases: `p` is a parent, `t` a child, `w` a parent's stored figures (`s0`, …) beside its actual ones (`a0`, …). The
 //! columns of a key are `k0`, …, those of an identity `i0`, …. An argument `parents` is a `FROM` and `WHERE` of `p`.
 
-use super::figure::{Figure, Method};
+use super::rollup_sql::{Method, RollupSql};
 use crate::engines::rollup::write::extreme::Extreme;
 use crate::pg::catalog::constraints;
 use crate::pg::catalog::trigger_path;
@@ -47,7 +47,7 @@ pub struct Group {
     pub child: String,
     pub at_commit: bool,
     /// A child can come before its parent.
-    pub child_first: bool,
+    pub allows_orphans: bool,
     /// Reading the children of one parent after another costs no more than reading them all at once.
     pub is_indexed: bool,
     /// Computes `key_index` when it is first needed. A write that only adds never needs it.
@@ -57,7 +57,7 @@ pub struct Group {
     /// Parents are locked in the order of these columns.
     pub identity: Vec<ParentIdentityColumn>,
     pub keys: Vec<KeyColumns>,
-    pub figures: Vec<Figure>,
+    pub rollups: Vec<RollupSql>,
     pub extremes: Vec<Extreme>,
     /// The columns of the child that the group reads.
     pub reads: Vec<String>,
@@ -73,7 +73,7 @@ pub fn each<T>(items: &[T], separator: &str, one: impl Fn(usize, &T) -> String) 
 
 impl Group {
     pub fn has(&self, is_it: impl Fn(&Method) -> bool) -> bool {
-        self.figures.iter().any(|figure| is_it(&figure.method))
+        self.rollups.iter().any(|rollup| is_it(&rollup.method))
     }
 
     pub fn only_adds(&self) -> bool {
@@ -81,7 +81,7 @@ impl Group {
     }
 
     pub fn reads_children(&self) -> bool {
-        self.has(|method| matches!(method, Method::Look | Method::Distinct(_)))
+        self.has(|method| matches!(method, Method::Reread | Method::Distinct(_)))
     }
 
     fn has_key_index(&self) -> bool {
@@ -98,7 +98,7 @@ impl Group {
             settings.push((c"enable_seqscan", "off"));
         }
         // An incremental sort would let an index on the key alone serve the order of a range.
-        if self.figures.iter().any(|figure| figure.children.has_range) {
+        if self.rollups.iter().any(|rollup| rollup.children.has_range) {
             settings.push((c"enable_incremental_sort", "off"));
         }
         settings
@@ -137,8 +137,8 @@ impl Group {
         each(&self.identity, ", ", |_, own| format!("p.{}", own.column))
     }
 
-    pub fn figures(&self, one: impl Fn(usize, &Figure) -> String) -> String {
-        each(&self.figures, ", ", one)
+    pub fn rollups(&self, one: impl Fn(usize, &RollupSql) -> String) -> String {
+        each(&self.rollups, ", ", one)
     }
 
     /// Compares the key of `p` with a child's, whose columns `child` gives.
@@ -175,7 +175,7 @@ impl Group {
     /// and once for each figure that is the value of one child.
     fn compared(&self, parents: &str) -> String {
         let keys = self.keys(|i, key| format!("p.{} AS k{i}", key.parent));
-        let stored = self.figures(|i, figure| format!("{} AS s{i}", figure.stored()));
+        let stored = self.rollups(|i, rollup| format!("{} AS s{i}", rollup.stored()));
         let grouping = self.keys(|_, key| format!("t.{}", key.child));
         let child_keys = self.keys(|i, key| format!("t.{} AS k{i}", key.child));
         let refers = |child: &dyn Fn(usize, &KeyColumns) -> String| {
@@ -193,11 +193,11 @@ impl Group {
             format!(" LEFT JOIN ({query}) AS {alias} ON {on}")
         };
         let (mut joins, mut aggregates, mut actual) = (String::new(), String::new(), String::new());
-        for (i, figure) in self.figures.iter().enumerate() {
+        for (i, rollup) in self.rollups.iter().enumerate() {
             let mut alias = "a".to_owned();
-            if figure.kind.picks() {
+            if rollup.kind.selects_one_row() {
                 let (value, condition, order) =
-                    (&figure.value, figure.and_condition(), &figure.order);
+                    (&rollup.value, rollup.and_condition(), &rollup.order);
                 alias = format!("a{i}");
                 joins += &join(
                     &alias,
@@ -207,17 +207,20 @@ impl Group {
                     ),
                 );
             } else {
-                aggregates += &format!(", {} AS v{i}", figure.aggregate());
+                aggregates += &format!(", {} AS v{i}", rollup.aggregate());
             }
             let is_found = format!("{alias}.k0 IS DISTINCT FROM NULL");
             actual += &format!(
                 ", {} AS a{i}",
-                figure.or_start(&format!("{alias}.v{i}"), &is_found)
+                rollup.or_empty_value(&format!("{alias}.v{i}"), &is_found)
             );
         }
         if !aggregates.is_empty() {
             // The filters let the planner use a partial index, or one that begins with a column of theirs.
-            let aggregated = self.figures.iter().filter(|one| !one.kind.picks());
+            let aggregated = self
+                .rollups
+                .iter()
+                .filter(|one| !one.kind.selects_one_row());
             let filters = aggregated.map(|one| one.condition.as_deref().unwrap_or("true"));
             let filters = Vec::from_iter(filters).join(") OR (");
             joins += &join(
@@ -239,10 +242,10 @@ impl Group {
         if !self.has_key_index() {
             return self.compared(parents);
         }
-        let figures =
-            self.figures(|i, one| format!("{} AS s{i}, {} AS a{i}", one.stored(), one.look()));
+        let rollups =
+            self.rollups(|i, one| format!("{} AS s{i}, {} AS a{i}", one.stored(), one.reread()));
         format!(
-            "(SELECT {}, {figures} {parents} OFFSET 0) AS w",
+            "(SELECT {}, {rollups} {parents} OFFSET 0) AS w",
             self.identity()
         )
     }
@@ -260,12 +263,12 @@ impl Group {
     }
 
     fn differs(&self, i: usize) -> String {
-        self.figures[i].differs(&format!("w.s{i}"), &format!("w.a{i}"))
+        self.rollups[i].differs(&format!("w.s{i}"), &format!("w.a{i}"))
     }
 
     /// Checks whether one of the figures in `w` is wrong.
     pub fn is_wrong(&self) -> String {
-        format!("({})", each(&self.figures, " OR ", |i, _| self.differs(i)))
+        format!("({})", each(&self.rollups, " OR ", |i, _| self.differs(i)))
     }
 
     /// Returns a row for each wrong one of some parents.
@@ -288,7 +291,7 @@ impl Group {
 
     /// Stores the actual figures of `w` where they differ. The parents are locked.
     pub fn store(&self, compared: &str) -> String {
-        let set = self.figures(|i, figure| format!("{} = w.a{i}", figure.column));
+        let set = self.rollups(|i, rollup| format!("{} = w.a{i}", rollup.column));
         let (is_it, is_wrong) = (self.is_same("w"), self.is_wrong());
         format!(
             "UPDATE {} AS p SET {set} FROM {compared} WHERE {is_it} AND {is_wrong}",
@@ -337,13 +340,13 @@ impl Group {
             1 => keys.clone(),
             _ => format!("ROW({keys})"),
         };
-        let figures = self.figures(|i, figure| {
-            let numbers = if figure.is_number {
+        let rollups = self.rollups(|i, rollup| {
+            let numbers = if rollup.is_number {
                 format!("w.s{i}::numeric, w.a{i}::numeric")
             } else {
                 "NULL::numeric, NULL::numeric".to_owned()
             };
-            let name = quote_literal(&figure.name);
+            let name = quote_literal(&rollup.name);
             format!(
                 "({}, {name}, {numbers}, w.s{i}::text, w.a{i}::text)",
                 self.differs(i)
@@ -351,7 +354,7 @@ impl Group {
         });
         format!(
             "SELECT {key}::text, v.name, v.s, v.a, v.stored, v.actual \
-             FROM {} CROSS JOIN LATERAL (VALUES {figures}) AS v(differs, name, s, a, stored, actual) \
+             FROM {} CROSS JOIN LATERAL (VALUES {rollups}) AS v(differs, name, s, a, stored, actual) \
              WHERE {} AND v.differs ORDER BY {keys}, v.name",
             self.compared(parents),
             self.is_wrong()
@@ -360,7 +363,7 @@ impl Group {
 
     /// Counts some parents, and those that are wrong in each figure.
     pub fn drift(&self, parents: &str) -> String {
-        let wrong = self.figures(|i, _| format!("count(*) FILTER (WHERE {})", self.differs(i)));
+        let wrong = self.rollups(|i, _| format!("count(*) FILTER (WHERE {})", self.differs(i)));
         format!("SELECT count(*), {wrong} FROM {}", self.compared(parents))
     }
 }

@@ -2,6 +2,6 @@
 
 pub mod changes;
 pub mod child_query;
-pub mod figure;
 pub mod group;
 pub mod one_child;
+pub mod rollup_sql;

@@ -1,8 +1,8 @@
 //! The SQL that applies one inserted or deleted child `t` to its parent `p`. The child's columns are the parameters, which
 //! saves the grouping and the joins of [`super::changes`].
 
-use super::figure::{Figure, Method};
 use super::group::{Group, each};
+use super::rollup_sql::{Method, RollupSql};
 use crate::engines::rollup::resolve::collate;
 use crate::engines::rollup::spec::RollupKind;
 use crate::engines::rollup::write::extreme::Extreme;
@@ -19,14 +19,15 @@ pub struct OneChild<'a> {
 impl<'a> OneChild<'a> {
     /// `columns` are those of `$1`, …. Returns `None` unless all figures add, or the others pick a child by an index.
     pub fn of(group: &'a Group, columns: &[Column], is_new: bool) -> Option<OneChild<'a>> {
-        let fits =
-            |one: &Figure| one.kind.picks() || one.method == Method::Add { is_numeric: false };
+        let fits = |one: &RollupSql| {
+            one.kind.selects_one_row() || one.method == Method::Add { is_numeric: false }
+        };
         // A look takes the child's key in the place of the parent's.
         let is_alike = group
             .keys
             .iter()
             .all(|key| key.equals == key.children_equal);
-        if !(group.only_adds() || group.is_indexed && is_alike && group.figures.iter().all(fits)) {
+        if !(group.only_adds() || group.is_indexed && is_alike && group.rollups.iter().all(fits)) {
             return None;
         }
         let values = each(columns, ", ", |i, column| {
@@ -47,18 +48,18 @@ impl<'a> OneChild<'a> {
     }
 
     /// Returns a count or a sum after the change.
-    fn added(&self, figure: &Figure) -> String {
+    fn added(&self, rollup: &RollupSql) -> String {
         let sign = if self.is_new { '+' } else { '-' };
-        format!("COALESCE(p.{}, 0) {sign} {}", figure.column, amount(figure))
+        format!("COALESCE(p.{}, 0) {sign} {}", rollup.column, amount(rollup))
     }
 
     /// Checks whether the child counts for one of the figures that `is_wanted` accepts.
-    fn counts(&self, is_wanted: impl Fn(&Figure) -> bool) -> String {
-        let wanted = self.group.figures.iter().filter(|one| is_wanted(one));
+    fn counts(&self, is_wanted: impl Fn(&RollupSql) -> bool) -> String {
+        let wanted = self.group.rollups.iter().filter(|one| is_wanted(one));
         let all: Vec<_> = wanted
             .map(|one| match &one.condition {
-                None if one.kind.picks() || one.value == "*" => "true".to_owned(),
-                Some(condition) if one.kind.picks() => condition.clone(),
+                None if one.kind.selects_one_row() || one.value == "*" => "true".to_owned(),
+                Some(condition) if one.kind.selects_one_row() => condition.clone(),
                 _ => format!("{} <> 0", amount(one)),
             })
             .collect();
@@ -69,7 +70,7 @@ impl<'a> OneChild<'a> {
     }
 
     fn adds(&self) -> String {
-        self.counts(|one| !one.kind.picks())
+        self.counts(|one| !one.kind.selects_one_row())
     }
 
     fn keeps(&self, extreme: &Extreme) -> String {
@@ -109,14 +110,17 @@ impl<'a> OneChild<'a> {
     }
 
     /// Updates a parent that is not locked, if its figures change and the child alone says how. Returns `None` if it never does.
-    pub fn settle(&self) -> Option<String> {
+    pub fn update_directly(&self) -> Option<String> {
         let (group, mut changes) = (self.group, vec![self.adds()]);
-        let adds = group.figures.iter().filter(|one| !one.kind.picks());
+        let adds = group
+            .rollups
+            .iter()
+            .filter(|one| !one.kind.selects_one_row());
         let (mut set, mut conditions) = (Vec::new(), vec![self.is_parent()]);
-        for figure in adds {
-            set.push(format!("{} = {}", figure.column, self.added(figure)));
-            if figure.method == (Method::Add { is_numeric: true }) {
-                conditions.push(format!("{0} - ({0}) = 0", self.added(figure)));
+        for rollup in adds {
+            set.push(format!("{} = {}", rollup.column, self.added(rollup)));
+            if rollup.method == (Method::Add { is_numeric: true }) {
+                conditions.push(format!("{0} - ({0}) = 0", self.added(rollup)));
             }
         }
         let must_win = set.is_empty() && group.extremes.len() == 1;
@@ -124,22 +128,22 @@ impl<'a> OneChild<'a> {
             let wins = if self.is_new { &extreme.wins } else { "false" };
             changes.push(wins.to_owned());
             conditions.extend((!must_win).then(|| format!("({wins} OR {})", self.keeps(extreme))));
-            for figure in extreme.figures.iter().map(|i| &group.figures[*i]) {
+            for rollup in extreme.positions.iter().map(|i| &group.rollups[*i]) {
                 // A custom plan computes the value in advance, unless the filter stands before it.
-                let wins = if must_win && figure.filter.is_none() {
+                let wins = if must_win && rollup.filter.is_none() {
                     "true"
                 } else {
                     wins
                 };
                 let (column, value, stored) =
-                    (&figure.column, figure.cast(&figure.value), figure.stored());
+                    (&rollup.column, rollup.cast(&rollup.value), rollup.stored());
                 set.push(format!(
                     "{column} = CASE WHEN {wins} THEN {value} ELSE {stored} END"
                 ));
             }
         }
         changes.retain(|one| one != "false");
-        (set.len() == group.figures.len() && !changes.is_empty()).then(|| {
+        (set.len() == group.rollups.len() && !changes.is_empty()).then(|| {
             let (set, conditions, any) = (
                 set.join(", "),
                 conditions.join(" AND "),
@@ -153,23 +157,23 @@ impl<'a> OneChild<'a> {
     }
 
     /// Updates a locked parent from its children. `w` has the values that were picked.
-    pub fn look(&self) -> String {
+    pub fn reread(&self) -> String {
         let (group, row) = (self.group, &self.row);
         let (mut found, mut set, mut changes) = (Vec::new(), Vec::new(), vec![self.adds()]);
-        for (i, figure) in group.figures.iter().enumerate() {
-            let (column, stored) = (&figure.column, figure.stored());
-            if !figure.kind.picks() {
-                set.push(format!("{column} = {}", self.added(figure)));
+        for (i, rollup) in group.rollups.iter().enumerate() {
+            let (column, stored) = (&rollup.column, rollup.stored());
+            if !rollup.kind.selects_one_row() {
+                set.push(format!("{column} = {}", self.added(rollup)));
                 continue;
             }
-            let filter = figure.filter.as_deref().unwrap_or("true");
+            let filter = rollup.filter.as_deref().unwrap_or("true");
             let next = format!("CASE WHEN {filter} THEN w.a{i} ELSE {stored} END");
             found.push(format!(
                 "CASE WHEN {filter} THEN {} END AS a{i}",
-                figure.look()
+                rollup.reread()
             ));
             set.push(format!("{column} = {next}"));
-            changes.push(figure.differs(&stored, &next));
+            changes.push(rollup.differs(&stored, &next));
         }
         format!(
             "UPDATE {} AS p SET {} FROM {row}, (SELECT {} FROM {row}, (SELECT {} FROM {row}) AS p OFFSET 0) AS w WHERE {} AND ({})",
@@ -184,8 +188,8 @@ impl<'a> OneChild<'a> {
 }
 
 /// Returns the child's share of a count or a sum.
-fn amount(figure: &Figure) -> String {
-    let amount = match (figure.kind, figure.value.as_str()) {
+fn amount(rollup: &RollupSql) -> String {
+    let amount = match (rollup.kind, rollup.value.as_str()) {
         (_, "*") => "1".to_owned(),
         (RollupKind::Count, value) => format!("num_nonnulls({value})"),
         (
@@ -199,7 +203,7 @@ fn amount(figure: &Figure) -> String {
             value,
         ) => format!("COALESCE({value}, 0)"),
     };
-    match &figure.condition {
+    match &rollup.condition {
         Some(condition) => format!("CASE WHEN {condition} THEN {amount} ELSE 0 END"),
         None => amount,
     }

@@ -6,7 +6,7 @@ use crate::attachment::feature::FeatureSpec;
 use crate::attachment::store::{self, Attachment};
 use crate::attachment::table::Table;
 use crate::engines::rollup::queries::group::Group;
-use crate::engines::rollup::registry::{self, counters_of};
+use crate::engines::rollup::registry::{self, rollups_of};
 use crate::engines::rollup::resolve::{find_table, groups};
 use crate::engines::rollup::spec::{Rollup, Rollups, recount_step};
 use crate::engines::rollup::write::child_triggers;
@@ -38,10 +38,10 @@ pub fn of_caller(parent: Option<pg_sys::Oid>) -> Vec<(Table, Rollups)> {
         .into_iter()
         .filter_map(Table::of)
     {
-        let mut spec = counters_of(child.oid);
-        spec.counters.retain(|counter| {
+        let mut spec = rollups_of(child.oid);
+        spec.counters.retain(|rollup| {
             // A trigger that was created by hand gives no right to the parent.
-            Table::parse(&counter.parent).is_some_and(|table| {
+            Table::parse(&rollup.parent).is_some_and(|table| {
                 parent.is_none_or(|parent| parent == table.oid) && table.owner == child.owner
             })
         });
@@ -59,7 +59,7 @@ pub fn parents_of_caller() -> Vec<pg_sys::Oid> {
         .into_iter()
         .flat_map(|(_, spec)| spec.counters);
     let mut parents: Vec<_> = counters
-        .filter_map(|counter| find_table(&counter.parent))
+        .filter_map(|rollup| find_table(&rollup.parent))
         .collect();
     parents.sort_by_key(|parent| parent.to_u32());
     parents.dedup();
@@ -71,7 +71,7 @@ pub fn lock(child: &Table, spec: &Rollups) -> bool {
     let parents = spec
         .counters
         .iter()
-        .map(|counter| find_table(&counter.parent));
+        .map(|rollup| find_table(&rollup.parent));
     let Some(tables) = [Some(child.oid)]
         .into_iter()
         .chain(parents)
@@ -99,7 +99,7 @@ pub fn each(
         if !lock(&child, &spec) {
             continue;
         }
-        spec.counters.retain(|counter| is_wanted(&child, counter));
+        spec.counters.retain(|rollup| is_wanted(&child, rollup));
         if !spec.counters.is_empty() {
             levels::flush(child.oid);
             as_owner(child.owner, || {
@@ -124,7 +124,7 @@ pub fn each_counted_if(
     let _snapshot = Snapshot::showing_own_writes().enter();
     each(
         children,
-        |child, counter| is_wanted(child, counter) && !counter.pending,
+        |child, rollup| is_wanted(child, rollup) && !rollup.pending,
         |group| {
             if !awaits_recount(&group.parent) {
                 let tables = [Some(group.child_oid), find_table(&group.parent)];
@@ -173,25 +173,25 @@ pub fn recount(parent: Option<pg_sys::Oid>, at_most: Option<i64>) -> i64 {
 }
 
 /// A counter as `counters()` shows it.
-pub struct Attached {
+pub struct ListedRollup {
     pub child: String,
-    pub counter: Rollup,
+    pub rollup: Rollup,
     pub problem: Option<String>,
 }
 
-pub fn attached(parent: Option<pg_sys::Oid>) -> Vec<Attached> {
+pub fn attached(parent: Option<pg_sys::Oid>) -> Vec<ListedRollup> {
     let parent_name = parent.map(|parent| RelationName::of(parent).unwrap_or_default().to_string());
     let children = parent.map_or_else(children, registry::children_of);
     let all = store::on(&[Rollups::engine()], &children);
     let describe = |part: Attachment| {
-        let counter = part.typed::<Rollups>()?.counters.first()?.clone();
+        let rollup = part.typed::<Rollups>()?.counters.first()?.clone();
         let is_wanted = parent_name
             .as_ref()
-            .is_none_or(|parent| *parent == counter.parent);
-        is_wanted.then(|| Attached {
+            .is_none_or(|parent| *parent == rollup.parent);
+        is_wanted.then(|| ListedRollup {
             child: part.table.name.to_string(),
             problem: check::describe_problems(&part),
-            counter,
+            rollup,
         })
     };
     all.iter()

@@ -3,7 +3,7 @@
 use super::{inspect, recount};
 use crate::attachment::table::Table;
 use crate::attachment::{check, store};
-use crate::engines::rollup::queries::changes::{self, Delta, Sets, row_names};
+use crate::engines::rollup::queries::changes::{self, Delta, PresentSets, row_names};
 use crate::engines::rollup::queries::group::{ALL_DIGITS, Group, each};
 use crate::engines::rollup::resolve::groups;
 use crate::engines::rollup::spec::Rollups;
@@ -18,7 +18,7 @@ use pgrx::pg_sys::Oid;
 
 /// Returns a query of the rows that one statement has attached or detached, with their number as a hint to the planner.
 /// Returns `None` if the owner cannot read them all: the table was dropped, is another role's, or the snapshot is old.
-fn rows(table: &Table, moved: &[Oid]) -> Option<String> {
+fn moved_rows_query(table: &Table, moved: &[Oid]) -> Option<String> {
     let is_top = |one: &&Oid| !lookup::ancestors(**one).iter().any(|up| moved.contains(up));
     let [top] = moved.iter().filter(is_top).collect::<Vec<_>>()[..] else {
         return None;
@@ -39,11 +39,11 @@ pub fn of_child(child: &Table, spec: &Rollups, moved: &[Oid], is_added: bool) ->
     if spec.counters.iter().any(|one| one.parent == name) || !check::is_resolved(child.oid, spec) {
         return false;
     }
-    let Some(rows) = rows(child, moved) else {
+    let Some(rows) = moved_rows_query(child, moved) else {
         return false;
     };
     let name = &row_names(child.oid)[usize::from(is_added)];
-    let sets = Sets {
+    let sets = PresentSets {
         has_old: !is_added,
         has_new: is_added,
         has_new_parents: false,
@@ -90,7 +90,7 @@ pub fn of_parent(parent: &Table, added: &[Oid]) -> bool {
     {
         return false;
     }
-    let Some(rows) = rows(parent, added) else {
+    let Some(rows) = moved_rows_query(parent, added) else {
         return false;
     };
     for (child, spec) in all {

@@ -15,7 +15,7 @@ use std::cell::RefCell;
 type RecountMark = (pg_sys::Oid, bool, pg_sys::TimestampTz);
 
 backend_state! {
-    static COUNTED: RefCell<Vec<RecountMark>> = RefCell::default();
+    static RECOUNTED: RefCell<Vec<RecountMark>> = RefCell::default();
 }
 
 /// Changes are applied within the client's message, or else within the transaction.
@@ -28,17 +28,17 @@ fn period(at_commit: bool) -> pg_sys::TimestampTz {
 }
 
 /// Notes a recount that can include changes that have yet to be applied.
-pub fn counted(child: pg_sys::Oid, at_commit: bool) {
-    if !was_counted(child, at_commit) {
-        COUNTED.with_borrow_mut(|marks| {
+pub fn mark_recounted(child: pg_sys::Oid, at_commit: bool) {
+    if !was_recounted(child, at_commit) {
+        RECOUNTED.with_borrow_mut(|marks| {
             marks.retain(|(_, at_commit, start)| *start == period(*at_commit));
             marks.push((child, at_commit, period(at_commit)));
         });
     }
 }
 
-pub fn was_counted(child: pg_sys::Oid, at_commit: bool) -> bool {
-    COUNTED.with_borrow(|marks| marks.contains(&(child, at_commit, period(at_commit))))
+pub fn was_recounted(child: pg_sys::Oid, at_commit: bool) -> bool {
+    RECOUNTED.with_borrow(|marks| marks.contains(&(child, at_commit, period(at_commit))))
 }
 
 /// Sets the figures of at most so many parents `p` right that meet the condition, and returns of how many.
@@ -60,7 +60,11 @@ pub fn correct(
 }
 
 /// As [`require_latest`], for the parents of one write.
-pub fn look_again(connection: &Connection, group: &Group, wrong: impl FnOnce() -> String) {
+pub fn require_latest_after_write(
+    connection: &Connection,
+    group: &Group,
+    wrong: impl FnOnce() -> String,
+) {
     if snapshot::is_repeatable_read() {
         with_settings(&group.planner_settings(), || {
             require_latest(connection, group, wrong)

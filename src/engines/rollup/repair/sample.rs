@@ -31,7 +31,7 @@ pub fn all(parents: i32) -> Vec<Drift> {
 pub fn check(parents: i32, judge: impl Fn(Drift) -> Vec<Finding>) -> Vec<Finding> {
     let of_child = |child| {
         let mut drifts = Vec::new();
-        let has_index = |child: &Table, counter: &Rollup| unindexed(child, counter).is_none();
+        let has_index = |child: &Table, rollup: &Rollup| unindexed(child, rollup).is_none();
         inspect::each_counted_if(vec![child], has_index, |group| {
             let sample = Sample::of(group, parents);
             if sample.most != Some(0) {
@@ -55,21 +55,21 @@ pub fn missing_indexes() -> Vec<Finding> {
         };
         let counters = spec.counters.iter();
         counters
-            .filter_map(|counter| unindexed(&child, counter))
+            .filter_map(|rollup| unindexed(&child, rollup))
             .collect()
     })
 }
 
 /// Reports a rollup whose child is large and has no index on its key. Checking even one parent reads that child in full.
-fn unindexed(child: &Table, counter: &Rollup) -> Option<Finding> {
-    let key: Vec<_> = counter
+fn unindexed(child: &Table, rollup: &Rollup) -> Option<Finding> {
+    let key: Vec<_> = rollup
         .key
         .iter()
         .map(|(column, _)| column.clone())
         .collect();
     let lacks_index = affordable_percent(child.oid, key).is_some()
-        && check::is_resolved(child.oid, &Rollups::of(counter.clone()))
-        && !Indexes::of(counter, &open(child.oid)).has_key();
+        && check::is_resolved(child.oid, &Rollups::of(rollup.clone()))
+        && !Indexes::of(rollup, &open(child.oid)).has_key();
     if !lacks_index {
         return None;
     }
@@ -77,8 +77,8 @@ fn unindexed(child: &Table, counter: &Rollup) -> Option<Finding> {
         "the key of {} has no index, so maintain() reads that whole table, and status() samples no parent",
         child.name
     );
-    let create = Indexes::of(counter, &open(child.oid)).missing()?;
-    Some(Finding::warning(counter.title(), detail).with_fix(Fix::repair("to create it", create)))
+    let create = Indexes::of(rollup, &open(child.oid)).missing()?;
+    Some(Finding::warning(rollup.title(), detail).with_fix(Fix::repair("to create it", create)))
 }
 
 /// Returns the estimated rows of table $1 with its partitions.
@@ -87,9 +87,9 @@ SELECT greatest(sum(greatest(reltuples, 0)) FILTER (WHERE relkind = 'r'), max(re
 FROM pg_class WHERE oid = ANY ($1 || ARRAY(SELECT relid::oid FROM pg_partition_tree($1)))";
 
 /// A sample reads about this many children for each parent that the caller asked for.
-const CHILDREN_EACH: f64 = 100.0;
+const CHILD_ROWS_PER_PARENT: f64 = 100.0;
 /// To have one parent at all, it reads up to this many times as much.
-const MOST_EXCESS: f64 = 100.0;
+const MAX_BUDGET_FACTOR: f64 = 100.0;
 
 struct Sample {
     /// The share of the parent's pages.
@@ -102,11 +102,11 @@ impl Sample {
     fn of(group: &Group, parents: i32) -> Sample {
         let rows = |table: Oid| query::value(ROWS, &[table.into()]).unwrap_or(1.0);
         let (wanted, all): (f64, f64) = (parents.into(), rows(group.parent_oid));
-        let affordable = wanted * CHILDREN_EACH * all / rows(group.child_oid);
+        let affordable = wanted * CHILD_ROWS_PER_PARENT * all / rows(group.child_oid);
         Sample {
             percent: 100.0 * wanted / all.max(wanted),
             most: (affordable < wanted).then(|| {
-                if affordable * MOST_EXCESS < 1.0 {
+                if affordable * MAX_BUDGET_FACTOR < 1.0 {
                     0
                 } else {
                     affordable.ceil() as i64
@@ -139,9 +139,9 @@ impl Sample {
         let mut all = Vec::new();
         query::rows(&group.drift(&parents), &[], |row| {
             let looked_at = row.value::<i64>(1);
-            for (i, figure) in group.figures.iter().enumerate() {
+            for (i, rollup) in group.rollups.iter().enumerate() {
                 let wrong = row.get::<i64>(i + 2).unwrap_or_default();
-                all.push((group.parent.clone(), figure.name.clone(), looked_at, wrong));
+                all.push((group.parent.clone(), rollup.name.clone(), looked_at, wrong));
             }
         });
         all

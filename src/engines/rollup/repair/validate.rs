@@ -8,7 +8,7 @@ use crate::attachment::feature::TriggerArgument;
 use crate::attachment::table::Table;
 use crate::attachment::{partitions, store};
 use crate::engines::rollup::queries::group::{Group, each};
-use crate::engines::rollup::registry::counters_of;
+use crate::engines::rollup::registry::rollups_of;
 use crate::engines::rollup::resolve::{find_table, groups};
 use crate::engines::rollup::spec::{Rollup, Rollups};
 use crate::engines::rollup::write::child_triggers;
@@ -75,19 +75,19 @@ impl PendingRollups {
                 .join(" and "),
             ..ValidationStep::default()
         };
-        let description = describe(child, spec);
+        let fingerprint = fingerprint(child, spec);
         let last = after
             .split_first()
-            .filter(|(first, _)| **first == description);
+            .filter(|(first, _)| **first == fingerprint);
         if let Some((_, [])) = last {
-            mark(child, spec);
+            mark_validated(child, spec);
             return step;
         }
         child_triggers::before_recount(child.oid);
         as_owner(child.owner, || {
             for group in groups(spec, &open(child.oid)) {
-                let end = batch(&group, last.map(|(_, key)| key), &mut step);
-                step.next = Some([description.clone()].into_iter().chain(end).collect());
+                let end = correct_batch(&group, last.map(|(_, key)| key), &mut step);
+                step.next = Some([fingerprint.clone()].into_iter().chain(end).collect());
             }
         });
         // A wait at the commit would hold the batch's locks, and could not be tried again.
@@ -108,7 +108,11 @@ pub fn recount_batch(parent: &str, position: Option<&str>) -> Option<String> {
         |group| {
             if number == wanted {
                 child_triggers::before_recount(group.child_oid);
-                end = Some(batch(group, Some(&after), &mut ValidationStep::default()));
+                end = Some(correct_batch(
+                    group,
+                    Some(&after),
+                    &mut ValidationStep::default(),
+                ));
             }
             number += 1;
         },
@@ -122,14 +126,14 @@ fn flush_above(table: &str, seen: &mut Vec<Oid>) {
     if let Some(table) = find_table(table).filter(|table| !seen.contains(table)) {
         seen.push(table);
         levels::flush(table);
-        for counter in counters_of(table).counters {
-            flush_above(&counter.parent, seen);
+        for rollup in rollups_of(table).counters {
+            flush_above(&rollup.parent, seen);
         }
     }
 }
 
 /// Identifies the rollups until their triggers are replaced or disabled. After that, the checked parents may be wrong again.
-fn describe(child: &Table, spec: &Rollups) -> String {
+fn fingerprint(child: &Table, spec: &Rollups) -> String {
     let triggers = store::attachments::<Rollups>(child.oid)
         .into_iter()
         .flat_map(|one| one.triggers);
@@ -138,10 +142,14 @@ fn describe(child: &Table, spec: &Rollups) -> String {
 }
 
 /// Corrects the parents after a key. Returns the last key, or none at the end of the table.
-fn batch(group: &Group, after: Option<&[String]>, step: &mut ValidationStep) -> Vec<String> {
+fn correct_batch(
+    group: &Group,
+    after: Option<&[String]>,
+    step: &mut ValidationStep,
+) -> Vec<String> {
     let mut range = format!("NOT {}", group.lacks_key());
     if let Some(key) = after.filter(|key| key.len() == group.keys.len()) {
-        range += &format!(" AND {}", compare(group, key, true));
+        range += &format!(" AND {}", key_bound(group, key, true));
     }
     let order = group.keys(|_, key| format!("p.{}", key.parent));
     let texts = group.keys(|_, key| format!("p.{}::text", key.parent));
@@ -152,7 +160,7 @@ fn batch(group: &Group, after: Option<&[String]>, step: &mut ValidationStep) -> 
     );
     let end = query::value::<Vec<String>>(&end, &[]);
     let ranges = match &end {
-        Some(key) => vec![format!("{range} AND {}", compare(group, key, false))],
+        Some(key) => vec![format!("{range} AND {}", key_bound(group, key, false))],
         None => vec![range, group.lacks_key()],
     };
     for range in ranges {
@@ -169,7 +177,7 @@ fn batch(group: &Group, after: Option<&[String]>, step: &mut ValidationStep) -> 
 }
 
 /// Checks whether the key of `p` comes after `key`, or else whether it does not. An index can evaluate either.
-fn compare(group: &Group, key: &[String], is_after: bool) -> String {
+fn key_bound(group: &Group, key: &[String], is_after: bool) -> String {
     let parts = group.keys.iter().zip(key).map(|(own, text)| {
         let column = &own.parent_column;
         let type_name = catalog::type_name(catalog::base_type(column.type_oid), -1);
@@ -204,15 +212,15 @@ fn compare(group: &Group, key: &[String], is_after: bool) -> String {
 }
 
 /// Marks rollups as validated, while no transaction is writing the child.
-fn mark(child: &Table, validated: &Rollups) {
+fn mark_validated(child: &Table, validated: &Rollups) {
     keep_writers_out(child.oid);
-    let mut spec = counters_of(child.oid);
-    for counter in spec
+    let mut spec = rollups_of(child.oid);
+    for rollup in spec
         .counters
         .iter_mut()
         .filter(|one| validated.counters.contains(one))
     {
-        counter.pending = false;
+        rollup.pending = false;
     }
     for mut attachment in store::attachments::<Rollups>(child.oid) {
         attachment.spec = spec.boxed();

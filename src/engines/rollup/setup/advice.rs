@@ -1,9 +1,9 @@
 //! The notices and warnings of a create call.
 
 use super::indexes::Indexes;
-use crate::engines::rollup::queries::figure::Method;
 use crate::engines::rollup::queries::group::Group;
-use crate::engines::rollup::registry::{self, counters_of};
+use crate::engines::rollup::queries::rollup_sql::Method;
+use crate::engines::rollup::registry::{self, rollups_of};
 use crate::engines::rollup::resolve::{INTEGERS, find_table};
 use crate::engines::rollup::spec::{Rollup, RollupKind};
 use crate::error::rollup as errors;
@@ -28,32 +28,31 @@ WHERE t.table_id IN ($1, $2) AND p.oid = $2 AND NOT t.is_internal AND t.is_enabl
           AND position('\x00'::bytea || convert_to($3, 'UTF8') || '\x00'::bytea IN '\x00'::bytea || t.arguments) > 0)
 ORDER BY 2, 1"#;
 
-pub fn warn_of_writers(counter: &Rollup, child: Oid, parent: Oid) {
-    let arguments = [child.into(), parent.into(), counter.column.as_str().into()];
+pub fn warn_of_writers(rollup: &Rollup, child: Oid, parent: Oid) {
+    let arguments = [child.into(), parent.into(), rollup.column.as_str().into()];
     let found = query::rows(WRITERS, &arguments, |row| {
         (row.required::<String>(1), row.required::<String>(2))
     });
     for (trigger, table) in found {
-        errors::second_writer(&trigger, &table, &counter.title()).report(PgLogLevel::WARNING);
+        errors::second_writer(&trigger, &table, &rollup.title()).report(PgLogLevel::WARNING);
     }
 }
 
-pub fn warn_of_missing_index(counter: &Rollup, child: Oid) {
+pub fn warn_of_missing_index(rollup: &Rollup, child: Oid) {
     let child = open(child);
-    if let Some(statement) = Indexes::of(counter, &child).missing() {
-        errors::missing_index(&counter.title(), &qualified_name(&child), &statement)
+    if let Some(statement) = Indexes::of(rollup, &child).missing() {
+        errors::missing_index(&rollup.title(), &qualified_name(&child), &statement)
             .report(PgLogLevel::WARNING);
     }
 }
 
 /// Warns of an average in an integer column. A `numeric` without decimals says that the rounding is meant.
-pub fn warn_of_rounding(counter: &Rollup, parent: Oid) {
-    let column = catalog::column(&open(parent), &counter.column);
-    if counter.kind == RollupKind::Average
-        && INTEGERS.contains(&catalog::base_type(column.type_oid))
+pub fn warn_of_rounding(rollup: &Rollup, parent: Oid) {
+    let column = catalog::column(&open(parent), &rollup.column);
+    if rollup.kind == RollupKind::Average && INTEGERS.contains(&catalog::base_type(column.type_oid))
     {
         let quoted = catalog::quote_ident(&column.name);
-        errors::rounded_average(&counter.title(), &counter.parent, &quoted)
+        errors::rounded_average(&rollup.title(), &rollup.parent, &quoted)
             .report(PgLogLevel::WARNING);
     }
 }
@@ -63,16 +62,16 @@ SELECT indexrelid::regclass::text
 FROM pg_index WHERE indrelid = $1 AND $2 = ANY ((indkey::int2[])[:indnkeyatts - 1]) AND indisunique ORDER BY 1";
 
 /// Warns of the constraints on a rollup's column that make writes fail.
-pub fn warn_of_constraints(counter: &Rollup, parent: Oid) {
+pub fn warn_of_constraints(rollup: &Rollup, parent: Oid) {
     let (title, arguments) = (
-        counter.title(),
+        rollup.title(),
         [
             parent.into(),
-            catalog::lookup::column_number(parent, &counter.column).into(),
+            catalog::lookup::column_number(parent, &rollup.column).into(),
         ],
     );
     for key in constraints::declared_foreign_keys(Some(parent)) {
-        if key.on_delete != KeyAction::Reset && key.column_names().contains(&counter.column) {
+        if key.on_delete != KeyAction::Reset && key.column_names().contains(&rollup.column) {
             let table = RelationName::of(key.referenced)
                 .unwrap_or_default()
                 .to_string();
@@ -113,10 +112,10 @@ pub fn warn_of_whole_row_saves(rollup: &Rollup, child: Oid, parent: Oid) {
 }
 
 /// Warns if a new rollup leaves no one order in which all sessions lock the parents.
-pub fn warn_of_lock_order(counter: &Rollup, child: Oid, parent: Oid) {
-    let title = counter.title();
+pub fn warn_of_lock_order(rollup: &Rollup, child: Oid, parent: Oid) {
+    let title = rollup.title();
     let mut others = registry::of_parent(parent).into_iter();
-    if let Some((_, other)) = others.find(|(_, other)| other.at_commit != counter.at_commit) {
+    if let Some((_, other)) = others.find(|(_, other)| other.at_commit != rollup.at_commit) {
         errors::mixed_timings(&title, &other.title()).report(PgLogLevel::WARNING);
     }
     // A tree is a circle that its owner cannot avoid.
@@ -138,20 +137,20 @@ fn path(from: Oid, to: Oid, seen: &mut Vec<Oid>) -> Option<Vec<Oid>> {
         return None;
     }
     seen.push(from);
-    let counters = counters_of(from).counters;
+    let counters = rollups_of(from).counters;
     let mut parents = counters.iter().filter_map(|one| find_table(&one.parent));
     let rest = parents.find_map(|parent| path(parent, to, seen))?;
     Some([vec![from], rest].concat())
 }
 
 /// Says if a new sum or average cannot be kept by adding. `groups` are all of the child, as they are once validated.
-pub fn tell_of_recounts(counter: &Rollup, groups: &[Group]) {
-    let figures = groups.iter().filter(|group| group.parent == counter.parent);
-    let mut figures = figures.flat_map(|group| &group.figures);
-    if !figures.any(|figure| figure.name == counter.column && figure.method == Method::Look) {
+pub fn report_recounting(rollup: &Rollup, groups: &[Group]) {
+    let resolved = groups.iter().filter(|group| group.parent == rollup.parent);
+    let mut resolved = resolved.flat_map(|group| &group.rollups);
+    if !resolved.any(|sql| sql.name == rollup.column && sql.method == Method::Reread) {
         return;
     }
-    let remedy = match counter.kind {
+    let remedy = match rollup.kind {
         RollupKind::Average => "keep a sum and a count of the same value beside it",
         RollupKind::Sum => "give it a type that holds the sum without rounding",
         RollupKind::Count
@@ -163,6 +162,6 @@ pub fn tell_of_recounts(counter: &Rollup, groups: &[Group]) {
     };
     pgrx::notice!(
         "each write recounts {} from all children of its parent; to avoid that, {remedy}",
-        counter.title()
+        rollup.title()
     );
 }

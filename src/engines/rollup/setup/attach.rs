@@ -4,7 +4,7 @@ use super::advice;
 use super::exact::ExactCalls;
 use crate::attachment::locks::SetupLocks;
 use crate::attachment::{check, store};
-use crate::engines::rollup::registry::{self, counters_of};
+use crate::engines::rollup::registry::{self, rollups_of};
 use crate::engines::rollup::repair::recount::{self, require_latest};
 use crate::engines::rollup::resolve::{constant_default, find_table, groups};
 use crate::engines::rollup::spec::{COUNTER_COMMENT, Children, Rollup, Rollups};
@@ -41,7 +41,7 @@ fn lock(
 
 /// The function that a user called.
 #[derive(Clone, Copy, PartialEq)]
-pub enum Call {
+pub enum CreateFunction {
     /// `create_counter`, `create_sum` or `create_average`.
     Counter,
     Rollup,
@@ -49,7 +49,12 @@ pub enum Call {
 
 /// Attaches counters to a child, in the place of those of the same columns, and counts those that are not pending. The
 /// counters have one parent, and the caller owns both tables.
-pub fn create(child: pg_sys::Oid, parent: pg_sys::Oid, counters: Vec<Rollup>, call: Call) {
+pub fn create(
+    child: pg_sys::Oid,
+    parent: pg_sys::Oid,
+    counters: Vec<Rollup>,
+    call: CreateFunction,
+) {
     let owner = catalog::owner(&open(child));
     let mut new = Rollups {
         counters,
@@ -57,14 +62,14 @@ pub fn create(child: pg_sys::Oid, parent: pg_sys::Oid, counters: Vec<Rollup>, ca
     };
     check::require_valid(child, &new);
     as_owner(owner, || {
-        for counter in &new.counters {
-            require_zero_default(counter, child, parent, call);
-            advice::warn_of_writers(counter, child, parent);
-            advice::warn_of_constraints(counter, parent);
-            advice::warn_of_rounding(counter, parent);
-            if call == Call::Rollup {
-                advice::warn_of_missing_index(counter, child);
-                advice::warn_of_whole_row_saves(counter, child, parent);
+        for rollup in &new.counters {
+            require_zero_default(rollup, child, parent, call);
+            advice::warn_of_writers(rollup, child, parent);
+            advice::warn_of_constraints(rollup, parent);
+            advice::warn_of_rounding(rollup, parent);
+            if call == CreateFunction::Rollup {
+                advice::warn_of_missing_index(rollup, child);
+                advice::warn_of_whole_row_saves(rollup, child, parent);
             }
         }
     });
@@ -73,15 +78,15 @@ pub fn create(child: pg_sys::Oid, parent: pg_sys::Oid, counters: Vec<Rollup>, ca
     });
     let counters = &new.counters;
     write_triggers(child, parent, &spec);
-    for counter in counters {
-        replace_comment(parent, &counter.column, None, Some(COUNTER_COMMENT));
+    for rollup in counters {
+        replace_comment(parent, &rollup.column, None, Some(COUNTER_COMMENT));
     }
     as_owner(owner, || {
-        for counter in counters {
-            advice::warn_of_lock_order(counter, child, parent);
+        for rollup in counters {
+            advice::warn_of_lock_order(rollup, child, parent);
         }
-        count(child, &new);
-        tell_of_recounts(child, counters, spec);
+        count_existing_rows(child, &new);
+        report_recounting(child, counters, spec);
     });
 }
 
@@ -90,9 +95,9 @@ fn with_added(
     child: pg_sys::Oid,
     parent: pg_sys::Oid,
     counters: &mut [Rollup],
-    call: Call,
+    call: CreateFunction,
 ) -> Rollups {
-    let mut spec = counters_of(child);
+    let mut spec = rollups_of(child);
     for new in counters.iter_mut() {
         refuse_second_counter(new, child, parent);
         // A parent that does not exist was renamed.
@@ -102,7 +107,9 @@ fn with_added(
         };
         let replaced = spec.counters.extract_if(.., is_replaced).last();
         // The released calls have no argument for these choices.
-        if let Some(old) = replaced.filter(|_| call == Call::Counter && !ExactCalls::are_on()) {
+        if let Some(old) =
+            replaced.filter(|_| call == CreateFunction::Counter && !ExactCalls::are_on())
+        {
             (new.protect, new.at_commit) = (old.protect, old.at_commit);
         }
     }
@@ -114,14 +121,14 @@ fn with_added(
 }
 
 /// Corrects the figures of new counters, and says how many parents had others, if any.
-fn count(child: pg_sys::Oid, new: &Rollups) {
+fn count_existing_rows(child: pg_sys::Oid, new: &Rollups) {
     let titles = new
         .counters
         .iter()
         .map(Rollup::title)
         .collect::<Vec<_>>()
         .join(" and ");
-    if let Some(pending) = new.counters.iter().find(|counter| counter.pending) {
+    if let Some(pending) = new.counters.iter().find(|rollup| rollup.pending) {
         for group in groups(new, &open(child)) {
             // Two arrays or enums share an operator class, and may still have no `=`.
             query::values::<i32>(
@@ -148,7 +155,7 @@ fn count(child: pg_sys::Oid, new: &Rollups) {
     }
 }
 
-fn tell_of_recounts(child: pg_sys::Oid, new: &[Rollup], mut all: Rollups) {
+fn report_recounting(child: pg_sys::Oid, new: &[Rollup], mut all: Rollups) {
     // A counter that a migration has broken must not keep another one from being created.
     all.counters.retain(|one| {
         let is_beside = |new: &Rollup| {
@@ -158,10 +165,10 @@ fn tell_of_recounts(child: pg_sys::Oid, new: &[Rollup], mut all: Rollups) {
     });
     all.counters
         .iter_mut()
-        .for_each(|counter| counter.pending = false);
+        .for_each(|rollup| rollup.pending = false);
     let groups = groups(&all, &open(child));
     new.iter()
-        .for_each(|counter| advice::tell_of_recounts(counter, &groups));
+        .for_each(|rollup| advice::report_recounting(rollup, &groups));
 }
 
 /// Takes away the counter of a column. `key` are the child's columns, if the caller names them.
@@ -171,12 +178,12 @@ pub fn drop(child: pg_sys::Oid, key: Option<&[String]>, parent: pg_sys::Oid, col
     }
     let spec = lock(child, parent, || {
         let (child_name, parent_name) = (name_of(child), name_of(parent));
-        let mut spec = counters_of(child);
+        let mut spec = rollups_of(child);
         let before = spec.counters.len();
-        spec.counters.retain(|counter| {
-            counter.parent != parent_name
-                || counter.column != column
-                || key.is_some_and(|key| !counter.key.iter().map(|(child, _)| child).eq(key))
+        spec.counters.retain(|rollup| {
+            rollup.parent != parent_name
+                || rollup.column != column
+                || key.is_some_and(|key| !rollup.key.iter().map(|(child, _)| child).eq(key))
         });
         if spec.counters.len() == before {
             error::raise(errors::no_such_counter(column, &parent_name, &child_name));
@@ -228,7 +235,7 @@ fn children_of(parent: pg_sys::Oid, child: pg_sys::Oid, spec: &Rollups) -> Child
             .any(|one| one.parent == parent_name && one.protect)
     };
     let mut others = children.iter().filter_map(|name| find_table(name));
-    let protect = protects(spec) || others.any(|other| protects(&counters_of(other)));
+    let protect = protects(spec) || others.any(|other| protects(&rollups_of(other)));
 
     if is_counted {
         children.push(child_name);
@@ -259,18 +266,23 @@ fn refuse_second_counter(new: &Rollup, child: pg_sys::Oid, parent: pg_sys::Oid) 
 
 /// Refuses a new count or sum whose column does not start at 0. A running one corrects each new parent, so it works
 /// with any default. `create_rollup` also accepts a column without one, as Django leaves it.
-fn require_zero_default(counter: &Rollup, child: pg_sys::Oid, parent: pg_sys::Oid, call: Call) {
-    let is_same = |old: &Rollup| old.parent == counter.parent && old.column == counter.column;
-    if !counter.kind.starts_at_zero() || counters_of(child).counters.iter().any(is_same) {
+fn require_zero_default(
+    rollup: &Rollup,
+    child: pg_sys::Oid,
+    parent: pg_sys::Oid,
+    call: CreateFunction,
+) {
+    let is_same = |old: &Rollup| old.parent == rollup.parent && old.column == rollup.column;
+    if !rollup.kind.starts_at_zero() || rollups_of(child).counters.iter().any(is_same) {
         return;
     }
-    let name = &counter.column;
+    let name = &rollup.column;
     let is_zero = constant_default(&open(parent), name)
         .and_then(|default| query::value(&format!("SELECT ({default})::numeric = 0"), &[]));
-    if !is_zero.unwrap_or(call == Call::Rollup) {
+    if !is_zero.unwrap_or(call == CreateFunction::Rollup) {
         error::raise(errors::counter_default(
             name,
-            &counter.parent,
+            &rollup.parent,
             &quote_ident(name),
         ));
     }

@@ -22,8 +22,8 @@ const EXACT: [Oid; 4] = [
 ];
 const FLOATING: [Oid; 2] = [pg_sys::FLOAT4OID, pg_sys::FLOAT8OID];
 
-pub fn counter(check: &mut ProblemCollector, counter: &Rollup) -> Option<()> {
-    let (child, parent) = (check.table, Table::parse(&counter.parent)?);
+pub fn check_rollup(check: &mut ProblemCollector, rollup: &Rollup) -> Option<()> {
+    let (child, parent) = (check.table, Table::parse(&rollup.parent)?);
     for table in [child, &parent]
         .into_iter()
         .filter(|table| table.inherits())
@@ -37,19 +37,19 @@ pub fn counter(check: &mut ProblemCollector, counter: &Rollup) -> Option<()> {
     // The triggers of the child write the parent as the child's owner.
     check.expect_same_owner(&parent);
     check.expect_stored_columns(|name, _| {
-        let references = counter.key.iter().map(|(reference, _)| reference);
-        references.chain(&counter.value).any(|read| read == name)
+        let references = rollup.key.iter().map(|(reference, _)| reference);
+        references.chain(&rollup.value).any(|read| read == name)
     });
-    figure(check, counter, &parent)?;
-    key(check, counter, &parent)?;
-    filter(check, counter, &parent);
+    check_column(check, rollup, &parent)?;
+    check_key(check, rollup, &parent)?;
+    check_filter(check, rollup, &parent);
     check.expect_trigger(&parent, PARENT);
-    if counter.protect {
+    if rollup.protect {
         check.expect_trigger(&parent, PROTECT);
     }
     check.warn_of_unpinned_triggers(
         &parent,
-        TableWrite::Update(std::slice::from_ref(&counter.column)),
+        TableWrite::Update(std::slice::from_ref(&rollup.column)),
     );
     Some(())
 }
@@ -66,10 +66,10 @@ fn refuse_emptied(check: &mut ProblemCollector, table: &Table) {
 /// Finds the kind of a type, such as numbers or times.
 const CATEGORY: &str = "SELECT typcategory::text FROM pg_type WHERE oid = $1";
 
-fn figure(check: &mut ProblemCollector, counter: &Rollup, parent: &Table) -> Option<()> {
-    let (name, column) = (&counter.column, parent.column(&counter.column)?);
-    let is_average = counter.kind == RollupKind::Average;
-    let fits = counter.kind.picks()
+fn check_column(check: &mut ProblemCollector, rollup: &Rollup, parent: &Table) -> Option<()> {
+    let (name, column) = (&rollup.column, parent.column(&rollup.column)?);
+    let is_average = rollup.kind == RollupKind::Average;
+    let fits = rollup.kind.selects_one_row()
         || EXACT.contains(&column.base_type)
         || is_average && FLOATING.contains(&column.base_type);
     if column.is_generated {
@@ -77,20 +77,20 @@ fn figure(check: &mut ProblemCollector, counter: &Rollup, parent: &Table) -> Opt
     } else if !fits {
         check.refuse(errors::counter_type(name, &column.table, &column.type_name));
     }
-    if counter.key.iter().any(|(_, key)| key == name) {
+    if rollup.key.iter().any(|(_, key)| key == name) {
         check.refuse(errors::counter_in_key(name, &column.table));
     }
-    if !counter.kind.starts_at_zero() && column.not_null && !has_start(parent, &column) {
+    if !rollup.kind.starts_at_zero() && column.not_null && !has_constant_default(parent, &column) {
         check.refuse(errors::average_not_null(name, &column.table));
     }
-    for key in &counter.order {
-        expression(check, &key.expression);
+    for key in &rollup.order {
+        check_expression(check, &key.expression);
     }
-    argument(check, counter, &column)
+    check_argument(check, rollup, &column)
 }
 
 /// Checks whether the column has a constant default.
-fn has_start(parent: &Table, column: &TableColumn) -> bool {
+fn has_constant_default(parent: &Table, column: &TableColumn) -> bool {
     let default = || {
         columns::named(parent.oid, &column.name)
             .and_then(|one| defaults::effective(parent.oid, &one))
@@ -100,18 +100,22 @@ fn has_start(parent: &Table, column: &TableColumn) -> bool {
         && parse_expression(parent, default).is_ok_and(|default| default.is_immutable)
 }
 
-fn argument(check: &mut ProblemCollector, counter: &Rollup, column: &TableColumn) -> Option<()> {
-    let Some(sql) = counter.argument() else {
+fn check_argument(
+    check: &mut ProblemCollector,
+    rollup: &Rollup,
+    column: &TableColumn,
+) -> Option<()> {
+    let Some(sql) = rollup.argument() else {
         return Some(());
     };
-    let (title, base, type_name) = match &counter.value {
+    let (title, base, type_name) = match &rollup.value {
         Some(name) => {
             let value = check.table.column(name)?;
             let title = format!("column \"{name}\" of {}", value.table);
             (title, value.base_type, value.type_name)
         }
         None => {
-            let base = catalog::base_type(expression(check, &sql)?.type_oid);
+            let base = catalog::base_type(check_expression(check, &sql)?.type_oid);
             (
                 format!("\"{sql}\""),
                 base,
@@ -119,7 +123,7 @@ fn argument(check: &mut ProblemCollector, counter: &Rollup, column: &TableColumn
             )
         }
     };
-    match counter.kind {
+    match rollup.kind {
         RollupKind::Sum | RollupKind::Average => {
             if !EXACT.contains(&base) {
                 check.refuse(errors::value_type(&title, &type_name));
@@ -132,7 +136,7 @@ fn argument(check: &mut ProblemCollector, counter: &Rollup, column: &TableColumn
         }
         RollupKind::Count | RollupKind::First | RollupKind::Last => (),
     }
-    if counter.kind.picks() && base != column.base_type {
+    if rollup.kind.selects_one_row() && base != column.base_type {
         let category = |of: Oid| {
             Snapshot::Latest
                 .run(|| query::values::<String>(CATEGORY, &[of.into()]))
@@ -142,9 +146,9 @@ fn argument(check: &mut ProblemCollector, counter: &Rollup, column: &TableColumn
         if ![category(base), "S".to_owned()].contains(&category(column.base_type))
             || !parse_expression(check.table, cast).is_ok_and(|cast| cast.is_immutable)
         {
-            let figure = (&column.name, &column.table, &column.type_name);
+            let target = (&column.name, &column.table, &column.type_name);
             check.refuse(errors::value_does_not_fit(
-                figure.0, figure.1, figure.2, &type_name,
+                target.0, target.1, target.2, &type_name,
             ));
         }
     }
@@ -152,7 +156,7 @@ fn argument(check: &mut ProblemCollector, counter: &Rollup, column: &TableColumn
 }
 
 /// Checks that triggers can compute an expression, and always get the same result.
-fn expression(check: &mut ProblemCollector, sql: &str) -> Option<Expression> {
+fn check_expression(check: &mut ProblemCollector, sql: &str) -> Option<Expression> {
     let parsed = parse_expression(check.table, || sql.to_owned()).ok()?;
     if !parsed.is_immutable {
         check.refuse(errors::filter_not_immutable(sql));
@@ -162,19 +166,19 @@ fn expression(check: &mut ProblemCollector, sql: &str) -> Option<Expression> {
 }
 
 /// Checks that the parent's key is unique at the end of each row.
-fn key(check: &mut ProblemCollector, counter: &Rollup, parent: &Table) -> Option<()> {
-    let key: Vec<_> = counter.key.iter().map(|(_, key)| key.clone()).collect();
+fn check_key(check: &mut ProblemCollector, rollup: &Rollup, parent: &Table) -> Option<()> {
+    let key: Vec<_> = rollup.key.iter().map(|(_, key)| key.clone()).collect();
     let mut foreign_keys = constraints::foreign_keys(check.table.oid).into_iter();
     if let Some(temporal) = foreign_keys.find(|one| {
         one.is_temporal
             && one.referenced == parent.oid
             && one.referenced_names().iter().all(|name| key.contains(name))
     }) {
-        check.refuse(errors::temporal_key(&temporal.name(), &counter.parent));
+        check.refuse(errors::temporal_key(&temporal.name(), &rollup.parent));
     } else if !check.is_unique(parent, &key) {
-        check.refuse(errors::key_not_unique(&key.join(", "), &counter.parent));
+        check.refuse(errors::key_not_unique(&key.join(", "), &rollup.parent));
     }
-    for (reference, key) in &counter.key {
+    for (reference, key) in &rollup.key {
         let (reference, key) = (check.table.column(reference)?, parent.column(key)?);
         if !are_comparable(&key, &reference) {
             check.refuse(errors::keys_do_not_compare(
@@ -189,18 +193,18 @@ fn key(check: &mut ProblemCollector, counter: &Rollup, parent: &Table) -> Option
     Some(())
 }
 
-fn filter(check: &mut ProblemCollector, counter: &Rollup, parent: &Table) {
-    let Some(sql) = &counter.filter else { return };
-    let Some(filter) = expression(check, sql) else {
+fn check_filter(check: &mut ProblemCollector, rollup: &Rollup, parent: &Table) {
+    let Some(sql) = &rollup.filter else { return };
+    let Some(filter) = check_expression(check, sql) else {
         return;
     };
     if catalog::base_type(filter.type_oid) != pg_sys::BOOLOID {
         check.refuse(errors::filter_not_boolean(sql));
     }
-    let figure = lookup::column_number(parent.oid, &counter.column);
+    let target = lookup::column_number(parent.oid, &rollup.column);
     if check.table.oid == parent.oid
-        && figure.is_some_and(|number| filter.columns.contains(&number))
+        && target.is_some_and(|number| filter.columns.contains(&number))
     {
-        check.refuse(errors::filter_by_counter(sql, &counter.column));
+        check.refuse(errors::filter_by_counter(sql, &rollup.column));
     }
 }

@@ -28,13 +28,13 @@ struct Index {
 
 /// The indexes of a child that can serve a rollup.
 pub struct Indexes<'a> {
-    counter: &'a Rollup,
+    rollup: &'a Rollup,
     child: &'a PgRelation,
     usable: Vec<Index>,
 }
 
 /// The way in which an index finds the first child of a parent.
-pub struct Fit {
+pub struct IndexFit {
     /// The position in the rollup's key of the column that comes last in the index.
     pub last_key: usize,
     /// The direction in which the scan passes that column.
@@ -46,11 +46,11 @@ pub struct Fit {
 }
 
 impl<'a> Indexes<'a> {
-    pub fn of(counter: &'a Rollup, child: &'a PgRelation) -> Indexes<'a> {
-        let filter = counter.filter.as_ref();
+    pub fn of(rollup: &'a Rollup, child: &'a PgRelation) -> Indexes<'a> {
+        let filter = rollup.filter.as_ref();
         let filter = filter.map(|sql| Expression::resolve(sql, child));
         let text = filter.as_ref().map(|one| one.without_alias(child.oid()));
-        let (text, key) = (text.unwrap_or_default(), key(counter));
+        let (text, key) = (text.unwrap_or_default(), key(rollup));
         let read = filter.iter().flat_map(|filter| &filter.columns);
         let read = read.filter_map(|number| lookup::column_name(child.oid(), *number));
         let mut read: Vec<_> = read.map(|name| quote_ident(&name)).collect();
@@ -88,7 +88,7 @@ impl<'a> Indexes<'a> {
             (is_implied || text.contains(&predicate)).then_some(index)
         });
         Indexes {
-            counter,
+            rollup,
             child,
             usable: indexes.into_iter().flatten().collect(),
         }
@@ -96,29 +96,29 @@ impl<'a> Indexes<'a> {
 
     /// Checks whether an index finds the children of one parent.
     pub fn has_key(&self) -> bool {
-        let key = key(self.counter);
+        let key = key(self.rollup);
         let mut first = self.usable.iter().filter_map(|index| index.columns.first());
         first.any(|column| key.contains(&column.expression))
     }
 
     /// Checks whether an index is certain to find the children of one parent, and no others.
     pub fn has_whole_key(&self) -> bool {
-        let key = key(self.counter);
+        let key = key(self.rollup);
         self.usable
             .iter()
             .any(|one| one.is_certain && one.fit(&key, &[]).is_some())
     }
 
     /// Returns the best index that has the key and then the first keys of `order`.
-    pub fn fit(&self, order: &[Sort]) -> Option<Fit> {
-        let (key, order) = (key(self.counter), self.as_in_an_index(order));
+    pub fn fit(&self, order: &[Sort]) -> Option<IndexFit> {
+        let (key, order) = (key(self.rollup), self.as_in_an_index(order));
         let fits = self.usable.iter().filter_map(|one| one.fit(&key, &order));
         let mut best = fits.max_by_key(|fit| (fit.allows_range, fit.sorted))?;
         // Only an equality finds one partition of a hash.
         if self.child.is_partitioned_table() {
             let tables = [vec![self.child.oid()], lookup::partitions(self.child.oid())].concat();
             best.allows_range &=
-                !lookup::partition_keys(&tables).contains(&self.counter.key[best.last_key].0);
+                !lookup::partition_keys(&tables).contains(&self.rollup.key[best.last_key].0);
         }
         Some(best)
     }
@@ -126,19 +126,21 @@ impl<'a> Indexes<'a> {
     /// Returns the statement that creates the best index, unless the child has one as good.
     pub fn missing(&self) -> Option<String> {
         use RollupKind::{Distinct, Max, Min};
-        let (counter, child) = (self.counter, self.child);
-        let is_sorted_by_value = matches!(counter.kind, Distinct | Min | Max);
-        let value = counter.argument().filter(|_| is_sorted_by_value);
+        let (rollup, child) = (self.rollup, self.child);
+        let is_sorted_by_value = matches!(rollup.kind, Distinct | Min | Max);
+        let value = rollup.argument().filter(|_| is_sorted_by_value);
         let order = value.map(Sort::ascending).into_iter();
-        let order = varying(order.chain(counter.order.clone()), counter, child);
+        let order = varying(order.chain(rollup.order.clone()), rollup, child);
         if self.fit(&order).is_some() {
             return None;
         }
         let sorted = self.as_in_an_index(&order);
         let sorted = sorted.iter().map(|sort| sort.sql(false));
-        let columns: Vec<_> = key(counter).into_iter().chain(sorted).collect();
-        let filter = counter.filter.as_ref().filter(|_| !order.is_empty());
-        let filter = filter.map_or(String::new(), |sql| format!(" WHERE {}", self.written(sql)));
+        let columns: Vec<_> = key(rollup).into_iter().chain(sorted).collect();
+        let filter = rollup.filter.as_ref().filter(|_| !order.is_empty());
+        let filter = filter.map_or(String::new(), |sql| {
+            format!(" WHERE {}", self.index_expression(sql))
+        });
         // PostgreSQL cannot index a partitioned table concurrently.
         let mode = if child.is_partitioned_table() {
             ""
@@ -156,13 +158,13 @@ impl<'a> Indexes<'a> {
         order
             .iter()
             .map(|sort| Sort {
-                expression: self.written(&sort.expression),
+                expression: self.index_expression(&sort.expression),
                 ..sort.clone()
             })
             .collect()
     }
 
-    fn written(&self, sql: &str) -> String {
+    fn index_expression(&self, sql: &str) -> String {
         if let Some(name) = plain_column(sql) {
             return name.to_owned();
         }
@@ -178,7 +180,7 @@ impl<'a> Indexes<'a> {
 }
 
 impl Index {
-    fn fit(&self, key: &[String], order: &[Sort]) -> Option<Fit> {
+    fn fit(&self, key: &[String], order: &[Sort]) -> Option<IndexFit> {
         let (own_key, rest) = self.columns.split_at_checked(key.len())?;
         let has = |name: &String| own_key.iter().any(|own| own.expression == *name);
         let last = own_key.last().filter(|_| key.iter().all(has))?;
@@ -189,7 +191,7 @@ impl Index {
         let sorted = pairs
             .take_while(|(wanted, own)| bare(wanted) == bare(&own.reversed_if(is_backward)))
             .count();
-        (sorted > 0 || order.is_empty()).then_some(Fit {
+        (sorted > 0 || order.is_empty()).then_some(IndexFit {
             last_key: key.iter().position(|name| *name == last.expression)?,
             key_order: last.reversed_if(is_backward),
             sorted,
@@ -198,8 +200,8 @@ impl Index {
     }
 }
 
-fn key(counter: &Rollup) -> Vec<String> {
-    counter
+fn key(rollup: &Rollup) -> Vec<String> {
+    rollup
         .key
         .iter()
         .map(|(child, _)| quote_ident(child))
@@ -216,13 +218,10 @@ fn plain_column(sql: &str) -> Option<&str> {
 /// Returns the sort keys that can tell the children of one parent apart: no constant, no column of the key, and none twice.
 pub fn varying(
     order: impl IntoIterator<Item = Sort>,
-    counter: &Rollup,
+    rollup: &Rollup,
     child: &PgRelation,
 ) -> Vec<Sort> {
-    let mut seen: Vec<_> = key(counter)
-        .iter()
-        .map(|name| format!("t.{name}"))
-        .collect();
+    let mut seen: Vec<_> = key(rollup).iter().map(|name| format!("t.{name}")).collect();
     let mut order = Vec::from_iter(order);
     order.retain(|Sort { expression, .. }| {
         let varies = !seen.contains(expression)

@@ -23,7 +23,7 @@ pub struct Request {
 
 impl Request {
     /// Resolves the expressions under the caller's search path.
-    pub fn counter(&self) -> Rollup {
+    pub fn rollup(&self) -> Rollup {
         let (child, parent) = (open(self.child), open(self.parent));
         catalog::require_owner(&child);
         catalog::require_owner(&parent);

@@ -3,12 +3,12 @@
 //! Rows are applied when the last open statement on the child ends, together with those of its cascades, or at the commit.
 //! Until then [`crate::pg::transaction::row_buffer`] keeps them, together with the parents that need a recount.
 
-use super::levels::{self, AT_COMMIT, AT_ONCE, ChildRows, ENGINE, HeldExtent, purpose};
+use super::levels::{self, AT_COMMIT, AT_ONCE, ApplyScope, ChildRows, ENGINE, buffer_for};
 use super::target::ParentTarget;
 use crate::engines::rollup::plan::{self, ChildPlan};
 use crate::engines::rollup::queries::group::Group;
-use crate::engines::rollup::registry::is_tracked;
-use crate::engines::rollup::repair::recount::{self, counted, require_latest};
+use crate::engines::rollup::registry::has_start_trigger;
+use crate::engines::rollup::repair::recount::{self, mark_recounted, require_latest};
 use crate::pg::query;
 use crate::pg::role_switch::{RoleSwitch, SAFE_PATH};
 use crate::pg::rollup_write::as_rollup_write;
@@ -43,18 +43,18 @@ fn after_statement(plan: &ChildPlan, trigger: &PgTrigger) {
         .iter()
         .filter(|target| target.is_affected(changes))
         .filter(|target| plan.targets.len() == 1 || !target.is_bypassed(changes));
-    let mut steps: Vec<_> = targets
+    let mut batches: Vec<_> = targets
         .map(|target| ChildRows {
             plan,
             target,
             changes,
         })
         .collect();
-    if steps.is_empty() && row_buffer::is_unused() && !levels::is_running() {
+    if batches.is_empty() && row_buffer::is_unused() && !levels::is_running() {
         return;
     }
-    if levels::adopts(plan.child) {
-        return steps.iter().for_each(ChildRows::hold);
+    if levels::hand_over_to_running_update(plan.child) {
+        return batches.iter().for_each(ChildRows::buffer);
     }
     // The last statement of the query applies the rows of all, so that each table of parents is visited once. But the
     // application's own statement trigger may read the figures.
@@ -63,14 +63,14 @@ fn after_statement(plan: &ChildPlan, trigger: &PgTrigger) {
         && deferred::is_possible()
         && !open_statements::has_later_trigger(trigger)
     {
-        steps.iter().for_each(ChildRows::hold);
-        return levels::wait_for_commit();
+        batches.iter().for_each(ChildRows::buffer);
+        return levels::apply_remaining_at_commit();
     }
     let waits =
         open_statements::is_open(ENGINE, plan.child) && !applies_within_a_parents_trigger(plan);
-    let later = steps.extract_if(.., |step| waits || step.target.first().at_commit);
-    later.for_each(|step| step.hold());
-    levels::apply(HeldExtent::Due(plan.child), steps);
+    let later = batches.extract_if(.., |batch| waits || batch.target.first().at_commit);
+    later.for_each(|batch| batch.buffer());
+    levels::apply(ApplyScope::Due(plan.child), batches);
 }
 
 /// Checks whether a parent's trigger has written the child, and can read the new figure at once. That is so where
@@ -85,15 +85,15 @@ fn applies_within_a_parents_trigger(plan: &ChildPlan) -> bool {
 
 /// Checks whether children may have left a parent, and that change has yet to be applied.
 pub fn may_subtract(child: Oid, at_commit: bool) -> bool {
-    open_statements::may_remove_rows(ENGINE, child) || purpose(at_commit).has_old_rows(child)
+    open_statements::may_remove_rows(ENGINE, child) || buffer_for(at_commit).has_old_rows(child)
 }
 
 /// Makes sure that no change to the child is added to a figure that a recount is about to compute.
 pub fn before_recount(child: Oid) {
     levels::flush(child);
-    levels::note_open_statements(child);
-    if !is_tracked(child) {
-        counted(child, false);
+    levels::prevent_double_counting(child);
+    if !has_start_trigger(child) {
+        mark_recounted(child, false);
     }
 }
 

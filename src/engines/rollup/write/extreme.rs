@@ -3,7 +3,7 @@
 //! A new child whose `y` lies beyond the stored `max(y)` is the maximum, and the last in any order that begins with `y`.
 //! A child short of it is neither, whether it comes or goes. The comparison holds once the parent is locked, as a sum does.
 
-use crate::engines::rollup::queries::figure::Figure;
+use crate::engines::rollup::queries::rollup_sql::RollupSql;
 use crate::engines::rollup::spec::{Rollup, RollupKind};
 use crate::pg::catalog::column_value::base_type;
 use crate::pg::catalog::constraints;
@@ -14,7 +14,7 @@ use pgrx::{PgRelation, pg_sys};
 /// A stored minimum or maximum, with conditions on a parent `p` and a child `t`. If none of them is true, it takes a look.
 pub struct Extreme {
     /// The places in the group of the figures that it settles, its own included.
-    pub figures: Vec<usize>,
+    pub positions: Vec<usize>,
     /// The inserted child gives these figures their values.
     pub wins: String,
     /// The inserted child leaves them as they are.
@@ -25,39 +25,44 @@ pub struct Extreme {
 
 /// Returns the extremes of a group if they settle all figures that pick a child, and otherwise none.
 pub fn all(
-    counters: &[&Rollup],
-    figures: &[Figure],
+    rollups: &[&Rollup],
+    resolved: &[RollupSql],
     child: &PgRelation,
     parent: &PgRelation,
 ) -> Vec<Extreme> {
-    let picking: Vec<_> = (0..counters.len())
-        .filter(|i| counters[*i].kind.picks())
+    let picking: Vec<_> = (0..rollups.len())
+        .filter(|i| rollups[*i].kind.selects_one_row())
         .collect();
     // The application may have written an unprotected figure.
     if picking
         .iter()
-        .any(|i| counters[*i].pending || !counters[*i].protect)
+        .any(|i| rollups[*i].pending || !rollups[*i].protect)
     {
         return Vec::new();
     }
-    let (mut open, mut all) = (picking.clone(), Vec::new());
+    let (mut undecided, mut all) = (picking.clone(), Vec::new());
     for i in picking {
-        if let Some(less) = exact_order(counters[i], child, parent) {
-            let settled =
-                open.extract_if(.., |j| *j == i || follows(counters[*j], counters[i], child));
-            all.push(Extreme::of(&figures[i], &less, settled.collect()));
+        if let Some(less) = exact_order(rollups[i], child, parent) {
+            let decided = undecided.extract_if(.., |j| {
+                *j == i || selects_row_of(rollups[*j], rollups[i], child)
+            });
+            all.push(Extreme::of(&resolved[i], &less, decided.collect()));
         }
     }
-    if open.is_empty() { all } else { Vec::new() }
+    if undecided.is_empty() {
+        all
+    } else {
+        Vec::new()
+    }
 }
 
 /// Returns `<` for a minimum or maximum whose column neither rounds the value nor sorts it by a collation.
-fn exact_order(counter: &Rollup, child: &PgRelation, parent: &PgRelation) -> Option<String> {
+fn exact_order(rollup: &Rollup, child: &PgRelation, parent: &PgRelation) -> Option<String> {
     let value = Expression::resolve(
-        &counter.argument().filter(|_| counter.order.is_empty())?,
+        &rollup.argument().filter(|_| rollup.order.is_empty())?,
         child,
     );
-    let column = catalog::column(parent, &counter.column);
+    let column = catalog::column(parent, &rollup.column);
     let (stored, value) = (
         base_type(column.type_oid, column.type_mod),
         base_type(value.type_oid, value.type_mod),
@@ -68,12 +73,12 @@ fn exact_order(counter: &Rollup, child: &PgRelation, parent: &PgRelation) -> Opt
 }
 
 /// Checks whether `first` or `last` picks a child that has the extreme value.
-fn follows(counter: &Rollup, extreme: &Rollup, child: &PgRelation) -> bool {
+fn selects_row_of(rollup: &Rollup, extreme: &Rollup, child: &PgRelation) -> bool {
     let is_never_null =
         |name: &String| constraints::has_no_nulls(child.oid(), &catalog::column(child, name));
-    counter.order.first().is_some_and(|key| {
-        let key = key.reversed_if(counter.kind == RollupKind::Last);
-        counter.filter == extreme.filter
+    rollup.order.first().is_some_and(|key| {
+        let key = key.reversed_if(rollup.kind == RollupKind::Last);
+        rollup.filter == extreme.filter
             && Some(key.expression) == extreme.argument()
             && key.descending == (extreme.kind == RollupKind::Max)
             && (!key.nulls_first || extreme.value.as_ref().is_some_and(is_never_null))
@@ -81,25 +86,25 @@ fn follows(counter: &Rollup, extreme: &Rollup, child: &PgRelation) -> bool {
 }
 
 impl Extreme {
-    fn of(figure: &Figure, less: &str, figures: Vec<usize>) -> Extreme {
-        let (stored, value) = (figure.stored(), figure.cast(&figure.value));
+    fn of(rollup: &RollupSql, less: &str, positions: Vec<usize>) -> Extreme {
+        let (stored, value) = (rollup.stored(), rollup.cast(&rollup.value));
         let is_beyond = |a: &str, b: &str| {
-            if figure.kind == RollupKind::Max {
+            if rollup.kind == RollupKind::Max {
                 format!("{b} {less} {a}")
             } else {
                 format!("{a} {less} {b}")
             }
         };
-        let filtered = |condition: String, otherwise: bool| match &figure.filter {
+        let filtered = |condition: String, otherwise: bool| match &rollup.filter {
             Some(filter) => format!("CASE WHEN {filter} THEN {condition} ELSE {otherwise} END"),
             None => format!("({condition})"),
         };
         // The column's default may be the value of no child.
-        let keeps = |condition: String| match figure.start {
+        let keeps = |condition: String| match rollup.empty_value {
             Some(_) => filtered(
                 format!(
                     "{condition} AND {}",
-                    figure.differs(&stored, &figure.start())
+                    rollup.differs(&stored, &rollup.empty_value())
                 ),
                 true,
             ),
@@ -111,7 +116,7 @@ impl Extreme {
         );
         Extreme {
             // A tie matters only to `first` and `last`.
-            loses: if figures.len() == 1 {
+            loses: if positions.len() == 1 {
                 keeps(format!("NOT {wins}"))
             } else {
                 had_lost.clone()
@@ -121,7 +126,7 @@ impl Extreme {
                 false,
             ),
             had_lost,
-            figures,
+            positions,
         }
     }
 }

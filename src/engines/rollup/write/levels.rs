@@ -7,8 +7,8 @@
 use super::target::ParentTarget;
 use crate::engines::rollup::plan::{self, ChildPlan};
 use crate::engines::rollup::queries::changes::{new_parents_name, row_names};
-use crate::engines::rollup::registry::counters_of;
-use crate::engines::rollup::repair::recount::{counted, was_counted};
+use crate::engines::rollup::registry::rollups_of;
+use crate::engines::rollup::repair::recount::{mark_recounted, was_recounted};
 use crate::engines::rollup::resolve::find_table;
 use crate::pg::catalog::lookup::{self, RelationName};
 use crate::pg::catalog::trigger_cache::{Cacheable, TriggerCache};
@@ -27,17 +27,17 @@ pub const ENGINE: &str = "counter";
 
 pub static AT_ONCE: RowBuffer = RowBuffer {
     engine: ENGINE,
-    drain: || apply(HeldExtent::Everything, Vec::new()),
+    drain: || apply(ApplyScope::Everything, Vec::new()),
 };
 
 pub static AT_COMMIT: RowBuffer = RowBuffer {
     engine: ENGINE,
-    drain: || apply(HeldExtent::Everything, Vec::new()),
+    drain: || apply(ApplyScope::Everything, Vec::new()),
 };
 
 /// Says which held rows are applied.
 #[derive(Clone, Copy, PartialEq)]
-pub enum HeldExtent {
+pub enum ApplyScope {
     /// Those that are due after a statement on this child.
     Due(Oid),
     /// All rows of this child and those that they cause, even if they would wait.
@@ -63,25 +63,25 @@ struct TableLevel {
 backend_state! {
     static LEVELS: &'static TriggerCache<TableLevel> = TriggerCache::leak();
     /// The children that the innermost call of [`apply`] is responsible for.
-    static CHILDREN: RefCell<Option<Vec<Oid>>> = const { RefCell::new(None) };
+    static CLAIMED_CHILDREN: RefCell<Option<Vec<Oid>>> = const { RefCell::new(None) };
 }
 
-pub fn purpose(at_commit: bool) -> &'static RowBuffer {
+pub fn buffer_for(at_commit: bool) -> &'static RowBuffer {
     if at_commit { &AT_COMMIT } else { &AT_ONCE }
 }
 
 /// Checks whether a visit's own UPDATE fired the running trigger. That call of [`apply`] then takes care of the child.
-pub fn adopts(child: Oid) -> bool {
-    is_rollup_write() && add_child(child)
+pub fn hand_over_to_running_update(child: Oid) -> bool {
+    is_rollup_write() && claim_child(child)
 }
 
 /// Checks whether a call of [`apply`] is running, as in a trigger of a parent.
 pub fn is_running() -> bool {
-    CHILDREN.with_borrow(Option::is_some)
+    CLAIMED_CHILDREN.with_borrow(Option::is_some)
 }
 
-fn add_child(child: Oid) -> bool {
-    CHILDREN.with_borrow_mut(|children| {
+fn claim_child(child: Oid) -> bool {
+    CLAIMED_CHILDREN.with_borrow_mut(|children| {
         let lacking = children.as_mut().filter(|all| !all.contains(&child));
         lacking.into_iter().for_each(|all| all.push(child));
         children.is_some()
@@ -89,47 +89,52 @@ fn add_child(child: Oid) -> bool {
 }
 
 /// Applies some steps, whose rows are not held, together with held rows.
-pub fn apply(extent: HeldExtent, mut steps: Vec<ChildRows>) {
-    let outer = scopeguard::guard(CHILDREN.replace(Some(Vec::new())), |before| {
-        CHILDREN.set(before)
+pub fn apply(scope: ApplyScope, mut batches: Vec<ChildRows>) {
+    let outer = scopeguard::guard(CLAIMED_CHILDREN.replace(Some(Vec::new())), |before| {
+        CLAIMED_CHILDREN.set(before)
     });
-    if let HeldExtent::Due(child) | HeldExtent::Child(child) = extent {
-        add_child(child);
+    if let ApplyScope::Due(child) | ApplyScope::Child(child) = scope {
+        claim_child(child);
     }
     for round in 0.. {
         // Rows of one child and parent are applied together.
-        let joining: Vec<_> = steps.extract_if(.., |step| step.is_held()).collect();
-        joining.iter().for_each(ChildRows::hold);
-        let mut held = due(extent, outer.is_some());
-        let parents = held.iter().map(|(_, key)| key.target);
-        let Some(parent) = first(parents.chain(steps.iter().map(ChildRows::parent))) else {
+        let joining: Vec<_> = batches
+            .extract_if(.., |batch| batch.has_buffered_rows())
+            .collect();
+        joining.iter().for_each(ChildRows::buffer);
+        let mut buffered = due_batches(scope, outer.is_some());
+        let parents = buffered.iter().map(|(_, key)| key.target);
+        let Some(parent) =
+            first_in_lock_order(parents.chain(batches.iter().map(ChildRows::parent)))
+        else {
             break;
         };
         row_buffer::require_progress(round, parent);
-        let own: Vec<_> = steps
-            .extract_if(.., |step| step.parent() == parent)
+        let own: Vec<_> = batches
+            .extract_if(.., |batch| batch.parent() == parent)
             .collect();
         // The rows of a child have one name in SQL, so its second timing gets a visit of its own.
-        held.retain(|(_, key)| key.target == parent && own.iter().all(|step| step.key() != *key));
-        held.sort_by_key(|(_, key)| key.table.to_u32());
-        held.dedup_by_key(|(_, key)| key.table);
-        let children = own.iter().chain(&steps).map(|step| step.plan.child);
+        buffered
+            .retain(|(_, key)| key.target == parent && own.iter().all(|batch| batch.key() != *key));
+        buffered.sort_by_key(|(_, key)| key.table.to_u32());
+        buffered.dedup_by_key(|(_, key)| key.table);
+        let children = own.iter().chain(&batches).map(|batch| batch.plan.child);
         let children: Vec<_> = children
-            .chain(held.iter().map(|(_, key)| key.table))
+            .chain(buffered.iter().map(|(_, key)| key.table))
             .collect();
         for child in &children {
-            add_child(*child);
+            claim_child(*child);
         }
-        open_statements::during(ENGINE, &children, || visit_with_held(own, &held));
+        open_statements::during(ENGINE, &children, || load_and_update(own, &buffered));
     }
     drop(outer);
-    wait_for_commit();
+    apply_remaining_at_commit();
 }
 
 /// Applies the held rows that wait neither for an open statement nor for the commit.
 pub fn apply_due() {
     if let Some(key) = AT_ONCE.pending_keys().first() {
-        apply(HeldExtent::Due(key.table), Vec::new());
+        apply(ApplyScope::Due(key.table), Vec::new());
     }
 }
 
@@ -147,42 +152,43 @@ pub fn flush_all() {
 /// Applies all held rows of a child now.
 pub fn flush(child: Oid) {
     if AT_ONCE.has_rows(child) || AT_COMMIT.has_rows(child) {
-        note_open_statements(child);
-        as_origin(|| apply(HeldExtent::Child(child), Vec::new()));
+        prevent_double_counting(child);
+        as_origin(|| apply(ApplyScope::Child(child), Vec::new()));
     }
 }
 
 /// Has a child recounted whose open statements have written rows that are not held yet.
-pub fn note_open_statements(child: Oid) {
+pub fn prevent_double_counting(child: Oid) {
     if open_statements::is_open(ENGINE, child) {
-        counted(child, false);
-        counted(child, true);
+        mark_recounted(child, false);
+        mark_recounted(child, true);
     }
 }
 
 /// Has the rows that are still held applied at the commit.
-pub fn wait_for_commit() {
+pub fn apply_remaining_at_commit() {
     AT_ONCE.apply_at_commit();
     AT_COMMIT.apply_at_commit();
 }
 
 /// Returns the held rows that can be applied, each with whether it would wait for the commit. A call from a trigger of the
 /// application leaves the rows of the call around it alone.
-fn due(extent: HeldExtent, is_nested: bool) -> Vec<(bool, BufferKey)> {
+fn due_batches(scope: ApplyScope, is_nested: bool) -> Vec<(bool, BufferKey)> {
     if row_buffer::is_unused() {
         return Vec::new();
     }
-    let is_own = |child| CHILDREN.with_borrow(|all| all.iter().flatten().any(|one| *one == child));
-    let is_due = |(at_commit, BufferKey { table, .. }): &(bool, BufferKey)| match extent {
-        HeldExtent::Everything => true,
-        HeldExtent::Child(child) if child == *table => true,
+    let is_own =
+        |child| CLAIMED_CHILDREN.with_borrow(|all| all.iter().flatten().any(|one| *one == child));
+    let is_due = |(at_commit, BufferKey { table, .. }): &(bool, BufferKey)| match scope {
+        ApplyScope::Everything => true,
+        ApplyScope::Child(child) if child == *table => true,
         _ if open_statements::is_open(ENGINE, *table) => false,
-        HeldExtent::Child(_) => is_own(*table),
-        HeldExtent::Due(_) if *at_commit => is_own(*table) && !deferred::is_possible(),
-        HeldExtent::Due(_) => is_own(*table) || !is_nested,
+        ApplyScope::Child(_) => is_own(*table),
+        ApplyScope::Due(_) if *at_commit => is_own(*table) && !deferred::is_possible(),
+        ApplyScope::Due(_) => is_own(*table) || !is_nested,
     };
     let waiting = |at_commit| {
-        purpose(at_commit)
+        buffer_for(at_commit)
             .pending_keys()
             .into_iter()
             .map(move |key| (at_commit, key))
@@ -191,10 +197,10 @@ fn due(extent: HeldExtent, is_nested: bool) -> Vec<(bool, BufferKey)> {
 }
 
 /// Returns the table that is visited first.
-fn first(tables: impl Iterator<Item = Oid>) -> Option<Oid> {
+fn first_in_lock_order(tables: impl Iterator<Item = Oid>) -> Option<Oid> {
     let level = |table| LEVELS.with(|levels| levels.get(table, || TableLevel::of(table)));
     tables.reduce(|a, b| {
-        if a != b && level(b).rank() < level(a).rank() {
+        if a != b && level(b).sort_key() < level(a).sort_key() {
             b
         } else {
             a
@@ -202,31 +208,34 @@ fn first(tables: impl Iterator<Item = Oid>) -> Option<Oid> {
     })
 }
 
-fn visit_with_held(own: Vec<ChildRows>, held: &[(bool, BufferKey)]) {
+fn load_and_update(own: Vec<ChildRows>, buffered: &[(bool, BufferKey)]) {
     let mut taken = Vec::new();
-    for (at_commit, key) in held {
-        let changes = purpose(*at_commit).take(*key);
+    for (at_commit, key) in buffered {
+        let changes = buffer_for(*at_commit).take(*key);
         if lookup::is_table(key.table) {
             taken.push((plan::of_child(key.table), changes, (key.target, *at_commit)));
         }
     }
     let taken = taken.iter().filter_map(|(plan, changes, place)| {
-        let target = plan.targets.iter().find(|one| one.place() == *place)?;
+        let target = plan
+            .targets
+            .iter()
+            .find(|one| one.destination() == *place)?;
         Some(ChildRows {
             plan,
             target,
             changes,
         })
     });
-    visit(&own.into_iter().chain(taken).collect::<Vec<_>>());
+    update_parent_table(&own.into_iter().chain(taken).collect::<Vec<_>>());
 }
 
 /// Applies the steps of one table of parents.
-fn visit(steps: &[ChildRows]) {
+fn update_parent_table(batches: &[ChildRows]) {
     // A reader such as `verify_counters` also applies pending changes.
     let _snapshot = Snapshot::PerQuery.enter();
     query::connect(|connection| {
-        for ChildRows { plan, changes, .. } in steps {
+        for ChildRows { plan, changes, .. } in batches {
             for (name, rows) in row_names(plan.child)
                 .iter()
                 .zip([&changes.old, &changes.new])
@@ -237,27 +246,29 @@ fn visit(steps: &[ChildRows]) {
                 rows.register(connection, &new_parents_name(plan.child, rows.table.oid()));
             }
         }
-        for same in steps.chunk_by(|a, b| a.plan.owner == b.plan.owner) {
+        for same in batches.chunk_by(|a, b| a.plan.owner == b.plan.owner) {
             RoleSwitch::unrestricted(same[0].plan.owner)
                 .with_settings(SAFE_PATH)
                 .run(|| {
                     ParentTarget::lock_together(
                         connection,
-                        same.iter().map(|step| (step.target, step.changes)),
+                        same.iter().map(|batch| (batch.target, batch.changes)),
                     );
-                    for step @ ChildRows {
+                    for batch @ ChildRows {
                         plan,
                         target,
                         changes,
                     } in same
                     {
                         let at_commit = target.first().at_commit;
-                        let can_add = !was_counted(plan.child, at_commit)
-                            && (plan.is_tracked || !target.needs_order());
+                        let can_add = !was_recounted(plan.child, at_commit)
+                            && (plan.has_start_trigger || !target.needs_order());
                         as_rollup_write(|| target.apply(connection, changes, can_add));
                         // The parent's triggers may have written children, which a recount has seen.
-                        if target.recounts(changes) && (!plan.is_tracked || step.is_held()) {
-                            counted(plan.child, at_commit);
+                        if target.recounts(changes)
+                            && (!plan.has_start_trigger || batch.has_buffered_rows())
+                        {
+                            mark_recounted(plan.child, at_commit);
                         }
                     }
                 });
@@ -277,14 +288,14 @@ impl ChildRows<'_> {
         }
     }
 
-    fn is_held(&self) -> bool {
-        purpose(self.target.first().at_commit)
+    fn has_buffered_rows(&self) -> bool {
+        buffer_for(self.target.first().at_commit)
             .pending_keys()
             .contains(&self.key())
     }
 
-    pub fn hold(&self) {
-        purpose(self.target.first().at_commit).add_rows(
+    pub fn buffer(&self) {
+        buffer_for(self.target.first().at_commit).add_rows(
             self.key(),
             self.changes,
             &self.target.reads,
@@ -296,8 +307,8 @@ impl TableLevel {
     fn of(table: Oid) -> TableLevel {
         let (mut tables, mut done) = (vec![table], 0);
         while let Some(child) = tables.get(done).copied() {
-            for counter in counters_of(child).counters {
-                let parent = find_table(&counter.parent).filter(|one| !tables.contains(one));
+            for rollup in rollups_of(child).counters {
+                let parent = find_table(&rollup.parent).filter(|one| !tables.contains(one));
                 tables.extend(parent);
             }
             done += 1;
@@ -306,7 +317,7 @@ impl TableLevel {
         TableLevel { name, tables }
     }
 
-    fn rank(&self) -> (Reverse<usize>, &str) {
+    fn sort_key(&self) -> (Reverse<usize>, &str) {
         (Reverse(self.tables.len()), &self.name)
     }
 }

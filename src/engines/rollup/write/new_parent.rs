@@ -2,9 +2,9 @@
 //! or has a new key. Neither locks a child unless it needs that recount.
 
 use super::child_triggers;
-use super::levels::{self, HeldExtent};
-use crate::engines::rollup::registry::{children_of, counters_of};
-use crate::engines::rollup::resolve::{find_table, is_partition, referenced_index, start_of};
+use super::levels::{self, ApplyScope};
+use crate::engines::rollup::registry::{children_of, rollups_of};
+use crate::engines::rollup::resolve::{empty_value, find_table, is_partition, referenced_index};
 use crate::engines::rollup::spec::Rollup;
 use crate::pg::catalog::column_value;
 use crate::pg::catalog::trigger_cache::{Cacheable, TriggerCache};
@@ -30,7 +30,7 @@ backend_state! {
 /// The rollups of the trigger's table. Columns are those of that table, which may be a partition.
 struct ParentRollups {
     tables: Vec<Oid>,
-    links: Vec<ChildRollups>,
+    children: Vec<ChildRollups>,
     /// Holds the values; declared last, so that it is freed last.
     _memory: OwnMemory,
 }
@@ -45,15 +45,15 @@ struct ChildRollups {
     /// The columns of all keys.
     key: Vec<StoredColumn>,
     key_names: Vec<String>,
-    figures: Vec<InitialFigure>,
+    columns: Vec<RollupColumn>,
     /// The query that last brought a parent to recount.
     last_query: Cell<Option<(pg_sys::TransactionId, pg_sys::CommandId)>>,
 }
 
-struct InitialFigure {
+struct RollupColumn {
     column: StoredColumn,
     /// The figure of a parent without children.
-    start: Option<Datum>,
+    empty_value: Option<Datum>,
     is_protected: bool,
 }
 
@@ -80,22 +80,22 @@ pub fn parent_changed<'a>(
         if !is_rollup_write() {
             plan.protect(table, old.as_ref(), &mut new);
             let cleared = plan
-                .links
+                .children
                 .iter()
-                .filter(|link| link.is_cleared_early(old.as_ref(), &new));
-            cleared.for_each(|link| link.hold_for_recount(trigger));
+                .filter(|of_child| of_child.is_cleared_before_commit(old.as_ref(), &new));
+            cleared.for_each(|of_child| of_child.buffer_for_recount(trigger));
         }
         return Some(new.into_result());
     }
-    for link in plan
-        .links
+    for of_child in plan
+        .children
         .iter()
-        .filter(|link| link.needs_recount(trigger, old.as_ref(), &new))
+        .filter(|of_child| of_child.needs_recount(trigger, old.as_ref(), &new))
     {
-        let waits = link.waits_for_other_rows(trigger);
-        link.hold_for_recount(trigger);
-        if !waits {
-            levels::apply(HeldExtent::Due(link.child), Vec::new());
+        let is_postponed = of_child.postpone_recount(trigger);
+        of_child.buffer_for_recount(trigger);
+        if !is_postponed {
+            levels::apply(ApplyScope::Due(of_child.child), Vec::new());
         }
     }
     None
@@ -103,34 +103,37 @@ pub fn parent_changed<'a>(
 
 impl ParentRollups {
     fn of(table: &PgRelation) -> ParentRollups {
-        let (mut tables, mut links, memory) = (vec![table.oid()], Vec::new(), OwnMemory::new());
+        let (mut tables, mut children, memory) = (vec![table.oid()], Vec::new(), OwnMemory::new());
         for child in children_of(table.oid()) {
             tables.push(child);
-            let mut spec = counters_of(child);
+            let mut spec = rollups_of(child);
             if spec.partition_of.is_some() {
                 continue;
             }
-            let place = |counter: &Rollup| (counter.parent.clone(), counter.at_commit);
-            spec.counters.sort_by_cached_key(place);
-            for same in spec.counters.chunk_by(|a, b| place(a) == place(b)) {
+            let grouping_key = |rollup: &Rollup| (rollup.parent.clone(), rollup.at_commit);
+            spec.counters.sort_by_cached_key(grouping_key);
+            for same in spec
+                .counters
+                .chunk_by(|a, b| grouping_key(a) == grouping_key(b))
+            {
                 let is_own =
                     |parent: &Oid| *parent == table.oid() || is_partition(table.oid(), *parent);
                 if let Some(parent) = find_table(&same[0].parent).filter(is_own) {
                     tables.push(parent);
                     // A default can call the owner's code, and a partition can belong to a superuser.
                     let parent = catalog::open(parent);
-                    let link = || ChildRollups::of(child, &parent, same, table, &memory);
-                    links.push(
+                    let of_child = || ChildRollups::of(child, &parent, same, table, &memory);
+                    children.push(
                         RoleSwitch::unrestricted(catalog::owner(&parent))
                             .with_settings(SAFE_PATH)
-                            .run(link),
+                            .run(of_child),
                     );
                 }
             }
         }
         ParentRollups {
             tables,
-            links,
+            children,
             _memory: memory,
         }
     }
@@ -138,11 +141,11 @@ impl ParentRollups {
     /// Gives a new parent the figures of one without children, and an updated one those that it had. The action
     /// of a foreign key passes, because the old figure refers to a row that is gone.
     fn protect(&self, table: &PgRelation, old: Option<&TriggerTuple>, new: &mut TriggerTuple) {
-        let figures = self.links.iter().flat_map(|link| &link.figures);
-        let kept = figures.filter(|figure| figure.is_protected).map(|figure| {
+        let columns = self.children.iter().flat_map(|of_child| &of_child.columns);
+        let kept = columns.filter(|rollup| rollup.is_protected).map(|rollup| {
             (
-                figure.column,
-                old.map_or(figure.start, |old| old.value(figure.column)),
+                rollup.column,
+                old.map_or(rollup.empty_value, |old| old.value(rollup.column)),
             )
         });
         let changed = kept.filter(|(column, value)| !is_same(*column, new.value(*column), *value));
@@ -157,11 +160,11 @@ impl ChildRollups {
     fn of(
         child: Oid,
         parent: &PgRelation,
-        counters: &[Rollup],
+        rollups: &[Rollup],
         table: &PgRelation,
         memory: &OwnMemory,
     ) -> ChildRollups {
-        let keys: BTreeSet<_> = counters.iter().map(|counter| &counter.key).collect();
+        let keys: BTreeSet<_> = rollups.iter().map(|rollup| &rollup.key).collect();
         let mut key_names: Vec<_> = keys
             .iter()
             .copied()
@@ -170,11 +173,11 @@ impl ChildRollups {
             .collect();
         key_names.sort_by(Ord::cmp);
         key_names.dedup();
-        let figure = |counter: &Rollup| {
-            let column = catalog::column(table, &counter.column);
+        let rollup_column = |rollup: &Rollup| {
+            let column = catalog::column(table, &rollup.column);
             let (base, modifier) = column_value::base_type(column.type_oid, column.type_mod);
-            let start = start_of(counter, parent).and_then(|start| {
-                if counter.kind.starts_at_zero() {
+            let start = empty_value(rollup, parent).and_then(|start| {
+                if rollup.kind.starts_at_zero() {
                     return Some(start);
                 }
                 let text = format!(
@@ -183,16 +186,16 @@ impl ChildRollups {
                 );
                 query::value::<String>(&text, &[])
             });
-            InitialFigure {
+            RollupColumn {
                 column: stored_column(&column),
-                start: start.map(|text| column_value::parse(&text, &column, memory)),
-                is_protected: counter.protect,
+                empty_value: start.map(|text| column_value::parse(&text, &column, memory)),
+                is_protected: rollup.protect,
             }
         };
         ChildRollups {
             child,
             parent: parent.oid(),
-            at_commit: counters[0].at_commit,
+            at_commit: rollups[0].at_commit,
             indexes: keys
                 .into_iter()
                 .map(|key| referenced_index(child, parent.oid(), key))
@@ -203,16 +206,20 @@ impl ChildRollups {
                 .collect(),
             key_names,
             last_query: Cell::default(),
-            figures: counters.iter().map(figure).collect(),
+            columns: rollups.iter().map(rollup_column).collect(),
         }
     }
 
     /// Has the trigger's new row recounted, as soon as all changes to the child are known.
-    fn hold_for_recount(&self, trigger: &PgTrigger) {
-        levels::purpose(self.at_commit).add_target_row(self.held_key(), trigger, &self.key_names);
+    fn buffer_for_recount(&self, trigger: &PgTrigger) {
+        levels::buffer_for(self.at_commit).add_target_row(
+            self.buffer_key(),
+            trigger,
+            &self.key_names,
+        );
     }
 
-    fn held_key(&self) -> BufferKey {
+    fn buffer_key(&self) -> BufferKey {
         BufferKey {
             table: self.child,
             target: self.parent,
@@ -221,7 +228,7 @@ impl ChildRollups {
 
     /// Lets the parents of one query be recounted together, unless the application's statement trigger may read their
     /// figures. The first is recounted at once, because most queries have no second.
-    fn waits_for_other_rows(&self, trigger: &PgTrigger) -> bool {
+    fn postpone_recount(&self, trigger: &PgTrigger) -> bool {
         let query = Some((
             transaction::current_subtransaction(),
             open_statements::command(),
@@ -231,19 +238,19 @@ impl ChildRollups {
         }
         let can_wait = || !self.at_commit && !open_statements::has_later_trigger(trigger);
         // A parent that is held already has arranged for the recount.
-        levels::purpose(self.at_commit).has_target_rows(self.held_key())
+        levels::buffer_for(self.at_commit).has_target_rows(self.buffer_key())
             || can_wait() && deferred::after_query(trigger, levels::apply_due)
     }
 
     /// Checks whether a foreign key's action has changed a figure while the child's deletion waits for the commit. If the
     /// child comes back, the two changes cancel out.
-    fn is_cleared_early(&self, old: Option<&TriggerTuple>, new: &TriggerTuple) -> bool {
-        let has_passed = |figure: &InitialFigure| {
-            let (column, value) = (figure.column, new.value(figure.column));
-            figure.is_protected && old.is_some_and(|old| !is_same(column, value, old.value(column)))
+    fn is_cleared_before_commit(&self, old: Option<&TriggerTuple>, new: &TriggerTuple) -> bool {
+        let has_passed = |rollup: &RollupColumn| {
+            let (column, value) = (rollup.column, new.value(rollup.column));
+            rollup.is_protected && old.is_some_and(|old| !is_same(column, value, old.value(column)))
         };
         self.at_commit
-            && self.figures.iter().any(has_passed)
+            && self.columns.iter().any(has_passed)
             && child_triggers::may_subtract(self.child, true)
     }
 
@@ -264,9 +271,9 @@ impl ChildRollups {
                     .as_ref()
                     .is_none_or(|all| all.iter().any(is_reused))
                     || self
-                        .figures
+                        .columns
                         .iter()
-                        .any(|figure| differs(figure.column, figure.start))
+                        .any(|rollup| differs(rollup.column, rollup.empty_value))
                     || child_triggers::may_subtract(self.child, self.at_commit)
             }
         }

@@ -14,12 +14,12 @@ use std::cell::Cell;
 
 backend_state! {
     /// The last transaction that has kept a turn. Each keeps at most one, since the lock table is small.
-    static LAST_TO_KEEP: Cell<Option<TransactionId>> = const { Cell::new(None) };
+    static LAST_LOCK_HOLDER: Cell<Option<TransactionId>> = const { Cell::new(None) };
 }
 
 /// Checks whether a write should queue. A DELETE takes no lock for the foreign key, so PostgreSQL queues it on the row.
 /// Under REPEATABLE READ, a writer that has waited nearly always fails.
-pub fn serves(is_insert: bool) -> bool {
+pub fn should_queue(is_insert: bool) -> bool {
     is_insert && !snapshot::is_repeatable_read()
 }
 
@@ -53,17 +53,17 @@ impl<'a> ParentQueue<'a> {
     }
 
     /// Runs `update` if the queue is empty. It returns whether it has updated the parent.
-    pub fn if_empty(&self, update: impl FnOnce() -> bool) -> Option<bool> {
+    pub fn run_if_empty(&self, update: impl FnOnce() -> bool) -> Option<bool> {
         let is_updated = advisory_lock::try_acquire(self.lock, ExclusiveLock).then(update)?;
         advisory_lock::release(self.lock, ExclusiveLock);
         Some(is_updated)
     }
 
     /// Runs `update` after the earlier writers. The turn then lasts as long as the row's lock.
-    pub fn in_turn(&self, update: impl FnOnce() -> bool) -> bool {
+    pub fn run_in_turn(&self, update: impl FnOnce() -> bool) -> bool {
         advisory_lock::acquire(self.lock, ExclusiveLock);
         let is_updated = update();
-        if !is_updated || LAST_TO_KEEP.replace(transaction::id()) == transaction::id() {
+        if !is_updated || LAST_LOCK_HOLDER.replace(transaction::id()) == transaction::id() {
             advisory_lock::release(self.lock, ExclusiveLock);
         }
         is_updated

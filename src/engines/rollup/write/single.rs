@@ -5,27 +5,27 @@ use super::queue::{self, ParentQueue};
 use crate::engines::rollup::queries::changes::Delta;
 use crate::engines::rollup::queries::group::Group;
 use crate::engines::rollup::queries::one_child::OneChild;
-use crate::engines::rollup::repair::recount::look_again;
+use crate::engines::rollup::repair::recount::require_latest_after_write;
 use crate::pg::catalog::{self, Column};
 use crate::pg::query::{Connection, Statement};
 use crate::pg::rows::row_set::RowSet;
 use crate::pg::transaction::row_lock;
 use pgrx::datum::DatumWithOid;
 
-pub struct Single {
+pub struct SingleRowUpdate {
     /// The columns that the group reads, those of the key first. A partition may have its own order of columns.
     columns: Vec<Column>,
     key_length: usize,
-    settle: Option<Statement>,
+    update_directly: Option<Statement>,
     find: Statement,
     lock: Statement,
     /// Is `None` if all figures add.
-    look: Option<Statement>,
+    reread: Option<Statement>,
     any_change: Option<Statement>,
 }
 
-impl Single {
-    pub fn of(Delta(group, sets): Delta, rows: &RowSet) -> Option<Single> {
+impl SingleRowUpdate {
+    pub fn of(Delta(group, sets): Delta, rows: &RowSet) -> Option<SingleRowUpdate> {
         let place = |name: &str| {
             group
                 .keys
@@ -42,14 +42,14 @@ impl Single {
         let types: Vec<_> = columns.iter().map(|column| column.type_oid).collect();
         let child = OneChild::of(group, &columns, sets.has_new)?;
         let statement = |sql| Statement::new(sql, &types).unpinned();
-        let look = (!group.only_adds()).then(|| group.statement(child.look(), &types));
-        Some(Single {
+        let reread = (!group.only_adds()).then(|| group.statement(child.reread(), &types));
+        Some(SingleRowUpdate {
             columns,
             key_length: names.partition_point(|name| place(name).is_some()),
-            settle: child.settle().map(statement),
+            update_directly: child.update_directly().map(statement),
             find: statement(child.find()),
             lock: statement(child.lock()),
-            look,
+            reread,
             any_change: child.any_change().map(statement),
         })
     }
@@ -65,22 +65,29 @@ impl Single {
             if has_null(&child[..self.key_length]) {
                 return true;
             }
-            let is_applied = match &self.look {
-                None if queue::serves(delta.1.has_new) => self.add(connection, group, child),
-                None => self.settle(connection, group, child),
-                Some(look) => {
-                    self.settle(connection, group, child)
-                        || self.lock_and_look(connection, delta, look, child)
+            let is_applied = match &self.reread {
+                None if queue::should_queue(delta.1.has_new) => self.add(connection, group, child),
+                None => self.update_directly(connection, group, child),
+                Some(reread) => {
+                    self.update_directly(connection, group, child)
+                        || self.lock_and_reread(connection, delta, reread, child)
                 }
             };
             is_applied || self.changes_nothing(connection, child)
         })
     }
 
-    fn settle(&self, connection: &Connection, group: &Group, child: &[DatumWithOid]) -> bool {
-        self.settle
+    fn update_directly(
+        &self,
+        connection: &Connection,
+        group: &Group,
+        child: &[DatumWithOid],
+    ) -> bool {
+        self.update_directly
             .as_ref()
-            .is_some_and(|settle| group.update_parents(connection, settle, child) > 0)
+            .is_some_and(|update_directly| {
+                group.update_parents(connection, update_directly, child) > 0
+            })
     }
 
     fn changes_nothing(&self, connection: &Connection, child: &[DatumWithOid]) -> bool {
@@ -89,42 +96,44 @@ impl Single {
             .is_some_and(|any| connection.execute(any, child) == 0)
     }
 
-    fn lock_and_look(
+    fn lock_and_reread(
         &self,
         connection: &Connection,
         delta: Delta,
-        look: &Statement,
+        reread: &Statement,
         child: &[DatumWithOid],
     ) -> bool {
         let mut stays = false;
         let is_locked = connection.for_each(&self.lock, child, |row| stays = row.value(1)) > 0;
         if is_locked && !stays {
-            delta.0.update_parents(connection, look, child);
-            look_again(connection, delta.0, || delta.wrong());
+            delta.0.update_parents(connection, reread, child);
+            require_latest_after_write(connection, delta.0, || delta.wrong());
         }
         is_locked
     }
 
     fn add(&self, connection: &Connection, group: &Group, child: &[DatumWithOid]) -> bool {
         let queue = ParentQueue::of(group, &self.columns[..self.key_length], child);
-        if let Some(is_added) = queue.if_empty(|| self.settle(connection, group, child)) {
+        if let Some(is_added) =
+            queue.run_if_empty(|| self.update_directly(connection, group, child))
+        {
             is_added
         } else if self.changes_nothing(connection, child) {
             true
-        } else if queue.is_shared() || self.must_pass_queue(connection, child) {
-            self.settle(connection, group, child)
+        } else if queue.is_shared() || self.must_skip_queue(connection, child) {
+            self.update_directly(connection, group, child)
         } else {
-            queue.in_turn(|| self.settle(connection, group, child))
+            queue.run_in_turn(|| self.update_directly(connection, group, child))
         }
     }
 
     /// Checks whether the parent is missing, or locked by this transaction. The sessions in its queue then wait for this one.
-    fn must_pass_queue(&self, connection: &Connection, child: &[DatumWithOid]) -> bool {
-        let mut must_pass = true;
+    fn must_skip_queue(&self, connection: &Connection, child: &[DatumWithOid]) -> bool {
+        let mut must_skip = true;
         connection.for_each(&self.find, child, |parent| {
-            must_pass = row_lock::may_be_held(parent.required(1), parent.required(2));
+            must_skip = row_lock::may_be_held(parent.required(1), parent.required(2));
         });
-        must_pass
+        must_skip
     }
 }
 

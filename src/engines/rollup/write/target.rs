@@ -1,11 +1,11 @@
 //! Applies the written rows of one child to one table of parents. It locks the parents in order, and updates each group.
 
 use super::orphans;
-use super::single::Single;
-use crate::engines::rollup::queries::changes::{self, Delta, Sets, new_parents_name};
-use crate::engines::rollup::queries::figure::Method;
+use super::single::SingleRowUpdate;
+use crate::engines::rollup::queries::changes::{self, Delta, PresentSets, new_parents_name};
 use crate::engines::rollup::queries::group::{ALL_DIGITS, Group, each};
-use crate::engines::rollup::repair::recount::look_again;
+use crate::engines::rollup::queries::rollup_sql::Method;
+use crate::engines::rollup::repair::recount::require_latest_after_write;
 use crate::error::{self, rollup as errors};
 use crate::pg::catalog;
 use crate::pg::context::with_settings;
@@ -23,25 +23,25 @@ pub struct ParentTarget {
     /// The columns of the child that the groups read.
     pub reads: Vec<String>,
     /// The same columns in the table of the plan's trigger, which may be a partition.
-    stored: OnceCell<Vec<StoredColumn>>,
+    stored_reads: OnceCell<Vec<StoredColumn>>,
     /// No other target of this backend has this number.
     id: u64,
     /// For one deleted child, and for one inserted child.
-    singles: [OnceCell<Option<Single>>; 2],
-    work: RefCell<FxHashMap<Sets, Rc<SetStatements>>>,
+    singles: [OnceCell<Option<SingleRowUpdate>>; 2],
+    statements: RefCell<FxHashMap<PresentSets, Rc<SetStatements>>>,
     /// The statements that lock the parents of this target and of others.
     joint_locks: RefCell<FxHashMap<TargetSets, Rc<Statement>>>,
-    renewals: OnceCell<Vec<Renewal>>,
+    new_parent_recounts: OnceCell<Vec<NewParentRecount>>,
 }
 
 /// The numbers of some targets, each with the sets that it has.
-type TargetSets = Vec<(u64, Sets)>;
+type TargetSets = Vec<(u64, PresentSets)>;
 
 /// A statement about so many rows is planned for each run, so the planner can weigh a join against a look for each parent.
 const MANY_PARENTS: i64 = 1000;
-const MOST_JOINT_LOCKS: usize = 32;
+const MAX_JOINT_LOCKS: usize = 32;
 /// Locking parents fails after other sessions have replaced one so many times in a row.
-const MOST_LOCK_ATTEMPTS: usize = 100;
+const MAX_LOCK_ATTEMPTS: usize = 100;
 
 backend_state! {
     static LAST_ID: Cell<u64> = const { Cell::new(0) };
@@ -51,10 +51,10 @@ backend_state! {
 struct SetStatements {
     lock: Statement,
     /// One for each group.
-    updates: Vec<Update>,
+    updates: Vec<GroupStatements>,
 }
 
-struct Update {
+struct GroupStatements {
     apply: Statement,
     correct: Statement,
     orphans: Statement,
@@ -62,7 +62,7 @@ struct Update {
 }
 
 /// The statements that recount one group for new parents.
-struct Renewal {
+struct NewParentRecount {
     parents: String,
     hashes: Statement,
     correct: Statement,
@@ -77,7 +77,7 @@ fn statement(sql: String) -> Statement {
 
 /// Runs a statement of [`changes::lock`] until it has locked each parent that it found. Returns their number.
 pub fn lock_all(connection: &Connection, lock: &Statement, rows: i64, parent: &str) -> i64 {
-    for _ in 0..MOST_LOCK_ATTEMPTS {
+    for _ in 0..MAX_LOCK_ATTEMPTS {
         let (mut locked, mut found) = (0_i64, 0_i64);
         connection.for_each(lock.sized(rows), &[], |row| {
             (locked, found) = (row.value(1), row.value(2))
@@ -95,12 +95,12 @@ impl ParentTarget {
         let mut target = ParentTarget {
             groups: Vec::new(),
             reads: Vec::new(),
-            stored: OnceCell::new(),
+            stored_reads: OnceCell::new(),
             id: LAST_ID.get(),
             singles: Default::default(),
-            work: RefCell::default(),
+            statements: RefCell::default(),
             joint_locks: RefCell::default(),
-            renewals: OnceCell::new(),
+            new_parent_recounts: OnceCell::new(),
         };
         target.add(group);
         target
@@ -114,7 +114,7 @@ impl ParentTarget {
     }
 
     /// Returns the parent, and whether the changes wait for the commit.
-    pub fn place(&self) -> (Oid, bool) {
+    pub fn destination(&self) -> (Oid, bool) {
         (self.first().parent_oid, self.first().at_commit)
     }
 
@@ -125,7 +125,7 @@ impl ParentTarget {
         };
         let column = |name: &String| catalog::stored_column(&catalog::column(&rows.table, name));
         !changes.leaves_unchanged(
-            self.stored
+            self.stored_reads
                 .get_or_init(|| self.reads.iter().map(column).collect()),
         )
     }
@@ -152,7 +152,7 @@ impl ParentTarget {
             Rc::new(statement(changes::lock(&deltas.collect::<Vec<_>>())))
         };
         let mut locks = first.joint_locks.take();
-        if locks.len() > MOST_JOINT_LOCKS {
+        if locks.len() > MAX_JOINT_LOCKS {
             locks.clear();
         }
         let lock = Rc::clone(locks.entry(combination.collect()).or_insert_with(new));
@@ -171,8 +171,8 @@ impl ParentTarget {
         others.find(|rows| rows.table.oid() == self.first().parent_oid)
     }
 
-    fn sets(&self, changes: &RowChanges) -> Sets {
-        Sets {
+    fn sets(&self, changes: &RowChanges) -> PresentSets {
+        PresentSets {
             has_old: changes.old.is_some(),
             has_new: changes.new.is_some(),
             has_new_parents: self.new_parents(changes).is_some(),
@@ -212,11 +212,11 @@ impl ParentTarget {
             }
         }
         if let Some(parents) = self.new_parents(changes) {
-            let renewals = self
-                .renewals
-                .get_or_init(|| self.groups.iter().map(Renewal::of).collect());
-            for (renewal, group) in renewals.iter().zip(&self.groups) {
-                renewal.run(connection, group, parents.count());
+            let new_parent_recounts = self
+                .new_parent_recounts
+                .get_or_init(|| self.groups.iter().map(NewParentRecount::of).collect());
+            for (recount, group) in new_parent_recounts.iter().zip(&self.groups) {
+                recount.run(connection, group, parents.count());
             }
         }
     }
@@ -231,8 +231,8 @@ impl ParentTarget {
         let (sets, rows) = (self.sets(changes), changes.count());
         if let (true, 1, false, [group]) = (can_add, rows, sets.has_new_parents, &self.groups[..]) {
             let delta = Delta(group, sets);
-            let single =
-                self.singles[usize::from(sets.has_new)].get_or_init(|| Single::of(delta, some));
+            let single = self.singles[usize::from(sets.has_new)]
+                .get_or_init(|| SingleRowUpdate::of(delta, some));
             if single
                 .as_ref()
                 .is_some_and(|one| one.apply(connection, delta, some))
@@ -241,44 +241,49 @@ impl ParentTarget {
             }
         }
         let new = || Rc::new(SetStatements::of(&self.deltas(changes)));
-        let work = Rc::clone(self.work.borrow_mut().entry(sets).or_insert_with(new));
-        if self.lock(connection, &work, rows) == 0 {
+        let statements = Rc::clone(self.statements.borrow_mut().entry(sets).or_insert_with(new));
+        if self.lock(connection, &statements, rows) == 0 {
             return;
         }
-        for (update, group) in work.updates.iter().zip(&self.groups) {
+        for (update, group) in statements.updates.iter().zip(&self.groups) {
             let delta = Delta(group, sets);
             if !can_add || group.reads_children() && !group.is_indexed {
                 group.update_parents(connection, update.correct.sized(rows), &[]);
-                look_again(connection, group, || group.wrong_each(&delta.parents()));
+                require_latest_after_write(connection, group, || {
+                    group.wrong_each(&delta.parents())
+                });
                 continue;
             }
             group.update_parents(connection, update.apply.sized(rows), &[]);
             if group.reads_children() {
                 // Another session may have written a child that left the parent as it was.
-                look_again(connection, group, || delta.wrong());
+                require_latest_after_write(connection, group, || delta.wrong());
             }
             let not_finite = update
                 .any_not_finite
                 .as_ref()
                 .filter(|_| snapshot::is_repeatable_read());
             if not_finite.is_some_and(|any| connection.execute(any.sized(rows), &[]) > 0) {
-                look_again(connection, group, || group.wrong_each(&delta.parents()));
+                require_latest_after_write(connection, group, || {
+                    group.wrong_each(&delta.parents())
+                });
             }
         }
     }
 
     /// Locks the changed parents, and returns their number. It waits for transactions that insert missing ones.
-    fn lock(&self, connection: &Connection, work: &SetStatements, rows: i64) -> i64 {
-        let lock =
-            |connection: &Connection| lock_all(connection, &work.lock, rows, &self.first().parent);
+    fn lock(&self, connection: &Connection, statements: &SetStatements, rows: i64) -> i64 {
+        let lock = |connection: &Connection| {
+            lock_all(connection, &statements.lock, rows, &self.first().parent)
+        };
         let locked = lock(connection);
         let is_complete = locked == rows * self.groups.len() as i64;
-        if is_complete || !self.groups.iter().any(|group| group.child_first) {
+        if is_complete || !self.groups.iter().any(|group| group.allows_orphans) {
             return locked;
         }
-        let all = work.updates.iter().zip(&self.groups);
+        let all = statements.updates.iter().zip(&self.groups);
         let all: Vec<_> = all
-            .filter_map(|(one, group)| group.child_first.then_some(&one.orphans))
+            .filter_map(|(one, group)| group.allows_orphans.then_some(&one.orphans))
             .collect();
         let missing = orphans::lock(connection, self.first().parent_oid, &all, rows);
         for (orphans, missing) in all.iter().zip(missing) {
@@ -295,7 +300,7 @@ impl ParentTarget {
 
 impl SetStatements {
     fn of(deltas: &[Delta]) -> SetStatements {
-        let update = |delta: &Delta| Update {
+        let update = |delta: &Delta| GroupStatements {
             apply: delta.0.statement(delta.apply(), &[]),
             correct: delta.0.statement(delta.0.correct(&delta.parents()), &[]),
             orphans: statement(delta.orphans()),
@@ -308,8 +313,8 @@ impl SetStatements {
     }
 }
 
-impl Renewal {
-    fn of(group: &Group) -> Renewal {
+impl NewParentRecount {
+    fn of(group: &Group) -> NewParentRecount {
         let (all, new) = (
             group.all_parents(),
             new_parents_name(group.child_oid, group.parent_oid),
@@ -324,7 +329,7 @@ impl Renewal {
             "{all} WHERE {lacks_key} AND EXISTS (SELECT FROM {new} AS p WHERE {lacks_key})"
         );
         let can_lack_key = group.can_lack_key();
-        Renewal {
+        NewParentRecount {
             hashes: statement(format!(
                 "SELECT {hash} FROM {new} AS p WHERE NOT {lacks_key}"
             )),
@@ -341,7 +346,7 @@ impl Renewal {
 
     /// The transaction has written the parents, so they are locked.
     fn run(&self, connection: &Connection, group: &Group, rows: i64) {
-        if group.child_first {
+        if group.allows_orphans {
             orphans::lock(connection, group.parent_oid, &[&self.hashes], rows);
         }
         let with_key = if rows < MANY_PARENTS {
@@ -352,6 +357,6 @@ impl Renewal {
         for correct in [with_key].into_iter().chain(&self.correct_without_key) {
             group.update_parents(connection, correct.sized(rows), &[]);
         }
-        look_again(connection, group, || group.wrong_each(&self.parents));
+        require_latest_after_write(connection, group, || group.wrong_each(&self.parents));
     }
 }

@@ -14,10 +14,10 @@ pub enum Method {
     /// finds the children with the value `x.v`.
     Distinct(String),
     /// Reads the parent's children.
-    Look,
+    Reread,
 }
 
-pub struct Figure {
+pub struct RollupSql {
     pub name: String,
     pub column: String,
     /// The column's type, or the base type of a domain.
@@ -38,13 +38,13 @@ pub struct Figure {
     /// The expressions on which the figure depends, beside its key and its condition.
     pub inputs: Vec<String>,
     /// The figure of a parent without children, unless it is NULL.
-    pub start: Option<String>,
+    pub empty_value: Option<String>,
 }
 
-impl Figure {
+impl RollupSql {
     /// Checks whether children are compared one by one, because no sum describes their change.
     fn compares_rows(&self) -> bool {
-        self.kind.picks() || self.kind == RollupKind::Distinct
+        self.kind.selects_one_row() || self.kind == RollupKind::Distinct
     }
 
     fn call(&self, function: &str, argument: &str) -> String {
@@ -116,38 +116,38 @@ impl Figure {
         format!("COALESCE(p.{}, 0) + {amount}", self.column)
     }
 
-    pub fn start(&self) -> String {
-        self.cast(self.start.as_deref().unwrap_or("NULL"))
+    pub fn empty_value(&self) -> String {
+        self.cast(self.empty_value.as_deref().unwrap_or("NULL"))
     }
 
     /// Returns the figure for a result over the children. A picked child's NULL stays, so `is_found` tells of that child.
-    pub fn or_start(&self, result: &str, is_found: &str) -> String {
+    pub fn or_empty_value(&self, result: &str, is_found: &str) -> String {
         let result = self.cast(result);
-        match &self.start {
+        match &self.empty_value {
             None => result,
-            Some(_) if self.kind.picks() => {
+            Some(_) if self.kind.selects_one_row() => {
                 format!(
                     "CASE WHEN {is_found} THEN {result} ELSE {} END",
-                    self.start()
+                    self.empty_value()
                 )
             }
-            Some(_) => format!("COALESCE({result}, {})", self.start()),
+            Some(_) => format!("COALESCE({result}, {})", self.empty_value()),
         }
     }
 
     /// Computes the figure of `p` from its children.
-    pub fn look(&self) -> String {
+    pub fn reread(&self) -> String {
         let (value, children) = (&self.value, &self.children.sql);
-        if !self.kind.picks() {
-            return self.or_start(&format!("SELECT {} {children}", self.aggregate()), "true");
+        if !self.kind.selects_one_row() {
+            return self.or_empty_value(&format!("SELECT {} {children}", self.aggregate()), "true");
         }
-        if self.start.is_none() {
+        if self.empty_value.is_none() {
             return self.cast(&format!("SELECT {value} {children}"));
         }
         format!(
             "(SELECT {} FROM (SELECT) AS one \
               LEFT JOIN (SELECT {value} AS v, true AS is_found {children}) AS f ON true)",
-            self.or_start("f.v", "f.is_found")
+            self.or_empty_value("f.v", "f.is_found")
         )
     }
 
