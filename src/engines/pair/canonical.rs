@@ -146,10 +146,8 @@ backend_state! {
 impl Pair {
     fn of(trigger: &PgTrigger) -> Pair {
         let relation = catalog::trigger_identity(trigger).relation;
-        let (name, table) = (
-            trigger.name().unwrap_or_default(),
-            qualified_name(&relation),
-        );
+        let name = trigger.name().unwrap_or_default();
+        let table = qualified_name(&relation);
         let pair: CanonicalPair = argument::of(trigger);
         let [low, high] = [pair.low, pair.high].map(|name| catalog::column(&relation, &name));
         let invalid = |reason| error::invalid_trigger(name, &table, reason);

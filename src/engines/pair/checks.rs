@@ -21,7 +21,8 @@ WHERE indrelid = $1 AND (indisunique OR indisexclusion) AND indisvalid AND (colu
 
 pub fn pair(check: &mut ProblemCollector, spec: &CanonicalPair) -> Option<()> {
     let table = check.table;
-    let (low, high) = (table.column(&spec.low)?, table.column(&spec.high)?);
+    let low = table.column(&spec.low)?;
+    let high = table.column(&spec.high)?;
     expect_pair_columns(check, &low, &high);
     check.expect_assignable(&low);
     check.expect_assignable(&high);
@@ -65,7 +66,8 @@ fn warn_of_blocked_set_null(check: &mut ProblemCollector, column: &TableColumn) 
         && !column.has_default
         && keys.any(|key| key.on_delete == KeyAction::Reset && key.columns.contains(&column.number))
     {
-        let (table, name) = (&column.table, quote_ident(&column.name));
+        let table = &column.table;
+        let name = quote_ident(&column.name);
         let sentence = format!("deleting a person fails, because it empties {name}");
         let remedy = format!("ALTER TABLE {table} ALTER {name} DROP NOT NULL");
         check.add(Cause::Flaw { sentence, remedy }, ProblemLevel::Warns);
@@ -103,7 +105,8 @@ pub fn choices(check: &mut ProblemCollector, spec: &MutualChoice) -> Option<()> 
         } else if columns::named(choices.oid, name)
             .is_some_and(|one| one.not_null && !constraints::has_no_nulls(choices.oid, &one))
         {
-            let (table, name) = (&column.table, quote_ident(name));
+            let table = &column.table;
+            let name = quote_ident(name);
             let sentence = format!("{name} may still be NULL in old choices, which make no match");
             let remedy = format!("ALTER TABLE {table} ALTER {name} SET NOT NULL");
             check.add(Cause::Flaw { sentence, remedy }, ProblemLevel::Warns);
@@ -127,7 +130,8 @@ pub fn matches(check: &mut ProblemCollector, spec: &MutualChoice) -> Option<()> 
         &matches,
         &spec.match_key().map(String::as_str).collect::<Vec<_>>(),
     );
-    let (low, high) = (matches.column(&spec.low)?, matches.column(&spec.high)?);
+    let low = matches.column(&spec.low)?;
+    let high = matches.column(&spec.high)?;
     expect_order_check(check, &matches, &low, &high);
     check.warn_of_unpinned_triggers(&matches, TableWrite::Insert);
     Some(())

@@ -112,7 +112,9 @@ pub fn upsert(names: &ChoiceNames, source: &str) -> String {
 /// A flag that `source` says nothing about is NULL there, and stays.
 /// A person who chooses themself sets both flags, and the CHECK of the matches refuses that pair.
 pub fn set_flags(names: &ChoiceNames, source: &str) -> String {
-    let (state, less, key) = (&names.state, &names.less, names.key.join(", "));
+    let state = &names.state;
+    let less = &names.less;
+    let key = names.key.join(", ");
     let pair = names.key_of_choice();
     let places: Vec<_> = (1..=pair.len()).map(|place| place.to_string()).collect();
     let places = places.join(", ");
@@ -132,7 +134,8 @@ pub fn set_flags(names: &ChoiceNames, source: &str) -> String {
 
 /// Selects the pairs in which both say yes, unless `side` has both flags. It has them for a match that was made and deleted.
 pub fn unseen_pairs(names: &ChoiceNames, side: &str) -> String {
-    let (pair, key) = (names.key_of_choice().join(", "), names.key.join(", "));
+    let pair = names.key_of_choice().join(", ");
+    let key = names.key.join(", ");
     let same = names.key.iter().zip(&names.equal);
     let same = String::from_iter(
         same.map(|(column, equal)| format!(" AND s.{column} {equal} p.{column}")),
@@ -314,9 +317,9 @@ impl ChoiceStatements {
             && self.can_match.get()
         {
             // A lock timeout that only the second yes met would reveal the first.
-            self.matches
-                .into_iter()
-                .for_each(table_lock::lock_for_writing);
+            if let Some(matches) = self.matches {
+                table_lock::lock_for_writing(matches);
+            }
             let applied =
                 RoleSwitch::unrestricted(self.owner).run(|| single.apply(row, self.matches));
             if applied.is_some() {
@@ -332,14 +335,12 @@ impl ChoiceStatements {
             .with_settings(SAFE_PATH)
             .run(|| {
                 query::connect(|connection| {
-                    changes
-                        .old
-                        .iter()
-                        .for_each(|rows| rows.register(connection, "old_rows"));
-                    changes
-                        .new
-                        .iter()
-                        .for_each(|rows| rows.register(connection, "new_rows"));
+                    if let Some(rows) = &changes.old {
+                        rows.register(connection, "old_rows");
+                    }
+                    if let Some(rows) = &changes.new {
+                        rows.register(connection, "new_rows");
+                    }
                     if let (Some(find), Some(_)) = (&self.self_choices, &changes.new)
                         && connection.execute(find.sized(rows), &[]) > 0
                     {
@@ -352,8 +353,9 @@ impl ChoiceStatements {
                             connection.execute(statement.sized(rows), &[]);
                         }
                     });
-                    self.can_match
-                        .set(self.can_match.get() || changes.new.is_some());
+                    if changes.new.is_some() {
+                        self.can_match.set(true);
+                    }
                 });
             });
     }
@@ -362,7 +364,10 @@ impl ChoiceStatements {
 /// Applies the held rows of a table of choices, and those that this writes.
 fn apply_buffered(key: BufferKey) {
     let table = key.table;
-    for round in (0..).take_while(|_| CHOICE_BUFFER.has_rows(table)) {
+    for round in 0.. {
+        if !CHOICE_BUFFER.has_rows(table) {
+            break;
+        }
         row_buffer::require_progress(round, table);
         let changes = CHOICE_BUFFER.take(key);
         let new = || {
@@ -378,7 +383,8 @@ fn apply_buffered(key: BufferKey) {
 
 pub fn maintain(trigger: &PgTrigger) {
     let identity = catalog::trigger_identity(trigger);
-    let (choices, engine) = (&identity.relation, CHOICE_BUFFER.engine);
+    let choices = &identity.relation;
+    let engine = CHOICE_BUFFER.engine;
     if open_statements::is_start(trigger) {
         return open_statements::start(engine, choices.oid(), trigger);
     }
@@ -403,13 +409,11 @@ pub fn maintain(trigger: &PgTrigger) {
         return;
     }
     let table = choices.oid();
-    let (key, is_last) = (
-        BufferKey {
-            table,
-            target: table,
-        },
-        !open_statements::is_open(engine, table),
-    );
+    let key = BufferKey {
+        table,
+        target: table,
+    };
+    let is_last = !open_statements::is_open(engine, table);
     if !is_last || CHOICE_BUFFER.has_rows(table) {
         CHOICE_BUFFER.add_rows(key, &changes, &maintenance.reads);
     } else {

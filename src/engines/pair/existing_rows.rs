@@ -55,10 +55,8 @@ pub fn inspect(table: &Table, pair: &CanonicalPair, less: &str) {
             .run(|| query::values::<String>(&sql, &[]))
             .pop()
     };
-    let (twice, selves) = (
-        find(&format!("{is_reversed} AND {has_mirror}")),
-        find(&is_self),
-    );
+    let twice = find(&format!("{is_reversed} AND {has_mirror}"));
+    let selves = find(&is_self);
     let list = format!("SELECT * FROM {name} x WHERE {has_mirror};");
     let faults = [
         twice

@@ -174,10 +174,8 @@ impl FeatureHooks for MutualChoice {
     }
 
     fn derived_data(&self, choices: &Table) -> Vec<DerivedData> {
-        let (source, matches) = (
-            choices.oid,
-            choices.name_in_schema(&self.schema, &self.matches),
-        );
+        let source = choices.oid;
+        let matches = choices.name_in_schema(&self.schema, &self.matches);
         let matches = matches
             .find_table()
             .map(|table| DerivedData::Rows { table, source });
@@ -188,8 +186,10 @@ impl FeatureHooks for MutualChoice {
     }
 
     fn owned_relations(&self, table: &Table) -> Vec<Oid> {
-        let apart = self.side(table).filter(|_| self.side_schema.is_some());
-        Vec::from_iter(apart.map(|side| side.oid))
+        match self.side(table) {
+            Some(side) if self.side_schema.is_some() => vec![side.oid],
+            _ => Vec::new(),
+        }
     }
 
     /// Nothing binds a side table in another schema. People's choices must not stop making matches unnoticed.

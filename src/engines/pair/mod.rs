@@ -23,7 +23,8 @@ use pgrx::prelude::*;
 fn create_canonical_pair(table: Option<Regclass>, a: Option<&str>, b: Option<&str>) {
     let _snapshot = Snapshot::PerQuery.enter();
     let table = required(table, "table").oid();
-    let (low, high) = (required(a, "a").to_owned(), required(b, "b").to_owned());
+    let low = required(a, "a").to_owned();
+    let high = required(b, "b").to_owned();
     canonical::create(table, &spec::CanonicalPair { low, high });
 }
 

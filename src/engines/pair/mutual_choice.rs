@@ -112,7 +112,9 @@ pub fn create(request: &MutualChoiceRequest) {
             current_side.as_ref().or(outlived.as_ref()),
             matching,
         );
-        current_side.inspect(SideTable::drop_table);
+        if let Some(side) = current_side {
+            side.drop_table();
+        }
         create_side_table(request.choices, &choice, &names);
         store::write(request.choices, &choice);
         fill_side_table(&names, remaining);
@@ -160,10 +162,8 @@ pub fn rebuild(table: pg_sys::Oid, matching: Matching) -> bool {
     let (Some(choice), Some(side)) = (store::read(table), current_side(table)) else {
         return false;
     };
-    let (names, owner) = (
-        ChoiceNames::new(&choice, &choices, side.name.clone()),
-        catalog::owner(&choices),
-    );
+    let names = ChoiceNames::new(&choice, &choices, side.name.clone());
+    let owner = catalog::owner(&choices);
     drop(choices);
     as_owner(owner, || {
         let remaining = match_before_rebuild(&names, Some(&side), matching);
@@ -180,10 +180,13 @@ fn match_before_rebuild(
     former: Option<&SideTable>,
     matching: Matching,
 ) -> Matching {
+    if matching != Matching::New {
+        return matching;
+    }
     let is_readable = |pairs: &String| {
         attempt_unless_locked(|| query::execute_ddl(&format!("{pairs} LIMIT 0"))).is_ok()
     };
-    let former = former.filter(|_| matching == Matching::New);
+
     let unseen = former
         .map(|side| unseen_pairs(names, &side.name))
         .filter(is_readable);
@@ -254,7 +257,9 @@ pub fn remove(choices: pg_sys::Oid) -> bool {
 
     let side = current_side(choices);
     let existed = store::take::<MutualChoice>(choices).is_some();
-    side.inspect(SideTable::drop_table);
+    if let Some(side) = side {
+        side.drop_table();
+    }
     existed
 }
 
@@ -341,7 +346,9 @@ fn create_side_table(choices: pg_sys::Oid, choice: &MutualChoice, names: &Choice
         names.choices,
         names.key.join(", "),
     ));
-    if let Some(side) = choice.side(&table).filter(|_| choice.side_schema.is_none()) {
+    if let Some(side) = choice.side(&table)
+        && choice.side_schema.is_none()
+    {
         side_table::bind(side.oid, choices);
     }
 }

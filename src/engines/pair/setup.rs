@@ -67,7 +67,9 @@ pub fn is_ordered(table: &Table, a: &str, b: &str) -> bool {
     let Some(less) = less(table, a, b) else {
         return false;
     };
-    let (table, a, b) = (&table.name, quote_ident(a), quote_ident(b));
+    let table = &table.name;
+    let a = quote_ident(a);
+    let b = quote_ident(b);
     let sql = format!("EXPLAIN (COSTS off) SELECT FROM {table} WHERE NOT ({a} {less} {b})");
     let plan: Vec<String> = with_settings(&[(c"constraint_exclusion", "on")], || {
         query::values(&sql, &[])
@@ -82,7 +84,8 @@ pub fn add_order_check(table: &Table, low: &str, high: &str) {
         return;
     }
     let less = less(table, low, high).unwrap_or("<".into());
-    let (name, check) = (&table.name, format!("{}_pair_check", table.name.relation));
+    let name = &table.name;
+    let check = format!("{}_pair_check", table.name.relation);
     let [low, high, check] = [low, high, check.as_str()].map(quote_ident);
     query::execute_ddl(&format!(
         "ALTER TABLE {name} ADD CONSTRAINT {check} CHECK ({low} {less} {high})"

@@ -112,7 +112,8 @@ fn count_rollups(counter: Option<String>, filter: Option<String>) -> Vec<Rollup>
 }
 
 fn sum_rollups(value: Option<String>, sum: Option<String>, filter: Option<String>) -> Vec<Rollup> {
-    let (value, sum) = (required(value, "value"), required(sum, "sum"));
+    let value = required(value, "value");
+    let sum = required(sum, "sum");
     vec![new_rollup(RollupKind::Sum, sum, Some(value), filter)]
 }
 
@@ -137,16 +138,12 @@ fn create(
     parent_key: Option<Texts>,
     mut counters: Vec<Rollup>,
 ) {
-    let (child, parent) = (
-        required_table(child, "child"),
-        required_table(parent, "parent"),
-    );
+    let child = required_table(child, "child");
+    let parent = required_table(parent, "parent");
     let Texts(child_key) = required(child_key, "child_key");
     let Texts(parent_key) = required(parent_key, "parent_key");
-    let (key, parent_name) = (
-        request::pairs(child_key, parent_key),
-        attach::name_of(parent),
-    );
+    let key = request::pairs(child_key, parent_key);
+    let parent_name = attach::name_of(parent);
     for table in [child, parent] {
         catalog::require_own_table(table);
     }

@@ -32,14 +32,15 @@ pub fn groups(spec: &Rollups, child: &PgRelation) -> Vec<Group> {
         *sql = with_explicit_casts(sql, child);
     }
 
-    let mut sorted = Vec::from_iter(&rollups);
+    let mut sorted: Vec<_> = rollups.iter().collect();
     sorted.sort_by_cached_key(grouping_key);
     let same = sorted.chunk_by(|a, b| grouping_key(a) == grouping_key(b));
     same.map(|rollups| resolve_group(rollups, child)).collect()
 }
 
 fn resolve_group(rollups: &[&Rollup], child: &PgRelation) -> Group {
-    let (first, child_name) = (rollups[0], qualified_name(child));
+    let first = rollups[0];
+    let child_name = qualified_name(child);
     let Some(parent) = find_table(&first.parent) else {
         error::raise(errors::parent_missing(&first.parent, &child_name))
     };
@@ -65,10 +66,8 @@ fn resolve_group(rollups: &[&Rollup], child: &PgRelation) -> Group {
     let is_served = |sql: &RollupSql| {
         !matches!(sql.method, Method::Reread | Method::Distinct(_)) || sql.children.is_indexed
     };
-    let (table, own) = (
-        child.oid(),
-        rollups.iter().copied().cloned().collect::<Vec<_>>(),
-    );
+    let table = child.oid();
+    let own = rollups.iter().copied().cloned().collect::<Vec<_>>();
     let compares_alike = keys.iter().all(|key| comparison(key).types.is_some());
     let has_key_index = move || {
         let has = |one| Indexes::of(one, &catalog::open(table)).has_whole_key();
@@ -117,7 +116,8 @@ fn identity(parent: &PgRelation, keys: &[KeyColumns]) -> Vec<ParentIdentityColum
 }
 
 fn resolve_key(child: &PgRelation, reference: &str, parent: &PgRelation, key: &str) -> KeyColumns {
-    let (key, reference) = (column(parent, key, child), column(child, reference, child));
+    let key = column(parent, key, child);
+    let reference = column(child, reference, child);
     let equal = |a: &Column, b: &Column| {
         operators::equal(a.type_oid, b.type_oid).unwrap_or_else(|| {
             error::raise(errors::keys_do_not_compare(
@@ -170,12 +170,12 @@ fn resolve_rollup(
     keys: &[KeyColumns],
     reads: &mut Vec<String>,
 ) -> RollupSql {
-    let (kind, found) = (rollup.kind, column(parent, &rollup.column, child));
+    let kind = rollup.kind;
+    let found = column(parent, &rollup.column, child);
     let (base, modifier) = base_type(found.type_oid, found.type_mod);
-    rollup
-        .value
-        .iter()
-        .for_each(|name| drop(column(child, name, child)));
+    if let Some(name) = &rollup.value {
+        column(child, name, child);
+    }
     let mut resolve = |sql: &String| {
         let expression = Expression::resolve(sql, child);
         let numbers = expression.columns.iter();
@@ -224,9 +224,9 @@ fn resolve_rollup(
         // With few parents and few values, an equality would let the planner search the table for the first match.
         let order = indexes::varying([Sort::ascending(value.clone())], rollup, child);
         let is_indexed = !order.is_empty() && fit(&order).is_some_and(|fit| fit.allows_range);
-        Method::Distinct(match same.range().filter(|_| is_indexed) {
-            Some(range) => format!("{range} ORDER BY {value}"),
-            None => same.equality(),
+        Method::Distinct(match same.range() {
+            Some(range) if is_indexed => format!("{range} ORDER BY {value}"),
+            _ => same.equality(),
         })
     };
     RollupSql {
@@ -235,7 +235,11 @@ fn resolve_rollup(
         type_name: catalog::type_name(base, modifier),
         is_number: INTEGERS.contains(&base) || FRACTIONS.contains(&base),
         // The value of one certain child is copied as it is spelled.
-        equals: operators::equal(base, base).filter(|_| rollup.order.is_empty()),
+        equals: if rollup.order.is_empty() {
+            operators::equal(base, base)
+        } else {
+            None
+        },
         kind,
         method: match kind {
             _ if adds => Method::Add {
@@ -277,7 +281,8 @@ fn resolve_rollup(
 
 /// Compares a column of the key of `p` with that of a child.
 fn comparison(key: &KeyColumns) -> Comparison {
-    let (parent, child) = (&key.parent_column, &key.child_column);
+    let parent = &key.parent_column;
+    let child = &key.child_column;
     Comparison {
         known: format!("p.{}", key.parent),
         child: format!("t.{}", key.child),
@@ -393,7 +398,10 @@ pub fn referenced_index(child: Oid, parent: Oid, key: &[(String, String)]) -> Op
     let pairs = key.iter().map(|(reference, key)| {
         lookup::column_number(child, reference).zip(lookup::column_number(parent, key))
     });
-    let pairs = Option::<Vec<_>>::from_iter(pairs).filter(|_| !lookup::is_partitioned(parent))?;
+    let pairs = pairs.collect::<Option<Vec<_>>>()?;
+    if lookup::is_partitioned(parent) {
+        return None;
+    }
     let mut keys = constraints::foreign_keys(child);
     keys.retain(|one| one.always_holds && !one.is_temporal && one.referenced == parent);
     keys.into_iter().find_map(|one| {
@@ -414,9 +422,9 @@ pub fn referenced_index(child: Oid, parent: Oid, key: &[(String, String)]) -> Op
                 .any(|pair| pair.0 == column.number && !pairs.contains(pair))
         };
         let mut further = columns::all(child).into_iter().filter(is_further);
-        further
-            .all(|column| constraints::has_no_nulls(child, &column))
-            .then_some(())?;
+        if !further.all(|column| constraints::has_no_nulls(child, &column)) {
+            return None;
+        }
         constraints::unique_index(parent, &pairs.iter().map(|pair| pair.1).collect::<Vec<_>>())
     })
 }

@@ -125,7 +125,8 @@ fn compare_rollup(
 #[pg_extern(volatile, parallel_unsafe)]
 fn drop_rollup(parent: Option<Regclass>, column: Option<String>) {
     let _snapshot = Snapshot::PerQuery.enter();
-    let (parent, column) = (required(parent, "parent").oid(), required(column, "column"));
+    let parent = required(parent, "parent").oid();
+    let column = required(column, "column");
     catalog::require_own_table(parent);
     let mut all = registry::of_parent(parent).into_iter();
     let Some((child, _)) = all.find(|(_, rollup)| rollup.column == column) else {
@@ -158,12 +159,10 @@ fn rollups(
     let _snapshot = Snapshot::showing_own_writes().enter();
     let attached = inspect::attached(parent.map(Regclass::oid)).into_iter();
     TableIterator::new(attached.map(|one| {
-        let (aggregate, definition) = (
-            one.rollup.aggregate(),
-            format!(
-                "SELECT community_core.{}",
-                one.rollup.create_call(&one.child)
-            ),
+        let aggregate = one.rollup.aggregate();
+        let definition = format!(
+            "SELECT community_core.{}",
+            one.rollup.create_call(&one.child)
         );
         let Rollup {
             parent,

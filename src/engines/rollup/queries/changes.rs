@@ -33,10 +33,14 @@ impl Delta<'_> {
     /// Returns the sets of children, each with its sign.
     fn sides(self) -> Vec<(String, &'static str)> {
         let [old, new] = row_names(self.0.child_oid);
-        let new = self.1.has_new.then_some((new, ""));
-        new.into_iter()
-            .chain(self.1.has_old.then_some((old, "-")))
-            .collect()
+        let mut sides = Vec::new();
+        if self.1.has_new {
+            sides.push((new, ""));
+        }
+        if self.1.has_old {
+            sides.push((old, "-"));
+        }
+        sides
     }
 
     fn has_both_sides(self) -> bool {
@@ -132,7 +136,9 @@ impl Delta<'_> {
     /// Returns the hash of each changed key that no parent has.
     pub fn orphans(self) -> String {
         let hash = hash(self.0, |i| format!("d.k{i}"));
-        let (changes, all, refers) = (self.changes(), self.0.all_parents(), self.refers_to("d"));
+        let changes = self.changes();
+        let all = self.0.all_parents();
+        let refers = self.refers_to("d");
         format!("SELECT {hash} FROM {changes} WHERE NOT EXISTS (SELECT {all} WHERE {refers})")
     }
 
@@ -141,7 +147,8 @@ impl Delta<'_> {
         let group = self.0;
         if group.only_adds() {
             let set = group.rollups(|i, rollup| format!("{} = {}", rollup.column, self.next(i)));
-            let (changes, refers) = (self.changes(), self.refers_to("d"));
+            let changes = self.changes();
+            let refers = self.refers_to("d");
             return format!(
                 "UPDATE {} AS p SET {set} FROM {changes} WHERE {refers}",
                 group.parent
@@ -183,8 +190,10 @@ impl Delta<'_> {
                 rollup.cast(&actual(i))
             )
         });
-        let (identity, all) = (group.identity(), group.all_parents());
-        let (changes, refers) = (self.changes(), self.refers_to("d"));
+        let identity = group.identity();
+        let all = group.all_parents();
+        let changes = self.changes();
+        let refers = self.refers_to("d");
         format!(
             "(SELECT {identity}, {rollups} {all} JOIN {changes} ON {refers}{joins} OFFSET 0) AS w"
         )
@@ -197,14 +206,13 @@ impl Delta<'_> {
         match rollup.method {
             Method::Add { is_numeric: false } => added(i),
             Method::Add { is_numeric: true } => {
-                let (sum, look) = (added(i), rollup.reread());
+                let sum = added(i);
+                let look = rollup.reread();
                 format!("CASE WHEN {sum} - ({sum}) = 0 THEN {sum} ELSE {look} END")
             }
             Method::Divide { sum, count } => {
-                let (sum, count) = (
-                    format!("({})::numeric", added(sum)),
-                    format!("({})::bigint", added(count)),
-                );
+                let sum = format!("({})::numeric", added(sum));
+                let count = format!("({})::bigint", added(count));
                 // Trailing zeros of the stored sum must not give the quotient more digits than avg() has.
                 format!(
                     "CASE WHEN {count} = 0 THEN {} WHEN scale({sum}) <= scale(trim_scale({sum}) / {count}) THEN {} ELSE {} END",
@@ -234,7 +242,9 @@ impl Delta<'_> {
     /// Returns the change `n` in the number of distinct values for each key. A value is new if only the added children
     /// have it, and gone if no child has it.
     fn distinct(self, rollup: &RollupSql, has_value: &str) -> String {
-        let (group, value, condition) = (self.0, &rollup.value, rollup.and_condition());
+        let group = self.0;
+        let value = &rollup.value;
+        let condition = rollup.and_condition();
         let own_keys = group.keys(|i, key| format!("t.{} AS k{i}", key.child));
         let parts = each(&self.sides(), " UNION ALL ", |_, (rows, sign)| {
             format!(
@@ -282,10 +292,8 @@ pub fn lock(deltas: &[Delta]) -> String {
             (changed, first.is_same("d"))
         }
     };
-    let (parents, order) = (
-        format!("{}, d WHERE {is_it}", first.all_parents()),
-        first.in_order(),
-    );
+    let parents = format!("{}, d WHERE {is_it}", first.all_parents());
+    let order = first.in_order();
     format!(
         "SELECT * FROM (WITH d AS MATERIALIZED ({changed}) \
          SELECT count(*), CASE WHEN count(*) = (SELECT count(*) FROM d) THEN count(*) ELSE (SELECT count(*) {parents}) END \

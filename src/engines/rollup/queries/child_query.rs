@@ -37,7 +37,8 @@ impl Comparison {
     pub fn range(&self) -> Option<String> {
         let (left, right) = self.types?;
         let (at_most, at_least) = operators::bounds(left, right)?;
-        let (known, child) = (&self.known, &self.child);
+        let known = &self.known;
+        let child = &self.child;
         Some(format!(
             "{known} {at_most} {child} AND {known} {at_least} {child}"
         ))

@@ -192,12 +192,15 @@ impl Group {
             let on = refers(&|i, _| format!("{alias}.k{i}"));
             format!(" LEFT JOIN ({query}) AS {alias} ON {on}")
         };
-        let (mut joins, mut aggregates, mut actual) = (String::new(), String::new(), String::new());
+        let mut joins = String::new();
+        let mut aggregates = String::new();
+        let mut actual = String::new();
         for (i, rollup) in self.rollups.iter().enumerate() {
             let mut alias = "a".to_owned();
             if rollup.kind.selects_one_row() {
-                let (value, condition, order) =
-                    (&rollup.value, rollup.and_condition(), &rollup.order);
+                let value = &rollup.value;
+                let condition = rollup.and_condition();
+                let order = &rollup.order;
                 alias = format!("a{i}");
                 joins += &join(
                     &alias,
@@ -253,7 +256,8 @@ impl Group {
     /// Compares `p` with a row that has the identity of a parent.
     pub fn is_same(&self, other: &str) -> String {
         each(&self.identity, " AND ", |i, own| {
-            let (column, equals) = (&own.column, &own.equals);
+            let column = &own.column;
+            let equals = &own.equals;
             let is_equal = format!("p.{column} {equals} {other}.i{i}");
             if own.not_null {
                 return is_equal;
@@ -292,7 +296,8 @@ impl Group {
     /// Stores the actual figures of `w` where they differ. The parents are locked.
     pub fn store(&self, compared: &str) -> String {
         let set = self.rollups(|i, rollup| format!("{} = w.a{i}", rollup.column));
-        let (is_it, is_wrong) = (self.is_same("w"), self.is_wrong());
+        let is_it = self.is_same("w");
+        let is_wrong = self.is_wrong();
         format!(
             "UPDATE {} AS p SET {set} FROM {compared} WHERE {is_it} AND {is_wrong}",
             self.parent
@@ -326,7 +331,9 @@ impl Group {
     pub fn lock_wrong(&self, condition: &str) -> String {
         let all = self.all_parents();
         let compared = self.compared(&self.parents_where(condition));
-        let (is_it, is_wrong, order) = (self.is_same("w"), self.is_wrong(), self.in_order());
+        let is_it = self.is_same("w");
+        let is_wrong = self.is_wrong();
+        let order = self.in_order();
         format!(
             "SELECT array_agg(p.ctid::text) FROM (SELECT p.ctid {all}, {compared} WHERE {condition} AND {is_it} AND {is_wrong} \
              ORDER BY {order} LIMIT $1 FOR NO KEY UPDATE OF p) AS p"

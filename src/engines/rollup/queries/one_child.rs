@@ -63,9 +63,12 @@ impl<'a> OneChild<'a> {
                 _ => format!("{} <> 0", amount(one)),
             })
             .collect();
-        match all.iter().any(|one| one == "true") {
-            false if !all.is_empty() => format!("({})", all.join(" OR ")),
-            always => always.to_string(),
+        if all.is_empty() {
+            "false".to_owned()
+        } else if all.iter().any(|one| one == "true") {
+            "true".to_owned()
+        } else {
+            format!("({})", all.join(" OR "))
         }
     }
 
@@ -90,7 +93,8 @@ impl<'a> OneChild<'a> {
 
     /// Locks the parent if the child counts, and returns whether its figures are known to stay.
     pub fn lock(&self) -> String {
-        let (group, row) = (self.group, &self.row);
+        let group = self.group;
+        let row = &self.row;
         let stays = match &group.extremes[..] {
             [] => "false".to_owned(),
             all => format!(
@@ -99,24 +103,30 @@ impl<'a> OneChild<'a> {
                 self.adds()
             ),
         };
-        let (all, is_it, counts) = (group.all_parents(), self.is_parent(), self.counts(|_| true));
+        let all = group.all_parents();
+        let is_it = self.is_parent();
+        let counts = self.counts(|_| true);
         format!("SELECT {stays} {all}, {row} WHERE {is_it} AND {counts} FOR NO KEY UPDATE OF p")
     }
 
     /// Returns the table and the place of the parent's row.
     pub fn find(&self) -> String {
-        let (all, row, is_it) = (self.group.all_parents(), &self.row, self.is_parent());
+        let all = self.group.all_parents();
+        let row = &self.row;
+        let is_it = self.is_parent();
         format!("SELECT p.tableoid, p.ctid {all}, {row} WHERE {is_it}")
     }
 
     /// Updates a parent that is not locked, if its figures change and the child alone says how. Returns `None` if it never does.
     pub fn update_directly(&self) -> Option<String> {
-        let (group, mut changes) = (self.group, vec![self.adds()]);
+        let group = self.group;
+        let mut changes = vec![self.adds()];
         let adds = group
             .rollups
             .iter()
             .filter(|one| !one.kind.selects_one_row());
-        let (mut set, mut conditions) = (Vec::new(), vec![self.is_parent()]);
+        let mut set = Vec::new();
+        let mut conditions = vec![self.is_parent()];
         for rollup in adds {
             set.push(format!("{} = {}", rollup.column, self.added(rollup)));
             if rollup.method == (Method::Add { is_numeric: true }) {
@@ -127,7 +137,9 @@ impl<'a> OneChild<'a> {
         for extreme in &group.extremes {
             let wins = if self.is_new { &extreme.wins } else { "false" };
             changes.push(wins.to_owned());
-            conditions.extend((!must_win).then(|| format!("({wins} OR {})", self.keeps(extreme))));
+            if !must_win {
+                conditions.push(format!("({wins} OR {})", self.keeps(extreme)));
+            }
             for rollup in extreme.positions.iter().map(|i| &group.rollups[*i]) {
                 // A custom plan computes the value in advance, unless the filter stands before it.
                 let wins = if must_win && rollup.filter.is_none() {
@@ -135,33 +147,37 @@ impl<'a> OneChild<'a> {
                 } else {
                     wins
                 };
-                let (column, value, stored) =
-                    (&rollup.column, rollup.cast(&rollup.value), rollup.stored());
+                let column = &rollup.column;
+                let value = rollup.cast(&rollup.value);
+                let stored = rollup.stored();
                 set.push(format!(
                     "{column} = CASE WHEN {wins} THEN {value} ELSE {stored} END"
                 ));
             }
         }
         changes.retain(|one| one != "false");
-        (set.len() == group.rollups.len() && !changes.is_empty()).then(|| {
-            let (set, conditions, any) = (
-                set.join(", "),
-                conditions.join(" AND "),
-                changes.join(" OR "),
-            );
-            format!(
-                "UPDATE {} AS p SET {set} FROM {} WHERE {conditions} AND ({any})",
-                group.parent, self.row
-            )
-        })
+        if set.len() != group.rollups.len() || changes.is_empty() {
+            return None;
+        }
+        let set = set.join(", ");
+        let conditions = conditions.join(" AND ");
+        let any = changes.join(" OR ");
+        Some(format!(
+            "UPDATE {} AS p SET {set} FROM {} WHERE {conditions} AND ({any})",
+            group.parent, self.row
+        ))
     }
 
     /// Updates a locked parent from its children. `w` has the values that were picked.
     pub fn reread(&self) -> String {
-        let (group, row) = (self.group, &self.row);
-        let (mut found, mut set, mut changes) = (Vec::new(), Vec::new(), vec![self.adds()]);
+        let group = self.group;
+        let row = &self.row;
+        let mut found = Vec::new();
+        let mut set = Vec::new();
+        let mut changes = vec![self.adds()];
         for (i, rollup) in group.rollups.iter().enumerate() {
-            let (column, stored) = (&rollup.column, rollup.stored());
+            let column = &rollup.column;
+            let stored = rollup.stored();
             if !rollup.kind.selects_one_row() {
                 set.push(format!("{column} = {}", self.added(rollup)));
                 continue;

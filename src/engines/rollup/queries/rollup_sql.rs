@@ -71,10 +71,11 @@ impl RollupSql {
             let row = format!("ROW({})::text COLLATE \"C\"", self.inputs.join(", "));
             let hashes = self.call("sum", &format!("hashtextextended({row}, 0)"));
             let count = self.call("count", "*");
-            return [count]
-                .into_iter()
-                .chain(has_both_sides.then_some(hashes))
-                .collect();
+            return if has_both_sides {
+                vec![count, hashes]
+            } else {
+                vec![count]
+            };
         }
         match (&self.method, self.kind) {
             (Method::Divide { .. }, _) => Vec::new(),
@@ -137,7 +138,8 @@ impl RollupSql {
 
     /// Computes the figure of `p` from its children.
     pub fn reread(&self) -> String {
-        let (value, children) = (&self.value, &self.children.sql);
+        let value = &self.value;
+        let children = &self.children.sql;
         if !self.kind.selects_one_row() {
             return self.or_empty_value(&format!("SELECT {} {children}", self.aggregate()), "true");
         }

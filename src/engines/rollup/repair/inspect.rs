@@ -156,10 +156,8 @@ pub fn recount(parent: Option<pg_sys::Oid>, at_most: Option<i64>) -> i64 {
         of_caller(parent),
         |_, _| true,
         |group| {
-            let (left, parents) = (
-                at_most.map(|at_most| (at_most - corrected).max(0)),
-                group.all_parents(),
-            );
+            let left = at_most.map(|at_most| (at_most - corrected).max(0));
+            let parents = group.all_parents();
             child_triggers::before_recount(group.child_oid);
             query::connect(|connection| {
                 corrected += as_rollup_write(|| recount::correct(connection, group, "true", left));

@@ -54,7 +54,8 @@ pub fn correct(
     let Some(places) = places else {
         return 0;
     };
-    let (correct, places) = (group.correct_at(condition), [places.into()]);
+    let correct = group.correct_at(condition);
+    let places = [places.into()];
     // Planning for the actual places tells the planner how many there are.
     group.update_parents(connection, Unpinned(&correct), &places) as i64
 }

@@ -101,7 +101,8 @@ struct Sample {
 impl Sample {
     fn of(group: &Group, parents: i32) -> Sample {
         let rows = |table: Oid| query::value(ROWS, &[table.into()]).unwrap_or(1.0);
-        let (wanted, all): (f64, f64) = (parents.into(), rows(group.parent_oid));
+        let wanted = f64::from(parents);
+        let all: f64 = rows(group.parent_oid);
         let affordable = wanted * CHILD_ROWS_PER_PARENT * all / rows(group.child_oid);
         Sample {
             percent: 100.0 * wanted / all.max(wanted),

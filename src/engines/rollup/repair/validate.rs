@@ -101,7 +101,8 @@ impl PendingRollups {
 pub fn recount_batch(parent: &str, position: Option<&str>) -> Option<String> {
     let position = position.and_then(|text| serde_json::from_str(text).ok());
     let (wanted, after): (usize, Vec<String>) = position.unwrap_or_default();
-    let (mut number, mut end) = (0, None);
+    let mut number = 0;
+    let mut end = None;
     inspect::each(
         inspect::of_caller(Some(find_table(parent)?)),
         |_, _| true,

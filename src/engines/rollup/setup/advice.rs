@@ -63,13 +63,11 @@ FROM pg_index WHERE indrelid = $1 AND $2 = ANY ((indkey::int2[])[:indnkeyatts - 
 
 /// Warns of the constraints on a rollup's column that make writes fail.
 pub fn warn_of_constraints(rollup: &Rollup, parent: Oid) {
-    let (title, arguments) = (
-        rollup.title(),
-        [
-            parent.into(),
-            catalog::lookup::column_number(parent, &rollup.column).into(),
-        ],
-    );
+    let title = rollup.title();
+    let arguments = [
+        parent.into(),
+        catalog::lookup::column_number(parent, &rollup.column).into(),
+    ];
     for key in constraints::declared_foreign_keys(Some(parent)) {
         if key.on_delete != KeyAction::Reset && key.column_names().contains(&rollup.column) {
             let table = RelationName::of(key.referenced)

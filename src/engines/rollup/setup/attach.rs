@@ -107,10 +107,12 @@ fn with_added(
         };
         let replaced = spec.counters.extract_if(.., is_replaced).last();
         // The released calls have no argument for these choices.
-        if let Some(old) =
-            replaced.filter(|_| call == CreateFunction::Counter && !ExactCalls::are_on())
+        if let Some(old) = replaced
+            && call == CreateFunction::Counter
+            && !ExactCalls::are_on()
         {
-            (new.protect, new.at_commit) = (old.protect, old.at_commit);
+            new.protect = old.protect;
+            new.at_commit = old.at_commit;
         }
     }
     spec.counters.extend(counters.iter().cloned());
@@ -141,7 +143,8 @@ fn count_existing_rows(child: pg_sys::Oid, new: &Rollups) {
             "the existing rows are not yet counted in {titles}; run CALL community_core.validate_rollups({parent})"
         );
     }
-    let (groups, mut replaced) = (groups(new, &open(child)), 0);
+    let groups = groups(new, &open(child));
+    let mut replaced = 0;
     for group in groups {
         child_triggers::before_recount(child);
         query::connect(|connection| {
@@ -177,7 +180,8 @@ pub fn drop(child: pg_sys::Oid, key: Option<&[String]>, parent: pg_sys::Oid, col
         catalog::require_own_table(table);
     }
     let spec = lock(child, parent, || {
-        let (child_name, parent_name) = (name_of(child), name_of(parent));
+        let child_name = name_of(child);
+        let parent_name = name_of(parent);
         let mut spec = rollups_of(child);
         let before = spec.counters.len();
         spec.counters.retain(|rollup| {
@@ -222,7 +226,8 @@ fn write_triggers(child: pg_sys::Oid, parent: pg_sys::Oid, spec: &Rollups) {
 
 /// Returns the argument that the parent's triggers need once `child` has the rollups `spec`.
 fn children_of(parent: pg_sys::Oid, child: pg_sys::Oid, spec: &Rollups) -> Children {
-    let (child_name, parent_name) = (name_of(child), name_of(parent));
+    let child_name = name_of(child);
+    let parent_name = name_of(parent);
     let is_counted = spec.counters.iter().any(|one| one.parent == parent_name);
 
     let mut children = registry::named_children(parent);

@@ -23,7 +23,8 @@ const EXACT: [Oid; 4] = [
 const FLOATING: [Oid; 2] = [pg_sys::FLOAT4OID, pg_sys::FLOAT8OID];
 
 pub fn check_rollup(check: &mut ProblemCollector, rollup: &Rollup) -> Option<()> {
-    let (child, parent) = (check.table, Table::parse(&rollup.parent)?);
+    let child = check.table;
+    let parent = Table::parse(&rollup.parent)?;
     for table in [child, &parent]
         .into_iter()
         .filter(|table| table.inherits())
@@ -67,7 +68,8 @@ fn refuse_emptied(check: &mut ProblemCollector, table: &Table) {
 const CATEGORY: &str = "SELECT typcategory::text FROM pg_type WHERE oid = $1";
 
 fn check_column(check: &mut ProblemCollector, rollup: &Rollup, parent: &Table) -> Option<()> {
-    let (name, column) = (&rollup.column, parent.column(&rollup.column)?);
+    let name = &rollup.column;
+    let column = parent.column(&rollup.column)?;
     let is_average = rollup.kind == RollupKind::Average;
     let fits = rollup.kind.selects_one_row()
         || EXACT.contains(&column.base_type)
@@ -146,9 +148,11 @@ fn check_argument(
         if ![category(base), "S".to_owned()].contains(&category(column.base_type))
             || !parse_expression(check.table, cast).is_ok_and(|cast| cast.is_immutable)
         {
-            let target = (&column.name, &column.table, &column.type_name);
             check.refuse(errors::value_does_not_fit(
-                target.0, target.1, target.2, &type_name,
+                &column.name,
+                &column.table,
+                &column.type_name,
+                &type_name,
             ));
         }
     }
@@ -179,7 +183,8 @@ fn check_key(check: &mut ProblemCollector, rollup: &Rollup, parent: &Table) -> O
         check.refuse(errors::key_not_unique(&key.join(", "), &rollup.parent));
     }
     for (reference, key) in &rollup.key {
-        let (reference, key) = (check.table.column(reference)?, parent.column(key)?);
+        let reference = check.table.column(reference)?;
+        let key = parent.column(key)?;
         if !are_comparable(&key, &reference) {
             check.refuse(errors::keys_do_not_compare(
                 &reference.name,

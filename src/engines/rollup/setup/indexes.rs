@@ -50,7 +50,8 @@ impl<'a> Indexes<'a> {
         let filter = rollup.filter.as_ref();
         let filter = filter.map(|sql| Expression::resolve(sql, child));
         let text = filter.as_ref().map(|one| one.without_alias(child.oid()));
-        let (text, key) = (text.unwrap_or_default(), key(rollup));
+        let text = text.unwrap_or_default();
+        let key = key(rollup);
         let read = filter.iter().flat_map(|filter| &filter.columns);
         let read = read.filter_map(|number| lookup::column_name(child.oid(), *number));
         let mut read: Vec<_> = read.map(|name| quote_ident(&name)).collect();
@@ -67,7 +68,8 @@ impl<'a> Indexes<'a> {
             column.is_none_or(|column| column.collation == collation)
         };
         let indexes = query::rows(INDEXES, &[child.oid().into()], |row| {
-            let (names, options) = (row.required::<Vec<String>>(1), row.required::<Vec<i16>>(2));
+            let names = row.required::<Vec<String>>(1);
+            let options = row.required::<Vec<i16>>(2);
             let predicate = row.value::<String>(3);
             // A partial index helps only if the rollup's rows are all in it.
             let is_implied = conjuncts(&predicate).iter().all(|one| known.contains(one));
@@ -111,7 +113,8 @@ impl<'a> Indexes<'a> {
 
     /// Returns the best index that has the key and then the first keys of `order`.
     pub fn fit(&self, order: &[Sort]) -> Option<IndexFit> {
-        let (key, order) = (key(self.rollup), self.as_in_an_index(order));
+        let key = key(self.rollup);
+        let order = self.as_in_an_index(order);
         let fits = self.usable.iter().filter_map(|one| one.fit(&key, &order));
         let mut best = fits.max_by_key(|fit| (fit.allows_range, fit.sorted))?;
         // Only an equality finds one partition of a hash.
@@ -126,9 +129,14 @@ impl<'a> Indexes<'a> {
     /// Returns the statement that creates the best index, unless the child has one as good.
     pub fn missing(&self) -> Option<String> {
         use RollupKind::{Distinct, Max, Min};
-        let (rollup, child) = (self.rollup, self.child);
+        let rollup = self.rollup;
+        let child = self.child;
         let is_sorted_by_value = matches!(rollup.kind, Distinct | Min | Max);
-        let value = rollup.argument().filter(|_| is_sorted_by_value);
+        let value = if is_sorted_by_value {
+            rollup.argument()
+        } else {
+            None
+        };
         let order = value.map(Sort::ascending).into_iter();
         let order = varying(order.chain(rollup.order.clone()), rollup, child);
         if self.fit(&order).is_some() {
@@ -137,10 +145,10 @@ impl<'a> Indexes<'a> {
         let sorted = self.as_in_an_index(&order);
         let sorted = sorted.iter().map(|sort| sort.sql(false));
         let columns: Vec<_> = key(rollup).into_iter().chain(sorted).collect();
-        let filter = rollup.filter.as_ref().filter(|_| !order.is_empty());
-        let filter = filter.map_or(String::new(), |sql| {
-            format!(" WHERE {}", self.index_expression(sql))
-        });
+        let filter = match &rollup.filter {
+            Some(sql) if !order.is_empty() => format!(" WHERE {}", self.index_expression(sql)),
+            _ => String::new(),
+        };
         // PostgreSQL cannot index a partitioned table concurrently.
         let mode = if child.is_partitioned_table() {
             ""
@@ -183,7 +191,10 @@ impl Index {
     fn fit(&self, key: &[String], order: &[Sort]) -> Option<IndexFit> {
         let (own_key, rest) = self.columns.split_at_checked(key.len())?;
         let has = |name: &String| own_key.iter().any(|own| own.expression == *name);
-        let last = own_key.last().filter(|_| key.iter().all(has))?;
+        if !key.iter().all(has) {
+            return None;
+        }
+        let last = own_key.last()?;
         let first = order.first().zip(rest.first());
         let is_backward = first.is_some_and(|(wanted, own)| wanted.descending != own.descending);
         let bare = |sort: &Sort| sort.sql(false).replace(['(', ')'], "");
@@ -235,7 +246,13 @@ pub fn varying(
 
 /// Splits a condition, as PostgreSQL prints it, at its outer ANDs.
 fn conjuncts(condition: &str) -> Vec<String> {
-    let (mut parts, mut start, mut depth, mut quote) = (Vec::new(), 1, 0, None);
+    if condition.is_empty() {
+        return Vec::new();
+    }
+    let mut parts = Vec::new();
+    let mut start = 1;
+    let mut depth = 0;
+    let mut quote = None;
     for (place, character) in condition.char_indices() {
         match (quote, character) {
             (Some(open), _) => quote = (open != character).then_some(open),
@@ -250,7 +267,7 @@ fn conjuncts(condition: &str) -> Vec<String> {
         }
     }
     if parts.is_empty() {
-        return Vec::from_iter((!condition.is_empty()).then(|| condition.to_owned()));
+        return vec![condition.to_owned()];
     }
     parts.extend(condition.get(start..condition.len() - 1));
     parts.into_iter().flat_map(conjuncts).collect()

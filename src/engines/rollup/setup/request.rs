@@ -24,7 +24,8 @@ pub struct Request {
 impl Request {
     /// Resolves the expressions under the caller's search path.
     pub fn rollup(&self) -> Rollup {
-        let (child, parent) = (open(self.child), open(self.parent));
+        let child = open(self.child);
+        let parent = open(self.parent);
         catalog::require_owner(&child);
         catalog::require_owner(&parent);
         self.refuse_swapped_tables();
@@ -47,7 +48,7 @@ impl Request {
             kind,
             key: self.key(),
             value: value.map(str::to_owned),
-            expression: call.argument.filter(|_| value.is_none()),
+            expression: if value.is_none() { call.argument } else { None },
             order: order.collect(),
             filter: self
                 .filter

@@ -40,7 +40,8 @@ pub fn all(
     {
         return Vec::new();
     }
-    let (mut undecided, mut all) = (picking.clone(), Vec::new());
+    let mut undecided = picking.clone();
+    let mut all = Vec::new();
     for i in picking {
         if let Some(less) = exact_order(rollups[i], child, parent) {
             let decided = undecided.extract_if(.., |j| {
@@ -58,18 +59,19 @@ pub fn all(
 
 /// Returns `<` for a minimum or maximum whose column neither rounds the value nor sorts it by a collation.
 fn exact_order(rollup: &Rollup, child: &PgRelation, parent: &PgRelation) -> Option<String> {
-    let value = Expression::resolve(
-        &rollup.argument().filter(|_| rollup.order.is_empty())?,
-        child,
-    );
+    if !rollup.order.is_empty() {
+        return None;
+    }
+    let value = Expression::resolve(&rollup.argument()?, child);
     let column = catalog::column(parent, &rollup.column);
-    let (stored, value) = (
-        base_type(column.type_oid, column.type_mod),
-        base_type(value.type_oid, value.type_mod),
-    );
+    let stored = base_type(column.type_oid, column.type_mod);
+    let value = base_type(value.type_oid, value.type_mod);
     let is_exact =
         [value, (value.0, -1)].contains(&stored) && column.collation == pg_sys::InvalidOid;
-    operators::less(stored.0, stored.0).filter(|_| is_exact)
+    if !is_exact {
+        return None;
+    }
+    operators::less(stored.0, stored.0)
 }
 
 /// Checks whether `first` or `last` picks a child that has the extreme value.
@@ -87,7 +89,8 @@ fn selects_row_of(rollup: &Rollup, extreme: &Rollup, child: &PgRelation) -> bool
 
 impl Extreme {
     fn of(rollup: &RollupSql, less: &str, positions: Vec<usize>) -> Extreme {
-        let (stored, value) = (rollup.stored(), rollup.cast(&rollup.value));
+        let stored = rollup.stored();
+        let value = rollup.cast(&rollup.value);
         let is_beyond = |a: &str, b: &str| {
             if rollup.kind == RollupKind::Max {
                 format!("{b} {less} {a}")
@@ -110,10 +113,8 @@ impl Extreme {
             ),
             None => filtered(condition, true),
         };
-        let (wins, had_lost) = (
-            is_beyond(&value, &stored),
-            keeps(is_beyond(&stored, &value)),
-        );
+        let wins = is_beyond(&value, &stored);
+        let had_lost = keeps(is_beyond(&stored, &value));
         Extreme {
             // A tie matters only to `first` and `last`.
             loses: if positions.len() == 1 {

@@ -13,7 +13,7 @@ use crate::engines::rollup::resolve::find_table;
 use crate::pg::catalog::lookup::{self, RelationName};
 use crate::pg::catalog::trigger_cache::{Cacheable, TriggerCache};
 use crate::pg::context::as_origin;
-use crate::pg::query::{self, Snapshot};
+use crate::pg::query::{self, Connection, Snapshot};
 use crate::pg::role_switch::{RoleSwitch, SAFE_PATH};
 use crate::pg::rollup_write::{as_rollup_write, is_rollup_write};
 use crate::pg::rows::row_set::RowChanges;
@@ -35,17 +35,13 @@ pub static AT_COMMIT: RowBuffer = RowBuffer {
     drain: || apply(ApplyScope::Everything, Vec::new()),
 };
 
-/// Says which held rows are applied.
 #[derive(Clone, Copy, PartialEq)]
 pub enum ApplyScope {
-    /// Those that are due after a statement on this child.
     Due(Oid),
-    /// All rows of this child and those that they cause, even if they would wait.
     Child(Oid),
     Everything,
 }
 
-/// The rows of one child for one table of parents.
 #[derive(Clone, Copy)]
 pub struct ChildRows<'a> {
     pub plan: &'a ChildPlan,
@@ -53,16 +49,19 @@ pub struct ChildRows<'a> {
     pub changes: &'a RowChanges,
 }
 
-/// A table's place in the order of visits.
+#[derive(Clone, Copy)]
+struct BufferedBatch {
+    key: BufferKey,
+    at_commit: bool,
+}
+
 struct TableLevel {
     name: String,
-    /// The table itself, and all that it feeds directly or indirectly.
-    tables: Vec<Oid>,
+    reachable_tables: Vec<Oid>,
 }
 
 backend_state! {
     static LEVELS: &'static TriggerCache<TableLevel> = TriggerCache::leak();
-    /// The children that the innermost call of [`apply`] is responsible for.
     static CLAIMED_CHILDREN: RefCell<Option<Vec<Oid>>> = const { RefCell::new(None) };
 }
 
@@ -70,86 +69,107 @@ pub fn buffer_for(at_commit: bool) -> &'static RowBuffer {
     if at_commit { &AT_COMMIT } else { &AT_ONCE }
 }
 
-/// Checks whether a visit's own UPDATE fired the running trigger. That call of [`apply`] then takes care of the child.
 pub fn hand_over_to_running_update(child: Oid) -> bool {
-    is_rollup_write() && claim_child(child)
+    if !is_rollup_write() || !is_running() {
+        return false;
+    }
+
+    claim_child(child);
+    true
 }
 
-/// Checks whether a call of [`apply`] is running, as in a trigger of a parent.
 pub fn is_running() -> bool {
     CLAIMED_CHILDREN.with_borrow(Option::is_some)
 }
 
-fn claim_child(child: Oid) -> bool {
-    CLAIMED_CHILDREN.with_borrow_mut(|children| {
-        let lacking = children.as_mut().filter(|all| !all.contains(&child));
-        lacking.into_iter().for_each(|all| all.push(child));
-        children.is_some()
+fn claim_child(child: Oid) {
+    CLAIMED_CHILDREN.with_borrow_mut(|claimed| {
+        if let Some(claimed) = claimed
+            && !claimed.contains(&child)
+        {
+            claimed.push(child);
+        }
+    });
+}
+
+fn is_claimed(child: Oid) -> bool {
+    CLAIMED_CHILDREN.with_borrow(|claimed| {
+        claimed
+            .as_ref()
+            .is_some_and(|tables| tables.contains(&child))
     })
 }
 
-/// Applies some steps, whose rows are not held, together with held rows.
-pub fn apply(scope: ApplyScope, mut batches: Vec<ChildRows>) {
-    let outer = scopeguard::guard(CLAIMED_CHILDREN.replace(Some(Vec::new())), |before| {
-        CLAIMED_CHILDREN.set(before)
+pub fn apply(scope: ApplyScope, mut unbuffered: Vec<ChildRows>) {
+    let outer_claims = scopeguard::guard(CLAIMED_CHILDREN.replace(Some(Vec::new())), |saved| {
+        CLAIMED_CHILDREN.set(saved)
     });
+    let is_nested = outer_claims.is_some();
+
     if let ApplyScope::Due(child) | ApplyScope::Child(child) = scope {
         claim_child(child);
     }
+
     for round in 0.. {
-        // Rows of one child and parent are applied together.
-        let joining: Vec<_> = batches
+        let to_merge: Vec<_> = unbuffered
             .extract_if(.., |batch| batch.has_buffered_rows())
             .collect();
-        joining.iter().for_each(ChildRows::buffer);
-        let mut buffered = due_batches(scope, outer.is_some());
-        let parents = buffered.iter().map(|(_, key)| key.target);
-        let Some(parent) =
-            first_in_lock_order(parents.chain(batches.iter().map(ChildRows::parent)))
-        else {
+        for batch in &to_merge {
+            batch.buffer();
+        }
+
+        let mut buffered = due_batches(scope, is_nested);
+        let parents = buffered
+            .iter()
+            .map(|batch| batch.key.target)
+            .chain(unbuffered.iter().map(ChildRows::parent));
+        let Some(parent) = first_in_lock_order(parents) else {
             break;
         };
         row_buffer::require_progress(round, parent);
-        let own: Vec<_> = batches
+
+        let current: Vec<_> = unbuffered
             .extract_if(.., |batch| batch.parent() == parent)
             .collect();
-        // The rows of a child have one name in SQL, so its second timing gets a visit of its own.
-        buffered
-            .retain(|(_, key)| key.target == parent && own.iter().all(|batch| batch.key() != *key));
-        buffered.sort_by_key(|(_, key)| key.table.to_u32());
-        buffered.dedup_by_key(|(_, key)| key.table);
-        let children = own.iter().chain(&batches).map(|batch| batch.plan.child);
-        let children: Vec<_> = children
-            .chain(buffered.iter().map(|(_, key)| key.table))
+
+        buffered.retain(|batch| {
+            batch.key.target == parent && current.iter().all(|other| other.key() != batch.key)
+        });
+        buffered.sort_by_key(|batch| batch.key.table.to_u32());
+        buffered.dedup_by_key(|batch| batch.key.table);
+
+        let children: Vec<_> = current
+            .iter()
+            .chain(&unbuffered)
+            .map(|batch| batch.plan.child)
+            .chain(buffered.iter().map(|batch| batch.key.table))
             .collect();
         for child in &children {
             claim_child(*child);
         }
-        open_statements::during(ENGINE, &children, || load_and_update(own, &buffered));
+        open_statements::during(ENGINE, &children, || load_and_update(current, &buffered));
     }
-    drop(outer);
+
+    drop(outer_claims);
     apply_remaining_at_commit();
 }
 
-/// Applies the held rows that wait neither for an open statement nor for the commit.
 pub fn apply_due() {
     if let Some(key) = AT_ONCE.pending_keys().first() {
         apply(ApplyScope::Due(key.table), Vec::new());
     }
 }
 
-/// Applies all rows that wait for the commit now. Those of one child can reach any table through triggers.
 pub fn flush_all() {
-    // A restricted context would refuse the deferred triggers of unrelated tables.
-    if deferred::is_possible() {
-        AT_COMMIT
-            .pending_keys()
-            .iter()
-            .for_each(|key| flush(key.table));
+    if !deferred::is_possible() {
+        return;
+    }
+
+    for key in AT_COMMIT.pending_keys() {
+        flush(key.table);
     }
 }
 
-/// Applies all held rows of a child now.
 pub fn flush(child: Oid) {
     if AT_ONCE.has_rows(child) || AT_COMMIT.has_rows(child) {
         prevent_double_counting(child);
@@ -157,119 +177,108 @@ pub fn flush(child: Oid) {
     }
 }
 
-/// Has a child recounted whose open statements have written rows that are not held yet.
 pub fn prevent_double_counting(child: Oid) {
     if open_statements::is_open(ENGINE, child) {
-        mark_recounted(child, false);
-        mark_recounted(child, true);
+        for at_commit in [false, true] {
+            mark_recounted(child, at_commit);
+        }
     }
 }
 
-/// Has the rows that are still held applied at the commit.
 pub fn apply_remaining_at_commit() {
     AT_ONCE.apply_at_commit();
     AT_COMMIT.apply_at_commit();
 }
 
-/// Returns the held rows that can be applied, each with whether it would wait for the commit. A call from a trigger of the
-/// application leaves the rows of the call around it alone.
-fn due_batches(scope: ApplyScope, is_nested: bool) -> Vec<(bool, BufferKey)> {
+fn due_batches(scope: ApplyScope, is_nested: bool) -> Vec<BufferedBatch> {
     if row_buffer::is_unused() {
         return Vec::new();
     }
-    let is_own =
-        |child| CLAIMED_CHILDREN.with_borrow(|all| all.iter().flatten().any(|one| *one == child));
-    let is_due = |(at_commit, BufferKey { table, .. }): &(bool, BufferKey)| match scope {
-        ApplyScope::Everything => true,
-        ApplyScope::Child(child) if child == *table => true,
-        _ if open_statements::is_open(ENGINE, *table) => false,
-        ApplyScope::Child(_) => is_own(*table),
-        ApplyScope::Due(_) if *at_commit => is_own(*table) && !deferred::is_possible(),
-        ApplyScope::Due(_) => is_own(*table) || !is_nested,
-    };
-    let waiting = |at_commit| {
-        buffer_for(at_commit)
-            .pending_keys()
-            .into_iter()
-            .map(move |key| (at_commit, key))
-    };
-    waiting(false).chain(waiting(true)).filter(is_due).collect()
+
+    let mut batches = Vec::new();
+    for at_commit in [false, true] {
+        for key in buffer_for(at_commit).pending_keys() {
+            batches.push(BufferedBatch { key, at_commit });
+        }
+    }
+    batches.retain(|batch| is_due(*batch, scope, is_nested));
+    batches
 }
 
-/// Returns the table that is visited first.
+fn is_due(batch: BufferedBatch, scope: ApplyScope, is_nested: bool) -> bool {
+    let child = batch.key.table;
+
+    match scope {
+        ApplyScope::Everything => true,
+        ApplyScope::Child(flushed) if flushed == child => true,
+        _ if open_statements::is_open(ENGINE, child) => false,
+        ApplyScope::Child(_) => is_claimed(child),
+        ApplyScope::Due(_) if batch.at_commit => is_claimed(child) && !deferred::is_possible(),
+        ApplyScope::Due(_) => is_claimed(child) || !is_nested,
+    }
+}
+
 fn first_in_lock_order(tables: impl Iterator<Item = Oid>) -> Option<Oid> {
-    let level = |table| LEVELS.with(|levels| levels.get(table, || TableLevel::of(table)));
-    tables.reduce(|a, b| {
-        if a != b && level(b).sort_key() < level(a).sort_key() {
-            b
+    tables.reduce(|first, table| {
+        if table != first && is_locked_before(table, first) {
+            table
         } else {
-            a
+            first
         }
     })
 }
 
-fn load_and_update(own: Vec<ChildRows>, buffered: &[(bool, BufferKey)]) {
-    let mut taken = Vec::new();
-    for (at_commit, key) in buffered {
-        let changes = buffer_for(*at_commit).take(*key);
-        if lookup::is_table(key.table) {
-            taken.push((plan::of_child(key.table), changes, (key.target, *at_commit)));
-        }
-    }
-    let taken = taken.iter().filter_map(|(plan, changes, place)| {
-        let target = plan
-            .targets
-            .iter()
-            .find(|one| one.destination() == *place)?;
-        Some(ChildRows {
-            plan,
-            target,
-            changes,
-        })
-    });
-    update_parent_table(&own.into_iter().chain(taken).collect::<Vec<_>>());
+fn is_locked_before(table: Oid, other: Oid) -> bool {
+    let level_of = |oid| LEVELS.with(|levels| levels.get(oid, || TableLevel::of(oid)));
+    level_of(table).sort_key() < level_of(other).sort_key()
 }
 
-/// Applies the steps of one table of parents.
-fn update_parent_table(batches: &[ChildRows]) {
-    // A reader such as `verify_counters` also applies pending changes.
-    let _snapshot = Snapshot::PerQuery.enter();
-    query::connect(|connection| {
-        for ChildRows { plan, changes, .. } in batches {
-            for (name, rows) in row_names(plan.child)
-                .iter()
-                .zip([&changes.old, &changes.new])
-            {
-                rows.iter().for_each(|rows| rows.register(connection, name));
-            }
-            for rows in &changes.others {
-                rows.register(connection, &new_parents_name(plan.child, rows.table.oid()));
-            }
+fn load_and_update(unbuffered: Vec<ChildRows>, buffered: &[BufferedBatch]) {
+    let mut loaded = Vec::new();
+    for batch in buffered {
+        let changes = buffer_for(batch.at_commit).take(batch.key);
+        if lookup::is_table(batch.key.table) {
+            loaded.push((batch, plan::of_child(batch.key.table), changes));
         }
-        for same in batches.chunk_by(|a, b| a.plan.owner == b.plan.owner) {
-            RoleSwitch::unrestricted(same[0].plan.owner)
+    }
+
+    let mut batches = unbuffered;
+    for (batch, plan, changes) in &loaded {
+        let destination = (batch.key.target, batch.at_commit);
+        if let Some(target) = plan
+            .targets
+            .iter()
+            .find(|target| target.destination() == destination)
+        {
+            batches.push(ChildRows {
+                plan,
+                target,
+                changes,
+            });
+        }
+    }
+
+    update_parent_table(&batches);
+}
+
+fn update_parent_table(batches: &[ChildRows]) {
+    let _snapshot = Snapshot::PerQuery.enter();
+
+    query::connect(|connection| {
+        for batch in batches {
+            batch.register_rows(connection);
+        }
+
+        for same_owner in batches.chunk_by(|a, b| a.plan.owner == b.plan.owner) {
+            RoleSwitch::unrestricted(same_owner[0].plan.owner)
                 .with_settings(SAFE_PATH)
                 .run(|| {
                     ParentTarget::lock_together(
                         connection,
-                        same.iter().map(|batch| (batch.target, batch.changes)),
+                        same_owner.iter().map(|batch| (batch.target, batch.changes)),
                     );
-                    for batch @ ChildRows {
-                        plan,
-                        target,
-                        changes,
-                    } in same
-                    {
-                        let at_commit = target.first().at_commit;
-                        let can_add = !was_recounted(plan.child, at_commit)
-                            && (plan.has_start_trigger || !target.needs_order());
-                        as_rollup_write(|| target.apply(connection, changes, can_add));
-                        // The parent's triggers may have written children, which a recount has seen.
-                        if target.recounts(changes)
-                            && (!plan.has_start_trigger || batch.has_buffered_rows())
-                        {
-                            mark_recounted(plan.child, at_commit);
-                        }
+                    for batch in same_owner {
+                        batch.update_parents(connection);
                     }
                 });
         }
@@ -281,6 +290,10 @@ impl ChildRows<'_> {
         self.target.first().parent_oid
     }
 
+    fn at_commit(&self) -> bool {
+        self.target.first().at_commit
+    }
+
     fn key(&self) -> BufferKey {
         BufferKey {
             table: self.plan.child,
@@ -289,41 +302,79 @@ impl ChildRows<'_> {
     }
 
     fn has_buffered_rows(&self) -> bool {
-        buffer_for(self.target.first().at_commit)
+        buffer_for(self.at_commit())
             .pending_keys()
             .contains(&self.key())
     }
 
     pub fn buffer(&self) {
-        buffer_for(self.target.first().at_commit).add_rows(
-            self.key(),
-            self.changes,
-            &self.target.reads,
-        );
+        buffer_for(self.at_commit()).add_rows(self.key(), self.changes, &self.target.reads);
+    }
+
+    fn register_rows(&self, connection: &Connection) {
+        let child = self.plan.child;
+        let [old_name, new_name] = row_names(child);
+
+        if let Some(rows) = &self.changes.old {
+            rows.register(connection, &old_name);
+        }
+        if let Some(rows) = &self.changes.new {
+            rows.register(connection, &new_name);
+        }
+        for new_parents in &self.changes.others {
+            new_parents.register(
+                connection,
+                &new_parents_name(child, new_parents.table.oid()),
+            );
+        }
+    }
+
+    fn update_parents(&self, connection: &Connection) {
+        let ChildRows {
+            plan,
+            target,
+            changes,
+        } = *self;
+
+        let can_add = !was_recounted(plan.child, self.at_commit())
+            && (plan.has_start_trigger || !target.needs_order());
+        as_rollup_write(|| target.apply(connection, changes, can_add));
+
+        if target.recounts(changes) && (!plan.has_start_trigger || self.has_buffered_rows()) {
+            mark_recounted(plan.child, self.at_commit());
+        }
     }
 }
 
 impl TableLevel {
     fn of(table: Oid) -> TableLevel {
-        let (mut tables, mut done) = (vec![table], 0);
-        while let Some(child) = tables.get(done).copied() {
+        let mut reachable_tables = vec![table];
+        let mut next = 0;
+        while let Some(child) = reachable_tables.get(next).copied() {
             for rollup in rollups_of(child).counters {
-                let parent = find_table(&rollup.parent).filter(|one| !tables.contains(one));
-                tables.extend(parent);
+                if let Some(parent) = find_table(&rollup.parent)
+                    && !reachable_tables.contains(&parent)
+                {
+                    reachable_tables.push(parent);
+                }
             }
-            done += 1;
+            next += 1;
         }
+
         let name = RelationName::of(table).unwrap_or_default().to_string();
-        TableLevel { name, tables }
+        TableLevel {
+            name,
+            reachable_tables,
+        }
     }
 
     fn sort_key(&self) -> (Reverse<usize>, &str) {
-        (Reverse(self.tables.len()), &self.name)
+        (Reverse(self.reachable_tables.len()), &self.name)
     }
 }
 
 impl Cacheable for TableLevel {
     fn depends_on(&self, table: Oid) -> bool {
-        self.tables.contains(&table)
+        self.reachable_tables.contains(&table)
     }
 }

@@ -79,11 +79,11 @@ pub fn parent_changed<'a>(
     if identity.is_before {
         if !is_rollup_write() {
             plan.protect(table, old.as_ref(), &mut new);
-            let cleared = plan
-                .children
-                .iter()
-                .filter(|of_child| of_child.is_cleared_before_commit(old.as_ref(), &new));
-            cleared.for_each(|of_child| of_child.buffer_for_recount(trigger));
+            for of_child in &plan.children {
+                if of_child.is_cleared_before_commit(old.as_ref(), &new) {
+                    of_child.buffer_for_recount(trigger);
+                }
+            }
         }
         return Some(new.into_result());
     }
@@ -103,7 +103,9 @@ pub fn parent_changed<'a>(
 
 impl ParentRollups {
     fn of(table: &PgRelation) -> ParentRollups {
-        let (mut tables, mut children, memory) = (vec![table.oid()], Vec::new(), OwnMemory::new());
+        let mut tables = vec![table.oid()];
+        let mut children = Vec::new();
+        let memory = OwnMemory::new();
         for child in children_of(table.oid()) {
             tables.push(child);
             let mut spec = rollups_of(child);
@@ -246,7 +248,8 @@ impl ChildRollups {
     /// child comes back, the two changes cancel out.
     fn is_cleared_before_commit(&self, old: Option<&TriggerTuple>, new: &TriggerTuple) -> bool {
         let has_passed = |rollup: &RollupColumn| {
-            let (column, value) = (rollup.column, new.value(rollup.column));
+            let column = rollup.column;
+            let value = new.value(rollup.column);
             rollup.is_protected && old.is_some_and(|old| !is_same(column, value, old.value(column)))
         };
         self.at_commit

@@ -25,8 +25,10 @@ pub fn should_queue(is_insert: bool) -> bool {
 
 /// PostgreSQL's hash of a bigint folds its halves, so the keys `tenant << 32 | number` would share queues.
 fn hash((value, column): (&DatumWithOid, &Column)) -> u32 {
-    let bigint = value.datum().filter(|_| value.oid() == INT8OID);
-    let upper_half = bigint.map_or(0, |datum| datum.sans_lifetime().value() >> 32);
+    let upper_half = match value.datum() {
+        Some(datum) if value.oid() == INT8OID => datum.sans_lifetime().value() >> 32,
+        _ => 0,
+    };
     operators::hash(value, column.collation) ^ upper_half as u32
 }
 
@@ -54,7 +56,10 @@ impl<'a> ParentQueue<'a> {
 
     /// Runs `update` if the queue is empty. It returns whether it has updated the parent.
     pub fn run_if_empty(&self, update: impl FnOnce() -> bool) -> Option<bool> {
-        let is_updated = advisory_lock::try_acquire(self.lock, ExclusiveLock).then(update)?;
+        if !advisory_lock::try_acquire(self.lock, ExclusiveLock) {
+            return None;
+        }
+        let is_updated = update();
         advisory_lock::release(self.lock, ExclusiveLock);
         Some(is_updated)
     }

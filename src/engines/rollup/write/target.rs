@@ -78,9 +78,11 @@ fn statement(sql: String) -> Statement {
 /// Runs a statement of [`changes::lock`] until it has locked each parent that it found. Returns their number.
 pub fn lock_all(connection: &Connection, lock: &Statement, rows: i64, parent: &str) -> i64 {
     for _ in 0..MAX_LOCK_ATTEMPTS {
-        let (mut locked, mut found) = (0_i64, 0_i64);
+        let mut locked = 0_i64;
+        let mut found = 0_i64;
         connection.for_each(lock.sized(rows), &[], |row| {
-            (locked, found) = (row.value(1), row.value(2))
+            locked = row.value(1);
+            found = row.value(2);
         });
         if locked >= found {
             return locked;
@@ -180,8 +182,11 @@ impl ParentTarget {
     }
 
     fn deltas(&self, changes: &RowChanges) -> Vec<Delta<'_>> {
-        let groups = self.groups.iter().filter(|_| changes.count() > 0);
-        groups
+        if changes.count() == 0 {
+            return Vec::new();
+        }
+        self.groups
+            .iter()
             .map(|group| Delta(group, self.sets(changes)))
             .collect()
     }
@@ -228,8 +233,13 @@ impl ParentTarget {
         some: &RowSet,
         can_add: bool,
     ) {
-        let (sets, rows) = (self.sets(changes), changes.count());
-        if let (true, 1, false, [group]) = (can_add, rows, sets.has_new_parents, &self.groups[..]) {
+        let sets = self.sets(changes);
+        let rows = changes.count();
+        if can_add
+            && rows == 1
+            && !sets.has_new_parents
+            && let [group] = &self.groups[..]
+        {
             let delta = Delta(group, sets);
             let single = self.singles[usize::from(sets.has_new)]
                 .get_or_init(|| SingleRowUpdate::of(delta, some));
@@ -259,11 +269,10 @@ impl ParentTarget {
                 // Another session may have written a child that left the parent as it was.
                 require_latest_after_write(connection, group, || delta.wrong());
             }
-            let not_finite = update
-                .any_not_finite
-                .as_ref()
-                .filter(|_| snapshot::is_repeatable_read());
-            if not_finite.is_some_and(|any| connection.execute(any.sized(rows), &[]) > 0) {
+            if let Some(any_not_finite) = &update.any_not_finite
+                && snapshot::is_repeatable_read()
+                && connection.execute(any_not_finite.sized(rows), &[]) > 0
+            {
                 require_latest_after_write(connection, group, || {
                     group.wrong_each(&delta.parents())
                 });
@@ -315,10 +324,8 @@ impl SetStatements {
 
 impl NewParentRecount {
     fn of(group: &Group) -> NewParentRecount {
-        let (all, new) = (
-            group.all_parents(),
-            new_parents_name(group.child_oid, group.parent_oid),
-        );
+        let all = group.all_parents();
+        let new = new_parents_name(group.child_oid, group.parent_oid);
         let is_it = each(&group.keys, " AND ", |_, key| {
             format!("p.{0} {1} n.{0}", key.parent, key.parents_equal)
         });
