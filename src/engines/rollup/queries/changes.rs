@@ -1,12 +1,19 @@
-//! The SQL that applies written children to their parents. `d` is the change for one parent: its key and the amounts of
-//! each figure (`d0_0`, …). The other aliases are those of [`super::group`].
+//! Generates the SQL that applies any number of changed child rows, such as `likes`, to their
+//! parent rows, such as `posts`. The old and new rows are read like transition tables. A [`Group`]
+//! is the rollups that one UPDATE maintains.
+//!
+//! In the SQL, `p` is a parent row and `t` a child row. The subquery `d` has one row for each
+//! affected parent key (`k0`, …), with the net change for each rollup (`d0_0`, …): three new likes
+//! and one deleted like of post 7 give `(7, 2)`. The subquery `w` has a parent's stored values
+//! (`s0`, …) beside the correct ones (`a0`, …).
 
 use super::group::{Group, each};
 use super::rollup_sql::{Method, RollupSql};
 use crate::pg::catalog::type_name;
 use pgrx::pg_sys::Oid;
 
-/// Returns the names under which SQL reads the old and the new rows of a child.
+/// Returns the relation names under which SQL reads a child table's changed rows: `old_<oid>` and
+/// `new_<oid>`.
 pub fn row_names(child: Oid) -> [String; 2] {
     ["old", "new"].map(|side| format!("{side}_{}", child.to_u32()))
 }
@@ -16,21 +23,25 @@ pub fn new_parents_name(child: Oid, parent: Oid) -> String {
     format!("parents_{}_{}", child.to_u32(), parent.to_u32())
 }
 
-/// The sets of rows that there are. At least the old or the new rows exist.
+/// Which sets of changed rows the SQL can read. An INSERT has new rows, a DELETE has old rows, and
+/// an UPDATE has both. At least one of the two must exist.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub struct PresentSets {
     pub has_old: bool,
     pub has_new: bool,
-    /// New parents are recounted, so their children's changes are left out.
+    /// True if inserted parent rows, or those with a changed key, are about to be recounted. `d`
+    /// excludes their child rows, which the recount covers.
     pub has_new_parents: bool,
 }
 
-/// The changes to one group.
+/// Generates the statements for one group and one kind of change, such as an INSERT, which has only
+/// new rows.
 #[derive(Clone, Copy)]
 pub struct Delta<'a>(pub &'a Group, pub PresentSets);
 
 impl Delta<'_> {
-    /// Returns the sets of children, each with its sign.
+    /// Returns the relation name and sign of each existing set of rows: no sign for new rows, and
+    /// `-` for old rows.
     fn sides(self) -> Vec<(String, &'static str)> {
         let [old, new] = row_names(self.0.child_oid);
         let mut sides = Vec::new();
@@ -63,7 +74,8 @@ impl Delta<'_> {
         self.0.refers(|i, _| format!("{alias}.k{i}"))
     }
 
-    /// Returns `FROM` and `WHERE` of the children in one set whose changes count.
+    /// Returns FROM and WHERE clauses for the old or new `rows`. They exclude rows with a NULL key,
+    /// and the children of new parent rows that are about to be recounted.
     fn written(self, rows: &str) -> String {
         let group = self.0;
         let mut counts = each(&group.keys, " AND ", |_, key| {
@@ -79,12 +91,13 @@ impl Delta<'_> {
         format!("FROM {rows} AS t WHERE {counts}")
     }
 
-    /// Returns `d`. Parents whose figures cannot change are left out.
+    /// Returns the subquery `d`. It excludes keys whose changes cancel out.
     fn changes(self) -> String {
         let group = self.0;
         let amounts: Vec<_> = (0..group.rollups.len())
             .flat_map(|i| self.amounts(i))
             .collect();
+
         let children = group.keys(|_, key| format!("t.{}", key.child));
         let parts = each(&self.sides(), " UNION ALL ", |_, (rows, sign)| {
             let keys = group.keys(|i, key| format!("t.{} AS k{i}", key.child));
@@ -96,6 +109,7 @@ impl Delta<'_> {
                 self.written(rows)
             )
         });
+
         let keys = group.keys(|i, _| format!("t.k{i}"));
         let (sum, grouped) = if self.has_both_sides() {
             ("sum", format!("GROUP BY {keys} HAVING"))
@@ -108,10 +122,11 @@ impl Delta<'_> {
         let any = each(&amounts, " OR ", |_, (name, _)| {
             format!("{sum}(t.{name}) <> 0")
         });
+
         format!("(SELECT {keys}, {sums} FROM ({parts}) AS t {grouped} {any}) AS d")
     }
 
-    /// Returns `FROM` and `WHERE` of the changed parents.
+    /// Returns FROM and WHERE clauses that select the affected parents `p`, joined to `d`.
     pub fn parents(self) -> String {
         format!(
             "{}, {} WHERE {}",
@@ -121,7 +136,9 @@ impl Delta<'_> {
         )
     }
 
-    /// Returns a row if a sum gains or loses NaN or an infinity. Its children are then read, because nothing can be subtracted.
+    /// Returns a query that has a row if NaN or an infinity enters or leaves a sum. That cannot be
+    /// subtracted, so the UPDATE rereads the child rows. Returns `None` if no `numeric` sum is
+    /// updated incrementally.
     pub fn any_not_finite(self) -> Option<String> {
         let rollups = self.0.rollups.iter().enumerate();
         let sums = rollups.filter(|(_, rollup)| rollup.method == Method::Add { is_numeric: true });
@@ -133,7 +150,7 @@ impl Delta<'_> {
         ))
     }
 
-    /// Returns the hash of each changed key that no parent has.
+    /// Returns a query for the hash of each key in `d` that has no parent row.
     pub fn orphans(self) -> String {
         let hash = hash(self.0, |i| format!("d.k{i}"));
         let changes = self.changes();
@@ -142,7 +159,7 @@ impl Delta<'_> {
         format!("SELECT {hash} FROM {changes} WHERE NOT EXISTS (SELECT {all} WHERE {refers})")
     }
 
-    /// Brings the figures up to date. The parents are locked.
+    /// Returns the UPDATE that applies the changes. The parent rows must already be locked.
     pub fn apply(self) -> String {
         let group = self.0;
         if group.only_adds() {
@@ -154,6 +171,7 @@ impl Delta<'_> {
                 group.parent
             );
         }
+
         let distinct = each(&group.rollups, "", |i, rollup| match &rollup.method {
             Method::Distinct(has_value) => {
                 let refers = self.refers_to(&format!("e{i}"));
@@ -167,7 +185,9 @@ impl Delta<'_> {
         group.store(&self.compared(&distinct, |i| self.next(i)))
     }
 
-    /// Returns a row for each changed parent on which a second look at its children finds another figure.
+    /// Returns a query with a row for each affected parent whose stored value differs from a
+    /// recount. It checks only the rollups whose update always reads child rows, such as `max`, and
+    /// not incrementally updated counts and sums.
     pub fn wrong(self) -> String {
         let again = |i: usize| match self.0.rollups[i].method {
             Method::Reread | Method::Distinct(_) => self.reread(i),
@@ -180,7 +200,8 @@ impl Delta<'_> {
         )
     }
 
-    /// Returns `w` for the changed parents.
+    /// Returns the subquery `w` for the affected parents. `actual` supplies the SQL for each
+    /// rollup's correct value.
     fn compared(self, joins: &str, actual: impl Fn(usize) -> String) -> String {
         let group = self.0;
         let rollups = group.rollups(|i, rollup| {
@@ -199,13 +220,14 @@ impl Delta<'_> {
         )
     }
 
-    /// Returns a figure after the change.
+    /// Returns SQL for the value of rollup `i` after the changes.
     fn next(self, i: usize) -> String {
         let rollup = &self.0.rollups[i];
         let added = |i: usize| self.0.rollups[i].plus(&format!("d.d{i}_0"));
         match rollup.method {
             Method::Add { is_numeric: false } => added(i),
             Method::Add { is_numeric: true } => {
+                // `x - x = 0` is false for NaN and infinity, and the sum is then recomputed.
                 let sum = added(i);
                 let look = rollup.reread();
                 format!("CASE WHEN {sum} - ({sum}) = 0 THEN {sum} ELSE {look} END")
@@ -213,7 +235,9 @@ impl Delta<'_> {
             Method::Divide { sum, count } => {
                 let sum = format!("({})::numeric", added(sum));
                 let count = format!("({})::bigint", added(count));
-                // Trailing zeros of the stored sum must not give the quotient more digits than avg() has.
+                // A stored sum can have many trailing zeros, for example from a deleted value. If
+                // they could give the quotient more digits than avg() returns, reread the child
+                // rows instead of dividing.
                 format!(
                     "CASE WHEN {count} = 0 THEN {} WHEN scale({sum}) <= scale(trim_scale({sum}) / {count}) THEN {} ELSE {} END",
                     rollup.empty_value(),
@@ -226,7 +250,8 @@ impl Delta<'_> {
         }
     }
 
-    /// Reads the children of `p` if the figure can have changed.
+    /// Returns SQL that recomputes rollup `i` from the child rows of `p` if `d` shows a change for
+    /// it, and otherwise yields the stored value.
     fn reread(self, i: usize) -> String {
         let rollup = &self.0.rollups[i];
         let is_changed = each(&self.amounts(i), " OR ", |_, (name, _)| {
@@ -239,8 +264,8 @@ impl Delta<'_> {
         )
     }
 
-    /// Returns the change `n` in the number of distinct values for each key. A value is new if only the added children
-    /// have it, and gone if no child has it.
+    /// Returns a query for the change `n` in `count(DISTINCT …)` for each key. A value adds 1 if
+    /// only the added child rows have it, and subtracts 1 if no child row has it any more.
     fn distinct(self, rollup: &RollupSql, has_value: &str) -> String {
         let group = self.0;
         let value = &rollup.value;
@@ -252,10 +277,12 @@ impl Delta<'_> {
                 self.written(rows)
             )
         });
+
         let keys = group.keys(|i, _| format!("x.k{i}"));
         let is_sibling = each(&group.keys, " AND ", |i, key| {
             format!("t.{} {} x.k{i}", key.child, key.children_equal)
         });
+
         format!(
             "SELECT {keys}, sum(CASE WHEN greatest(x.n, 0) = (SELECT count(*) FROM (SELECT FROM {} AS t \
                  WHERE {is_sibling}{condition} AND {has_value} LIMIT greatest(x.n, 0) + 1) AS found) \
@@ -267,7 +294,8 @@ impl Delta<'_> {
     }
 }
 
-/// Returns a number that equal keys of parents and children share.
+/// Returns SQL that hashes a key, whose columns `column` supplies. Equal keys of a parent and a
+/// child get the same hash, even if one is `integer` and the other `bigint`.
 pub fn hash(group: &Group, column: impl Fn(usize) -> String) -> String {
     let columns = group.keys(|i, key| match key.hash {
         Some(common) => format!("{}::{}", column(i), type_name(common, -1)),
@@ -276,8 +304,9 @@ pub fn hash(group: &Group, column: impl Fn(usize) -> String) -> String {
     format!("hash_record_extended(ROW({columns}), 0)")
 }
 
-/// Locks the changed parents, all of one table, in the order of their keys. Returns the number of those that it locked, and
-/// of those that it found. The first is less if another session has deleted one meanwhile, or changed its key.
+/// Returns a query that locks the affected rows of one parent table in key order. It yields the
+/// number of rows locked, and the number that its snapshot shows. The first is smaller if another
+/// session has meanwhile deleted a parent or changed its key.
 pub fn lock(deltas: &[Delta]) -> String {
     let first = deltas[0].0;
     let (changed, is_it) = match deltas {
@@ -292,6 +321,7 @@ pub fn lock(deltas: &[Delta]) -> String {
             (changed, first.is_same("d"))
         }
     };
+
     let parents = format!("{}, d WHERE {is_it}", first.all_parents());
     let order = first.in_order();
     format!(

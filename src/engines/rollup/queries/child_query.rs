@@ -1,8 +1,10 @@
-//! Writes the query that reads the children of one parent, so that its prepared plan uses the right index.
+//! Generates the subquery that reads the child rows `t` of one parent row `p`, so that its prepared
+//! plan uses the right index.
 //!
-//! With few parents, the planner expects a child of any parent among the first rows of the table. Under `key = k ORDER BY y`
-//! it then walks an index on `y`, through the children of all other parents. A range `key >= k AND key <= k` makes the key
-//! part of the order, which only the index on both has.
+//! With few parents, the planner expects to find a child of any parent among the first rows that it
+//! reads. For `post_id = k ORDER BY y LIMIT 1` it then walks an index on `y`, through the children
+//! of all other posts. The equivalent range `post_id >= k AND post_id <= k ORDER BY post_id, y`
+//! keeps the key in the sort order, which only the index on both columns provides.
 
 use crate::engines::rollup::setup::indexes::IndexFit;
 use crate::engines::rollup::spec::Sort;
@@ -10,21 +12,24 @@ use crate::pg::catalog::operators;
 use pgrx::pg_sys::Oid;
 
 pub struct ChildQuery {
-    /// `FROM` and `WHERE` of the children of `p` that count. For a figure that picks a child, it ends with `LIMIT 1`.
+    /// The query without its SELECT list, such as `FROM likes AS t WHERE p.id = t.post_id`. It
+    /// includes the rollup's filter. For `min`, `max`, `first` and `last`, it ends with `LIMIT 1`.
     pub sql: String,
-    /// The query compares the key by a range.
+    /// True if a key column is compared with `>=` and `<=` instead of `=`.
     pub has_range: bool,
-    /// An index finds the children of one parent.
+    /// True if an index of the child table begins with a key column, such as `post_id`. Always
+    /// false for incremental counts and sums, whose indexes are not looked up.
     pub is_indexed: bool,
 }
 
-/// Two expressions that are to be equal.
+/// An equality such as `p.id = t.post_id`, which can also be written as a range.
 pub struct Comparison {
-    /// The parent's side, or the value that is searched.
+    /// SQL for the value to search for, such as `p.id`.
     pub known: String,
     pub child: String,
     pub equals: String,
-    /// The types of both sides, unless the child's index compares in another way.
+    /// The types of both sides, for finding `<=` and `>=`. `None` if their collations differ, so
+    /// that the child's index could not serve a range.
     pub types: Option<(Oid, Oid)>,
 }
 
@@ -33,7 +38,8 @@ impl Comparison {
         format!("{} {} {}", self.known, self.equals, self.child)
     }
 
-    /// Returns the same condition as a range.
+    /// Returns `a <= b AND a >= b` in place of `a = b`, or `None` if there are no suitable
+    /// operators.
     pub fn range(&self) -> Option<String> {
         let (left, right) = self.types?;
         let (at_most, at_least) = operators::bounds(left, right)?;
@@ -45,7 +51,7 @@ impl Comparison {
     }
 }
 
-/// The children of `p` that count.
+/// Builds a [`ChildQuery`] from the child table, the join with `p` and the rollup's filter.
 pub struct ChildScan<'a> {
     pub table: &'a str,
     pub key: &'a [Comparison],
@@ -54,7 +60,8 @@ pub struct ChildScan<'a> {
 }
 
 impl ChildScan<'_> {
-    /// `range` replaces the equality of one column of the key.
+    /// Returns the FROM and WHERE clauses. `range` has the index of one key column, and the SQL to
+    /// use instead of its equality.
     fn rows(&self, range: Option<(usize, &str)>) -> String {
         let key = self.key.iter().enumerate().map(|(i, own)| match range {
             Some((column, range)) if column == i => range.to_owned(),
@@ -68,7 +75,8 @@ impl ChildScan<'_> {
         )
     }
 
-    /// Reads all children. The estimate of a range would be too large here.
+    /// Returns the query for all of the parent's child rows, as for a sum. It uses `=`, because the
+    /// planner would overestimate the rows of a range.
     pub fn all(&self) -> ChildQuery {
         ChildQuery {
             sql: self.rows(None),
@@ -77,7 +85,9 @@ impl ChildScan<'_> {
         }
     }
 
-    /// Reads the first child in `order`.
+    /// Returns the query for the parent's first child row in `order`. If the index `fit` covers
+    /// only the leading sort keys, the query fetches the rows that tie on those, and sorts them by
+    /// the others.
     pub fn first(&self, order: &[Sort], fit: Option<IndexFit>) -> ChildQuery {
         let range = fit.as_ref().filter(|fit| fit.allows_range).and_then(|fit| {
             let key = &self.key[fit.last_key];
@@ -88,6 +98,7 @@ impl ChildScan<'_> {
             Some((fit.last_key, key.range()?, sort))
         });
         let rows = self.rows(range.as_ref().map(|(i, sql, _)| (*i, sql.as_str())));
+
         let sorted = fit.map_or(order.len(), |fit| fit.sorted);
         let key = range.as_ref().map(|(_, _, sort)| sort);
         let by_index = order_by(key.into_iter().chain(&order[..sorted]));
@@ -98,6 +109,7 @@ impl ChildScan<'_> {
                 order_by(ties)
             ),
         };
+
         ChildQuery {
             sql,
             has_range: range.is_some(),

@@ -1,8 +1,13 @@
-//! The SQL that recounts rollups with the same parent, key and timing. Its search path begins with `pg_catalog`,
-//! so only names of other schemas are qualified.
+//! Generates the SQL that recounts a [`Group`]: the rollups with the same child table, parent
+//! table, key and `at_commit` option. For example, `posts` may store the count and the average of
+//! its `ratings`, by the key `posts.id = ratings.post_id`. A parent row is "wrong" if a stored
+//! value differs from the actual one, which is computed from its child rows.
 //!
-//! Aliases: `p` is a parent, `t` a child, `w` a parent's stored figures (`s0`, …) beside its actual ones (`a0`, …). The
-//! columns of a key are `k0`, …, those of an identity `i0`, …. An argument `parents` is a `FROM` and `WHERE` of `p`.
+//! In the SQL, `p` is a parent row and `t` a child row. The subquery `w` has a parent's stored
+//! values (`s0`, …), its actual values (`a0`, …) and its identity (`i0`, …), normally the primary
+//! key. Key columns are `k0`, …. An argument `parents` is SQL such as `FROM posts AS p WHERE …`.
+//!
+//! The search path begins with `pg_catalog`, so only names in other schemas are qualified.
 
 use super::rollup_sql::{Method, RollupSql};
 use crate::engines::rollup::write::extreme::Extreme;
@@ -16,24 +21,26 @@ use pgrx::pg_sys;
 use std::cell::OnceCell;
 use std::ffi::CStr;
 
-/// Figures are compared as texts, which must have all digits.
+/// Makes floats print with full precision. Some values are compared as text, and a session's lower
+/// setting could make different floats look equal.
 pub const ALL_DIGITS: (&CStr, &str) = (c"extra_float_digits", "1");
 
 /// A column of the parent and the column of the child that refers to it, as SQL.
 pub struct KeyColumns {
     pub parent: String,
     pub child: String,
-    /// The operators that compare a parent with a child, two parents and two children.
+    /// The `=` operator with the parent's column on the left and the child's on the right.
     pub equals: String,
     pub parents_equal: String,
     pub children_equal: String,
-    /// A type in which equal keys of parent and child have the same hash.
+    /// The type to which both columns are cast so that equal keys have equal hashes, such as
+    /// `bigint` for any two integer types. `None` if no such type is known.
     pub hash: Option<pg_sys::Oid>,
     pub parent_column: Column,
     pub child_column: Column,
 }
 
-/// A column that tells the parent's rows apart, as SQL.
+/// One of the columns that identify a parent row, with its `=` operator, as SQL.
 pub struct ParentIdentityColumn {
     pub column: String,
     pub equals: String,
@@ -46,26 +53,30 @@ pub struct Group {
     pub parent: String,
     pub child: String,
     pub at_commit: bool,
-    /// A child can come before its parent.
+    /// True if a child row can exist before its parent, as with a missing or deferrable foreign
+    /// key.
     pub allows_orphans: bool,
-    /// Reading the children of one parent after another costs no more than reading them all at once.
+    /// True unless a rollup that reads child rows on a write, such as `max`, lacks an index on the
+    /// key. Without one, a subquery for each parent would scan the child table repeatedly.
     pub is_indexed: bool,
-    /// Computes `key_index` when it is first needed. A write that only adds never needs it.
+    /// Checks in the catalog whether the child table has an index on the whole key. It is called
+    /// lazily, because adding one row to a count does not need the answer.
     pub find_key_index: Box<dyn Fn() -> bool>,
-    /// Each figure has an index that begins with the whole key.
+    /// Caches whether every rollup can use an index of the child table that begins with the whole
+    /// key.
     pub key_index: OnceCell<bool>,
-    /// Parents are locked in the order of these columns.
+    /// The parent's primary key, or else the rollups' key. Parent rows are locked in this order.
     pub identity: Vec<ParentIdentityColumn>,
     pub keys: Vec<KeyColumns>,
     pub rollups: Vec<RollupSql>,
     pub extremes: Vec<Extreme>,
-    /// The columns of the child that the group reads.
+    /// The child columns used by the key and by the rollups' expressions. May contain duplicates.
     pub reads: Vec<String>,
     /// The columns of the parent that the group updates.
     pub writes: Vec<String>,
 }
 
-/// Joins `one` of each item and its position.
+/// Calls `one` with each item's index and the item, and joins the results with `separator`.
 pub fn each<T>(items: &[T], separator: &str, one: impl Fn(usize, &T) -> String) -> String {
     let all = items.iter().enumerate().map(|(i, item)| one(i, item));
     all.collect::<Vec<_>>().join(separator)
@@ -88,30 +99,35 @@ impl Group {
         *self.key_index.get_or_init(&self.find_key_index)
     }
 
-    /// Returns the settings for planning a statement that reads the children of the parents of one write.
+    /// Returns the planner settings for reading the child rows of a few parents.
     ///
-    /// With few parents, the planner expects each to have a large share of the children. It would scan them all for a
-    /// small or new parent.
+    /// If there are few parents, the planner expects each to have a large share of the child table,
+    /// and would scan all of it even for a new parent. So sequential scans are disabled if an index
+    /// exists.
     pub fn planner_settings(&self) -> Vec<(&'static CStr, &'static str)> {
         let mut settings = Vec::new();
         if self.has_key_index() {
             settings.push((c"enable_seqscan", "off"));
         }
-        // An incremental sort would let an index on the key alone serve the order of a range.
+        // A query with `post_id >= k AND post_id <= k ORDER BY post_id, y` is meant to use the
+        // index on both columns. With incremental sort, the planner could use one on `post_id`
+        // alone, and read all of the parent's children.
         if self.rollups.iter().any(|rollup| rollup.children.has_range) {
             settings.push((c"enable_incremental_sort", "off"));
         }
         settings
     }
 
-    /// Prepares a statement that reads the children of the parents of one write.
+    /// Prepares a statement with [`Group::planner_settings`], so that it reads child rows through
+    /// an index where possible.
     pub fn statement(&self, sql: String, parameters: &[pg_sys::Oid]) -> Statement {
         Statement::new(sql, parameters)
             .unpinned()
             .planned_under(self.planner_settings())
     }
 
-    /// Runs an UPDATE of the parents, under the search path that their triggers need.
+    /// Runs an UPDATE of the parent table under the search path that the application's triggers on
+    /// it need. Returns the number of updated rows.
     pub fn update_parents(
         &self,
         connection: &Connection,
@@ -132,7 +148,7 @@ impl Group {
         })
     }
 
-    /// Orders `p`, so that all sessions lock parents in the same order.
+    /// Returns the ORDER BY list by which all sessions lock parent rows, such as `p.id`.
     pub fn in_order(&self) -> String {
         each(&self.identity, ", ", |_, own| format!("p.{}", own.column))
     }
@@ -141,7 +157,8 @@ impl Group {
         each(&self.rollups, ", ", one)
     }
 
-    /// Compares the key of `p` with a child's, whose columns `child` gives.
+    /// Returns a join condition such as `p.id = t.post_id`. `child` supplies the right side for
+    /// each key column.
     pub fn refers(&self, child: impl Fn(usize, &KeyColumns) -> String) -> String {
         each(&self.keys, " AND ", |i, key| {
             format!("p.{} {} {}", key.parent, key.equals, child(i, key))
@@ -163,7 +180,8 @@ impl Group {
             .all(|key| constraints::has_no_nulls(self.parent_oid, &key.parent_column))
     }
 
-    /// Checks whether no child can refer to `p`. For a composite value, IS NULL would ask about its fields.
+    /// Returns SQL that is true if a key column of `p` is NULL, so that no child can reference it.
+    /// It avoids IS NULL, which would test the fields of a composite value.
     pub fn lacks_key(&self) -> String {
         let is_null = each(&self.keys, " OR ", |_, key| {
             format!("p.{} IS NOT DISTINCT FROM NULL", key.parent)
@@ -171,13 +189,14 @@ impl Group {
         format!("({is_null})")
     }
 
-    /// Returns the stored and the actual figures of some parents, as `w`. It reads the children once for all aggregates,
-    /// and once for each figure that is the value of one child.
+    /// Returns the subquery `w` for `parents`. It reads the child table once for all counts, sums
+    /// and averages, and once for each `min`, `max`, `first` or `last`.
     fn compared(&self, parents: &str) -> String {
         let keys = self.keys(|i, key| format!("p.{} AS k{i}", key.parent));
         let stored = self.rollups(|i, rollup| format!("{} AS s{i}", rollup.stored()));
         let grouping = self.keys(|_, key| format!("t.{}", key.child));
         let child_keys = self.keys(|i, key| format!("t.{} AS k{i}", key.child));
+
         let refers = |child: &dyn Fn(usize, &KeyColumns) -> String| {
             each(&self.keys, " AND ", |i, key| {
                 format!("p.k{i} {} {}", key.equals, child(i, key))
@@ -192,6 +211,7 @@ impl Group {
             let on = refers(&|i, _| format!("{alias}.k{i}"));
             format!(" LEFT JOIN ({query}) AS {alias} ON {on}")
         };
+
         let mut joins = String::new();
         let mut aggregates = String::new();
         let mut actual = String::new();
@@ -212,14 +232,17 @@ impl Group {
             } else {
                 aggregates += &format!(", {} AS v{i}", rollup.aggregate());
             }
+
             let is_found = format!("{alias}.k0 IS DISTINCT FROM NULL");
             actual += &format!(
                 ", {} AS a{i}",
                 rollup.or_empty_value(&format!("{alias}.v{i}"), &is_found)
             );
         }
+
         if !aggregates.is_empty() {
-            // The filters let the planner use a partial index, or one that begins with a column of theirs.
+            // Repeat the aggregates' filters in WHERE, joined by OR. The planner can then use a
+            // partial index, or one that begins with a filtered column.
             let aggregated = self
                 .rollups
                 .iter()
@@ -233,14 +256,16 @@ impl Group {
                 ),
             );
         }
+
         format!(
             "(WITH p AS MATERIALIZED (SELECT {}, {keys}, {stored} {parents}) SELECT p.*{actual} FROM p{joins}) AS w",
             self.identity()
         )
     }
 
-    /// As [`Group::compared`], for the parents of one write. It asks the index for each parent, because the planner can
-    /// answer a join by reading all children.
+    /// Returns the subquery `w` for a few parents, with an index lookup for each, because the
+    /// planner could answer a join by reading all child rows. Falls back to the join if there is no
+    /// index.
     fn compared_each(&self, parents: &str) -> String {
         if !self.has_key_index() {
             return self.compared(parents);
@@ -253,7 +278,8 @@ impl Group {
         )
     }
 
-    /// Compares `p` with a row that has the identity of a parent.
+    /// Returns a condition such as `p.id = w.i0`, which joins `p` to the identity columns of the
+    /// alias `other`. NULLs match each other.
     pub fn is_same(&self, other: &str) -> String {
         each(&self.identity, " AND ", |i, own| {
             let column = &own.column;
@@ -270,12 +296,12 @@ impl Group {
         self.rollups[i].differs(&format!("w.s{i}"), &format!("w.a{i}"))
     }
 
-    /// Checks whether one of the figures in `w` is wrong.
+    /// Returns SQL that is true if any stored value in `w` differs from the actual one.
     pub fn is_wrong(&self) -> String {
         format!("({})", each(&self.rollups, " OR ", |i, _| self.differs(i)))
     }
 
-    /// Returns a row for each wrong one of some parents.
+    /// Returns a query with one row for each wrong parent among `parents`.
     pub fn wrong(&self, parents: &str) -> String {
         format!(
             "SELECT 1 FROM {} WHERE {}",
@@ -284,7 +310,8 @@ impl Group {
         )
     }
 
-    /// As [`Group::wrong`], for the parents of one write.
+    /// Returns a query with one row for each wrong parent among a few `parents`, using an index
+    /// lookup for each if possible.
     pub fn wrong_each(&self, parents: &str) -> String {
         format!(
             "SELECT 1 FROM {} WHERE {}",
@@ -293,7 +320,8 @@ impl Group {
         )
     }
 
-    /// Stores the actual figures of `w` where they differ. The parents are locked.
+    /// Returns an UPDATE that stores the actual values in the wrong parents of `compared`, which is
+    /// a subquery `w`. The parents must already be locked.
     pub fn store(&self, compared: &str) -> String {
         let set = self.rollups(|i, rollup| format!("{} = w.a{i}", rollup.column));
         let is_it = self.is_same("w");
@@ -304,12 +332,14 @@ impl Group {
         )
     }
 
-    /// Sets the figures right of the parents of one write. They are locked.
+    /// Returns an UPDATE that corrects the wrong ones among a few `parents`, which must already be
+    /// locked.
     pub fn correct(&self, parents: &str) -> String {
         self.store(&self.compared_each(parents))
     }
 
-    /// As [`Group::correct`], by one join with the children.
+    /// Returns an UPDATE that corrects the wrong ones among many locked `parents`. It joins the
+    /// child table instead of running a subquery for each parent.
     pub fn correct_many(&self, parents: &str) -> String {
         self.store(&format!(
             "(SELECT * FROM {} WHERE {} OFFSET 0) AS w",
@@ -318,16 +348,17 @@ impl Group {
         ))
     }
 
-    /// Sets the figures right of the parents that meet the condition and lie at the places `$1`. The planner expects far too
-    /// many rows from `w`. It would read the whole table unless both sides of the join have the condition.
+    /// Returns an UPDATE that corrects the parents that satisfy `condition` and whose `ctid` is in
+    /// the array `$1`. Both sides of its join repeat that restriction. Otherwise the planner would
+    /// overestimate `w` and read the whole parent table.
     pub fn correct_at(&self, condition: &str) -> String {
         let condition = format!("{condition} AND p.ctid = ANY ($1::tid[])");
         let correct = self.store(&self.compared(&self.parents_where(&condition)));
         format!("{correct} AND {condition}")
     }
 
-    /// Locks at most `$1` wrong parents that meet the condition. Returns the places of their rows, which stay the same until
-    /// the transaction ends.
+    /// Returns a query that locks at most `$1` wrong parents that satisfy `condition`. It yields an
+    /// array of their `ctid`s, which no other session can change while they are locked.
     pub fn lock_wrong(&self, condition: &str) -> String {
         let all = self.all_parents();
         let compared = self.compared(&self.parents_where(condition));
@@ -340,13 +371,16 @@ impl Group {
         )
     }
 
-    /// Returns the key and the name of each difference, then the stored and the actual figure as numbers and as texts.
+    /// Returns a query with one row for each wrong value: the parent's key, the column's name, the
+    /// stored and actual values as `numeric` (NULL unless they are numbers), and both again as
+    /// text.
     pub fn differences(&self, parents: &str) -> String {
         let keys = self.keys(|i, _| format!("w.k{i}"));
         let key = match self.keys.len() {
             1 => keys.clone(),
             _ => format!("ROW({keys})"),
         };
+
         let rollups = self.rollups(|i, rollup| {
             let numbers = if rollup.is_number {
                 format!("w.s{i}::numeric, w.a{i}::numeric")
@@ -359,6 +393,7 @@ impl Group {
                 self.differs(i)
             )
         });
+
         format!(
             "SELECT {key}::text, v.name, v.s, v.a, v.stored, v.actual \
              FROM {} CROSS JOIN LATERAL (VALUES {rollups}) AS v(differs, name, s, a, stored, actual) \
@@ -368,7 +403,8 @@ impl Group {
         )
     }
 
-    /// Counts some parents, and those that are wrong in each figure.
+    /// Returns a query with one row: the number of `parents`, and for each rollup the number of
+    /// wrong values.
     pub fn drift(&self, parents: &str) -> String {
         let wrong = self.rollups(|i, _| format!("count(*) FILTER (WHERE {})", self.differs(i)));
         format!("SELECT count(*), {wrong} FROM {}", self.compared(parents))

@@ -1,4 +1,8 @@
 //! Generates the SQL that recomputes a rollup column or updates it incrementally.
+//!
+//! [`rollup_sql`] has the expressions for one rollup, and [`child_query`] the subquery that reads
+//! one parent's child rows. They are combined into statements by [`group`] for a recount, by
+//! [`changes`] for any number of changed rows, and by [`one_child`] for a single row.
 
 pub mod changes;
 pub mod child_query;

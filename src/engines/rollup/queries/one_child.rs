@@ -1,5 +1,10 @@
-//! The SQL that applies one inserted or deleted child `t` to its parent `p`. The child's columns are the parameters, which
-//! saves the grouping and the joins of [`super::changes`].
+//! Generates the SQL that applies one inserted or deleted child row `t`, such as a comment, to its
+//! parent row `p`, such as a post. The child's values are the parameters, which avoids the grouping
+//! and joins of [`super::changes`].
+//!
+//! A row "counts" for a rollup if it passes the filter and can affect the value, unlike a 0 in a
+//! sum. An [`Extreme`] compares the row with a stored `min` or `max`, and the row "wins" if it
+//! replaces that value.
 
 use super::group::{Group, each};
 use super::rollup_sql::{Method, RollupSql};
@@ -12,17 +17,20 @@ use pgrx::pg_sys;
 pub struct OneChild<'a> {
     group: &'a Group,
     is_new: bool,
-    /// Defines `t`.
+    /// The FROM item for the child row, such as `(SELECT $1 AS post_id) AS t`.
     row: String,
 }
 
 impl<'a> OneChild<'a> {
-    /// `columns` are those of `$1`, …. Returns `None` unless all figures add, or the others pick a child by an index.
+    /// `columns` are the child columns for `$1`, `$2` and so on. Returns `None` for unsupported
+    /// rollups, such as `avg`. Supported are incremental counts and sums alone, or counts and
+    /// integer sums together with an indexed `min`, `max`, `first` or `last`.
     pub fn of(group: &'a Group, columns: &[Column], is_new: bool) -> Option<OneChild<'a>> {
         let fits = |one: &RollupSql| {
             one.kind.selects_one_row() || one.method == Method::Add { is_numeric: false }
         };
-        // A look takes the child's key in the place of the parent's.
+        // `reread` searches for the other child rows by this row's key instead of the parent's. So
+        // the operator between parent and child keys must also be the one between two child keys.
         let is_alike = group
             .keys
             .iter()
@@ -30,6 +38,7 @@ impl<'a> OneChild<'a> {
         if !(group.only_adds() || group.is_indexed && is_alike && group.rollups.iter().all(fits)) {
             return None;
         }
+
         let values = each(columns, ", ", |i, column| {
             let collation = match (column.type_oid, column.collation) {
                 (pg_sys::TEXTOID | pg_sys::VARCHAROID, pg_sys::DEFAULT_COLLATION_OID) => {
@@ -47,13 +56,13 @@ impl<'a> OneChild<'a> {
         self.group.refers(|_, key| format!("t.{}", key.child))
     }
 
-    /// Returns a count or a sum after the change.
+    /// Returns SQL for a count or sum after this row has been added or subtracted.
     fn added(&self, rollup: &RollupSql) -> String {
         let sign = if self.is_new { '+' } else { '-' };
         format!("COALESCE(p.{}, 0) {sign} {}", rollup.column, amount(rollup))
     }
 
-    /// Checks whether the child counts for one of the figures that `is_wanted` accepts.
+    /// Returns SQL that is true if the row counts for any rollup that `is_wanted` accepts.
     fn counts(&self, is_wanted: impl Fn(&RollupSql) -> bool) -> String {
         let wanted = self.group.rollups.iter().filter(|one| is_wanted(one));
         let all: Vec<_> = wanted
@@ -63,6 +72,7 @@ impl<'a> OneChild<'a> {
                 _ => format!("{} <> 0", amount(one)),
             })
             .collect();
+
         if all.is_empty() {
             "false".to_owned()
         } else if all.iter().any(|one| one == "true") {
@@ -85,13 +95,15 @@ impl<'a> OneChild<'a> {
         .clone()
     }
 
-    /// Returns a row if the child counts, unless every child does.
+    /// Returns a query that has a row if the child counts for any rollup. Returns `None` if every
+    /// child does, as with an unfiltered `count(*)`.
     pub fn any_change(&self) -> Option<String> {
         let counts = self.counts(|_| true);
         (counts != "true").then(|| format!("SELECT FROM {} WHERE {counts}", self.row))
     }
 
-    /// Locks the parent if the child counts, and returns whether its figures are known to stay.
+    /// Returns a query that locks the parent if the child counts. It yields true if no value can
+    /// change, for example because the child is below the stored maximum and there is no count.
     pub fn lock(&self) -> String {
         let group = self.group;
         let row = &self.row;
@@ -103,13 +115,14 @@ impl<'a> OneChild<'a> {
                 self.adds()
             ),
         };
+
         let all = group.all_parents();
         let is_it = self.is_parent();
         let counts = self.counts(|_| true);
         format!("SELECT {stays} {all}, {row} WHERE {is_it} AND {counts} FOR NO KEY UPDATE OF p")
     }
 
-    /// Returns the table and the place of the parent's row.
+    /// Returns a query for the `tableoid` and `ctid` of the parent row.
     pub fn find(&self) -> String {
         let all = self.group.all_parents();
         let row = &self.row;
@@ -117,7 +130,9 @@ impl<'a> OneChild<'a> {
         format!("SELECT p.tableoid, p.ctid {all}, {row} WHERE {is_it}")
     }
 
-    /// Updates a parent that is not locked, if its figures change and the child alone says how. Returns `None` if it never does.
+    /// Returns an UPDATE that needs no earlier lock and reads no other child row. It matches the
+    /// parent only if the values change and follow from this row alone, as for a count or a new
+    /// maximum. Returns `None` if that is never so, as for `last` without a stored extreme.
     pub fn update_directly(&self) -> Option<String> {
         let group = self.group;
         let mut changes = vec![self.adds()];
@@ -127,12 +142,14 @@ impl<'a> OneChild<'a> {
             .filter(|one| !one.kind.selects_one_row());
         let mut set = Vec::new();
         let mut conditions = vec![self.is_parent()];
+
         for rollup in adds {
             set.push(format!("{} = {}", rollup.column, self.added(rollup)));
             if rollup.method == (Method::Add { is_numeric: true }) {
                 conditions.push(format!("{0} - ({0}) = 0", self.added(rollup)));
             }
         }
+
         let must_win = set.is_empty() && group.extremes.len() == 1;
         for extreme in &group.extremes {
             let wins = if self.is_new { &extreme.wins } else { "false" };
@@ -140,8 +157,11 @@ impl<'a> OneChild<'a> {
             if !must_win {
                 conditions.push(format!("({wins} OR {})", self.keeps(extreme)));
             }
+
             for rollup in extreme.positions.iter().map(|i| &group.rollups[*i]) {
-                // A custom plan computes the value in advance, unless the filter stands before it.
+                // If WHERE already requires the row to win, SET need not test that again, unless
+                // there is a filter. A custom plan evaluates a value such as `$2::int` during
+                // planning, which could fail for a filtered-out row without the guarding CASE.
                 let wins = if must_win && rollup.filter.is_none() {
                     "true"
                 } else {
@@ -155,10 +175,12 @@ impl<'a> OneChild<'a> {
                 ));
             }
         }
+
         changes.retain(|one| one != "false");
         if set.len() != group.rollups.len() || changes.is_empty() {
             return None;
         }
+
         let set = set.join(", ");
         let conditions = conditions.join(" AND ");
         let any = changes.join(" OR ");
@@ -168,13 +190,15 @@ impl<'a> OneChild<'a> {
         ))
     }
 
-    /// Updates a locked parent from its children. `w` has the values that were picked.
+    /// Returns an UPDATE that recomputes `min`, `max`, `first` and `last` from the child table in
+    /// the subquery `w`, and adjusts counts and sums. The parent must already be locked.
     pub fn reread(&self) -> String {
         let group = self.group;
         let row = &self.row;
         let mut found = Vec::new();
         let mut set = Vec::new();
         let mut changes = vec![self.adds()];
+
         for (i, rollup) in group.rollups.iter().enumerate() {
             let column = &rollup.column;
             let stored = rollup.stored();
@@ -182,6 +206,7 @@ impl<'a> OneChild<'a> {
                 set.push(format!("{column} = {}", self.added(rollup)));
                 continue;
             }
+
             let filter = rollup.filter.as_deref().unwrap_or("true");
             let next = format!("CASE WHEN {filter} THEN w.a{i} ELSE {stored} END");
             found.push(format!(
@@ -189,8 +214,10 @@ impl<'a> OneChild<'a> {
                 rollup.reread()
             ));
             set.push(format!("{column} = {next}"));
+
             changes.push(rollup.differs(&stored, &next));
         }
+
         format!(
             "UPDATE {} AS p SET {} FROM {row}, (SELECT {} FROM {row}, (SELECT {} FROM {row}) AS p OFFSET 0) AS w WHERE {} AND ({})",
             group.parent,
@@ -203,7 +230,8 @@ impl<'a> OneChild<'a> {
     }
 }
 
-/// Returns the child's share of a count or a sum.
+/// Returns SQL for the amount that the row contributes to a count or sum, which is 0 if the filter
+/// excludes it.
 fn amount(rollup: &RollupSql) -> String {
     let amount = match (rollup.kind, rollup.value.as_str()) {
         (_, "*") => "1".to_owned(),

@@ -1,48 +1,56 @@
-//! The SQL of one rollup. `p` is a parent and `t` a child.
+//! Generates the SQL expressions for one rollup, such as `posts.like_count`. `p` is a row of the
+//! parent table (`posts`), and `t` a row of the child table (`likes`).
 
 use super::child_query::ChildQuery;
 use crate::engines::rollup::spec::RollupKind;
 
-/// The way in which a write brings a figure up to date.
+/// How a rollup's value is updated after child rows have changed.
 #[derive(Clone, PartialEq)]
 pub enum Method {
-    /// Adds the change. Sums of numeric values can reach infinity and NaN, from which nothing can be subtracted.
+    /// Adds the difference to a count or sum. A sum of `numeric` values can become infinite or NaN,
+    /// which no subtraction undoes, so it is recomputed from the child rows in that case.
     Add { is_numeric: bool },
-    /// Divides two other figures of the group, which these numbers name.
+    /// Computes an average from the parent's sum and count. Both are indexes into `Group::rollups`.
     Divide { sum: usize, count: usize },
-    /// Adds the values that are new to the parent, and subtracts those that are gone. It has the condition that
-    /// finds the children with the value `x.v`.
+    /// For `count(DISTINCT …)`: adds 1 for each value that is new to the parent, and subtracts 1
+    /// for each that no child has any more. The string is SQL that finds the children with the
+    /// value `x.v`.
     Distinct(String),
-    /// Reads the parent's children.
+    /// Recomputes the value from the parent's child rows.
     Reread,
 }
 
 pub struct RollupSql {
     pub name: String,
     pub column: String,
-    /// The column's type, or the base type of a domain.
+    /// The SQL type of the rollup column, or its base type if that is a domain.
     pub type_name: String,
     pub is_number: bool,
-    /// The operator that compares two figures. Without one, their texts are compared.
+    /// The `=` operator that detects whether the stored value must change. If `None`, values are
+    /// compared as text.
     pub equals: Option<String>,
     pub kind: RollupKind,
     pub method: Method,
-    /// The aggregate's argument.
+    /// The aggregate's argument as SQL, such as `(t.price)` or `*`.
     pub value: String,
     pub filter: Option<String>,
-    /// The children that count, unless all do: those that pass the filter, and have a value where NULL is skipped.
+    /// SQL that selects the aggregated child rows: the user's filter, plus a test that excludes
+    /// NULL values for `min`, `max` and `count(DISTINCT …)`. `None` selects all rows.
     pub condition: Option<String>,
-    /// For a figure that is the value of one child: the order in which that child comes first.
+    /// For `min`, `max`, `first` and `last`: the ORDER BY list that puts the selected row first,
+    /// such as `(t.score) DESC` for `max(score)`.
     pub order: String,
     pub children: ChildQuery,
-    /// The expressions on which the figure depends, beside its key and its condition.
+    /// The aggregate's argument and sort keys, which are hashed to detect whether an UPDATE changed
+    /// any of them.
     pub inputs: Vec<String>,
-    /// The figure of a parent without children, unless it is NULL.
+    /// The value for a parent without children, as SQL, such as `0` for a count. `None` means NULL.
     pub empty_value: Option<String>,
 }
 
 impl RollupSql {
-    /// Checks whether children are compared one by one, because no sum describes their change.
+    /// Returns true for `min`, `max`, `first`, `last` and `count(DISTINCT …)`, whose changes a sum
+    /// and a count cannot detect. Replacing 1 and 4 by 2 and 3 preserves both, but changes `max`.
     fn compares_rows(&self) -> bool {
         self.kind.selects_one_row() || self.kind == RollupKind::Distinct
     }
@@ -54,7 +62,8 @@ impl RollupSql {
         }
     }
 
-    /// Returns the aggregate over children, for a figure that is not the value of one child.
+    /// Returns an aggregate call such as `sum((t.price)) FILTER (WHERE …)`. Not used for `min`,
+    /// `max`, `first` and `last`, which select a row with ORDER BY.
     pub fn aggregate(&self) -> String {
         let distinct = if self.kind == RollupKind::Distinct {
             "DISTINCT "
@@ -64,8 +73,10 @@ impl RollupSql {
         self.call(self.kind.function(), &format!("{distinct}{}", self.value))
     }
 
-    /// Returns aggregates over written rows. The figure can change only if one of them differs between the old and the
-    /// new rows. For a count or a sum, that difference is the change.
+    /// Returns aggregates to compute over a statement's old rows and over its new rows. The rollup
+    /// can change only if one of them differs between the two. For a count or a sum, that
+    /// difference is the amount to add. `has_both_sides` means that old and new rows both exist, as
+    /// in an UPDATE.
     pub fn amounts(&self, has_both_sides: bool) -> Vec<String> {
         if self.compares_rows() {
             let row = format!("ROW({})::text COLLATE \"C\"", self.inputs.join(", "));
@@ -77,6 +88,7 @@ impl RollupSql {
                 vec![count]
             };
         }
+
         match (&self.method, self.kind) {
             (Method::Divide { .. }, _) => Vec::new(),
             (_, RollupKind::Average) => {
@@ -98,7 +110,8 @@ impl RollupSql {
         }
     }
 
-    /// Returns `AND` and the condition, if there is one.
+    /// Returns ` AND <condition>` for appending to a WHERE clause, or an empty string if all child
+    /// rows are aggregated.
     pub fn and_condition(&self) -> String {
         let condition = self.condition.as_ref();
         condition.map_or(String::new(), |condition| format!(" AND {condition}"))
@@ -112,7 +125,7 @@ impl RollupSql {
         self.cast(&format!("p.{}", self.column))
     }
 
-    /// Returns the stored figure plus an amount.
+    /// Returns SQL for the stored value plus `amount`. A stored NULL counts as 0.
     pub fn plus(&self, amount: &str) -> String {
         format!("COALESCE(p.{}, 0) + {amount}", self.column)
     }
@@ -121,7 +134,9 @@ impl RollupSql {
         self.cast(self.empty_value.as_deref().unwrap_or("NULL"))
     }
 
-    /// Returns the figure for a result over the children. A picked child's NULL stays, so `is_found` tells of that child.
+    /// Returns SQL for `result`, or for `empty_value` if the parent has no children. `last(x …)`
+    /// can select a row whose `x` is NULL, which must be kept. So aggregates that select a row test
+    /// the SQL condition `is_found` instead of using COALESCE.
     pub fn or_empty_value(&self, result: &str, is_found: &str) -> String {
         let result = self.cast(result);
         match &self.empty_value {
@@ -136,7 +151,7 @@ impl RollupSql {
         }
     }
 
-    /// Computes the figure of `p` from its children.
+    /// Returns an expression that computes the value for `p` from its child rows.
     pub fn reread(&self) -> String {
         let value = &self.value;
         let children = &self.children.sql;
@@ -153,7 +168,7 @@ impl RollupSql {
         )
     }
 
-    /// Compares two figures.
+    /// Returns SQL that is true if the values `a` and `b` differ. Two NULLs are equal.
     pub fn differs(&self, a: &str, b: &str) -> String {
         match &self.equals {
             Some(equals) => format!("NOT COALESCE({a} {equals} {b}, {a} IS NULL AND {b} IS NULL)"),
