@@ -1,4 +1,7 @@
-//! Compares stored figures with a recount, and reports what keeps a counter from working.
+//! Finds and locks the rollups on which `verify_counters`, `recount_counters` and `status()` work,
+//! and lists rollups with their problems. A parent table such as `posts` stores the values, and a
+//! child table such as `likes` has the triggers that define them. A [`Group`] is the rollups that
+//! one statement recounts.
 
 use super::recount::{self, require_latest};
 use crate::attachment::check;
@@ -20,18 +23,20 @@ use crate::pg::transaction::rewrite;
 use crate::pg::transaction::table_lock::lock_all;
 use pgrx::prelude::*;
 
-/// The tables that have counters, partitions not included.
+/// Returns the child tables of all rollups, without their partitions.
 fn children() -> Vec<pg_sys::Oid> {
     let all = store::all::<Rollups>().into_iter();
     all.map(|one| one.table.oid).collect()
 }
 
-/// Returns the children of `parent`, or of each parent that the caller owns, with their counters for it. Takes no lock.
+/// Returns each child table with its rollups for `parent`, or for any parent if that is `None`.
+/// Includes only tables whose owner's privileges the current user has. Acquires no lock.
 pub fn of_caller(parent: Option<pg_sys::Oid>) -> Vec<(Table, Rollups)> {
     let of_parent = parent.map(|parent| {
         catalog::require_own_table(parent);
         registry::children_of(parent)
     });
+
     let mut all = Vec::new();
     for child in of_parent
         .unwrap_or_else(children)
@@ -40,11 +45,13 @@ pub fn of_caller(parent: Option<pg_sys::Oid>) -> Vec<(Table, Rollups)> {
     {
         let mut spec = rollups_of(child.oid);
         spec.counters.retain(|rollup| {
-            // A trigger that was created by hand gives no right to the parent.
+            // Require both tables to have one owner. Otherwise a trigger that was created by hand
+            // could make us access another role's table as its parent.
             Table::parse(&rollup.parent).is_some_and(|table| {
                 parent.is_none_or(|parent| parent == table.oid) && table.owner == child.owner
             })
         });
+
         let is_callers = catalog::has_privileges_of(catalog::current_user(), child.owner);
         if is_callers && spec.partition_of.is_none() && !spec.counters.is_empty() {
             all.push((child, spec));
@@ -53,7 +60,7 @@ pub fn of_caller(parent: Option<pg_sys::Oid>) -> Vec<(Table, Rollups)> {
     all
 }
 
-/// Returns the caller's tables that have counters. Takes no lock.
+/// Returns the parent tables whose owner's privileges the current user has. Acquires no lock.
 pub fn parents_of_caller() -> Vec<pg_sys::Oid> {
     let counters = of_caller(None)
         .into_iter()
@@ -66,7 +73,8 @@ pub fn parents_of_caller() -> Vec<pg_sys::Oid> {
     parents
 }
 
-/// Locks the tables of some counters for reading. Returns false if another session has dropped one of them.
+/// Acquires ACCESS SHARE locks on `child` and the parent tables in `spec`. Returns false if another
+/// session has dropped one of them.
 pub fn lock(child: &Table, spec: &Rollups) -> bool {
     let parents = spec
         .counters
@@ -79,6 +87,7 @@ pub fn lock(child: &Table, spec: &Rollups) -> bool {
     else {
         return false;
     };
+
     let mode = pg_sys::AccessShareLock as pg_sys::LOCKMODE;
     lock_all(
         &tables
@@ -89,7 +98,8 @@ pub fn lock(child: &Table, spec: &Rollups) -> bool {
     tables.into_iter().all(lookup::is_table)
 }
 
-/// Calls `work` as their owner for the counters of [`of_caller`] that `is_wanted` accepts. Both run under the locks.
+/// Calls `work`, as the tables' owner, for each group of the rollups that `is_wanted` accepts. The
+/// tables are locked before either callback runs, and buffered changes are applied before `work`.
 pub fn each(
     children: Vec<(Table, Rollups)>,
     mut is_wanted: impl FnMut(&Table, &Rollup) -> bool,
@@ -109,18 +119,23 @@ pub fn each(
     }
 }
 
-/// As [`each`], without the rollups that wait for `validate_rollups` or for the recount of an upgrade.
+/// Calls `work` for each group of `parent`, or of all the current user's tables. Skips rollups that
+/// are not expected to be correct yet, because `validate_rollups` or an upgrade has still to count
+/// them.
 pub fn each_counted(parent: Option<pg_sys::Oid>, work: impl FnMut(&Group)) {
     each_counted_if(of_caller(parent), |_, _| true, work);
 }
 
-/// As [`each_counted`]. `is_wanted` also sees the rollups that wait.
+/// Calls `work` for each group of the rollups that `is_wanted` accepts. Rollups that
+/// `validate_rollups` or an upgrade has still to count are passed to `is_wanted`, but never to
+/// `work`.
 pub fn each_counted_if(
     children: Vec<(Table, Rollups)>,
     mut is_wanted: impl FnMut(&Table, &Rollup) -> bool,
     mut work: impl FnMut(&Group),
 ) {
-    // `each` applies the pending changes of this transaction, and `work` must see the result.
+    // `each` applies this transaction's buffered changes to the parent tables, so `work` needs a
+    // snapshot that shows those writes.
     let _snapshot = Snapshot::showing_own_writes().enter();
     each(
         children,
@@ -136,7 +151,9 @@ pub fn each_counted_if(
     );
 }
 
-/// Only modules have such steps, and their owner can read them. Releases before 0.4.0 lack the table.
+/// Returns true if a module upgrade has queued a recount of `parent` in `community_state.catch_up`.
+/// Returns false if that table is missing, as before 0.4.0, or if the current user lacks its
+/// owner's privileges. That misses nothing for a module's owner, who can read the table.
 fn awaits_recount(parent: &str) -> bool {
     let is_readable = |table| {
         lookup::owner(table)
@@ -149,7 +166,8 @@ fn awaits_recount(parent: &str) -> bool {
         && query::is_true(step, &[recount_step(parent).into()])
 }
 
-/// Sets wrong figures right, and returns the number of parents.
+/// Corrects at most `at_most` parent rows with wrong values, and returns their number. A row counts
+/// once for each group in which it was wrong.
 pub fn recount(parent: Option<pg_sys::Oid>, at_most: Option<i64>) -> i64 {
     let mut corrected = 0;
     each(
@@ -158,6 +176,7 @@ pub fn recount(parent: Option<pg_sys::Oid>, at_most: Option<i64>) -> i64 {
         |group| {
             let left = at_most.map(|at_most| (at_most - corrected).max(0));
             let parents = group.all_parents();
+
             child_triggers::before_recount(group.child_oid);
             query::connect(|connection| {
                 corrected += as_rollup_write(|| recount::correct(connection, group, "true", left));
@@ -170,7 +189,7 @@ pub fn recount(parent: Option<pg_sys::Oid>, at_most: Option<i64>) -> i64 {
     corrected
 }
 
-/// A counter as `counters()` shows it.
+/// One row of `rollups()` or `counters()`.
 pub struct ListedRollup {
     pub child: String,
     pub rollup: Rollup,
@@ -181,6 +200,7 @@ pub fn attached(parent: Option<pg_sys::Oid>) -> Vec<ListedRollup> {
     let parent_name = parent.map(|parent| RelationName::of(parent).unwrap_or_default().to_string());
     let children = parent.map_or_else(children, registry::children_of);
     let all = store::on(&[Rollups::engine()], &children);
+
     let describe = |part: Attachment| {
         let rollup = part.typed::<Rollups>()?.counters.first()?.clone();
         let is_wanted = parent_name
@@ -192,6 +212,7 @@ pub fn attached(parent: Option<pg_sys::Oid>) -> Vec<ListedRollup> {
             rollup,
         })
     };
+
     all.iter()
         .flat_map(Attachment::detachable_parts)
         .filter_map(describe)

@@ -1,4 +1,6 @@
-//! Corrects the figures after a partition was attached or detached, by reading only its rows and their parents.
+//! Corrects rollups after ATTACH or DETACH PARTITION, which fire no triggers. If `likes_2025` is
+//! attached to the child table `likes`, only its rows and their parent rows in `posts` are read.
+//! Where that is impossible, the caller recounts the whole parent table.
 
 use super::{inspect, recount};
 use crate::attachment::table::Table;
@@ -16,8 +18,11 @@ use crate::pg::query::{self, Statement, snapshot};
 use crate::pg::rollup_write::as_rollup_write;
 use pgrx::pg_sys::Oid;
 
-/// Returns a query of the rows that one statement has attached or detached, with their number as a hint to the planner.
-/// Returns `None` if the owner cannot read them all: the table was dropped, is another role's, or the snapshot is old.
+/// Returns a query for the rows of the partition that was attached or detached. Its LIMIT tells the
+/// planner the exact row count.
+///
+/// Returns `None` if `moved` is not one partition with its subpartitions, or if we may not see all
+/// its rows: it was dropped, has another owner, or the transaction uses REPEATABLE READ.
 fn moved_rows_query(table: &Table, moved: &[Oid]) -> Option<String> {
     let is_top = |one: &&Oid| !lookup::ancestors(**one).iter().any(|up| moved.contains(up));
     let [top] = moved.iter().filter(is_top).collect::<Vec<_>>()[..] else {
@@ -27,14 +32,18 @@ fn moved_rows_query(table: &Table, moved: &[Oid]) -> Option<String> {
     if snapshot::is_repeatable_read() {
         return None;
     }
+
     let count = format!("SELECT count(*) FROM {}", top.name);
     let count = as_owner(table.owner, || query::values::<i64>(&count, &[])).pop()?;
     Some(format!("SELECT * FROM {} LIMIT {count}", top.name))
 }
 
-/// Applies the rows of a child's partition as inserted or deleted ones. Returns false if all parents need a recount.
+/// Applies the rows of a child table's partition as if they had been inserted (`is_added`) or
+/// deleted. Returns false if all parents need a recount instead.
 pub fn of_child(child: &Table, spec: &Rollups, moved: &[Oid], is_added: bool) -> bool {
-    // In a tree, the same rows are parents too. An earlier statement of the migration may have left a name vacant.
+    // Request a full recount if the table is its own parent, because the moved rows are then
+    // parents too. Also do so if the migration has temporarily removed a table or column that a
+    // rollup uses.
     let name = child.name.to_string();
     if spec.counters.iter().any(|one| one.parent == name) || !check::is_resolved(child.oid, spec) {
         return false;
@@ -42,6 +51,7 @@ pub fn of_child(child: &Table, spec: &Rollups, moved: &[Oid], is_added: bool) ->
     let Some(rows) = moved_rows_query(child, moved) else {
         return false;
     };
+
     let name = &row_names(child.oid)[usize::from(is_added)];
     let sets = PresentSets {
         has_old: !is_added,
@@ -52,6 +62,7 @@ pub fn of_child(child: &Table, spec: &Rollups, moved: &[Oid], is_added: bool) ->
         let sql = format!("WITH {name} AS NOT MATERIALIZED ({rows}) {sql}");
         Statement::new(sql, &[]).unpinned()
     };
+
     levels::flush(child.oid);
     as_owner(child.owner, || {
         let all = groups(spec, &open(child.oid));
@@ -59,6 +70,7 @@ pub fn of_child(child: &Table, spec: &Rollups, moved: &[Oid], is_added: bool) ->
             let deltas: Vec<_> = same.iter().map(|group| Delta(group, sets)).collect();
             let lock = statement(changes::lock(&deltas));
             query::connect(|connection| target::lock_all(connection, &lock, 0, &same[0].parent));
+
             for delta in deltas {
                 let sql = if delta.0.is_indexed {
                     delta.apply()
@@ -79,10 +91,12 @@ pub fn of_child(child: &Table, spec: &Rollups, moved: &[Oid], is_added: bool) ->
 
 /// Recounts the parents in an attached partition. Returns false if all parents need a recount.
 pub fn of_parent(parent: &Table, added: &[Oid]) -> bool {
-    // If the rows are children too, they must be added to their own parents before a recount changes them.
+    // Request a full recount if this table is also a child table. Its attached rows must be added
+    // to their own parents before a recount changes them.
     if store::has::<Rollups>(parent.oid) {
         return false;
     }
+
     let all = as_owner(parent.owner, || inspect::of_caller(Some(parent.oid)));
     if !all
         .iter()
@@ -93,6 +107,7 @@ pub fn of_parent(parent: &Table, added: &[Oid]) -> bool {
     let Some(rows) = moved_rows_query(parent, added) else {
         return false;
     };
+
     for (child, spec) in all {
         child_triggers::before_recount(child.oid);
         as_owner(child.owner, || {

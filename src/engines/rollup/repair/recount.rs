@@ -1,7 +1,9 @@
-//! Recounts figures.
+//! Recounts rollups: computes a value such as `posts.like_count` from all child rows in `likes`.
 //!
-//! A recount includes the rows whose changes have yet to be applied, and adding those would count them twice. So a recount
-//! normally waits until no change is left. Where it cannot, the child's triggers recount too for a while.
+//! A recount sees a new like even if the trigger has not added it yet, and adding it afterwards
+//! would count it twice. So a recount normally runs when no change is left to apply. Where it
+//! cannot wait, it marks the child table. Until that mark expires, the table's triggers recount the
+//! affected parents instead of adding to them.
 
 use crate::engines::rollup::queries::group::Group;
 use crate::error::{self, rollup as errors};
@@ -11,14 +13,16 @@ use crate::pg::transaction::{self};
 use pgrx::prelude::*;
 use std::cell::RefCell;
 
-/// A child and a timing, with the start of the period in which they were recounted.
+/// A child table, the `at_commit` option of its recounted rollups, and the start time of the
+/// transaction or client message during which the mark is valid.
 type RecountMark = (pg_sys::Oid, bool, pg_sys::TimestampTz);
 
 backend_state! {
     static RECOUNTED: RefCell<Vec<RecountMark>> = RefCell::default();
 }
 
-/// Changes are applied within the client's message, or else within the transaction.
+/// Returns the start time of the transaction for `at_commit` rollups, and otherwise that of the
+/// client's current message. All changes are applied within that period, so a mark expires with it.
 fn period(at_commit: bool) -> pg_sys::TimestampTz {
     if at_commit {
         transaction::start()
@@ -27,7 +31,8 @@ fn period(at_commit: bool) -> pg_sys::TimestampTz {
     }
 }
 
-/// Notes a recount that can include changes that have yet to be applied.
+/// Makes the triggers of `child` recount instead of adding, until the client's current message has
+/// been processed or, for `at_commit` rollups, the transaction ends.
 pub fn mark_recounted(child: pg_sys::Oid, at_commit: bool) {
     if !was_recounted(child, at_commit) {
         RECOUNTED.with_borrow_mut(|marks| {
@@ -41,7 +46,8 @@ pub fn was_recounted(child: pg_sys::Oid, at_commit: bool) -> bool {
     RECOUNTED.with_borrow(|marks| marks.contains(&(child, at_commit, period(at_commit))))
 }
 
-/// Sets the figures of at most so many parents `p` right that meet the condition, and returns of how many.
+/// Locks and corrects at most `at_most` wrong parent rows that satisfy an SQL `condition` on the
+/// alias `p`. Returns the number of corrected rows.
 pub fn correct(
     connection: &Connection,
     group: &Group,
@@ -56,11 +62,13 @@ pub fn correct(
     };
     let correct = group.correct_at(condition);
     let places = [places.into()];
-    // Planning for the actual places tells the planner how many there are.
+    // Plan the UPDATE with the actual array of `ctid`s, so that the planner knows how many rows
+    // there are.
     group.update_parents(connection, Unpinned(&correct), &places) as i64
 }
 
-/// As [`require_latest`], for the parents of one write.
+/// Under REPEATABLE READ, raises 40001 if concurrently committed child rows make the parents that
+/// we just updated wrong. Runs the query `wrong` with planner settings that favour index lookups.
 pub fn require_latest_after_write(
     connection: &Connection,
     group: &Group,
@@ -73,8 +81,12 @@ pub fn require_latest_after_write(
     }
 }
 
-/// Raises 40001 if children were committed that this transaction does not see. `wrong` returns the wrong parents. In a
-/// tree, some of those only wait for the change of the level below, and the transaction's own snapshot shows them too.
+/// Under REPEATABLE READ, raises 40001 if the query `wrong` finds wrong parent rows in the latest
+/// snapshot, because child rows were committed that this transaction does not see.
+///
+/// There is no error if the transaction's own snapshot shows equally many. If a table is its own
+/// parent, as when folders sum their subfolders' sizes, a folder is wrong in both snapshots until
+/// the changes of its subfolders have been applied.
 pub fn require_latest(connection: &Connection, group: &Group, wrong: impl FnOnce() -> String) {
     if snapshot::is_repeatable_read() {
         let wrong = wrong();

@@ -1,4 +1,6 @@
-//! Compares the figures of a few parents with a recount, for `counter_drift` and `status`.
+//! Compares the rollup values of a random sample of parent rows with a recount, for
+//! `counter_drift()` and `status()`. Recounting a post reads all its child rows, such as likes, so
+//! the sample is reduced if parents have many children.
 
 use super::inspect;
 use crate::attachment::check;
@@ -14,10 +16,10 @@ use crate::pg::query;
 use crate::pg::trees::unindexed::affordable_percent;
 use pgrx::pg_sys::{AccessShareLock, LOCKMODE, Oid};
 
-/// The parent, the column, the number of sampled parents, and the number of wrong ones.
+/// The parent table, the rollup column, the number of sampled rows, and how many of them are wrong.
 pub type Drift = (String, String, i64, i64);
 
-/// Samples about `parents` parents of each of the caller's rollups.
+/// Samples about `parents` parent rows for each rollup on the current user's tables.
 pub fn all(parents: i32) -> Vec<Drift> {
     let mut drifts = Vec::new();
     inspect::each_counted(None, |group| {
@@ -26,8 +28,9 @@ pub fn all(parents: i32) -> Vec<Drift> {
     drifts
 }
 
-/// As [`all`], for `status()`. It skips the rollups that lack an index, and those whose parents are too large for a sample,
-/// which only `maintain` verifies.
+/// Samples the current user's rollups for `status()`, and lets `judge` turn each result into
+/// findings. Skips a rollup if its large child table lacks an index, or if even one parent has too
+/// many children. `maintain()` verifies those.
 pub fn check(parents: i32, judge: impl Fn(Drift) -> Vec<Finding>) -> Vec<Finding> {
     let of_child = |child| {
         let mut drifts = Vec::new();
@@ -40,6 +43,7 @@ pub fn check(parents: i32, judge: impl Fn(Drift) -> Vec<Finding>) -> Vec<Finding
         });
         drifts.into_iter().flat_map(&judge)
     };
+
     guard::each(inspect::parents_of_caller(), |parent| {
         let Some(_locked) = catalog::try_open(parent, AccessShareLock as LOCKMODE) else {
             return Vec::new();
@@ -60,7 +64,8 @@ pub fn missing_indexes() -> Vec<Finding> {
     })
 }
 
-/// Reports a rollup whose child is large and has no index on its key. Checking even one parent reads that child in full.
+/// Returns a warning if the child table is large and has no index on the referencing columns.
+/// Checking even one parent would read that whole table.
 fn unindexed(child: &Table, rollup: &Rollup) -> Option<Finding> {
     let key: Vec<_> = rollup
         .key
@@ -73,6 +78,7 @@ fn unindexed(child: &Table, rollup: &Rollup) -> Option<Finding> {
     if !lacks_index {
         return None;
     }
+
     let detail = format!(
         "the key of {} has no index, so maintain() reads that whole table, and status() samples no parent",
         child.name
@@ -86,15 +92,17 @@ const ROWS: &str = "
 SELECT greatest(sum(greatest(reltuples, 0)) FILTER (WHERE relkind = 'r'), max(reltuples), 1)::float8
 FROM pg_class WHERE oid = ANY ($1 || ARRAY(SELECT relid::oid FROM pg_partition_tree($1)))";
 
-/// A sample reads about this many children for each parent that the caller asked for.
+/// The budget of child rows for each requested parent. A request for 100 parents may read about
+/// 10,000 child rows, so it samples only 10 parents if each has 1,000 children.
 const CHILD_ROWS_PER_PARENT: f64 = 100.0;
-/// To have one parent at all, it reads up to this many times as much.
+/// By how much an average parent may exceed the budget of a whole sample. With a budget of 10,000
+/// child rows, one parent is still sampled if each has up to a million, and none if each has more.
 const MAX_BUDGET_FACTOR: f64 = 100.0;
 
 struct Sample {
-    /// The share of the parent's pages.
+    /// The percentage of the parent table's pages, for TABLESAMPLE SYSTEM.
     percent: f64,
-    /// The number of parents to take from these pages, unless it is all.
+    /// The maximum number of parent rows to check on the sampled pages. `None` checks them all.
     most: Option<i64>,
 }
 
@@ -116,7 +124,8 @@ impl Sample {
         }
     }
 
-    /// One page can hold more parents than are wanted, so a sample is often empty. Each further try doubles the share.
+    /// Takes the sample, and doubles the percentage while it is empty. That happens often, because
+    /// TABLESAMPLE selects whole pages, and one page can hold more parents than were requested.
     fn drift(mut self, group: &Group) -> Vec<Drift> {
         loop {
             let all = self.take(group);
@@ -127,7 +136,8 @@ impl Sample {
         }
     }
 
-    /// As constants, the percentage and the limit tell the planner how small the sample is.
+    /// Takes one sample. The percentage and the limit are SQL constants, so that the planner knows
+    /// how small it is.
     fn take(&self, group: &Group) -> Vec<Drift> {
         let mut parents = format!(
             "{} TABLESAMPLE SYSTEM ({})",
@@ -137,6 +147,7 @@ impl Sample {
         if let Some(most) = self.most {
             parents = format!("FROM (SELECT * {parents} ORDER BY random() LIMIT {most}) AS p");
         }
+
         let mut all = Vec::new();
         query::rows(&group.drift(&parents), &[], |row| {
             let looked_at = row.value::<i64>(1);

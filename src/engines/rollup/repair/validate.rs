@@ -1,7 +1,10 @@
-//! Counts the existing rows of rollups that were created with `validate => false`, one range of parents at a time.
+//! Backfills "pending" rollups, which were created with `validate => false`. Each step recounts one
+//! batch of parent rows in key order, such as posts 1 to 1,000, and the caller commits between
+//! steps.
 //!
-//! Until then each write recounts its parents, so a parent that is right stays right. The same batches recount
-//! the rollups that an upgrade has changed.
+//! While a rollup is pending, each write to the child table recounts the affected parents, so a
+//! corrected parent stays correct. The same batches recount rollups that a module upgrade has
+//! changed.
 
 use super::{inspect, recount};
 use crate::attachment::feature::TriggerArgument;
@@ -23,29 +26,33 @@ use pgrx::pg_sys::Oid;
 use serde_json::json;
 use std::collections::BTreeSet;
 
-/// The number of parents in a batch. Their writers wait while it is corrected.
+/// The number of parent rows in a batch. Writers of the corrected rows wait until the batch
+/// commits.
 const BATCH: i64 = 1000;
 
 #[derive(Default)]
 pub struct ValidationStep {
-    /// The rollups that the step worked on.
+    /// The rollup columns that the step worked on, for messages, such as `public.posts.like_count`.
     pub title: String,
     pub checked: i64,
     pub corrected: i64,
-    /// The place to go on from: the rollups' description, then the last key. After the last batch it has no key, and the
-    /// next step marks the rollups as validated and returns `None` here.
+    /// The position to pass to the next step: a [`fingerprint`] of the rollups, then the batch's
+    /// last key. After the last batch it has no key. The next step then marks the rollups as
+    /// validated, and returns `None` here.
     pub next: Option<Vec<String>>,
 }
 
-/// Rollups that wait for their validation and have the same child, parent, key and timing.
+/// Pending rollups that are backfilled together, because they have the same child table, parent
+/// table, key and `at_commit` option.
 pub struct PendingRollups {
     child: Table,
-    /// Never empty.
+    /// Contains at least one rollup.
     spec: Rollups,
 }
 
 impl PendingRollups {
-    /// Finds the first ones of `parent`, or of any parent of the caller's, and locks their tables for reading.
+    /// Finds the next pending rollups of `parent`, or of any table of the current user, and
+    /// acquires ACCESS SHARE locks on their tables.
     pub fn next(parent: Option<Oid>) -> Option<PendingRollups> {
         let mut children = inspect::of_caller(parent).into_iter();
         children.find_map(|(child, mut spec)| {
@@ -63,7 +70,9 @@ impl PendingRollups {
         &self.spec.counters[0].parent
     }
 
-    /// Takes the step after a place. A place that belongs to other rollups means the beginning.
+    /// Runs the step that follows `after`, the position that the previous step returned. Starts
+    /// from the first row if `after` is empty, or belongs to other rollups or to since-replaced
+    /// triggers.
     pub fn step(&self, after: &[String]) -> ValidationStep {
         let PendingRollups { child, spec } = self;
         let mut step = ValidationStep {
@@ -75,6 +84,7 @@ impl PendingRollups {
                 .join(" and "),
             ..ValidationStep::default()
         };
+
         let fingerprint = fingerprint(child, spec);
         let last = after
             .split_first()
@@ -83,6 +93,7 @@ impl PendingRollups {
             mark_validated(child, spec);
             return step;
         }
+
         child_triggers::before_recount(child.oid);
         as_owner(child.owner, || {
             for group in groups(spec, &open(child.oid)) {
@@ -90,17 +101,21 @@ impl PendingRollups {
                 step.next = Some([fingerprint.clone()].into_iter().chain(end).collect());
             }
         });
-        // A wait at the commit would hold the batch's locks, and could not be tried again.
+
+        // Update the `at_commit` rollups that aggregate the corrected rows now. A lock wait during
+        // COMMIT would keep the batch's rows locked, and could not be retried.
         flush_above(self.parent(), &mut Vec::new());
         step
     }
 }
 
-/// Corrects one batch of a parent whose rollups an upgrade has changed. Returns the position to go on from, or `None` at
-/// the end. A position is JSON: the number of a group of rollups, and the last key.
+/// Corrects one batch of a parent table whose rollups an upgrade has changed. Returns the position
+/// for the next call, or `None` at the end. A position is JSON such as `[0,["1000"]]`: the index of
+/// a [`Group`] of rollups, and the last key.
 pub fn recount_batch(parent: &str, position: Option<&str>) -> Option<String> {
     let position = position.and_then(|text| serde_json::from_str(text).ok());
     let (wanted, after): (usize, Vec<String>) = position.unwrap_or_default();
+
     let mut number = 0;
     let mut end = None;
     inspect::each(
@@ -118,11 +133,13 @@ pub fn recount_batch(parent: &str, position: Option<&str>) -> Option<String> {
             number += 1;
         },
     );
+
     flush_above(parent, &mut Vec::new());
     end.map(|key| json!((wanted + usize::from(key.is_empty()), key)).to_string())
 }
 
-/// Applies the changes that `at_commit` holds back for the levels above a table.
+/// Applies the buffered changes of `table` to its parent tables, then theirs to their parents, and
+/// so on, even for `at_commit` rollups.
 fn flush_above(table: &str, seen: &mut Vec<Oid>) {
     if let Some(table) = find_table(table).filter(|table| !seen.contains(table)) {
         seen.push(table);
@@ -133,7 +150,8 @@ fn flush_above(table: &str, seen: &mut Vec<Oid>) {
     }
 }
 
-/// Identifies the rollups until their triggers are replaced or disabled. After that, the checked parents may be wrong again.
+/// Returns a text that changes if the rollups or their triggers are replaced or disabled. The
+/// backfill then starts again, because the parents that it has checked may have become wrong.
 fn fingerprint(child: &Table, spec: &Rollups) -> String {
     let triggers = store::attachments::<Rollups>(child.oid)
         .into_iter()
@@ -142,7 +160,8 @@ fn fingerprint(child: &Table, spec: &Rollups) -> String {
     format!("{} {versions} {}", child.oid.to_u32(), spec.text())
 }
 
-/// Corrects the parents after a key. Returns the last key, or none at the end of the table.
+/// Corrects the batch of parents that follows the key `after`. Returns its last key, or an empty
+/// vector at the end of the table. The last batch includes all parents with a NULL key.
 fn correct_batch(
     group: &Group,
     after: Option<&[String]>,
@@ -152,6 +171,7 @@ fn correct_batch(
     if let Some(key) = after.filter(|key| key.len() == group.keys.len()) {
         range += &format!(" AND {}", key_bound(group, key, true));
     }
+
     let order = group.keys(|_, key| format!("p.{}", key.parent));
     let texts = group.keys(|_, key| format!("p.{}::text", key.parent));
     let end = format!(
@@ -164,6 +184,7 @@ fn correct_batch(
         Some(key) => vec![format!("{range} AND {}", key_bound(group, key, false))],
         None => vec![range, group.lacks_key()],
     };
+
     for range in ranges {
         let parents = group.parents_where(&range);
         step.checked += query::values::<i64>(&format!("SELECT count(*) {parents}"), &[])
@@ -177,7 +198,8 @@ fn correct_batch(
     end.unwrap_or_default()
 }
 
-/// Checks whether the key of `p` comes after `key`, or else whether it does not. An index can evaluate either.
+/// Returns SQL that tests whether the key of the parent `p` is greater than `key` (`is_after`), or
+/// else at most `key`. An index can evaluate either test.
 fn key_bound(group: &Group, key: &[String], is_after: bool) -> String {
     let parts = group.keys.iter().zip(key).map(|(own, text)| {
         let column = &own.parent_column;
@@ -190,6 +212,7 @@ fn key_bound(group: &Group, key: &[String], is_after: bool) -> String {
         )
     });
     let parts: Vec<_> = parts.collect();
+
     if parts.iter().all(|(_, less, _)| less == "<") {
         let values = each(&parts, ", ", |_, part| part.0.clone());
         let columns = each(&parts, ", ", |_, part| part.2.clone());
@@ -198,7 +221,9 @@ fn key_bound(group: &Group, key: &[String], is_after: bool) -> String {
             if is_after { "<" } else { ">=" }
         );
     }
-    // A comparison of rows would not find the operators of an extension's type.
+
+    // A row comparison would not find the operators of an extension's type, such as citext. Compare
+    // column by column, with qualified operators.
     let follows = parts
         .iter()
         .rev()
@@ -212,7 +237,8 @@ fn key_bound(group: &Group, key: &[String], is_after: bool) -> String {
     }
 }
 
-/// Marks rollups as validated, while no transaction is writing the child.
+/// Clears `pending` in the triggers' argument, after waiting for the child table's writers and
+/// blocking new ones.
 fn mark_validated(child: &Table, validated: &Rollups) {
     keep_writers_out(child.oid);
     let mut spec = rollups_of(child.oid);
@@ -223,13 +249,14 @@ fn mark_validated(child: &Table, validated: &Rollups) {
     {
         rollup.pending = false;
     }
+
     for mut attachment in store::attachments::<Rollups>(child.oid) {
         attachment.spec = spec.boxed();
         partitions::write(&attachment);
     }
 }
 
-/// Returns the caller's parents that have a rollup to validate. Takes no lock.
+/// Returns the current user's parent tables that have a pending rollup. Acquires no lock.
 pub fn parents() -> Vec<Table> {
     let counters = inspect::of_caller(None)
         .into_iter()
