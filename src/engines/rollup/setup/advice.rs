@@ -1,4 +1,6 @@
-//! The notices and warnings of a create call.
+//! The notices and warnings that are raised when a rollup is created. The parent table, such as
+//! `posts`, has the rollup column, and the child table, such as `comments`, has the aggregated
+//! rows.
 
 use super::indexes::Indexes;
 use crate::engines::rollup::queries::group::Group;
@@ -14,7 +16,8 @@ use crate::pg::query;
 use pgrx::PgLogLevel;
 use pgrx::pg_sys::Oid;
 
-/// Finds the application's triggers on child $1 or parent $2 whose code seems to assign to the parent's column $3.
+/// Finds the application's triggers on child $1 or parent $2 whose code seems to assign to the
+/// parent's column $3.
 const WRITERS: &str = r#"
 SELECT quote_ident(t.trigger_name), t.table_id::regclass::text
 FROM @triggers@ t JOIN pg_proc f ON f.oid = t.function_id, pg_class p,
@@ -46,7 +49,8 @@ pub fn warn_of_missing_index(rollup: &Rollup, child: Oid) {
     }
 }
 
-/// Warns of an average in an integer column. A `numeric` without decimals says that the rounding is meant.
+/// Warns that an integer column rounds an average. A type such as `numeric(5, 0)` gets no warning,
+/// because it shows that rounding is intended.
 pub fn warn_of_rounding(rollup: &Rollup, parent: Oid) {
     let column = catalog::column(&open(parent), &rollup.column);
     if rollup.kind == RollupKind::Average && INTEGERS.contains(&catalog::base_type(column.type_oid))
@@ -61,13 +65,15 @@ const UNIQUE_INDEXES: &str = "
 SELECT indexrelid::regclass::text
 FROM pg_index WHERE indrelid = $1 AND $2 = ANY ((indkey::int2[])[:indnkeyatts - 1]) AND indisunique ORDER BY 1";
 
-/// Warns of the constraints on a rollup's column that make writes fail.
+/// Warns of constraints on the rollup column that can make writes to the child table fail: a unique
+/// index, or a foreign key without ON DELETE SET NULL or SET DEFAULT.
 pub fn warn_of_constraints(rollup: &Rollup, parent: Oid) {
     let title = rollup.title();
     let arguments = [
         parent.into(),
         catalog::lookup::column_number(parent, &rollup.column).into(),
     ];
+
     for key in constraints::declared_foreign_keys(Some(parent)) {
         if key.on_delete != KeyAction::Reset && key.column_names().contains(&rollup.column) {
             let table = RelationName::of(key.referenced)
@@ -77,19 +83,24 @@ pub fn warn_of_constraints(rollup: &Rollup, parent: Oid) {
                 .report(PgLogLevel::WARNING);
         }
     }
+
     for index in query::values::<String>(UNIQUE_INDEXES, &arguments) {
         errors::unique_figure(&index, &title).report(PgLogLevel::WARNING);
     }
 }
 
-/// Finds a unique index of table $1 that a foreign key could use, on other columns than $2.
+/// Finds a unique index of table $1 that a foreign key could reference, and that has a column
+/// outside the column numbers $2.
 const SECOND_KEY: &str = "
 SELECT indexrelid::regclass::text FROM pg_index
 WHERE indrelid = $1 AND indisunique AND indpred IS NULL AND indexprs IS NULL AND NOT (indkey::int2[])[:indnkeyatts - 1] <@ $2
 ORDER BY 1 LIMIT 1";
 
-/// Warns if saving a whole parent can deadlock with a new child. Before a BEFORE UPDATE trigger, such as the protection,
-/// PostgreSQL locks the row FOR UPDATE if SET names a column of a unique key. That waits for the lock of the child's foreign key.
+/// Warns if an ORM's UPDATE of all columns of a parent can deadlock with the INSERT of a child.
+///
+/// The option `protect` adds a BEFORE UPDATE trigger. PostgreSQL then locks the row FOR UPDATE
+/// whenever SET lists a unique column, even an unchanged one. That conflicts with the lock of the
+/// child's foreign key, unless the key is deferred.
 pub fn warn_of_whole_row_saves(rollup: &Rollup, child: Oid, parent: Oid) {
     for key in constraints::foreign_keys(child) {
         let names = key.column_names();
@@ -98,7 +109,8 @@ pub fn warn_of_whole_row_saves(rollup: &Rollup, child: Oid, parent: Oid) {
         if !rollup.protect || !is_own || key.is_deferred {
             continue;
         }
-        // An ORM names the row by its primary key, and sets all other columns.
+
+        // Ignore the primary key: an ORM uses it in WHERE, and sets only the other columns.
         let unsaved = constraints::primary_key(parent)
             .map_or(key.referenced_columns.clone(), |own| own.columns);
         for index in query::values::<String>(SECOND_KEY, &[parent.into(), unsaved.into()]) {
@@ -109,14 +121,17 @@ pub fn warn_of_whole_row_saves(rollup: &Rollup, child: Oid, parent: Oid) {
     }
 }
 
-/// Warns if a new rollup leaves no one order in which all sessions lock the parents.
+/// Warns if sessions can no longer lock parent rows in one order, and may deadlock: the parent
+/// table has rollups with and without `at_commit`, or the rollups form a cycle of tables.
 pub fn warn_of_lock_order(rollup: &Rollup, child: Oid, parent: Oid) {
     let title = rollup.title();
     let mut others = registry::of_parent(parent).into_iter();
     if let Some((_, other)) = others.find(|(_, other)| other.at_commit != rollup.at_commit) {
         errors::mixed_timings(&title, &other.title()).report(PgLogLevel::WARNING);
     }
-    // A tree is a circle that its owner cannot avoid.
+
+    // Do not warn about a table that is its own parent, as in a tree, because that cycle cannot be
+    // avoided.
     if child != parent
         && let Some(path) = path(parent, child, &mut Vec::new())
     {
@@ -126,7 +141,8 @@ pub fn warn_of_lock_order(rollup: &Rollup, child: Oid, parent: Oid) {
     }
 }
 
-/// Returns the tables through which rollups carry a change of `from` to `to`, both included.
+/// Returns a chain of rollups from child table `from` to parent table `to`, such as
+/// `[likes, posts, people]`, or `None` if there is none.
 fn path(from: Oid, to: Oid, seen: &mut Vec<Oid>) -> Option<Vec<Oid>> {
     if from == to {
         return Some(vec![to]);
@@ -141,13 +157,16 @@ fn path(from: Oid, to: Oid, seen: &mut Vec<Oid>) -> Option<Vec<Oid>> {
     Some([vec![from], rest].concat())
 }
 
-/// Says if a new sum or average cannot be kept by adding. `groups` are all of the child, as they are once validated.
+/// Raises a NOTICE if a new sum or average must reread all of a parent's child rows on each write.
+/// `groups` must be resolved as if validation had finished, because until then every rollup
+/// rereads.
 pub fn report_recounting(rollup: &Rollup, groups: &[Group]) {
     let resolved = groups.iter().filter(|group| group.parent == rollup.parent);
     let mut resolved = resolved.flat_map(|group| &group.rollups);
     if !resolved.any(|sql| sql.name == rollup.column && sql.method == Method::Reread) {
         return;
     }
+
     let remedy = match rollup.kind {
         RollupKind::Average => "keep a sum and a count of the same value beside it",
         RollupKind::Sum => "give it a type that holds the sum without rounding",

@@ -1,4 +1,7 @@
-//! Creates and drops counters.
+//! Creates and drops rollups by rewriting the triggers of the child table, such as `likes`, and of
+//! the parent table, such as `posts`. The child's trigger argument lists all its rollups. A rollup
+//! is "pending" if it was created with `validate => false` and its existing rows are not counted
+//! yet.
 
 use super::advice;
 use super::exact::ExactCalls;
@@ -18,13 +21,15 @@ use crate::pg::rollup_write::as_rollup_write;
 use pgrx::pg_sys;
 use pgrx::prelude::*;
 
-/// PostgreSQL refuses to alter a table that is open, so tables are opened only while they are read.
+/// Returns the table's qualified name, and closes the table again, because PostgreSQL refuses to
+/// alter one that is open.
 pub fn name_of(table: pg_sys::Oid) -> String {
     qualified_name(&open(table))
 }
 
-/// Locks both tables for [`write_triggers`], and returns the child's new rollups. `new_rollups` runs
-/// once to choose the lock modes, and again because another call may have committed during the wait.
+/// Locks both tables for [`write_triggers`], and returns the child's new rollups. `new_rollups`
+/// runs once to choose the lock modes, and again because another call may have committed during the
+/// wait.
 fn lock(
     child: pg_sys::Oid,
     parent: pg_sys::Oid,
@@ -39,7 +44,8 @@ fn lock(
     new_rollups()
 }
 
-/// The function that a user called.
+/// The SQL function that creates the rollup. Only `create_rollup` has the arguments `protect` and
+/// `at_commit`, and warns of missing indexes.
 #[derive(Clone, Copy, PartialEq)]
 pub enum CreateFunction {
     /// `create_counter`, `create_sum` or `create_average`.
@@ -47,8 +53,8 @@ pub enum CreateFunction {
     Rollup,
 }
 
-/// Attaches counters to a child, in the place of those of the same columns, and counts those that are not pending. The
-/// counters have one parent, and the caller owns both tables.
+/// Creates the rollups `counters`, replacing any for the same columns, and counts the existing rows
+/// unless they are pending. All must belong to `parent`, and the current user must own both tables.
 pub fn create(
     child: pg_sys::Oid,
     parent: pg_sys::Oid,
@@ -60,6 +66,7 @@ pub fn create(
         counters,
         partition_of: None,
     };
+
     check::require_valid(child, &new);
     as_owner(owner, || {
         for rollup in &new.counters {
@@ -73,6 +80,7 @@ pub fn create(
             }
         }
     });
+
     let spec = lock(child, parent, || {
         with_added(child, parent, &mut new.counters, call)
     });
@@ -81,6 +89,7 @@ pub fn create(
     for rollup in counters {
         replace_comment(parent, &rollup.column, None, Some(COUNTER_COMMENT));
     }
+
     as_owner(owner, || {
         for rollup in counters {
             advice::warn_of_lock_order(rollup, child, parent);
@@ -100,13 +109,15 @@ fn with_added(
     let mut spec = rollups_of(child);
     for new in counters.iter_mut() {
         refuse_second_counter(new, child, parent);
-        // A parent that does not exist was renamed.
+        // If the stored name of a parent table no longer exists, assume that the table was renamed,
+        // and replace its rollup for this column too.
         let is_replaced = |old: &mut Rollup| {
             old.column == new.column
                 && (old.parent == new.parent || find_table(&old.parent).is_none())
         };
         let replaced = spec.counters.extract_if(.., is_replaced).last();
-        // The released calls have no argument for these choices.
+        // `create_counter`, `create_sum` and `create_average` cannot specify `protect` or
+        // `at_commit`, so keep the replaced rollup's options, except in a module's script.
         if let Some(old) = replaced
             && call == CreateFunction::Counter
             && !ExactCalls::are_on()
@@ -115,14 +126,16 @@ fn with_added(
             new.at_commit = old.at_commit;
         }
     }
+
     spec.counters.extend(counters.iter().cloned());
-    // Attaching a counter again must not look like a change.
+    // Sort the list, so that creating the same rollup again yields an identical trigger argument.
     spec.counters
         .sort_by(|a, b| (&a.parent, &a.column).cmp(&(&b.parent, &b.column)));
     spec
 }
 
-/// Corrects the figures of new counters, and says how many parents had others, if any.
+/// Recounts the new rollups, and raises a NOTICE if that corrected any parent rows. For pending
+/// rollups, the NOTICE instead asks the user to run `validate_rollups`.
 fn count_existing_rows(child: pg_sys::Oid, new: &Rollups) {
     let titles = new
         .counters
@@ -130,9 +143,12 @@ fn count_existing_rows(child: pg_sys::Oid, new: &Rollups) {
         .map(Rollup::title)
         .collect::<Vec<_>>()
         .join(" and ");
+
     if let Some(pending) = new.counters.iter().find(|rollup| rollup.pending) {
         for group in groups(new, &open(child)) {
-            // Two arrays or enums share an operator class, and may still have no `=`.
+            // Run the recount with LIMIT 0, so that invalid SQL fails now and not at the first
+            // write. Keys of two different array or enum types share an operator class, but may
+            // have no `=`.
             query::values::<i32>(
                 &format!("{} LIMIT 0", group.wrong(&group.all_parents())),
                 &[],
@@ -143,6 +159,7 @@ fn count_existing_rows(child: pg_sys::Oid, new: &Rollups) {
             "the existing rows are not yet counted in {titles}; run CALL community_core.validate_rollups({parent})"
         );
     }
+
     let groups = groups(new, &open(child));
     let mut replaced = 0;
     for group in groups {
@@ -152,6 +169,7 @@ fn count_existing_rows(child: pg_sys::Oid, new: &Rollups) {
             require_latest(connection, &group, || group.wrong(&group.all_parents()));
         });
     }
+
     if replaced > 0 {
         let figures = if replaced == 1 { "figure" } else { "figures" };
         notice!("replaced {replaced} stored {figures} of {titles}");
@@ -159,7 +177,9 @@ fn count_existing_rows(child: pg_sys::Oid, new: &Rollups) {
 }
 
 fn report_recounting(child: pg_sys::Oid, new: &[Rollup], mut all: Rollups) {
-    // A counter that a migration has broken must not keep another one from being created.
+    // Keep the rollups with a new one's parent, key and filter, whose sum and count an average may
+    // use. Skip those that a migration has broken, because resolving them would make this call
+    // fail.
     all.counters.retain(|one| {
         let is_beside = |new: &Rollup| {
             (&new.parent, &new.key, &new.filter) == (&one.parent, &one.key, &one.filter)
@@ -169,16 +189,19 @@ fn report_recounting(child: pg_sys::Oid, new: &[Rollup], mut all: Rollups) {
     all.counters
         .iter_mut()
         .for_each(|rollup| rollup.pending = false);
+
     let groups = groups(&all, &open(child));
     new.iter()
         .for_each(|rollup| advice::report_recounting(rollup, &groups));
 }
 
-/// Takes away the counter of a column. `key` are the child's columns, if the caller names them.
+/// Drops the rollup that maintains `column`, and keeps the column's values. If `key` is given, it
+/// must equal the rollup's referencing columns in `child`.
 pub fn drop(child: pg_sys::Oid, key: Option<&[String]>, parent: pg_sys::Oid, column: &str) {
     for table in [child, parent] {
         catalog::require_own_table(table);
     }
+
     let spec = lock(child, parent, || {
         let child_name = name_of(child);
         let parent_name = name_of(parent);
@@ -194,6 +217,7 @@ pub fn drop(child: pg_sys::Oid, key: Option<&[String]>, parent: pg_sys::Oid, col
         }
         spec
     });
+
     write_triggers(child, parent, &spec);
     remove_comment(parent, column);
 }
@@ -202,7 +226,8 @@ pub fn remove_comment(parent: pg_sys::Oid, column: &str) {
     replace_comment(parent, column, Some(COUNTER_COMMENT), None);
 }
 
-/// Changes the comment on a column from `old` to `new`. Another comment stays.
+/// Sets the column's comment to `new` only if it currently is `old`, which preserves a user's own
+/// comment.
 fn replace_comment(table: pg_sys::Oid, column: &str, old: Option<&str>, new: Option<&str>) {
     let change = "SELECT format('COMMENT ON COLUMN %s.%I IS %L', $1::regclass, $2, $4) WHERE $5 > 0 AND col_description($1, $5) IS NOT DISTINCT FROM $3";
     let number = catalog::lookup::column_number(table, column);
@@ -224,7 +249,8 @@ fn write_triggers(child: pg_sys::Oid, parent: pg_sys::Oid, spec: &Rollups) {
     store::write(parent, &children_of(parent, child, spec));
 }
 
-/// Returns the argument that the parent's triggers need once `child` has the rollups `spec`.
+/// Returns the parent's trigger argument once `child` has the rollups `spec`: its child tables, and
+/// whether any of their rollups protects a column of `parent`.
 fn children_of(parent: pg_sys::Oid, child: pg_sys::Oid, spec: &Rollups) -> Children {
     let child_name = name_of(child);
     let parent_name = name_of(parent);
@@ -249,7 +275,8 @@ fn children_of(parent: pg_sys::Oid, child: pg_sys::Oid, spec: &Rollups) -> Child
     Children { children, protect }
 }
 
-/// Two counters of one column would undo each other.
+/// Raises an error if the column already has a rollup from another child table or by another key,
+/// because the two would overwrite each other's values.
 fn refuse_second_counter(new: &Rollup, child: pg_sys::Oid, parent: pg_sys::Oid) {
     for (other, old) in registry::of_parent(parent) {
         if old.column == new.column && (other != child || old.key != new.key) {
@@ -269,8 +296,9 @@ fn refuse_second_counter(new: &Rollup, child: pg_sys::Oid, parent: pg_sys::Oid) 
     }
 }
 
-/// Refuses a new count or sum whose column does not start at 0. A running one corrects each new parent, so it works
-/// with any default. `create_rollup` also accepts a column without one, as Django leaves it.
+/// Rejects a new count or sum unless its column's default is 0. `create_rollup` also accepts a
+/// column without a constant default, as Django creates it. Replacing a rollup is always allowed,
+/// because the triggers correct each new parent row whatever its default.
 fn require_zero_default(
     rollup: &Rollup,
     child: pg_sys::Oid,
@@ -281,6 +309,7 @@ fn require_zero_default(
     if !rollup.kind.starts_at_zero() || rollups_of(child).counters.iter().any(is_same) {
         return;
     }
+
     let name = &rollup.column;
     let is_zero = constant_default(&open(parent), name)
         .and_then(|default| query::value(&format!("SELECT ({default})::numeric = 0"), &[]));

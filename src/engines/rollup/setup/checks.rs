@@ -1,4 +1,5 @@
-//! Finds the problems of a counter.
+//! Checks whether a rollup's definition fits its parent and child tables. `create_rollup`, the
+//! commit of a migration and `status()` all use these checks. `check.table` is the child table.
 
 use crate::attachment::names::parse_expression;
 use crate::attachment::problem::{ProblemCollector, are_comparable};
@@ -25,6 +26,7 @@ const FLOATING: [Oid; 2] = [pg_sys::FLOAT4OID, pg_sys::FLOAT8OID];
 pub fn check_rollup(check: &mut ProblemCollector, rollup: &Rollup) -> Option<()> {
     let child = check.table;
     let parent = Table::parse(&rollup.parent)?;
+
     for table in [child, &parent]
         .into_iter()
         .filter(|table| table.inherits())
@@ -35,8 +37,10 @@ pub fn check_rollup(check: &mut ProblemCollector, rollup: &Rollup) -> Option<()>
         refuse_emptied(check, table);
     }
     check.expect_no_parent_table();
-    // The triggers of the child write the parent as the child's owner.
+    // The child's triggers update the parent as the child's owner, so both tables need the same
+    // owner.
     check.expect_same_owner(&parent);
+
     check.expect_stored_columns(|name, _| {
         let references = rollup.key.iter().map(|(reference, _)| reference);
         references.chain(&rollup.value).any(|read| read == name)
@@ -44,6 +48,7 @@ pub fn check_rollup(check: &mut ProblemCollector, rollup: &Rollup) -> Option<()>
     check_column(check, rollup, &parent)?;
     check_key(check, rollup, &parent)?;
     check_filter(check, rollup, &parent);
+
     check.expect_trigger(&parent, PARENT);
     if rollup.protect {
         check.expect_trigger(&parent, PROTECT);
@@ -55,7 +60,8 @@ pub fn check_rollup(check: &mut ProblemCollector, rollup: &Rollup) -> Option<()>
     Some(())
 }
 
-/// Refuses a table that loses its rows at each commit, which fires no trigger.
+/// Rejects a table, or a partition of it, with ON COMMIT DELETE ROWS, because that deletion fires
+/// no trigger.
 fn refuse_emptied(check: &mut ProblemCollector, table: &Table) {
     for emptied in emptied_tables::all().into_iter().filter_map(Table::of) {
         if emptied.oid == table.oid || lookup::ancestors(emptied.oid).contains(&table.oid) {
@@ -64,12 +70,13 @@ fn refuse_emptied(check: &mut ProblemCollector, table: &Table) {
     }
 }
 
-/// Finds the kind of a type, such as numbers or times.
+/// Returns the category of the type $1, such as `N` for numbers or `S` for strings.
 const CATEGORY: &str = "SELECT typcategory::text FROM pg_type WHERE oid = $1";
 
 fn check_column(check: &mut ProblemCollector, rollup: &Rollup, parent: &Table) -> Option<()> {
     let name = &rollup.column;
     let column = parent.column(&rollup.column)?;
+
     let is_average = rollup.kind == RollupKind::Average;
     let fits = rollup.kind.selects_one_row()
         || EXACT.contains(&column.base_type)
@@ -79,19 +86,20 @@ fn check_column(check: &mut ProblemCollector, rollup: &Rollup, parent: &Table) -
     } else if !fits {
         check.refuse(errors::counter_type(name, &column.table, &column.type_name));
     }
+
     if rollup.key.iter().any(|(_, key)| key == name) {
         check.refuse(errors::counter_in_key(name, &column.table));
     }
     if !rollup.kind.starts_at_zero() && column.not_null && !has_constant_default(parent, &column) {
         check.refuse(errors::average_not_null(name, &column.table));
     }
+
     for key in &rollup.order {
         check_expression(check, &key.expression);
     }
     check_argument(check, rollup, &column)
 }
 
-/// Checks whether the column has a constant default.
 fn has_constant_default(parent: &Table, column: &TableColumn) -> bool {
     let default = || {
         columns::named(parent.oid, &column.name)
@@ -125,6 +133,7 @@ fn check_argument(
             )
         }
     };
+
     match rollup.kind {
         RollupKind::Sum | RollupKind::Average => {
             if !EXACT.contains(&base) {
@@ -138,6 +147,9 @@ fn check_argument(
         }
         RollupKind::Count | RollupKind::First | RollupKind::Last => (),
     }
+
+    // `min`, `max`, `first` and `last` cast a child's value to the column's type. Require an
+    // immutable cast, either within one type category or to a string type.
     if rollup.kind.selects_one_row() && base != column.base_type {
         let category = |of: Oid| {
             Snapshot::Latest
@@ -159,7 +171,8 @@ fn check_argument(
     Some(())
 }
 
-/// Checks that triggers can compute an expression, and always get the same result.
+/// Rejects an expression that is not immutable, such as `now()`, or that reads a virtual generated
+/// column. Returns `None` if it cannot be parsed.
 fn check_expression(check: &mut ProblemCollector, sql: &str) -> Option<Expression> {
     let parsed = parse_expression(check.table, || sql.to_owned()).ok()?;
     if !parsed.is_immutable {
@@ -169,7 +182,8 @@ fn check_expression(check: &mut ProblemCollector, sql: &str) -> Option<Expressio
     Some(parsed)
 }
 
-/// Checks that the parent's key is unique at the end of each row.
+/// Requires a unique constraint or index on the parent's key that is neither deferrable nor
+/// temporal, and types that can be compared with the child's referencing columns.
 fn check_key(check: &mut ProblemCollector, rollup: &Rollup, parent: &Table) -> Option<()> {
     let key: Vec<_> = rollup.key.iter().map(|(_, key)| key.clone()).collect();
     let mut foreign_keys = constraints::foreign_keys(check.table.oid).into_iter();
@@ -182,6 +196,7 @@ fn check_key(check: &mut ProblemCollector, rollup: &Rollup, parent: &Table) -> O
     } else if !check.is_unique(parent, &key) {
         check.refuse(errors::key_not_unique(&key.join(", "), &rollup.parent));
     }
+
     for (reference, key) in &rollup.key {
         let reference = check.table.column(reference)?;
         let key = parent.column(key)?;
@@ -206,6 +221,7 @@ fn check_filter(check: &mut ProblemCollector, rollup: &Rollup, parent: &Table) {
     if catalog::base_type(filter.type_oid) != pg_sys::BOOLOID {
         check.refuse(errors::filter_not_boolean(sql));
     }
+
     let target = lookup::column_number(parent.oid, &rollup.column);
     if check.table.oid == parent.oid
         && target.is_some_and(|number| filter.columns.contains(&number))

@@ -1,4 +1,5 @@
-//! Lets the repair of a module restore its counters as they are defined, without `protect` and `at_commit`.
+//! Lets a module's installation or repair restore its rollups exactly as its script defines them,
+//! even if the owner has since enabled `protect` or `at_commit`.
 
 use std::cell::Cell;
 
@@ -6,7 +7,8 @@ backend_state! {
     static IS_ON: Cell<bool> = const { Cell::new(false) };
 }
 
-/// While this lives, the released create calls keep nothing of the rollup that they replace.
+/// While this guard exists, `create_counter`, `create_sum` and `create_average` turn off `protect`
+/// and `at_commit`, instead of inheriting them from the rollup that they replace.
 pub struct ExactCalls {
     was_on: bool,
 }

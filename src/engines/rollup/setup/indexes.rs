@@ -1,4 +1,9 @@
-//! Finds out whether the child has the index that a rollup reads it by.
+//! Finds the indexes of a child table that a rollup can use, and suggests one if there is none.
+//!
+//! The rollup's key is the child's referencing columns, such as `comments.post_id`. A count needs
+//! an index that begins with the key. `max(score)` needs the key followed by its sort keys, as in
+//! `(post_id, score)`. Expressions and filters are compared as the text that PostgreSQL prints. In
+//! stored expressions, `t` is the child row.
 
 use crate::engines::rollup::spec::{Rollup, RollupKind, Sort};
 use crate::pg::catalog::lookup;
@@ -9,8 +14,9 @@ use pgrx::PgRelation;
 use pgrx::pg_sys::Oid;
 use std::iter::zip;
 
-/// Returns the columns of each index, their options, its predicate, whether it has the usual operator classes, and the
-/// numbers and collations of its columns.
+/// Returns for each valid index of table $1: its key expressions, their DESC and NULLS FIRST flags,
+/// its predicate, whether it uses only default B-tree operator classes, and its column numbers and
+/// collations.
 const INDEXES: &str = "
 SELECT ARRAY(SELECT pg_get_indexdef(indexrelid, place, false) FROM generate_series(1, indnkeyatts) AS place),
        indoption::int2[], pg_get_expr(indpred, indrelid),
@@ -20,28 +26,36 @@ SELECT ARRAY(SELECT pg_get_indexdef(indexrelid, place, false) FROM generate_seri
 FROM pg_index WHERE indrelid = $1 AND indisvalid";
 
 struct Index {
-    /// The columns, without those that the filter fixes.
+    /// The index's columns, without those that the rollup's filter sets to a constant, and without
+    /// leading ones that the filter reads. With the filter `kind = 'a'`, `(kind, post_id)` becomes
+    /// `(post_id)`.
     columns: Vec<Sort>,
-    /// The planner can take the order of these columns from the index. Otherwise it only might.
+    /// True if the index certainly returns the rollup's rows in the order of `columns`. False if,
+    /// for example, it has another collation, or the filter is not known to imply its predicate.
     is_certain: bool,
 }
 
-/// The indexes of a child that can serve a rollup.
+/// The child table's valid indexes, except partial ones whose predicate does not match the rollup's
+/// filter.
 pub struct Indexes<'a> {
     rollup: &'a Rollup,
     child: &'a PgRelation,
     usable: Vec<Index>,
 }
 
-/// The way in which an index finds the first child of a parent.
+/// Describes how an index returns one parent's child rows in a requested order.
 pub struct IndexFit {
-    /// The position in the rollup's key of the column that comes last in the index.
+    /// Which of the key's columns comes last in the index. For the key `(tenant, post_id)` and an
+    /// index on `(post_id, tenant, score)`, it is 0.
     pub last_key: usize,
-    /// The direction in which the scan passes that column.
+    /// The order in which the scan returns the index's last key column: `post_id DESC` if
+    /// `(post_id, score)` is scanned backward for `max(score)`.
     pub key_order: Sort,
-    /// The number of sort keys that follow the key in the index.
+    /// How many leading sort keys the index provides: 1 for `ORDER BY score, id` and an index on
+    /// `(post_id, score)`.
     pub sorted: usize,
-    /// A range on the last column is as fast as an equality.
+    /// True if `post_id >= k AND post_id <= k` is as fast as `post_id = k` on the last key column.
+    /// Queries then use the range, which steers the planner to this index.
     pub allows_range: bool,
 }
 
@@ -52,6 +66,7 @@ impl<'a> Indexes<'a> {
         let text = filter.as_ref().map(|one| one.without_alias(child.oid()));
         let text = text.unwrap_or_default();
         let key = key(rollup);
+
         let read = filter.iter().flat_map(|filter| &filter.columns);
         let read = read.filter_map(|number| lookup::column_name(child.oid(), *number));
         let mut read: Vec<_> = read.map(|name| quote_ident(&name)).collect();
@@ -62,17 +77,21 @@ impl<'a> Indexes<'a> {
             read.contains(&column.expression)
                 && known.iter().any(|one| fixes(one, &column.expression))
         };
+
         let of_child = catalog::columns::all(child.oid());
         let keeps_collation = |(number, collation): (i16, Oid)| {
             let column = of_child.iter().find(|column| column.number == number);
             column.is_none_or(|column| column.collation == collation)
         };
+
         let indexes = query::rows(INDEXES, &[child.oid().into()], |row| {
             let names = row.required::<Vec<String>>(1);
             let options = row.required::<Vec<i16>>(2);
             let predicate = row.value::<String>(3);
-            // A partial index helps only if the rollup's rows are all in it.
+            // A partial index must contain all rows that the rollup reads. That is certain if each
+            // AND term of its predicate is in the filter, or is IS NOT NULL on a key column.
             let is_implied = conjuncts(&predicate).iter().all(|one| known.contains(one));
+
             let columns = names.into_iter().zip(options).map(|(name, option)| Sort {
                 expression: name,
                 descending: option & 1 != 0,
@@ -81,6 +100,7 @@ impl<'a> Indexes<'a> {
             let mut columns: Vec<_> = columns.filter(|column| !is_fixed(column)).collect();
             let is_read = |column: &&Sort| read.contains(&column.expression);
             let skipped = columns.iter().take_while(is_read).count();
+
             let mut collations = zip(row.required::<Vec<i16>>(5), row.required::<Vec<Oid>>(6));
             let sorts_plainly = row.required(4) && collations.all(keeps_collation);
             let index = Index {
@@ -89,6 +109,7 @@ impl<'a> Indexes<'a> {
             };
             (is_implied || text.contains(&predicate)).then_some(index)
         });
+
         Indexes {
             rollup,
             child,
@@ -96,14 +117,15 @@ impl<'a> Indexes<'a> {
         }
     }
 
-    /// Checks whether an index finds the children of one parent.
+    /// Returns true if a usable index begins with at least one column of the key.
     pub fn has_key(&self) -> bool {
         let key = key(self.rollup);
         let mut first = self.usable.iter().filter_map(|index| index.columns.first());
         first.any(|column| key.contains(&column.expression))
     }
 
-    /// Checks whether an index is certain to find the children of one parent, and no others.
+    /// Returns true if an index that the planner can certainly use begins with all columns of the
+    /// key.
     pub fn has_whole_key(&self) -> bool {
         let key = key(self.rollup);
         self.usable
@@ -111,13 +133,16 @@ impl<'a> Indexes<'a> {
             .any(|one| one.is_certain && one.fit(&key, &[]).is_some())
     }
 
-    /// Returns the best index that has the key and then the first keys of `order`.
+    /// Chooses among the indexes that have the key followed by at least the first sort key of
+    /// `order`, if any. Prefers one that is certainly usable, and then the one with the most sort
+    /// keys.
     pub fn fit(&self, order: &[Sort]) -> Option<IndexFit> {
         let key = key(self.rollup);
         let order = self.as_in_an_index(order);
         let fits = self.usable.iter().filter_map(|one| one.fit(&key, &order));
         let mut best = fits.max_by_key(|fit| (fit.allows_range, fit.sorted))?;
-        // Only an equality finds one partition of a hash.
+        // Do not replace `post_id = k` by a range if the table is partitioned by that column. Hash
+        // partitions can only be pruned by an equality.
         if self.child.is_partitioned_table() {
             let tables = [vec![self.child.oid()], lookup::partitions(self.child.oid())].concat();
             best.allows_range &=
@@ -126,7 +151,7 @@ impl<'a> Indexes<'a> {
         Some(best)
     }
 
-    /// Returns the statement that creates the best index, unless the child has one as good.
+    /// Returns the CREATE INDEX statement for this rollup, or `None` if a suitable index exists.
     pub fn missing(&self) -> Option<String> {
         use RollupKind::{Distinct, Max, Min};
         let rollup = self.rollup;
@@ -142,6 +167,7 @@ impl<'a> Indexes<'a> {
         if self.fit(&order).is_some() {
             return None;
         }
+
         let sorted = self.as_in_an_index(&order);
         let sorted = sorted.iter().map(|sort| sort.sql(false));
         let columns: Vec<_> = key(rollup).into_iter().chain(sorted).collect();
@@ -149,6 +175,7 @@ impl<'a> Indexes<'a> {
             Some(sql) if !order.is_empty() => format!(" WHERE {}", self.index_expression(sql)),
             _ => String::new(),
         };
+
         // PostgreSQL cannot index a partitioned table concurrently.
         let mode = if child.is_partitioned_table() {
             ""
@@ -195,6 +222,7 @@ impl Index {
             return None;
         }
         let last = own_key.last()?;
+
         let first = order.first().zip(rest.first());
         let is_backward = first.is_some_and(|(wanted, own)| wanted.descending != own.descending);
         let bare = |sort: &Sort| sort.sql(false).replace(['(', ')'], "");
@@ -202,6 +230,7 @@ impl Index {
         let sorted = pairs
             .take_while(|(wanted, own)| bare(wanted) == bare(&own.reversed_if(is_backward)))
             .count();
+
         (sorted > 0 || order.is_empty()).then_some(IndexFit {
             last_key: key.iter().position(|name| *name == last.expression)?,
             key_order: last.reversed_if(is_backward),
@@ -226,7 +255,8 @@ fn plain_column(sql: &str) -> Option<&str> {
     is_plain.then_some(name)
 }
 
-/// Returns the sort keys that can tell the children of one parent apart: no constant, no column of the key, and none twice.
+/// Removes the sort keys that cannot distinguish the children of one parent: constants, key columns
+/// and repetitions.
 pub fn varying(
     order: impl IntoIterator<Item = Sort>,
     rollup: &Rollup,
@@ -244,11 +274,13 @@ pub fn varying(
     order
 }
 
-/// Splits a condition, as PostgreSQL prints it, at its outer ANDs.
+/// Splits a condition, as PostgreSQL prints it, into its AND terms: `(a AND (b OR c))` yields `a`
+/// and `(b OR c)`.
 fn conjuncts(condition: &str) -> Vec<String> {
     if condition.is_empty() {
         return Vec::new();
     }
+
     let mut parts = Vec::new();
     let mut start = 1;
     let mut depth = 0;
@@ -266,6 +298,7 @@ fn conjuncts(condition: &str) -> Vec<String> {
             _ => (),
         }
     }
+
     if parts.is_empty() {
         return vec![condition.to_owned()];
     }
@@ -273,7 +306,8 @@ fn conjuncts(condition: &str) -> Vec<String> {
     parts.into_iter().flat_map(conjuncts).collect()
 }
 
-/// Checks whether a condition leaves a column one value.
+/// Returns true if `condition` restricts `column` to one value, as `(kind = 'a'::text)`, `visible`
+/// and `(NOT visible)` do.
 fn fixes(condition: &str, column: &str) -> bool {
     let compared = [format!("({column} = "), format!("(({column})::text = ")];
     let is_constant = |value: &str| value.starts_with(|one: char| one == '\'' || one.is_numeric());

@@ -1,4 +1,9 @@
 //! Checks, creates and drops rollups.
+//!
+//! [`request`] parses the arguments of `create_rollup`. [`attach`] validates the result with
+//! [`checks`], raises the warnings of [`advice`], writes the triggers and counts the existing rows.
+//! [`indexes`] finds usable indexes on the child table, and [`exact`] lets a module's script reset
+//! options.
 
 pub mod advice;
 pub mod attach;

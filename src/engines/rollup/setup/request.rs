@@ -1,4 +1,6 @@
-//! Turns the arguments of `create_rollup` and `compare_rollup` into a counter.
+//! Turns the arguments of `create_rollup` and `compare_rollup` into a [`Rollup`]. The parent table,
+//! such as `posts`, stores the value, and the child table, such as `comments`, references it by a
+//! key.
 
 use crate::engines::rollup::resolve::primary_key;
 use crate::engines::rollup::spec::{Rollup, RollupKind, Sort};
@@ -22,18 +24,21 @@ pub struct Request {
 }
 
 impl Request {
-    /// Resolves the expressions under the caller's search path.
+    /// Builds the rollup's definition. Names in the aggregate and the filter are resolved under the
+    /// caller's search path.
     pub fn rollup(&self) -> Rollup {
         let child = open(self.child);
         let parent = open(self.parent);
         catalog::require_owner(&child);
         catalog::require_owner(&parent);
         self.refuse_swapped_tables();
+
         let call = aggregate_call::parse(&self.aggregate, &child);
         let Some((kind, call)) = call.and_then(|call| Some((kind_of(&call)?, call))) else {
             error::raise(errors::unknown_aggregate(&self.aggregate))
         };
         self.require_column(kind, call.argument.as_deref());
+
         let columns = child.tuple_desc();
         let mut names = columns.iter().map(|column| column.name());
         let value = names.find(|name| call.argument == Some(format!("t.{}", quote_ident(name))));
@@ -42,6 +47,7 @@ impl Request {
             descending: key.is_descending,
             nulls_first: key.has_nulls_first,
         });
+
         Rollup {
             parent: qualified_name(&parent),
             column: self.column.clone(),
@@ -62,7 +68,8 @@ impl Request {
         [self.child, self.parent].map(|table| qualified_name(&open(table)))
     }
 
-    /// Explains a call that cannot work as it is, but fits the tables the other way round.
+    /// Raises a specific error if the user seems to have swapped `parent` and `child`: the call
+    /// cannot work, and the only foreign keys between the tables lead from `parent` to `child`.
     fn refuse_swapped_tables(&self) {
         let refers = |from, to| {
             constraints::foreign_keys(from)
@@ -83,12 +90,14 @@ impl Request {
         }
     }
 
-    /// Refuses a missing column of the parent. The hint has its spelling, or the statement that adds it.
+    /// Raises an error if the parent lacks the rollup column. The hint has the correct spelling if
+    /// only case or quotes differ, and otherwise the statement that adds the column.
     fn require_column(&self, kind: RollupKind, value: Option<&str>) {
         let all = columns::all(self.parent);
         if all.iter().any(|column| column.name == self.column) {
             return;
         }
+
         let [_, parent] = self.table_names();
         let bare = self.column.trim_matches('"');
         if let Some(meant) = all.iter().find(|one| one.name.eq_ignore_ascii_case(bare)) {
@@ -98,6 +107,7 @@ impl Request {
                 &quote_literal(&meant.name),
             ));
         }
+
         let column_type = match (kind, value) {
             (RollupKind::Sum, _) => "numeric NOT NULL DEFAULT 0".to_owned(),
             (RollupKind::Average, _) => "numeric".to_owned(),
@@ -116,11 +126,14 @@ impl Request {
         error::raise(errors::figure_missing(&self.column, &parent, &definition));
     }
 
-    /// Completes the key from the one foreign key that fits, or else from the parent's primary key.
+    /// Returns the pairs of child and parent columns. Omitted columns come from the one foreign key
+    /// that matches the arguments. If none matches, `child_key` is paired with the parent's primary
+    /// key.
     fn key(&self) -> Vec<(String, String)> {
         if let (Some(child), Some(parent)) = (&self.child_key, &self.parent_key) {
             return pairs(child.clone(), parent.clone());
         }
+
         let mut found = Vec::new();
         for key in constraints::foreign_keys(self.child) {
             let names = (key.column_names(), key.referenced_names());
@@ -128,6 +141,7 @@ impl Request {
                 found.push(names);
             }
         }
+
         let fits = |given: &Option<Vec<String>>, columns: &Vec<String>| {
             let given = given.as_ref();
             given.is_none_or(|given| {
@@ -137,6 +151,7 @@ impl Request {
         found.retain(|(child, parent)| {
             fits(&self.child_key, child) && fits(&self.parent_key, parent)
         });
+
         match (&found[..], &self.child_key, primary_key(self.parent)) {
             ([(child, parent)], _, _) => pairs(child.clone(), parent.clone()),
             ([], Some(child), parent) if !parent.is_empty() => pairs(child.clone(), parent),
@@ -145,7 +160,9 @@ impl Request {
                 if found.is_empty() {
                     error::raise(errors::no_key(&child, &parent));
                 }
-                // Keys with the same columns of the child differ in those of the parent.
+
+                // Several foreign keys match, so suggest the arguments that select one:
+                // `child_key`, or `parent_key` if the user has already passed `child_key`.
                 let choices = found
                     .iter()
                     .map(|(child_key, parent_key)| match self.child_key {
@@ -164,7 +181,8 @@ fn array_argument(name: &str, columns: &[String]) -> String {
     format!("{name} => ARRAY[{}]", columns.join(", "))
 }
 
-/// Pairs the columns of the child with those of the parent.
+/// Pairs child and parent columns by position. Raises an error if the lists are empty or differ in
+/// length.
 pub fn pairs(child: Vec<String>, parent: Vec<String>) -> Vec<(String, String)> {
     if child.len() != parent.len() || child.is_empty() {
         error::raise(errors::key_lengths(child.len(), parent.len()));
