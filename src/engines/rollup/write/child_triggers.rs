@@ -1,7 +1,9 @@
-//! The work of the child's triggers: they decide when the written rows are applied to the parents.
+//! The statement triggers on a child table such as `likes`. They decide when its changed rows are
+//! applied to the rollups of parent tables such as `posts`.
 //!
-//! Rows are applied when the last open statement on the child ends, together with those of its cascades, or at the commit.
-//! Until then [`crate::pg::transaction::row_buffer`] keeps them, together with the parents that need a recount.
+//! A statement is open between its BEFORE STATEMENT and AFTER STATEMENT triggers. Rows are applied
+//! when the last open statement on the child table ends, together with those of its cascades, or at
+//! the commit for `at_commit` rollups. Until then they stay in a [`row_buffer`].
 
 use super::levels::{self, AT_COMMIT, AT_ONCE, ApplyScope, ChildRows, ENGINE, buffer_for};
 use super::target::ParentTarget;
@@ -23,7 +25,9 @@ pub fn child_changed(trigger: &PgTrigger) {
     match (trigger.op(), open_statements::is_start(trigger)) {
         _ if plan.targets.is_empty() => (),
         (Ok(PgTriggerOperation::Truncate), true) => {
-            // A recount follows. An UPDATE now could defer a trigger for a parent that the same TRUNCATE removes.
+            // Discard the buffered rows, because the AFTER TRUNCATE trigger recounts all parents.
+            // Applying them now could queue a deferred trigger for a parent row that the same
+            // TRUNCATE removes.
             AT_ONCE.discard(plan.child);
             AT_COMMIT.discard(plan.child);
         }
@@ -50,14 +54,18 @@ fn after_statement(plan: &ChildPlan, trigger: &PgTrigger) {
             changes,
         })
         .collect();
+
     if batches.is_empty() && row_buffer::is_unused() && !levels::is_running() {
         return;
     }
+
     if levels::hand_over_to_running_update(plan.child) {
         return batches.iter().for_each(ChildRows::buffer);
     }
-    // The last statement of the query applies the rows of all, so that each table of parents is visited once. But the
-    // application's own statement trigger may read the figures.
+
+    // If the query has other open statements, as in a cascade, leave our rows to the last one, so
+    // that each parent table is updated once. Do not wait if a statement trigger of the application
+    // fires after ours, because it may read the rollup values.
     if open_statements::query_goes_on(ENGINE)
         && !levels::is_running()
         && deferred::is_possible()
@@ -66,6 +74,7 @@ fn after_statement(plan: &ChildPlan, trigger: &PgTrigger) {
         batches.iter().for_each(ChildRows::buffer);
         return levels::apply_remaining_at_commit();
     }
+
     let waits =
         open_statements::is_open(ENGINE, plan.child) && !applies_within_a_parents_trigger(plan);
     let later = batches.extract_if(.., |batch| waits || batch.target.first().at_commit);
@@ -73,8 +82,11 @@ fn after_statement(plan: &ChildPlan, trigger: &PgTrigger) {
     levels::apply(ApplyScope::Due(plan.child), batches);
 }
 
-/// Checks whether a parent's trigger has written the child, and can read the new figure at once. That is so where
-/// changes add up in any order. A tree waits instead, so that its depth does not use up the stack.
+/// Returns true if an application's trigger has written the child table during our UPDATE of the
+/// parent, and those rows can be applied immediately, so that the trigger sees the new value.
+///
+/// That requires counts and sums, which can be added in any order. A table that is its own parent
+/// is excluded, because a deep tree would exhaust the stack.
 fn applies_within_a_parents_trigger(plan: &ChildPlan) -> bool {
     let adds = |target: &ParentTarget| {
         target.first().parent_oid != plan.child && target.groups.iter().all(Group::only_adds)
@@ -83,12 +95,14 @@ fn applies_within_a_parents_trigger(plan: &ChildPlan) -> bool {
     open_statements::is_only_applying(ENGINE, plan.child) && at_once.all(adds)
 }
 
-/// Checks whether children may have left a parent, and that change has yet to be applied.
+/// Returns true if a DELETE or UPDATE of child rows may not have been applied yet, because it is
+/// still open or its rows are buffered.
 pub fn may_subtract(child: Oid, at_commit: bool) -> bool {
     open_statements::may_remove_rows(ENGINE, child) || buffer_for(at_commit).has_old_rows(child)
 }
 
-/// Makes sure that no change to the child is added to a figure that a recount is about to compute.
+/// Prevents double counting by a recount that is about to run. Applies the buffered rows first, and
+/// makes open statements recount their parents instead of adding their rows.
 pub fn before_recount(child: Oid) {
     levels::flush(child);
     levels::prevent_double_counting(child);
@@ -97,7 +111,8 @@ pub fn before_recount(child: Oid) {
     }
 }
 
-/// Recounts all parents after TRUNCATE, which also removes rows that the transaction does not see.
+/// Recounts all parents after TRUNCATE. That also removes rows that a REPEATABLE READ transaction
+/// does not see, so this raises 40001 if the latest snapshot shows a wrong parent.
 fn recount_all(plan: &ChildPlan) {
     for group in plan.targets.iter().flat_map(|target| &target.groups) {
         before_recount(plan.child);

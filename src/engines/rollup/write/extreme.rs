@@ -1,7 +1,10 @@
-//! Settles the figures that pick a child without a look at its siblings.
+//! Updates `min`, `max`, `first` and `last` for one inserted or deleted child row without reading
+//! the parent's other child rows.
 //!
-//! A new child whose `y` lies beyond the stored `max(y)` is the maximum, and the last in any order that begins with `y`.
-//! A child short of it is neither, whether it comes or goes. The comparison holds once the parent is locked, as a sum does.
+//! Suppose that `topics` stores `max(posted_at)` and `last(author ORDER BY posted_at)` of its
+//! `posts`. A new post that is later than the stored maximum supplies both values. An earlier post
+//! changes neither, whether it is inserted or deleted. So the stored maximum, an "extreme", decides
+//! both rollups. Like adding to a sum, the comparison is safe once the parent row is locked.
 
 use crate::engines::rollup::queries::rollup_sql::RollupSql;
 use crate::engines::rollup::spec::{Rollup, RollupKind};
@@ -11,19 +14,23 @@ use crate::pg::catalog::{self, operators};
 use crate::pg::trees::expression::Expression;
 use pgrx::{PgRelation, pg_sys};
 
-/// A stored minimum or maximum, with conditions on a parent `p` and a child `t`. If none of them is true, it takes a look.
+/// SQL conditions that compare a child row `t` with a minimum or maximum stored in its parent `p`.
+/// If none applies, as when the latest post is deleted, the child rows must be reread.
 pub struct Extreme {
-    /// The places in the group of the figures that it settles, its own included.
+    /// The indexes in `Group::rollups` of the rollups that this extreme decides, including itself.
     pub positions: Vec<usize>,
-    /// The inserted child gives these figures their values.
+    /// SQL that is true if an inserted row becomes the new minimum or maximum.
     pub wins: String,
-    /// The inserted child leaves them as they are.
+    /// SQL that is true if an inserted row certainly changes none of the rollups that this extreme
+    /// decides.
     pub loses: String,
-    /// The deleted child leaves them as they are.
+    /// SQL that is true if a deleted row certainly did not have the minimum or maximum, so that the
+    /// stored values remain valid.
     pub had_lost: String,
 }
 
-/// Returns the extremes of a group if they settle all figures that pick a child, and otherwise none.
+/// Returns the extremes among `rollups`, provided that they decide every `min`, `max`, `first` and
+/// `last` there. Otherwise the child rows must be read anyway, and the result is empty.
 pub fn all(
     rollups: &[&Rollup],
     resolved: &[RollupSql],
@@ -33,13 +40,16 @@ pub fn all(
     let picking: Vec<_> = (0..rollups.len())
         .filter(|i| rollups[*i].kind.selects_one_row())
         .collect();
-    // The application may have written an unprotected figure.
+
+    // Do not compare with a stored value that may be wrong, because it has not been validated yet
+    // or the application can overwrite it.
     if picking
         .iter()
         .any(|i| rollups[*i].pending || !rollups[*i].protect)
     {
         return Vec::new();
     }
+
     let mut undecided = picking.clone();
     let mut all = Vec::new();
     for i in picking {
@@ -57,15 +67,19 @@ pub fn all(
     }
 }
 
-/// Returns `<` for a minimum or maximum whose column neither rounds the value nor sorts it by a collation.
+/// Returns the `<` operator for comparing a child's value with a stored `min` or `max`. Returns
+/// `None` for `first` and `last`, and if the parent's column has another type, could round the
+/// value, or has a collation.
 fn exact_order(rollup: &Rollup, child: &PgRelation, parent: &PgRelation) -> Option<String> {
     if !rollup.order.is_empty() {
         return None;
     }
+
     let value = Expression::resolve(&rollup.argument()?, child);
     let column = catalog::column(parent, &rollup.column);
     let stored = base_type(column.type_oid, column.type_mod);
     let value = base_type(value.type_oid, value.type_mod);
+
     let is_exact =
         [value, (value.0, -1)].contains(&stored) && column.collation == pg_sys::InvalidOid;
     if !is_exact {
@@ -74,7 +88,8 @@ fn exact_order(rollup: &Rollup, child: &PgRelation, parent: &PgRelation) -> Opti
     operators::less(stored.0, stored.0)
 }
 
-/// Checks whether `first` or `last` picks a child that has the extreme value.
+/// Returns true if `rollup` always selects a row that has the value of `extreme`, as
+/// `last(x ORDER BY y)` does for `max(y)` if the filters are equal and `y` is NOT NULL.
 fn selects_row_of(rollup: &Rollup, extreme: &Rollup, child: &PgRelation) -> bool {
     let is_never_null =
         |name: &String| constraints::has_no_nulls(child.oid(), &catalog::column(child, name));
@@ -91,6 +106,7 @@ impl Extreme {
     fn of(rollup: &RollupSql, less: &str, positions: Vec<usize>) -> Extreme {
         let stored = rollup.stored();
         let value = rollup.cast(&rollup.value);
+
         let is_beyond = |a: &str, b: &str| {
             if rollup.kind == RollupKind::Max {
                 format!("{b} {less} {a}")
@@ -102,7 +118,10 @@ impl Extreme {
             Some(filter) => format!("CASE WHEN {filter} THEN {condition} ELSE {otherwise} END"),
             None => format!("({condition})"),
         };
-        // The column's default may be the value of no child.
+
+        // A parent without children stores the column's default. If that is 0, a first child with
+        // -5 is still the new maximum. So never conclude "unchanged" from a value that equals the
+        // default.
         let keeps = |condition: String| match rollup.empty_value {
             Some(_) => filtered(
                 format!(
@@ -113,10 +132,13 @@ impl Extreme {
             ),
             None => filtered(condition, true),
         };
+
         let wins = is_beyond(&value, &stored);
         let had_lost = keeps(is_beyond(&stored, &value));
         Extreme {
-            // A tie matters only to `first` and `last`.
+            // A row that ties with the extreme leaves a lone `min` or `max` unchanged. If `first`
+            // or `last` depends on it, the row could win the tie-break, so the comparison must be
+            // strict.
             loses: if positions.len() == 1 {
                 keeps(format!("NOT {wins}"))
             } else {

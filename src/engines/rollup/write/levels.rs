@@ -1,8 +1,17 @@
-//! Applies written children to their parents, and the changes of those parents to the levels above.
+//! Applies changed child rows to their parent tables, in an order that avoids deadlocks.
 //!
-//! All sessions visit the tables of parents in one order: a table that feeds more tables comes first, and the name decides
-//! among equals. So each table comes after those that feed it. The changes that a visit causes are held until their own
-//! parents' turn, and each visit locks its rows in one order.
+//! Rollups can form a chain: `posts` counts its `likes`, and `people` sums the counts of its
+//! `posts`. One statement on `likes` then updates both parent tables. Two sessions that updated
+//! them in opposite orders could deadlock, so all sessions use the order of
+//! [`TableLevel::sort_key`], in which `posts` precedes `people`. Within one table, [`ParentTarget`]
+//! locks the rows in key order.
+//!
+//! Our UPDATE of `posts` fires the rollup trigger of `posts`. That trigger must not update `people`
+//! itself, because another table may come first. It only buffers its rows, and the loop in
+//! [`apply`] processes them when it reaches `people`.
+//!
+//! A batch is the changed rows of one child table for one parent table. Ordinary rollups are
+//! updated at the end of a statement, and those with the option `at_commit` at the commit.
 
 use super::target::ParentTarget;
 use crate::engines::rollup::plan::{self, ChildPlan};
@@ -23,25 +32,35 @@ use pgrx::pg_sys::Oid;
 use std::cell::RefCell;
 use std::cmp::Reverse;
 
+/// Distinguishes the entries of rollups from those of other features in [`open_statements`] and
+/// [`row_buffer`].
 pub const ENGINE: &str = "counter";
 
+/// Buffers the changes for ordinary rollups, which are updated when the statement ends.
 pub static AT_ONCE: RowBuffer = RowBuffer {
     engine: ENGINE,
     drain: || apply(ApplyScope::Everything, Vec::new()),
 };
 
+/// Buffers the changes for rollups with the option `at_commit`.
 pub static AT_COMMIT: RowBuffer = RowBuffer {
     engine: ENGINE,
     drain: || apply(ApplyScope::Everything, Vec::new()),
 };
 
+/// Selects the buffered changes that [`apply`] processes. [`is_due`] has the exact rules.
 #[derive(Clone, Copy, PartialEq)]
 pub enum ApplyScope {
+    /// A statement on this child table has ended, or one of its parent rows needs a recount.
+    /// Changes that can wait for the commit, or for an unfinished statement, stay buffered.
     Due(Oid),
+    /// All changes of this child table, and those that they cause, even for `at_commit` rollups.
     Child(Oid),
+    /// All changes of all tables. Used at commit.
     Everything,
 }
 
+/// A batch of changed rows of one child table, to be applied to one parent table.
 #[derive(Clone, Copy)]
 pub struct ChildRows<'a> {
     pub plan: &'a ChildPlan,
@@ -49,26 +68,36 @@ pub struct ChildRows<'a> {
     pub changes: &'a RowChanges,
 }
 
+/// Identifies a batch that is still buffered in [`AT_ONCE`] or [`AT_COMMIT`].
 #[derive(Clone, Copy)]
 struct BufferedBatch {
+    /// `key.table` is the child table, and `key.target` is the parent table.
     key: BufferKey,
     at_commit: bool,
 }
 
+/// Determines a parent table's position in the lock order.
 struct TableLevel {
     name: String,
+    /// The table itself, the parent tables of its rollups, their parent tables, and so on.
     reachable_tables: Vec<Oid>,
 }
 
 backend_state! {
     static LEVELS: &'static TriggerCache<TableLevel> = TriggerCache::leak();
+    /// The child tables that the innermost call of [`apply`] works on: `likes` at first, and also
+    /// `posts` once that call has updated it. `None` if no call is running.
     static CLAIMED_CHILDREN: RefCell<Option<Vec<Oid>>> = const { RefCell::new(None) };
 }
 
+/// Returns the buffer for rollups with or without the option `at_commit`.
 pub fn buffer_for(at_commit: bool) -> &'static RowBuffer {
     if at_commit { &AT_COMMIT } else { &AT_ONCE }
 }
 
+/// Hands `child` over to the running [`apply`], if that call's UPDATE fired the current trigger.
+///
+/// Returns true if it did. The caller must then buffer its rows instead of applying them.
 pub fn hand_over_to_running_update(child: Oid) -> bool {
     if !is_rollup_write() || !is_running() {
         return false;
@@ -78,6 +107,7 @@ pub fn hand_over_to_running_update(child: Oid) -> bool {
     true
 }
 
+/// Returns true if [`apply`] is on the call stack, as it is in a trigger that its UPDATE fired.
 pub fn is_running() -> bool {
     CLAIMED_CHILDREN.with_borrow(Option::is_some)
 }
@@ -100,7 +130,11 @@ fn is_claimed(child: Oid) -> bool {
     })
 }
 
+/// Updates the parent tables for the `unbuffered` batches, which come straight from a trigger, and
+/// for the buffered changes that `scope` selects.
 pub fn apply(scope: ApplyScope, mut unbuffered: Vec<ChildRows>) {
+    // An application's trigger on a parent table can re-enter this function. Restore the outer
+    // call's list afterwards, even after an error.
     let outer_claims = scopeguard::guard(CLAIMED_CHILDREN.replace(Some(Vec::new())), |saved| {
         CLAIMED_CHILDREN.set(saved)
     });
@@ -110,7 +144,9 @@ pub fn apply(scope: ApplyScope, mut unbuffered: Vec<ChildRows>) {
         claim_child(child);
     }
 
+    // Each round updates one parent table, which can buffer more changes for later rounds.
     for round in 0.. {
+        // If changes for the same child and parent are already buffered, add ours to them.
         let to_merge: Vec<_> = unbuffered
             .extract_if(.., |batch| batch.has_buffered_rows())
             .collect();
@@ -132,12 +168,17 @@ pub fn apply(scope: ApplyScope, mut unbuffered: Vec<ChildRows>) {
             .extract_if(.., |batch| batch.parent() == parent)
             .collect();
 
+        // Process at most one batch per child table. Its rows are registered with SPI as
+        // `old_<oid>` and `new_<oid>`, so a second batch would need the same names. If a child has
+        // both ordinary and `at_commit` changes, one batch stays buffered for a later round.
         buffered.retain(|batch| {
             batch.key.target == parent && current.iter().all(|other| other.key() != batch.key)
         });
         buffered.sort_by_key(|batch| batch.key.table.to_u32());
         buffered.dedup_by_key(|batch| batch.key.table);
 
+        // Mark these child tables as being written, so that triggers fired by the UPDATE can tell
+        // that some of their changes have not been applied yet.
         let children: Vec<_> = current
             .iter()
             .chain(&unbuffered)
@@ -154,13 +195,20 @@ pub fn apply(scope: ApplyScope, mut unbuffered: Vec<ChildRows>) {
     apply_remaining_at_commit();
 }
 
+/// Applies the buffered changes of ordinary rollups, except for child tables that a statement is
+/// still writing.
 pub fn apply_due() {
     if let Some(key) = AT_ONCE.pending_keys().first() {
         apply(ApplyScope::Due(key.table), Vec::new());
     }
 }
 
+/// Applies the changes of all `at_commit` rollups now, before a statement changes what their
+/// UPDATEs would do. Flushing only selected child tables would not be enough, because triggers on
+/// their parents can write to any table.
 pub fn flush_all() {
+    // Do nothing in a security-restricted operation. The UPDATEs could queue deferred triggers on
+    // unrelated tables, which PostgreSQL forbids there.
     if !deferred::is_possible() {
         return;
     }
@@ -170,6 +218,7 @@ pub fn flush_all() {
     }
 }
 
+/// Applies all buffered changes of a child table now.
 pub fn flush(child: Oid) {
     if AT_ONCE.has_rows(child) || AT_COMMIT.has_rows(child) {
         prevent_double_counting(child);
@@ -177,6 +226,10 @@ pub fn flush(child: Oid) {
     }
 }
 
+/// Prevents double counting if a statement is still writing `child`.
+///
+/// A recount can see that statement's rows before its AFTER trigger reports them. Mark the table,
+/// so that the trigger recounts the affected parents instead of adding the rows again.
 pub fn prevent_double_counting(child: Oid) {
     if open_statements::is_open(ENGINE, child) {
         for at_commit in [false, true] {
@@ -185,11 +238,13 @@ pub fn prevent_double_counting(child: Oid) {
     }
 }
 
+/// Schedules the changes that are still buffered to be applied at commit. Does not block.
 pub fn apply_remaining_at_commit() {
     AT_ONCE.apply_at_commit();
     AT_COMMIT.apply_at_commit();
 }
 
+/// Returns the buffered batches that can be applied now. A batch can appear more than once.
 fn due_batches(scope: ApplyScope, is_nested: bool) -> Vec<BufferedBatch> {
     if row_buffer::is_unused() {
         return Vec::new();
@@ -211,9 +266,14 @@ fn is_due(batch: BufferedBatch, scope: ApplyScope, is_nested: bool) -> bool {
     match scope {
         ApplyScope::Everything => true,
         ApplyScope::Child(flushed) if flushed == child => true,
+        // A statement is still writing this table, so its changes are incomplete and stay buffered.
         _ if open_statements::is_open(ENGINE, child) => false,
         ApplyScope::Child(_) => is_claimed(child),
+        // Update an `at_commit` rollup early only if the work cannot be deferred, as in a
+        // security-restricted operation.
         ApplyScope::Due(_) if batch.at_commit => is_claimed(child) && !deferred::is_possible(),
+        // If an application's trigger has re-entered `apply`, process only the tables of this inner
+        // call. The outer call applies the others in lock order.
         ApplyScope::Due(_) => is_claimed(child) || !is_nested,
     }
 }
@@ -233,9 +293,11 @@ fn is_locked_before(table: Oid, other: Oid) -> bool {
     level_of(table).sort_key() < level_of(other).sort_key()
 }
 
+/// Removes the `buffered` batches from their buffers, and applies them together with `unbuffered`.
 fn load_and_update(unbuffered: Vec<ChildRows>, buffered: &[BufferedBatch]) {
     let mut loaded = Vec::new();
     for batch in buffered {
+        // Empty the buffer even if the child table has been dropped.
         let changes = buffer_for(batch.at_commit).take(batch.key);
         if lookup::is_table(batch.key.table) {
             loaded.push((batch, plan::of_child(batch.key.table), changes));
@@ -244,6 +306,8 @@ fn load_and_update(unbuffered: Vec<ChildRows>, buffered: &[BufferedBatch]) {
 
     let mut batches = unbuffered;
     for (batch, plan, changes) in &loaded {
+        // Skip the batch if the child no longer has a rollup with this parent table and `at_commit`
+        // option.
         let destination = (batch.key.target, batch.at_commit);
         if let Some(target) = plan
             .targets
@@ -261,7 +325,10 @@ fn load_and_update(unbuffered: Vec<ChildRows>, buffered: &[BufferedBatch]) {
     update_parent_table(&batches);
 }
 
+/// Locks and updates the affected rows of one parent table, which all `batches` must share.
 fn update_parent_table(batches: &[ChildRows]) {
+    // A reader such as `verify_counters` also applies buffered changes. Its snapshot mode may
+    // forbid writes, so enter the mode that allows them.
     let _snapshot = Snapshot::PerQuery.enter();
 
     query::connect(|connection| {
@@ -273,6 +340,8 @@ fn update_parent_table(batches: &[ChildRows]) {
             RoleSwitch::unrestricted(same_owner[0].plan.owner)
                 .with_settings(SAFE_PATH)
                 .run(|| {
+                    // Lock the parent rows of all batches first. Locking batch by batch would not
+                    // acquire them in key order.
                     ParentTarget::lock_together(
                         connection,
                         same_owner.iter().map(|batch| (batch.target, batch.changes)),
@@ -301,16 +370,19 @@ impl ChildRows<'_> {
         }
     }
 
+    /// Returns true if the buffer has other changes for the same child and parent tables.
     fn has_buffered_rows(&self) -> bool {
         buffer_for(self.at_commit())
             .pending_keys()
             .contains(&self.key())
     }
 
+    /// Copies this batch into the buffer, to be applied later.
     pub fn buffer(&self) {
         buffer_for(self.at_commit()).add_rows(self.key(), self.changes, &self.target.reads);
     }
 
+    /// Makes the rows readable by name in SPI queries, like a trigger's transition tables.
     fn register_rows(&self, connection: &Connection) {
         let child = self.plan.child;
         let [old_name, new_name] = row_names(child);
@@ -336,10 +408,16 @@ impl ChildRows<'_> {
             changes,
         } = *self;
 
+        // Adding the difference is wrong if a recount has already included these rows. It is also
+        // wrong if the order of changes matters but is unknown, because the child table lacks our
+        // BEFORE STATEMENT trigger. In both cases `ParentTarget::apply` recounts instead.
         let can_add = !was_recounted(plan.child, self.at_commit())
             && (plan.has_start_trigger || !target.needs_order());
         as_rollup_write(|| target.apply(connection, changes, can_add));
 
+        // Triggers on the parent may have written more child rows, which a recount during this
+        // update may have included. Mark the child table, so that those rows cause another recount
+        // instead of being added twice.
         if target.recounts(changes) && (!plan.has_start_trigger || self.has_buffered_rows()) {
             mark_recounted(plan.child, self.at_commit());
         }
@@ -348,6 +426,7 @@ impl ChildRows<'_> {
 
 impl TableLevel {
     fn of(table: Oid) -> TableLevel {
+        // Breadth-first search from child to parent. The result also serves as the queue.
         let mut reachable_tables = vec![table];
         let mut next = 0;
         while let Some(child) = reachable_tables.get(next).copied() {
@@ -368,6 +447,8 @@ impl TableLevel {
         }
     }
 
+    /// Sorts a child table before its parents. A child reaches itself and every table that its
+    /// parent reaches, so it has the larger count unless they form a cycle. The name breaks ties.
     fn sort_key(&self) -> (Reverse<usize>, &str) {
         (Reverse(self.reachable_tables.len()), &self.name)
     }

@@ -1,4 +1,8 @@
-//! The triggers that update rollup columns when child or parent rows are written. The parent module describes the steps.
+//! The triggers that update rollup columns when child or parent rows are written.
+//!
+//! [`child_triggers`] and [`new_parent`] collect the changed rows. [`levels`] chooses the order of
+//! the parent tables, and [`target`] locks and updates the rows of each. [`single`], [`extreme`]
+//! and [`queue`] speed up single-row writes, and [`orphans`] locks the keys of missing parents.
 
 pub mod child_triggers;
 pub mod extreme;

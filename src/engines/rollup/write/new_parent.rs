@@ -1,5 +1,13 @@
-//! The work of the parent's triggers. One protects the figures from clients. The other has a parent recounted that is new
-//! or has a new key. Neither locks a child unless it needs that recount.
+//! The row triggers on a parent table, such as `posts` with a rollup that counts `likes`. The
+//! BEFORE trigger discards the application's writes to protected rollup columns. The AFTER trigger
+//! requests a recount of a row that is new or has a new key, if its values may be wrong, for
+//! example because its likes were inserted first. Neither locks the child table unless it needs a
+//! recount.
+//!
+//! Of a statement's rows that need a recount, the first is recounted immediately, and the others
+//! together when the statement ends. If the application has an AFTER STATEMENT trigger on the
+//! parent table, they are recounted one by one instead, so that this trigger sees the correct
+//! values. Rollups with `at_commit` are recounted at the commit.
 
 use super::child_triggers;
 use super::levels::{self, ApplyScope};
@@ -27,32 +35,36 @@ backend_state! {
     static PLANS: &'static TriggerCache<ParentRollups> = TriggerCache::leak();
 }
 
-/// The rollups of the trigger's table. Columns are those of that table, which may be a partition.
+/// The cached rollups of the table whose trigger fired. Column positions are those of that table,
+/// which may be a partition.
 struct ParentRollups {
     tables: Vec<Oid>,
     children: Vec<ChildRollups>,
-    /// Holds the values; declared last, so that it is freed last.
+    /// Owns the datums in `RollupColumn::empty_value`. Declared last, so that it is freed last.
     _memory: OwnMemory,
 }
 
-/// The rollups that have the same child and timing.
+/// The rollups of a parent table that have the same child table and `at_commit` option.
 struct ChildRollups {
     child: Oid,
     parent: Oid,
     at_commit: bool,
-    /// The parent's indexes that the foreign keys use. It is `None` if a child can come before its parent.
+    /// The parent table's unique indexes on the rollups' keys. `None` if a child row can exist
+    /// before its parent, as with a missing or deferrable foreign key.
     indexes: Option<Vec<Oid>>,
-    /// The columns of all keys.
+    /// The parent columns that the child rows reference, such as `id`. Changing one requires a
+    /// recount.
     key: Vec<StoredColumn>,
     key_names: Vec<String>,
     columns: Vec<RollupColumn>,
-    /// The query that last brought a parent to recount.
+    /// The transaction and command that last requested a recount. A second request from them shows
+    /// that the statement writes several parent rows.
     last_query: Cell<Option<(pg_sys::TransactionId, pg_sys::CommandId)>>,
 }
 
 struct RollupColumn {
     column: StoredColumn,
-    /// The figure of a parent without children.
+    /// The value for a parent without children, such as 0 for a count. `None` means NULL.
     empty_value: Option<Datum>,
     is_protected: bool,
 }
@@ -74,8 +86,10 @@ pub fn parent_changed<'a>(
             .run(|| ParentRollups::of(table))
     };
     let plan = PLANS.with(|plans| plans.get(identity.oid, new_plan));
+
     let (old, new) = TriggerTuple::old_and_new(trigger);
     let mut new = new?;
+
     if identity.is_before {
         if !is_rollup_write() {
             plan.protect(table, old.as_ref(), &mut new);
@@ -85,8 +99,10 @@ pub fn parent_changed<'a>(
                 }
             }
         }
+
         return Some(new.into_result());
     }
+
     for of_child in plan
         .children
         .iter()
@@ -106,12 +122,14 @@ impl ParentRollups {
         let mut tables = vec![table.oid()];
         let mut children = Vec::new();
         let memory = OwnMemory::new();
+
         for child in children_of(table.oid()) {
             tables.push(child);
             let mut spec = rollups_of(child);
             if spec.partition_of.is_some() {
                 continue;
             }
+
             let grouping_key = |rollup: &Rollup| (rollup.parent.clone(), rollup.at_commit);
             spec.counters.sort_by_cached_key(grouping_key);
             for same in spec
@@ -122,7 +140,9 @@ impl ParentRollups {
                     |parent: &Oid| *parent == table.oid() || is_partition(table.oid(), *parent);
                 if let Some(parent) = find_table(&same[0].parent).filter(is_own) {
                     tables.push(parent);
-                    // A default can call the owner's code, and a partition can belong to a superuser.
+                    // Evaluate column defaults as the owner of the parent table, whose code they
+                    // can call. The trigger's own table may be a partition that belongs to a
+                    // superuser.
                     let parent = catalog::open(parent);
                     let of_child = || ChildRollups::of(child, &parent, same, table, &memory);
                     children.push(
@@ -133,6 +153,7 @@ impl ParentRollups {
                 }
             }
         }
+
         ParentRollups {
             tables,
             children,
@@ -140,8 +161,10 @@ impl ParentRollups {
         }
     }
 
-    /// Gives a new parent the figures of one without children, and an updated one those that it had. The action
-    /// of a foreign key passes, because the old figure refers to a row that is gone.
+    /// Resets the protected rollup columns of `new`: to their old values in an UPDATE, and to the
+    /// values for no children in an INSERT. A foreign key action, such as SET NULL on
+    /// `last_comment_id`, is let through, because the old value references a row that no longer
+    /// exists.
     fn protect(&self, table: &PgRelation, old: Option<&TriggerTuple>, new: &mut TriggerTuple) {
         let columns = self.children.iter().flat_map(|of_child| &of_child.columns);
         let kept = columns.filter(|rollup| rollup.is_protected).map(|rollup| {
@@ -150,6 +173,7 @@ impl ParentRollups {
                 old.map_or(rollup.empty_value, |old| old.value(rollup.column)),
             )
         });
+
         let changed = kept.filter(|(column, value)| !is_same(*column, new.value(*column), *value));
         let changed = changed.filter(|(column, _)| {
             !old.is_some_and(|old| referential_action::must_change(table, old, column.number))
@@ -175,6 +199,7 @@ impl ChildRollups {
             .collect();
         key_names.sort_by(Ord::cmp);
         key_names.dedup();
+
         let rollup_column = |rollup: &Rollup| {
             let column = catalog::column(table, &rollup.column);
             let (base, modifier) = column_value::base_type(column.type_oid, column.type_mod);
@@ -194,6 +219,7 @@ impl ChildRollups {
                 is_protected: rollup.protect,
             }
         };
+
         ChildRollups {
             child,
             parent: parent.oid(),
@@ -212,7 +238,8 @@ impl ChildRollups {
         }
     }
 
-    /// Has the trigger's new row recounted, as soon as all changes to the child are known.
+    /// Buffers the key of the trigger's new row. [`levels::apply`] recounts that row once no
+    /// statement is writing the child table.
     fn buffer_for_recount(&self, trigger: &PgTrigger) {
         levels::buffer_for(self.at_commit).add_target_row(
             self.buffer_key(),
@@ -228,8 +255,10 @@ impl ChildRollups {
         }
     }
 
-    /// Lets the parents of one query be recounted together, unless the application's statement trigger may read their
-    /// figures. The first is recounted at once, because most queries have no second.
+    /// Returns true if this row will be recounted later, together with the statement's other rows,
+    /// and schedules that if necessary. Returns false for the first row, because most statements
+    /// have no second. Also returns false in a trigger that a rollup's UPDATE has fired, or if the
+    /// application's AFTER STATEMENT trigger would run before a newly scheduled recount.
     fn postpone_recount(&self, trigger: &PgTrigger) -> bool {
         let query = Some((
             transaction::current_subtransaction(),
@@ -238,14 +267,19 @@ impl ChildRollups {
         if self.last_query.replace(query) != query || levels::is_running() {
             return false;
         }
+
         let can_wait = || !self.at_commit && !open_statements::has_later_trigger(trigger);
-        // A parent that is held already has arranged for the recount.
+        // If another parent row is already buffered, its recount is scheduled and will include this
+        // row. Otherwise try to schedule one for the end of the query.
         levels::buffer_for(self.at_commit).has_target_rows(self.buffer_key())
             || can_wait() && deferred::after_query(trigger, levels::apply_due)
     }
 
-    /// Checks whether a foreign key's action has changed a figure while the child's deletion waits for the commit. If the
-    /// child comes back, the two changes cancel out.
+    /// Returns true if a foreign key action has changed an `at_commit` rollup column, which then
+    /// needs a recount.
+    ///
+    /// Deleting comment 5 sets `last_comment_id` to NULL immediately. If the transaction inserts
+    /// that comment again, the two buffered changes cancel out, and would leave the NULL in place.
     fn is_cleared_before_commit(&self, old: Option<&TriggerTuple>, new: &TriggerTuple) -> bool {
         let has_passed = |rollup: &RollupColumn| {
             let column = rollup.column;
@@ -257,8 +291,12 @@ impl ChildRollups {
             && child_triggers::may_subtract(self.child, true)
     }
 
-    /// Checks whether a parent can have wrong figures. A new one that children cannot have come before is right if it
-    /// starts without any, unless a former parent of its key has left children, or changes that have yet to be applied.
+    /// Returns true if the row's rollup values may be wrong. For an UPDATE, that means a changed
+    /// key.
+    ///
+    /// An inserted row is correct if a foreign key rules out earlier children, and it has the
+    /// values for no children. The exception is a reused key: the previous parent may have left
+    /// child rows, or deletions that have not been subtracted yet.
     fn needs_recount(
         &self,
         trigger: &PgTrigger,

@@ -1,14 +1,16 @@
-//! Makes a new parent and a child of the same key wait for each other, where no foreign key does. Neither sees the other's
-//! uncommitted row, so one of them has to count after the other has committed.
+//! Makes the inserts of a parent row and of its child row wait for each other, where no foreign key
+//! does. If two transactions insert post 7 and a like of post 7, neither sees the other's
+//! uncommitted row. Both lock the key 7, so that one counts after the other has committed.
 //!
-//! Each key has one exclusive lock, as the parent's row would have. With shared modes, two transactions that each write
-//! a child and then its parent would deadlock.
+//! Each key has one exclusive lock, as the parent row would have. With shared modes, two
+//! transactions that each write a child and then its parent would deadlock.
 
 use crate::pg::query::{Connection, Statement};
 use crate::pg::transaction::key_lock;
 use pgrx::pg_sys::Oid;
 
-/// Locks, in one order, the keys whose hashes some statements over `rows` rows return. Returns the number of keys of each.
+/// Runs the queries `hashes`, and locks all key hashes that they return, in ascending order.
+/// Returns each query's row count. `rows` is the number of changed rows, for choosing a plan.
 pub fn lock(connection: &Connection, parent: Oid, hashes: &[&Statement], rows: i64) -> Vec<usize> {
     let mut keys = Vec::new();
     let read = |one: &&Statement| {

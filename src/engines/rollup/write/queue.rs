@@ -1,7 +1,9 @@
-//! Lets the sessions that add children to one parent update it in the order of their arrival.
+//! Lets sessions that insert child rows for one parent row, such as likes of a popular post, update
+//! that row in order of arrival. The queue is an advisory lock on a hash of the parent's key.
 //!
-//! Sessions that wait for the row itself all wake at each commit. They also pin its page, so PostgreSQL cannot prune the
-//! dead versions that each writer has to read. Sessions that wait for an advisory lock do neither.
+//! Sessions that wait for the row itself all wake at each commit. They also pin its page, so
+//! PostgreSQL cannot prune the dead versions that each writer has to read. Sessions that wait for
+//! an advisory lock do neither.
 
 use crate::engines::rollup::queries::group::Group;
 use crate::pg::catalog::{Column, operators};
@@ -13,17 +15,20 @@ use pgrx::pg_sys::{ExclusiveLock, INT8OID, TransactionId};
 use std::cell::Cell;
 
 backend_state! {
-    /// The last transaction that has kept a turn. Each keeps at most one, since the lock table is small.
+    /// This backend's latest transaction that keeps a queue's advisory lock until it ends. A
+    /// transaction keeps at most one, because PostgreSQL's lock table is small.
     static LAST_LOCK_HOLDER: Cell<Option<TransactionId>> = const { Cell::new(None) };
 }
 
-/// Checks whether a write should queue. A DELETE takes no lock for the foreign key, so PostgreSQL queues it on the row.
-/// Under REPEATABLE READ, a writer that has waited nearly always fails.
+/// Returns true for an INSERT under READ COMMITTED. A DELETE holds no foreign key lock on the
+/// parent, so PostgreSQL's own tuple lock already queues it. Under REPEATABLE READ, a writer that
+/// has waited nearly always fails anyway.
 pub fn should_queue(is_insert: bool) -> bool {
     is_insert && !snapshot::is_repeatable_read()
 }
 
-/// PostgreSQL's hash of a bigint folds its halves, so the keys `tenant << 32 | number` would share queues.
+/// Hashes one key value, and mixes in the upper half of a bigint. PostgreSQL's hash XORs the two
+/// halves first, so many keys of the form `tenant << 32 | number` would share a queue.
 fn hash((value, column): (&DatumWithOid, &Column)) -> u32 {
     let upper_half = match value.datum() {
         Some(datum) if value.oid() == INT8OID => datum.sans_lifetime().value() >> 32,
@@ -38,11 +43,14 @@ pub struct ParentQueue<'a> {
 }
 
 impl<'a> ParentQueue<'a> {
-    /// `values` begins with those of the child's columns `key`.
+    /// Returns the queue of a child row's parent. `values` must begin with that row's values for
+    /// the columns `key`.
     pub fn of(group: &Group, key: &'a [Column], values: &[DatumWithOid]) -> ParentQueue<'a> {
-        // The first of a queue must not wait for a table that a later one has locked.
+        // Lock the table before queueing. Otherwise the first session in the queue could wait for a
+        // table lock that a session behind it holds, which is a deadlock.
         table_lock::lock_for_writing(group.parent_oid);
-        // Equal values in two keys of the table are different parents.
+        // Hash the column numbers too, because `id = 7` and `legacy_id = 7` can be different parent
+        // rows.
         let columns = group.keys.iter().map(|key| key.parent_column.number as u32);
         let values = values.iter().zip(key).map(hash);
         let hash = columns
@@ -54,7 +62,8 @@ impl<'a> ParentQueue<'a> {
         }
     }
 
-    /// Runs `update` if the queue is empty. It returns whether it has updated the parent.
+    /// Runs `update` under the advisory lock, releases the lock, and returns the result. Returns
+    /// `None` without waiting if another session holds the lock.
     pub fn run_if_empty(&self, update: impl FnOnce() -> bool) -> Option<bool> {
         if !advisory_lock::try_acquire(self.lock, ExclusiveLock) {
             return None;
@@ -64,7 +73,9 @@ impl<'a> ParentQueue<'a> {
         Some(is_updated)
     }
 
-    /// Runs `update` after the earlier writers. The turn then lasts as long as the row's lock.
+    /// Waits for the advisory lock and runs `update`, which returns whether it updated the parent.
+    /// If it did, the transaction keeps the lock as long as the row lock, unless it already keeps a
+    /// queue's lock.
     pub fn run_in_turn(&self, update: impl FnOnce() -> bool) -> bool {
         advisory_lock::acquire(self.lock, ExclusiveLock);
         let is_updated = update();
@@ -74,7 +85,8 @@ impl<'a> ParentQueue<'a> {
         is_updated
     }
 
-    /// Checks whether other parents have the same queue, because the key's type has no hash.
+    /// Returns true if a key column's type has no hash function, so that unrelated parent rows
+    /// would share this queue.
     pub fn is_shared(&self) -> bool {
         !self
             .key

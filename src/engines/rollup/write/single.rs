@@ -1,5 +1,8 @@
-//! Applies one inserted or deleted child, by the statements of [`crate::engines::rollup::queries::one_child`]. Those for any number of children take
-//! over where the parent is missing, or a sum is not finite.
+//! The fast path for exactly one inserted or deleted child row, such as one like of a post. It runs
+//! the SQL of [`OneChild`], with the row's values as parameters. The caller falls back to the
+//! general statements if the parent row is missing, or if a sum is NaN or infinite.
+//!
+//! Concurrent inserts for one parent row wait in a [`ParentQueue`], which is an advisory lock.
 
 use super::queue::{self, ParentQueue};
 use crate::engines::rollup::queries::changes::Delta;
@@ -13,13 +16,15 @@ use crate::pg::transaction::row_lock;
 use pgrx::datum::DatumWithOid;
 
 pub struct SingleRowUpdate {
-    /// The columns that the group reads, those of the key first. A partition may have its own order of columns.
+    /// The child columns that become `$1`, `$2` and so on, key columns first. They are looked up in
+    /// the written table, because a partition can have its own column order.
     columns: Vec<Column>,
     key_length: usize,
     update_directly: Option<Statement>,
     find: Statement,
     lock: Statement,
-    /// Is `None` if all figures add.
+    /// Recomputes aggregates such as `max` from the parent's child rows. `None` if there are only
+    /// counts and sums.
     reread: Option<Statement>,
     any_change: Option<Statement>,
 }
@@ -40,9 +45,11 @@ impl SingleRowUpdate {
             .map(|name| catalog::column(&rows.table, name))
             .collect();
         let types: Vec<_> = columns.iter().map(|column| column.type_oid).collect();
+
         let child = OneChild::of(group, &columns, sets.has_new)?;
         let statement = |sql| Statement::new(sql, &types).unpinned();
         let reread = (!group.only_adds()).then(|| group.statement(child.reread(), &types));
+
         Some(SingleRowUpdate {
             columns,
             key_length: names.partition_point(|name| place(name).is_some()),
@@ -58,13 +65,15 @@ impl SingleRowUpdate {
         rows.with_first_row(&self.columns[..self.key_length], has_null)
     }
 
-    /// Returns whether the work is done.
+    /// Returns true if the parent is up to date, and false if the caller must run the general
+    /// statements.
     pub fn apply(&self, connection: &Connection, delta: Delta, rows: &RowSet) -> bool {
         let group = delta.0;
         rows.with_first_row(&self.columns, |child| {
             if has_null(&child[..self.key_length]) {
                 return true;
             }
+
             let is_applied = match &self.reread {
                 None if queue::should_queue(delta.1.has_new) => self.add(connection, group, child),
                 None => self.update_directly(connection, group, child),
@@ -127,7 +136,8 @@ impl SingleRowUpdate {
         }
     }
 
-    /// Checks whether the parent is missing, or locked by this transaction. The sessions in its queue then wait for this one.
+    /// Returns true if the parent row is missing, or may be locked by this transaction. The queued
+    /// sessions would be waiting for our row lock, so joining the queue would deadlock.
     fn must_skip_queue(&self, connection: &Connection, child: &[DatumWithOid]) -> bool {
         let mut must_skip = true;
         connection.for_each(&self.find, child, |parent| {

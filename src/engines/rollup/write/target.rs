@@ -1,4 +1,10 @@
-//! Applies the written rows of one child to one table of parents. It locks the parents in order, and updates each group.
+//! Applies the changed rows of one child table, such as `likes`, to one parent table, such as
+//! `posts`. It locks the affected parent rows in key order, and then updates each [`Group`]: the
+//! rollups that join the two tables by the same key.
+//!
+//! An update is normally incremental, such as adding 1. A recount instead computes the value from
+//! all of a parent's child rows. "New parents", which are inserted parent rows or those with a
+//! changed key, can be submitted for a recount together with the child rows.
 
 use super::orphans;
 use super::single::SingleRowUpdate;
@@ -17,40 +23,49 @@ use rustc_hash::FxHashMap;
 use std::cell::{Cell, OnceCell, RefCell};
 use std::rc::Rc;
 
-/// The groups of one child that have the same parent and timing.
+/// The rollups that have the same child table, parent table and `at_commit` option, with their
+/// prepared statements.
 pub struct ParentTarget {
     pub groups: Vec<Group>,
-    /// The columns of the child that the groups read.
+    /// The child columns that any of the rollups reads, including the keys. Only these are copied
+    /// when rows are buffered.
     pub reads: Vec<String>,
-    /// The same columns in the table of the plan's trigger, which may be a partition.
+    /// The physical positions of the child columns that the rollups read, for comparing an UPDATE's
+    /// old and new rows. They apply to the table whose trigger fired, which may be a partition.
     stored_reads: OnceCell<Vec<StoredColumn>>,
-    /// No other target of this backend has this number.
+    /// Unique within the backend. It identifies this target in the cache keys of `joint_locks`.
     id: u64,
-    /// For one deleted child, and for one inserted child.
+    /// The fast paths for exactly one deleted child row (index 0) and one inserted child row (index
+    /// 1). `None` if the rollups do not support a fast path.
     singles: [OnceCell<Option<SingleRowUpdate>>; 2],
     statements: RefCell<FxHashMap<PresentSets, Rc<SetStatements>>>,
-    /// The statements that lock the parents of this target and of others.
+    /// Caches the statements that lock parent rows for several child tables at once, such as the
+    /// posts affected by changes to both `likes` and `comments`.
     joint_locks: RefCell<FxHashMap<TargetSets, Rc<Statement>>>,
     new_parent_recounts: OnceCell<Vec<NewParentRecount>>,
 }
 
-/// The numbers of some targets, each with the sets that it has.
+/// The cache key of a statement that locks parent rows for several child tables: each
+/// `ParentTarget::id`, and whether it has old rows, new rows and new parents.
 type TargetSets = Vec<(u64, PresentSets)>;
 
-/// A statement about so many rows is planned for each run, so the planner can weigh a join against a look for each parent.
+/// From this many new parents on, they are recounted by one join instead of a subquery for each. At
+/// this size `Statement::sized` plans every run anew, so the planner can choose the join method.
 const MANY_PARENTS: i64 = 1000;
 const MAX_JOINT_LOCKS: usize = 32;
-/// Locking parents fails after other sessions have replaced one so many times in a row.
+/// [`lock_all`] raises 40001 after this many attempts, if other sessions keep deleting and
+/// reinserting a parent row while it waits for the lock.
 const MAX_LOCK_ATTEMPTS: usize = 100;
 
 backend_state! {
     static LAST_ID: Cell<u64> = const { Cell::new(0) };
 }
 
-/// The statements for one combination of sets.
+/// The prepared statements for one kind of change ([`PresentSets`]), such as an INSERT, which has
+/// only new child rows.
 struct SetStatements {
     lock: Statement,
-    /// One for each group.
+    /// Parallel to `ParentTarget::groups`.
     updates: Vec<GroupStatements>,
 }
 
@@ -61,13 +76,15 @@ struct GroupStatements {
     any_not_finite: Option<Statement>,
 }
 
-/// The statements that recount one group for new parents.
 struct NewParentRecount {
     parents: String,
     hashes: Statement,
     correct: Statement,
-    /// Replaces `correct` from [`MANY_PARENTS`] on.
+    /// Recounts by one join with the child table. Used if there are at least [`MANY_PARENTS`] new
+    /// parents.
     correct_many: Statement,
+    /// Resets the rollups of parent rows whose key is NULL, which a join by key would miss. `None`
+    /// if the key is NOT NULL.
     correct_without_key: Option<Statement>,
 }
 
@@ -75,7 +92,9 @@ fn statement(sql: String) -> Statement {
     Statement::new(sql, &[]).unpinned()
 }
 
-/// Runs a statement of [`changes::lock`] until it has locked each parent that it found. Returns their number.
+/// Runs a statement from [`changes::lock`], and returns the number of locked parent rows. Retries
+/// if a row was deleted or changed its key during the wait, because another row may have that key
+/// now.
 pub fn lock_all(connection: &Connection, lock: &Statement, rows: i64, parent: &str) -> i64 {
     for _ in 0..MAX_LOCK_ATTEMPTS {
         let mut locked = 0_i64;
@@ -115,12 +134,13 @@ impl ParentTarget {
         self.groups.push(group);
     }
 
-    /// Returns the parent, and whether the changes wait for the commit.
+    /// Returns the parent table and the option `at_commit`.
     pub fn destination(&self) -> (Oid, bool) {
         (self.first().parent_oid, self.first().at_commit)
     }
 
-    /// Checks whether the rows of a trigger can change a figure. Most edits of a child change no column that a rollup reads.
+    /// Returns false if no row was written, or if an UPDATE changed no column that the rollups
+    /// read, as when a comment's text is edited.
     pub fn is_affected(&self, changes: &RowChanges) -> bool {
         let (Some(rows), Some(_)) = (&changes.old, &changes.new) else {
             return changes.count() > 0;
@@ -132,14 +152,17 @@ impl ParentTarget {
         )
     }
 
-    /// Checks whether the rows of a trigger are one child without this parent, such as a vote on a post for the answers.
+    /// Returns true for a single inserted or deleted row whose key is NULL, such as a vote without
+    /// an `answer_id` if the parent table is `answers`. Always returns false until an earlier write
+    /// has prepared the single-row statements.
     pub fn is_bypassed(&self, changes: &RowChanges) -> bool {
         let rows = changes.new.as_ref().or(changes.old.as_ref());
         let single = self.singles[usize::from(changes.new.is_some())].get();
         matches!((single, rows), (Some(Some(single)), Some(rows)) if changes.count() == 1 && single.lacks_key(rows))
     }
 
-    /// Locks the parents of several children, all of one table, in one order.
+    /// Locks the rows of one parent table that several child tables affect, in one statement and
+    /// thus in key order. Does nothing if fewer than two child tables have changes.
     pub fn lock_together<'a>(
         connection: &Connection,
         all: impl Iterator<Item = (&'a ParentTarget, &'a RowChanges)>,
@@ -148,6 +171,7 @@ impl ParentTarget {
         let [(first, _), _, ..] = all[..] else {
             return;
         };
+
         let combination = all.iter().map(|(one, changes)| (one.id, one.sets(changes)));
         let new = || {
             let deltas = all.iter().flat_map(|(one, changes)| one.deltas(changes));
@@ -159,11 +183,12 @@ impl ParentTarget {
         }
         let lock = Rc::clone(locks.entry(combination.collect()).or_insert_with(new));
         first.joint_locks.replace(locks);
+
         let rows = all.iter().map(|(_, changes)| changes.count()).sum();
         lock_all(connection, &lock, rows, &first.first().parent);
     }
 
-    /// Returns a group, for the names and the timing that all of them have.
+    /// Returns the first group, for reading what all groups share: the tables and `at_commit`.
     pub fn first(&self) -> &Group {
         &self.groups[0]
     }
@@ -191,12 +216,15 @@ impl ParentTarget {
             .collect()
     }
 
-    /// Checks whether applying the changes can compute a figure from the children that later changes add to.
+    /// Returns true if `changes` has new parents or a rollup is `count(DISTINCT x)`. Both read the
+    /// child table, where they can see rows that a later incremental update would count again.
     pub fn recounts(&self, changes: &RowChanges) -> bool {
         self.new_parents(changes).is_some() || self.counts_distinct()
     }
 
-    /// Checks whether a figure goes wrong if the deletion of a child is applied before its insertion.
+    /// Returns true if a value would be wrong after a row's deletion is applied before its
+    /// insertion. That is so for `count(DISTINCT x)` and for comparisons with a stored `min` or
+    /// `max`, but not for sums.
     pub fn needs_order(&self) -> bool {
         self.counts_distinct() || self.groups.iter().any(|group| !group.extremes.is_empty())
     }
@@ -206,7 +234,8 @@ impl ParentTarget {
         self.groups.iter().any(|group| group.has(is_distinct))
     }
 
-    /// The changes are registered with `client`. Without `can_add`, the changed parents are recounted.
+    /// Updates the affected parent rows, by a recount if `can_add` is false, and then recounts new
+    /// parents. The caller must have registered the rows of `changes` with `connection`.
     pub fn apply(&self, connection: &Connection, changes: &RowChanges, can_add: bool) {
         if let Some(rows) = changes.new.as_ref().or(changes.old.as_ref()) {
             let apply = || self.apply_children(connection, changes, rows, can_add);
@@ -216,6 +245,7 @@ impl ParentTarget {
                 with_settings(&[ALL_DIGITS], apply)
             }
         }
+
         if let Some(parents) = self.new_parents(changes) {
             let new_parent_recounts = self
                 .new_parent_recounts
@@ -235,6 +265,7 @@ impl ParentTarget {
     ) {
         let sets = self.sets(changes);
         let rows = changes.count();
+
         if can_add
             && rows == 1
             && !sets.has_new_parents
@@ -250,13 +281,18 @@ impl ParentTarget {
                 return;
             }
         }
+
         let new = || Rc::new(SetStatements::of(&self.deltas(changes)));
         let statements = Rc::clone(self.statements.borrow_mut().entry(sets).or_insert_with(new));
         if self.lock(connection, &statements, rows) == 0 {
             return;
         }
+
         for (update, group) in statements.updates.iter().zip(&self.groups) {
             let delta = Delta(group, sets);
+
+            // Recount if incremental updates are not allowed. Also do so if child rows must be read
+            // and have no index, because one join is cheaper than a table scan for each parent.
             if !can_add || group.reads_children() && !group.is_indexed {
                 group.update_parents(connection, update.correct.sized(rows), &[]);
                 require_latest_after_write(connection, group, || {
@@ -264,11 +300,15 @@ impl ParentTarget {
                 });
                 continue;
             }
+
             group.update_parents(connection, update.apply.sized(rows), &[]);
             if group.reads_children() {
-                // Another session may have written a child that left the parent as it was.
+                // Under REPEATABLE READ, another session may have committed a child row without
+                // changing the parent, so that our UPDATE met no conflict. Raise 40001 if that row
+                // changes the result.
                 require_latest_after_write(connection, group, || delta.wrong());
             }
+
             if let Some(any_not_finite) = &update.any_not_finite
                 && snapshot::is_repeatable_read()
                 && connection.execute(any_not_finite.sized(rows), &[]) > 0
@@ -280,7 +320,8 @@ impl ParentTarget {
         }
     }
 
-    /// Locks the changed parents, and returns their number. It waits for transactions that insert missing ones.
+    /// Locks the affected parent rows, and returns their number. If a parent is missing and no
+    /// foreign key rules that out, waits for any transaction that is inserting it.
     fn lock(&self, connection: &Connection, statements: &SetStatements, rows: i64) -> i64 {
         let lock = |connection: &Connection| {
             lock_all(connection, &statements.lock, rows, &self.first().parent)
@@ -290,6 +331,7 @@ impl ParentTarget {
         if is_complete || !self.groups.iter().any(|group| group.allows_orphans) {
             return locked;
         }
+
         let all = statements.updates.iter().zip(&self.groups);
         let all: Vec<_> = all
             .filter_map(|(one, group)| group.allows_orphans.then_some(&one.orphans))
@@ -303,6 +345,7 @@ impl ParentTarget {
                 error::raise(errors::parent_is_newer(&self.first().parent));
             }
         }
+
         lock(connection)
     }
 }
@@ -330,18 +373,21 @@ impl NewParentRecount {
             format!("p.{0} {1} n.{0}", key.parent, key.parents_equal)
         });
         let parents = format!("{all} WHERE EXISTS (SELECT FROM {new} AS n WHERE {is_it})");
+
         let hash = changes::hash(group, |i| format!("p.{}", group.keys[i].parent));
         let lacks_key = group.lacks_key();
         let without_key = format!(
             "{all} WHERE {lacks_key} AND EXISTS (SELECT FROM {new} AS p WHERE {lacks_key})"
         );
         let can_lack_key = group.can_lack_key();
+
         NewParentRecount {
             hashes: statement(format!(
                 "SELECT {hash} FROM {new} AS p WHERE NOT {lacks_key}"
             )),
             correct: group.statement(group.correct(&parents), &[]),
-            // The planner would expect only 200 parents from EXISTS. A parent that comes twice does no harm.
+            // Join the new parents instead of using EXISTS, for which the planner would estimate
+            // only 200 rows. It is harmless if the join returns a parent twice.
             correct_many: statement(
                 group.correct_many(&format!("{all}, {new} AS n WHERE {is_it}")),
             ),
@@ -351,11 +397,12 @@ impl NewParentRecount {
         }
     }
 
-    /// The transaction has written the parents, so they are locked.
+    /// Recounts the new parents. They need no row lock, because this transaction has written them.
     fn run(&self, connection: &Connection, group: &Group, rows: i64) {
         if group.allows_orphans {
             orphans::lock(connection, group.parent_oid, &[&self.hashes], rows);
         }
+
         let with_key = if rows < MANY_PARENTS {
             &self.correct
         } else {
