@@ -1,4 +1,6 @@
-//! Describes the counters of a child table, and the trigger on their parents.
+//! Implements the traits through which shared code creates rollup triggers, checks them and adapts
+//! them to migrations. [`Rollups`] is the trigger argument on a child table such as `likes`, and
+//! [`Children`] the one on a parent table such as `posts`.
 
 use super::registry;
 use super::repair::{inspect, partition_rows};
@@ -74,6 +76,7 @@ impl FeatureSpec for Rollups {
                 _ => format!("ARRAY[{}]", key.join(", ")),
             };
             let [parent, column] = [&rollup.parent, &rollup.column].map(|name| quote_literal(name));
+
             if rollup.protect
                 || rollup.kind.selects_one_row()
                 || rollup.kind == RollupKind::Distinct
@@ -147,8 +150,11 @@ impl FeatureHooks for Rollups {
         levels::flush(table.oid);
     }
 
-    /// In a filter, a vacant label may have passed to another value, and a cast to text sees the new label.
-    /// A new default is the new figure of the parents without children.
+    /// Requests a recount after DDL that changes a rollup's result without writing a row.
+    ///
+    /// A new column default changes an aggregate such as `max` for parents without children.
+    /// Renaming an enum label matters if an expression casts the enum to text, or if a filter such
+    /// as `state = 'open'` may now mean another value, as when a migration swaps two labels.
     fn follow_ddl(&self, step: &DdlChange) -> UnseenChange {
         let has_new_start = |rollup: &Rollup| {
             !rollup.kind.starts_at_zero()
@@ -215,6 +221,7 @@ impl FeatureSpec for Children {
         if self.children.is_empty() {
             return Vec::new();
         }
+
         let mut triggers = vec![TriggerDefinition::per_row(
             PARENT,
             "AFTER INSERT OR UPDATE",
@@ -230,7 +237,7 @@ impl FeatureSpec for Children {
         triggers
     }
 
-    /// A dropped child leaves the list.
+    /// Updates the names of renamed child tables, and removes dropped ones from the list.
     fn resolve_names(&mut self, names: &mut NameResolver) {
         let present = |child: &String| {
             Some(
@@ -253,7 +260,8 @@ impl FeatureSpec for Children {
 }
 
 impl FeatureHooks for Children {
-    /// The trigger belongs to the parts of the children, which check and detach it.
+    /// Returns nothing, because a parent table's triggers cannot be removed separately. They are
+    /// checked and dropped with the rollups that the child tables define.
     fn detachable_parts(&self) -> Vec<Box<dyn FeatureSpec>> {
         Vec::new()
     }
@@ -264,7 +272,8 @@ impl FeatureHooks for Children {
             .for_each(levels::flush);
     }
 
-    /// The figures of the parents that stay do not depend on those that leave.
+    /// Recounts the parent rows in attached partitions. Detaching a partition needs no work,
+    /// because it does not affect the remaining parent rows.
     fn follow_partition_rows(&self, table: &Table, added: &[Oid], _removed: &[Oid]) -> bool {
         added.is_empty() || partition_rows::of_parent(table, added)
     }
@@ -279,7 +288,7 @@ impl FeatureHooks for Children {
     }
 }
 
-/// Corrects a parent's figures as the owner of the table with the trigger.
+/// Recounts all rollups of `parent` as the owner of `table`, unless `done` already lists `parent`.
 fn recount(table: &Table, parent: Table, done: &mut Vec<RelationName>) {
     if !done.contains(&parent.name) {
         as_owner(table.owner, || {

@@ -1,46 +1,62 @@
-//! Rollups: columns of a parent table that store an aggregate of child rows, such as a count, sum or maximum. After every
-//! commit, the stored value equals a recount. The code calls one such value a `Figure`.
+//! Rollups: columns of a parent table that store an aggregate of child rows, such as a count, sum
+//! or maximum. After every commit, the stored value equals a recount, which is the aggregate
+//! computed from scratch.
 //!
-//! The argument of the child's triggers lists its rollups ([`spec`]); nothing else records them. [`rollups`] has the SQL
-//! functions for all aggregates, and this file those for counts, sums and averages.
+//! The JSON argument of the child table's triggers defines its rollups ([`spec`]). [`rollups`] has
+//! the SQL functions for all aggregates, and this file has the older ones, such as
+//! `create_counter`, `create_sum` and `verify_counters`. [`setup`] creates and drops the triggers,
+//! and [`repair`] verifies and corrects stored values.
 //!
 //! # The phases of one write
 //!
-//! Take `INSERT INTO likes`, where posts count their likes and people sum the likes of their posts.
+//! Take `INSERT INTO likes`, where `posts` counts its likes and `people` sums the likes of its
+//! posts.
 //!
-//! 1. **Start.** A BEFORE STATEMENT trigger notes that a statement on the child is open. An upsert, a cascade and a
-//!    trigger can open several.
-//! 2. **Plan.** [`plan`] caches the child's rollups in each backend. [`resolve`] sorts them into groups with the same
-//!    parent, key and timing, and chooses how to update each value: add the difference, divide a sum by a count, check for
-//!    distinct values, or reread the child rows (`Method::Look`).
-//! 3. **Collect.** The AFTER STATEMENT trigger passes the transition tables to [`write::child_triggers`]. It ignores an UPDATE that
-//!    changes no column of a rollup. It buffers the other rows until the query's last statement ends, or with `at_commit`
-//!    until the commit.
-//! 4. **Order.** [`write::levels`] visits the tables of parents, lower levels first: posts, then people.
-//! 5. **Apply.** [`write::target`] locks the changed parents, then runs one UPDATE for each group, as the tables' owner.
-//!    [`queries::changes`] and [`queries::figure`] write that SQL, and [`queries::child_query`] the part that reads child rows.
-//!    [`write::single`] has cheaper statements for one inserted or deleted child, and [`write::extreme`] often avoids rereading child rows.
-//! 6. **Propagate.** That UPDATE writes to posts, which are themselves children of people. Its rows are buffered until
-//!    people is updated.
+//! 1. **Start.** A BEFORE STATEMENT trigger records that a statement on `likes` is open, which it
+//!    remains until its AFTER STATEMENT trigger. An upsert, a cascade or a trigger can open
+//!    several.
+//! 2. **Plan.** [`plan`] caches the child table's rollups in each backend. [`resolve`] sorts them
+//!    into groups with the same parent table, key and `at_commit` option. It also chooses how to
+//!    update each value: add the difference, divide a sum by a count, look up distinct values, or
+//!    reread the child rows.
+//! 3. **Collect.** The AFTER STATEMENT trigger passes the transition tables to
+//!    [`write::child_triggers`], which ignores an UPDATE that changes no column that a rollup
+//!    reads. It buffers other rows until the query's last statement ends, or with `at_commit` until
+//!    the commit.
+//! 4. **Order.** [`write::levels`] updates the parent tables in a fixed order: `posts`, then
+//!    `people`.
+//! 5. **Apply.** [`write::target`] locks the affected parent rows, then runs one UPDATE for each
+//!    group, as the tables' owner. [`queries`] generates that SQL. [`write::single`] has cheaper
+//!    statements for one inserted or deleted row, and [`write::extreme`] often avoids rereading
+//!    child rows.
+//! 6. **Propagate.** That UPDATE writes to `posts`, which is itself a child table of `people`. Its
+//!    rows are buffered until `people` is updated.
 //!
-//! The parent's row triggers are in [`write::new_parent`]. One protects rollup columns from all writes but those of phase 5 and of
-//! foreign keys. The other requests a recount of a parent that is new or has a new key.
+//! The parent table's row triggers are in [`write::new_parent`]. One discards the application's
+//! writes to rollup columns with the option `protect`. The other requests a recount of a parent row
+//! that is new or has a new key, if its values may be wrong.
 //!
 //! # States
 //!
-//! - Written rows are **held** (buffered) until they are applied. Rolling back a subtransaction discards its rows. A deferred trigger
-//!   applies the rest at the commit. DDL, a verification and a recount apply them early.
-//! - A child is **counted** once a recount has seen rows that are not applied yet. Adding those would count them twice,
-//!   so its writes recount their parents for a while ([`repair::recount`]).
-//! - A rollup is **pending** until [`repair::validate`] has counted its existing rows. Each write recounts its parents meanwhile.
+//! - Changed rows are **buffered** until they are applied. Rolling back a subtransaction discards
+//!   its rows. A deferred trigger applies the remaining rows at the commit. DDL, a verification and
+//!   a recount apply them early.
+//! - A child table is **marked as recounted** if a recount may have seen changes that are not
+//!   applied yet. Adding those would count them twice, so its triggers temporarily recount the
+//!   affected parents instead ([`repair::recount`]).
+//! - A rollup is **pending** until [`repair::validate`] has counted its existing rows. Meanwhile
+//!   each write recounts the affected parents.
 //!
 //! # Locks
 //!
-//! - Parent rows are locked `FOR NO KEY UPDATE`, in the order of their keys. `FOR UPDATE` would deadlock with the
+//! - Parent rows are locked `FOR NO KEY UPDATE`, in key order. `FOR UPDATE` would deadlock with the
 //!   child's foreign key. Child rows are read only after that lock.
-//! - A single added child first waits in the parent's [`write::queue`], unless its transaction has locked that parent.
-//! - Without a foreign key, a child can come before its parent. So [`write::orphans`] locks the keys of missing and new parents.
-//! - Under REPEATABLE READ, child rows are read again with the latest snapshot, and a difference raises 40001.
+//! - For counts and sums, a single-row INSERT under READ COMMITTED first waits for an advisory lock
+//!   on its parent ([`write::queue`]), unless its transaction has already locked that row.
+//! - Without a foreign key, a child row can be inserted before its parent. So [`write::orphans`]
+//!   locks the keys of missing and new parents.
+//! - Under REPEATABLE READ, child rows are read again with the latest snapshot, and a difference
+//!   raises 40001.
 //! - Creating or dropping a rollup locks both tables against writers ([`setup::attach`]).
 
 mod feature;
@@ -83,14 +99,14 @@ fn maintain_new_parent<'a>(trigger: &'a PgTrigger<'a>) -> TriggerResult<'a> {
     Ok(new_parent::parent_changed(trigger))
 }
 
-/// An ordinary or partitioned table.
+/// Raises an error if the SQL argument `name` is NULL, or is not an ordinary or partitioned table.
 fn required_table(argument: Option<Regclass>, name: &str) -> pg_sys::Oid {
     let table = required(argument, name).oid();
     catalog::open(table);
     table
 }
 
-/// A column of a parent that `create` completes with the key and the parent's name.
+/// Returns a rollup without its parent table and key, which [`create`] fills in.
 fn new_rollup(
     kind: RollupKind,
     column: String,
@@ -144,9 +160,11 @@ fn create(
     let Texts(parent_key) = required(parent_key, "parent_key");
     let key = request::pairs(child_key, parent_key);
     let parent_name = attach::name_of(parent);
+
     for table in [child, parent] {
         catalog::require_own_table(table);
     }
+
     for counter in &mut counters {
         counter.parent.clone_from(&parent_name);
         counter.key.clone_from(&key);
@@ -154,6 +172,7 @@ fn create(
             *filter = Expression::of_condition("filter", filter, &catalog::open(child)).sql;
         }
     }
+
     attach::create(child, parent, counters, attach::CreateFunction::Counter);
 }
 
@@ -265,6 +284,7 @@ fn verify_counters(
     ),
 > {
     let _snapshot = Snapshot::showing_own_writes().enter();
+
     let mut all = Vec::new();
     inspect::each_counted(parent.map(Regclass::oid), |group| {
         let differences = group.differences(&group.all_parents());
@@ -277,7 +297,8 @@ fn verify_counters(
     TableIterator::new(all)
 }
 
-/// Counts the rows that `verify_counters` returns for the parents `p` that meet a condition. `maintain` checks slices with it.
+/// Counts the wrong rollup values in the rows of `parent` that satisfy an SQL `condition` on the
+/// alias `p`. `maintain()` uses it to verify a table one range of pages at a time.
 pub fn count_differences(parent: pg_sys::Oid, condition: &str) -> usize {
     let mut count = 0;
     inspect::each_counted(Some(parent), |group| {
@@ -317,7 +338,8 @@ fn recount_counters(
     inspect::recount(parent.map(Regclass::oid), at_most)
 }
 
-// The same functions for keys of one column, and what `\df+` says of each function.
+// Defines the overloads that accept one key column instead of an array, and the comments that
+// `\df+` shows.
 extension_sql_file!(
     "../../../sql/extension/counters.sql",
     name = "counters",

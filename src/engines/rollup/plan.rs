@@ -1,4 +1,6 @@
-//! Per-backend cache of the rollups of each child, with their prepared statements.
+//! Per-backend cache of each child table's "plan": the rollups that aggregate it, with their
+//! prepared statements. If `posts.like_count` counts `likes`, then `likes` is the child table and
+//! `posts` is the parent table.
 
 use super::registry::{has_start_trigger, rollups_of};
 use super::resolve::{find_table, groups, is_partition};
@@ -20,11 +22,13 @@ backend_state! {
     static BY_CHILD: &'static TriggerCache<ChildPlan> = TriggerCache::leak();
 }
 
-/// The rollups of one child.
 pub struct ChildPlan {
     pub child: Oid,
     pub owner: Oid,
+    /// False if the child table's BEFORE STATEMENT trigger is missing or disabled, so that nested
+    /// statements cannot be detected.
     pub has_start_trigger: bool,
+    /// One for each combination of parent table and `at_commit` option.
     pub targets: Vec<ParentTarget>,
     tables: Vec<Oid>,
 }
@@ -35,20 +39,23 @@ impl Cacheable for ChildPlan {
     }
 }
 
-/// Returns the plan for the transition tables of a trigger.
+/// Returns the plan for a trigger's transition tables. If the trigger is on a partition, they have
+/// that partition's column order.
 pub fn of_trigger(trigger: &PgTrigger) -> Rc<Cached<ChildPlan>> {
     let identity = catalog::trigger_identity(trigger);
     let new = || ChildPlan::of_trigger(trigger, &identity.relation);
     BY_TRIGGER.with(|plans| plans.get(identity.oid, new))
 }
 
-/// Returns the plan for held rows. They have the columns of the child itself, also if they were written to a partition.
+/// Returns the plan for rows that were buffered to be applied later. They have the column order of
+/// `child`, even if they were written to one of its partitions.
 pub fn of_child(child: Oid) -> Rc<Cached<ChildPlan>> {
     let new = || ChildPlan::of(&rollups_of(child), &catalog::open(child));
     BY_CHILD.with(|plans| plans.get(child, new))
 }
 
-/// Raises 39P01 unless `create_counter` could have made the trigger.
+/// Raises 39P01 if the trigger's transition tables differ from those that `create_rollup` declares,
+/// for example an AFTER INSERT trigger that was created by hand without `new_rows`.
 fn require_own(trigger: &PgTrigger, table: &str) {
     let old = matches!(trigger.old_transition_table_name(), Ok(Some("old_rows")));
     let new = matches!(trigger.new_transition_table_name(), Ok(Some("new_rows")));
@@ -68,12 +75,14 @@ impl ChildPlan {
     fn of_trigger(trigger: &PgTrigger, table: &PgRelation) -> ChildPlan {
         let spec: Rollups = argument::of(trigger);
         require_own(trigger, &qualified_name(table));
+
         let mut plan = match spec.partition_of.as_deref().map(find_table) {
             None => ChildPlan::of(&spec, table),
             Some(Some(root)) if is_partition(table.oid(), root) => {
                 ChildPlan::resolve(catalog::owner(table), &spec, &catalog::open(root))
             }
-            // A detached partition has no rows of the partitioned table.
+            // The table has been detached from its partitioned table. Its rows no longer count, so
+            // it gets a plan without rollups.
             Some(_) => ChildPlan::of(&Rollups::default(), table),
         };
         plan.tables.push(table.oid());
@@ -92,6 +101,7 @@ impl ChildPlan {
             targets: Vec::new(),
             tables: vec![child.oid()],
         };
+
         for group in RoleSwitch::unrestricted(owner)
             .with_settings(SAFE_PATH)
             .run(|| groups(spec, child))

@@ -1,5 +1,6 @@
-//! Reads which counters a table has. Triggers are the only record: the argument of a child's triggers lists its
-//! counters, and that of a parent's trigger lists its children.
+//! Reads the definitions of rollups from trigger arguments. If `posts` counts `likes`, the triggers
+//! on the child table `likes` list the rollups, and those on the parent table `posts` list its
+//! child tables.
 
 use super::resolve::find_table;
 use super::spec::{CHILD, Children, Rollup, Rollups};
@@ -7,12 +8,12 @@ use crate::attachment::{store, trigger};
 use crate::pg::catalog::constraints;
 use pgrx::pg_sys::Oid;
 
-/// The counters of a child table.
 pub fn rollups_of(child: Oid) -> Rollups {
     store::read(child).unwrap_or_default()
 }
 
-/// Checks whether the child's statements announce their start. Counters of earlier releases lack that trigger.
+/// Returns true if the BEFORE STATEMENT trigger `maintain_counter_start` exists and is enabled.
+/// Rollups created by early releases lack it.
 pub fn has_start_trigger(child: Oid) -> bool {
     let name = format!("{CHILD}_start");
     let triggers = trigger::on(&[child]);
@@ -21,7 +22,7 @@ pub fn has_start_trigger(child: Oid) -> bool {
         .any(|one| one.name == name && one.is_enabled)
 }
 
-/// Returns the counters of a parent, each with its child. Takes no lock.
+/// Returns the rollups stored in columns of `parent`, each with its child table. Acquires no lock.
 pub fn of_parent(parent: Oid) -> Vec<(Oid, Rollup)> {
     let mut all = Vec::new();
     for child in children_of(parent) {
@@ -35,8 +36,9 @@ pub fn of_parent(parent: Oid) -> Vec<(Oid, Rollup)> {
     all
 }
 
-/// The tables that count towards a parent: those its trigger names, and those that refer to it. Foreign keys still lead
-/// to a child that was renamed.
+/// Returns the tables that may be child tables of `parent`: those that its trigger lists, and those
+/// linked to it by a foreign key in either direction. The foreign keys find a renamed child whose
+/// listed name is outdated.
 pub fn children_of(parent: Oid) -> Vec<Oid> {
     let named = named_children(parent).into_iter();
     let mut children = constraints::linked_tables(parent);

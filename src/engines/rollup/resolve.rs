@@ -1,5 +1,9 @@
-//! Looks up the tables, columns and operators that the counters in a trigger's argument name, and chooses how each figure
-//! is maintained. It runs as the tables' owner, because parsing an expression can run the owner's code.
+//! Turns stored rollup definitions into SQL fragments: looks up their tables, columns and
+//! operators, and chooses how each value is updated. In that SQL, `p` is a parent row, such as a
+//! post, and `t` is a child row, such as a like. A rollup's key is the columns that join them.
+//!
+//! Callers must run this as the tables' owner, because parsing an expression can run the owner's
+//! code.
 
 use super::queries::child_query::{ChildScan, Comparison};
 use super::queries::group::{Group, KeyColumns, ParentIdentityColumn};
@@ -22,11 +26,13 @@ use std::cell::OnceCell;
 pub const INTEGERS: [Oid; 3] = [pg_sys::INT2OID, pg_sys::INT4OID, pg_sys::INT8OID];
 const FRACTIONS: [Oid; 3] = [pg_sys::NUMERICOID, pg_sys::FLOAT4OID, pg_sys::FLOAT8OID];
 
-/// The counters of a child, grouped by parent, timing and key, in the order in which parents are locked.
+/// Groups a child table's rollups by parent table, `at_commit` option and key, and sorts the groups
+/// by these three. One UPDATE maintains all rollups of a group.
 pub fn groups(spec: &Rollups, child: &PgRelation) -> Vec<Group> {
     fn grouping_key<'a>(rollup: &&'a Rollup) -> (&'a String, bool, &'a [(String, String)]) {
         (&rollup.parent, rollup.at_commit, &rollup.key)
     }
+
     let mut rollups = spec.counters.clone();
     for sql in rollups.iter_mut().flat_map(Rollup::expressions_mut) {
         *sql = with_explicit_casts(sql, child);
@@ -45,10 +51,12 @@ fn resolve_group(rollups: &[&Rollup], child: &PgRelation) -> Group {
         error::raise(errors::parent_missing(&first.parent, &child_name))
     };
     let parent = catalog::open(parent);
+
     let keys = first.key.iter();
     let keys: Vec<_> = keys
         .map(|(reference, key)| self::resolve_key(child, reference, &parent, key))
         .collect();
+
     let mut reads: Vec<_> = first
         .key
         .iter()
@@ -63,6 +71,7 @@ fn resolve_group(rollups: &[&Rollup], child: &PgRelation) -> Group {
             resolved[i].method = method;
         }
     }
+
     let is_served = |sql: &RollupSql| {
         !matches!(sql.method, Method::Reread | Method::Distinct(_)) || sql.children.is_indexed
     };
@@ -73,6 +82,7 @@ fn resolve_group(rollups: &[&Rollup], child: &PgRelation) -> Group {
         let has = |one| Indexes::of(one, &catalog::open(table)).has_whole_key();
         compares_alike && Snapshot::Latest.run(|| own.iter().all(has))
     };
+
     Group {
         find_key_index: Box::new(has_key_index),
         key_index: OnceCell::new(),
@@ -97,13 +107,15 @@ pub fn primary_key(table: Oid) -> Vec<String> {
     key.map_or_else(Vec::new, |key| lookup::column_names(table, &key.columns))
 }
 
-/// The columns of the parent's primary key, or else those of the counter's key.
+/// Returns the columns that identify a parent row: its primary key, or the rollup's key if the
+/// primary key is missing or deferrable.
 fn identity(parent: &PgRelation, keys: &[KeyColumns]) -> Vec<ParentIdentityColumn> {
     let mut columns = primary_key(parent.oid());
     if columns.is_empty() {
         let own = keys.iter().map(|key| key.parent_column.name.clone());
         columns = own.collect();
     }
+
     let identity = columns.iter().filter_map(|name| {
         let column = catalog::column(parent, name);
         Some(ParentIdentityColumn {
@@ -129,7 +141,9 @@ fn resolve_key(child: &PgRelation, reference: &str, parent: &PgRelation, key: &s
             ))
         })
     };
-    // Equal keys are one group of children only if they compare as the parent's do.
+
+    // Compare and group child keys under the parent's collation. If that ignores case, the children
+    // of `'Ada'` and `'ada'` belong to one parent.
     let collation = if key.collation == reference.collation {
         String::new()
     } else {
@@ -140,6 +154,7 @@ fn resolve_key(child: &PgRelation, reference: &str, parent: &PgRelation, key: &s
         pg_sys::VARCHAROID => pg_sys::TEXTOID,
         base => base,
     };
+
     KeyColumns {
         parent: quote_ident(&key.name),
         child: quote_ident(&reference.name) + &collation,
@@ -162,7 +177,8 @@ pub fn collate(collation: Oid) -> String {
     format!(" COLLATE {}", name.concat())
 }
 
-/// Adds the columns of the child that the figure reads to `reads`.
+/// Builds the SQL fragments for one rollup, and appends to `reads` the child columns that the
+/// rollup's argument, order and filter use.
 fn resolve_rollup(
     rollup: &Rollup,
     child: &PgRelation,
@@ -173,9 +189,12 @@ fn resolve_rollup(
     let kind = rollup.kind;
     let found = column(parent, &rollup.column, child);
     let (base, modifier) = base_type(found.type_oid, found.type_mod);
+
+    // Raise 42703 if the aggregated column no longer exists.
     if let Some(name) = &rollup.value {
         column(child, name, child);
     }
+
     let mut resolve = |sql: &String| {
         let expression = Expression::resolve(sql, child);
         let numbers = expression.columns.iter();
@@ -193,6 +212,7 @@ fn resolve_rollup(
     for sql in order_inputs.clone().chain(&rollup.filter) {
         resolve(sql);
     }
+
     let skips_null = matches!(
         kind,
         RollupKind::Distinct | RollupKind::Min | RollupKind::Max
@@ -201,9 +221,14 @@ fn resolve_rollup(
     let conditions = conditions.chain(skips_null.then(|| format!("{value} IS DISTINCT FROM NULL")));
     let is_reversed = matches!(kind, RollupKind::Max | RollupKind::Last);
     let condition = conditions.reduce(|all, one| format!("{all} AND {one}"));
+
+    // Adding each write's difference requires an exact stored value. A rollup that is not validated
+    // yet may be wrong, and a sum in a column with too few decimal places is rounded. Both are
+    // recomputed from the child rows instead.
     let adds = !rollup.pending
         && (kind == RollupKind::Count
             || kind == RollupKind::Sum && scale((base, modifier)) >= scale(value_type));
+
     let indexes = (!adds).then(|| Indexes::of(rollup, child));
     let fit = |order: &[Sort]| indexes.as_ref()?.fit(order);
     let siblings = ChildScan {
@@ -214,6 +239,7 @@ fn resolve_rollup(
     };
     let scan = order.iter().map(|key| key.reversed_if(is_reversed));
     let scan = indexes::varying(scan, rollup, child);
+
     let distinct = |equals: String| {
         let same = Comparison {
             known: "x.v".to_owned(),
@@ -221,7 +247,9 @@ fn resolve_rollup(
             equals,
             types: Some((value_type.0, value_type.0)),
         };
-        // With few parents and few values, an equality would let the planner search the table for the first match.
+        // `count(DISTINCT x)` searches a parent's children for one value. With few parents and few
+        // values, the planner would answer `x = v` by scanning the table for the first match. So
+        // use a range with ORDER BY, if an index on the key and `x` supports it.
         let order = indexes::varying([Sort::ascending(value.clone())], rollup, child);
         let is_indexed = !order.is_empty() && fit(&order).is_some_and(|fit| fit.allows_range);
         Method::Distinct(match same.range() {
@@ -229,12 +257,14 @@ fn resolve_rollup(
             _ => same.equality(),
         })
     };
+
     RollupSql {
         name: rollup.column.clone(),
         column: quote_ident(&rollup.column),
         type_name: catalog::type_name(base, modifier),
         is_number: INTEGERS.contains(&base) || FRACTIONS.contains(&base),
-        // The value of one certain child is copied as it is spelled.
+        // `first` and `last` must copy their child's value exactly, even if `1.0` replaces the
+        // equal `1.00`. So they get no operator, and are compared as text.
         equals: if rollup.order.is_empty() {
             operators::equal(base, base)
         } else {
@@ -265,7 +295,8 @@ fn resolve_rollup(
         filter: rollup.filter.clone(),
         condition,
         order: if scan.is_empty() {
-            // All children of a parent have the same value.
+            // No sort key distinguishes a parent's children, as in `max(true)`. Use a key column,
+            // so that the ORDER BY list is not empty.
             format!("t.{}", keys[0].child)
         } else {
             scan.iter()
@@ -279,7 +310,7 @@ fn resolve_rollup(
     }
 }
 
-/// Compares a column of the key of `p` with that of a child.
+/// Returns the join condition for one key column, such as `p.id = t.post_id`.
 fn comparison(key: &KeyColumns) -> Comparison {
     let parent = &key.parent_column;
     let child = &key.child_column;
@@ -291,7 +322,8 @@ fn comparison(key: &KeyColumns) -> Comparison {
     }
 }
 
-/// Returns the order in which a figure picks its child. The child's primary key breaks ties, or else the value's text.
+/// Returns the sort keys of `min`, `max`, `first` or `last`. For `first` and `last`, the child's
+/// primary key breaks ties, or the value's text if there is no such key.
 fn order(rollup: &Rollup, value: &str, child: &PgRelation) -> Vec<Sort> {
     match rollup.kind {
         RollupKind::Min | RollupKind::Max => vec![Sort::ascending(value.to_owned())],
@@ -317,7 +349,8 @@ fn order(rollup: &Rollup, value: &str, child: &PgRelation) -> Vec<Sort> {
     }
 }
 
-/// Finds the sum and the count that an average is the quotient of.
+/// Returns `Method::Divide` for `avg(x)` if `all` also has an incrementally updated `sum(x)` and
+/// `count(x)` with the same filter. `count(*)` suffices if `x` is NOT NULL.
 fn average_by_division(
     average: &Rollup,
     all: &[&Rollup],
@@ -327,6 +360,7 @@ fn average_by_division(
     if average.kind != RollupKind::Average || average.pending {
         return None;
     }
+
     let is_never_null = average
         .value
         .as_ref()
@@ -340,16 +374,19 @@ fn average_by_division(
                 && (argument == average.argument() || argument.is_none() && is_never_null)
         })
     };
+
     Some(Method::Divide {
         sum: find(RollupKind::Sum)?,
         count: find(RollupKind::Count)?,
     })
 }
 
-/// Returns the number of digits that values of a type have after the point.
+/// Returns the decimal places of a type and its modifier: 2 for `numeric(12, 2)`, `i32::MAX` for
+/// unconstrained `numeric`, and 0 for other types.
 fn scale(of: (Oid, i32)) -> i32 {
     match of {
-        // The last 11 bits of the modifier, a signed number.
+        // The scale is a signed number in the low 11 bits, so sign-extend it for types such as
+        // `numeric(5, -2)`.
         (pg_sys::NUMERICOID, modifier @ 0..) => {
             (((modifier - pg_sys::VARHDRSZ as i32) & 0x7ff) ^ 1024) - 1024
         }
@@ -358,7 +395,7 @@ fn scale(of: (Oid, i32)) -> i32 {
     }
 }
 
-/// The column, or 42703 that names the child whose counters need it.
+/// Raises 42703 if `table` lacks the column. The error also reports `child`, whose rollups need it.
 fn column(table: &PgRelation, name: &str, child: &PgRelation) -> Column {
     if !catalog::has_column(table, name) {
         error::raise(errors::column_missing(
@@ -370,7 +407,7 @@ fn column(table: &PgRelation, name: &str, child: &PgRelation) -> Column {
     catalog::column(table, name)
 }
 
-/// Returns the column's default if it is a constant.
+/// Returns the column's default as SQL if it is immutable, so `None` for `now()`.
 pub fn constant_default(parent: &PgRelation, column: &str) -> Option<String> {
     let default = defaults::effective(parent.oid(), &catalog::column(parent, column))?;
     Expression::resolve(&default, parent)
@@ -378,7 +415,8 @@ pub fn constant_default(parent: &PgRelation, column: &str) -> Option<String> {
         .then_some(default)
 }
 
-/// Returns the figure of a parent without children, unless it is NULL.
+/// Returns the rollup's value for a parent without children, as SQL: 0 for counts and sums, and
+/// otherwise the column's constant default. `None` means NULL.
 pub fn empty_value(rollup: &Rollup, parent: &PgRelation) -> Option<String> {
     if rollup.kind.starts_at_zero() {
         Some("0".to_owned())
@@ -387,13 +425,16 @@ pub fn empty_value(rollup: &Rollup, parent: &PgRelation) -> Option<String> {
     }
 }
 
-/// The table with a qualified, quoted name.
+/// Looks up a table by a qualified, quoted name such as `public."Posts"`.
 pub fn find_table(name: &str) -> Option<Oid> {
     RelationName::parse(name)?.find()
 }
 
-/// Returns the parent's index on the key, if a foreign key lets no child be without its parent at the end of a statement.
-/// With a partitioned parent, a child can refer to a row that its REPEATABLE READ transaction does not see.
+/// Returns the parent's unique index on `key`, if a foreign key guarantees that each child's parent
+/// exists at the end of every statement.
+///
+/// Returns `None` for a partitioned parent, because a child can then reference a row that its
+/// REPEATABLE READ transaction does not see.
 pub fn referenced_index(child: Oid, parent: Oid, key: &[(String, String)]) -> Option<Oid> {
     let pairs = key.iter().map(|(reference, key)| {
         lookup::column_number(child, reference).zip(lookup::column_number(parent, key))
@@ -402,6 +443,7 @@ pub fn referenced_index(child: Oid, parent: Oid, key: &[(String, String)]) -> Op
     if lookup::is_partitioned(parent) {
         return None;
     }
+
     let mut keys = constraints::foreign_keys(child);
     keys.retain(|one| one.always_holds && !one.is_temporal && one.referenced == parent);
     keys.into_iter().find_map(|one| {
@@ -416,7 +458,10 @@ pub fn referenced_index(child: Oid, parent: Oid, key: &[(String, String)]) -> Op
         if own.len() == pairs.len() {
             return Some(one.index);
         }
-        // A wider foreign key does not judge a child with NULL in one of its further columns.
+
+        // The foreign key has extra columns, such as `(post_id, tenant)` for the key `post_id`.
+        // PostgreSQL does not check rows with a NULL `tenant`, so require NOT NULL on the extra
+        // columns.
         let is_further = |column: &Column| {
             own.iter()
                 .any(|pair| pair.0 == column.number && !pairs.contains(pair))

@@ -1,4 +1,5 @@
-//! The SQL functions for rollups of any aggregate.
+//! The SQL functions that create, preview, list and drop rollups of any aggregate. The parent table
+//! stores the value, and the child table has the aggregated rows.
 
 use super::registry;
 use super::repair::inspect;
@@ -57,6 +58,7 @@ fn create_rollup(
         parent, column, aggregate, child, child_key, parent_key, filter,
     );
     refuse_partial_child(&Table::existing(request.child));
+
     let rollup = Rollup {
         protect: required(protect, "protect"),
         at_commit: required(at_commit, "at_commit"),
@@ -71,7 +73,9 @@ fn create_rollup(
     );
 }
 
-/// Refuses a child that some statements could not write correctly. The released create calls only warn of it.
+/// Rejects a child table that is itself a partition, or has a partition with another owner, because
+/// some statements could not maintain the rollup. For compatibility, `create_counter`, `create_sum`
+/// and `create_average` only warn.
 fn refuse_partial_child(child: &Table) {
     let name = child.name.to_string();
     if child.has_parent_table() && !child.inherits() {
@@ -128,6 +132,7 @@ fn drop_rollup(parent: Option<Regclass>, column: Option<String>) {
     let parent = required(parent, "parent").oid();
     let column = required(column, "column");
     catalog::require_own_table(parent);
+
     let mut all = registry::of_parent(parent).into_iter();
     let Some((child, _)) = all.find(|(_, rollup)| rollup.column == column) else {
         error::raise(errors::no_such_rollup(&column, &attach::name_of(parent)))
@@ -164,6 +169,7 @@ fn rollups(
             "SELECT community_core.{}",
             one.rollup.create_call(&one.child)
         );
+
         let Rollup {
             parent,
             column,

@@ -1,51 +1,60 @@
-//! The arguments of the triggers on a child and on a parent.
+//! The JSON arguments of the rollup triggers, which are the definition of the rollups. If
+//! `posts.like_count` counts `likes`, the triggers on the child table `likes` store [`Rollups`],
+//! and those on the parent table `posts` store [`Children`].
 
 use crate::pg::catalog::{quote_ident, quote_literal};
 use serde::{Deserialize, Serialize};
 use std::ops::Not;
 
-/// The function of a child's triggers. Their names add the event: start, insert, update, delete or truncate.
+/// The trigger function on a child table. Trigger names add the event, as in
+/// `maintain_counter_insert`.
 pub const CHILD: &str = "maintain_counter";
 
-/// The name of a parent's trigger and of its function.
+/// The trigger function on a parent table, and also the name of its AFTER ROW trigger.
 pub const PARENT: &str = "maintain_new_parent";
 
-/// The parent's trigger for `protect`. Row triggers fire in the order of their names, and this one has the last word.
+/// The BEFORE ROW trigger that discards direct writes to rollup columns with the option `protect`.
+/// Triggers fire in name order, so the prefix lets it also override the application's triggers.
 pub const PROTECT: &str = "zz_protect_rollups";
 
-/// The comment on a counter's column. It tells `status()` which columns nothing maintains after DROP EXTENSION … CASCADE.
+/// Set on each rollup column that has no comment. It survives DROP EXTENSION … CASCADE, so
+/// `status()` can later report the columns that have lost their triggers.
 pub const COUNTER_COMMENT: &str = "Maintained by community_core.";
 
-/// Returns the name of the step that an upgrade leaves to `catch_up` when it changes a counter of `parent`.
+/// Returns the name of the step that a module upgrade queues in `community_state.catch_up` if the
+/// rollups of `parent` need a recount.
 pub fn recount_step(parent: &str) -> String {
     format!("Recounts {parent}.")
 }
 
-/// The counters of a child table: the argument of `maintain_counter`.
+/// All rollups that aggregate one child table: the argument of `maintain_counter`.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 pub struct Rollups {
     pub counters: Vec<Rollup>,
-    /// For the triggers of a partition: the partitioned table that has the counters.
+    /// Set only in the triggers of a partition: the partitioned table on which the rollups are
+    /// defined.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub partition_of: Option<String>,
 }
 
-/// A rollup: a column of a parent that aggregates its children. Tables are qualified and quoted as in SQL, and
-/// expressions read the child as `t`, with each operator qualified.
+/// A column of a parent table that aggregates child rows. `parent` is qualified and quoted as in
+/// SQL. Expressions refer to the child row as `t`, and their operators do not depend on the
+/// caller's search path.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 pub struct Rollup {
     pub parent: String,
     pub column: String,
     pub kind: RollupKind,
-    /// Columns of the child, each with the column of the parent that it refers to.
+    /// Pairs of a child column and the parent column that it references, such as `(post_id, id)`.
     pub key: Vec<(String, String)>,
     /// The aggregate's argument, if it is a column of the child.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub value: Option<String>,
-    /// Any other argument.
+    /// The aggregate's argument, if it is neither a column nor `*`, as in `sum(price * quantity)`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub expression: Option<String>,
-    /// The order of `first` and `last`.
+    /// The ORDER BY keys of `first(x ORDER BY y)` and `last(x ORDER BY y)`. Empty for other
+    /// aggregates.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub order: Vec<Sort>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -54,7 +63,8 @@ pub struct Rollup {
     pub protect: bool,
     #[serde(default, skip_serializing_if = "Not::not")]
     pub at_commit: bool,
-    /// The existing rows have not been counted yet.
+    /// True from `create_rollup(…, validate => false)` until the existing rows have been counted,
+    /// as by `validate_rollups`.
     #[serde(default, skip_serializing_if = "Not::not")]
     pub pending: bool,
 }
@@ -84,7 +94,8 @@ pub enum RollupKind {
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub struct Children {
     pub children: Vec<String>,
-    /// One of their rollups protects its column.
+    /// True if any rollup of the parent table has the option `protect`. The table then needs the
+    /// trigger [`PROTECT`].
     #[serde(default, skip_serializing_if = "Not::not")]
     pub protect: bool,
 }
@@ -99,7 +110,7 @@ impl Rollups {
 }
 
 impl RollupKind {
-    /// Returns the name in `counters()`.
+    /// Returns the text that `counters()` shows in its column `kind`.
     pub fn name(self) -> &'static str {
         match self {
             RollupKind::Average => "average",
@@ -122,7 +133,8 @@ impl RollupKind {
         }
     }
 
-    /// Checks whether the figure is the value of one child.
+    /// Returns true if the aggregate copies a value from one child row, as `max` does and `sum`
+    /// does not.
     pub fn selects_one_row(self) -> bool {
         match self {
             Self::Min | Self::Max | Self::First | Self::Last => true,
@@ -155,7 +167,8 @@ impl Sort {
         }
     }
 
-    /// Writes the key as in ORDER BY.
+    /// Returns an ORDER BY item such as `t.score DESC`. `is_reversed` inverts both the direction
+    /// and the position of NULLs.
     pub fn sql(&self, is_reversed: bool) -> String {
         let descending = self.descending != is_reversed;
         let nulls = match (descending, self.nulls_first != is_reversed) {
@@ -177,7 +190,7 @@ impl Rollup {
             .chain(order)
     }
 
-    /// Returns the aggregate's argument as an expression, unless it is `*`.
+    /// Returns the aggregate's argument as SQL, such as `t.price`, or `None` for `count(*)`.
     pub fn argument(&self) -> Option<String> {
         let column = self
             .value
@@ -186,7 +199,7 @@ impl Rollup {
         column.or_else(|| self.expression.clone())
     }
 
-    /// Returns the aggregate as `create_rollup` takes it.
+    /// Returns the argument `aggregate` for `create_rollup`, such as `sum(t.price)`.
     pub fn aggregate(&self) -> String {
         let distinct = if self.kind == RollupKind::Distinct {
             "DISTINCT "
@@ -204,10 +217,11 @@ impl Rollup {
             none if none.is_empty() => none,
             keys => format!(" ORDER BY {keys}"),
         };
+
         format!("{}({distinct}{argument}{order})", self.kind.function())
     }
 
-    /// Returns the call that creates the rollup as it is.
+    /// Returns the `create_rollup(…)` call that recreates this rollup with its current options.
     pub fn create_call(&self, child: &str) -> String {
         let names = [&self.parent, &self.column, &self.aggregate(), child].map(quote_literal);
         let keys = self
@@ -215,6 +229,7 @@ impl Rollup {
             .iter()
             .map(|(child, parent)| (quote_literal(child), quote_literal(parent)));
         let (child_key, parent_key): (Vec<_>, Vec<_>) = keys.unzip();
+
         let filter = self
             .filter
             .as_ref()
@@ -228,6 +243,7 @@ impl Rollup {
             .iter()
             .filter(|(is_set, _)| *is_set)
             .map(|(_, text)| *text);
+
         format!(
             "create_rollup({}, ARRAY[{}], ARRAY[{}]{}{})",
             names.join(", "),
@@ -238,7 +254,7 @@ impl Rollup {
         )
     }
 
-    /// Returns the column with its table, for messages.
+    /// Returns a name for messages, such as `public.posts.like_count`.
     pub fn title(&self) -> String {
         format!("{}.{}", self.parent, self.column)
     }
