@@ -1,4 +1,6 @@
-//! Keeps pairs in canonical order: creates the trigger and the constraint, and runs the trigger.
+//! Canonical pairs: a trigger stores the smaller of two ids first, so that inserting (2, 1) into
+//! `friendships (a, b)` stores (1, 2). This file creates, runs and drops that trigger, and manages
+//! the accompanying `CHECK (a < b)`.
 
 use super::existing_rows;
 use super::setup::{add_order_check, altering_tables, has_strict_check, is_ordered, less};
@@ -24,6 +26,7 @@ pub fn create(table: pg_sys::Oid, pair: &CanonicalPair) {
     catalog::require_own_table(table);
     lock_for_create(&Table::existing(table), pair);
     check::require_valid(table, pair);
+
     let table = Table::existing(table);
     let name = &table.name;
     let [low, high] = [&pair.low, &pair.high].map(|name| quote_ident(name));
@@ -35,7 +38,9 @@ pub fn create(table: pg_sys::Oid, pair: &CanonicalPair) {
 
     altering_tables(table.owner, &[table.oid], || {
         let is_first_call = !store::has::<CanonicalPair>(table.oid) && !module_script::is_running();
-        // This precedes the error about pairs that are stored twice, whose hint would delete half of Django's rows.
+        // Warn of a Django many-to-many table before `inspect` rejects pairs that are stored in
+        // both directions. Django needs both rows, but that error's hint suggests merging or
+        // deleting them.
         if is_first_call {
             existing_rows::warn_of_symmetry(&table, pair);
         }
@@ -45,7 +50,8 @@ pub fn create(table: pg_sys::Oid, pair: &CanonicalPair) {
         }
         store::write(table.oid, pair);
 
-        // This is the only UPDATE that we ever run on the table, so its triggers matter only now.
+        // Swap the existing reversed rows. We never update the table otherwise, so warn about the
+        // search path of its UPDATE triggers only if there are such rows.
         let is_reversed = format!("{high} {less} {low}");
         let any_reversed = format!("SELECT true FROM {name} WHERE {is_reversed} LIMIT 1");
         if Snapshot::Latest.run(|| query::is_true(&any_reversed, &[])) {
@@ -85,7 +91,9 @@ fn lock_for_create(table: &Table, pair: &CanonicalPair) {
     locks.acquire();
 }
 
-/// Checks whether deleting a person may empty the column. Django does that itself, under a deferred key without an action.
+/// Returns true if deleting a person may set the column to NULL, so that it must stay nullable. Its
+/// foreign key then has SET NULL or SET DEFAULT, or has no action and is deferrable or not
+/// validated. Django uses a deferrable key, and sets the NULL itself.
 fn may_be_set_null(table: &Table, column: &String) -> bool {
     constraints::foreign_keys(table.oid).iter().any(|key| {
         key.column_names().contains(column)
@@ -97,7 +105,8 @@ fn may_be_set_null(table: &Table, column: &String) -> bool {
     })
 }
 
-/// Finds the CHECK that `create` added on the columns $2, also after the table was renamed.
+/// Returns the statement that drops the CHECK that `create` added on the columns $2 of table $1. It
+/// matches the suffix `_pair_check`, which survives a rename of the table.
 const OWN_CHECK: &str = "
 SELECT format('ALTER TABLE %s DROP CONSTRAINT %I', conrelid::regclass, conname) FROM pg_constraint
 WHERE conrelid = $1 AND contype = 'c' AND cardinality(conkey) = 2 AND conkey <@ $2
@@ -129,7 +138,8 @@ pub fn remove(table: pg_sys::Oid) -> bool {
 struct Pair {
     table: pg_sys::Oid,
     order: ColumnOrder,
-    /// The table's CHECK refuses (a, a), with the name that clients know.
+    /// True if a CHECK rejects a row such as (1, 1). The trigger then leaves the error to that
+    /// constraint, whose name clients may rely on.
     has_check: bool,
 }
 
@@ -150,12 +160,14 @@ impl Pair {
         let table = qualified_name(&relation);
         let pair: CanonicalPair = argument::of(trigger);
         let [low, high] = [pair.low, pair.high].map(|name| catalog::column(&relation, &name));
+
         let invalid = |reason| error::invalid_trigger(name, &table, reason);
         if trigger.new().is_none() {
             error::raise(invalid("there is no new row"));
         }
         let order = ColumnOrder::of(&low, &high)
             .unwrap_or_else(|| error::raise(invalid("the columns do not compare")));
+
         Pair {
             table: relation.oid(),
             order,
@@ -164,12 +176,15 @@ impl Pair {
     }
 }
 
-/// Returns the new row with its pair in order. A WHEN clause could compare, but would forbid changing the columns' type.
+/// Returns the new row with the smaller id first. A WHEN clause on the trigger could skip ordered
+/// rows, but PostgreSQL would then forbid changing the columns' type.
 pub fn sort<'a>(trigger: &'a PgTrigger<'a>) -> Option<PgHeapTuple<'a, AllocatedByPostgres>> {
     let pair = PAIRS.with(|pairs| pairs.get(trigger.trigger().tgoid, || Pair::of(trigger)));
     let (old, new) = TriggerTuple::old_and_new(trigger);
     let mut new = new?;
-    // A row that was stored as (a, a) can still be updated.
+
+    // Without a CHECK, reject a row such as (1, 1) here. Still allow updates of a row that already
+    // had equal ids.
     if !pair.has_check
         && pair.order.are_equal(&new)
         && !old.is_some_and(|old| pair.order.are_equal(&old))
@@ -177,6 +192,7 @@ pub fn sort<'a>(trigger: &'a PgTrigger<'a>) -> Option<PgHeapTuple<'a, AllocatedB
         let table = qualified_name(&catalog::trigger_identity(trigger).relation);
         error::raise(errors::same_person(&table));
     }
+
     pair.order.sort(&mut new);
     Some(new.into_result())
 }

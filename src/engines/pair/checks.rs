@@ -1,4 +1,6 @@
-//! Finds the problems of canonical pairs and mutual choices.
+//! Checks whether the tables fit a canonical pair, such as `friendships (a, b)`, or a mutual
+//! choice, which fills a matches table from a choices table. The checks run when the feature is
+//! created, at the commit of a migration, and in `status()`.
 
 use super::spec::{CanonicalPair, MutualChoice};
 use crate::attachment::cause::Cause;
@@ -13,7 +15,8 @@ use crate::pg::query::{self, Snapshot};
 use pgrx::pg_sys::BOOLOID;
 use std::collections::BTreeSet;
 
-/// Finds a unique or exclusion index on both columns $2, or on one of them alone. It can be partial, deferred or on expressions.
+/// Finds a unique or exclusion index of table $1 that includes both columns $2, or has only one of
+/// them and no other. It can be partial, deferrable or on expressions.
 const HAS_KEY: &str = "
 SELECT true FROM pg_index, LATERAL (SELECT (indkey::int2[])[:indnkeyatts - 1] || ARRAY(
     SELECT refobjsubid::int2 FROM pg_depend WHERE (classid, objid) = ('pg_class'::regclass, indexrelid) AND indexprs IS NOT NULL)) AS key (columns)
@@ -27,6 +30,7 @@ pub fn pair(check: &mut ProblemCollector, spec: &CanonicalPair) -> Option<()> {
     check.expect_assignable(&low);
     check.expect_assignable(&high);
     expect_order_check(check, table, &low, &high);
+
     if check.wants_warnings {
         warn_of_missing_key(check, &low, &high);
         warn_of_blocked_set_null(check, &low);
@@ -46,7 +50,9 @@ fn warn_of_missing_key(check: &mut ProblemCollector, low: &TableColumn, high: &T
         let name = &table.name;
         let [low, high] = [low, high].map(|column| quote_ident(&column.name));
         let sentence = format!("{name} has no unique key on its pair, and can store one twice");
-        // A unique key of a partitioned table must have the columns of each partition key.
+
+        // Add the partition key columns to the suggested UNIQUE constraint, because PostgreSQL
+        // requires them on a partitioned table.
         let family = [vec![table.oid], lookup::partitions(table.oid)].concat();
         let mut further: BTreeSet<_> = lookup::partition_keys(&family)
             .iter()
@@ -74,7 +80,8 @@ fn warn_of_blocked_set_null(check: &mut ProblemCollector, column: &TableColumn) 
     }
 }
 
-/// Checks all of a mutual choice that does not depend on the columns of the matches.
+/// Checks the choices table, and that its owner has the privileges of the matches table's owner.
+/// This can run before the matches table's id columns are known.
 pub fn choices(check: &mut ProblemCollector, spec: &MutualChoice) -> Option<()> {
     let choices = check.table;
     let matches = Table::named(&choices.name_in_schema(&spec.schema, &spec.matches))?;
@@ -85,6 +92,7 @@ pub fn choices(check: &mut ProblemCollector, spec: &MutualChoice) -> Option<()> 
     if lookup::is_partitioned(choices.oid) || choices.has_parent_table() || choices.inherits() {
         check.refuse(errors::not_one_table(&choices.name.to_string()));
     }
+
     expect_pair_columns(
         check,
         &choices.column(&spec.chooser)?,
@@ -98,6 +106,7 @@ pub fn choices(check: &mut ProblemCollector, spec: &MutualChoice) -> Option<()> 
             &choice.type_name,
         ));
     }
+
     for name in spec.choice_key() {
         let column = choices.column(name)?;
         if !column.not_null {
@@ -112,6 +121,7 @@ pub fn choices(check: &mut ProblemCollector, spec: &MutualChoice) -> Option<()> 
             check.add(Cause::Flaw { sentence, remedy }, ProblemLevel::Warns);
         }
     }
+
     check.expect_stored_columns(|name, _| {
         name == spec.choice || spec.choice_key().any(|key| key == name)
     });
@@ -130,6 +140,7 @@ pub fn matches(check: &mut ProblemCollector, spec: &MutualChoice) -> Option<()> 
         &matches,
         &spec.match_key().map(String::as_str).collect::<Vec<_>>(),
     );
+
     let low = matches.column(&spec.low)?;
     let high = matches.column(&spec.high)?;
     expect_order_check(check, &matches, &low, &high);
@@ -158,7 +169,8 @@ fn expect_pair_columns(check: &mut ProblemCollector, a: &TableColumn, b: &TableC
     }
 }
 
-/// The types may differ, as they do while a migration widens one column after the other.
+/// Requires two columns to have comparable types and the same collation. `integer` beside `bigint`
+/// is accepted, because a migration widens one column after the other.
 fn expect_same_order(check: &mut ProblemCollector, a: &TableColumn, b: &TableColumn) {
     if !are_comparable(a, b) || a.collation != b.collation {
         check.refuse(errors::different_types(
@@ -172,7 +184,8 @@ fn expect_same_order(check: &mut ProblemCollector, a: &TableColumn, b: &TableCol
     }
 }
 
-/// The engine orders its own rows without the CHECK, but other writers could then add a pair twice.
+/// Reports a table without a CHECK on both id columns, but does not reject it. Our triggers still
+/// sort the ids, but a write that bypasses them could store a pair in both directions.
 fn expect_order_check(
     check: &mut ProblemCollector,
     table: &Table,

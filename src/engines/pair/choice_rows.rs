@@ -1,6 +1,13 @@
-//! The work of the triggers of a mutual choice. Each pair has one row in the side table, with a flag for each of the
-//! two people. The second to choose waits for that row's lock and then sees both flags. A statement about many pairs
-//! locks them in order, so that two such statements do not deadlock.
+//! The triggers of a mutual choice, and the SQL that they run.
+//!
+//! Suppose that user 7 says yes to user 3 in `choices (event, chooser, target, choice)`. The
+//! internal side table has one row per pair, whose key is the scope (`event`) and the sorted ids
+//! (3, 7). Its flags `low_yes` and `high_yes` record who says yes. Once both are true, the pair is
+//! inserted into the matches table, such as `contacts`. Until then, no error may reveal the first
+//! yes.
+//!
+//! The second person to choose waits for the lock on the pair's row, and then sees both flags. A
+//! statement locks its pairs in key order, so that two statements do not deadlock.
 
 use super::setup::{has_strict_check, require_one_table, writing_matches};
 use super::single_choice::SingleChoice;
@@ -21,20 +28,22 @@ use pgrx::PgRelation;
 use pgrx::prelude::*;
 use std::cell::Cell;
 
-/// The names of a mutual choice, as SQL writes them.
+/// The tables, columns and operators of a mutual choice, quoted for use in SQL.
 pub struct ChoiceNames {
     pub choices: String,
+    /// The side table's qualified name.
     pub state: String,
     matches: String,
     pub matches_id: Option<pg_sys::Oid>,
     choice: String,
-    /// The columns of a pair in the side table: the scope, then the two people.
+    /// The side table's key columns: the scope, the smaller id and the larger id.
     pub key: Vec<String>,
-    /// The same columns in the matches. They differ after a rename.
+    /// The matches table's columns for the scope and the two ids. After a rename, their names can
+    /// differ from the side table's.
     match_key: Vec<String>,
-    /// The columns of the choices that they are made of.
+    /// The choices table's key columns: the scope, the chooser and the target.
     pub of_choices: Vec<String>,
-    /// The operators that compare the key.
+    /// The `=` operator for each of the side table's key columns.
     equal: Vec<String>,
     less: String,
 }
@@ -52,6 +61,7 @@ impl ChoiceNames {
             .collect();
         let schema = choice.schema.as_deref().unwrap_or(choices.namespace());
         let equal = types.iter().map(|oid| operators::equal(*oid, *oid));
+
         ChoiceNames {
             choices: qualified_name(choices),
             state,
@@ -69,7 +79,8 @@ impl ChoiceNames {
         }
     }
 
-    /// Returns the key of the pair of row `c` of the choices: the scope, then the two people, the lower first.
+    /// Returns SQL expressions for the side table's key, given a row `c` of the choices: the scope,
+    /// then LEAST and GREATEST of the two ids.
     pub fn key_of_choice(&self) -> Vec<String> {
         let [scope @ .., chooser, target] = &self.of_choices[..] else {
             return Vec::new();
@@ -84,8 +95,9 @@ impl ChoiceNames {
     }
 }
 
-/// The choices among `rows` that are a yes, each with whether it counts from now on. A key is NULL only while a migration
-/// replaces its column.
+/// Returns a query for the keys of the choices in the relation `rows` that say yes. The SQL `yes`
+/// becomes an extra column: `true` for added choices, and `false` for withdrawn ones. Skips NULL
+/// keys, which can occur while a migration replaces a column.
 pub fn yes_rows(names: &ChoiceNames, rows: &str, yes: &str) -> String {
     let columns = names.of_choices.join(", ");
     let has_key = names.of_choices.join(" IS DISTINCT FROM NULL AND ");
@@ -95,8 +107,9 @@ pub fn yes_rows(names: &ChoiceNames, rows: &str, yes: &str) -> String {
     )
 }
 
-/// Sets the flags that `source` says, and writes the matches that result. As this is one statement, the first yes fails
-/// as the second would if a match cannot be written: an error never tells what the other person chose.
+/// Returns one statement that sets the flags for the choices in the query `source`, and inserts the
+/// resulting matches. If the matches table is not writable, the first yes therefore fails just like
+/// the second, and the error reveals nothing.
 pub fn upsert(names: &ChoiceNames, source: &str) -> String {
     let pairs = format!(
         "SELECT {} FROM told WHERE low_yes AND high_yes",
@@ -109,8 +122,9 @@ pub fn upsert(names: &ChoiceNames, source: &str) -> String {
     )
 }
 
-/// A flag that `source` says nothing about is NULL there, and stays.
-/// A person who chooses themself sets both flags, and the CHECK of the matches refuses that pair.
+/// Returns an upsert that sets each chooser's flag to the column `yes` of the query `source`, and
+/// keeps the other flag. Choosing oneself sets both flags, and the matches table's CHECK then
+/// rejects the pair.
 pub fn set_flags(names: &ChoiceNames, source: &str) -> String {
     let state = &names.state;
     let less = &names.less;
@@ -121,6 +135,7 @@ pub fn set_flags(names: &ChoiceNames, source: &str) -> String {
     let [.., chooser, target] = &names.of_choices[..] else {
         return String::new();
     };
+
     format!(
         "INSERT INTO {state} AS s ({key}, low_yes, high_yes)
          SELECT {}, bool_or(CASE WHEN NOT c.{target} {less} c.{chooser} THEN c.yes END),
@@ -132,7 +147,9 @@ pub fn set_flags(names: &ChoiceNames, source: &str) -> String {
     )
 }
 
-/// Selects the pairs in which both say yes, unless `side` has both flags. It has them for a match that was made and deleted.
+/// Returns a query for the pairs in which both say yes, but for which the side table `side` lacks a
+/// flag, as after a load without triggers. It excludes deleted matches, which still have both
+/// flags.
 pub fn unseen_pairs(names: &ChoiceNames, side: &str) -> String {
     let pair = names.key_of_choice().join(", ");
     let key = names.key.join(", ");
@@ -147,7 +164,8 @@ pub fn unseen_pairs(names: &ChoiceNames, side: &str) -> String {
     )
 }
 
-/// Returns the [`unseen_pairs`] that have no match.
+/// Returns a query for the pairs in which both say yes, but which have neither both flags nor a
+/// match.
 pub fn unmatched_pairs(names: &ChoiceNames) -> String {
     format!(
         "{} EXCEPT SELECT {} FROM {}",
@@ -157,7 +175,8 @@ pub fn unmatched_pairs(names: &ChoiceNames) -> String {
     )
 }
 
-/// Returns the pairs for which the side table has a yes that the choices lack.
+/// Returns a query for the pairs in which a flag is set although the choices table no longer has
+/// that yes.
 pub fn withdrawn_choices(names: &ChoiceNames) -> String {
     let [scope @ .., low, high] = &names.key[..] else {
         return String::new();
@@ -174,7 +193,7 @@ pub fn withdrawn_choices(names: &ChoiceNames) -> String {
     )
 }
 
-/// Inserts the matches of the query `pairs` that do not exist yet.
+/// Returns an INSERT of the query `pairs` into the matches table, which skips existing matches.
 pub fn insert_matches(names: &ChoiceNames, pairs: &str) -> String {
     let key = names.match_key.join(", ");
     format!(
@@ -183,7 +202,8 @@ pub fn insert_matches(names: &ChoiceNames, pairs: &str) -> String {
     )
 }
 
-/// Deletes the rows of pairs in which no one says yes any more.
+/// Returns a DELETE of the side table's rows in which the choices in `old_rows` have withdrawn the
+/// last yes.
 fn delete_empty_pairs(names: &ChoiceNames) -> String {
     let pair = names.key_of_choice();
     let same = names.key.iter().zip(&names.equal).zip(pair);
@@ -199,24 +219,28 @@ fn delete_empty_pairs(names: &ChoiceNames) -> String {
     )
 }
 
-/// The statements of one table of choices.
+/// The prepared statements for one choices table, cached in each backend.
 struct ChoiceStatements {
     tables: Vec<pg_sys::Oid>,
     matches: Option<pg_sys::Oid>,
     owner: pg_sys::Oid,
-    /// The columns of the choices that the statements read.
+    /// The columns to copy when choices are buffered: the scope, the chooser, the target and the
+    /// choice.
     reads: Vec<String>,
     truncate: String,
-    /// Takes the place of `insert` if one row was inserted, as most often.
+    /// The fast path for the usual request, an INSERT of exactly one choice.
     single: Option<SingleChoice>,
-    /// A statement that writes matches has run since the tables or rights last changed. Until then `single` is not used,
-    /// because it would fail only at the second yes, and so reveal the first.
+    /// True once a statement that includes the INSERT into the matches table has succeeded since
+    /// the tables or privileges last changed. Until then the single-row fast path is not used. If
+    /// the matches table is not writable, that path would fail only at the second yes, and so
+    /// reveal the first.
     can_match: Cell<bool>,
     insert: Statement,
     update: Statement,
     delete: Statement,
     delete_empty_pairs: Statement,
-    /// Finds people who choose themselves, while the matches lack the CHECK that refuses them.
+    /// Finds new rows in which people say yes to themselves, so that we can reject them. `None` if
+    /// a CHECK on the matches table already does.
     self_choices: Option<Statement>,
     name: String,
 }
@@ -232,7 +256,8 @@ backend_state! {
     static BY_TABLE: &'static TriggerCache<ChoiceStatements> = TriggerCache::leak();
 }
 
-/// A yes that a trigger withdraws at once must make no match, so nested statements are applied together.
+/// Buffers changed choices until the outermost statement on the table ends. If an application's
+/// trigger immediately withdraws a yes, the two changes then cancel out and create no match.
 static CHOICE_BUFFER: RowBuffer = RowBuffer {
     engine: "mutual choice",
     drain: || {
@@ -249,7 +274,9 @@ impl ChoiceStatements {
         let found = choice.side(&own);
         let mut tables = vec![choices.oid()];
         tables.extend(found.as_ref().map(|side| side.oid));
-        // PostgreSQL itself says that a missing table does not exist.
+
+        // If the side table is missing, use its expected name, so that the statements fail with
+        // PostgreSQL's usual error.
         let beside = choice.side_name(&own).to_string();
         let state = found.as_ref().map_or(beside, |side| side.name.clone());
         let mut names = with_settings(&[SAFE_SEARCH_PATH], || {
@@ -263,21 +290,25 @@ impl ChoiceStatements {
                 *column = quote_ident(&name);
             }
         }
+
         let said = yes_rows(&names, "new_rows", "true");
         let unsaid = yes_rows(&names, "old_rows", "false");
         let columns = names.of_choices.join(", ");
-        // A yes that was given as often as it was withdrawn is no change.
+        // Ignore a yes that occurs equally often in the old and new rows, as after an UPDATE of an
+        // unrelated column.
         let balance = "sum(CASE WHEN yes THEN 1 ELSE -1 END)";
         let changes = format!(
             "SELECT {columns}, {balance} > 0 AS yes FROM ({said} UNION ALL {unsaid}) AS changes
              GROUP BY {columns} HAVING {balance} <> 0"
         );
+
         let matches = names.matches_id;
         tables.extend(matches);
         let is_unchecked =
             matches.is_some_and(|matches| !has_strict_check(matches, &choice.low, &choice.high));
         let [a, b] = [&choice.chooser, &choice.target].map(|column| quote_ident(column));
         let self_choices = format!("{said} AND NOT {a} {0} {b} AND NOT {b} {0} {a}", names.less);
+
         let statement = |sql| Statement::new(sql, &[]).unpinned();
         let reads: Vec<_> = choice
             .choice_key()
@@ -288,6 +319,7 @@ impl ChoiceStatements {
             .iter()
             .map(|name| catalog::column(choices, name))
             .collect();
+
         ChoiceStatements {
             tables,
             matches,
@@ -316,7 +348,8 @@ impl ChoiceStatements {
         if let (Some(single), Some(row), 1) = (&self.single, &changes.new, rows)
             && self.can_match.get()
         {
-            // A lock timeout that only the second yes met would reveal the first.
+            // Lock the matches table even if this choice creates no match. A lock timeout that only
+            // a second yes could cause would reveal the first.
             if let Some(matches) = self.matches {
                 table_lock::lock_for_writing(matches);
             }
@@ -326,6 +359,7 @@ impl ChoiceStatements {
                 return;
             }
         }
+
         let statements: &[&Statement] = match (&changes.old, &changes.new) {
             (None, _) => &[&self.insert],
             (Some(_), None) => &[&self.delete, &self.delete_empty_pairs],
@@ -341,11 +375,13 @@ impl ChoiceStatements {
                     if let Some(rows) = &changes.new {
                         rows.register(connection, "new_rows");
                     }
+
                     if let (Some(find), Some(_)) = (&self.self_choices, &changes.new)
                         && connection.execute(find.sized(rows), &[]) > 0
                     {
                         error::raise(errors::same_person(&self.name));
                     }
+
                     // A DELETE of choices does not write the matches, and must not lock them.
                     let matches = changes.new.as_ref().and(self.matches);
                     writing_matches(matches, || {
@@ -361,7 +397,8 @@ impl ChoiceStatements {
     }
 }
 
-/// Applies the held rows of a table of choices, and those that this writes.
+/// Applies the buffered changes of a choices table. Repeats if that buffers more, as when a trigger
+/// on the matches table writes choices.
 fn apply_buffered(key: BufferKey) {
     let table = key.table;
     for round in 0.. {
@@ -389,11 +426,13 @@ pub fn maintain(trigger: &PgTrigger) {
         return open_statements::start(engine, choices.oid(), trigger);
     }
     open_statements::end(engine, choices.oid(), trigger);
+
     let changes = RowChanges::of(trigger);
     let is_truncate = matches!(trigger.op(), Ok(PgTriggerOperation::Truncate));
     if changes.count() == 0 && !is_truncate && !CHOICE_BUFFER.has_rows(choices.oid()) {
         return;
     }
+
     let new = || {
         if !trigger.trigger_data().tg_newtable.is_null() {
             require_one_table(choices);
@@ -401,13 +440,16 @@ pub fn maintain(trigger: &PgTrigger) {
         ChoiceStatements::of(&argument::of(trigger), choices)
     };
     let maintenance = BY_TRIGGER.with(|cache| cache.get(identity.oid, new));
+
     if is_truncate {
-        // TRUNCATE also removes the choices that the transaction's snapshot does not show.
+        // TRUNCATE also removes choices that the transaction's snapshot does not show, so empty the
+        // side table under the latest snapshot.
         RoleSwitch::unrestricted(maintenance.owner)
             .with_settings(SAFE_PATH)
             .run(|| query::execute_on_latest(&maintenance.truncate, &[]));
         return;
     }
+
     let table = choices.oid();
     let key = BufferKey {
         table,
@@ -419,6 +461,7 @@ pub fn maintain(trigger: &PgTrigger) {
     } else {
         open_statements::during(engine, &[table], || maintenance.apply(&changes));
     }
+
     if is_last {
         apply_buffered(key);
     }

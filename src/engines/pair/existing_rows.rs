@@ -1,4 +1,5 @@
-//! Tells the owner what stands in the way of ordering the rows that a table already has.
+//! Checks a table before `create_canonical_pair` swaps the ids of its existing rows, which turns
+//! (2, 1) into (1, 2). Reports rows that prevent this, and columns whose meaning it may change.
 
 use super::setup::is_ordered;
 use super::sides::names_a_side;
@@ -10,11 +11,14 @@ use crate::pg::catalog::{columns, quote_ident};
 use crate::pg::query::{self, Snapshot};
 use pgrx::PgLogLevel;
 
-/// Refuses pairs that cannot be ordered, and warns of what ordering does to the others. Runs as the table's owner.
+/// Raises an error for a row such as (1, 1), or for (1, 2) beside (2, 1) if swapping would violate
+/// a unique key. Otherwise warns of rows that will be swapped or become duplicates. Must run as the
+/// table's owner.
 pub fn inspect(table: &Table, pair: &CanonicalPair, less: &str) {
     if is_ordered(table, &pair.low, &pair.high) {
         return;
     }
+
     let name = table.name.to_string();
     let [low, high] = [&pair.low, &pair.high].map(|column| quote_ident(column));
     let equal = |a: &str, b: &str| {
@@ -29,6 +33,9 @@ pub fn inspect(table: &Table, pair: &CanonicalPair, less: &str) {
             quote_ident(b)
         )
     };
+
+    // Under `UNIQUE (event, a, b)`, (1, 2) and (2, 1) collide only within one event. So also
+    // compare the other columns of the shortest unique key that includes both ids.
     let mut keys = table.unique_keys(None);
     keys.retain(|key| key.contains(&pair.low) && key.contains(&pair.high));
     let scope = keys
@@ -45,6 +52,7 @@ pub fn inspect(table: &Table, pair: &CanonicalPair, less: &str) {
         "EXISTS (SELECT FROM {name} y WHERE {})",
         mirror.join(" AND ")
     );
+
     let is_reversed = format!("x.{high} {less} x.{low}");
     let is_self = format!("NOT {is_reversed} AND NOT x.{low} {less} x.{high}");
     let find = |condition: &str| {
@@ -57,6 +65,7 @@ pub fn inspect(table: &Table, pair: &CanonicalPair, less: &str) {
     };
     let twice = find(&format!("{is_reversed} AND {has_mirror}"));
     let selves = find(&is_self);
+
     let list = format!("SELECT * FROM {name} x WHERE {has_mirror};");
     let faults = [
         twice
@@ -71,6 +80,7 @@ pub fn inspect(table: &Table, pair: &CanonicalPair, less: &str) {
         .flatten()
         .collect::<Vec<_>>()
         .join(" and ");
+
     match (twice, selves) {
         (Some(_), _) if !keys.is_empty() => {
             error::raise(errors::stored_twice(&name, &faults, &list))
@@ -83,6 +93,7 @@ pub fn inspect(table: &Table, pair: &CanonicalPair, less: &str) {
         }
         (None, None) => (),
     }
+
     if let Some(found) = find(&is_reversed) {
         let mut others = other_columns(table, pair);
         let key = table.primary_key();
@@ -96,7 +107,8 @@ pub fn inspect(table: &Table, pair: &CanonicalPair, less: &str) {
     }
 }
 
-/// Warns of columns that will describe the wrong person whenever a row is turned.
+/// Warns of columns such as `user1_note`, which describe the wrong person once a row's ids are
+/// swapped.
 pub fn warn_of_sides(table: &Table, pair: &CanonicalPair) {
     let mut sided = other_columns(table, pair);
     sided.retain(|column| names_a_side(column, &pair.low, &pair.high));
@@ -106,7 +118,8 @@ pub fn warn_of_sides(table: &Table, pair: &CanonicalPair) {
     }
 }
 
-/// Warns of the table that Django creates for a `ManyToManyField("self")`. Django reads only one of its two columns.
+/// Warns if the table looks like the one that Django creates for `ManyToManyField("self")`. Django
+/// searches only one of the two columns, so it needs a row for each direction.
 pub fn warn_of_symmetry(table: &Table, pair: &CanonicalPair) {
     let are_djangos = |from: &str, to: &str| {
         let rest = from.strip_prefix("from_");
@@ -119,7 +132,7 @@ pub fn warn_of_symmetry(table: &Table, pair: &CanonicalPair) {
     }
 }
 
-/// Returns the columns that keep their value when a pair is turned.
+/// Returns the columns that a swap leaves unchanged: all except the two ids and generated columns.
 fn other_columns(table: &Table, pair: &CanonicalPair) -> Vec<String> {
     let mut all = columns::all(table.oid);
     all.retain(|one| one.generated.is_none() && one.name != pair.low && one.name != pair.high);

@@ -1,4 +1,8 @@
-//! Describes canonical pairs and mutual choices.
+//! Implements the traits through which shared code creates the triggers of canonical pairs and
+//! mutual choices, checks them and adapts them to migrations.
+//!
+//! A canonical pair stores the smaller of two ids first. A mutual choice fills a matches table from
+//! a choices table, and keeps its state in an internal side table.
 
 use super::mutual_choice::Matching;
 use super::spec::{CanonicalPair, MutualChoice};
@@ -25,7 +29,8 @@ impl FeatureSpec for CanonicalPair {
         &ENGINE
     }
 
-    /// Row triggers fire in the order of their names. This one comes last, so that no other changes the pair after it.
+    /// Row triggers fire in name order. The prefix `zz_` lets ours sort the ids after the
+    /// application's triggers have changed them.
     fn triggers(&self) -> Vec<TriggerDefinition> {
         let events = "BEFORE INSERT OR UPDATE";
         vec![TriggerDefinition::per_row(
@@ -58,7 +63,9 @@ impl FeatureHooks for CanonicalPair {
         ))
     }
 
-    /// The CHECK and NOT NULL belong to the former columns, and the rows may be out of order.
+    /// Sets up the pair again after a migration has replaced an id column by a new one of the same
+    /// name. The CHECK and NOT NULL applied to the old column, and the new values may sort
+    /// differently.
     fn accept_replaced_columns(&self, table: &Table, former: &[(Oid, i16)]) -> Result<(), String> {
         let former: Vec<_> = former.iter().map(|(_, number)| *number).collect();
         let order = || {
@@ -86,6 +93,7 @@ impl FeatureSpec for MutualChoice {
     fn resolve_names(&mut self, names: &mut NameResolver) {
         let matches = names.table_in_schema(&mut self.schema, &mut self.matches);
         let mut match_scope = self.match_scope.take().unwrap_or(self.scope.clone());
+
         let own = [&mut self.chooser, &mut self.target, &mut self.choice];
         for column in own.into_iter().chain(&mut self.scope) {
             names.own_column(column);
@@ -97,6 +105,7 @@ impl FeatureSpec for MutualChoice {
             names.column(matches, column);
         }
         self.match_scope = (match_scope != self.scope).then_some(match_scope);
+
         match self.side_schema {
             None => names.side_tables(&self.side_tables),
             Some(_) if names.is_creating => (),
@@ -192,7 +201,9 @@ impl FeatureHooks for MutualChoice {
         }
     }
 
-    /// Nothing binds a side table in another schema. People's choices must not stop making matches unnoticed.
+    /// DROP … CASCADE can remove a side table in another schema. If the matches table still exists,
+    /// disable the triggers instead of dropping them, so that `status()` reports that no matches
+    /// are being created.
     fn on_cascade(&self, table: &Table) -> CascadeAction {
         let has_matches = table
             .name_in_schema(&self.schema, &self.matches)

@@ -1,4 +1,8 @@
-//! Compares the choices with the side table once a day. It makes no match, which could reveal a contact that had ended.
+//! The daily check `match_missing`, which detects choices that were written without the triggers of
+//! a mutual choice, as in a bulk load. It compares the choices with the internal side table, which
+//! records who says yes in each pair.
+//!
+//! It only reports. Creating a match could reconnect two people who had ended their contact.
 
 use super::choice_rows::{ChoiceNames, unmatched_pairs, withdrawn_choices};
 use super::spec::MutualChoice;
@@ -25,16 +29,19 @@ pub static CHECK: DailyCheck = DailyCheck {
     run: |choices| CHECK.store_finding(choices, &count(choices).unwrap_or_default()),
 };
 
-/// The choices that the triggers have missed.
+/// The check's stored result for one choices table. Both numbers are 0 if the triggers have seen
+/// every write.
 #[derive(Default, Serialize, Deserialize)]
 struct MissedChoices {
-    /// The pairs with two yeses that neither the side table nor the matches know.
+    /// The number of pairs in which both say yes, but which have neither a match nor both yeses in
+    /// the side table.
     unmatched: i64,
-    /// The pairs in which the side table has a yes that the choices no longer have.
+    /// The number of pairs for which the side table has a yes that the choices no longer have.
     withdrawn: i64,
 }
 
-/// Returns `None` for a damaged mutual choice, which `status()` names anyway.
+/// Returns `None` if the mutual choice is broken, for example by a missing table. Another check of
+/// `status()` reports that.
 fn count(choices: &Table) -> Option<MissedChoices> {
     let relation = catalog::open(choices.oid);
     let attachment = store::attachments::<MutualChoice>(choices.oid).pop()?;
@@ -45,6 +52,7 @@ fn count(choices: &Table) -> Option<MissedChoices> {
     {
         return None;
     }
+
     let side = choice.side(choices)?;
     let tables = [
         choices.oid,
@@ -57,6 +65,7 @@ fn count(choices: &Table) -> Option<MissedChoices> {
         unmatched_pairs(&names),
         withdrawn_choices(&names)
     );
+
     let read = || {
         query::rows(&query, &[], |row| MissedChoices {
             unmatched: row.required(1),
@@ -66,7 +75,8 @@ fn count(choices: &Table) -> Option<MissedChoices> {
     as_owner(choices.owner, || rewrite::lock_and_read(&tables, read)).pop()
 }
 
-/// Returns each warning with its number of pairs.
+/// Returns a warning for each choices table in which the latest check found a missing match or a
+/// withdrawn yes that is still recorded. A single unrecorded yes causes no warning.
 pub fn findings() -> Vec<Finding> {
     let findings = CHECK.findings().into_iter();
     findings
@@ -80,6 +90,7 @@ fn finding(choices: &Table, missed: &MissedChoices) -> Option<Finding> {
         withdrawn,
     } = *missed;
     let choice = store::read::<MutualChoice>(choices.oid)?;
+
     let mut sentences = Vec::new();
     if unmatched > 0 {
         let matches = choice.partner_table(choices)?;
@@ -95,6 +106,7 @@ fn finding(choices: &Table, missed: &MissedChoices) -> Option<Finding> {
     if sentences.is_empty() {
         return None;
     }
+
     let create = format!("SELECT community_core.{}", choice.create_call(choices)?);
     let rebuild = format!(
         "SELECT community_core.rebuild_mutual_choice({}, make_matches => false)",

@@ -1,5 +1,17 @@
-//! The pair engine: (a, b) and (b, a) are one row, and a match exists exactly when both people said yes. This holds
-//! even if they choose at the same moment.
+//! Two features for relationships between two people.
+//!
+//! A **canonical pair** stores the smaller id first, so that (1, 2) and (2, 1) are the same row of
+//! a table such as `friendships`. [`canonical`] creates and runs its trigger. [`existing_rows`] and
+//! [`sides`] report rows and columns that swapping the ids would harm.
+//!
+//! A **mutual choice** inserts a match into a table such as `contacts` when two people have both
+//! said yes in a table such as `choices`, even if they choose concurrently. Until then it does not
+//! reveal the first yes, and it never deletes a match. [`mutual_choice`] creates its triggers and
+//! an internal side table with one row per pair. [`choice_rows`] and [`single_choice`] maintain
+//! that table, and [`missing`] compares it with the choices daily.
+//!
+//! For both, [`spec`] defines the trigger arguments, [`checks`] validates them, and [`feature`]
+//! adapts them to migrations.
 
 mod canonical;
 mod checks;
@@ -75,7 +87,7 @@ fn rebuild_mutual_choice(
     mutual_choice::rebuild(choices, matching)
 }
 
-/// Row trigger of `create_canonical_pair`.
+/// The BEFORE ROW trigger of a canonical pair. Swaps the two ids if the larger one is first.
 #[pg_trigger]
 fn canonicalize_pair<'a>(
     trigger: &'a PgTrigger<'a>,
@@ -84,7 +96,8 @@ fn canonicalize_pair<'a>(
     Ok(canonical::sort(trigger))
 }
 
-/// Statement trigger of `create_mutual_choice`.
+/// The statement trigger on a choices table. Updates the side table, and inserts the resulting
+/// matches.
 #[pg_trigger]
 fn maintain_mutual_choice<'a>(
     trigger: &'a PgTrigger<'a>,

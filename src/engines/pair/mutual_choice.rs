@@ -1,4 +1,10 @@
-//! Creates mutual choices. Each call builds the side table anew from the choices, so that a second call repairs it.
+//! Creates, rebuilds and drops mutual choices.
+//!
+//! When two people both say yes in a choices table, such as
+//! `choices (event, chooser, target, choice)`, triggers insert the pair into a matches table, such
+//! as `contacts (event, a, b)`. Here `event` is the scope. An internal side table,
+//! `choices_mutual`, records who says yes in each pair. Every `create_mutual_choice()` rebuilds it
+//! from the choices, so a second call repairs it.
 
 use super::choice_rows::{ChoiceNames, insert_matches, set_flags, unseen_pairs, upsert, yes_rows};
 use super::setup::{add_order_check, altering_tables, is_ordered, writing_matches};
@@ -27,11 +33,13 @@ pub struct MutualChoiceRequest<'a> {
     pub matches: pg_sys::Oid,
 }
 
-/// The matches that building the side table inserts, among the pairs in which both people say yes.
+/// Which of the pairs with two yeses get a match when the side table is rebuilt.
 #[derive(Clone, Copy, PartialEq)]
 pub enum Matching {
     Nothing,
-    /// Those that the former side table has not seen, so that an ended match stays ended. All, if that table is unreadable.
+    /// Match only pairs for which the previous side table had not recorded both yeses, so that a
+    /// deleted match does not return. If that table is missing or unreadable, match all pairs with
+    /// two yeses.
     New,
     All,
 }
@@ -47,7 +55,9 @@ pub fn create(request: &MutualChoiceRequest) {
     for column in [request.chooser, request.target, request.choice] {
         catalog::column(&choices, column);
     }
-    // A migration may have renamed a column of the scope in one of the tables.
+
+    // On a repeated call, reuse the stored names of the matches table's scope columns. A migration
+    // may have renamed `event` in only one of the two tables.
     let existing = store::read::<MutualChoice>(request.choices)
         .filter(|existing| existing.scope == request.scope && existing.matches == matches.name());
     let match_scope = existing
@@ -58,6 +68,7 @@ pub fn create(request: &MutualChoiceRequest) {
         catalog::column(&choices, here);
         catalog::column(&matches, there);
     }
+
     let schema = choices.namespace();
     let mut choice = MutualChoice {
         schema: (matches.namespace() != schema).then(|| matches.namespace().to_owned()),
@@ -74,7 +85,9 @@ pub fn create(request: &MutualChoiceRequest) {
         checks::choices(check, &choice);
     });
     let checked_pair = pair_of_matches(request, scope_there);
-    // A migration may have dropped the CHECK that tells the lower column.
+
+    // If the call changes the scope or the matches table, the previous side table does not show
+    // which matches were already created. Match all pairs with two yeses then.
     let is_same_table = |existing: &MutualChoice| existing.schema == choice.schema;
     let is_other = store::has::<MutualChoice>(request.choices)
         && !existing.as_ref().is_some_and(is_same_table);
@@ -83,6 +96,9 @@ pub fn create(request: &MutualChoiceRequest) {
     } else {
         Matching::New
     };
+
+    // A migration may have dropped the `CHECK (a < b)` that shows which column has the smaller id.
+    // A repeated call then uses the stored columns, and restores the CHECK.
     let unchecked_pair =
         existing.filter(|existing| checked_pair.is_none() && is_same_table(existing));
     let unchecked_pair = unchecked_pair.map(|existing| (existing.low, existing.high));
@@ -93,19 +109,23 @@ pub fn create(request: &MutualChoiceRequest) {
             &request.scope.join(", "),
         ))
     });
+
     let table = Table::existing(request.choices);
     place_side_table(&table, &mut choice);
     check::require_valid(request.choices, &choice);
     let current_side = current_side(request.choices);
     let state = choice.side_name(&table).to_string();
     let names = ChoiceNames::new(&choice, &choices, state);
-    // PostgreSQL refuses to alter a table that is open.
+
+    // Close both tables, because PostgreSQL refuses to alter a table that is open.
     drop((choices, matches));
     altering_tables(owner, &[request.choices, request.matches], || {
         if lacks_check {
             add_order_check(&Table::existing(request.matches), &choice.low, &choice.high);
         }
-        // A side table outlives the triggers, which go with the extension.
+
+        // DROP EXTENSION … CASCADE removes the triggers but not the side table. Look for it by name
+        // too, because it shows which matches were already created.
         let outlived = choice.side(&table);
         let remaining = match_before_rebuild(
             &names,
@@ -121,7 +141,8 @@ pub fn create(request: &MutualChoiceRequest) {
     });
 }
 
-/// Returns the locks for dropping or replacing the side table of the choices.
+/// Returns the locks for dropping or replacing the side table. They block writes to the choices,
+/// and all access to the side table.
 fn side_table_locks(choices: pg_sys::Oid) -> SetupLocks {
     SetupLocks::default()
         .block_writers([choices])
@@ -136,7 +157,8 @@ fn current_matches(choices: pg_sys::Oid) -> Option<pg_sys::Oid> {
         .find()
 }
 
-/// Blocks the readers of the matches only if [`create`] must restore a dropped CHECK.
+/// Blocks writes to the choices and the matches. Also blocks reads of the matches if [`create`]
+/// must restore a dropped `CHECK (a < b)` there.
 fn lock_for_create(request: &MutualChoiceRequest) {
     let mut locks = side_table_locks(request.choices).block_writers([request.matches]);
     let matches = Table::existing(request.matches);
@@ -149,7 +171,8 @@ fn lock_for_create(request: &MutualChoiceRequest) {
     locks.acquire();
 }
 
-/// Builds the side table anew for the present types and values of the choices. Returns false if there is none.
+/// Recreates the side table from the current column types and rows of the choices `table`. Returns
+/// false if that has no mutual choice, or its side table is missing.
 pub fn rebuild(table: pg_sys::Oid, matching: Matching) -> bool {
     catalog::require_own_table(table);
     let mut locks = side_table_locks(table);
@@ -164,7 +187,9 @@ pub fn rebuild(table: pg_sys::Oid, matching: Matching) -> bool {
     };
     let names = ChoiceNames::new(&choice, &choices, side.name.clone());
     let owner = catalog::owner(&choices);
+
     drop(choices);
+
     as_owner(owner, || {
         let remaining = match_before_rebuild(&names, Some(&side), matching);
         side.drop_table();
@@ -174,7 +199,9 @@ pub fn rebuild(table: pg_sys::Oid, matching: Matching) -> bool {
     true
 }
 
-/// Inserts the matches that only the former side table can tell. Returns those that remain to be inserted.
+/// For `Matching::New`, inserts matches for the pairs whose two yeses the side table `former` has
+/// not recorded, and returns `Matching::Nothing`. In other modes, or if `former` cannot be read,
+/// returns `matching` for the rebuild to carry out.
 fn match_before_rebuild(
     names: &ChoiceNames,
     former: Option<&SideTable>,
@@ -183,6 +210,7 @@ fn match_before_rebuild(
     if matching != Matching::New {
         return matching;
     }
+
     let is_readable = |pairs: &String| {
         attempt_unless_locked(|| query::execute_ddl(&format!("{pairs} LIMIT 0"))).is_ok()
     };
@@ -193,6 +221,7 @@ fn match_before_rebuild(
     let Some(pairs) = unseen else {
         return matching;
     };
+
     write_matches(names, &insert_matches(names, &pairs));
     Matching::Nothing
 }
@@ -212,7 +241,9 @@ fn write_matches(names: &ChoiceNames, sql: &str) {
     });
 }
 
-/// Returns the key of each yes whose key columns all have a value of `rows`.
+/// Returns the keys of choices that say yes, as text such as `(1,7,3)`, so that an undo from the
+/// audit log can detect that it has restored a yes. `rows` narrows the search by listing the values
+/// of interest for each key column.
 pub fn yes_keys(table: &Table, choice: &MutualChoice, rows: ColumnTexts) -> Vec<String> {
     let key = choice
         .choice_key()
@@ -228,6 +259,7 @@ pub fn yes_keys(table: &Table, choice: &MutualChoice, rows: ColumnTexts) -> Vec<
         .choice_key()
         .filter_map(|name| Some((columns::named(table.oid, name)?, rows(name)?)));
     let known: Vec<_> = known.collect();
+
     as_owner(table.owner, || {
         let mut some = all.clone();
         let mut arguments = Vec::new();
@@ -242,7 +274,9 @@ pub fn yes_keys(table: &Table, choice: &MutualChoice, rows: ColumnTexts) -> Vec<
                 catalog::type_name(base, -1),
             );
         }
-        // The text of an array or a composite value is JSON, which its type cannot read.
+
+        // Return every yes if the narrowed query fails. `rows` supplies arrays and composite values
+        // as JSON, which cannot be cast to their types.
         attempt_unless_locked(|| query::values(&some, &arguments))
             .unwrap_or_else(|_| query::values(&all, &[]))
     })
@@ -263,7 +297,8 @@ pub fn remove(choices: pg_sys::Oid) -> bool {
     existed
 }
 
-/// Finds the columns of a pair in the matches, the lower first.
+/// Finds the two id columns of the matches table, the smaller first. They must form a unique key
+/// with the scope, and be ordered by a constraint such as `CHECK (a < b)`.
 fn pair_of_matches(request: &MutualChoiceRequest, scope: Vec<String>) -> Option<(String, String)> {
     let matches = Table::of(request.matches)?;
     let chooser = Table::of(request.choices)?.column(request.chooser)?;
@@ -273,6 +308,7 @@ fn pair_of_matches(request: &MutualChoiceRequest, scope: Vec<String>) -> Option<
         column
             .is_some_and(|one| are_comparable(&one, &chooser) && one.collation == chooser.collation)
     };
+
     matches.unique_keys(None).iter().find_map(|key| {
         let pair: Vec<_> = key.difference(&scope).collect();
         let [a, b] = pair[..] else { return None };
@@ -290,7 +326,8 @@ fn current_side(choices: pg_sys::Oid) -> Option<SideTable> {
     store::read::<MutualChoice>(choices)?.side(&Table::of(choices)?)
 }
 
-/// Chooses the schema of the side table. A repeated call keeps it.
+/// Chooses the side table's schema: that of the existing side table, or else
+/// `community_core.side_schema` if it is set, or else that of the choices.
 fn place_side_table(choices: &Table, choice: &mut MutualChoice) {
     let existing = store::read::<MutualChoice>(choices.oid)
         .filter(|existing| existing.side(choices).is_some());
@@ -299,7 +336,9 @@ fn place_side_table(choices: &Table, choice: &mut MutualChoice) {
         None => side_tables::schema_for(choices),
     };
     choice.side_schema = (schema != choices.name.schema).then_some(schema);
-    // Tables of several schemas can share a side schema.
+
+    // `a.choices` and `b.choices` can keep their side tables in one schema. If the name is taken,
+    // add a prefix, as in `b_choices_mutual`.
     if choice.side_schema.is_some()
         && choice
             .side(choices)
@@ -318,11 +357,14 @@ fn is_used_by_another(side: &SideTable, choices: pg_sys::Oid) -> bool {
 
 const SIDE_COMMENT: &str = "The choices of each pair, while one of the two says yes. Maintained by community_core.create_mutual_choice.";
 
-/// Only its owner may read the side table: it says who chose whom.
+/// Creates the empty side table. Only its owner may read it, because it reveals who chose whom.
 fn create_side_table(choices: pg_sys::Oid, choice: &MutualChoice, names: &ChoiceNames) {
     let table = Table::existing(choices);
     missing::CHECK.delete_finding(&table);
-    // It may have outlived its triggers, which go with the extension. After a restore, only its comment identifies it.
+
+    // Replace a side table that DROP EXTENSION has left behind, but no unrelated table of that
+    // name. Ours has a dependency on the choices table. If that is absent, as after a restore or in
+    // a separate schema, only its comment identifies it.
     let is_ours = |side: &SideTable| {
         let comment = "SELECT obj_description($1, 'pg_class')";
         side.is_bound
@@ -332,6 +374,7 @@ fn create_side_table(choices: pg_sys::Oid, choice: &MutualChoice, names: &Choice
     if let Some(former) = choice.side(&table).filter(is_ours) {
         former.drop_table();
     }
+
     let state = &names.state;
     let columns = names.key_of_choice().into_iter().zip(&names.key);
     let columns: Vec<_> = columns
@@ -346,6 +389,7 @@ fn create_side_table(choices: pg_sys::Oid, choice: &MutualChoice, names: &Choice
         names.choices,
         names.key.join(", "),
     ));
+
     if let Some(side) = choice.side(&table)
         && choice.side_schema.is_none()
     {

@@ -1,4 +1,5 @@
-//! Helpers that check and write the tables of pairs and matches.
+//! Helpers for the tables that store two ids in ascending order: a canonical pair such as
+//! `friendships (a, b)`, and the matches table that a mutual choice fills from its choices table.
 
 use crate::attachment::table::Table;
 use crate::error::{self, pair as errors};
@@ -11,8 +12,9 @@ use crate::pg::role_switch::{RoleSwitch, SAFE_PATH};
 use pgrx::PgRelation;
 use pgrx::prelude::*;
 
-/// Runs `work` as the owner of the tables. PostgreSQL refuses to alter a table with deferred triggers that have yet to
-/// fire, so they fire before and during `work`.
+/// Runs `work` as `owner`, with the deferrable constraints of `tables` set to IMMEDIATE, because
+/// PostgreSQL refuses to alter a table with pending trigger events. Afterwards defers the INITIALLY
+/// DEFERRED ones again.
 pub fn altering_tables<T>(
     owner: pg_sys::Oid,
     tables: &[pg_sys::Oid],
@@ -25,6 +27,7 @@ pub fn altering_tables<T>(
             &[tables.to_vec().into(), is_deferred.into()],
         )
     };
+
     RoleSwitch::restricted(owner)
         .with_settings(SAFE_PATH)
         .run(|| {
@@ -39,8 +42,8 @@ pub fn altering_tables<T>(
         })
 }
 
-/// Runs `work` under the search path that the triggers on the matches need. If the table is missing,
-/// the INSERT itself reports that.
+/// Runs `work`, which inserts matches, under the search path that the application's triggers on
+/// that table need. If the table is missing, the INSERT itself reports that.
 pub fn writing_matches<T>(matches: Option<pg_sys::Oid>, work: impl FnOnce() -> T) -> T {
     match matches {
         Some(table) => trigger_path::writing(table, TableWrite::Insert, work),
@@ -48,8 +51,9 @@ pub fn writing_matches<T>(matches: Option<pg_sys::Oid>, work: impl FnOnce() -> T
     }
 }
 
-/// A statement trigger does not see rows that are written into a part of the table by the part's own name, nor rows
-/// that are written into the table by the name of its parent.
+/// Rejects a choices table that takes part in partitioning or inheritance. Statement triggers fire
+/// only for the table that a statement names, so ours would miss writes through a parent or child
+/// table.
 pub fn require_one_table(choices: &PgRelation) {
     let inherits = !lookup::inheritance_relatives(choices.oid()).is_empty();
     if inherits || choices.is_partitioned_table() || lookup::is_partition(choices.oid()) {
@@ -62,11 +66,13 @@ pub fn less(table: &Table, a: &str, b: &str) -> Option<String> {
     operators::less(table.column(a)?.base_type, table.column(b)?.base_type)
 }
 
-/// Checks whether constraints of the table keep `a` below `b`: then the planner knows that no row contradicts it.
+/// Returns true if the table's constraints guarantee `a < b`. It asks the planner, which then
+/// proves that `WHERE NOT (a < b)` returns no rows.
 pub fn is_ordered(table: &Table, a: &str, b: &str) -> bool {
     let Some(less) = less(table, a, b) else {
         return false;
     };
+
     let table = &table.name;
     let a = quote_ident(a);
     let b = quote_ident(b);
@@ -92,12 +98,15 @@ pub fn add_order_check(table: &Table, low: &str, high: &str) {
     ));
 }
 
-/// Finds a CHECK that only compares the columns $2, and is false where they are equal.
+/// Finds a CHECK of table $1 on exactly the two columns $2 whose text has `<`, `>` or `<>`, and no
+/// OR. This is a heuristic for rejecting equal ids: it also matches `NOT (a > b)`, which allows
+/// them.
 const STRICT_CHECK: &str = r"
 SELECT true FROM pg_constraint WHERE conrelid = $1 AND contype = 'c' AND cardinality(conkey) = 2 AND conkey <@ $2
   AND pg_get_constraintdef(oid) ~ '[ .](<|>|<>)[ )]' AND pg_get_constraintdef(oid) !~ ' OR '";
 
-/// Checks whether a CHECK refuses (a, a). Unlike [`is_ordered`], this needs no privilege on the table.
+/// Returns true if the text of a CHECK, such as `a < b` or `a <> b`, suggests that it rejects equal
+/// ids. This reads only the catalog, so it needs no privilege on the table.
 pub fn has_strict_check(table: pg_sys::Oid, low: &str, high: &str) -> bool {
     let columns: Vec<_> = [low, high]
         .into_iter()

@@ -1,9 +1,11 @@
-//! Recognizes columns that are named after one side of a pair, such as `user1_note` beside `user1_id` and `user2_id`.
+//! Recognizes columns that are named after one side of a pair, such as `user1_note` beside
+//! `user1_id` and `user2_id`.
 
 use crate::text::secret;
 use std::collections::BTreeSet;
 
-/// Checks whether the column's name has a word or number by which the names of the pair differ.
+/// Returns true if `column` contains a word or number, other than `id`, that occurs in exactly one
+/// of the names `low` and `high`.
 pub fn names_a_side(column: &str, low: &str, high: &str) -> bool {
     let mut marks = &words_and_numbers(low) ^ &words_and_numbers(high);
     marks.remove("id");
@@ -24,6 +26,7 @@ fn words_and_numbers(name: &str) -> BTreeSet<String> {
         }
         spaced.push(*letter);
     }
+
     let numbers = name.split(|letter: char| !letter.is_ascii_digit());
     let numbers = numbers
         .filter(|number| !number.is_empty())

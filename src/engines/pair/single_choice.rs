@@ -1,5 +1,9 @@
-//! Applies one inserted choice, which is the usual request. The side table is written without an executor where possible,
-//! and otherwise by a plain upsert. Only the second yes of a pair starts a statement on the matches.
+//! The fast path of a mutual choice for one inserted row, which is the usual request.
+//!
+//! If user 7 says yes to user 3, it sets the flag `high_yes` for the pair (3, 7) in the internal
+//! side table. It does so without starting an executor where possible, and otherwise by an upsert.
+//! Only if `low_yes` is already set does it run an INSERT on the matches table. A pair's key begins
+//! with its scope columns, such as an event.
 
 use super::setup::writing_matches;
 use crate::pg::catalog::{Column, columns, lookup};
@@ -14,24 +18,27 @@ use pgrx::pg_sys::Oid;
 use std::cmp::Ordering;
 
 pub struct SingleChoice {
-    /// The scope, the chooser, the target and the choice.
+    /// The columns of the choices table, in this order: scope, chooser, target and choice.
     columns: Vec<Column>,
     order: ColumnOrder,
-    /// The side table, if it can store the values of a choice as they are.
+    /// The side table, if its key has the same built-in types as the choices. Only then can it be
+    /// written without an executor, because no cast is needed.
     direct: Option<Oid>,
     of_lower: Chooser,
     of_higher: Chooser,
 }
 
-/// The statements for a chooser on one side of the pair.
+/// The statements for one of the two cases: the chooser has the pair's smaller id, or its larger
+/// id.
 struct Chooser {
-    /// Returns the other person's flag.
+    /// An upsert that sets the chooser's flag, and returns the other person's flag.
     say_yes: Statement,
     insert_match: Statement,
 }
 
 impl SingleChoice {
-    /// `side` and `key` name the side table and its key. `insert_matches` makes the statement for a query of pairs.
+    /// `side` is the side table's name, and `key` its comma-separated key columns. `insert_matches`
+    /// turns a query such as `VALUES ($1, $2)` into an INSERT on the matches table.
     pub fn new(
         columns: Vec<Column>,
         side_id: Option<Oid>,
@@ -47,6 +54,7 @@ impl SingleChoice {
             .chain([chooser, target])
             .map(|column| column.type_oid)
             .collect();
+
         let statements = |people: [usize; 2], own: &str, other: &str| {
             let places = (1..=scope.len()).chain(people.map(|place| scope.len() + place));
             let pair = places
@@ -62,6 +70,7 @@ impl SingleChoice {
                     .unpinned(),
             }
         };
+
         Some(SingleChoice {
             order: ColumnOrder::of(chooser, target)?,
             direct: side_id.filter(|side| needs_no_cast(&columns[..types.len()], *side)),
@@ -71,9 +80,11 @@ impl SingleChoice {
         })
     }
 
-    /// Returns `None` and writes nothing if the row has a NULL, or names one person twice.
+    /// Returns `None` and writes nothing if the row's key or choice is NULL, or if the chooser is
+    /// the target. The caller then runs the general statement.
     pub fn apply(&self, row: &RowSet, matches: Option<Oid>) -> Option<()> {
-        // The operators of built-in types look up no name, so they need no safe search path.
+        // Skip setting a safe search path if the key has only built-in types, because their
+        // operators look up no names.
         let settings = if self.direct.is_some() {
             &[]
         } else {
@@ -90,14 +101,18 @@ impl SingleChoice {
         if key.iter().any(|value| value.datum().is_none()) {
             return None;
         }
+
         let (statements, flag, people) = match self.order.compare(chooser, target)? {
             Ordering::Less => (&self.of_lower, PairFlag::Low, [chooser, target]),
             Ordering::Greater => (&self.of_higher, PairFlag::High, [target, chooser]),
             Ordering::Equal => return None,
         };
+
+        // A newly inserted "no" changes no flag.
         if choice.datum()?.sans_lifetime().value() == 0 {
             return Some(());
         }
+
         let pair: Vec<_> = scope.iter().chain(people).collect();
         let mut other_flag = self
             .direct
@@ -105,6 +120,7 @@ impl SingleChoice {
         if other_flag == Some(false) {
             return Some(());
         }
+
         let finish_in_sql = |connection: &Connection| {
             if other_flag.is_none() {
                 connection.for_each(&statements.say_yes, key, |row| other_flag = row.get(1));
@@ -120,7 +136,8 @@ impl SingleChoice {
     }
 }
 
-/// Checks whether the key of the choices and that of the side table have the same built-in types, in either order of the people.
+/// Returns true if the choices' `key` and the side table's key have identical built-in types.
+/// Chooser and target must also have one type, because either can be stored first.
 fn needs_no_cast(key: &[Column], side: Oid) -> bool {
     let is_same = |a: &Column, b: &Column| {
         lookup::is_builtin(a.type_oid) && (a.type_oid, a.type_mod) == (b.type_oid, b.type_mod)

@@ -1,38 +1,44 @@
-//! The arguments of the triggers of pairs and choices.
+//! The JSON arguments of the triggers of canonical pairs and mutual choices.
+//!
+//! A mutual choice reads a choices table, such as `choices (event, chooser, target, choice)`. When
+//! two people both say yes, it inserts into a matches table, such as `contacts (event, a, b)`. Here
+//! `event` is the scope. Its internal state is in a side table.
 
 use crate::attachment::table::Table;
 use crate::pg::catalog::lookup::RelationName;
 use crate::pg::catalog::side_table::{self, SideTable};
 use serde::{Deserialize, Serialize};
 
-/// The columns of a table whose pairs are kept in order: the argument of `canonicalize_pair`.
+/// The argument of `canonicalize_pair`: the columns for the smaller and the larger id.
 #[derive(Clone, Default, Serialize, Deserialize)]
 pub struct CanonicalPair {
     pub low: String,
     pub high: String,
 }
 
-/// The argument of the triggers on a table of choices.
+/// The argument of `maintain_mutual_choice`, the trigger function on the choices table.
 #[derive(Clone, Default, Serialize, Deserialize)]
 pub struct MutualChoice {
-    /// The table with one row per pair.
+    /// The unqualified name of the side table, such as `choices_mutual`.
     pub side_tables: [String; 1],
-    /// The schema of the side table, unless it is that of the choices.
+    /// The side table's schema. `None` means the schema of the choices table.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub side_schema: Option<String>,
-    /// The schema of the matches, unless it is that of the choices.
+    /// The matches table's schema. `None` means the schema of the choices table.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub schema: Option<String>,
     pub matches: String,
-    /// Columns of the matches, for the two people of a pair.
+    /// The column of the matches table for the smaller id.
     pub low: String,
     pub high: String,
     pub chooser: String,
     pub target: String,
     pub choice: String,
-    /// Columns of both tables.
+    /// The columns of the choices table that must be equal in both people's choices. They are
+    /// copied into the match.
     pub scope: Vec<String>,
-    /// The names of these columns in the matches, if a rename made them differ.
+    /// The names of the scope columns in the matches table. `None` unless a rename has made them
+    /// differ from those in the choices table.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub match_scope: Option<Vec<String>>,
 }
