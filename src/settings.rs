@@ -32,20 +32,20 @@ static MIN_K: GucSetting<i32> = GucSetting::<i32>::new(5);
 struct ModuleSetting {
     name: &'static str,
     guc: &'static CStr,
-    what: &'static CStr,
+    description: &'static CStr,
     value: GucSetting<i32>,
-    least: i32,
+    minimum: i32,
 }
 
 /// Defines the settings of a module: name, default, least value, description.
 macro_rules! settings {
-    ($list:ident $prefix:literal $($name:literal = $value:literal from $least:literal, $what:literal;)*) => {
+    ($list:ident $prefix:literal $($name:literal = $value:literal from $minimum:literal, $description:literal;)*) => {
         static $list: [ModuleSetting; [$($name),*].len()] = [$(ModuleSetting {
             name: $name,
             guc: c_str(concat!("community_core.", $prefix, $name, "\0")),
-            what: c_str(concat!($what, "\0")),
+            description: c_str(concat!($description, "\0")),
             value: GucSetting::<i32>::new($value),
-            least: $least,
+            minimum: $minimum,
         }),*];
     };
 }
@@ -162,10 +162,10 @@ pub fn register() {
     for setting in FORUM.iter().chain(&LINKUP).chain(&SPACES) {
         GucRegistry::define_int_guc(
             setting.guc,
-            setting.what,
+            setting.description,
             c"Applies to every copy of its module.",
             &setting.value,
-            setting.least,
+            setting.minimum,
             1_000_000,
             GucContext::Suset,
             GucFlags::default(),
@@ -174,7 +174,7 @@ pub fn register() {
 }
 
 /// The words of a comma list, trimmed, in order, empty ones left out.
-fn words(setting: &GucSetting<Option<CString>>) -> Vec<String> {
+fn list_items(setting: &GucSetting<Option<CString>>) -> Vec<String> {
     let text = setting
         .get()
         .map(|value| value.to_string_lossy().into_owned())
@@ -201,7 +201,7 @@ pub fn warn_of_misspelled() {
 
 pub fn modules() -> Vec<String> {
     warn_of_misspelled();
-    words(&MODULES)
+    list_items(&MODULES)
 }
 
 /// Returns the schema that keeps new tables of the engines out of a schema tool's sight, if one is set.
@@ -233,7 +233,7 @@ pub fn is_anonymous_guest() -> bool {
 #[pg_extern(stable, parallel_safe, strict)]
 fn consent_gated(category: Short) -> bool {
     let category = &*category;
-    let gates = words(&CONSENT_GATES);
+    let gates = list_items(&CONSENT_GATES);
     // A misspelled gate would stand open in silence.
     if let Some(unknown) = gates
         .iter()

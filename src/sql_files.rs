@@ -7,9 +7,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 #[cfg(not(feature = "external_sql"))]
-static BUILT: Dir = include_dir::include_dir!("$CARGO_MANIFEST_DIR/sql");
+static EMBEDDED: Dir = include_dir::include_dir!("$CARGO_MANIFEST_DIR/sql");
 #[cfg(feature = "external_sql")]
-static BUILT: Dir = Dir::new("", &[]);
+static EMBEDDED: Dir = Dir::new("", &[]);
 
 /// Texts by their paths below `sql/`.
 type Files = BTreeMap<PathBuf, String>;
@@ -56,25 +56,25 @@ fn read(folder: &str) -> Files {
     roots.push(Path::new(env!("CARGO_MANIFEST_DIR")).join("sql"));
     // A checkout replaces the built files, so that a file can be deleted.
     let has_checkout = roots.iter().any(|root| root.join("extension").is_dir());
-    let built = if folder.is_empty() {
-        Some(&BUILT)
+    let embedded = if folder.is_empty() {
+        Some(&EMBEDDED)
     } else {
-        BUILT.get_dir(folder)
+        EMBEDDED.get_dir(folder)
     };
-    if let Some(built) = built.filter(|_| !has_checkout) {
-        add_built(built, &mut files);
+    if let Some(embedded) = embedded.filter(|_| !has_checkout) {
+        add_embedded(embedded, &mut files);
     }
     for root in roots.iter().rev() {
-        add_edited(root, Path::new(folder), &mut files);
+        add_from_disk(root, Path::new(folder), &mut files);
     }
     files.retain(|path, _| path.extension().is_some_and(|suffix| suffix == "sql"));
     files
 }
 
-fn add_built(folder: &Dir, files: &mut Files) {
+fn add_embedded(folder: &Dir, files: &mut Files) {
     for entry in folder.entries() {
         match entry {
-            DirEntry::Dir(inner) => add_built(inner, files),
+            DirEntry::Dir(inner) => add_embedded(inner, files),
             DirEntry::File(file) => {
                 let text = String::from_utf8_lossy(file.contents());
                 files.insert(file.path().to_owned(), text.into_owned());
@@ -83,10 +83,10 @@ fn add_built(folder: &Dir, files: &mut Files) {
     }
 }
 
-fn add_edited(root: &Path, path: &Path, files: &mut Files) {
+fn add_from_disk(root: &Path, path: &Path, files: &mut Files) {
     if let Ok(entries) = std::fs::read_dir(root.join(path)) {
         for entry in entries.flatten() {
-            add_edited(root, &path.join(entry.file_name()), files);
+            add_from_disk(root, &path.join(entry.file_name()), files);
         }
     } else if let Ok(text) = std::fs::read_to_string(root.join(path)) {
         files.insert(path.to_owned(), text);

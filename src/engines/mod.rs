@@ -95,8 +95,8 @@ pub fn follow_renames(renamed: Vec<[Table; 2]>) {
 
 /// Checks whether an engine creates relations with such a name and such columns.
 pub fn create(name: &str, columns: &[String]) -> bool {
-    let mut shapes = all().into_iter().flat_map(|engine| engine.creates);
-    shapes.any(|shape| shape.fits(name, columns))
+    let mut patterns = all().into_iter().flat_map(|engine| engine.creates);
+    patterns.any(|pattern| pattern.fits(name, columns))
 }
 
 // These functions lie here, because they ask other engines about the tables.

@@ -40,7 +40,7 @@ errors! {
     invalid_batch(rows: i32) ERRCODE_INVALID_PARAMETER_VALUE,
         "a batch cannot have {rows} rows",
         "Pass a number of rows from 1 on.";
-    never_rests(table: &str, policy: &str) ERRCODE_INVALID_PARAMETER_VALUE,
+    not_idempotent(table: &str, policy: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "retention policy \"{policy}\" of table {table} gives a row another value each time",
         "Anonymize to an expression that gives an anonymized row the values it has.";
 }

@@ -1,7 +1,7 @@
 //! Cuts the passage with the most matches out of a text, in its author's spelling, and marks the matches.
 
 use super::query::{self, Stemmer};
-use super::terms::{readings, start};
+use super::terms::{first_characters, readings};
 use super::words::{is_unspaced, words};
 use std::collections::{HashMap, HashSet};
 use std::ops::Range;
@@ -12,7 +12,7 @@ const WORDS_BEFORE: usize = 5;
 
 /// Returns the passage as escaped HTML with `<b>` around the matches, or else as plain text with white brackets.
 pub fn excerpt(text: &str, query: &str, stem: Stemmer, is_html: bool) -> String {
-    let text = start(text, SEARCHED_CHARACTERS);
+    let text = first_characters(text, SEARCHED_CHARACTERS);
     let words = words(text);
     let matches = matches(text, &words, query, stem);
     let count = |first: &usize| {

@@ -1,6 +1,6 @@
 //! Reads what people type into a search box, and writes it as a `tsquery`.
 
-use super::terms::{readings, start};
+use super::terms::{first_characters, readings};
 use super::words::{is_unspaced, is_word_character};
 
 pub const QUERY_CHARACTERS: usize = 500;
@@ -22,7 +22,7 @@ pub struct SearchTerm<'a> {
 pub fn parse(query: &str) -> Vec<Vec<SearchTerm<'_>>> {
     let mut alternatives = Vec::new();
     let mut terms = Vec::new();
-    let mut rest = start(query, QUERY_CHARACTERS).trim();
+    let mut rest = first_characters(query, QUERY_CHARACTERS).trim();
     let mut follows_space = true;
     while !rest.is_empty() {
         // A minus before a digit is the sign of a number.

@@ -22,7 +22,7 @@ const SECRETS: [&str; 16] = [
 ];
 
 /// Words that make a secret of a following `key`.
-const KEYS: [&str; 10] = [
+const WORDS_BEFORE_KEY: [&str; 10] = [
     "api",
     "hashed",
     "private",
@@ -36,7 +36,7 @@ const KEYS: [&str; 10] = [
 ];
 
 /// Words that make a secret of a following `code`.
-const CODES: [&str; 6] = [
+const WORDS_BEFORE_CODE: [&str; 6] = [
     "recovery",
     "backup",
     "reset",
@@ -46,7 +46,7 @@ const CODES: [&str; 6] = [
 ];
 
 /// Last words of a fact about a secret, as in `password_changed_at`.
-const FACTS: [&str; 14] = [
+const METADATA_WORDS: [&str; 14] = [
     "at", "on", "date", "time", "expires", "expiry", "count", "limit", "length", "type", "id",
     "enabled", "required", "used",
 ];
@@ -56,16 +56,19 @@ pub fn looks_secret(column: &str) -> bool {
     let words = words(column);
     let words: Vec<_> = words.iter().map(String::as_str).collect();
     let is_secret_pair = |pair: &[&str]| match pair[1] {
-        "key" | "keys" => KEYS.contains(&pair[0]),
-        "code" | "codes" => CODES.contains(&pair[0]),
+        "key" | "keys" => WORDS_BEFORE_KEY.contains(&pair[0]),
+        "code" | "codes" => WORDS_BEFORE_CODE.contains(&pair[0]),
         _ => false,
     };
-    !is_fact(&words)
+    !is_metadata(&words)
         && (words.iter().any(|word| SECRETS.contains(word)) || words.windows(2).any(is_secret_pair))
 }
 
-fn is_fact(words: &[&str]) -> bool {
-    matches!(words, ["is" | "has", ..]) || words.last().is_some_and(|last| FACTS.contains(last))
+fn is_metadata(words: &[&str]) -> bool {
+    matches!(words, ["is" | "has", ..])
+        || words
+            .last()
+            .is_some_and(|last| METADATA_WORDS.contains(last))
 }
 
 /// PostgreSQL folds an unquoted `resetToken` to one word.
@@ -86,7 +89,7 @@ pub fn looks_like_secret_text(column: &str, others: &[&str]) -> bool {
             true
         }
         _ if ["passhash", "passcrypt", "rememberdigest"].contains(&own.concat().as_str()) => true,
-        _ => !is_fact(&own) && own.iter().any(is_secret),
+        _ => !is_metadata(&own) && own.iter().any(is_secret),
     }
 }
 
@@ -115,13 +118,13 @@ pub fn is_name_of_secret_table(table: &str) -> bool {
 }
 
 /// Words that a migration adds to the name of a column that it copies.
-const COPIES: &str = "copy new old backup bak tmp temp v previous prev former orig original legacy plain raw normalized lower";
+const COPY_WORDS: &str = "copy new old backup bak tmp temp v previous prev former orig original legacy plain raw normalized lower";
 
 /// Checks whether a column is named as a copy of another one, as `pin_backup` and `pin2` are of `pin`.
 pub fn looks_like_copy(column: &str, source: &str) -> bool {
     let core = |name| {
         let mut words = words(name);
-        words.retain(|word| COPIES.split(' ').all(|copy| copy != word));
+        words.retain(|word| COPY_WORDS.split(' ').all(|copy| copy != word));
         words
     };
     !core(source).is_empty() && core(column) == core(source)

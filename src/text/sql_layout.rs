@@ -67,8 +67,8 @@ enum TextSyntax {
 }
 
 /// Splits a text into words. SQL loses its `--` comments, which a line break would turn into code.
-fn words(mut rest: &str, language: TextSyntax) -> Vec<Word> {
-    let is_sql = language == TextSyntax::Sql;
+fn words(mut rest: &str, syntax: TextSyntax) -> Vec<Word> {
+    let is_sql = syntax == TextSyntax::Sql;
     let mut words = Vec::new();
     let mut word = Word::default();
     while let Some(character) = rest.chars().next() {
@@ -86,7 +86,7 @@ fn words(mut rest: &str, language: TextSyntax) -> Vec<Word> {
             length = rest.find('\n').unwrap_or(rest.len());
         } else if !is_inside_word && let Some(quoted) = quoted_length(rest) {
             length = quoted;
-            match language {
+            match syntax {
                 TextSyntax::Sql => word.text += &escape_quoted(&rest[..length]),
                 TextSyntax::Prose => word.text += &rest[..length],
             }
@@ -129,12 +129,12 @@ pub fn wrap_sql(sql: &str) -> Vec<String> {
     }
     let continuation = SQL_INDENT.repeat(2);
     let mut lines: Vec<String> = Vec::new();
-    for (place, Word { gap, text }) in words.iter().enumerate() {
+    for (index, Word { gap, text }) in words.iter().enumerate() {
         let own_indent = gap.rsplit_once('\n').map(|(_, indent)| indent);
         match lines.last_mut() {
             Some(line) if own_indent.is_none() && !line.ends_with(';') => {
                 // An argument stays on one line if any line has room for it.
-                let mut needed = item_width(&words[place..]);
+                let mut needed = item_width(&words[index..]);
                 if !line.ends_with([',', '(']) || continuation.len() + needed > WIDTH {
                     needed = gap.len() + width(text);
                 }

@@ -7,7 +7,7 @@ pub fn fill(statement: &str, value: impl Fn(&str) -> Option<String>) -> String {
     for part in parts {
         match part
             .split_once('>')
-            .and_then(|(hole, rest)| Some((value(hole)?, rest)))
+            .and_then(|(placeholder, rest)| Some((value(placeholder)?, rest)))
         {
             Some((text, rest)) => filled.extend([&text, rest]),
             None => filled.extend(["<", part]),
@@ -18,29 +18,29 @@ pub fn fill(statement: &str, value: impl Fn(&str) -> Option<String>) -> String {
 
 /// As [`fill`], for holes of any spelling, such as `@schema@`. Of two overlapping holes, the one that begins first is filled.
 pub fn substitute(template: &str, values: &[(&str, &str)]) -> String {
-    let places = values.iter().flat_map(|(hole, value)| {
+    let ranges = values.iter().flat_map(|(placeholder, value)| {
         template
-            .match_indices(hole)
-            .map(move |(start, _)| (start..start + hole.len(), *value))
+            .match_indices(placeholder)
+            .map(move |(start, _)| (start..start + placeholder.len(), *value))
     });
-    let mut places: Vec<_> = places.collect();
-    places.sort_by_key(|(place, _)| place.start);
+    let mut ranges: Vec<_> = ranges.collect();
+    ranges.sort_by_key(|(range, _)| range.start);
     let mut filled = String::with_capacity(template.len());
     let mut done = 0;
-    for (place, value) in places {
-        if place.start >= done {
-            filled.extend([&template[done..place.start], value]);
-            done = place.end;
+    for (range, value) in ranges {
+        if range.start >= done {
+            filled.extend([&template[done..range.start], value]);
+            done = range.end;
         }
     }
     filled + &template[done..]
 }
 
 #[cfg(test)]
-mod holes_of_statements {
+mod placeholders {
     #[test]
-    fn operators_and_filled_names_are_no_holes() {
-        let value = |hole: &str| (hole == "log").then(|| "\"<log>\"".to_owned());
+    fn operators_and_inserted_names_are_not_placeholders() {
+        let value = |placeholder: &str| (placeholder == "log").then(|| "\"<log>\"".to_owned());
         assert_eq!(
             super::fill("<log> <> 1 < 2 <log>", value),
             "\"<log>\" <> 1 < 2 \"<log>\""

@@ -12,7 +12,7 @@ const WORD_BYTES: usize = 200;
 pub const DOCUMENT_CHARACTERS: usize = 400_000;
 
 /// Returns the first `characters` characters.
-pub fn start(text: &str, characters: usize) -> &str {
+pub fn first_characters(text: &str, characters: usize) -> &str {
     if text.len() <= characters {
         return text;
     }
@@ -68,7 +68,7 @@ fn tokens(text: &str) -> String {
 pub fn document(text: &str, bytes: usize) -> String {
     // A lexeme needs padding, a count and a position.
     const OVERHEAD: usize = 4;
-    let tokens = readings(start(text, DOCUMENT_CHARACTERS)).concat();
+    let tokens = readings(first_characters(text, DOCUMENT_CHARACTERS)).concat();
     if tokens.len() * OVERHEAD <= bytes {
         return tokens;
     }

@@ -14,7 +14,7 @@ use std::collections::BTreeMap;
 
 type TextMap = BTreeMap<String, String>;
 
-pub fn texts(document: Option<Document>, argument: &str) -> TextMap {
+pub fn parse_text_map(document: Option<Document>, argument: &str) -> TextMap {
     serde_json::from_value(error::required(document, argument).0)
         .unwrap_or_else(|_| error::raise(error::input::not_texts(argument)))
 }

@@ -96,10 +96,10 @@ pub fn explain<'a>(
     };
     let broken = known.1.iter().find(|constraint| {
         !constraint.fields.iter().all(is_unchanged)
-            && !constraint.is_plainly_met(&new)
+            && !constraint.is_certainly_met(&new)
             && !constraint.check.passes(trigger)
     });
-    match broken.filter(|_| !lacks_a_value(table, &new)) {
+    match broken.filter(|_| !violates_not_null(table, &new)) {
         None => Ok(new),
         Some(broken) => Err(Refusal {
             report: error::input::refused(
@@ -114,19 +114,19 @@ pub fn explain<'a>(
 }
 
 impl Constraint {
-    fn is_plainly_met(&self, row: &TriggerTuple) -> bool {
+    fn is_certainly_met(&self, row: &TriggerTuple) -> bool {
         let (Some(clauses), [field]) = (&self.clauses, &self.fields[..]) else {
             return false;
         };
         match field.text(row) {
-            Some(text) => clauses.iter().all(|clause| clause.is_plainly_met(&text)),
+            Some(text) => clauses.iter().all(|clause| clause.is_certainly_met(&text)),
             None => row.value(field.stored).is_none(),
         }
     }
 }
 
 /// Checks whether the row breaks a NOT NULL constraint, which PostgreSQL reports first and with another SQLSTATE.
-fn lacks_a_value(table: &PgRelation, row: &TriggerTuple) -> bool {
+fn violates_not_null(table: &PgRelation, row: &TriggerTuple) -> bool {
     let columns = table.tuple_desc();
     let mut required = columns
         .iter()

@@ -102,7 +102,7 @@ impl Clause {
     }
 
     /// Checks whether a text plainly meets the condition, which saves evaluating the constraint twice.
-    pub fn is_plainly_met(&self, text: &str) -> bool {
+    pub fn is_certainly_met(&self, text: &str) -> bool {
         match self {
             Clause::Visible => text.bytes().any(|byte| byte.is_ascii_graphic()),
             Clause::Characters(most) => text.len() <= *most,

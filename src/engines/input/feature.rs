@@ -17,11 +17,11 @@ const NAME: &str = "value rules";
 const WRITES: &str = "BEFORE INSERT OR UPDATE";
 
 /// Sorts directly after the triggers of `protect_columns`, so that all others see clean values.
-const VALUES: &str = "_protect_values";
+const VALUES_TRIGGER: &str = "_protect_values";
 /// Sorts after the triggers that complete a row.
-const SENTENCES: &str = "zz_explain_checks";
+const SENTENCES_TRIGGER: &str = "zz_explain_checks";
 /// Sorts last, so that a statement takes the lock after those of the counters.
-const QUOTA: &str = "zz_count_quota";
+const QUOTA_TRIGGER: &str = "zz_count_quota";
 
 fn detach_call(table: &Table) -> String {
     format!("drop_value_rules({})", table.literal())
@@ -34,7 +34,7 @@ impl FeatureSpec for ValueRules {
     }
 
     fn triggers(&self) -> Vec<TriggerDefinition> {
-        let trigger = TriggerDefinition::per_row(VALUES, WRITES, "apply_value_rules");
+        let trigger = TriggerDefinition::per_row(VALUES_TRIGGER, WRITES, "apply_value_rules");
         Vec::from_iter((!self.columns.is_empty()).then_some(trigger))
     }
 
@@ -73,7 +73,7 @@ impl FeatureHooks for ValueRules {
     }
 
     fn label(&self, _table: &Table) -> Option<String> {
-        Some(VALUES.to_owned())
+        Some(VALUES_TRIGGER.to_owned())
     }
 }
 
@@ -85,7 +85,7 @@ impl FeatureSpec for Sentences {
 
     fn triggers(&self) -> Vec<TriggerDefinition> {
         vec![TriggerDefinition::per_row(
-            SENTENCES,
+            SENTENCES_TRIGGER,
             WRITES,
             "explain_checks",
         )]
@@ -111,7 +111,7 @@ impl FeatureHooks for Sentences {
     }
 
     fn label(&self, _table: &Table) -> Option<String> {
-        Some(SENTENCES.to_owned())
+        Some(SENTENCES_TRIGGER.to_owned())
     }
 }
 
@@ -122,14 +122,15 @@ impl FeatureSpec for Quota {
     }
 
     fn triggers(&self) -> Vec<TriggerDefinition> {
-        let trigger = TriggerDefinition::per_statement(QUOTA, "AFTER INSERT", "count_quota");
+        let trigger =
+            TriggerDefinition::per_statement(QUOTA_TRIGGER, "AFTER INSERT", "count_quota");
         vec![trigger.referencing("NEW TABLE AS new_rows")]
     }
 
     fn resolve_names(&mut self, _names: &mut NameResolver) {}
 
     fn find_problems(&self, check: &mut ProblemCollector) -> Option<()> {
-        if Quota::usage_beside(check.table).is_none() {
+        if Quota::usage_table(check.table).is_none() {
             check.refuse(errors::no_quota_usage(&check.table.name.to_string()));
         }
         Some(())
@@ -146,7 +147,7 @@ impl FeatureHooks for Quota {
     }
 
     fn label(&self, _table: &Table) -> Option<String> {
-        Some(QUOTA.to_owned())
+        Some(QUOTA_TRIGGER.to_owned())
     }
 }
 

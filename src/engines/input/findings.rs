@@ -15,15 +15,15 @@ pub fn columns() -> Vec<Finding> {
 
 fn finding(attachment: &Attachment) -> Option<Finding> {
     let (table, spec) = (&attachment.table, attachment.typed::<ValueRules>()?);
-    let mut back = spec.dropped.clone();
-    back.retain(|name| {
+    let mut recreated = spec.dropped.clone();
+    recreated.retain(|name| {
         lookup::column_number(table.oid, name).is_some() && !spec.columns.contains_key(name)
     });
-    let is_callers = catalog::has_privileges_of(catalog::current_user(), table.owner);
-    (is_callers && !back.is_empty()).then(|| {
+    let is_owner = catalog::has_privileges_of(catalog::current_user(), table.owner);
+    (is_owner && !recreated.is_empty()).then(|| {
         let detail = format!(
             "dropped and added again, so they accept any value: {}",
-            back.join(", ")
+            recreated.join(", ")
         );
         let advice = format!("Repeat your call of create_value_rules for {}.", table.name);
         Finding::warning(&table.name, detail).with_fix(Fix::advice(advice))

@@ -39,8 +39,8 @@ fn create_value_rules(
     let _snapshot = Snapshot::PerQuery.enter();
     attach::attach(
         required(table, "table").oid(),
-        attach::texts(columns, "columns"),
-        attach::texts(checks, "checks"),
+        attach::parse_text_map(columns, "columns"),
+        attach::parse_text_map(checks, "checks"),
         quota,
     );
 }
@@ -74,7 +74,7 @@ fn value_rules(
             column.name,
             Some(column.rule.name.to_owned()),
             None,
-            column.rule.bound(),
+            column.rule.limit_requirement(),
         )
     });
     let constraints =

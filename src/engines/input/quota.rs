@@ -71,7 +71,7 @@ impl TableQuota {
     fn of(trigger: &PgTrigger, table: &PgRelation) -> TableQuota {
         let spec: spec::Quota = argument::of(trigger);
         let missing = || error::input::no_quota_usage(&catalog::qualified_name(table));
-        let counts = spec::Quota::usage_beside(&Table::existing(table.oid()))
+        let counts = spec::Quota::usage_table(&Table::existing(table.oid()))
             .unwrap_or_else(|| error::raise(missing()));
         let usage = counts.name.to_string();
         let count = format!(

@@ -5,7 +5,7 @@ use pgrx::guc::{GucContext, GucFlags, GucRegistry, GucSetting};
 use std::ffi::CStr;
 
 const PREFIX: &str = "community_core.quota_";
-const LIFTED: i32 = -1;
+const DISABLED: i32 = -1;
 
 static IS_ENFORCED: GucSetting<bool> = GucSetting::<bool>::new(true);
 
@@ -56,7 +56,7 @@ pub fn register() {
             c"Rows of this kind that one member may add to a module in a day.",
             c"Superusers only. -1 disables the quota.",
             &quota.limit,
-            LIFTED,
+            DISABLED,
             i32::MAX,
             GucContext::Suset,
             GucFlags::default(),
@@ -70,5 +70,5 @@ pub fn limit(name: &str) -> Option<i32> {
         let known: Vec<_> = QUOTAS.iter().map(QuotaSetting::name).collect();
         error::raise(error::unknown_setting(name, &known.join(", ")));
     };
-    Some(quota.limit.get()).filter(|limit| *limit != LIFTED && IS_ENFORCED.get())
+    Some(quota.limit.get()).filter(|limit| *limit != DISABLED && IS_ENFORCED.get())
 }

@@ -83,7 +83,7 @@ impl ValueRule {
     }
 
     /// Returns the limit as the end of a sentence about the column.
-    pub fn bound(self) -> String {
+    pub fn limit_requirement(self) -> String {
         let limit = self.limit;
         match self.kind {
             RuleKind::List => format!(
@@ -97,14 +97,14 @@ impl ValueRule {
     }
 
     /// Returns the size above which a text is refused unread: four bytes a character, and room for what cleaning removes.
-    fn most_bytes(self) -> usize {
+    fn max_input_bytes(self) -> usize {
         4 * self.limit + 4000
     }
 
     /// Returns the clean form of a text, or the requirement that it misses.
     pub fn clean(self, text: &str) -> Result<String, String> {
-        if text.len() > self.most_bytes() {
-            return Err(self.bound());
+        if text.len() > self.max_input_bytes() {
+            return Err(self.limit_requirement());
         }
         let cleaned = match self.kind {
             RuleKind::Text | RuleKind::List | RuleKind::Json | RuleKind::Finite => text.to_owned(),
@@ -131,7 +131,7 @@ impl ValueRule {
             RuleKind::Link => clean::trim(text).to_owned(),
         };
         if cleaned.chars().count() > self.limit {
-            return Err(self.bound());
+            return Err(self.limit_requirement());
         }
         Ok(cleaned)
     }
@@ -145,11 +145,11 @@ impl ValueRule {
     ) -> bool {
         matches!(self.kind, RuleKind::Text | RuleKind::Json)
             && field.size(new) <= field.size(old)
-            && self.judge(field, old).is_err()
+            && self.validate(field, old).is_err()
     }
 
     /// Returns the text that replaces a row's value, if any, or the requirement that the value misses.
-    pub fn judge(
+    pub fn validate(
         self,
         field: MeasuredColumn,
         row: &TriggerTuple,
@@ -160,7 +160,7 @@ impl ValueRule {
             RuleKind::List => size <= limit * BYTES_PER_ENTRY && field.cardinality(row) <= limit,
             RuleKind::Json => size <= limit && field.is_document_within(row, JSON_LEVELS, limit),
             RuleKind::Text if size <= limit => true,
-            _ if size > self.most_bytes() => false,
+            _ if size > self.max_input_bytes() => false,
             _ => match field.text(row) {
                 Some(text) => {
                     return Ok(Some(self.clean(&text)?).filter(|cleaned| *cleaned != text));
@@ -171,7 +171,7 @@ impl ValueRule {
         if is_within {
             Ok(None)
         } else {
-            Err(self.bound())
+            Err(self.limit_requirement())
         }
     }
 }

@@ -27,7 +27,7 @@ pub struct Quota {
 
 impl Quota {
     /// Returns the table that holds the counts.
-    pub fn usage_beside(table: &Table) -> Option<Table> {
+    pub fn usage_table(table: &Table) -> Option<Table> {
         Table::named(&table.name_in_schema(&None, "quota_usage"))
             .filter(|usage| usage.owner == table.owner)
     }

@@ -43,8 +43,8 @@ pub struct StoredValue {
 impl StoredValue {
     pub fn of(table: &PgRelation, column: &str) -> StoredValue {
         let keys = query::rows(UNIQUE_KEYS, &[table.oid().into()], |row| {
-            let read_by = |place| {
-                row.get::<String>(place)
+            let read_by = |position| {
+                row.get::<String>(position)
                     .map_or(Vec::new(), |tree| tree::stored_columns(&tree))
             };
             let names = |numbers: &[i16]| {
@@ -92,20 +92,20 @@ impl ConflictQuery {
             .map(String::as_str)
             .chain([column])
         {
-            let (name, place) = argument(name);
+            let (name, position) = argument(name);
             conditions.push(format!(
-                "pg_catalog.record_image_eq(ROW(t.{name}), ROW(${place}))"
+                "pg_catalog.record_image_eq(ROW(t.{name}), ROW(${position}))"
             ));
         }
         for name in &key.plain {
-            let (name, place) = argument(name);
-            conditions.push(format!("t.{name} OPERATOR(pg_catalog.=) ${place}"));
+            let (name, position) = argument(name);
+            conditions.push(format!("t.{name} OPERATOR(pg_catalog.=) ${position}"));
         }
         let compared = conditions.len();
         if let Some(predicate) = &key.predicate {
             let values = key.in_predicate.iter().map(|name| {
-                let (name, place) = argument(name);
-                format!("${place} AS {name}")
+                let (name, position) = argument(name);
+                format!("${position} AS {name}")
             });
             let new = values.collect::<Vec<_>>().join(", ");
             // Two rows conflict only if the index holds both.

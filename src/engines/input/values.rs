@@ -66,9 +66,9 @@ pub fn apply<'a>(
         {
             continue;
         }
-        match column.rule.judge(column.field, &new) {
+        match column.rule.validate(column.field, &new) {
             Ok(None) => {}
-            _ if column.is_old_value(table, old.as_ref(), &new) => {}
+            _ if column.is_exempt(table, old.as_ref(), &new) => {}
             Ok(Some(text)) => cleaned.push((column.field.stored, Utf8(text).into_datum())),
             Err(requirement) => {
                 return Err(Refusal {
@@ -90,7 +90,7 @@ pub fn apply<'a>(
 impl RuledColumn {
     /// Checks whether the value was in the database before: a dump restores it, an upsert repeats it, or the owner's
     /// code edits it. An erasure must not fail because the text that it redacts is older than the limit.
-    fn is_old_value(
+    fn is_exempt(
         &self,
         table: &PgRelation,
         old: Option<&TriggerTuple>,

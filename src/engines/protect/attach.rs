@@ -12,7 +12,7 @@ use pgrx::pg_sys::Oid;
 use serde_json::Value;
 use std::collections::{BTreeMap, HashSet};
 
-pub fn functions(document: Value) -> BTreeMap<String, String> {
+pub fn parse_functions(document: Value) -> BTreeMap<String, String> {
     let text = document.to_string();
     serde_json::from_value(document)
         .unwrap_or_else(|_| error::raise(error::protect::invalid_functions(&text)))
@@ -32,9 +32,9 @@ pub fn attach(table: Oid, protection: &Protection) {
         }
     }
     if !module_script::is_running()
-        && let Some(former) = store::read(table)
+        && let Some(previous) = store::read(table)
     {
-        warn_of_module_columns(table, &former, protection);
+        warn_of_module_columns(table, &previous, protection);
     }
     store::write(table, protection);
 }
@@ -46,23 +46,23 @@ pub fn detach(table: Oid) -> bool {
         .for_removal(table, &Protection::default())
         .acquire();
 
-    let Some(former) = store::take(table) else {
+    let Some(previous) = store::take(table) else {
         return false;
     };
-    warn_of_module_columns(table, &former, &Protection::default());
+    warn_of_module_columns(table, &previous, &Protection::default());
     true
 }
 
 /// Names the columns of a module that lose a protection. The module's policies rely on them.
-fn warn_of_module_columns(table: Oid, former: &Protection, new: &Protection) {
+fn warn_of_module_columns(table: Oid, previous: &Protection, new: &Protection) {
     let name = RelationName::of(table).unwrap_or_default();
     let Some(module) = module_tables::installed_module(&name) else {
         return;
     };
     let mut lost = module_tables::columns(&name);
     lost.retain(|column| {
-        former.guards_insert(column) && !new.guards_insert(column)
-            || former.guards_update(column) && !new.guards_update(column)
+        previous.guards_insert(column) && !new.guards_insert(column)
+            || previous.guards_update(column) && !new.guards_update(column)
     });
     if !lost.is_empty() {
         let repair = format!(

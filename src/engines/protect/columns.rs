@@ -13,7 +13,7 @@ use pgrx::prelude::*;
 use pgrx::{AllocatedByPostgres, PgRelation};
 
 /// The protection of one table, with what the catalog says of its columns.
-struct Protected {
+struct ProtectedTable {
     /// The table, and those of which it is a partition.
     tables: Vec<pg_sys::Oid>,
     name: String,
@@ -38,14 +38,14 @@ struct ProtectedColumn {
     default: ColumnDefault,
 }
 
-impl Cacheable for Protected {
+impl Cacheable for ProtectedTable {
     fn depends_on(&self, table: pg_sys::Oid) -> bool {
         self.tables.contains(&table)
     }
 }
 
 backend_state! {
-    static CACHE: &'static TriggerCache<Protected> = TriggerCache::leak();
+    static CACHE: &'static TriggerCache<ProtectedTable> = TriggerCache::leak();
 }
 
 pub fn protect<'a>(
@@ -54,27 +54,27 @@ pub fn protect<'a>(
 ) -> Option<PgHeapTuple<'a, AllocatedByPostgres>> {
     let identity = catalog::trigger_identity(trigger);
     let protected =
-        CACHE.with(|cache| cache.get(identity.oid, || Protected::of(trigger, &identity)));
+        CACHE.with(|cache| cache.get(identity.oid, || ProtectedTable::of(trigger, &identity)));
     let user = catalog::current_user();
     let (old, new) = TriggerTuple::old_and_new(trigger);
     let mut new = new?;
     if catalog::has_privileges_of(user, protected.owner) {
         return Some(new.into_result());
     }
-    let is_server = protected
+    let is_service = protected
         .service_role
         .is_some_and(|role| catalog::has_privileges_of(user, role));
     match (identity.is_before, old) {
-        (true, None) => protected.reset_to_defaults(&mut new, is_server),
-        (true, Some(old)) => protected.keep_old_values(&old, &mut new, is_server, kind),
-        (false, _) if !is_server => protected.require_defaults(&new),
+        (true, None) => protected.reset_to_defaults(&mut new, is_service),
+        (true, Some(old)) => protected.keep_old_values(&old, &mut new, is_service, kind),
+        (false, _) if !is_service => protected.require_defaults(&new),
         (false, _) => (),
     }
     Some(new.into_result())
 }
 
-impl Protected {
-    fn of(trigger: &PgTrigger, identity: &catalog::TriggerIdentity) -> Protected {
+impl ProtectedTable {
+    fn of(trigger: &PgTrigger, identity: &catalog::TriggerIdentity) -> ProtectedTable {
         let relation = &identity.relation;
         let name = catalog::qualified_name(relation);
         let protection: Protection = argument::of(trigger);
@@ -88,7 +88,7 @@ impl Protected {
                 .filter_map(|name| ProtectedColumn::of(&tables, name, &memory))
                 .collect()
         };
-        Protected {
+        ProtectedTable {
             tables: oids,
             owner: catalog::owner(relation),
             service_role: catalog::role(c"service_role"),
@@ -111,15 +111,15 @@ impl Protected {
     }
 
     /// Columns whose value is the database's, for this client.
-    fn kept(&self, is_server: bool) -> impl Iterator<Item = &ProtectedColumn> {
-        let server = if is_server { &[][..] } else { &self.server };
+    fn ignored_columns(&self, is_service: bool) -> impl Iterator<Item = &ProtectedColumn> {
+        let server = if is_service { &[][..] } else { &self.server };
         self.maintained.iter().chain(server)
     }
 
-    fn reset_to_defaults(&self, new: &mut TriggerTuple, is_server: bool) {
+    fn reset_to_defaults(&self, new: &mut TriggerTuple, is_service: bool) {
         let evaluator = DefaultEvaluator::new();
         let changed: Vec<_> = self
-            .kept(is_server)
+            .ignored_columns(is_service)
             .map(|column| (column.stored, evaluator.value(&column.default)))
             .filter(|(stored, default)| !is_same(*stored, new.value(*stored), *default))
             .collect();
@@ -130,7 +130,7 @@ impl Protected {
         &self,
         old: &TriggerTuple,
         new: &mut TriggerTuple,
-        is_server: bool,
+        is_service: bool,
         kind: WriteKind,
     ) {
         let is_changed = |column: &&ProtectedColumn| {
@@ -141,24 +141,24 @@ impl Protected {
             )
         };
         let mut kept: Vec<_> = self
-            .kept(is_server)
+            .ignored_columns(is_service)
             .chain(&self.key)
             .filter(is_changed)
             .collect();
         for column in self.immutable.iter().filter(is_changed) {
-            if !column.is_cut_to_milliseconds(old, new) {
+            if !column.is_truncated_to_milliseconds(old, new) {
                 error::raise(errors::immutable(&column.name, &self.name));
             }
             kept.push(column);
         }
-        if !is_server {
+        if !is_service {
             for (column, function) in &self.functions {
                 if !is_changed(&column) {
                     continue;
                 }
                 // An upsert that names every column sends the default: that is no attempt to change it.
-                let is_filler = kind == WriteKind::Upsert && column.has_default(new);
-                if !is_filler && !column.is_cut_to_milliseconds(old, new) {
+                let is_upserted_default = kind == WriteKind::Upsert && column.has_default(new);
+                if !is_upserted_default && !column.is_truncated_to_milliseconds(old, new) {
                     error::raise(errors::has_function(&column.name, &self.name, function));
                 }
                 kept.push(column);
@@ -210,7 +210,7 @@ impl ProtectedColumn {
     }
 
     /// Checks whether a client sent the old time as its dates hold it, without the microseconds.
-    fn is_cut_to_milliseconds(&self, old: &TriggerTuple, new: &TriggerTuple) -> bool {
+    fn is_truncated_to_milliseconds(&self, old: &TriggerTuple, new: &TriggerTuple) -> bool {
         let microseconds =
             |row: &TriggerTuple| row.value(self.stored).map(|value| value.value() as i64);
         match (microseconds(old), microseconds(new)) {

@@ -49,7 +49,7 @@ impl FeatureSpec for Protection {
         names.marked_column_keys(&mut self.functions);
         if !names.uses.dropped.is_empty() {
             let dropped = self.dropped.get_or_insert_default();
-            dropped.copy_from(&before, |name| names.uses.dropped.contains(name));
+            dropped.extend_from(&before, |name| names.uses.dropped.contains(name));
         }
     }
 

@@ -16,24 +16,27 @@ pub fn columns() -> Vec<Finding> {
 
 fn finding(attachment: &Attachment) -> Option<Finding> {
     let (table, spec) = (&attachment.table, attachment.typed::<Protection>()?);
-    let is_back = |name: &String| {
+    let is_recreated = |name: &String| {
         lookup::column_number(table.oid, name).is_some() && !spec.columns().any(|own| own == name)
     };
     let dropped = spec.dropped.as_ref()?;
-    let back: Vec<_> = dropped
+    let recreated: Vec<_> = dropped
         .columns()
-        .filter(|name| is_back(name))
+        .filter(|name| is_recreated(name))
         .cloned()
         .collect();
-    if back.is_empty() || !catalog::has_privileges_of(catalog::current_user(), table.owner) {
+    if recreated.is_empty() || !catalog::has_privileges_of(catalog::current_user(), table.owner) {
         return None;
     }
-    let mut whole = spec.clone();
-    whole.copy_from(dropped, is_back);
+    let mut repaired = spec.clone();
+    repaired.extend_from(dropped, is_recreated);
     let detail = format!(
         "dropped and added again, so clients can write them: {}",
-        back.join(", ")
+        recreated.join(", ")
     );
-    let fix = Fix::repair("to protect them again", select(&whole.create_call(table)?));
+    let fix = Fix::repair(
+        "to protect them again",
+        select(&repaired.create_call(table)?),
+    );
     Some(Finding::warning(&table.name, detail).with_fix(fix))
 }

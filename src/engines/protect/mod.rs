@@ -32,7 +32,7 @@ fn protect_columns(
             immutable: required(immutable, "immutable").0,
             server: required(server, "server").0,
             initial: required(initial, "initial").0,
-            functions: attach::functions(required(functions, "functions").0),
+            functions: attach::parse_functions(required(functions, "functions").0),
             dropped: None,
         },
     );

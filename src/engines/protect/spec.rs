@@ -20,18 +20,18 @@ pub struct Protection {
 
 impl Protection {
     /// Gives the columns that `is_meant` accepts the protection that they have in `other`.
-    pub fn copy_from(&mut self, other: &Protection, is_meant: impl Fn(&String) -> bool) {
+    pub fn extend_from(&mut self, other: &Protection, is_selected: impl Fn(&String) -> bool) {
         for (own, others) in [
             (&mut self.maintained, &other.maintained),
             (&mut self.immutable, &other.immutable),
             (&mut self.server, &other.server),
             (&mut self.initial, &other.initial),
         ] {
-            own.extend(others.iter().filter(|name| is_meant(name)).cloned());
+            own.extend(others.iter().filter(|name| is_selected(name)).cloned());
         }
         let functions = other.functions.clone().into_iter();
         self.functions
-            .extend(functions.filter(|(name, _)| is_meant(name)));
+            .extend(functions.filter(|(name, _)| is_selected(name)));
     }
 
     /// Checks whether an app role is kept from choosing the column's first value.

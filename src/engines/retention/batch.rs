@@ -1,8 +1,8 @@
 //! Applies a policy to a batch of rows. It locks the oldest rows that are due, and treats them in one statement. If a
 //! row fails, for example because another table refers to it, the batch is split, so that only that row stays.
 
-use super::copies::{LogCopies, chosen};
 use super::idle;
+use super::log_copies::{LogCopies, restrict_to_rows};
 use super::policy::{self, Policy};
 use crate::attachment::table::Table;
 use crate::error::{self, retention as errors};
@@ -26,9 +26,9 @@ pub struct Batch<'a> {
     is_due: String,
     /// Locks $3 rows that are due before $1, the oldest first, and if $2 is a row, those after it. Rows that another
     /// session has locked wait for the next run.
-    choose: String,
+    lock_sql: String,
     /// Treats the rows $1 and returns how many, or NULL if it would treat one of them again.
-    treat: String,
+    action_sql: String,
 }
 
 #[derive(Default)]
@@ -48,14 +48,14 @@ impl<'a> Batch<'a> {
         let column = catalog::column(table, &spec.age_column);
         let age_type = catalog::type_name(column.type_oid, column.type_mod);
         let age = format!("t.{}", quote_ident(&column.name));
-        let (treat, is_undone) = treatment(table, policy);
-        let conditions = spec.condition.iter().chain(&is_undone);
+        let (action_sql, needs_update) = action_statement(table, policy);
+        let conditions = spec.condition.iter().chain(&needs_update);
         let conditions: String = conditions.map(|sql| format!(" AND ({sql})")).collect();
         let is_due = format!("{age} < $1{conditions}");
         Batch {
             policy,
             cutoff,
-            choose: format!(
+            lock_sql: format!(
                 "SELECT concat_ws('|', t.tableoid, t.ctid, {age}) FROM {name} AS t WHERE {is_due}
                      AND ($2::text IS NULL OR ({age}, t.tableoid, t.ctid)
                           > (split_part($2, '|', 3)::{age_type}, split_part($2, '|', 1)::oid, split_part($2, '|', 2)::tid))
@@ -63,19 +63,19 @@ impl<'a> Batch<'a> {
             ),
             age,
             is_due,
-            treat,
+            action_sql,
         }
     }
 
     /// Plans the statements, so that PostgreSQL says what is wrong with them. Runs none and fires no trigger.
-    pub fn rehearse(&self) {
-        self.choose("EXPLAIN ", 1, None);
+    pub fn require_plannable(&self) {
+        self.lock_due_rows("EXPLAIN ", 1, None);
         let no_rows: Vec<String> = Vec::new();
-        query::values::<String>(&format!("EXPLAIN {}", self.treat), &[no_rows.into()]);
+        query::values::<String>(&format!("EXPLAIN {}", self.action_sql), &[no_rows.into()]);
     }
 
     /// Returns how many rows are due, and the age of the oldest. With `percent`, it reads only that share of the pages.
-    pub fn due(
+    pub fn count_due(
         &self,
         at_most: Option<i64>,
         percent: Option<f64>,
@@ -93,13 +93,13 @@ impl<'a> Batch<'a> {
         due.into_iter().next().unwrap_or_default()
     }
 
-    fn choose(&self, explain: &str, size: i32, after: Option<&str>) -> Vec<String> {
-        let sql = format!("{explain}{}", self.choose);
+    fn lock_due_rows(&self, explain: &str, size: i32, after: Option<&str>) -> Vec<String> {
+        let sql = format!("{explain}{}", self.lock_sql);
         query::values(&sql, &[self.cutoff.into(), after.into(), size.into()])
     }
 
     fn apply(&self, size: i32, after: Option<&str>) -> BatchOutcome {
-        let rows = self.choose("", size, after);
+        let rows = self.lock_due_rows("", size, after);
         let mut outcome = BatchOutcome {
             last: rows.last().cloned(),
             ..BatchOutcome::default()
@@ -114,32 +114,33 @@ impl<'a> Batch<'a> {
 
         let (mut rest, mut count) = (&rows[..], rows.len());
         while !rest.is_empty() {
-            let (some, others) = rest.split_at(count.min(rest.len()));
-            let treat = || query::value::<i64>(Unpinned(&self.treat), &[some.to_vec().into()]);
-            match attempt(|| copies.erasing(some, || path.run(treat))) {
+            let (chunk, others) = rest.split_at(count.min(rest.len()));
+            let run_action =
+                || query::value::<i64>(Unpinned(&self.action_sql), &[chunk.to_vec().into()]);
+            match attempt(|| copies.erasing(chunk, || path.run(run_action))) {
                 Ok(Some(treated)) => {
                     outcome.treated += treated;
-                    outcome.stayed += some.len() as i64 - treated;
+                    outcome.stayed += chunk.len() as i64 - treated;
                     (rest, count) = (others, count * 8);
                 }
                 Ok(None) => {
                     let (table, name) = (&self.policy.table_name, &self.policy.spec.name);
-                    error::raise(errors::never_rests(table, name))
+                    error::raise(errors::not_idempotent(table, name))
                 }
                 Err(failure) => {
-                    if is_about_no_row(sql_error_code(&failure)) {
+                    if is_server_error(sql_error_code(&failure)) {
                         failure.rethrow();
                     }
                     if outcome.failure.is_none() {
                         // A statement that cannot be planned fails for each row alike.
-                        self.rehearse();
+                        self.require_plannable();
                         outcome.failure = Some(message(&failure));
                     }
-                    if some.len() == 1 {
+                    if chunk.len() == 1 {
                         outcome.stayed += 1;
                         rest = others;
                     }
-                    count = some.len().div_ceil(8);
+                    count = chunk.len().div_ceil(8);
                 }
             }
         }
@@ -148,7 +149,7 @@ impl<'a> Batch<'a> {
 }
 
 /// Checks for errors of the session or the server, such as a cancelled query or a full disk.
-fn is_about_no_row(code: PgSqlErrorCode) -> bool {
+fn is_server_error(code: PgSqlErrorCode) -> bool {
     use PgSqlErrorCode::{ERRCODE_DISK_FULL, ERRCODE_IO_ERROR, ERRCODE_QUERY_CANCELED};
     let class = |code: PgSqlErrorCode| code as i32 & 0xfff;
     let others = [ERRCODE_QUERY_CANCELED, ERRCODE_DISK_FULL, ERRCODE_IO_ERROR];
@@ -156,9 +157,9 @@ fn is_about_no_row(code: PgSqlErrorCode) -> bool {
 }
 
 /// The statement that treats rows, and the condition of a row that it has yet to treat.
-fn treatment(table: &PgRelation, policy: &Policy) -> (String, Option<String>) {
+fn action_statement(table: &PgRelation, policy: &Policy) -> (String, Option<String>) {
     let (name, columns) = (&policy.table_name, &policy.spec.columns);
-    let rows = chosen("t");
+    let rows = restrict_to_rows("t");
     if columns.is_empty() || policy.spec.summary.is_some() {
         let summarized = policy.spec.summary.iter();
         let summarized = summarized.map(|summary| summarize(table, summary, columns));
@@ -188,7 +189,7 @@ fn treatment(table: &PgRelation, policy: &Policy) -> (String, Option<String>) {
         columns.collect::<Vec<_>>().join(", ")
     };
     // Compares the stored bytes: not every type has an operator for equality.
-    let mut is_undone = format!(
+    let mut needs_update = format!(
         "ROW({})::record OPERATOR(pg_catalog.*<>) ROW({})::record",
         list(&|column, _| format!("t.{column}")),
         list(&|_, sql| sql.clone()),
@@ -196,30 +197,30 @@ fn treatment(table: &PgRelation, policy: &Policy) -> (String, Option<String>) {
     // In this form, a partial index can hold only the rows that are left to empty.
     if policy.spec.action == "null" {
         let is_filled = |name: &String| format!("t.{} IS DISTINCT FROM NULL", quote_ident(name));
-        is_undone = columns
+        needs_update = columns
             .keys()
             .map(is_filled)
             .collect::<Vec<_>>()
             .join(" OR ");
     }
     let sql = format!(
-        "WITH changed AS (UPDATE {name} AS t SET {} FROM {rows} RETURNING {is_undone} AS again)
+        "WITH changed AS (UPDATE {name} AS t SET {} FROM {rows} RETURNING {needs_update} AS again)
          SELECT CASE WHEN bool_or(again) THEN NULL ELSE count(*) END FROM changed",
         list(&|column, sql| format!("{column} = {sql}"))
     );
-    (sql, Some(is_undone))
+    (sql, Some(needs_update))
 }
 
 /// Adds the deleted rows to the summary. What is no aggregate is the key; an aggregate that does not add up across batches
 /// is taken for one, too, and PostgreSQL refuses it (42803).
-fn summarize(table: &PgRelation, summary: &str, figures: &BTreeMap<String, String>) -> String {
+fn summarize(table: &PgRelation, summary: &str, expressions: &BTreeMap<String, String>) -> String {
     let (mut columns, mut values, mut merged) = (Vec::new(), Vec::new(), Vec::new());
     let (mut keys, mut key_values) = (Vec::new(), Vec::new());
-    for (column, sql) in figures {
-        let (column, figure) = (quote_ident(column), Expression::resolve(sql, table));
-        let value = with_explicit_casts(&figure.sql, table);
+    for (column, sql) in expressions {
+        let (column, expression) = (quote_ident(column), Expression::resolve(sql, table));
+        let value = with_explicit_casts(&expression.sql, table);
         let (old, new) = (format!("s.{column}"), format!("excluded.{column}"));
-        match figure.aggregate.as_deref() {
+        match expression.aggregate.as_deref() {
             Some("count" | "sum") => {
                 merged.push(format!("{column} = coalesce({old} + {new}, {old}, {new})"))
             }

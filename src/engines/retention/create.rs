@@ -2,8 +2,8 @@
 //! night.
 
 use super::batch::Batch;
-use super::policy::{Policy, all, open, safely, trigger_path};
-use super::spec::{LOGGED, Retention, TRIGGER};
+use super::policy::{Policy, all, open, trigger_path, with_fixed_settings};
+use super::spec::{LOG_COLUMNS, Retention, TRIGGER_PREFIX};
 use crate::attachment::locks::SetupLocks;
 use crate::attachment::table::Table;
 use crate::attachment::{check, module_script, side_tables, store};
@@ -40,7 +40,7 @@ pub fn create(
     lock_for_create(&Table::existing(table), &spec);
 
     let replaced = replaced_by(table, &spec);
-    warn(&spec, &replaced);
+    warn_of_replaced(&spec, &replaced);
     if spec.columns.is_empty() || spec.summary.is_some() {
         warn_of_cascades(table, &table_name);
     }
@@ -54,7 +54,7 @@ pub fn create(
         make_log(schema.unwrap_or(relation.namespace()), &policy, owner);
         check::require_valid(table, &policy.spec);
         let now = pgrx::datum::datetime_support::now();
-        Batch::of(&relation, &policy, policy.cutoff(now)).rehearse();
+        Batch::of(&relation, &policy, policy.cutoff(now)).require_plannable();
         // PostgreSQL refuses to alter a table that is open.
         drop(relation);
         store::write(table, &policy.spec);
@@ -65,7 +65,7 @@ pub fn create(
             store::remove(table, &old.spec);
         }
     };
-    safely(|| RoleSwitch::restricted(owner).run(work));
+    with_fixed_settings(|| RoleSwitch::restricted(owner).run(work));
 
     let derive = || trigger_path(&Table::existing(table), &policy.spec);
     check::require_that(table, |check| check.writes_under(derive));
@@ -122,7 +122,7 @@ fn log_schema(table: &Table, log: &str) -> Option<String> {
 
 fn policy_name(given: Option<&str>, spec: &Retention) -> String {
     // PostgreSQL cuts the trigger's name there.
-    const LONGEST: usize = 63 - TRIGGER.len();
+    const LONGEST: usize = 63 - TRIGGER_PREFIX.len();
     match given {
         Some(name) if (1..=LONGEST).contains(&name.len()) => name.to_owned(),
         Some(name) => error::raise(errors::invalid_name(name, LONGEST)),
@@ -134,7 +134,7 @@ fn policy_name(given: Option<&str>, spec: &Retention) -> String {
 }
 
 /// Warns of replaced policies that treated other data.
-fn warn(new: &Retention, replaced: &[Policy]) {
+fn warn_of_replaced(new: &Retention, replaced: &[Policy]) {
     for Policy {
         table_name,
         spec: old,
@@ -222,7 +222,7 @@ fn make_log(schema: &str, policy: &Policy, owner: pg_sys::Oid) {
             if catalog::owner(&catalog::open_table(oid, lock)) != owner {
                 error::raise(errors::log_of_another(&name, &policy.table_name));
             }
-            if LOGGED.iter().any(|column| lookup::column_number(oid, column).is_none()) {
+            if LOG_COLUMNS.iter().any(|column| lookup::column_number(oid, column).is_none()) {
                 error::raise(errors::not_a_log(&name));
             }
         }

@@ -1,7 +1,7 @@
 //! Counts the rows that the caller's policies have yet to treat.
 
 use super::batch::Batch;
-use super::policy::{self, Policy, safely};
+use super::policy::{self, Policy, with_fixed_settings};
 use crate::attachment::finding::Finding;
 use crate::attachment::fix::Fix;
 use crate::attachment::guard;
@@ -29,10 +29,10 @@ pub struct Due {
     pub is_sample: bool,
 }
 
-pub fn all(now: TimestampWithTimeZone, at_most: Option<i64>, reading: ScanExtent) -> Vec<Due> {
+pub fn all(now: TimestampWithTimeZone, at_most: Option<i64>, extent: ScanExtent) -> Vec<Due> {
     // The rollback gives the locks back, so many policies need no more of them than one.
-    let briefly = |policy| run_and_roll_back(|| of(policy, now, at_most, reading));
-    policy::all(None).into_iter().map(briefly).collect()
+    let count = |policy| run_and_roll_back(|| of(policy, now, at_most, extent));
+    policy::all(None).into_iter().map(count).collect()
 }
 
 fn open(policy: &Policy) -> PgRelation {
@@ -43,16 +43,16 @@ pub fn of(
     policy: Policy,
     now: TimestampWithTimeZone,
     at_most: Option<i64>,
-    reading: ScanExtent,
+    extent: ScanExtent,
 ) -> Due {
-    safely(|| {
+    with_fixed_settings(|| {
         let table = open(&policy);
         let (cutoff, column) = (policy.cutoff(now), &policy.spec.age_column);
-        let percent = match reading {
+        let percent = match extent {
             ScanExtent::Whole => None,
             ScanExtent::Brief => affordable_percent(policy.table, vec![column.clone()]),
         };
-        let count = || Batch::of(&table, &policy, cutoff).due(at_most, percent);
+        let count = || Batch::of(&table, &policy, cutoff).count_due(at_most, percent);
         let (rows, oldest) = RoleSwitch::restricted(catalog::owner(&table)).run(count);
         Due {
             is_sample: percent.is_some(),

@@ -1,6 +1,6 @@
 //! Searches a sample of the log for expired values that have left their table, and that an erasure can still take.
 
-use super::policy::{self, Policy, safely};
+use super::policy::{self, Policy, with_fixed_settings};
 use crate::attachment::finding::Finding;
 use crate::attachment::fix::Fix;
 use crate::attachment::guard;
@@ -20,7 +20,7 @@ const PERCENT: &str = "
 SELECT least(100, 100.0 * 200 * current_setting('block_size')::int / greatest(pg_relation_size($1::oid), 1))::float8";
 
 /// Lists the table of a policy and those to which its deletions cascade.
-fn reached(policy: &Policy) -> Vec<Oid> {
+fn affected_tables(policy: &Policy) -> Vec<Oid> {
     let mut tables = vec![policy.table];
     if deletes(policy) {
         tables.extend(catalog::constraints::cascade_targets(policy.table));
@@ -37,7 +37,10 @@ pub fn findings() -> Vec<Finding> {
         return Vec::new();
     }
     let (mut tables, mut seen) = (
-        policies.iter().flat_map(reached).collect::<Vec<_>>(),
+        policies
+            .iter()
+            .flat_map(affected_tables)
+            .collect::<Vec<_>>(),
         HashSet::new(),
     );
     tables.retain(|table| erasable.contains(table) && seen.insert(*table));
@@ -53,7 +56,7 @@ pub fn findings() -> Vec<Finding> {
         // An old entry can have a value that the column's present type refuses.
         try_with(&own).or_else(|_| try_with(&[])).ok()?
     };
-    safely(|| guard::each(tables, check))
+    with_fixed_settings(|| guard::each(tables, check))
 }
 
 fn deletes(policy: &Policy) -> bool {
@@ -61,23 +64,23 @@ fn deletes(policy: &Policy) -> bool {
 }
 
 fn search(table: Oid, policies: &[&Policy]) -> Option<Finding> {
-    let recorded = AuditedTable::of(table)?;
-    let table = &recorded.table;
-    let logs = recorded.searchable();
+    let audited = AuditedTable::of(table)?;
+    let table = &audited.table;
+    let logs = audited.searchable();
     // The remedy would be refused.
     if logs.iter().any(LoggedTable::defers_erasure) {
         return None;
     }
     logs.iter().find_map(|logged| {
         let percent = query::value::<f64>(PERCENT, &[logged.log().oid.into()])?;
-        let sample = keys(
+        let sample = expired_keys_query(
             policies,
             table,
             logged,
             &format!(" TABLESAMPLE SYSTEM ({percent}) REPEATABLE (0)"),
         )?;
         let rows = query::value::<i64>(&format!("SELECT count(*) FROM ({sample}) k"), &[])?;
-        let all = keys(policies, table, logged, "")?;
+        let all = expired_keys_query(policies, table, logged, "")?;
         let call = format!(
             "community_core.erase_audit_record({}, k.key)",
             table.literal()
@@ -94,7 +97,12 @@ fn search(table: Oid, policies: &[&Policy]) -> Option<Finding> {
 }
 
 /// Returns the query for the keys of the treated rows whose entries still have the removed values.
-fn keys(policies: &[&Policy], table: &Table, logged: &LoggedTable, sample: &str) -> Option<String> {
+fn expired_keys_query(
+    policies: &[&Policy],
+    table: &Table,
+    logged: &LoggedTable,
+    sample: &str,
+) -> Option<String> {
     let live = live_row(table)?;
     let tests = policies
         .iter()

@@ -1,8 +1,8 @@
 //! Describes a retention policy.
 
-use super::copies::ERASE_LOG;
+use super::log_copies::ERASE_LOG;
 use super::policy::trigger_path;
-use super::spec::{LOGGED, Retention, TRIGGER};
+use super::spec::{LOG_COLUMNS, Retention, TRIGGER_PREFIX};
 use crate::attachment::feature::{
     CascadeAction, Engine, FeatureHooks, FeatureSpec, RelationPattern,
 };
@@ -28,14 +28,14 @@ impl FeatureSpec for Retention {
             allows_several_per_table: true,
             uses_tables_without_triggers: true,
             options: &[ERASE_LOG],
-            creates: &[RelationPattern("", &LOGGED)],
+            creates: &[RelationPattern("", &LOG_COLUMNS)],
             ..Engine::of::<Retention>("retention policy", &[FUNCTION])
         };
         &ENGINE
     }
 
     fn triggers(&self) -> Vec<TriggerDefinition> {
-        let name = format!("{TRIGGER}{}", self.name);
+        let name = format!("{TRIGGER_PREFIX}{}", self.name);
         vec![TriggerDefinition::per_statement(
             &name,
             "BEFORE TRUNCATE",
@@ -64,7 +64,7 @@ impl FeatureSpec for Retention {
         }
         let log = Table::named(&table.name_in_schema(&self.log_schema, &self.log))?;
         check.expect_insert_privilege(&log);
-        check.expect_insertable(&log, &LOGGED);
+        check.expect_insertable(&log, &LOG_COLUMNS);
         match &self.summary {
             Some(summary) => self.check_summary(check, &Table::parse(summary)?),
             None if self.columns.is_empty() => (),
@@ -117,7 +117,7 @@ impl FeatureHooks for Retention {
     }
 
     fn read_trigger_name(&mut self, trigger: &str) {
-        let name = trigger.strip_prefix(TRIGGER).unwrap_or(trigger);
+        let name = trigger.strip_prefix(TRIGGER_PREFIX).unwrap_or(trigger);
         name.clone_into(&mut self.name);
     }
 

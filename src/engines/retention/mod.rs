@@ -4,12 +4,12 @@
 //! policy is dumped, renamed and dropped with the table.
 
 mod batch;
-mod copies;
 mod create;
 pub mod due;
 pub mod expired;
 mod feature;
 mod idle;
+mod log_copies;
 pub mod policy;
 pub mod spec;
 
@@ -21,12 +21,12 @@ use crate::pg::query::Snapshot;
 use pgrx::datum::Interval;
 use pgrx::prelude::*;
 use pgrx::{AllocatedByPostgres, JsonB};
-use policy::safely;
+use policy::with_fixed_settings;
 use serde_json::json;
 use std::collections::BTreeMap;
 
 /// In microseconds.
-const HOUR: i64 = 3_600_000_000;
+const MICROSECONDS_PER_HOUR: i64 = 3_600_000_000;
 
 #[pg_extern]
 fn create_retention_policy(
@@ -43,11 +43,11 @@ fn create_retention_policy(
     let _snapshot = Snapshot::PerQuery.enter();
     let keep = required(keep, "keep");
     let (months, days, micros) = (keep.months(), keep.days(), keep.micros());
-    let keep = safely(|| keep.to_string());
+    let keep = with_fixed_settings(|| keep.to_string());
     if months.min(days) < 0 || micros < 0 || (months, days, micros) == (0, 0, 0) {
         error::raise(errors::keep_nothing(&keep));
     }
-    if (months, days) == (0, 0) && micros < HOUR {
+    if (months, days) == (0, 0) && micros < MICROSECONDS_PER_HOUR {
         warning!(
             "rows are kept for only {keep}: a number without a unit means seconds, so write days as '30 days'"
         );
@@ -77,7 +77,7 @@ fn create_retention_policy(
 fn drop_retention_policy(target: Option<Regclass>, policy: Option<&str>) -> bool {
     let _snapshot = Snapshot::PerQuery.enter();
     let (target, policy) = (required(target, "target").oid(), required(policy, "policy"));
-    safely(|| create::remove(target, policy))
+    with_fixed_settings(|| create::remove(target, policy))
 }
 
 #[pg_extern(stable, strict)]
@@ -179,7 +179,7 @@ fn apply_retention_batch(
     if size < 1 {
         error::raise(errors::invalid_batch(size));
     }
-    let outcome = safely(|| batch::apply(target, policy, size, now, run, after));
+    let outcome = with_fixed_settings(|| batch::apply(target, policy, size, now, run, after));
     TableIterator::once((
         outcome.treated,
         outcome.stayed,

@@ -76,7 +76,7 @@ pub fn open(table: pg_sys::Oid, lock: u32) -> PgRelation {
 }
 
 /// Names resolve in PostgreSQL's own schema only, and times are read and written alike, whoever calls.
-pub fn safely<T>(work: impl FnOnce() -> T) -> T {
+pub fn with_fixed_settings<T>(work: impl FnOnce() -> T) -> T {
     let settings = [
         SAFE_SEARCH_PATH,
         (c"timezone", "UTC"),

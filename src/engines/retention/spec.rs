@@ -4,10 +4,10 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
 /// The start of the name of a policy's trigger.
-pub const TRIGGER: &str = "retention_";
+pub const TRIGGER_PREFIX: &str = "retention_";
 
 /// The columns of the log that a batch fills.
-pub const LOGGED: [&str; 6] = [
+pub const LOG_COLUMNS: [&str; 6] = [
     "run_id",
     "table_name",
     "policy",

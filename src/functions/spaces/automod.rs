@@ -99,7 +99,7 @@ checked! {
 }
 
 /// Returns the rule that a config says, or where the config departs from what it may say.
-pub fn rule(rule_type: &str, config: &str) -> Result<AutomodRule, String> {
+pub fn parse_rule(rule_type: &str, config: &str) -> Result<AutomodRule, String> {
     let config: Config = parse(config)?;
     let own = (config.count, config.seconds, config.domains, config.minimum);
     let (kind, action, message) = match (rule_type, own) {
@@ -139,17 +139,17 @@ pub fn rule(rule_type: &str, config: &str) -> Result<AutomodRule, String> {
 }
 
 /// As [`rule`], but remembers the latest rules. Each new text of a space would otherwise parse its whole list of domains.
-pub fn recent_rule(rule_type: &str, config: &str) -> Result<Rc<AutomodRule>, String> {
+pub fn cached_rule(rule_type: &str, config: &str) -> Result<Rc<AutomodRule>, String> {
     backend_state! {
         static RECENT: RefCell<RecentRules> = RefCell::default();
     }
-    RECENT.with_borrow_mut(|recent| rule_among(recent, rule_type, config))
+    RECENT.with_borrow_mut(|recent| find_or_parse(recent, rule_type, config))
 }
 
 /// Rules with their type and config, the latest first.
 type RecentRules = Vec<([String; 2], Rc<AutomodRule>)>;
 
-fn rule_among(
+fn find_or_parse(
     recent: &mut RecentRules,
     rule_type: &str,
     config: &str,
@@ -160,7 +160,7 @@ fn rule_among(
     if let Some((_, known)) = recent.iter().find(|(known, _)| *known == key) {
         return Ok(Rc::clone(known));
     }
-    let new = Rc::new(rule(rule_type, config)?);
+    let new = Rc::new(parse_rule(rule_type, config)?);
     if config.len() <= MOST_BYTES {
         recent.insert(0, (key.map(str::to_owned), Rc::clone(&new)));
         recent.truncate(MOST_RULES);
@@ -184,7 +184,9 @@ impl AutomodRule {
                 AutomodKind::RateLimit(count) => fact >= f64::from(*count),
                 AutomodKind::FirstPost(count) => fact < f64::from(*count),
                 AutomodKind::TrustScore(minimum) => fact < *minimum,
-                AutomodKind::BannedDomain(domains) => texts.iter().any(|text| names(text, domains)),
+                AutomodKind::BannedDomain(domains) => {
+                    texts.iter().any(|text| mentions_domain(text, domains))
+                }
             }
     }
 }
@@ -193,40 +195,42 @@ fn is_domain(name: &str) -> bool {
     name.len() <= 253
         && name.contains('.')
         && name.to_lowercase() == name
-        && name
-            .split('.')
-            .all(|label| !label.is_empty() && label.chars().all(|c| c != '.' && of_a_host(c)))
+        && name.split('.').all(|label| {
+            !label.is_empty() && label.chars().all(|c| c != '.' && is_host_character(c))
+        })
 }
 
 /// Checks whether a character can be part of a host's name, dots included.
-fn of_a_host(c: char) -> bool {
+fn is_host_character(c: char) -> bool {
     words::is_word_character(c) || matches!(c, '-' | '_' | '.')
 }
 
 /// Checks whether the text contains one of the domains, or a host in it.
-fn names(text: &str, domains: &[Domain]) -> bool {
+fn mentions_domain(text: &str, domains: &[Domain]) -> bool {
     match serde_json::from_str::<Value>(text) {
-        Ok(value @ (Value::Object(_) | Value::Array(_))) => names_in(&value, domains),
-        _ => plainly_names(text, domains),
+        Ok(value @ (Value::Object(_) | Value::Array(_))) => json_mentions_domain(&value, domains),
+        _ => text_mentions_domain(text, domains),
     }
 }
 
-fn names_in(value: &Value, domains: &[Domain]) -> bool {
+fn json_mentions_domain(value: &Value, domains: &[Domain]) -> bool {
     match value {
-        Value::String(text) => plainly_names(text, domains),
-        Value::Array(list) => list.iter().any(|value| names_in(value, domains)),
-        Value::Object(object) => object
+        Value::String(text) => text_mentions_domain(text, domains),
+        Value::Array(list) => list
             .iter()
-            .any(|(key, value)| plainly_names(key, domains) || names_in(value, domains)),
+            .any(|value| json_mentions_domain(value, domains)),
+        Value::Object(object) => object.iter().any(|(key, value)| {
+            text_mentions_domain(key, domains) || json_mentions_domain(value, domains)
+        }),
         _ => false,
     }
 }
 
-fn plainly_names(text: &str, domains: &[Domain]) -> bool {
-    let text = readable(text);
+fn text_mentions_domain(text: &str, domains: &[Domain]) -> bool {
+    let text = decode_like_browser(text);
     text.split_ascii_whitespace()
         .filter(|word| word.as_bytes().contains(&b'.'))
-        .flat_map(|word| word.split(|c| !of_a_host(c)))
+        .flat_map(|word| word.split(|c| !is_host_character(c)))
         .flat_map(hosts)
         .map(|host| host.trim_matches('.'))
         .filter(|host| host.contains('.'))
@@ -250,7 +254,7 @@ fn hosts(run: &str) -> impl Iterator<Item = &str> {
 
 /// Returns the text as a browser would follow it: percent-encoding undone, without invisible characters, and with
 /// the full stops of other scripts as dots.
-fn readable(text: &str) -> String {
+fn decode_like_browser(text: &str) -> String {
     let text = percent_decode_str(text).decode_utf8_lossy();
     if text.is_ascii() {
         return text.into_owned();
@@ -273,7 +277,7 @@ mod rules {
     use proptest::prelude::*;
 
     fn broken(rule_type: &str, config: &str, fact: f64, text: &str) -> bool {
-        rule(rule_type, config)
+        parse_rule(rule_type, config)
             .unwrap()
             .is_broken("post", fact, &[text])
     }
@@ -336,7 +340,7 @@ mod rules {
             ),
             ("captcha", "{}", "$: a rule of type"),
         ] {
-            let found = rule(rule_type, config).expect_err(config);
+            let found = parse_rule(rule_type, config).expect_err(config);
             assert!(found.starts_with(fault), "{config}: {found}");
         }
     }
@@ -354,7 +358,7 @@ mod rules {
 
     #[test]
     fn a_rule_speaks_of_its_content_alone() {
-        let comments = rule("first_post", r#"{"content": ["comment"]}"#).unwrap();
+        let comments = parse_rule("first_post", r#"{"content": ["comment"]}"#).unwrap();
         assert!(comments.is_broken("comment", 0.0, &[]));
         assert!(!comments.is_broken("post", 0.0, &[]));
     }
@@ -398,14 +402,14 @@ mod rules {
         #[test]
         fn a_banned_host_is_found_in_whatever_text(before in "[^a-zA-Z0-9._%-]{0,20}", label in "[a-z0-9]{1,9}", after in "[^\\w.%-]{0,20}") {
             let text = format!("{before} {label}.spam.example {after}");
-            prop_assert!(plainly_names(&text, &[Domain("spam.example".to_owned())]));
+            prop_assert!(text_mentions_domain(&text, &[Domain("spam.example".to_owned())]));
         }
 
         #[test]
         fn no_text_panics(text in any::<String>(), config in any::<String>()) {
-            plainly_names(&text, &[Domain("spam.example".to_owned())]);
+            text_mentions_domain(&text, &[Domain("spam.example".to_owned())]);
             for rule_type in ["rate_limit", "first_post", "banned_domain", "trust_score"] {
-                prop_assert!(rule(rule_type, &config).is_err() || !config.is_empty());
+                prop_assert!(parse_rule(rule_type, &config).is_err() || !config.is_empty());
             }
         }
     }
@@ -417,8 +421,8 @@ mod rules {
             let config = format!(r#"{{"count": {count}}}"#);
             for rule_type in ["first_post", "rate_limit"] {
                 assert_eq!(
-                    rule_among(&mut recent, rule_type, &config),
-                    rule(rule_type, &config).map(Rc::new)
+                    find_or_parse(&mut recent, rule_type, &config),
+                    parse_rule(rule_type, &config).map(Rc::new)
                 );
             }
         }

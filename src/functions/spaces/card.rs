@@ -23,7 +23,7 @@ const LAYOUTS: [&[usize]; 12] = [
 
 /// Checks whether consecutive groups of digits, with only spaces and hyphens between them, form a card number.
 /// A group counts as a whole, so a longer number that contains the digits of a card number does not match.
-pub fn is_in(text: &str) -> bool {
+pub fn contains_card_number(text: &str) -> bool {
     let text = without_hashes(&without_uuids(&clean::code(text)));
     let is_separator = |c: char| c.is_whitespace() || c == '-';
     text.split(|c: char| !c.is_ascii_digit() && !is_separator(c))
@@ -42,16 +42,15 @@ pub fn is_in(text: &str) -> bool {
                 groups
                     .windows(layout.len())
                     .filter(fits)
-                    .any(|groups| is_number(&groups.concat()))
+                    .any(|groups| is_card_number(&groups.concat()))
             };
-            groups
-                .iter()
-                .any(|group| is_number(group) && !begins_with_date(group) && !is_timestamp(group))
-                || LAYOUTS.iter().any(has_number)
+            groups.iter().any(|group| {
+                is_card_number(group) && !begins_with_date(group) && !is_timestamp(group)
+            }) || LAYOUTS.iter().any(has_number)
         })
 }
 
-fn is_number(digits: &str) -> bool {
+fn is_card_number(digits: &str) -> bool {
     let start = digits.get(..4).and_then(|start| start.parse::<u16>().ok());
     let is_issued = matches!(
         (start.unwrap_or_default(), digits.len()),
@@ -67,7 +66,7 @@ fn is_number(digits: &str) -> bool {
 
 /// Checks whether at least eight digits begin like `261225`, `25122026` or `12252026`.
 fn begins_with_date(digits: &str) -> bool {
-    let pair = |place: usize| digits[place..place + 2].parse::<u8>().unwrap_or_default();
+    let pair = |index: usize| digits[index..index + 2].parse::<u8>().unwrap_or_default();
     matches!(
         [0, 2, 4, 6].map(pair),
         [23..=33, 1..=12, 1..=31, _]
@@ -79,7 +78,7 @@ fn begins_with_date(digits: &str) -> bool {
 /// Checks for `YYMMDDHH24MISSMS`, which begins like American Express in 2034 and 2037. Other lengths would include
 /// published test numbers.
 fn is_timestamp(digits: &str) -> bool {
-    let pair = |place: usize| digits[place..place + 2].parse::<u8>().unwrap_or_default();
+    let pair = |index: usize| digits[index..index + 2].parse::<u8>().unwrap_or_default();
     digits.len() == 15
         && matches!(
             [0, 2, 4, 6, 8, 10].map(pair),
@@ -110,7 +109,7 @@ fn passes_luhn(digits: &[u8]) -> bool {
         .iter()
         .rev()
         .enumerate()
-        .map(|(place, digit)| match place % 2 {
+        .map(|(index, digit)| match index % 2 {
             0 => u32::from(*digit),
             _ => u32::from(digit * 2 / 10 + digit * 2 % 10),
         })
@@ -172,7 +171,7 @@ mod numbers {
             "6304000000000000000",
             "４１１１ １１１１ １１１１ １１１１",
         ] {
-            assert!(is_in(number), "{number}");
+            assert!(contains_card_number(number), "{number}");
         }
     }
 
@@ -192,7 +191,7 @@ mod numbers {
             "e29b41d4-a716-4466-4111-111111111111",
             "pledge:018f4111-1111-7111-8111-111111111111:2026-01-31",
         ] {
-            assert!(!is_in(text), "{text}");
+            assert!(!contains_card_number(text), "{text}");
         }
     }
 
@@ -202,35 +201,35 @@ mod numbers {
             digits in visa(), separator in "[ -]{0,3}", before in "[a-z:\"(]{1,3}", after in "[a-z:\")]{1,3}"
         ) {
             let number = completed(digits);
-            let groups = [0, 4, 8, 12].map(|place| &number[place..place + 4]);
+            let groups = [0, 4, 8, 12].map(|index| &number[index..index + 4]);
             let written = format!("{before}{}{after}", groups.join(&separator));
-            prop_assert!(is_in(&written), "{}", written);
+            prop_assert!(contains_card_number(&written), "{}", written);
         }
 
         #[test]
-        fn one_wrong_digit_is_no_number(digits in visa(), place in any::<prop::sample::Index>(), by in 1..10u8) {
+        fn one_wrong_digit_is_no_number(digits in visa(), index in any::<prop::sample::Index>(), by in 1..10u8) {
             let mut number = completed(digits).into_bytes();
-            let place = place.index(number.len());
-            number[place] = b'0' + (number[place] - b'0' + by) % 10;
-            prop_assert!(!is_in(&String::from_utf8_lossy(&number)));
+            let index = index.index(number.len());
+            number[index] = b'0' + (number[index] - b'0' + by) % 10;
+            prop_assert!(!contains_card_number(&String::from_utf8_lossy(&number)));
         }
 
         #[test]
         fn two_neighbours_exchanged_are_no_number_unless_they_are_0_and_9(
-            digits in visa(), place in any::<prop::sample::Index>()
+            digits in visa(), index in any::<prop::sample::Index>()
         ) {
             let mut number = completed(digits).into_bytes();
-            let place = 1 + place.index(number.len() - 2);
-            let (a, b) = (number[place], number[place + 1]);
-            number.swap(place, place + 1);
+            let index = 1 + index.index(number.len() - 2);
+            let (a, b) = (number[index], number[index + 1]);
+            number.swap(index, index + 1);
             let same = a == b || (a.min(b), a.max(b)) == (b'0', b'9');
-            prop_assert_eq!(is_in(&String::from_utf8_lossy(&number)), same);
+            prop_assert_eq!(contains_card_number(&String::from_utf8_lossy(&number)), same);
         }
 
         #[test]
         fn fewer_than_13_digits_and_more_than_19_are_no_number(short in digits(1..=11), long in digits(19..=40)) {
-            prop_assert!(!is_in(&completed(short)));
-            prop_assert!(!is_in(&completed(long)));
+            prop_assert!(!contains_card_number(&completed(short)));
+            prop_assert!(!contains_card_number(&completed(long)));
         }
 
         #[test]
@@ -238,12 +237,12 @@ mod numbers {
             let id = format!("{id:032}");
             let id = &id[id.len() - 32..];
             let uuid = format!("{}-{}-{}-{}-{}", &id[..8], &id[8..12], &id[12..16], &id[16..20], &id[20..]);
-            prop_assert!(!is_in(&uuid));
+            prop_assert!(!contains_card_number(&uuid));
         }
 
         #[test]
         fn any_text_is_judged(text in any::<String>()) {
-            is_in(&text);
+            contains_card_number(&text);
         }
     }
 }

@@ -17,7 +17,7 @@ fn uuid_v7() -> Uuid {
 
 #[pg_extern(immutable, parallel_safe, strict)]
 fn automod_config_fault(rule_type: &str, config: Long) -> Option<String> {
-    automod::rule(rule_type, &config).err()
+    automod::parse_rule(rule_type, &config).err()
 }
 
 #[pg_extern(immutable, parallel_safe, strict)]
@@ -47,7 +47,7 @@ fn automod_verdict(
         .zip(rule_types.into_iter().zip(configs).zip(facts))
         .filter_map(|(place, ((rule_type, config), fact))| {
             let (rule_type, config) = (rule_type.unwrap_or_default(), config.unwrap_or_default());
-            let rule = automod::recent_rule(&rule_type, &config).unwrap_or_else(|fault| {
+            let rule = automod::cached_rule(&rule_type, &config).unwrap_or_else(|fault| {
                 error::raise(error::spaces::automod_config(&rule_type, &fault))
             });
             rule.is_broken(content_type, fact.unwrap_or_default(), &texts)
@@ -70,7 +70,7 @@ fn webhook_signature(secret: &str, timestamp: i64, body: &str) -> String {
 
 #[pg_extern(immutable, parallel_safe, strict)]
 fn looks_like_card_number(text: &str) -> bool {
-    card::is_in(text)
+    card::contains_card_number(text)
 }
 
 extension_sql_file!(

@@ -1,6 +1,6 @@
 //! Finds e-mail addresses and phone numbers. Results are ranges of tokens.
 
-use super::tokens::{Token, is_link, joined, occurrences};
+use super::tokens::{Token, joined, joins_words, occurrences};
 use std::ops::Range;
 
 /// Endings of files, units and local hosts, as in `logo@2x.png`. None is a public top-level domain.
@@ -33,15 +33,15 @@ pub fn addresses(tokens: &[Token]) -> Vec<Range<usize>> {
 
 fn address_around(tokens: &[Token], at: usize) -> Option<Range<usize>> {
     let fits =
-        |place: usize, signs| tokens[place].is_spaced_word() || tokens[place].is_one_of(signs);
-    let is_word = |place: &usize| tokens[*place].is_word;
+        |index: usize, signs| tokens[index].is_spaced_word() || tokens[index].is_one_of(signs);
+    let is_word = |index: &usize| tokens[*index].is_word;
     let before = (0..at)
         .rev()
-        .take_while(|place| tokens[place + 1].is_joined && fits(*place, "._%+-"));
+        .take_while(|index| tokens[index + 1].is_joined && fits(*index, "._%+-"));
     let start = before.filter(is_word).last()?;
-    let is_pause = |place: usize| tokens[place].is_one_of(".") && !tokens[place - 1].is_word;
+    let is_pause = |index: usize| tokens[index].is_one_of(".") && !tokens[index - 1].is_word;
     let after = (at + 1..tokens.len())
-        .take_while(|place| tokens[*place].is_joined && fits(*place, ".-") && !is_pause(*place));
+        .take_while(|index| tokens[*index].is_joined && fits(*index, ".-") && !is_pause(*index));
     let end = after.filter(is_word).last()? + 1;
 
     let domain = joined(&tokens[at + 1..end]);
@@ -71,7 +71,8 @@ fn ends_login(tokens: &[Token], at: usize) -> bool {
 pub fn encoded(tokens: &[Token], address: &[Token]) -> Vec<Range<usize>> {
     let mut found = occurrences(tokens, address);
     found.retain(|run| {
-        !is_link(tokens, run.start.saturating_sub(1), "._-") && !is_link(tokens, run.end, ".-")
+        !joins_words(tokens, run.start.saturating_sub(1), "._-")
+            && !joins_words(tokens, run.end, ".-")
     });
     found
 }
@@ -103,11 +104,11 @@ pub fn spellings(number: &[Token]) -> Option<Vec<String>> {
 /// Finds the numbers in `known`, which is sorted, and with `any` every number in international form.
 pub fn numbers(tokens: &[Token], known: &[String], any: bool) -> Vec<Range<usize>> {
     let mut found = Vec::new();
-    for first in (0..tokens.len()).filter(|place| tokens[*place].is_digits()) {
+    for first in (0..tokens.len()).filter(|index| tokens[*index].is_digits()) {
         let has_sign = tokens[first].is_joined && tokens[first - 1].is_one_of("+(");
         let start = first - usize::from(has_sign);
-        let readings = readings(tokens, first);
-        let mut longest_first = readings.iter().rev();
+        let candidates = candidates(tokens, first);
+        let mut longest_first = candidates.iter().rev();
         let number = longest_first
             .clone()
             .find(|(_, digits)| known.binary_search(digits).is_ok());
@@ -135,14 +136,14 @@ fn with_paired_brackets(tokens: &[Token], run: Range<usize>) -> Range<usize> {
 }
 
 /// Returns the end and the digits of each number that can begin at `first`.
-fn readings(tokens: &[Token], first: usize) -> Vec<(usize, String)> {
-    let (mut readings, mut digits, mut signs) = (Vec::new(), String::new(), 0);
-    for (place, token) in tokens.iter().enumerate().skip(first) {
+fn candidates(tokens: &[Token], first: usize) -> Vec<(usize, String)> {
+    let (mut candidates, mut digits, mut signs) = (Vec::new(), String::new(), 0);
+    for (index, token) in tokens.iter().enumerate().skip(first) {
         if digits.len() > LONGEST_NUMBER + 1 {
             break;
         } else if token.is_digits() && !token.folded.is_empty() {
             digits.push_str(&token.folded);
-            readings.push((place + 1, digits.clone()));
+            candidates.push((index + 1, digits.clone()));
             signs = 0;
         } else if token.is_one_of("()./-") && signs < 2 {
             signs += 1;
@@ -150,7 +151,7 @@ fn readings(tokens: &[Token], first: usize) -> Vec<(usize, String)> {
             break;
         }
     }
-    readings
+    candidates
 }
 
 fn is_international(tokens: &[Token], run: Range<usize>, digits: &str) -> bool {

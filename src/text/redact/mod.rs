@@ -3,7 +3,7 @@
 mod contacts;
 mod names;
 #[cfg(test)]
-mod redacting;
+mod properties;
 mod tokens;
 
 use names::PersonName;

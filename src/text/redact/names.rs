@@ -1,6 +1,6 @@
 //! Finds a person's names. Results are ranges of tokens.
 
-use super::tokens::{Token, is_link, joined, span, tokens};
+use super::tokens::{Token, joined, joins_words, span, tokens};
 use crate::text::fold::is_invisible;
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -59,13 +59,13 @@ impl PersonName {
     /// Returns the run that spells the name from `start`. A hyphen between two words counts as a space.
     fn run_from(&self, tokens: &[Token], start: usize) -> Option<Range<usize>> {
         let mut end = start;
-        for (place, wanted) in self.tokens.iter().enumerate() {
-            if place > 0 && wanted.is_word && is_link(tokens, end, "-") {
+        for (index, wanted) in self.tokens.iter().enumerate() {
+            if index > 0 && wanted.is_word && joins_words(tokens, end, "-") {
                 end += 1;
             }
             if tokens.get(end)?.folded == wanted.folded {
                 end += 1;
-            } else if !is_link(&self.tokens, place, "-") {
+            } else if !joins_words(&self.tokens, index, "-") {
                 return None;
             }
         }
@@ -88,28 +88,28 @@ pub fn in_evidence<'a>(
     tokens: &[Token],
 ) -> Vec<Range<usize>> {
     let all = word_count(tokens);
-    let (mut found, mut gone, mut taken) = (Vec::new(), BTreeSet::new(), 0);
+    let (mut found, mut redacted_words, mut redacted_names) = (Vec::new(), BTreeSet::new(), 0);
     for name in names.filter(|name| !name.reads_like_a_sentence()) {
         let runs = name.find(text, tokens, false);
-        let mut after = gone.clone();
+        let mut after = redacted_words.clone();
         after.extend(
             runs.iter()
                 .cloned()
                 .flatten()
-                .filter(|place| tokens[*place].is_word),
+                .filter(|index| tokens[*index].is_word),
         );
         let has_lower_case = |run: &Range<usize>| {
             let mut ends = [run.start, run.end - 1].into_iter();
-            ends.any(|place| text[tokens[place].bytes.clone()].starts_with(char::is_lowercase))
+            ends.any(|index| text[tokens[index].bytes.clone()].starts_with(char::is_lowercase))
         };
-        let can_go = if runs.iter().any(has_lower_case) {
-            taken == 0 && 2 * after.len() < all
+        let can_redact = if runs.iter().any(has_lower_case) {
+            redacted_names == 0 && 2 * after.len() < all
         } else {
-            taken < 3 && after.len() < all
+            redacted_names < 3 && after.len() < all
         };
-        if can_go && after.len() > gone.len() {
+        if can_redact && after.len() > redacted_words.len() {
             found.extend(runs);
-            (gone, taken) = (after, taken + 1);
+            (redacted_words, redacted_names) = (after, redacted_names + 1);
         }
     }
     found
@@ -130,7 +130,7 @@ fn spelling(text: &str) -> String {
 fn begins_negation(tokens: &[Token], run: &Range<usize>) -> bool {
     run.len() == 1
         && tokens[run.start].folded.ends_with('n')
-        && is_link(tokens, run.end, "'’")
+        && joins_words(tokens, run.end, "'’")
         && tokens[run.end + 1].folded == "t"
 }
 
@@ -141,9 +141,9 @@ fn is_inside_korean_word(tokens: &[Token], run: &Range<usize>) -> bool {
             .folded
             .starts_with(|c| ('\u{AC00}'..='\u{D7A3}').contains(&c))
     };
-    let continues = |place: usize| {
-        tokens.get(place).is_some_and(|token| {
-            token.is_joined && is_korean(token) && is_korean(&tokens[place - 1])
+    let continues = |index: usize| {
+        tokens.get(index).is_some_and(|token| {
+            token.is_joined && is_korean(token) && is_korean(&tokens[index - 1])
         })
     };
     let rest = joined(&tokens[run.end..tokens.len().min(run.end + 2)]);

@@ -74,8 +74,8 @@ fn comparable(text: &str) -> String {
 }
 
 /// Checks whether the token at `place` is one of `signs` and links two words without a space.
-pub fn is_link(tokens: &[Token], place: usize, signs: &str) -> bool {
-    let Some([before, sign, after]) = tokens.get(place.saturating_sub(1)..place + 2) else {
+pub fn joins_words(tokens: &[Token], index: usize, signs: &str) -> bool {
+    let Some([before, sign, after]) = tokens.get(index.saturating_sub(1)..index + 2) else {
         return false;
     };
     sign.is_one_of(signs)

@@ -43,11 +43,11 @@ impl Cascade {
         keys.retain(|key| {
             key.on_delete == KeyAction::Cascade && lookup::owner(key.table) == Some(owner)
         });
-        let mut open = tables.to_vec();
+        let mut worklist = tables.to_vec();
         let mut found = Vec::new();
-        while let Some(table) = open.pop() {
+        while let Some(table) = worklist.pop() {
             for key in keys.extract_if(.., |key| key.table == table) {
-                open.push(key.referenced);
+                worklist.push(key.referenced);
                 found.extend(Cascade::of(&key));
             }
         }
@@ -89,7 +89,7 @@ impl Cascade {
 pub struct LogCopies {
     table: Oid,
     /// Empty while the option is off.
-    recorded: Vec<Oid>,
+    audited: Vec<Oid>,
     cascades: Vec<Cascade>,
 }
 
@@ -98,53 +98,53 @@ impl LogCopies {
         if ERASE_LOG.value(policy.table).as_deref() != Some("on") {
             return LogCopies::default();
         }
-        let (recorded, mut cascades) = (AuditedTable::tables(), Vec::new());
+        let (audited, mut cascades) = (AuditedTable::tables(), Vec::new());
         if policy.spec.columns.is_empty() || policy.spec.summary.is_some() {
             let owner = Table::existing(policy.table).owner;
-            cascades = Cascade::leading_to(&recorded, owner);
+            cascades = Cascade::leading_to(&audited, owner);
         }
         LogCopies {
             table: policy.table,
-            recorded,
+            audited,
             cascades,
         }
     }
 
     /// Runs `treat`, and erases the entries of the rows that it changed or deleted.
-    pub fn erasing<T>(&self, rows: &[String], treat: impl FnOnce() -> T) -> T {
-        let mut reached = self.reach(rows);
-        reached.retain(|(table, _)| self.recorded.contains(table));
+    pub fn erasing<T>(&self, rows: &[String], run_action: impl FnOnce() -> T) -> T {
+        let mut reached = self.with_cascaded_rows(rows);
+        reached.retain(|(table, _)| self.audited.contains(table));
         let reached = reached.into_iter().filter_map(|(table, rows)| {
-            let recorded = AuditedTable::of(table)?;
-            Some((keys(&recorded, &rows), recorded, rows))
+            let audited = AuditedTable::of(table)?;
+            Some((unchanged_keys(&audited, &rows), audited, rows))
         });
         let reached: Vec<_> = reached.collect();
-        let result = treat();
-        for (mut treated, recorded, rows) in reached {
+        let result = run_action();
+        for (mut treated, audited, rows) in reached {
             // A trigger may have kept a row as it was.
-            let stayed = HashSet::<String>::from_iter(keys(&recorded, &rows));
+            let stayed = HashSet::<String>::from_iter(unchanged_keys(&audited, &rows));
             treated.retain(|key| !stayed.contains(key));
-            recorded.erase(&treated);
+            audited.erase(&treated);
         }
         result
     }
 
     /// Returns the rows and all that their deletion takes along.
-    fn reach(&self, rows: &[String]) -> Vec<(Oid, Vec<String>)> {
+    fn with_cascaded_rows(&self, rows: &[String]) -> Vec<(Oid, Vec<String>)> {
         let (mut reached, mut seen) = (Vec::new(), HashSet::new());
-        let mut open = vec![(self.table, rows.to_vec())];
-        while let Some((table, rows)) = open.pop() {
+        let mut worklist = vec![(self.table, rows.to_vec())];
+        while let Some((table, rows)) = worklist.pop() {
             for cascade in self.cascades.iter().filter(|one| one.parent == table) {
                 let [parent, child] = [table, cascade.child].map(|oid| Table::existing(oid).name);
                 let sql = format!(
                     "SELECT concat_ws('|', t.tableoid, t.ctid) FROM {child} t, {parent} p, {} AND {}",
-                    chosen("p"),
+                    restrict_to_rows("p"),
                     cascade.join
                 );
                 let mut children = query::values::<String>(&sql, &[rows.clone().into()]);
                 children.retain(|row| seen.insert(row.clone()));
                 if !children.is_empty() {
-                    open.push((cascade.child, children));
+                    worklist.push((cascade.child, children));
                 }
             }
             reached.push((table, rows));
@@ -154,18 +154,18 @@ impl LogCopies {
 }
 
 /// Returns the keys of those rows that are unchanged.
-fn keys(recorded: &AuditedTable, rows: &[String]) -> Vec<String> {
+fn unchanged_keys(audited: &AuditedTable, rows: &[String]) -> Vec<String> {
     let sql = format!(
         "SELECT {} FROM {} t, {}",
-        row_key(&recorded.table),
-        recorded.table.name,
-        chosen("t")
+        row_key(&audited.table),
+        audited.table.name,
+        restrict_to_rows("t")
     );
     query::values(&sql, &[rows.to_vec().into()])
 }
 
 /// Returns the end of a FROM list and a WHERE clause, which limit the table `alias` to the rows $1.
-pub fn chosen(alias: &str) -> String {
+pub fn restrict_to_rows(alias: &str) -> String {
     format!(
         "unnest($1::text[]) AS chosen WHERE {alias}.tableoid = split_part(chosen, '|', 1)::oid
          AND {alias}.ctid = split_part(chosen, '|', 2)::tid"
