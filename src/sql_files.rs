@@ -44,8 +44,12 @@ pub fn subfolders(folder: &str) -> BTreeSet<String> {
 
 fn read(folder: &str) -> Files {
     let mut files = Files::new();
-    let roots = std::env::var_os("COMMUNITY_CORE_SQL").filter(|_| cfg!(debug_assertions));
-    let mut roots: Vec<_> = roots.iter().flat_map(std::env::split_paths).collect();
+    let mut roots = Vec::new();
+    if cfg!(debug_assertions)
+        && let Some(paths) = std::env::var_os("COMMUNITY_CORE_SQL")
+    {
+        roots.extend(std::env::split_paths(&paths));
+    }
     if cfg!(feature = "external_sql") {
         roots.extend(
             std::env::current_exe().map(|server| server.with_file_name("community_core_sql")),
@@ -61,7 +65,7 @@ fn read(folder: &str) -> Files {
     } else {
         EMBEDDED.get_dir(folder)
     };
-    if let Some(embedded) = embedded.filter(|_| !has_checkout) {
+    if !has_checkout && let Some(embedded) = embedded {
         add_embedded(embedded, &mut files);
     }
     for root in roots.iter().rev() {

@@ -71,10 +71,8 @@ pub fn daily_checks() -> Vec<&'static DailyCheck> {
 static NEW_RULES: DailyCheck = DailyCheck {
     name: "remember_rules",
     subjects: || {
-        Vec::from_iter(Table::named(&RelationName::new(
-            "community_state",
-            stored_rules::TABLE,
-        )))
+        let name = RelationName::new("community_state", stored_rules::TABLE);
+        Table::named(&name).into_iter().collect()
     },
     run: |table| {
         lost_rules::remember_existing(&all());
@@ -173,7 +171,8 @@ fn undo_transaction(
     ),
 > {
     let _snapshot = Snapshot::PerQuery.enter();
-    let (target, entry) = (required(target, "target"), required(entry, "entry"));
+    let target = required(target, "target");
+    let entry = required(entry, "entry");
     let request = UndoRequest {
         target: target.oid(),
         selection: UndoSelection::Entry(&entry),

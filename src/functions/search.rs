@@ -29,7 +29,8 @@ fn search_vector(
         text.map(|text| terms::document(&text, bytes))
             .unwrap_or_default()
     };
-    let (title, body) = (tokens(title, TITLE_BYTES), tokens(body, BODY_BYTES));
+    let title = tokens(title, TITLE_BYTES);
+    let body = tokens(body, BODY_BYTES);
     let mut heading = language.vector(&title);
     // A title of only stop words keeps them.
     if !title.is_empty() && heading.is_empty() {
@@ -50,7 +51,8 @@ fn search_vector(
 
 #[pg_extern(immutable, parallel_safe, strict, cost = 100)]
 fn search_query(language: Short, query: Search, has_names: default!(bool, false)) -> Option<Query> {
-    let (language, simple) = (Language::named(&language), Language::named("simple"));
+    let language = Language::named(&language);
+    let simple = Language::named("simple");
     let text = query::write(
         &query,
         &|tokens| language.lexemes(tokens),

@@ -87,7 +87,8 @@ pub fn email(text: &str) -> Option<String> {
         _ => domain,
     };
     let domain = domain.replace(['。', '｡'], ".");
-    let (local, domain) = (local.trim(), domain.trim().trim_end_matches('.'));
+    let local = local.trim();
+    let domain = domain.trim().trim_end_matches('.');
     let is_foreign = |c: char| c.is_whitespace() || c.is_control() || "@<>,;:".contains(c);
     let is_part = |part: &str| !part.is_empty() && !part.contains(is_foreign);
     let is_label =

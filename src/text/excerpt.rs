@@ -88,7 +88,8 @@ fn matches(text: &str, found: &[Range<usize>], query: &str, stem: Stemmer) -> Ve
         .into_iter()
         .flatten()
         .filter(|term| !term.is_excluded);
-    let (mut wanted, mut runs) = (HashSet::new(), HashSet::new());
+    let mut wanted = HashSet::new();
+    let mut runs = HashSet::new();
     for term in terms {
         wanted.extend(lexemes(&term.text.replace(is_unspaced, " ")));
         for run in term.text.split(|c| !is_unspaced(c)) {

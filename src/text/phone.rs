@@ -134,19 +134,29 @@ fn without_trunk_prefix(digits: &str) -> Option<String> {
         (national.len() == *length && !national.starts_with('0'))
             .then(|| format!("{country}{national}"))
     });
-    let (None, Some((country, national))) = (&shortened, split_country(digits, TRUNK_ZERO)) else {
-        return Some(shortened.unwrap_or_else(|| digits.to_owned()));
+    if shortened.is_some() {
+        return shortened;
+    }
+
+    let Some((country, national)) = split_country(digits, TRUNK_ZERO) else {
+        return Some(digits.to_owned());
     };
     let national = national.strip_prefix('0').unwrap_or(national);
-    let mobile = argentine_mobile(national).filter(|_| country == "54");
+    let mobile = if country == "54" {
+        argentine_mobile(national)
+    } else {
+        None
+    };
     let national = mobile.as_deref().unwrap_or(national);
     (!national.starts_with('0')).then(|| format!("{country}{national}"))
 }
 
 /// Callers in Argentina dial 15 after the area code of a mobile number. Callers from abroad dial 9 before it.
 fn argentine_mobile(national: &str) -> Option<String> {
+    if national.len() != 12 {
+        return None;
+    }
+
     let mut splits = (2..=4).filter_map(|length| national.split_at_checked(length));
-    let mobile =
-        splits.find_map(|(area, rest)| Some(format!("9{area}{}", rest.strip_prefix("15")?)));
-    mobile.filter(|_| national.len() == 12)
+    splits.find_map(|(area, rest)| Some(format!("9{area}{}", rest.strip_prefix("15")?)))
 }

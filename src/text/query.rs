@@ -38,7 +38,8 @@ pub fn parse(query: &str) -> Vec<Vec<SearchTerm<'_>>> {
             Some(phrase) => phrase.split_once(QUOTES).unwrap_or((phrase, "")),
             None => rest.split_at(rest.find(ends_word).unwrap_or(rest.len())),
         };
-        let (is_excluded, is_quoted) = (excluded.is_some(), quoted.is_some());
+        let is_excluded = excluded.is_some();
+        let is_quoted = quoted.is_some();
         if text.eq_ignore_ascii_case("or") && !is_excluded && !is_quoted && !terms.is_empty() {
             alternatives.push(std::mem::take(&mut terms));
         } else if text.contains(is_word_character) {
@@ -104,14 +105,14 @@ impl SearchTerm<'_> {
             }
             Some(text)
         };
-        let starts = readings
-            .first()?
-            .iter()
-            .filter(|_| has_names && !self.is_quoted);
-        let starts = join(
-            starts.map(|(lexeme, _)| format!("'{NAME_MARK}{lexeme}':*")),
-            " & ",
-        );
+        let mut starts = None;
+        if has_names && !self.is_quoted {
+            let lexemes = readings.first()?.iter();
+            starts = join(
+                lexemes.map(|(lexeme, _)| format!("'{NAME_MARK}{lexeme}':*")),
+                " & ",
+            );
+        }
         join(readings.iter().filter_map(sequence).chain(starts), " | ")
     }
 }

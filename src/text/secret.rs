@@ -132,7 +132,8 @@ pub fn looks_like_copy(column: &str, source: &str) -> bool {
 
 /// Splits a name in snake case or camel case into its words, in lower case.
 pub fn words(name: &str) -> Vec<String> {
-    let (mut spaced, mut follows_lowercase) = (String::new(), false);
+    let mut spaced = String::new();
+    let mut follows_lowercase = false;
     for letter in name.chars() {
         if letter.is_uppercase() && follows_lowercase {
             spaced.push(' ');

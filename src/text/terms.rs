@@ -49,7 +49,8 @@ fn tokens(text: &str) -> String {
         }
     };
     for run in text.split(|c| !is_word_character(c)) {
-        let (mut done, mut previous) = (0, None);
+        let mut done = 0;
+        let mut previous = None;
         for (place, character) in run.match_indices(is_unspaced) {
             let end = place + character.len();
             match previous {
@@ -57,7 +58,8 @@ fn tokens(text: &str) -> String {
                 _ => push(&run[done..place]),
             }
             push(character);
-            (done, previous) = (end, Some(place));
+            done = end;
+            previous = Some(place);
         }
         push(&run[done..]);
     }
@@ -72,9 +74,12 @@ pub fn document(text: &str, bytes: usize) -> String {
     if tokens.len() * OVERHEAD <= bytes {
         return tokens;
     }
-    let (mut seen, mut used) = (HashSet::new(), 0);
+    let mut seen = HashSet::new();
+    let mut used = 0;
     let fitting = tokens.split_inclusive(' ').take_while(|token| {
-        used += usize::from(seen.insert(*token)) * (token.len() + OVERHEAD);
+        if seen.insert(*token) {
+            used += token.len() + OVERHEAD;
+        }
         used <= bytes
     });
     fitting.collect()

@@ -24,11 +24,14 @@ pub struct Constraint {
     check: CheckConstraint,
 }
 
-struct CheckedTable(pg_sys::Oid, Vec<Constraint>);
+struct CheckedTable {
+    oid: pg_sys::Oid,
+    constraints: Vec<Constraint>,
+}
 
 impl Cacheable for CheckedTable {
     fn depends_on(&self, table: pg_sys::Oid) -> bool {
-        table == self.0
+        table == self.oid
     }
 }
 
@@ -49,8 +52,11 @@ pub fn constraints(table: &PgRelation, spec: &Sentences) -> Vec<Constraint> {
         let columns = columns.collect::<Option<Vec<_>>>()?;
         let name = check.name.clone();
         let first = columns.first()?;
-        let clauses =
-            clause::parse(&ExpressionTerm::stored(&check.tree)).filter(|_| columns.len() == 1);
+        let clauses = if columns.len() == 1 {
+            clause::parse(&ExpressionTerm::stored(&check.tree))
+        } else {
+            None
+        };
         let declared = |column: &String| {
             Some((
                 column.clone(),
@@ -88,20 +94,22 @@ pub fn explain<'a>(
 ) -> Verdict<'a> {
     let identity = catalog::trigger_identity(trigger);
     let table = &identity.relation;
-    let read = || CheckedTable(table.oid(), constraints(table, &argument::of(trigger)));
+    let read = || CheckedTable {
+        oid: table.oid(),
+        constraints: constraints(table, &argument::of(trigger)),
+    };
     let known = CACHE.with(|cache| cache.get(identity.oid, read));
     let is_unchanged = |field: &MeasuredColumn| {
         old.as_ref()
             .is_some_and(|old| field.is_unchanged(old, &new))
     };
-    let broken = known.1.iter().find(|constraint| {
+    let broken = known.constraints.iter().find(|constraint| {
         !constraint.fields.iter().all(is_unchanged)
             && !constraint.is_certainly_met(&new)
             && !constraint.check.passes(trigger)
     });
-    match broken.filter(|_| !violates_not_null(table, &new)) {
-        None => Ok(new),
-        Some(broken) => Err(Refusal {
+    match broken {
+        Some(broken) if !violates_not_null(table, &new) => Err(Refusal {
             report: error::input::refused(
                 &broken.column,
                 &catalog::qualified_name(table),
@@ -110,6 +118,7 @@ pub fn explain<'a>(
             column: broken.column.clone(),
             constraint: broken.name.clone(),
         }),
+        _ => Ok(new),
     }
 }
 

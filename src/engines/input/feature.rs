@@ -34,8 +34,14 @@ impl FeatureSpec for ValueRules {
     }
 
     fn triggers(&self) -> Vec<TriggerDefinition> {
-        let trigger = TriggerDefinition::per_row(VALUES_TRIGGER, WRITES, "apply_value_rules");
-        Vec::from_iter((!self.columns.is_empty()).then_some(trigger))
+        if self.columns.is_empty() {
+            return Vec::new();
+        }
+        vec![TriggerDefinition::per_row(
+            VALUES_TRIGGER,
+            WRITES,
+            "apply_value_rules",
+        )]
     }
 
     fn resolve_names(&mut self, names: &mut NameResolver) {

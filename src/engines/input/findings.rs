@@ -14,18 +14,21 @@ pub fn columns() -> Vec<Finding> {
 }
 
 fn finding(attachment: &Attachment) -> Option<Finding> {
-    let (table, spec) = (&attachment.table, attachment.typed::<ValueRules>()?);
+    let table = &attachment.table;
+    let spec = attachment.typed::<ValueRules>()?;
     let mut recreated = spec.dropped.clone();
     recreated.retain(|name| {
         lookup::column_number(table.oid, name).is_some() && !spec.columns.contains_key(name)
     });
     let is_owner = catalog::has_privileges_of(catalog::current_user(), table.owner);
-    (is_owner && !recreated.is_empty()).then(|| {
-        let detail = format!(
-            "dropped and added again, so they accept any value: {}",
-            recreated.join(", ")
-        );
-        let advice = format!("Repeat your call of create_value_rules for {}.", table.name);
-        Finding::warning(&table.name, detail).with_fix(Fix::advice(advice))
-    })
+    if !is_owner || recreated.is_empty() {
+        return None;
+    }
+
+    let detail = format!(
+        "dropped and added again, so they accept any value: {}",
+        recreated.join(", ")
+    );
+    let advice = format!("Repeat your call of create_value_rules for {}.", table.name);
+    Some(Finding::warning(&table.name, detail).with_fix(Fix::advice(advice)))
 }

@@ -67,8 +67,10 @@ fn value_rules(
     let table = catalog::open(table.oid());
     let rules = store::read(table.oid()).unwrap_or_default();
     let columns = values::columns(&table, rules).into_iter();
-    let sentences = store::read(table.oid()).into_iter();
-    let constraints = sentences.flat_map(|sentences| checks::constraints(&table, &sentences));
+    let constraints = match store::read(table.oid()) {
+        Some(sentences) => checks::constraints(&table, &sentences),
+        None => Vec::new(),
+    };
     let columns = columns.map(|column| {
         (
             column.name,
@@ -77,8 +79,9 @@ fn value_rules(
             column.rule.limit_requirement(),
         )
     });
-    let constraints =
-        constraints.map(|check| (check.column, None, Some(check.name), check.requirement));
+    let constraints = constraints
+        .into_iter()
+        .map(|check| (check.column, None, Some(check.name), check.requirement));
     TableIterator::new(columns.chain(constraints).collect::<Vec<_>>())
 }
 

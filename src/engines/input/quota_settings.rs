@@ -70,5 +70,6 @@ pub fn limit(name: &str) -> Option<i32> {
         let known: Vec<_> = QUOTAS.iter().map(QuotaSetting::name).collect();
         error::raise(error::unknown_setting(name, &known.join(", ")));
     };
-    Some(quota.limit.get()).filter(|limit| *limit != DISABLED && IS_ENFORCED.get())
+    let limit = quota.limit.get();
+    (limit != DISABLED && IS_ENFORCED.get()).then_some(limit)
 }

@@ -154,7 +154,8 @@ impl ValueRule {
         field: MeasuredColumn,
         row: &TriggerTuple,
     ) -> Result<Option<String>, String> {
-        let (size, limit) = (field.size(row), self.limit);
+        let size = field.size(row);
+        let limit = self.limit;
         let is_within = match self.kind {
             RuleKind::Finite => field.is_finite(row),
             RuleKind::List => size <= limit * BYTES_PER_ENTRY && field.cardinality(row) <= limit,

@@ -18,7 +18,7 @@ const NAME_CHARACTERS: usize = 100;
 #[pg_extern(immutable, parallel_safe, strict)]
 fn signup_name(metadata: JsonbArgument) -> Option<Utf8> {
     let name = fields(&metadata, &NAME_KEYS).find(|name| !has_address(name))?;
-    let name = String::from_iter(name.chars().take(NAME_CHARACTERS));
+    let name: String = name.chars().take(NAME_CHARACTERS).collect();
     ValueRule::parse("name").clean(&name).ok().map(Utf8)
 }
 

@@ -53,7 +53,8 @@ impl StoredValue {
                     .filter_map(|number| lookup::column_name(table.oid(), *number))
                     .collect::<Vec<_>>()
             };
-            let (plain, mut in_expressions) = (row.required::<Vec<i16>>(1), read_by(2));
+            let plain = row.required::<Vec<i16>>(1);
+            let mut in_expressions = read_by(2);
             in_expressions.retain(|number| !plain.contains(number));
             ConflictKey {
                 plain: names(&plain),

@@ -22,11 +22,14 @@ pub struct RuledColumn {
     stored: OnceCell<StoredValue>,
 }
 
-struct TableRules(pg_sys::Oid, Vec<RuledColumn>);
+struct TableRules {
+    oid: pg_sys::Oid,
+    columns: Vec<RuledColumn>,
+}
 
 impl Cacheable for TableRules {
     fn depends_on(&self, table: pg_sys::Oid) -> bool {
-        table == self.0
+        table == self.oid
     }
 }
 
@@ -56,10 +59,13 @@ pub fn apply<'a>(
 ) -> Verdict<'a> {
     let identity = catalog::trigger_identity(trigger);
     let table = &identity.relation;
-    let read = || TableRules(table.oid(), columns(table, argument::of(trigger)));
+    let read = || TableRules {
+        oid: table.oid(),
+        columns: columns(table, argument::of(trigger)),
+    };
     let known = CACHE.with(|cache| cache.get(identity.oid, read));
     let mut cleaned = Vec::new();
-    for column in &known.1 {
+    for column in &known.columns {
         if old
             .as_ref()
             .is_some_and(|old| column.field.is_unchanged(old, &new))

@@ -15,7 +15,8 @@ pub fn columns() -> Vec<Finding> {
 }
 
 fn finding(attachment: &Attachment) -> Option<Finding> {
-    let (table, spec) = (&attachment.table, attachment.typed::<Protection>()?);
+    let table = &attachment.table;
+    let spec = attachment.typed::<Protection>()?;
     let is_recreated = |name: &String| {
         lookup::column_number(table.oid, name).is_some() && !spec.columns().any(|own| own == name)
     };

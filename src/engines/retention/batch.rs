@@ -44,7 +44,8 @@ pub struct BatchOutcome {
 
 impl<'a> Batch<'a> {
     pub fn of(table: &PgRelation, policy: &'a Policy, cutoff: TimestampWithTimeZone) -> Batch<'a> {
-        let (name, spec) = (&policy.table_name, &policy.spec);
+        let name = &policy.table_name;
+        let spec = &policy.spec;
         let column = catalog::column(table, &spec.age_column);
         let age_type = catalog::type_name(column.type_oid, column.type_mod);
         let age = format!("t.{}", quote_ident(&column.name));
@@ -80,7 +81,8 @@ impl<'a> Batch<'a> {
         at_most: Option<i64>,
         percent: Option<f64>,
     ) -> (i64, Option<TimestampWithTimeZone>) {
-        let (name, age, is_due) = (&self.policy.table_name, &self.age, &self.is_due);
+        let name = &self.policy.table_name;
+        let Batch { age, is_due, .. } = self;
         let sample = percent.map_or(String::new(), |percent| {
             format!(" TABLESAMPLE SYSTEM ({percent})")
         });
@@ -112,21 +114,23 @@ impl<'a> Batch<'a> {
         let table = Table::existing(self.policy.table);
         let path = policy::trigger_path(&table, &self.policy.spec);
 
-        let (mut rest, mut count) = (&rows[..], rows.len());
+        let mut rest = &rows[..];
+        let mut chunk_size = rows.len();
         while !rest.is_empty() {
-            let (chunk, others) = rest.split_at(count.min(rest.len()));
+            let (chunk, others) = rest.split_at(chunk_size.min(rest.len()));
             let run_action =
                 || query::value::<i64>(Unpinned(&self.action_sql), &[chunk.to_vec().into()]);
             match attempt(|| copies.erasing(chunk, || path.run(run_action))) {
                 Ok(Some(treated)) => {
                     outcome.treated += treated;
                     outcome.stayed += chunk.len() as i64 - treated;
-                    (rest, count) = (others, count * 8);
+                    rest = others;
+                    chunk_size *= 8;
                 }
-                Ok(None) => {
-                    let (table, name) = (&self.policy.table_name, &self.policy.spec.name);
-                    error::raise(errors::not_idempotent(table, name))
-                }
+                Ok(None) => error::raise(errors::not_idempotent(
+                    &self.policy.table_name,
+                    &self.policy.spec.name,
+                )),
                 Err(failure) => {
                     if is_server_error(sql_error_code(&failure)) {
                         failure.rethrow();
@@ -140,7 +144,7 @@ impl<'a> Batch<'a> {
                         outcome.stayed += 1;
                         rest = others;
                     }
-                    count = chunk.len().div_ceil(8);
+                    chunk_size = chunk.len().div_ceil(8);
                 }
             }
         }
@@ -158,14 +162,16 @@ fn is_server_error(code: PgSqlErrorCode) -> bool {
 
 /// The statement that treats rows, and the condition of a row that it has yet to treat.
 fn action_statement(table: &PgRelation, policy: &Policy) -> (String, Option<String>) {
-    let (name, columns) = (&policy.table_name, &policy.spec.columns);
+    let name = &policy.table_name;
+    let columns = &policy.spec.columns;
     let rows = restrict_to_rows("t");
-    if columns.is_empty() || policy.spec.summary.is_some() {
-        let summarized = policy.spec.summary.iter();
-        let summarized = summarized.map(|summary| summarize(table, summary, columns));
+    if policy.spec.deletes_rows() {
+        let summarized = match &policy.spec.summary {
+            Some(summary) => summarize(table, summary, columns),
+            None => String::new(),
+        };
         let sql = format!(
-            "WITH gone AS (DELETE FROM {name} AS t USING {rows} RETURNING t.*){} SELECT count(*) FROM gone",
-            summarized.collect::<String>()
+            "WITH gone AS (DELETE FROM {name} AS t USING {rows} RETURNING t.*){summarized} SELECT count(*) FROM gone"
         );
         return (sql, None);
     }
@@ -214,12 +220,17 @@ fn action_statement(table: &PgRelation, policy: &Policy) -> (String, Option<Stri
 /// Adds the deleted rows to the summary. What is no aggregate is the key; an aggregate that does not add up across batches
 /// is taken for one, too, and PostgreSQL refuses it (42803).
 fn summarize(table: &PgRelation, summary: &str, expressions: &BTreeMap<String, String>) -> String {
-    let (mut columns, mut values, mut merged) = (Vec::new(), Vec::new(), Vec::new());
-    let (mut keys, mut key_values) = (Vec::new(), Vec::new());
+    let mut columns = Vec::new();
+    let mut values = Vec::new();
+    let mut merged = Vec::new();
+    let mut keys = Vec::new();
+    let mut key_values = Vec::new();
     for (column, sql) in expressions {
-        let (column, expression) = (quote_ident(column), Expression::resolve(sql, table));
+        let column = quote_ident(column);
+        let expression = Expression::resolve(sql, table);
         let value = with_explicit_casts(&expression.sql, table);
-        let (old, new) = (format!("s.{column}"), format!("excluded.{column}"));
+        let old = format!("s.{column}");
+        let new = format!("excluded.{column}");
         match expression.aggregate.as_deref() {
             Some("count" | "sum") => {
                 merged.push(format!("{column} = coalesce({old} + {new}, {old}, {new})"))
@@ -297,7 +308,8 @@ pub fn apply(
         let sql = format!(
             "INSERT INTO {log} (run_id, table_name, policy, cutoff, rows, failure) VALUES ($1, $2, $3, $4, $5, $6)"
         );
-        let (table_name, name) = (policy.table_name.as_str(), policy.spec.name.as_str());
+        let table_name = policy.table_name.as_str();
+        let name = policy.spec.name.as_str();
         let failure = outcome.failure.as_deref();
         let entry = [
             run_id.into(),

@@ -30,7 +30,8 @@ pub fn create(
     name: Option<&str>,
 ) -> String {
     let relation = open(table, pg_sys::AccessShareLock);
-    let (table_name, owner) = (qualified_name(&relation), catalog::owner(&relation));
+    let table_name = qualified_name(&relation);
+    let owner = catalog::owner(&relation);
     spec.columns = expressions(&relation, &spec, columns);
     let condition = spec.condition.filter(|text| !text.trim().is_empty());
     spec.condition =
@@ -41,7 +42,7 @@ pub fn create(
 
     let replaced = replaced_by(table, &spec);
     warn_of_replaced(&spec, &replaced);
-    if spec.columns.is_empty() || spec.summary.is_some() {
+    if spec.deletes_rows() {
         warn_of_cascades(table, &table_name);
     }
     let policy = Policy {
@@ -113,11 +114,15 @@ fn log_schema(table: &Table, log: &str) -> Option<String> {
     let mut existing = known
         .chain([None])
         .filter(|schema| table.name_in_schema(schema, log).find().is_some());
-    existing.next().unwrap_or_else(|| {
-        let schema =
-            (log == DEFAULT_LOG).then(|| side_tables::schema_for_log::<Retention>(table, log));
-        schema.filter(|schema| *schema != table.name.schema)
-    })
+    if let Some(schema) = existing.next() {
+        return schema;
+    }
+
+    if log != DEFAULT_LOG {
+        return None;
+    }
+    let schema = side_tables::schema_for_log::<Retention>(table, log);
+    (schema != table.name.schema).then_some(schema)
 }
 
 fn policy_name(given: Option<&str>, spec: &Retention) -> String {
@@ -186,7 +191,8 @@ fn expressions(
     spec: &Retention,
     columns: Option<Value>,
 ) -> BTreeMap<String, String> {
-    let (name, is_summary) = (qualified_name(table), spec.action == "summarize");
+    let name = qualified_name(table);
+    let is_summary = spec.action == "summarize";
     let columns: Option<BTreeMap<String, String>> = match (spec.action.as_str(), columns) {
         _ if is_summary != spec.summary.is_some() || spec.summary.as_ref() == Some(&name) => None,
         ("delete", None) => return BTreeMap::new(),

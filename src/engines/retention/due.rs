@@ -47,7 +47,8 @@ pub fn of(
 ) -> Due {
     with_fixed_settings(|| {
         let table = open(&policy);
-        let (cutoff, column) = (policy.cutoff(now), &policy.spec.age_column);
+        let cutoff = policy.cutoff(now);
+        let column = &policy.spec.age_column;
         let percent = match extent {
             ScanExtent::Whole => None,
             ScanExtent::Brief => affordable_percent(policy.table, vec![column.clone()]),
@@ -70,7 +71,8 @@ pub fn of(
 pub fn missing_indexes() -> Vec<Finding> {
     guard::each(policy::all(None), |policy| {
         let table = open(&policy);
-        let (name, column) = (&policy.table_name, &policy.spec.age_column);
+        let name = &policy.table_name;
+        let column = &policy.spec.age_column;
         affordable_percent(policy.table, vec![column.clone()])?;
         // PostgreSQL cannot index a partitioned table concurrently.
         let mode = if table.is_partitioned_table() {

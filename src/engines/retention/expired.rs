@@ -22,7 +22,7 @@ SELECT least(100, 100.0 * 200 * current_setting('block_size')::int / greatest(pg
 /// Lists the table of a policy and those to which its deletions cascade.
 fn affected_tables(policy: &Policy) -> Vec<Oid> {
     let mut tables = vec![policy.table];
-    if deletes(policy) {
+    if policy.spec.deletes_rows() {
         tables.extend(catalog::constraints::cascade_targets(policy.table));
     }
     tables.sort_by_key(|table| table.to_u32());
@@ -32,17 +32,13 @@ fn affected_tables(policy: &Policy) -> Vec<Oid> {
 
 /// Checks the current user's tables that a policy treats, by itself or by cascade.
 pub fn findings() -> Vec<Finding> {
-    let (erasable, policies) = (AuditedTable::tables(), policy::all(None));
+    let erasable = AuditedTable::tables();
+    let policies = policy::all(None);
     if erasable.is_empty() {
         return Vec::new();
     }
-    let (mut tables, mut seen) = (
-        policies
-            .iter()
-            .flat_map(affected_tables)
-            .collect::<Vec<_>>(),
-        HashSet::new(),
-    );
+    let mut tables: Vec<_> = policies.iter().flat_map(affected_tables).collect();
+    let mut seen = HashSet::new();
     tables.retain(|table| erasable.contains(table) && seen.insert(*table));
     let check = |table: Oid| {
         let owner = lookup::owner(table)
@@ -57,10 +53,6 @@ pub fn findings() -> Vec<Finding> {
         try_with(&own).or_else(|_| try_with(&[])).ok()?
     };
     with_fixed_settings(|| guard::each(tables, check))
-}
-
-fn deletes(policy: &Policy) -> bool {
-    policy.spec.columns.is_empty() || policy.spec.summary.is_some()
 }
 
 fn search(table: Oid, policies: &[&Policy]) -> Option<Finding> {
@@ -85,14 +77,16 @@ fn search(table: Oid, policies: &[&Policy]) -> Option<Finding> {
             "community_core.erase_audit_record({}, k.key)",
             table.literal()
         );
-        (rows > 0).then(|| {
-            let detail = format!(
-                "expired values of at least {rows} rows stay in the log of {}",
-                table.name
-            );
-            let erase = format!("SELECT sum(e.erased) FROM ({all}) k (key), {call} e");
-            Finding::warning(&table.name, detail).with_fix(Fix::repair("to erase them", erase))
-        })
+        if rows == 0 {
+            return None;
+        }
+
+        let detail = format!(
+            "expired values of at least {rows} rows stay in the log of {}",
+            table.name
+        );
+        let erase = format!("SELECT sum(e.erased) FROM ({all}) k (key), {call} e");
+        Some(Finding::warning(&table.name, detail).with_fix(Fix::repair("to erase them", erase)))
     })
 }
 
@@ -129,7 +123,8 @@ fn expired_keys_query(
 /// entries, and does not depend on today's settings.
 fn was_removed(table: &Table, logged: &LoggedTable, live: &str) -> Option<String> {
     let image = |sources| Some(logged.layout.find(sources)? + "::jsonb");
-    let (old, new) = (image(&OLD)?, image(&NEW)?);
+    let old = image(&OLD)?;
+    let new = image(&NEW)?;
     let key = table
         .primary_key()
         .iter()
@@ -151,14 +146,15 @@ fn was_removed(table: &Table, logged: &LoggedTable, live: &str) -> Option<String
 fn live_row(table: &Table) -> Option<String> {
     let is_row = table.primary_key().into_iter().map(|name| {
         let base = table.column(&name)?.base_type;
-        let (equal, type_name) = (operators::equal(base, base)?, catalog::type_name(base, -1));
+        let equal = operators::equal(base, base)?;
+        let type_name = catalog::type_name(base, -1);
         Some(format!(
             "t.{} {equal} (image ->> {})::{type_name}",
             quote_ident(&name),
             quote_literal(&name)
         ))
     });
-    let is_row = Option::<Vec<_>>::from_iter(is_row)?.join(" AND ");
+    let is_row = is_row.collect::<Option<Vec<_>>>()?.join(" AND ");
     Some(format!("SELECT FROM {} t WHERE {is_row}", table.name))
 }
 
@@ -171,7 +167,7 @@ fn is_due(policy: &Policy, table: &Table, logged: &LoggedTable, live: &str) -> O
         "NOT EXISTS ({live}) AND {}",
         would_be_due(policy, table, logged, &cutoff)?
     );
-    if deletes(policy) {
+    if spec.deletes_rows() {
         return Some(is_gone);
     }
     let mut differs_from_row = Vec::new();

@@ -162,7 +162,9 @@ impl Retention {
                 let reason = format!("it has type {}", column.type_name);
                 check.refuse(errors::unfit_value(&column.table, name, sql, &reason));
             }
-            key.extend(value.aggregate.is_none().then_some(column.name));
+            if value.aggregate.is_none() {
+                key.push(column.name);
+            }
         }
         if !check.is_unique(summary, &key) {
             let text = format!(

@@ -17,6 +17,7 @@ pub fn is_logged(log: &str, policy: &Policy, cutoff: TimestampWithTimeZone) -> b
     let page = query::values::<i64>(page, &[log.into(), RECENT_PAGES.into()]);
     let page = page.first().unwrap_or(&0);
     let sql = format!("SELECT EXISTS ({entries} AND ctid >= '({page},0)') OR EXISTS ({entries})");
-    let (table, name) = (policy.table_name.as_str(), policy.spec.name.as_str());
+    let table = policy.table_name.as_str();
+    let name = policy.spec.name.as_str();
     query::is_true(&sql, &[table.into(), name.into(), cutoff.into()])
 }

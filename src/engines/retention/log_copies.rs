@@ -98,8 +98,9 @@ impl LogCopies {
         if ERASE_LOG.value(policy.table).as_deref() != Some("on") {
             return LogCopies::default();
         }
-        let (audited, mut cascades) = (AuditedTable::tables(), Vec::new());
-        if policy.spec.columns.is_empty() || policy.spec.summary.is_some() {
+        let audited = AuditedTable::tables();
+        let mut cascades = Vec::new();
+        if policy.spec.deletes_rows() {
             let owner = Table::existing(policy.table).owner;
             cascades = Cascade::leading_to(&audited, owner);
         }
@@ -131,7 +132,8 @@ impl LogCopies {
 
     /// Returns the rows and all that their deletion takes along.
     fn with_cascaded_rows(&self, rows: &[String]) -> Vec<(Oid, Vec<String>)> {
-        let (mut reached, mut seen) = (Vec::new(), HashSet::new());
+        let mut reached = Vec::new();
+        let mut seen = HashSet::new();
         let mut worklist = vec![(self.table, rows.to_vec())];
         while let Some((table, rows)) = worklist.pop() {
             for cascade in self.cascades.iter().filter(|one| one.parent == table) {

@@ -42,7 +42,9 @@ fn create_retention_policy(
 ) -> String {
     let _snapshot = Snapshot::PerQuery.enter();
     let keep = required(keep, "keep");
-    let (months, days, micros) = (keep.months(), keep.days(), keep.micros());
+    let months = keep.months();
+    let days = keep.days();
+    let micros = keep.micros();
     let keep = with_fixed_settings(|| keep.to_string());
     if months.min(days) < 0 || micros < 0 || (months, days, micros) == (0, 0, 0) {
         error::raise(errors::keep_nothing(&keep));
@@ -76,7 +78,8 @@ fn create_retention_policy(
 #[pg_extern]
 fn drop_retention_policy(target: Option<Regclass>, policy: Option<&str>) -> bool {
     let _snapshot = Snapshot::PerQuery.enter();
-    let (target, policy) = (required(target, "target").oid(), required(policy, "policy"));
+    let target = required(target, "target").oid();
+    let policy = required(policy, "policy");
     with_fixed_settings(|| create::remove(target, policy))
 }
 
@@ -170,12 +173,11 @@ fn apply_retention_batch(
     ),
 > {
     let _snapshot = Snapshot::PerQuery.enter();
-    let (target, policy) = (required(target, "target").oid(), required(policy, "policy"));
-    let (size, now, run) = (
-        required(batch, "batch"),
-        required(now, "now"),
-        required(run, "run"),
-    );
+    let target = required(target, "target").oid();
+    let policy = required(policy, "policy");
+    let size = required(batch, "batch");
+    let now = required(now, "now");
+    let run = required(run, "run");
     if size < 1 {
         error::raise(errors::invalid_batch(size));
     }

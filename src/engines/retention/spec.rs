@@ -41,3 +41,9 @@ pub struct Retention {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_named: bool,
 }
+
+impl Retention {
+    pub fn deletes_rows(&self) -> bool {
+        self.columns.is_empty() || self.summary.is_some()
+    }
+}

@@ -178,16 +178,20 @@ impl AutomodRule {
     ///   of the author's are published, of a trust_score the author's points;
     /// - `texts`: what is written; a text that is JSON counts with each string in it.
     pub fn is_broken(&self, content: &str, fact: f64, texts: &[&str]) -> bool {
-        let mut contents = self.content.iter().flatten();
-        (self.content.is_none() || contents.any(|Content(name)| name == content))
-            && match &self.kind {
-                AutomodKind::RateLimit(count) => fact >= f64::from(*count),
-                AutomodKind::FirstPost(count) => fact < f64::from(*count),
-                AutomodKind::TrustScore(minimum) => fact < *minimum,
-                AutomodKind::BannedDomain(domains) => {
-                    texts.iter().any(|text| mentions_domain(text, domains))
-                }
+        if let Some(contents) = &self.content
+            && !contents.iter().any(|Content(name)| name == content)
+        {
+            return false;
+        }
+
+        match &self.kind {
+            AutomodKind::RateLimit(count) => fact >= f64::from(*count),
+            AutomodKind::FirstPost(count) => fact < f64::from(*count),
+            AutomodKind::TrustScore(minimum) => fact < *minimum,
+            AutomodKind::BannedDomain(domains) => {
+                texts.iter().any(|text| mentions_domain(text, domains))
             }
+        }
     }
 }
 

@@ -220,7 +220,8 @@ mod numbers {
         ) {
             let mut number = completed(digits).into_bytes();
             let index = 1 + index.index(number.len() - 2);
-            let (a, b) = (number[index], number[index + 1]);
+            let a = number[index];
+            let b = number[index + 1];
             number.swap(index, index + 1);
             let same = a == b || (a.min(b), a.max(b)) == (b'0', b'9');
             prop_assert_eq!(contains_card_number(&String::from_utf8_lossy(&number)), same);

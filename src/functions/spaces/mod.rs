@@ -46,7 +46,8 @@ fn automod_verdict(
     let mut broken: Vec<_> = (1..)
         .zip(rule_types.into_iter().zip(configs).zip(facts))
         .filter_map(|(place, ((rule_type, config), fact))| {
-            let (rule_type, config) = (rule_type.unwrap_or_default(), config.unwrap_or_default());
+            let rule_type = rule_type.unwrap_or_default();
+            let config = config.unwrap_or_default();
             let rule = automod::cached_rule(&rule_type, &config).unwrap_or_else(|fault| {
                 error::raise(error::spaces::automod_config(&rule_type, &fault))
             });

@@ -124,7 +124,8 @@ pub fn numbers(tokens: &[Token], known: &[String], any: bool) -> Vec<Range<usize
 
 /// Moves the start of a number so that it takes both brackets of a pair or neither.
 fn with_paired_brackets(tokens: &[Token], run: Range<usize>) -> Range<usize> {
-    let (first, written) = (&tokens[run.start], joined(&tokens[run.clone()]));
+    let first = &tokens[run.start];
+    let written = joined(&tokens[run.clone()]);
     let lacks_opening = written.matches(')').count() > written.matches('(').count();
     if first.is_one_of("(") && !written.contains(')') {
         run.start + 1..run.end
@@ -137,7 +138,9 @@ fn with_paired_brackets(tokens: &[Token], run: Range<usize>) -> Range<usize> {
 
 /// Returns the end and the digits of each number that can begin at `first`.
 fn candidates(tokens: &[Token], first: usize) -> Vec<(usize, String)> {
-    let (mut candidates, mut digits, mut signs) = (Vec::new(), String::new(), 0);
+    let mut candidates = Vec::new();
+    let mut digits = String::new();
+    let mut signs = 0;
     for (index, token) in tokens.iter().enumerate().skip(first) {
         if digits.len() > LONGEST_NUMBER + 1 {
             break;
@@ -155,7 +158,8 @@ fn candidates(tokens: &[Token], first: usize) -> Vec<(usize, String)> {
 }
 
 fn is_international(tokens: &[Token], run: Range<usize>, digits: &str) -> bool {
-    let (plus, rest) = (&tokens[run.start], &tokens[run.start + 1..run.end]);
+    let plus = &tokens[run.start];
+    let rest = &tokens[run.start + 1..run.end];
     if !plus.is_one_of("+")
         || !(9..=LONGEST_NUMBER).contains(&digits.len())
         || digits.starts_with('0')

@@ -60,7 +60,8 @@ impl<'a> Redactor<'a> {
             .filter(is_short)
             .map(String::len);
         guard(2 * BYTES_PER_BYTE * bytes.sum::<usize>());
-        let (mut keys, mut numbers) = (Vec::new(), Vec::new());
+        let mut keys = Vec::new();
+        let mut numbers = Vec::new();
         for contact in contacts
             .iter()
             .filter(is_short)
@@ -100,7 +101,8 @@ impl<'a> Redactor<'a> {
         let tokens = tokens(text);
         let mut runs = self.matches(text, &tokens);
         runs.sort_by_key(|run| run.start);
-        let (mut redacted, mut done) = (String::with_capacity(text.len()), 0);
+        let mut redacted = String::with_capacity(text.len());
+        let mut done = 0;
         for bytes in runs.into_iter().map(|run| span(&tokens[run])) {
             if bytes.start >= done {
                 redacted.push_str(&text[done..bytes.start]);

@@ -22,7 +22,8 @@ pub struct PersonName {
 impl PersonName {
     /// Returns None for a single character, and for a name without a letter.
     pub fn new(name: &str) -> Option<PersonName> {
-        let (tokens, written) = (tokens(name), spelling(name));
+        let tokens = tokens(name);
+        let written = spelling(name);
         let words = word_count(&tokens);
         let is_name = written.chars().count() > 1 && written.contains(char::is_alphabetic);
         is_name.then_some(PersonName {
@@ -38,7 +39,10 @@ impl PersonName {
         let is_part = |token: &Token| token.is_word || token.folded.is_ascii();
         let first = tokens.iter().position(is_part)?;
         let bare = &tokens[first..=tokens.iter().rposition(is_part)?];
-        (bare.len() < tokens.len()).then(|| PersonName::new(&name[span(bare)]))?
+        if bare.len() == tokens.len() {
+            return None;
+        }
+        PersonName::new(&name[span(bare)])
     }
 
     /// Finds the name. One of a single word needs its case and accents, unless `any_case`: Rust is a name, rust is not.
@@ -88,7 +92,9 @@ pub fn in_evidence<'a>(
     tokens: &[Token],
 ) -> Vec<Range<usize>> {
     let all = word_count(tokens);
-    let (mut found, mut redacted_words, mut redacted_names) = (Vec::new(), BTreeSet::new(), 0);
+    let mut found = Vec::new();
+    let mut redacted_words = BTreeSet::new();
+    let mut redacted_names = 0;
     for name in names.filter(|name| !name.reads_like_a_sentence()) {
         let runs = name.find(text, tokens, false);
         let mut after = redacted_words.clone();
@@ -109,7 +115,8 @@ pub fn in_evidence<'a>(
         };
         if can_redact && after.len() > redacted_words.len() {
             found.extend(runs);
-            (redacted_words, redacted_names) = (after, redacted_names + 1);
+            redacted_words = after;
+            redacted_names += 1;
         }
     }
     found

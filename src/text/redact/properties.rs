@@ -13,7 +13,8 @@ proptest! {
     #[test]
     fn a_document_is_redacted_as_its_texts_are_and_keeps_its_keys(before in TEXT, name in TEXT, contact in TEXT) {
         let text = format!("{before}{name} {contact}");
-        let (names, contacts) = ([name], [contact]);
+        let names = [name];
+        let contacts = [contact];
         for kind in [TextKind::Own, TextKind::Shared, TextKind::Record, TextKind::Evidence] {
             let redactor = Redactor::new(&names, &contacts, kind, "…", drop);
             let redacted: Value = serde_json::from_str(&redactor.json(&json!({&text: [&text, -1]}).to_string()))?;
