@@ -1,4 +1,4 @@
-//! Errors of the audit engine.
+//! Errors and warnings of audit logs and audited tables.
 
 errors! {
     append_only(table: &str, operation: &str) ERRCODE_INSUFFICIENT_PRIVILEGE,

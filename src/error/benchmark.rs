@@ -1,4 +1,4 @@
-//! Errors of the benchmark engine.
+//! Errors and warnings of benchmarks, which publish k-anonymous statistics.
 
 errors! {
     no_such_benchmark(name: &str) ERRCODE_UNDEFINED_TABLE,

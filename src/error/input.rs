@@ -1,4 +1,4 @@
-//! Errors of value rules and quotas. A refusal omits the value, which may be huge or secret.
+//! Errors of value rules and quotas. They never show a rejected value, which may be huge or secret.
 
 errors! {
     refused(column: &str, table: &str, rule: &str) ERRCODE_CHECK_VIOLATION,

@@ -1,11 +1,17 @@
-//! The errors that Rust code raises: each has a SQLSTATE, a message with the object and the value, and a hint that says
-//! what to do. Each feature has its own file. This file has the errors that several features share.
+//! The errors that Rust code raises. Each has a SQLSTATE, a message with the object and the value,
+//! and a hint that says what to do. Each feature has its own file, and the shared errors are here.
+//!
+//! A function such as [`not_owner`] only builds a report. The caller passes it to [`raise`], or
+//! emits it as a warning or notice with `ErrorReport::report`.
 
 use pgrx::pg_sys::panic::ErrorReport;
 use pgrx::prelude::*;
 
-/// Defines errors: a function for each, whose arguments the sentence and the hint name in braces.
-/// The hint shows the arguments after `quoting` as string literals of SQL.
+/// Defines a function that returns an `ErrorReport` for each entry of the form
+/// `name(table: &str) SQLSTATE, "message", "hint";`. Both texts can use an argument as `{table}`.
+///
+/// With `quoting table` after the hint, the hint shows that argument as an SQL string literal:
+/// `it's` becomes `'it''s'`.
 macro_rules! errors {
     ($($(#[$doc:meta])* $name:ident($($argument:ident: $type:ty),*) $code:ident,
        $message:literal, $hint:literal $(quoting $($quoted:ident),+)?;)*) => {$(
@@ -138,7 +144,8 @@ errors! {
         "Pass a value for {argument}.";
 }
 
-/// Raises an error of SPI itself, which only a fault of this extension can cause (XX000).
+/// Raises XX000 for an error of pgrx's SPI wrapper, such as reading a column as the wrong Rust
+/// type. That indicates a bug in this extension.
 #[cold]
 pub fn spi(failure: pgrx::spi::Error) -> ! {
     raise(report(
@@ -148,7 +155,7 @@ pub fn spi(failure: pgrx::spi::Error) -> ! {
     ))
 }
 
-/// The value of an argument that must not be NULL, or 22004 with its name.
+/// Returns the value of an SQL argument. If it is NULL, raises 22004 with the argument's name.
 pub fn required<T>(argument: Option<T>, name: &str) -> T {
     argument.unwrap_or_else(|| raise(null_argument(name)))
 }

@@ -1,10 +1,11 @@
-//! Errors of the module engine.
+//! Errors and warnings of installing, upgrading and removing modules, such as the forum.
 
 use super::report;
 use pgrx::pg_sys::panic::ErrorReport;
 use pgrx::prelude::*;
 
-/// Names all obstacles at once, so that they can be mended together.
+/// Builds one error that lists every reason why a module cannot be installed in an existing schema,
+/// so that the user can fix them all before the next attempt.
 pub fn obstacles(code: PgSqlErrorCode, schema: &str, obstacles: &[&str]) -> ErrorReport {
     report(
         code,

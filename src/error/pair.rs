@@ -1,4 +1,4 @@
-//! Errors of the pair engine.
+//! Errors and warnings of canonical pairs and mutual choices.
 
 errors! {
     same_column(table: &str, column: &str) ERRCODE_INVALID_TABLE_DEFINITION,

@@ -1,4 +1,4 @@
-//! Errors of the protect engine.
+//! Errors and warnings of `protect_columns`.
 
 errors! {
     listed_twice(column: &str) ERRCODE_INVALID_PARAMETER_VALUE,

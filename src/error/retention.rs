@@ -1,4 +1,4 @@
-//! Errors of the retention engine.
+//! Errors and warnings of retention policies.
 
 errors! {
     cascades(table: &str, reached: &str) ERRCODE_WARNING,

@@ -1,4 +1,4 @@
-//! Errors of the rollup engine.
+//! Errors and warnings of rollups, such as counter caches.
 
 errors! {
     parent_missing(parent: &str, child: &str) ERRCODE_UNDEFINED_TABLE,

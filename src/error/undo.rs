@@ -1,6 +1,7 @@
 //! Errors and warnings of `undo_transaction`, `undo_changes` and `restore_row`.
 
-// The Django package recognizes lines of a DETAIL by these two endings.
+// Do not reword `UNRECORDED` or `UNAUDITED_CHILD`. The Django package (`admin/conflicts.py`)
+// recognizes conflicts with unaudited tables by these line endings in an error's DETAIL.
 pub const UNRECORDED: &str = "the log no longer records it";
 pub const UNAUDITED_CHILD: &str = ", and that table is not audited";
 
@@ -9,8 +10,8 @@ pub const UNDO_LATER_CHANGES: &str =
 pub const REMOVE_UNAUDITED_ROWS: &str =
     "first delete or change the referencing rows of the table that is not audited";
 
-/// Replaces the hint of an error that lists the conflicts of an undo.
-/// `keep_later` and `skip` are SQL literals.
+/// Returns the hint for an undo that failed with conflicts. It suggests calling `undo_changes` with
+/// `keep_later` and `skip`, which must already be quoted as SQL literals, or else `alternative`.
 pub fn conflict_hint(keep_later: &str, skip: &str, alternative: &str) -> String {
     format!(
         "If these columns and tables may remain as they are, call community_core.undo_changes with keep_later => {keep_later}, \
@@ -18,7 +19,8 @@ pub fn conflict_hint(keep_later: &str, skip: &str, alternative: &str) -> String 
     )
 }
 
-/// Replaces the hint of [`required_value`] for a column that is no secret. Both names are quoted.
+/// Returns a hint to SET DEFAULT on a NOT NULL column for which the audit log has no value. It is
+/// not used for passwords and tokens, which rows must not share. Pass both names as quoted for SQL.
 pub fn default_hint(table: &str, column: &str) -> String {
     format!(
         "If one value suits all restored and new rows, run ALTER TABLE {table} ALTER {column} SET DEFAULT <value>, and try again. \
@@ -150,7 +152,9 @@ errors! {
     hidden_row(table: &str, key: &str) ERRCODE_INSUFFICIENT_PRIVILEGE,
         "row security keeps the current role from changing row {key} of {table}",
         "Run the call as a role that may change this row.";
-    /// The entries of such an UPDATE would pair the wrong rows, and its undo would destroy one.
+    /// Raised if an UPDATE moves an audited row to another partition, where a BEFORE INSERT trigger
+    /// discards it. The audit entries would pair old and new versions of different rows, and
+    /// undoing them would destroy a row.
     skipped_move(table: &str) ERRCODE_FEATURE_NOT_SUPPORTED,
         "a trigger discards a row that this UPDATE moves to another partition of {table}, which a recording cannot follow",
         "Remove that row with DELETE, and then update the others.";
