@@ -1,4 +1,5 @@
-//! Cleans values that people type or paste. A value whose meaning is not plain stays as it is, for a rule to refuse.
+//! Normalizes values that people type or paste. It does not guess: an ambiguous value is returned
+//! unchanged or as `None`, so that a constraint or value rule can reject it.
 
 use super::fold::is_invisible;
 use unicode_normalization::UnicodeNormalization;
@@ -12,7 +13,8 @@ pub fn trim(text: &str) -> &str {
     text.trim_matches(is_blank)
 }
 
-/// Composes and trims a name. Emoji keep the selectors and tags at their end. A blank name stays.
+/// Trims a name and converts it to Unicode NFC. Keeps trailing variation selectors and tag
+/// characters, which are invisible but belong to an emoji. A blank name is returned unchanged.
 pub fn name(text: &str) -> String {
     let ends_emoji = |c| matches!(c, '\u{FE00}'..='\u{FE0F}' | '\u{E0000}'..='\u{E0FFF}');
     let start = text.trim_start_matches(is_blank);
@@ -23,7 +25,8 @@ pub fn name(text: &str) -> String {
     }
 }
 
-/// Composes and trims a code, removes its invisible characters, and writes dashes and full-width forms in ASCII.
+/// Trims the text, removes invisible characters, converts dashes and full-width forms to ASCII, and
+/// applies Unicode NFC: `ＡＢ–1` gives `AB-1`.
 pub fn code(text: &str) -> String {
     let visible = trim(text).chars().filter(|c| !is_invisible(*c));
     visible.map(narrow).nfc().collect()
@@ -37,17 +40,18 @@ fn narrow(character: char) -> char {
     }
 }
 
-/// Returns the [`code`] in upper case.
+/// Normalizes with [`code`], and converts ASCII letters to upper case: `ｅｕｒ` gives `EUR`.
 pub fn currency(text: &str) -> String {
     code(&code(text).to_ascii_uppercase())
 }
 
-/// Returns the [`code`] in lower case.
+/// Converts to lower case, and normalizes with [`code`]: `My–Page` gives `my-page`.
 pub fn slug(text: &str) -> String {
     code(&text.to_lowercase())
 }
 
-/// As [`slug`], but keeps the joiners with which Persian and Indic words and emoji are spelled.
+/// Trims, lowercases and removes invisible characters like [`slug`], but keeps the zero-width
+/// joiners and non-joiners inside Persian and Indic words and emoji, whose spelling needs them.
 pub fn tag(text: &str) -> String {
     let mut tag = String::new();
     for character in trim(text).to_lowercase().chars().map(narrow) {
@@ -69,26 +73,31 @@ pub(super) fn without_scheme<'a>(mut text: &'a str, scheme: &str) -> &'a str {
     text
 }
 
-/// Returns the address in `Ada <ada@example.org>`, `mailto:ada@example.org` or `ada @ example.org`, in its own case.
+/// Extracts the address from `Ada <ada@example.org>`, `mailto:ada@example.org` or
+/// `ada @ example.org`, preserving its case. Returns `None` unless there is exactly one address.
 pub fn email(text: &str) -> Option<String> {
     let text = code(text);
-    // An address that was copied from a list keeps its separator.
+    // Remove the trailing separator of an address that was copied from a list.
     let text = text.trim_end_matches([',', ';']).trim_end();
     let address = match text.strip_suffix('>').and_then(|rest| rest.split_once('<')) {
-        // An address before the bracket may be another recipient.
+        // Drop the name in `Ada <ada@x.org>`. In `bob@x.org <ada@x.org>` it may be a second
+        // recipient, so that text stays whole and is rejected.
         Some((name, address)) if !name.contains('@') => address.trim(),
         _ => text,
     };
+
     let mailbox = without_scheme(address, "mailto:");
     let (local, domain) = mailbox.split_once('@')?;
     let domain = match domain.split_once('?') {
-        // A link's fields may name another recipient.
+        // Drop `?subject=Hi` from a `mailto:` link. `?cc=bob@x.org` adds a second recipient, so it
+        // stays, and the address is rejected.
         Some((domain, fields)) if mailbox != address && !fields.contains('@') => domain,
         _ => domain,
     };
     let domain = domain.replace(['。', '｡'], ".");
     let local = local.trim();
     let domain = domain.trim().trim_end_matches('.');
+
     let is_foreign = |c: char| c.is_whitespace() || c.is_control() || "@<>,;:".contains(c);
     let is_part = |part: &str| !part.is_empty() && !part.contains(is_foreign);
     let is_label =
@@ -97,7 +106,8 @@ pub fn email(text: &str) -> Option<String> {
         .then(|| format!("{local}@{domain}"))
 }
 
-/// Returns the spellings that reach the same mailbox: as given, and composed with the domain in Unicode and in ASCII.
+/// Returns the spellings of one mailbox: as given, and in NFC with its domain in Unicode
+/// (`a@bücher.example`) and in Punycode (`a@xn--bcher-kva.example`).
 pub fn email_spellings(address: &str) -> Vec<String> {
     let mut spellings = vec![address.to_owned()];
     let composed: String = address.nfc().collect();

@@ -1,4 +1,5 @@
-//! Cuts the passage with the most matches out of a text, in its author's spelling, and marks the matches.
+//! Builds the excerpt for a search result: the passage of up to 30 words with the most matches, in
+//! its original spelling and with the matches highlighted.
 
 use super::query::{self, Stemmer};
 use super::terms::{first_characters, readings};
@@ -10,11 +11,14 @@ pub const SEARCHED_CHARACTERS: usize = 20_000;
 const WORDS: usize = 30;
 const WORDS_BEFORE: usize = 5;
 
-/// Returns the passage as escaped HTML with `<b>` around the matches, or else as plain text with white brackets.
+/// Returns the passage as escaped HTML with `<b>match</b>`, or as plain text with `⟦match⟧`.
 pub fn excerpt(text: &str, query: &str, stem: Stemmer, is_html: bool) -> String {
     let text = first_characters(text, SEARCHED_CHARACTERS);
     let words = words(text);
     let matches = matches(text, &words, query, stem);
+
+    // Start a few words before the match that has the most matches shortly after it. The search
+    // runs in reverse, so that the earliest one wins a tie.
     let count = |first: &usize| {
         matches[*first..]
             .iter()
@@ -44,7 +48,8 @@ pub fn excerpt(text: &str, query: &str, stem: Stemmer, is_html: bool) -> String 
             part.to_owned()
         }
     };
-    // Punctuation that touches the first or the last word belongs to the passage.
+
+    // Include punctuation that directly precedes the first word, such as an opening quote.
     let is_punctuation = |c: char| c.is_ascii_punctuation();
     let mut done = match first {
         0 => 0,
@@ -53,12 +58,14 @@ pub fn excerpt(text: &str, query: &str, stem: Stemmer, is_html: bool) -> String 
             .len(),
     };
     let stop = words.get(end).map_or(text.len(), |next| next.start);
+
     let mut passage = String::new();
     for word in (first..end)
         .filter(|word| matches[*word])
         .map(|word| words[word].clone())
     {
         if done == word.start && !passage.is_empty() {
+            // Merge adjacent matches, such as two Chinese characters, into one highlight.
             passage.truncate(passage.len() - close.len());
         } else {
             passage += &(escaped(&text[done..word.start]) + open);
@@ -77,13 +84,15 @@ fn escape(text: &str) -> String {
         .replace('\'', "&#39;")
 }
 
-/// Returns for each word whether the query wants it. In a script without spaces, a word of the query matches as a whole.
+/// Returns for each word in `found` whether it matches a query term that has no leading `-`. In a
+/// script without spaces, each character is a word, but `東京` matches only where both are adjacent.
 fn matches(text: &str, found: &[Range<usize>], query: &str, stem: Stemmer) -> Vec<bool> {
     let lexemes = |word: &str| {
         stem(&readings(word).concat())
             .into_iter()
             .map(|(lexeme, _)| lexeme)
     };
+
     let terms = query::parse(query)
         .into_iter()
         .flatten()
@@ -102,6 +111,7 @@ fn matches(text: &str, found: &[Range<usize>], query: &str, stem: Stemmer) -> Ve
         }
     }
     runs.retain(|run| !run.is_empty());
+
     let found = found.iter().map(|word| &text[word.clone()]);
     let mut known = HashMap::new();
     let mut matches: Vec<_> = found
@@ -112,6 +122,7 @@ fn matches(text: &str, found: &[Range<usize>], query: &str, stem: Stemmer) -> Ve
                 .or_insert_with(|| lexemes(word).any(|lexeme| wanted.contains(&lexeme)))
         })
         .collect();
+
     if !runs.is_empty() {
         let found: Vec<_> = found.map(readings).collect();
         for run in &runs {

@@ -1,8 +1,9 @@
-//! Folds text into the form in which it is compared: without case, accents, invisible characters or width.
+//! Folds text for comparison, by removing differences of case, accents, character width and
+//! invisible characters.
 
 use unicode_normalization::UnicodeNormalization;
 
-/// Returns the form in which two spellings of a text are equal: `José`, `JOSE` and `ｊｏｓｅ` give `jose`.
+/// Returns the folded text: `José`, `JOSE` and `ｊｏｓｅ` all give `jose`.
 pub fn fold(text: &str) -> String {
     if text.is_ascii() {
         return text.to_ascii_lowercase();
@@ -29,7 +30,8 @@ pub fn ascii_digit(character: char) -> char {
     }
 }
 
-/// Checks whether a character has no shape: soft hyphens, joiners, direction marks, variation selectors and fillers.
+/// Returns true for soft hyphens, zero-width spaces and joiners, direction marks, variation
+/// selectors, tag characters and fillers. An ordinary space does not count.
 pub fn is_invisible(character: char) -> bool {
     matches!(
         character,
@@ -39,18 +41,20 @@ pub fn is_invisible(character: char) -> bool {
     )
 }
 
-/// Checks whether writers may omit this mark. Indic vowel signs and Japanese voicing marks make other words, and stay.
+/// Returns true for a combining mark that writers often omit, such as the accent of `é`. Indic
+/// vowel signs and Japanese voicing marks do not count, because they distinguish words.
 fn is_accent(character: char) -> bool {
     matches!(
         character,
         '\u{300}'..='\u{36F}' | '\u{1AB0}'..='\u{1AFF}' | '\u{1DC0}'..='\u{1DFF}' | '\u{FE20}'..='\u{FE2F}'
-            // Hebrew and Arabic vowel points.
+            // Hebrew and Arabic vowel points, which are optional in writing, and the Arabic
+            // tatweel.
             | '\u{591}'..='\u{5BD}' | '\u{5BF}' | '\u{5C1}' | '\u{5C2}' | '\u{5C7}'
             | '\u{640}' | '\u{64B}'..='\u{65F}' | '\u{670}'
     )
 }
 
-/// Returns the plain spelling of a character that Unicode does not decompose.
+/// Returns the replacement for a character that Unicode does not decompose, such as `o` for `ø`.
 fn plain_letters(character: char) -> Option<&'static str> {
     Some(match character {
         'ß' => "ss",

@@ -1,9 +1,9 @@
-//! Reads JSON documents of users into checked types.
+//! Parses users' JSON documents into Rust types that validate their values.
 
 use serde::de::DeserializeOwned;
 use serde_path_to_error::Segment;
 
-/// Reads a user's JSON text, or returns where it departs from the type, and how.
+/// Parses a document. An error has the path and the reason, as in `$.count: invalid type: …`.
 pub fn parse<T: DeserializeOwned>(text: &str) -> Result<T, String> {
     let document = &mut serde_json::Deserializer::from_str(text);
     serde_path_to_error::deserialize(document).map_err(|failure| {
@@ -13,14 +13,16 @@ pub fn parse<T: DeserializeOwned>(text: &str) -> Result<T, String> {
         };
         let path: String = failure.path().iter().map(step).collect();
         let reason = failure.inner().to_string();
-        // The place in the text says less than the path.
+        // Remove serde's "at line 1 column 9", because the JSON path is more useful.
         let reason = reason.split(" at line ").next().unwrap_or_default();
         format!("${path}: {reason}")
     })
 }
 
-/// Defines how serde reads values of checked types: the type that it reads first, a condition, what to say if it is not
-/// met, and the value.
+/// Implements `TryFrom` with a validation, for types with `#[serde(try_from = …)]`. Each entry has
+/// the source and target types, the condition, the error message and the result:
+///
+/// `u32 => Count, |value| value > 0, "{value} is not positive", Count(value);`
 macro_rules! checked {
     ($($source:ty => $type:ident, |$value:ident| $condition:expr, $message:literal, $result:expr;)*) => {$(
         impl TryFrom<$source> for $type {

@@ -3,7 +3,8 @@
 use super::fold::is_invisible;
 use url::Url;
 
-/// Pictures that cannot contain a script, unlike SVG.
+/// The media types that are allowed in a `data:` link. SVG is absent because it can contain
+/// scripts.
 const PICTURES: [&str; 6] = [
     "image/png",
     "image/jpeg",
@@ -13,7 +14,8 @@ const PICTURES: [&str; 6] = [
     "image/avif",
 ];
 
-/// Checks whether opening a link runs code that the link contains. Relative links and the schemes of apps do not.
+/// Returns true for a script link, such as `javascript:…`, and for a `data:` link that is not a
+/// raster image. Relative links and other schemes, such as `slack:`, give false.
 pub fn runs_code(link: &str) -> bool {
     let Some((scheme, rest)) = link
         .split_once(':')
@@ -21,7 +23,9 @@ pub fn runs_code(link: &str) -> bool {
     else {
         return false;
     };
-    // Only the scheme is parsed, so that a malformed remainder cannot hide it.
+
+    // Parse only the scheme. A link such as `javascript://[` is not a valid URL as a whole, and
+    // would otherwise pass as harmless.
     let scheme = scheme.replace(|c: char| is_invisible(c) || c.is_whitespace(), "");
     Url::parse(&format!("{scheme}:x")).is_ok_and(|url| match url.scheme() {
         "javascript" | "vbscript" | "livescript" => true,
@@ -35,8 +39,8 @@ pub fn runs_code(link: &str) -> bool {
     })
 }
 
-/// Returns the form in which spellings of a domain are equal: `xn--bcher-kva.example` gives `bücher.example`.
+/// Normalizes a domain for comparison: `xn--bcher-kva.example` gives `bücher.example`.
 pub fn domain(name: &str) -> String {
-    // A label with an error does not keep the others from being converted.
+    // Ignore errors. If one dot-separated label is invalid, the others are still converted.
     idna::domain_to_unicode(name).0
 }

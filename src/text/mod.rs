@@ -1,4 +1,12 @@
-//! Pure text functions, free of PostgreSQL.
+//! String functions that need no PostgreSQL server.
+//!
+//! - [`fold`] and [`words`] define when two spellings are equal, and where a word ends.
+//! - [`clean`], [`phone`] and [`link`] normalize and check input for value rules.
+//! - [`terms`], [`query`] and [`excerpt`] prepare documents, queries and results for search.
+//! - [`redact`] removes a person's identifiers from a text.
+//! - [`secret`] guesses from a column's name whether it stores a password or token.
+//! - [`json`] parses users' documents, [`template`] fills placeholders in SQL, and [`sql_layout`]
+//!   wraps it for a terminal.
 
 pub mod clean;
 pub mod excerpt;

@@ -1,9 +1,13 @@
-//! Cleans phone numbers. Cleaning is immutable, so the tables are fixed. Their facts are those of libphonenumber 9.0.46.
+//! Normalizes phone numbers: `+44 07400 123456` gives `+447400123456`. The removed 0 is a trunk
+//! prefix, which is dialled only within the country.
+//!
+//! The SQL function `clean_value` is IMMUTABLE, so the tables here are fixed. Their data is that of
+//! libphonenumber 9.0.46.
 
 use super::clean::{code, trim, without_scheme};
 use super::fold::ascii_digit;
 
-/// Country codes after which callers within the country dial a 0 that is no part of the number.
+/// Country codes whose trunk prefix is 0. `+49 030 123456` loses the 0 after its code.
 const TRUNK_ZERO: &[u16] = &[
     20, 27, 31, 32, 33, 40, 41, 43, 44, 46, 49, 51, 53, 54, 55, 57, 58, 60, 61, 62, 63, 64, 66, 81,
     82, 84, 86, 90, 91, 92, 93, 94, 95, 98, 211, 212, 213, 218, 231, 232, 233, 234, 243, 249, 250,
@@ -13,17 +17,19 @@ const TRUNK_ZERO: &[u16] = &[
     996,
 ];
 
-/// Country codes whose numbers can begin with 0.
+/// Country codes, such as Italy's, where a leading 0 belongs to the number. It is kept even if it
+/// is written as `(0)`.
 const LEADING_ZERO: &[u16] = &[39, 225, 229, 241, 242, 378];
 
-/// The other trunk prefixes: the country code, the prefix, and the digits that follow it. A number can begin with the
-/// same digits, so the length decides.
+/// Trunk prefixes that are removed only at a certain length, because a number can begin with the
+/// same digits: (country code, prefix, digits after the prefix). `+7 8 912 345 67 89` loses its 8,
+/// but `+7 812 345 67 89` does not.
 const TRUNK_PREFIXES: &[(&str, &str, usize)] = &[
     ("1", "1", 10),
     ("7", "8", 10),
     ("36", "06", 8),
     ("36", "06", 9),
-    // Mexico's former mark of a mobile number.
+    // Mexican mobile numbers used to have a 1 after `+52`. Remove it if ten digits follow.
     ("52", "1", 10),
     ("370", "8", 8),
     ("375", "80", 9),
@@ -34,24 +40,28 @@ const TRUNK_PREFIXES: &[(&str, &str, usize)] = &[
     ("993", "8", 8),
 ];
 
-/// Returns an international number as `+` and digits, a short code as digits, and a sender with letters as it is.
-/// A longer number without its country has no clean form. Neither has an international number with words after it,
-/// or a number with an exponent.
+/// Returns an international number as `+` and digits, a short code (up to 8 digits) as digits, and
+/// an SMS sender id such as `MyBank` trimmed. Returns `None` for more than 8 digits without a
+/// leading `+` or `00`, for `+14155550100 ext. 4`, and for `4.474E+11`.
 pub fn clean(text: &str) -> Option<String> {
     let written = code(text);
     let written = without_scheme(&written, "tel:");
     let Some((start, _)) = written.split_once(char::is_alphabetic) else {
         return number(written);
     };
+
     if is_scientific(written) {
         return None;
     }
     let digits = start.chars().filter(|c| c.is_numeric()).count();
-    // Gateways for e-mail put their domain after the number.
+    // Reject words after an international number, such as `ext. 4`. Accept the address of an
+    // email-to-SMS gateway, such as `+14155550100@sms.example`.
     if start.trim_start().starts_with('+') && digits >= 7 && !start.ends_with('@') {
         return None;
     }
-    // Providers put the channel before the number: `whatsapp:+14155550100`.
+
+    // Keep a provider's channel prefix, and normalize the number after it:
+    // `whatsapp:+1 415 555 0100` gives `whatsapp:+14155550100`.
     let channel = written.split_once(':').filter(|(channel, rest)| {
         channel.chars().all(char::is_alphabetic) && rest.trim().starts_with('+')
     });
@@ -59,7 +69,8 @@ pub fn clean(text: &str) -> Option<String> {
     address.or_else(|| Some(trim(text).to_owned()))
 }
 
-/// Checks for a number such as `4.47400E+11`, as a spreadsheet saves it without its last digits. `3E8` can be a sender.
+/// Returns true for a number such as `4.47400E+11`, whose last digits a spreadsheet has dropped. It
+/// requires a decimal separator or `+`, because `3E8` can be an SMS sender id.
 fn is_scientific(written: &str) -> bool {
     let mut parts = written.rsplit(':');
     let number = parts.next().unwrap_or(written).trim().replace(',', ".");
@@ -71,25 +82,31 @@ fn number(written: &str) -> Option<String> {
     let has_digits = |text: &str, most| {
         (1..=most).contains(&text.len()) && text.bytes().all(|byte| byte.is_ascii_digit())
     };
-    // Providers and stored rows have this form, and must go on matching each other.
+
+    // Return `+` and up to 15 digits unchanged, even with a trunk prefix. SMS providers send this
+    // form, and it must still match the rows that are already stored.
     if written
         .strip_prefix('+')
         .is_some_and(|digits| has_digits(digits, 15))
     {
         return Some(written);
     }
-    // A spreadsheet has saved the number with a decimal.
+
+    // Reject `+4930123456.0` from a spreadsheet. Removing the dot would append a wrong digit.
     if written
         .strip_suffix(".0")
         .is_some_and(|whole| has_digits(whole.trim_start_matches('+'), 17))
     {
         return None;
     }
+
     let number = without_punctuation(&written);
     if has_digits(&number, 8) {
         return Some(number);
     }
-    // No American number begins with 1. These digits are Australia's prefix for calls abroad.
+
+    // Reject Australia's international prefix, as in `0011 49…`. It would be misread as `+1 149…`,
+    // and no North American number begins with 1.
     if number.starts_with("0011") {
         return None;
     }
@@ -117,7 +134,8 @@ fn without_punctuation(written: &str) -> String {
     }
 }
 
-/// Splits the digits after one of these country codes. No country code is the beginning of another.
+/// Splits `digits` into country code and remainder, if they begin with one of `countries`. At most
+/// one can match, because no country code is a prefix of another.
 fn split_country<'a>(digits: &'a str, countries: &[u16]) -> Option<(&'a str, &'a str)> {
     let mut splits = (1..=3).filter_map(|length| digits.split_at_checked(length));
     splits.find(|(country, _)| {
@@ -127,7 +145,8 @@ fn split_country<'a>(digits: &'a str, countries: &[u16]) -> Option<(&'a str, &'a
     })
 }
 
-/// Returns the country code and the number as callers from abroad dial it. Returns None if a second 0 follows the first.
+/// Removes the trunk prefix after the country code: `4407400123456` gives `447400123456`. Returns
+/// `None` if another 0 follows the removed 0, as in `44007400…`.
 fn without_trunk_prefix(digits: &str) -> Option<String> {
     let shortened = TRUNK_PREFIXES.iter().find_map(|(country, prefix, length)| {
         let national = digits.strip_prefix(country)?.strip_prefix(prefix)?;
@@ -151,7 +170,8 @@ fn without_trunk_prefix(digits: &str) -> Option<String> {
     (!national.starts_with('0')).then(|| format!("{country}{national}"))
 }
 
-/// Callers in Argentina dial 15 after the area code of a mobile number. Callers from abroad dial 9 before it.
+/// Converts an Argentine mobile number from its domestic form (area code, 15, number) to the
+/// international one: `111523456789` gives `91123456789`. Returns `None` for other numbers.
 fn argentine_mobile(national: &str) -> Option<String> {
     if national.len() != 12 {
         return None;

@@ -4,7 +4,8 @@ use crate::text::{clean, excerpt, fold, link, phone, query, terms};
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 
-/// Returns texts of any characters, mixed with the pieces that the functions look for.
+/// Generates short texts that mix random characters with pieces such as `mailto:` and `(0)`, which
+/// the tested functions treat specially and chance alone would rarely produce.
 fn typed() -> impl Strategy<Value = String> {
     const PIECES: &[&str] = &[
         " ", "\u{A0}", "\u{200B}", "\u{200D}", "\u{FE0F}", "\u{301}", "\u{338}", "-", "–", "+",

@@ -1,6 +1,7 @@
-//! Recognizes the names of columns that usually hold a password, a token or a key.
+//! Recognizes the names of columns that usually store a secret: a password, a token or a key.
 //!
-//! These lists decide what logs and exports leave out, so they are frozen. A new guess may only ask the owner.
+//! The word lists decide which columns audit logs and personal data exports exclude, so they must
+//! not change between releases. A new heuristic may only warn the table's owner.
 
 const SECRETS: [&str; 16] = [
     "password",
@@ -21,7 +22,7 @@ const SECRETS: [&str; 16] = [
     "cvv",
 ];
 
-/// Words that make a secret of a following `key`.
+/// Words that indicate a secret when `key` or `keys` follows, as in `api_key`.
 const WORDS_BEFORE_KEY: [&str; 10] = [
     "api",
     "hashed",
@@ -35,7 +36,7 @@ const WORDS_BEFORE_KEY: [&str; 10] = [
     "license",
 ];
 
-/// Words that make a secret of a following `code`.
+/// Words that indicate a secret when `code` or `codes` follows, as in `recovery_codes`.
 const WORDS_BEFORE_CODE: [&str; 6] = [
     "recovery",
     "backup",
@@ -45,7 +46,7 @@ const WORDS_BEFORE_CODE: [&str; 6] = [
     "auth",
 ];
 
-/// Last words of a fact about a secret, as in `password_changed_at`.
+/// A name that ends with one of these words, such as `password_changed_at`, is not a secret.
 const METADATA_WORDS: [&str; 14] = [
     "at", "on", "date", "time", "expires", "expiry", "count", "limit", "length", "type", "id",
     "enabled", "required", "used",
@@ -71,10 +72,12 @@ fn is_metadata(words: &[&str]) -> bool {
             .is_some_and(|last| METADATA_WORDS.contains(last))
 }
 
-/// PostgreSQL folds an unquoted `resetToken` to one word.
+/// Word endings that indicate a secret in a text column. PostgreSQL folds an unquoted `resetToken`
+/// to `resettoken`, which can no longer be split into words.
 const ENDINGS: [&str; 5] = ["token", "tokenhash", "secret", "secretkey", "privatekey"];
 
-/// Checks for the further names that suggest a secret only in a text or bytea column. `others` are the table's columns.
+/// A looser test for text and bytea columns. It accepts joined words such as `resettoken`, and
+/// `pin_hash` if `others`, the table's column names, include `pin_salt`.
 pub fn looks_like_secret_text(column: &str, others: &[&str]) -> bool {
     let own = words(column);
     let own: Vec<_> = own.iter().map(String::as_str).collect();
@@ -93,34 +96,38 @@ pub fn looks_like_secret_text(column: &str, others: &[&str]) -> bool {
     }
 }
 
-/// Checks for names that justify a question but no exclusion: `mailbox_pass` is a secret, and
-/// `boarding_pass` is not.
+/// Returns true if the last word is `pass`, `pw` or `nonce`. The owner is asked about such a
+/// column, but it is not excluded: `mailbox_pass` is a secret, and `boarding_pass` is not.
 pub fn is_ambiguous_name(column: &str) -> bool {
     let last = words(column).pop();
     matches!(last.as_deref(), Some("pass" | "pw" | "nonce"))
 }
 
-/// Checks whether a table is named like one that often keeps live tokens in columns with plain names.
+/// Returns true for table names such as `verifications` or `django_cache`. These tables often store
+/// valid tokens in a column with a harmless name, such as `value`.
 pub fn may_hold_tokens(table: &str) -> bool {
     let words = words(table);
     let mut nouns = words.iter().map(|word| word.trim_end_matches('s'));
     nouns.any(|noun| noun.contains("verification") || noun.ends_with("cache"))
 }
 
-/// Endings of the names of tables whose rows sign a person in.
+/// A table whose name ends with one of these words, such as `user_sessions`, is assumed to store
+/// secrets that sign a user in.
 const SECRET_TABLES: &str = "session token credential authenticator confirmation";
 
-/// Checks whether a table's name suggests secrets. Django joins the words of a model, as in `account_emailconfirmation`.
+/// Returns true for table names such as `sessions` or `AccessToken`. It tests the end of the last
+/// word, because Django joins the words of a model's name, as in `account_emailconfirmation`.
 pub fn is_name_of_secret_table(table: &str) -> bool {
     let last = words(table).pop().unwrap_or_default();
     let noun = last.strip_suffix('s').unwrap_or(&last);
     !noun.ends_with("possession") && SECRET_TABLES.split(' ').any(|end| noun.ends_with(end))
 }
 
-/// Words that a migration adds to the name of a column that it copies.
+/// Words that a migration adds to the name of a copied column, as in `pin_backup` or `old_pin`.
 const COPY_WORDS: &str = "copy new old backup bak tmp temp v previous prev former orig original legacy plain raw normalized lower";
 
-/// Checks whether a column is named as a copy of another one, as `pin_backup` and `pin2` are of `pin`.
+/// Returns true if `column` is named like a copy of `source`, as `pin_backup` and `pin2` are of
+/// `pin`.
 pub fn looks_like_copy(column: &str, source: &str) -> bool {
     let core = |name| {
         let mut words = words(name);

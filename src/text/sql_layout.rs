@@ -1,13 +1,14 @@
-//! Wraps generated SQL and prose for a terminal. A quoted name or literal is never split, and its control characters are
-//! written as escapes, so that the SQL means the same when it is copied from the screen.
+//! Wraps generated SQL and prose for a terminal. A quoted name or literal is never split, and its
+//! control characters are written as escapes, so that the SQL means the same when it is copied from
+//! the screen.
 
 const WIDTH: usize = 78;
 const SQL_INDENT: &str = "    ";
 
-/// A part of a text that no line break may split.
+/// A piece of text that must stay on one line, such as `SELECT` or `'two words'`.
 #[derive(Default)]
 struct Word {
-    /// The white space before it.
+    /// The spaces and newlines between the previous word and this one.
     gap: String,
     text: String,
 }
@@ -20,7 +21,8 @@ fn width(text: &str) -> usize {
     text.chars().count()
 }
 
-/// Returns the length of the quoted name or literal with which `text` begins. A doubled quote does not end it.
+/// Returns the byte length of the quoted name or literal at the start of `text`, including its
+/// quotes: 7 for `'it''s'`. Returns `None` if there is none, or if it is not closed.
 fn quoted_length(text: &str) -> Option<usize> {
     let mut end = usize::from(text.starts_with("E'"));
     let quote = text[end..]
@@ -45,7 +47,8 @@ fn escape_characters(text: &str, prefix: &str, is_escaped: impl Fn(char) -> bool
     escaped
 }
 
-/// Spells a quoted name or literal without control characters, and without anything that opens or closes a comment.
+/// Rewrites a quoted name or literal with Unicode escapes if it contains a control character or a
+/// delimiter of a block comment: `'a*/b'` gives `E'a\u002A/b'`.
 fn escape_quoted(quoted: &str) -> String {
     let has_delimiter = quoted.contains("/*") || quoted.contains("*/");
     let is_escaped = |character| is_unprintable(character) || has_delimiter && character == '*';
@@ -66,17 +69,20 @@ enum TextSyntax {
     Prose,
 }
 
-/// Splits a text into words. SQL loses its `--` comments, which a line break would turn into code.
+/// Splits a text into words. Removes `--` comments from SQL, because wrapping one would turn its
+/// second line into code.
 fn words(mut rest: &str, syntax: TextSyntax) -> Vec<Word> {
     let is_sql = syntax == TextSyntax::Sql;
     let mut words = Vec::new();
     let mut word = Word::default();
+
     while let Some(character) = rest.chars().next() {
         let is_space = matches!(character, ' ' | '\n');
         let opens_list = is_sql && word.text.ends_with('(') && character != ')';
         if !word.text.is_empty() && (is_space || opens_list) {
             words.push(std::mem::take(&mut word));
         }
+
         let mut length = character.len_utf8();
         // The apostrophe of "the owner's table" opens no literal.
         let is_inside_word = word.text.ends_with(char::is_alphanumeric);
@@ -95,19 +101,20 @@ fn words(mut rest: &str, syntax: TextSyntax) -> Vec<Word> {
         }
         rest = &rest[length..];
     }
+
     if !word.text.is_empty() {
         words.push(word);
     }
     words
 }
 
-/// Spells SQL so that none of its names and literals can end a comment around it.
+/// Prepares SQL for use inside `/* … */`, by escaping comment delimiters in its names and literals.
 pub fn for_comment(sql: &str) -> String {
     let words = words(sql, TextSyntax::Sql).into_iter();
     words.map(|word| word.gap + &word.text).collect()
 }
 
-/// Wraps sentences. The first line begins with `indent`, and the others with two spaces.
+/// Wraps prose at 78 columns. The first line begins with `indent`, and the others with two spaces.
 pub fn wrap_prose(text: &str, indent: &str) -> Vec<String> {
     let mut lines: Vec<String> = Vec::new();
     let printable = escape_characters(text, "\\u", is_unprintable);
@@ -121,19 +128,21 @@ pub fn wrap_prose(text: &str, indent: &str) -> Vec<String> {
     lines
 }
 
-/// Wraps and indents statements, and ends them with a semicolon. It keeps their own line breaks.
+/// Wraps and indents SQL, and adds a final semicolon if it is missing. Keeps existing line breaks.
 pub fn wrap_sql(sql: &str) -> Vec<String> {
     let mut words = words(sql, TextSyntax::Sql);
     if let Some(last) = words.last_mut().filter(|last| !last.text.ends_with(';')) {
         last.text.push(';');
     }
+
     let continuation = SQL_INDENT.repeat(2);
     let mut lines: Vec<String> = Vec::new();
     for (index, Word { gap, text }) in words.iter().enumerate() {
         let own_indent = gap.rsplit_once('\n').map(|(_, indent)| indent);
         match lines.last_mut() {
             Some(line) if own_indent.is_none() && !line.ends_with(';') => {
-                // An argument stays on one line if any line has room for it.
+                // After `,` or `(`, move the whole next argument to a new line instead of splitting
+                // it, unless it is too long even for a line of its own.
                 let mut needed = item_width(&words[index..]);
                 if !line.ends_with([',', '(']) || continuation.len() + needed > WIDTH {
                     needed = gap.len() + width(text);

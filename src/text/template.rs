@@ -1,6 +1,7 @@
-//! Fills the named holes of a statement, such as `<log>`.
+//! Fills the placeholders of an SQL template, such as `<log>`.
 
-/// Replaces each hole for which `value` has a text. That text is not searched for holes, so it can be any name.
+/// Replaces each `<name>` for which `value` returns a text, and keeps the rest, such as the
+/// operator `<>`. Inserted text is not searched again, so a table may be named `"<log>"`.
 pub fn fill(statement: &str, value: impl Fn(&str) -> Option<String>) -> String {
     let mut parts = statement.split('<');
     let mut filled = parts.next().unwrap_or_default().to_owned();
@@ -16,7 +17,9 @@ pub fn fill(statement: &str, value: impl Fn(&str) -> Option<String>) -> String {
     filled
 }
 
-/// As [`fill`], for holes of any spelling, such as `@schema@`. Of two overlapping holes, the one that begins first is filled.
+/// Replaces placeholders of any spelling: with `("@schema@", "forum")`, `@schema@.posts` gives
+/// `forum.posts`. Inserted text is not searched again. If two placeholders overlap, the one that
+/// begins first is replaced.
 pub fn substitute(template: &str, values: &[(&str, &str)]) -> String {
     let ranges = values.iter().flat_map(|(placeholder, value)| {
         template
@@ -25,6 +28,7 @@ pub fn substitute(template: &str, values: &[(&str, &str)]) -> String {
     });
     let mut ranges: Vec<_> = ranges.collect();
     ranges.sort_by_key(|(range, _)| range.start);
+
     let mut filled = String::with_capacity(template.len());
     let mut done = 0;
     for (range, value) in ranges {

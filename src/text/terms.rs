@@ -1,17 +1,18 @@
-//! Splits text into the tokens that search compares. Documents, queries and excerpts share these functions.
+//! Splits text into the tokens that full-text search compares. Documents, queries and excerpts
+//! share these functions. Folding removes differences of case, accents and Unicode form.
 //!
-//! PostgreSQL's parser gets only words and spaces, so it takes nothing for an HTML tag or a path.
+//! PostgreSQL's parser receives only words and spaces, so it mistakes nothing for an HTML tag or a
+//! file path.
 
 use super::fold::{fold, is_invisible};
 use super::words::{is_unspaced, is_word_character};
 use std::collections::HashSet;
 use unicode_normalization::UnicodeNormalization;
 
-/// PostgreSQL ignores words of 2 kB.
+/// Longer tokens are truncated to this length. PostgreSQL would ignore a word of 2 kB or more.
 const WORD_BYTES: usize = 200;
 pub const DOCUMENT_CHARACTERS: usize = 400_000;
 
-/// Returns the first `characters` characters.
 pub fn first_characters(text: &str, characters: usize) -> &str {
     if text.len() <= characters {
         return text;
@@ -21,13 +22,15 @@ pub fn first_characters(text: &str, characters: usize) -> &str {
         .map_or(text, |(end, _)| &text[..end])
 }
 
-/// Returns the tokens of the folded text, with a space after each. If the text has accents, a second reading keeps
-/// them: stemmers know endings and stop words by their accents.
+/// Returns the tokens of the folded text, with a space after each. If it has accents, a second
+/// string keeps them, because stemmers need them to recognize endings and stop words: `Café noir`
+/// gives `"cafe noir "` and `"café noir "`.
 pub fn readings(text: &str) -> Vec<String> {
     if text.is_ascii() {
         return vec![tokens(&fold(text))];
     }
-    // Folding would turn a sign such as the trade mark into letters of the word before it.
+
+    // Replace symbols with spaces first. Folding would otherwise turn `Acme™` into `acmetm`.
     let text = text.replace(|c| !is_word_character(c) && !is_invisible(c), " ");
     let accented = text
         .nfkc()
@@ -39,7 +42,8 @@ pub fn readings(text: &str) -> Vec<String> {
     readings
 }
 
-/// In a script without spaces, each character and each pair of neighbours is a token.
+/// Returns the words, with a space after each. In a script without spaces, each character and each
+/// adjacent pair is a token: `東京` gives `東 東京 京`.
 fn tokens(text: &str) -> String {
     let mut tokens = String::with_capacity(text.len() + 1);
     let mut push = |token: &str| {
@@ -48,6 +52,7 @@ fn tokens(text: &str) -> String {
             tokens.push(' ');
         }
     };
+
     for run in text.split(|c| !is_word_character(c)) {
         let mut done = 0;
         let mut previous = None;
@@ -66,14 +71,17 @@ fn tokens(text: &str) -> String {
     tokens
 }
 
-/// Returns the tokens of a document, as far as its different tokens fit into `bytes` of a `tsvector`.
+/// Returns the space-separated tokens of a document. Stops where its distinct tokens would need
+/// more than `bytes` in a `tsvector`, so the remainder of a huge document is not searchable.
 pub fn document(text: &str, bytes: usize) -> String {
-    // A lexeme needs padding, a count and a position.
+    // The estimated bytes that a `tsvector` adds to each token, for padding, a count and a
+    // position.
     const OVERHEAD: usize = 4;
     let tokens = readings(first_characters(text, DOCUMENT_CHARACTERS)).concat();
     if tokens.len() * OVERHEAD <= bytes {
         return tokens;
     }
+
     let mut seen = HashSet::new();
     let mut used = 0;
     let fitting = tokens.split_inclusive(' ').take_while(|token| {

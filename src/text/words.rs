@@ -5,13 +5,13 @@ use std::ops::Range;
 use unicode_normalization::char::is_combining_mark;
 use unicode_segmentation::UnicodeSegmentation;
 
-/// Checks whether a character is a letter, a digit or a mark on one.
+/// Returns true for a letter, a digit or a combining mark, such as an accent.
 pub fn is_word_character(character: char) -> bool {
     character.is_alphanumeric() || (!character.is_ascii() && is_combining_mark(character))
 }
 
-/// Checks whether a letter's script joins words without spaces: Chinese, Japanese, Thai, Lao, Burmese and Khmer.
-/// Korean counts too, because it joins particles to their words.
+/// Returns true for a letter of a script without spaces between words: Chinese, Japanese, Thai,
+/// Lao, Burmese and Khmer. Korean counts too, because it joins particles to their words.
 pub fn is_unspaced(character: char) -> bool {
     matches!(
         character,
@@ -21,8 +21,9 @@ pub fn is_unspaced(character: char) -> bool {
     ) && is_word_character(character)
 }
 
-/// Returns the byte ranges of the words: runs of letters and digits, with their marks and inner invisible characters.
-/// In a script without spaces, each character is a word.
+/// Returns the byte ranges of the words: runs of letters and digits, including combining marks and
+/// inner invisible characters. In a script without spaces, such as Chinese, each character is a
+/// word.
 pub fn words(text: &str) -> Vec<Range<usize>> {
     let mut words: Vec<Range<usize>> = Vec::new();
     let mut is_open = false;

@@ -1,9 +1,11 @@
-//! Finds e-mail addresses and phone numbers. Results are ranges of tokens.
+//! Finds email addresses and phone numbers to redact. A token is a word or a single symbol, and
+//! results are ranges of token indexes.
 
 use super::tokens::{Token, joined, joins_words, occurrences};
 use std::ops::Range;
 
-/// Endings of files, units and local hosts, as in `logo@2x.png`. None is a public top-level domain.
+/// Suffixes of files, systemd units and local hosts. None is a public top-level domain, so a text
+/// such as `logo@2x.png` is not an address.
 const NO_DOMAINS: &[&str] = &[
     "avif",
     "css",
@@ -23,7 +25,7 @@ const NO_DOMAINS: &[&str] = &[
     "webp",
 ];
 const SHORTEST_NUMBER: usize = 7;
-/// E.164 allows 15 digits.
+/// The most digits that an international phone number can have, according to E.164.
 const LONGEST_NUMBER: usize = 15;
 
 pub fn addresses(tokens: &[Token]) -> Vec<Range<usize>> {
@@ -56,7 +58,8 @@ fn address_around(tokens: &[Token], at: usize) -> Option<Range<usize>> {
     (is_domain && !is_version && !is_repository && !ends_login(tokens, at)).then_some(start..end)
 }
 
-/// Checks whether the `@` ends the user and password of a URL, as in `postgres://u:p@example.org`.
+/// Returns true if the `@` at index `at` ends the credentials of a URL, as in
+/// `postgres://u:p@example.org`.
 fn ends_login(tokens: &[Token], at: usize) -> bool {
     let fits = |token: &Token| token.is_spaced_word() || token.is_one_of("._%+-:!$*~");
     let login = tokens[..at]
@@ -67,7 +70,8 @@ fn ends_login(tokens: &[Token], at: usize) -> bool {
     joined(&tokens[start.saturating_sub(3)..start]) == "://"
 }
 
-/// Finds an address as URLs write it, `jo%40example.org`, unless it is a part of a longer one.
+/// Finds a URL-encoded address, such as `jo%40example.org`. Skips it inside a longer address, such
+/// as `mary.jo%40example.org`.
 pub fn encoded(tokens: &[Token], address: &[Token]) -> Vec<Range<usize>> {
     let mut found = occurrences(tokens, address);
     found.retain(|run| {
@@ -77,13 +81,16 @@ pub fn encoded(tokens: &[Token], address: &[Token]) -> Vec<Range<usize>> {
     found
 }
 
-/// Returns the digits by which people write a number: with and without its country code and the trunk prefix.
-/// Returns None for a contact that is no number.
+/// Returns the digit strings under which a phone number may appear. For `+44 7400 123456`, they
+/// include `447400123456`, `07400123456` and `00447400123456`. The country code's length is
+/// unknown, so 0 to 3 digits are tried. Returns `None` for other contacts, such as an email
+/// address.
 pub fn spellings(number: &[Token]) -> Option<Vec<String>> {
     let digits = joined(number).replace(['+', '(', ')', '.', '/', '-'], "");
     if digits.len() > LONGEST_NUMBER || !digits.bytes().all(|byte| byte.is_ascii_digit()) {
         return None;
     }
+
     let lengths = (0..=3).filter(|code| code + SHORTEST_NUMBER <= digits.len());
     let forms = |(code, rest): (&str, &str)| {
         [
@@ -101,7 +108,8 @@ pub fn spellings(number: &[Token]) -> Option<Vec<String>> {
     )
 }
 
-/// Finds the numbers in `known`, which is sorted, and with `any` every number in international form.
+/// Finds the phone numbers whose digits are in `known`, which must be sorted. With `any`, it also
+/// finds unknown numbers in international form, such as `+44 7400 123456`.
 pub fn numbers(tokens: &[Token], known: &[String], any: bool) -> Vec<Range<usize>> {
     let mut found = Vec::new();
     for first in (0..tokens.len()).filter(|index| tokens[*index].is_digits()) {
@@ -122,7 +130,8 @@ pub fn numbers(tokens: &[Token], known: &[String], any: bool) -> Vec<Range<usize
     found
 }
 
-/// Moves the start of a number so that it takes both brackets of a pair or neither.
+/// Adjusts the start of a match, so that redaction leaves no unpaired bracket. The `(` is excluded
+/// in `(4155550100)`, and included in `(+1) 4155550100`.
 fn with_paired_brackets(tokens: &[Token], run: Range<usize>) -> Range<usize> {
     let first = &tokens[run.start];
     let written = joined(&tokens[run.clone()]);
@@ -136,7 +145,8 @@ fn with_paired_brackets(tokens: &[Token], run: Range<usize>) -> Range<usize> {
     }
 }
 
-/// Returns the end and the digits of each number that can begin at `first`.
+/// Returns the possible phone numbers that begin at token `first`, as (end index, digits).
+/// `415 555-0100` gives `415`, `415555` and `4155550100`.
 fn candidates(tokens: &[Token], first: usize) -> Vec<(usize, String)> {
     let mut candidates = Vec::new();
     let mut digits = String::new();
@@ -166,6 +176,7 @@ fn is_international(tokens: &[Token], run: Range<usize>, digits: &str) -> bool {
     {
         return false;
     }
+
     let is_sum = plus.is_joined && tokens[run.start - 1].is_spaced_word();
     let is_decimal = matches!(rest, [_, point, _] if point.is_one_of("."));
     let is_date = matches!(rest, [year, dash, month, ..] if year.folded.len() == 4 && dash.is_one_of("-") && month.folded.len() == 2);
@@ -175,7 +186,9 @@ fn is_international(tokens: &[Token], run: Range<usize>, digits: &str) -> bool {
     !(is_sum || is_decimal || is_date || has_break || is_amount(rest))
 }
 
-/// Checks for groups of thousands that are no phone number: ten digits follow a country code of one digit.
+/// Returns true if the digits after a `+` are an amount in groups of thousands, such as
+/// `1 250 000 000` or `250.000.000`. The second group must be `000`, or the first a single digit: a
+/// one-digit country code is followed by ten digits, which cannot be grouped in threes.
 fn is_amount(number: &[Token]) -> bool {
     let groups: Vec<_> = number
         .iter()

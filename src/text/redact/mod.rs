@@ -1,4 +1,9 @@
-//! Removes a person's names, addresses, numbers and ids from strings and JSON documents. Everything else is unchanged.
+//! Removes a person's names, email addresses, phone numbers and ids from strings and JSON
+//! documents. Everything else is unchanged.
+//!
+//! [`mod@tokens`] splits a text into words and symbols. [`names`] and [`contacts`] find runs of
+//! tokens that identify the person, and [`Redactor`] replaces each run with a mark: a text that the
+//! caller chooses, such as `…`.
 
 mod contacts;
 mod names;
@@ -10,33 +15,41 @@ use names::PersonName;
 use std::ops::Range;
 use tokens::{Token, occurrences, span, tokens};
 
-/// A person can have any text for a name. A longer one than this identifies no better, and would slow the search.
+/// Names and contacts with more characters are ignored. A user can enter any text as a name, and a
+/// longer one would slow the search without identifying the person any better.
 const LONGEST_IDENTIFIER: usize = 254;
 
-/// The kind of a text, which decides how much of it may go.
+/// The argument `kind` of the SQL function `redact`. It decides, for example, whether only the
+/// person's known email addresses are replaced, or all of them.
 #[derive(Clone, Copy, PartialEq)]
 pub enum TextKind {
-    /// The person wrote it alone. Every address and international number goes too.
+    /// The person is the only author. Besides the given names and contacts, every email address and
+    /// international phone number is replaced.
     Own,
-    /// Other people may have written parts of it. Only the given identifiers go.
+    /// Other people may have written some of it, so only the given names and contacts are replaced.
+    /// A one-word name must match in case and accents.
     Shared,
-    /// As `Shared`, with names in any case.
+    /// Only the given names and contacts are replaced, and even a one-word name matches in any
+    /// case: `Rust` also replaces `rust`.
     Record,
-    /// As `Shared`, but a name stays where the text would lose its substance.
+    /// A text that moderators need, such as a reported threat. The given contacts are replaced, but
+    /// a name stays if it reads like a sentence or makes up too much of the text.
     Evidence,
 }
 
-/// Runs before each long step, with the bytes that the step may allocate. It can end the work with an error.
+/// Called before each expensive step, with the bytes that the step may allocate. It can raise an
+/// error, for example if that much memory is not available.
 pub type MemoryGuard = fn(usize);
 
-/// The most memory that one byte of text takes as tokens, their matches and their marks.
+/// The worst-case memory per byte of input, for its tokens, matches and replacements. Redacting 1
+/// MB first checks that 160 MB are available.
 const BYTES_PER_BYTE: usize = 160;
 
 pub struct Redactor<'a> {
     names: Vec<PersonName>,
-    /// Addresses and ids.
+    /// The tokens of each contact that is not a phone number, such as an email address or a UUID.
     keys: Vec<Vec<Token>>,
-    /// Addresses as URLs write them.
+    /// The tokens of each email address in URL encoding, such as `jo%40example.org`.
     encoded: Vec<Vec<Token>>,
     numbers: Vec<String>,
     kind: TextKind,
@@ -60,6 +73,7 @@ impl<'a> Redactor<'a> {
             .filter(is_short)
             .map(String::len);
         guard(2 * BYTES_PER_BYTE * bytes.sum::<usize>());
+
         let mut keys = Vec::new();
         let mut numbers = Vec::new();
         for contact in contacts
@@ -73,6 +87,7 @@ impl<'a> Redactor<'a> {
             }
         }
         numbers.sort_by(Ord::cmp);
+
         let encoded = contacts
             .iter()
             .filter(is_short)
@@ -85,6 +100,7 @@ impl<'a> Redactor<'a> {
             .flat_map(|name| [PersonName::new(name), PersonName::undecorated(name)])
             .flatten()
             .collect();
+
         Redactor {
             names,
             keys,
@@ -101,6 +117,7 @@ impl<'a> Redactor<'a> {
         let tokens = tokens(text);
         let mut runs = self.matches(text, &tokens);
         runs.sort_by_key(|run| run.start);
+
         let mut redacted = String::with_capacity(text.len());
         let mut done = 0;
         for bytes in runs.into_iter().map(|run| span(&tokens[run])) {
@@ -115,11 +132,13 @@ impl<'a> Redactor<'a> {
 
     fn matches(&self, text: &str, tokens: &[Token]) -> Vec<Range<usize>> {
         let mut runs = Vec::new();
-        // Each name or key can match at every token.
+        // Check the available memory after each name or contact, because each one can add a match
+        // for every token of the text.
         let mut add = |found: Vec<Range<usize>>| {
             (self.guard)(3 * size_of::<Range<usize>>() * (runs.len() + tokens.len()));
             runs.extend(found);
         };
+
         if self.kind == TextKind::Evidence {
             let names = self.names.iter().inspect(|_| (self.guard)(0));
             add(names::in_evidence(names, text, tokens));
@@ -134,12 +153,15 @@ impl<'a> Redactor<'a> {
         for address in &self.encoded {
             add(contacts::encoded(tokens, address));
         }
+
         let addresses = contacts::addresses(tokens);
-        // A part of a longer address is another person's.
+        // Discard matches inside a longer email address, which is somebody else's: `jo@example.org`
+        // must not be replaced in `mary.jo@example.org`.
         runs.retain(|run| {
             let next = addresses.get(addresses.partition_point(|address| address.end < run.end));
             next.is_none_or(|address| address.start > run.start || address == run)
         });
+
         runs.extend(contacts::numbers(
             tokens,
             &self.numbers,
@@ -151,7 +173,8 @@ impl<'a> Redactor<'a> {
         runs
     }
 
-    /// Redacts the values of a JSON text. It does not recurse, so no depth of nesting makes an erasure fail.
+    /// Redacts the values of a JSON text, but not its keys. It does not recurse, so a deeply nested
+    /// document cannot overflow the stack and make an erasure fail.
     pub fn json(&self, mut rest: &str) -> String {
         let mut redacted = String::with_capacity(rest.len());
         while let Some(start) = rest.find(|c: char| c == '"' || c == '-' || c.is_ascii_digit()) {
@@ -166,7 +189,8 @@ impl<'a> Redactor<'a> {
         redacted + rest
     }
 
-    /// Returns the replacement of a JSON string or number, if it has one.
+    /// Returns the redacted JSON for a string or number, or `None` if it is unchanged. A number is
+    /// replaced, by the mark as a string, only if it is one of the person's phone numbers.
     fn scalar(&self, json: &str) -> Option<String> {
         let quoted = |text: &str| serde_json::Value::from(text).to_string();
         let Ok(text) = serde_json::from_str::<String>(json) else {
@@ -176,7 +200,9 @@ impl<'a> Redactor<'a> {
                 .any(|number| number == json)
                 .then(|| quoted(self.mark));
         };
-        // Readers cast ids, so an id stays whole or becomes null.
+
+        // Queries may cast a UUID string to `uuid`, which would fail if a mark replaced some of it.
+        // So the person's own UUID becomes JSON null, and any other stays unchanged.
         if text.len() == 36 && uuid::Uuid::try_parse(&text).is_ok() {
             let is_persons = self
                 .keys
@@ -184,6 +210,7 @@ impl<'a> Redactor<'a> {
                 .any(|key| tokens::joined(key).eq_ignore_ascii_case(&text));
             return is_persons.then(|| "null".to_owned());
         }
+
         let redacted = self.text(&text);
         (redacted != text).then(|| quoted(&redacted))
     }
@@ -191,6 +218,7 @@ impl<'a> Redactor<'a> {
 
 /// Returns the length of the string or number with which a JSON text begins.
 fn scalar_length(json: &str) -> usize {
+    // Start as if after a backslash, so that the opening quote does not end the string.
     let mut is_escaped = true;
     let ends_string = |byte: u8| {
         let is_end = byte == b'"' && !is_escaped;

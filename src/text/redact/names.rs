@@ -1,4 +1,5 @@
-//! Finds a person's names. Results are ranges of tokens.
+//! Finds a person's names in a text, in order to redact them. A token is a word or a single symbol,
+//! and a run is a range of token indexes.
 
 use super::tokens::{Token, joined, joins_words, span, tokens};
 use crate::text::fold::is_invisible;
@@ -6,7 +7,8 @@ use std::collections::BTreeSet;
 use std::ops::Range;
 use unicode_normalization::UnicodeNormalization;
 
-/// Korean joins these particles, titles and forms of the copula to a name.
+/// Particles, titles and forms of the copula that Korean appends to a name without a space. A name
+/// still matches before one of them, as `민수` does in `민수는`.
 const KOREAN_ENDINGS: &[&str] = &[
     "은", "는", "이", "가", "을", "를", "의", "에", "와", "과", "도", "만", "랑", "님", "씨", "입",
     "예", "야", "아", "라", "한테", "께", "로", "으로", "였",
@@ -15,7 +17,7 @@ const KOREAN_ENDINGS: &[&str] = &[
 pub struct PersonName {
     tokens: Vec<Token>,
     written: String,
-    /// The number of words. The characters of a script without spaces count singly.
+    /// The number of words in the name. In a script such as Chinese, each character counts as one.
     words: usize,
 }
 
@@ -33,7 +35,8 @@ impl PersonName {
         })
     }
 
-    /// Returns the name without the emoji and other symbols around it, if it has any. People sign without them.
+    /// Returns `Ada` for `★ Ada ★`, because people sign their texts without such decoration.
+    /// Returns `None` if the name neither begins nor ends with a non-ASCII symbol.
     pub fn undecorated(name: &str) -> Option<PersonName> {
         let tokens = tokens(name);
         let is_part = |token: &Token| token.is_word || token.folded.is_ascii();
@@ -45,7 +48,8 @@ impl PersonName {
         PersonName::new(&name[span(bare)])
     }
 
-    /// Finds the name. One of a single word needs its case and accents, unless `any_case`: Rust is a name, rust is not.
+    /// Finds all occurrences of the name. A one-word name must match in case and accents, unless
+    /// `any_case` is set: `Rust` is a name, but `rust` is not.
     pub fn find(&self, text: &str, tokens: &[Token], any_case: bool) -> Vec<Range<usize>> {
         let mut found: Vec<_> = (0..tokens.len())
             .filter_map(|start| self.run_from(tokens, start))
@@ -60,7 +64,8 @@ impl PersonName {
         found
     }
 
-    /// Returns the run that spells the name from `start`. A hyphen between two words counts as a space.
+    /// Returns the run if the name begins at token `start`. `Mary-Jo` and `Mary Jo` match each
+    /// other.
     fn run_from(&self, tokens: &[Token], start: usize) -> Option<Range<usize>> {
         let mut end = start;
         for (index, wanted) in self.tokens.iter().enumerate() {
@@ -85,7 +90,12 @@ impl PersonName {
     }
 }
 
-/// Finds the names that evidence can lose. An author can choose the words of a threat as names, so in doubt they stay.
+/// Finds the names that can be redacted from evidence, such as a reported threat. Its author could
+/// choose the threat's words as profile names, in order to have them erased.
+///
+/// So names that read like a sentence stay, at most three names are redacted, and some word must
+/// remain. A name whose first or last word appears in lower case is redacted only if no other has
+/// been, and if it covers less than half of the words.
 pub fn in_evidence<'a>(
     names: impl Iterator<Item = &'a PersonName>,
     text: &str,
@@ -95,6 +105,7 @@ pub fn in_evidence<'a>(
     let mut found = Vec::new();
     let mut redacted_words = BTreeSet::new();
     let mut redacted_names = 0;
+
     for name in names.filter(|name| !name.reads_like_a_sentence()) {
         let runs = name.find(text, tokens, false);
         let mut after = redacted_words.clone();
@@ -104,6 +115,7 @@ pub fn in_evidence<'a>(
                 .flatten()
                 .filter(|index| tokens[*index].is_word),
         );
+
         let has_lower_case = |run: &Range<usize>| {
             let mut ends = [run.start, run.end - 1].into_iter();
             ends.any(|index| text[tokens[index].bytes.clone()].starts_with(char::is_lowercase))
@@ -133,7 +145,7 @@ fn spelling(text: &str) -> String {
         .collect()
 }
 
-/// Don't and Can't are words of their own, while Don's has the name.
+/// Returns true for the `Don` in `Don't`, which is not the name, but false for that in `Don's`.
 fn begins_negation(tokens: &[Token], run: &Range<usize>) -> bool {
     run.len() == 1
         && tokens[run.start].folded.ends_with('n')
@@ -141,7 +153,8 @@ fn begins_negation(tokens: &[Token], run: &Range<usize>) -> bool {
         && tokens[run.end + 1].folded == "t"
 }
 
-/// Korean has spaces, though each of its syllables is a token.
+/// Returns true if the run is only a piece of a longer Korean word, and so is not the name. That
+/// can happen because each syllable is a token. A particle after the name, such as `는`, is allowed.
 fn is_inside_korean_word(tokens: &[Token], run: &Range<usize>) -> bool {
     let is_korean = |token: &Token| {
         token

@@ -1,4 +1,4 @@
-//! Properties of the redactor. Its examples are in the plain SQL tests of the engine `person`.
+//! Property tests of the redactor. Its examples are SQL tests in `pgrx-tests/engines/person/`.
 
 use super::{Redactor, TextKind};
 use proptest::prelude::*;

@@ -1,4 +1,5 @@
-//! Splits a text into words and single signs, so that a match never begins or ends inside a word.
+//! Splits a text into tokens, which are words and single symbols, so that a match never begins or
+//! ends inside a word. `jo@x.org` has five tokens. White space is not a token.
 
 use crate::text::fold::{ascii_digit, fold, is_invisible};
 use crate::text::words::{is_unspaced, words};
@@ -8,7 +9,7 @@ pub struct Token {
     pub bytes: Range<usize>,
     pub folded: String,
     pub is_word: bool,
-    /// No white space lies between this token and the one before.
+    /// True if this token follows another without white space. False for the first token.
     pub is_joined: bool,
     pub begins_line: bool,
 }
@@ -41,6 +42,7 @@ pub fn tokens(text: &str) -> Vec<Token> {
             begins_line: gap.contains('\n'),
         });
     };
+
     let mut done = 0;
     for word in words(text)
         .into_iter()
@@ -59,7 +61,8 @@ pub fn tokens(text: &str) -> Vec<Token> {
     tokens
 }
 
-/// Folds a text, and writes dashes and the digits of Arabic, Persian and Devanagari in ASCII.
+/// Removes case and accents, and converts dashes and Arabic, Persian and Devanagari digits to
+/// ASCII.
 fn comparable(text: &str) -> String {
     let plain = |character: char| match character {
         '\u{2010}'..='\u{2013}' | '\u{2212}' => '-',
@@ -73,7 +76,8 @@ fn comparable(text: &str) -> String {
     }
 }
 
-/// Checks whether the token at `place` is one of `signs` and links two words without a space.
+/// Returns true if the token at `index` is one of `signs` and directly joins two words, as the
+/// hyphen in `Mary-Jo` does. Characters of a script without spaces do not count as words here.
 pub fn joins_words(tokens: &[Token], index: usize, signs: &str) -> bool {
     let Some([before, sign, after]) = tokens.get(index.saturating_sub(1)..index + 2) else {
         return false;
@@ -85,7 +89,7 @@ pub fn joins_words(tokens: &[Token], index: usize, signs: &str) -> bool {
         && after.is_spaced_word()
 }
 
-/// Returns the bytes that a run of tokens covers.
+/// Returns the byte range in the original text from the first token's start to the last one's end.
 pub fn span(tokens: &[Token]) -> Range<usize> {
     match (tokens.first(), tokens.last()) {
         (Some(first), Some(last)) => first.bytes.start..last.bytes.end,
@@ -97,7 +101,8 @@ pub fn joined(tokens: &[Token]) -> String {
     tokens.iter().map(|token| token.folded.as_str()).collect()
 }
 
-/// Returns the runs of `tokens` that spell `wanted`.
+/// Returns the index ranges at which `wanted` occurs, ignoring case, accents and white space
+/// between the tokens.
 pub fn occurrences(tokens: &[Token], wanted: &[Token]) -> Vec<Range<usize>> {
     let is_equal = |run: &[Token]| {
         run.iter()
