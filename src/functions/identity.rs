@@ -1,5 +1,5 @@
-//! SQL functions that return the caller of a request, from the setting `request.jwt.claims`. A malformed claim makes
-//! the request anonymous. It is never an error and never another person.
+//! SQL functions that return the caller of a request, from the setting `request.jwt.claims`. A
+//! malformed claim makes the request anonymous. It never raises an error or selects another user.
 
 use crate::pg::{catalog, claims, owner_rights};
 use pgrx::prelude::*;
@@ -15,7 +15,8 @@ extension_sql_file!("../../sql/extension/realtime.sql", name = "realtime");
 extension_sql_file!(
     "../../sql/extension/refusals.sql",
     name = "refusals",
-    // Two blocks that require one function would come in any order, and so change the package.
+    // Require the other SQL block instead of a function that both use. pgrx would otherwise emit
+    // the two blocks in either order, and the extension's script would differ between builds.
     requires = ["identity_comments"]
 );
 

@@ -1,7 +1,8 @@
-//! Lets a policy judge many rows by a parent that they share.
+//! Lets a row-level security policy check a shared parent once, such as the space of many posts.
 //!
-//! A subquery runs for each row, and its estimated cost makes PostgreSQL compile the query. A list of all permitted
-//! parents grows with the site. [`memoized`] looks up only the parents that the query meets, each once.
+//! A subquery would run for each row, and its estimated cost triggers JIT compilation. A list of
+//! all permitted parents would grow with the site. [`memoized`] checks only the parents of the rows
+//! that the query reads, each once.
 
 use crate::pg::query::Snapshot;
 use pgrx::Uuid;

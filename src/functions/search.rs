@@ -1,6 +1,8 @@
-//! The functions by which all modules search: the words of a text, the query, and the excerpt.
+//! The SQL functions for full-text search, which build a document's `tsvector`, a `tsquery` from a
+//! user's input, and a highlighted excerpt.
 //!
-//! Indexes store the results of `search_vector`. A release that changes them must rebuild those indexes.
+//! Indexes store the results of `search_vector`. A release that changes them must rebuild those
+//! indexes.
 
 use crate::error::required;
 use crate::pg::limited::{Short, Start};
@@ -13,7 +15,8 @@ type Document = Start<{ terms::DOCUMENT_CHARACTERS }>;
 type Search = Start<{ query::QUERY_CHARACTERS }>;
 type Passages = Start<{ excerpt::SEARCHED_CHARACTERS }>;
 
-/// Shares of the 1 MB that a `tsvector` can have.
+/// The space for a title's words in the `tsvector`. Further words are not indexed, so that title
+/// and body together stay below PostgreSQL's limit of 1 MB.
 const TITLE_BYTES: usize = 20_000;
 const BODY_BYTES: usize = 700_000;
 
@@ -31,8 +34,10 @@ fn search_vector(
     };
     let title = tokens(title, TITLE_BYTES);
     let body = tokens(body, BODY_BYTES);
+
     let mut heading = language.vector(&title);
-    // A title of only stop words keeps them.
+    // A title of only stop words, such as "The Who", could never be found. Index it with the
+    // configuration `simple`, which keeps them.
     if !title.is_empty() && heading.is_empty() {
         heading = Language::named("simple").vector(&title);
     }
@@ -42,6 +47,9 @@ fn search_vector(
     if has_names != Some(true) {
         return words;
     }
+
+    // Add the title's lexemes again as `^ada`, so that a prefix search for `^ad` matches names in
+    // the title but no words of the body.
     let names = language.lexemes(&title).into_iter();
     let names: Vec<_> = names
         .map(|(name, _)| format!("'{}{name}'", query::NAME_MARK))

@@ -1,5 +1,10 @@
-//! Types for the JSON documents of the linkup module, for serde. Each object takes further keys, and known keys are checked
-//! where they have a value. The flattened field makes serde refuse an array in place of an object.
+//! Validates the JSON documents of the linkup module, by parsing them with serde.
+//!
+//! Objects may have unknown keys, and optional keys may be null. The flattened field `_object`
+//! makes serde reject an array in place of an object.
+//!
+//! A fingerprint describes a user's personality by named factors, as in
+//! `{"social_pace": {"range_value": 0.4, "confidence": 0.5}}`.
 
 use crate::text::json::{checked, parse};
 use serde::Deserialize;
@@ -8,7 +13,8 @@ use std::collections::BTreeMap;
 
 pub const KINDS: [&str; 4] = ["fingerprint", "activity_patterns", "boundaries", "brief"];
 
-/// Returns where a document departs from the shape of its kind, and how. `None` for an unknown kind.
+/// Returns `Some(None)` for a valid document, `Some(Some(error))` with the JSON path and the reason
+/// for an invalid one, and `None` for an unknown `kind`.
 pub fn fault(kind: &str, text: &str) -> Option<Option<String>> {
     Some(match kind {
         "fingerprint" => factors(text).err(),
@@ -19,10 +25,11 @@ pub fn fault(kind: &str, text: &str) -> Option<Option<String>> {
     })
 }
 
-/// The application names all other factors of a Friend Fingerprint.
+/// Keys that are always validated as factors, so `"social_pace": 3` is an error. Any other key
+/// counts as a factor only if its value is an object.
 const KNOWN_FACTORS: [&str; 2] = ["connection_depth", "social_pace"];
 
-/// Reads the factors of a fingerprint. A further key whose value is not an object, such as a version, is no factor.
+/// Parses a fingerprint. Ignores unknown keys whose values are not objects, such as `"version": 2`.
 fn factors(text: &str) -> Result<BTreeMap<Name, Factor>, String> {
     let mut entries = parse::<BTreeMap<String, Value>>(text)?;
     entries.retain(|key, value| value.is_object() || KNOWN_FACTORS.contains(&key.as_str()));
@@ -108,7 +115,7 @@ struct Share;
 #[serde(try_from = "f64")]
 struct Days;
 
-/// A short text.
+/// A string of at most 200 characters that is not blank.
 #[derive(Deserialize, PartialEq, Eq, PartialOrd, Ord)]
 #[serde(try_from = "String")]
 struct Name(String);

@@ -1,4 +1,5 @@
-//! Native functions of the linkup module: they check the shapes of its JSON documents.
+//! Implements `linkup_document_fault`, which validates the JSON documents of the linkup module by
+//! parsing them into the types of [`document`].
 
 #[allow(
     dead_code,

@@ -1,4 +1,7 @@
-//! Checks the configuration of automatic rules, and applies the rules to a new text.
+//! Parses and applies the automatic moderation rules of a space (a community in the spaces module).
+//!
+//! A rule has a type and a JSON config, such as `rate_limit` with `{"count": 5, "seconds": 60}`. A
+//! new post, answer or comment that breaks a rule is rejected or held for review.
 
 use crate::text::json::{checked, parse};
 use crate::text::{fold, link, words};
@@ -27,9 +30,10 @@ impl Action {
 
 #[derive(Debug, PartialEq)]
 enum AutomodKind {
-    /// Refuses more than so many within the seconds that the facts are about.
+    /// Broken if the author has already written at least this many texts within the config's
+    /// `seconds`.
     RateLimit(u32),
-    /// Concerns the first so many.
+    /// Broken while the author has fewer than this many published texts.
     FirstPost(u32),
     BannedDomain(Vec<Domain>),
     TrustScore(f64),
@@ -38,13 +42,14 @@ enum AutomodKind {
 #[derive(Debug, PartialEq)]
 pub struct AutomodRule {
     kind: AutomodKind,
-    /// NULL means every type of content.
+    /// The content types that the rule applies to, such as `comment`. `None` means all.
     content: Option<Vec<Content>>,
     pub action: Action,
     pub message: String,
 }
 
-/// The fields of all types of rules. Further keys are the application's.
+/// The config keys of all rule types together. Unknown keys are ignored, so that an application can
+/// add its own.
 #[derive(Deserialize)]
 #[serde(expecting = "an object")]
 struct Config {
@@ -98,7 +103,8 @@ checked! {
     Vec<Domain> => Domains, |value| (1..=1000).contains(&value.len()), "a rule has 1 to 1000 domains", Domains(value);
 }
 
-/// Returns the rule that a config says, or where the config departs from what it may say.
+/// Parses a rule, and fills in its type's default action and message. An error has the JSON path
+/// and the reason, as in `$.count: 0 is not a number from 1 to 100000`.
 pub fn parse_rule(rule_type: &str, config: &str) -> Result<AutomodRule, String> {
     let config: Config = parse(config)?;
     let own = (config.count, config.seconds, config.domains, config.minimum);
@@ -128,6 +134,7 @@ pub fn parse_rule(rule_type: &str, config: &str) -> Result<AutomodRule, String> 
         }
         _ => return Err(format!("$: {FIELDS}")),
     };
+
     Ok(AutomodRule {
         kind,
         content: config.content,
@@ -138,7 +145,8 @@ pub fn parse_rule(rule_type: &str, config: &str) -> Result<AutomodRule, String> 
     })
 }
 
-/// As [`rule`], but remembers the latest rules. Each new text of a space would otherwise parse its whole list of domains.
+/// Parses a rule, or returns it from this backend's cache of recently parsed rules. Otherwise a
+/// list of up to 1,000 banned domains would be parsed again for each new post.
 pub fn cached_rule(rule_type: &str, config: &str) -> Result<Rc<AutomodRule>, String> {
     backend_state! {
         static RECENT: RefCell<RecentRules> = RefCell::default();
@@ -146,7 +154,7 @@ pub fn cached_rule(rule_type: &str, config: &str) -> Result<Rc<AutomodRule>, Str
     RECENT.with_borrow_mut(|recent| find_or_parse(recent, rule_type, config))
 }
 
-/// Rules with their type and config, the latest first.
+/// A cache of parsed rules, keyed by `[rule_type, config]`, with the most recently parsed first.
 type RecentRules = Vec<([String; 2], Rc<AutomodRule>)>;
 
 fn find_or_parse(
@@ -160,6 +168,7 @@ fn find_or_parse(
     if let Some((_, known)) = recent.iter().find(|(known, _)| *known == key) {
         return Ok(Rc::clone(known));
     }
+
     let new = Rc::new(parse_rule(rule_type, config)?);
     if config.len() <= MOST_BYTES {
         recent.insert(0, (key.map(str::to_owned), Rc::clone(&new)));
@@ -171,12 +180,12 @@ fn find_or_parse(
 const FIELDS: &str = "a rule of type rate_limit has count and seconds, first_post count, banned_domain domains, and trust_score minimum";
 
 impl AutomodRule {
-    /// Checks whether a text breaks the rule.
+    /// Returns true if a new text breaks the rule.
     ///
-    /// - `content`: `post`, `answer` or `comment`;
-    /// - `fact`: of a rate_limit how many the author wrote within its time, of a first_post how many
-    ///   of the author's are published, of a trust_score the author's points;
-    /// - `texts`: what is written; a text that is JSON counts with each string in it.
+    /// - `content` is `post`, `answer` or `comment`.
+    /// - `fact` is a number about the author: the texts written within the time window for
+    ///   `rate_limit`, the published texts for `first_post`, or the reputation for `trust_score`.
+    /// - `texts`, such as title and body, are searched by `banned_domain`.
     pub fn is_broken(&self, content: &str, fact: f64, texts: &[&str]) -> bool {
         if let Some(contents) = &self.content
             && !contents.iter().any(|Content(name)| name == content)
@@ -204,12 +213,12 @@ fn is_domain(name: &str) -> bool {
         })
 }
 
-/// Checks whether a character can be part of a host's name, dots included.
 fn is_host_character(c: char) -> bool {
     words::is_word_character(c) || matches!(c, '-' | '_' | '.')
 }
 
-/// Checks whether the text contains one of the domains, or a host in it.
+/// Returns true if the text contains one of the domains or a subdomain of one. In a JSON object or
+/// array, it searches the decoded keys and strings.
 fn mentions_domain(text: &str, domains: &[Domain]) -> bool {
     match serde_json::from_str::<Value>(text) {
         Ok(value @ (Value::Object(_) | Value::Array(_))) => json_mentions_domain(&value, domains),
@@ -247,7 +256,8 @@ fn text_mentions_domain(text: &str, domains: &[Domain]) -> bool {
         })
 }
 
-/// Returns the hosts that a run of letters and dots may name. In a script without spaces, the sentence touches the host.
+/// Returns the possible host names in a run of letters and dots, including the run itself. Chinese
+/// or Japanese text touches a host without spaces, so `请看spam.example吧` also gives `spam.example`.
 fn hosts(run: &str) -> impl Iterator<Item = &str> {
     let parts = run.contains(words::is_unspaced).then(|| {
         let start = run.trim_end_matches(|c| c == '.' || words::is_unspaced(c));
@@ -256,13 +266,14 @@ fn hosts(run: &str) -> impl Iterator<Item = &str> {
     parts.into_iter().flatten().chain([run])
 }
 
-/// Returns the text as a browser would follow it: percent-encoding undone, without invisible characters, and with
-/// the full stops of other scripts as dots.
+/// Undoes the disguises of a host name that a browser would still follow. It decodes `%2E` and the
+/// like, removes invisible characters, and converts full stops such as `。` to dots.
 fn decode_like_browser(text: &str) -> String {
     let text = percent_decode_str(text).decode_utf8_lossy();
     if text.is_ascii() {
         return text.into_owned();
     }
+
     let plain = |c| match c {
         '\u{3002}' | '\u{FF0E}' | '\u{FF61}' => '.',
         '\u{FF0D}' => '-',

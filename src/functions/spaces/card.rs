@@ -1,11 +1,12 @@
-//! Finds text that looks like the number of a payment card. Such a number has the start and the length of a card
-//! network, is grouped as cards print it, and passes the Luhn check of ISO/IEC 7812-1, annex B. One in ten of all
-//! numbers passes that check, so it cannot decide alone.
+//! Finds text that looks like a payment card number. Such a number has the prefix and length of a
+//! card network, is ungrouped or grouped in a usual way, and passes the Luhn check of ISO/IEC
+//! 7812-1, annex B. One in ten of all numbers passes that check, so it cannot decide alone.
 
 use crate::text::clean;
 use uuid::Uuid;
 
-/// The lengths of the groups in which people write a card number.
+/// The recognized groupings, as digits per group: `[4, 6, 5]` is `3782 822463 10005`. Besides those
+/// printed on cards, 16 digits may be written in pairs or one by one.
 const LAYOUTS: [&[usize]; 12] = [
     &[4, 4, 4, 4],
     &[4, 4, 4, 4, 3],
@@ -21,8 +22,9 @@ const LAYOUTS: [&[usize]; 12] = [
     &[1; 16],
 ];
 
-/// Checks whether consecutive groups of digits, with only spaces and hyphens between them, form a card number.
-/// A group counts as a whole, so a longer number that contains the digits of a card number does not match.
+/// Returns true if one group of digits, or several with only spaces and hyphens between them, form
+/// a card number. Groups are never split, so a card number inside 20 unbroken digits does not
+/// match.
 pub fn contains_card_number(text: &str) -> bool {
     let text = without_hashes(&without_uuids(&clean::code(text)));
     let is_separator = |c: char| c.is_whitespace() || c == '-';
@@ -32,6 +34,7 @@ pub fn contains_card_number(text: &str) -> bool {
                 .split(is_separator)
                 .filter(|group| !group.is_empty())
                 .collect();
+
             let has_number = |layout: &&[usize]| {
                 let fits = |groups: &&[&str]| {
                     groups
@@ -44,6 +47,7 @@ pub fn contains_card_number(text: &str) -> bool {
                     .filter(fits)
                     .any(|groups| is_card_number(&groups.concat()))
             };
+
             groups.iter().any(|group| {
                 is_card_number(group) && !begins_with_date(group) && !is_timestamp(group)
             }) || LAYOUTS.iter().any(has_number)
@@ -64,7 +68,8 @@ fn is_card_number(digits: &str) -> bool {
     is_issued && passes_luhn(&digits.bytes().map(|digit| digit - b'0').collect::<Vec<_>>())
 }
 
-/// Checks whether at least eight digits begin like `261225`, `25122026` or `12252026`.
+/// Returns true if the digits begin with a date, like `261225`, `25122026` or `12252026`. They are
+/// then not reported as a card number. Requires at least eight digits.
 fn begins_with_date(digits: &str) -> bool {
     let pair = |index: usize| digits[index..index + 2].parse::<u8>().unwrap_or_default();
     matches!(
@@ -75,8 +80,8 @@ fn begins_with_date(digits: &str) -> bool {
     )
 }
 
-/// Checks for `YYMMDDHH24MISSMS`, which begins like American Express in 2034 and 2037. Other lengths would include
-/// published test numbers.
+/// Returns true for a 15-digit timestamp (`YYMMDDHH24MISSMS`) of 2034 or 2037, which would be
+/// mistaken for American Express. Exempting other lengths would hide published test card numbers.
 fn is_timestamp(digits: &str) -> bool {
     let pair = |index: usize| digits[index..index + 2].parse::<u8>().unwrap_or_default();
     digits.len() == 15
@@ -86,14 +91,16 @@ fn is_timestamp(digits: &str) -> bool {
         )
 }
 
-/// Returns the text with a letter in the place of each hexadecimal hash.
+/// Replaces each hexadecimal hash with `h`, so that digits in it are not mistaken for a card
+/// number.
 fn without_hashes(text: &str) -> String {
     let ends_word = |c: char| !c.is_ascii_alphanumeric();
     let mut kept = String::with_capacity(text.len());
     for piece in text.split_inclusive(ends_word) {
         let word = piece.trim_end_matches(ends_word);
         let digits = word.trim_start_matches("0x");
-        // The lengths leave out a card number with a few letters, such as "cc", before it.
+        // Words of 17 to 23 characters do not count as hashes, so that the card number in
+        // `cc4111111111111111` is still found.
         let is_hash = matches!(digits.len(), 16 | 24..)
             && digits.bytes().all(|byte| byte.is_ascii_hexdigit())
             && word.contains(char::is_alphabetic);
@@ -102,8 +109,8 @@ fn without_hashes(text: &str) -> String {
     kept
 }
 
-/// From the right every second digit is doubled and its digits are added up; the whole sum is a
-/// multiple of ten.
+/// Doubles every second digit, beginning with the last but one. The number passes if the sum of all
+/// resulting digits is a multiple of ten.
 fn passes_luhn(digits: &[u8]) -> bool {
     let sum: u32 = digits
         .iter()
@@ -117,8 +124,7 @@ fn passes_luhn(digits: &[u8]) -> bool {
     sum.is_multiple_of(10)
 }
 
-/// The text with a letter in the place of each UUID: one in a few hundred has digits that would
-/// look like a card number.
+/// Replaces each UUID with `u`, because some UUIDs have digit groups that look like a card number.
 fn without_uuids(text: &str) -> String {
     let mut kept = String::with_capacity(text.len());
     let mut rest = text;
@@ -142,7 +148,7 @@ mod numbers {
     use super::*;
     use proptest::prelude::*;
 
-    /// The digits and the one that makes them pass.
+    /// Appends the Luhn check digit.
     fn completed(mut digits: Vec<u8>) -> String {
         digits.push(0);
         while !passes_luhn(&digits) {
@@ -184,10 +190,10 @@ mod numbers {
             "pm_1N3T00LkdIwHu7ixt44h1F8k",
             "2026-11-25 20:07:05.123456+00",
             "+1 415 555 0100",
-            // Twelve digits and twenty, though both pass.
+            // The next two pass the Luhn check, but no Visa card has 12 or 20 digits.
             "411111111117",
             "41111111111111111115",
-            // The last two groups alone would make up a number.
+            // A UUID is not reported, even if its last 16 digits are those of a card number.
             "e29b41d4-a716-4466-4111-111111111111",
             "pledge:018f4111-1111-7111-8111-111111111111:2026-01-31",
         ] {

@@ -1,5 +1,6 @@
-//! Native functions of the spaces module: time-ordered ids, automatic moderation, webhook signatures, and the
-//! detection of card numbers.
+//! SQL functions for the spaces module: time-ordered ids, automatic moderation ([`automod`]),
+//! webhook signatures ([`signature`]), and the detection of payment card numbers ([`card`]). This
+//! file converts the SQL arguments and raises the errors.
 
 mod automod;
 mod card;
@@ -42,6 +43,7 @@ fn automod_verdict(
             facts.len(),
         ));
     }
+
     let texts: Vec<&str> = texts.iter().flatten().map(String::as_str).collect();
     let mut broken: Vec<_> = (1..)
         .zip(rule_types.into_iter().zip(configs).zip(facts))
@@ -55,6 +57,9 @@ fn automod_verdict(
                 .then_some((place, rule))
         })
         .collect();
+
+    // Return the first broken rule that rejects the text, or else the first that holds it for
+    // review.
     broken.sort_by_key(|(place, rule)| (rule.action != automod::Action::Refuse, *place));
     TableIterator::new(
         broken

@@ -1,10 +1,10 @@
-//! HMAC-SHA256 (RFC 2104, FIPS 198-1). With it, a receiver verifies the sender and the time of a webhook.
+//! Signs webhooks with HMAC-SHA256 (RFC 2104, FIPS 198-1), so that a receiver can verify their
+//! sender and time.
 
 use hmac::{Hmac, Mac};
 use sha2::Sha256;
 
-/// The signature of a body that is sent at a time, in lower-case hexadecimal: over the seconds in
-/// decimal digits, a full stop, and the body.
+/// Returns the HMAC of `<timestamp>.<body>` in lowercase hexadecimal. `timestamp` is in seconds.
 pub fn signature(secret: &[u8], timestamp: i64, body: &[u8]) -> String {
     hex::encode(authenticate(
         secret,
@@ -13,7 +13,7 @@ pub fn signature(secret: &[u8], timestamp: i64, body: &[u8]) -> String {
 }
 
 fn authenticate(key: &[u8], message: &[&[u8]]) -> [u8; 32] {
-    // A key of any length will do: RFC 2104 hashes what is longer than a block.
+    // This cannot fail: HMAC pads a short key, and hashes one that is longer than a block.
     let mut mac = <Hmac<Sha256> as Mac>::new_from_slice(key)
         .unwrap_or_else(|_| unreachable!("HMAC takes keys of every length"));
     for part in message {
