@@ -1,5 +1,12 @@
-//! Applies a policy to a batch of rows. It locks the oldest rows that are due, and treats them in one statement. If a
-//! row fails, for example because another table refers to it, the batch is split, so that only that row stays.
+//! Applies a retention policy's action (`delete`, `null`, `anonymize` or `summarize`) to one batch
+//! of rows.
+//!
+//! With a policy of 90 days on `visits.made_at` (the age column), the cutoff is 90 days ago, and
+//! older visits are due. A batch locks the oldest due rows, and processes them in one statement. If
+//! that fails, for example because a foreign key references one visit, it retries in smaller
+//! chunks, so that only that visit stays.
+//!
+//! The table needs no primary key. A row is identified by a locator, the text `tableoid|ctid|age`.
 
 use super::idle;
 use super::log_copies::{LogCopies, restrict_to_rows};
@@ -17,28 +24,33 @@ use pgrx::prelude::*;
 use pgrx::{PgRelation, Uuid};
 use std::collections::BTreeMap;
 
-/// The statements of a policy. They name a row by a text: its `tableoid`, its `ctid` and its age.
+/// The SQL that counts, locks and processes the due rows of one policy, for a fixed cutoff.
 pub struct Batch<'a> {
     policy: &'a Policy,
     cutoff: TimestampWithTimeZone,
-    /// The age of the row `t`, and the condition that it is due before $1.
+    /// SQL for the age column, such as `t.made_at`.
     age: String,
+    /// SQL that is true if row `t` is older than the cutoff $1, meets the policy's condition, and
+    /// has not yet been cleared or anonymized.
     is_due: String,
-    /// Locks $3 rows that are due before $1, the oldest first, and if $2 is a row, those after it. Rows that another
-    /// session has locked wait for the next run.
+    /// Locks up to $3 due rows for the cutoff $1, oldest first, and returns their locators. It
+    /// starts after the locator $2, unless that is NULL. Skips rows that other sessions have
+    /// locked.
     lock_sql: String,
-    /// Treats the rows $1 and returns how many, or NULL if it would treat one of them again.
+    /// Applies the action to the rows with the locators $1, and returns their count. Returns NULL
+    /// if a second run would change an updated row again, as with `name = md5(name)`.
     action_sql: String,
 }
 
 #[derive(Default)]
 pub struct BatchOutcome {
     pub treated: i64,
-    /// Rows that are due but refused.
+    /// The number of due rows that an error or a trigger kept from being processed.
     pub stayed: i64,
-    /// The last row of the batch. None if no row was due.
+    /// The locator of the last locked row, after which the next batch starts. `None` if no row was
+    /// locked, or if the whole batch failed.
     pub last: Option<String>,
-    /// Why rows stayed, or why the policy failed.
+    /// The message for `retention_log.failure`, if some rows stayed or the whole batch failed.
     pub failure: Option<String>,
 }
 
@@ -49,10 +61,12 @@ impl<'a> Batch<'a> {
         let column = catalog::column(table, &spec.age_column);
         let age_type = catalog::type_name(column.type_oid, column.type_mod);
         let age = format!("t.{}", quote_ident(&column.name));
+
         let (action_sql, needs_update) = action_statement(table, policy);
         let conditions = spec.condition.iter().chain(&needs_update);
         let conditions: String = conditions.map(|sql| format!(" AND ({sql})")).collect();
         let is_due = format!("{age} < $1{conditions}");
+
         Batch {
             policy,
             cutoff,
@@ -68,14 +82,16 @@ impl<'a> Batch<'a> {
         }
     }
 
-    /// Plans the statements, so that PostgreSQL says what is wrong with them. Runs none and fires no trigger.
+    /// Runs EXPLAIN on the statements that lock and process rows, so that an error such as a type
+    /// mismatch is raised now. Changes no row and fires no trigger.
     pub fn require_plannable(&self) {
         self.lock_due_rows("EXPLAIN ", 1, None);
         let no_rows: Vec<String> = Vec::new();
         query::values::<String>(&format!("EXPLAIN {}", self.action_sql), &[no_rows.into()]);
     }
 
-    /// Returns how many rows are due, and the age of the oldest. With `percent`, it reads only that share of the pages.
+    /// Counts the due rows, up to `at_most`, and returns the oldest one's timestamp. With
+    /// `percent`, it counts only the rows in that percentage of the table's pages.
     pub fn count_due(
         &self,
         at_most: Option<i64>,
@@ -114,6 +130,8 @@ impl<'a> Batch<'a> {
         let table = Table::existing(self.policy.table);
         let path = policy::trigger_path(&table, &self.policy.spec);
 
+        // Try all rows at once. The chunk shrinks to an eighth after an error, until a single row
+        // fails and is skipped. It grows eightfold after a success.
         let mut rest = &rows[..];
         let mut chunk_size = rows.len();
         while !rest.is_empty() {
@@ -136,10 +154,12 @@ impl<'a> Batch<'a> {
                         failure.rethrow();
                     }
                     if outcome.failure.is_none() {
-                        // A statement that cannot be planned fails for each row alike.
+                        // If the statement cannot even be planned, raise that error now, which
+                        // fails the whole batch, instead of retrying it for every single row.
                         self.require_plannable();
                         outcome.failure = Some(message(&failure));
                     }
+
                     if chunk.len() == 1 {
                         outcome.stayed += 1;
                         rest = others;
@@ -152,7 +172,8 @@ impl<'a> Batch<'a> {
     }
 }
 
-/// Checks for errors of the session or the server, such as a cancelled query or a full disk.
+/// Returns true for the SQLSTATE classes 53, 57 and 58, such as a full disk or a cancelled query.
+/// No particular row causes them, so the batch is not retried in smaller chunks.
 fn is_server_error(code: PgSqlErrorCode) -> bool {
     use PgSqlErrorCode::{ERRCODE_DISK_FULL, ERRCODE_IO_ERROR, ERRCODE_QUERY_CANCELED};
     let class = |code: PgSqlErrorCode| code as i32 & 0xfff;
@@ -160,7 +181,8 @@ fn is_server_error(code: PgSqlErrorCode) -> bool {
     others.map(class).contains(&class(code))
 }
 
-/// The statement that treats rows, and the condition of a row that it has yet to treat.
+/// Returns the DELETE or UPDATE for the rows with the locators $1. For an UPDATE, it also returns a
+/// condition that is true while row `t` has not yet been cleared or anonymized.
 fn action_statement(table: &PgRelation, policy: &Policy) -> (String, Option<String>) {
     let name = &policy.table_name;
     let columns = &policy.spec.columns;
@@ -175,7 +197,9 @@ fn action_statement(table: &PgRelation, policy: &Policy) -> (String, Option<Stri
         );
         return (sql, None);
     }
-    // A column may have got another type since the policy was created.
+
+    // Cast each new value to its column's current type, which a migration may have changed since
+    // the policy was created.
     let value = |name: &str, sql: &str| {
         let column = catalog::column(table, name);
         let sql = if policy.spec.action == "null" {
@@ -194,13 +218,16 @@ fn action_statement(table: &PgRelation, policy: &Policy) -> (String, Option<Stri
             .map(|(name, sql)| of(quote_ident(name), &value(name, sql)));
         columns.collect::<Vec<_>>().join(", ")
     };
-    // Compares the stored bytes: not every type has an operator for equality.
+
+    // A row needs the UPDATE if its values differ from their replacements. `*<>` compares the
+    // stored bytes, because types such as `json` have no equality operator.
     let mut needs_update = format!(
         "ROW({})::record OPERATOR(pg_catalog.*<>) ROW({})::record",
         list(&|column, _| format!("t.{column}")),
         list(&|_, sql| sql.clone()),
     );
-    // In this form, a partial index can hold only the rows that are left to empty.
+    // For the action `null`, test each column separately instead. The planner can then use a
+    // partial index such as `WHERE address IS NOT NULL`, which skips the cleared rows.
     if policy.spec.action == "null" {
         let is_filled = |name: &String| format!("t.{} IS DISTINCT FROM NULL", quote_ident(name));
         needs_update = columns
@@ -209,6 +236,7 @@ fn action_statement(table: &PgRelation, policy: &Policy) -> (String, Option<Stri
             .collect::<Vec<_>>()
             .join(" OR ");
     }
+
     let sql = format!(
         "WITH changed AS (UPDATE {name} AS t SET {} FROM {rows} RETURNING {needs_update} AS again)
          SELECT CASE WHEN bool_or(again) THEN NULL ELSE count(*) END FROM changed",
@@ -217,14 +245,17 @@ fn action_statement(table: &PgRelation, policy: &Policy) -> (String, Option<Stri
     (sql, Some(needs_update))
 }
 
-/// Adds the deleted rows to the summary. What is no aggregate is the key; an aggregate that does not add up across batches
-/// is taken for one, too, and PostgreSQL refuses it (42803).
+/// Returns a CTE that upserts the totals of the deleted rows into the table `summary`.
+///
+/// `count`, `sum`, `min` and `max` are merged with the stored totals, and all other expressions go
+/// into GROUP BY. So PostgreSQL rejects (42803) an aggregate such as `avg`, which cannot be merged.
 fn summarize(table: &PgRelation, summary: &str, expressions: &BTreeMap<String, String>) -> String {
     let mut columns = Vec::new();
     let mut values = Vec::new();
     let mut merged = Vec::new();
     let mut keys = Vec::new();
     let mut key_values = Vec::new();
+
     for (column, sql) in expressions {
         let column = quote_ident(column);
         let expression = Expression::resolve(sql, table);
@@ -248,6 +279,7 @@ fn summarize(table: &PgRelation, summary: &str, expressions: &BTreeMap<String, S
     if keys.is_empty() {
         error::raise(errors::no_key(summary));
     }
+
     let resolution = match merged.join(", ").as_str() {
         "" => "NOTHING".to_owned(),
         merged => format!("UPDATE SET {merged}"),
@@ -260,7 +292,8 @@ fn summarize(table: &PgRelation, summary: &str, expressions: &BTreeMap<String, S
     )
 }
 
-/// Carries out and records a batch of at most `size` rows.
+/// Processes up to `size` due rows of the policy `name` as the table's owner, starting after the
+/// locator `after`. Records the result in the retention log, but an empty batch only once a day.
 pub fn apply(
     table: pg_sys::Oid,
     name: &str,
@@ -274,9 +307,12 @@ pub fn apply(
     let Some(policy) = policies.iter().find(|policy| policy.spec.name == name) else {
         error::raise(errors::no_such_policy(&qualified_name(&table), name))
     };
+
     RoleSwitch::restricted(catalog::owner(&table)).run(|| {
-        // Deferred triggers of the owner fire now and as the owner, not at the end with the rights of the caller.
+        // Make deferred triggers fire inside this role switch, as the table's owner. At the commit
+        // they would run with the privileges of the caller, who may be a superuser.
         query::execute_ddl("SET CONSTRAINTS ALL IMMEDIATE");
+
         let cutoff = policy.cutoff(now);
         let apply = || Batch::of(&table, policy, cutoff).apply(size, after);
         let outcome = finishing(Stage::Erasure, || attempt(|| as_retention_write(table.oid(), apply)));
@@ -284,6 +320,7 @@ pub fn apply(
             failure: Some(message(&error)),
             ..BatchOutcome::default()
         });
+
         if outcome.stayed > 0 {
             let reason = outcome
                 .failure
@@ -291,6 +328,7 @@ pub fn apply(
             let failure = format!("{} rows that are due stayed{reason}", outcome.stayed);
             outcome.failure = Some(failure);
         }
+
         let log = [
             policy
                 .spec
@@ -305,6 +343,7 @@ pub fn apply(
         if is_idle && idle::is_logged(&log, policy, cutoff) {
             return outcome;
         }
+
         let sql = format!(
             "INSERT INTO {log} (run_id, table_name, policy, cutoff, rows, failure) VALUES ($1, $2, $3, $4, $5, $6)"
         );

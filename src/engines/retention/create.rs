@@ -1,5 +1,7 @@
-//! Creates and drops policies. It checks everything at once, so that no mistake appears only when the policy runs at
-//! night.
+//! Creates and drops retention policies. A new policy is validated and its statements are planned
+//! at once, so that a mistake is reported to its author instead of failing a nightly run.
+//!
+//! The log is the table that records a policy's batches, by default `retention_log`.
 
 use super::batch::Batch;
 use super::policy::{Policy, all, open, trigger_path, with_fixed_settings};
@@ -22,7 +24,8 @@ use std::collections::BTreeMap;
 
 const DEFAULT_LOG: &str = "retention_log";
 
-/// Creates or changes a policy, and returns its name. `columns` are those of the spec as the caller wrote them.
+/// Creates or replaces a policy, and returns its name. `columns` is the caller's JSON argument,
+/// such as `["address"]`, from which `spec.columns` is filled.
 pub fn create(
     table: pg_sys::Oid,
     mut spec: Retention,
@@ -32,6 +35,7 @@ pub fn create(
     let relation = open(table, pg_sys::AccessShareLock);
     let table_name = qualified_name(&relation);
     let owner = catalog::owner(&relation);
+
     spec.columns = expressions(&relation, &spec, columns);
     let condition = spec.condition.filter(|text| !text.trim().is_empty());
     spec.condition =
@@ -45,6 +49,7 @@ pub fn create(
     if spec.deletes_rows() {
         warn_of_cascades(table, &table_name);
     }
+
     let policy = Policy {
         table,
         table_name,
@@ -56,7 +61,9 @@ pub fn create(
         check::require_valid(table, &policy.spec);
         let now = pgrx::datum::datetime_support::now();
         Batch::of(&relation, &policy, policy.cutoff(now)).require_plannable();
-        // PostgreSQL refuses to alter a table that is open.
+
+        // Close our handle before changing the table's triggers. PostgreSQL refuses to alter a
+        // table that this session still has open.
         drop(relation);
         store::write(table, &policy.spec);
         for old in replaced
@@ -73,10 +80,12 @@ pub fn create(
     policy.spec.name
 }
 
-/// Returns the policies of the table that a new one replaces.
+/// Returns the existing policies that `spec` replaces: the one with its name and, if the caller
+/// named neither, any with the same action and age column.
 fn replaced_by(table: pg_sys::Oid, spec: &Retention) -> Vec<Policy> {
     let mut replaced = all(Some(table));
-    // A policy keeps its name when its age column is renamed. The same call with the new column still replaces it.
+    // The policy `delete_made_at` keeps that name when `made_at` is renamed to `created_at`.
+    // Compare action and column, so that repeating the call with `created_at` still replaces it.
     let is_same = |old: &Retention| {
         !old.is_named
             && !spec.is_named
@@ -86,7 +95,8 @@ fn replaced_by(table: pg_sys::Oid, spec: &Retention) -> Vec<Policy> {
     replaced
 }
 
-/// Locks the table, and also an existing log, because [`make_log`] calls `create_audit_log` again.
+/// Acquires the locks for changing the table's triggers. Also locks an existing log and its
+/// internal tables, because [`make_log`] calls `create_audit_log` on it again.
 fn lock_for_create(table: &Table, spec: &Retention) {
     let mut locks = SetupLocks::default().for_write(table.oid, spec);
     for old in replaced_by(table.oid, spec) {
@@ -104,8 +114,10 @@ fn lock_for_create(table: &Table, spec: &Retention) {
     locks.acquire();
 }
 
-/// Returns the schema of the log, unless it is the table's. A log that exists goes on, and a new default one lies in the
-/// side schema.
+/// Returns the log's schema, or `None` for the table's own schema.
+///
+/// Prefers an existing log that a policy of this table uses, and then one in the table's schema. A
+/// new log goes to `community_core.side_schema` only if it is named `retention_log`.
 fn log_schema(table: &Table, log: &str) -> Option<String> {
     let running = all(Some(table.oid)).into_iter().map(|policy| policy.spec);
     let known = running
@@ -126,7 +138,7 @@ fn log_schema(table: &Table, log: &str) -> Option<String> {
 }
 
 fn policy_name(given: Option<&str>, spec: &Retention) -> String {
-    // PostgreSQL cuts the trigger's name there.
+    // The trigger is named `retention_<policy>`, and PostgreSQL truncates names to 63 bytes.
     const LONGEST: usize = 63 - TRIGGER_PREFIX.len();
     match given {
         Some(name) if (1..=LONGEST).contains(&name.len()) => name.to_owned(),
@@ -138,7 +150,8 @@ fn policy_name(given: Option<&str>, spec: &Retention) -> String {
     }
 }
 
-/// Warns of replaced policies that treated other data.
+/// Warns if a replaced policy had a different condition, action, age column or set of columns. The
+/// caller may have meant to add a second policy. Changing only `keep` gives no warning.
 fn warn_of_replaced(new: &Retention, replaced: &[Policy]) {
     for Policy {
         table_name,
@@ -185,7 +198,9 @@ pub fn remove(table: pg_sys::Oid, name: &str) -> bool {
     true
 }
 
-/// Reads the columns of an action, and resolves their expressions.
+/// Converts the argument `columns` to a map from column to resolved SQL: for the action `null`,
+/// `["address"]` maps `address` to a typed NULL. Raises 22023 if `columns` or the summary table
+/// does not fit the action.
 fn expressions(
     table: &PgRelation,
     spec: &Retention,
@@ -206,6 +221,7 @@ fn expressions(
     let Some(columns) = columns.filter(|columns| !columns.is_empty()) else {
         error::raise(errors::invalid_action(&spec.action))
     };
+
     let resolved = columns.into_iter().map(|(column, sql)| {
         if is_summary {
             return (column, Expression::resolve(&sql, table).sql);
@@ -218,7 +234,8 @@ fn expressions(
     resolved.collect()
 }
 
-/// Creates the log that batches are recorded in, unless it exists.
+/// Creates the log unless it exists, and makes it an append-only audit log. Rejects an existing
+/// table that has a different owner or lacks one of the required columns.
 fn make_log(schema: &str, policy: &Policy, owner: pg_sys::Oid) {
     let log = &policy.spec.log;
     let name = format!("{}.{}", quote_ident(schema), quote_ident(log));
@@ -249,6 +266,7 @@ fn make_log(schema: &str, policy: &Policy, owner: pg_sys::Oid) {
             quote_ident(&format!("{log}_pkey"))
         )),
     }
+
     query::execute_ddl(&format!(
         "SELECT community_core.create_audit_log({}::pg_catalog.regclass)",
         quote_literal(&name)

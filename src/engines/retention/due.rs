@@ -1,4 +1,5 @@
-//! Counts the rows that the caller's policies have yet to treat.
+//! Counts the expired rows that retention policies have not yet processed, for `retention_due()`
+//! and `status()`. A policy's age column is the timestamp by which its rows expire.
 
 use super::batch::Batch;
 use super::policy::{self, Policy, with_fixed_settings};
@@ -15,7 +16,7 @@ use pgrx::prelude::*;
 #[derive(Clone, Copy)]
 pub enum ScanExtent {
     Whole,
-    /// Reads a sample of a large table without an index on its age column.
+    /// Reads only a sample if the table is large and has no index on the age column.
     Brief,
 }
 
@@ -30,7 +31,8 @@ pub struct Due {
 }
 
 pub fn all(now: TimestampWithTimeZone, at_most: Option<i64>, extent: ScanExtent) -> Vec<Due> {
-    // The rollback gives the locks back, so many policies need no more of them than one.
+    // Count in a subtransaction whose rollback releases the table's locks. Otherwise the locks of
+    // all policies' tables would accumulate until the transaction ends.
     let count = |policy| run_and_roll_back(|| of(policy, now, at_most, extent));
     policy::all(None).into_iter().map(count).collect()
 }
@@ -53,6 +55,7 @@ pub fn of(
             ScanExtent::Whole => None,
             ScanExtent::Brief => affordable_percent(policy.table, vec![column.clone()]),
         };
+
         let count = || Batch::of(&table, &policy, cutoff).count_due(at_most, percent);
         let (rows, oldest) = RoleSwitch::restricted(catalog::owner(&table)).run(count);
         Due {
@@ -73,7 +76,9 @@ pub fn missing_indexes() -> Vec<Finding> {
         let table = open(&policy);
         let name = &policy.table_name;
         let column = &policy.spec.age_column;
+        // Report nothing if the table is small, or if an index begins with the age column.
         affordable_percent(policy.table, vec![column.clone()])?;
+
         // PostgreSQL cannot index a partitioned table concurrently.
         let mode = if table.is_partitioned_table() {
             ""

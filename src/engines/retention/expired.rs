@@ -1,4 +1,12 @@
-//! Searches a sample of the log for expired values that have left their table, and that an erasure can still take.
+//! The health check for expired values that have left their table, but remain in its audit log.
+//!
+//! A retention policy clears `visits.address` after 7 days, but the audit entry of the INSERT still
+//! has the address. The check searches a sample of the log for such entries, if they are erasable,
+//! and suggests a call of `erase_audit_record`.
+//!
+//! In the generated SQL, `l` is an entry (a row of the log), `image` is its old or new row as
+//! `jsonb`, and `t` is a row of the audited table. The argument `live` is a query for the current
+//! row with the primary key of `image`.
 
 use super::policy::{self, Policy, with_fixed_settings};
 use crate::attachment::finding::Finding;
@@ -15,7 +23,8 @@ use pgrx::datum::datetime_support::now;
 use pgrx::pg_sys::Oid;
 use std::collections::HashSet;
 
-/// Returns the share of a log that makes up 200 pages.
+/// Returns the TABLESAMPLE percentage that reads about 200 pages of log $1, or 100 for a smaller
+/// log.
 const PERCENT: &str = "
 SELECT least(100, 100.0 * 200 * current_setting('block_size')::int / greatest(pg_relation_size($1::oid), 1))::float8";
 
@@ -30,16 +39,19 @@ fn affected_tables(policy: &Policy) -> Vec<Oid> {
     tables
 }
 
-/// Checks the current user's tables that a policy treats, by itself or by cascade.
+/// Returns a warning for each of the current user's tables whose sampled entries have expired
+/// values. Checks the tables that have a policy, and those to which a policy's deletions cascade.
 pub fn findings() -> Vec<Finding> {
     let erasable = AuditedTable::tables();
     let policies = policy::all(None);
     if erasable.is_empty() {
         return Vec::new();
     }
+
     let mut tables: Vec<_> = policies.iter().flat_map(affected_tables).collect();
     let mut seen = HashSet::new();
     tables.retain(|table| erasable.contains(table) && seen.insert(*table));
+
     let check = |table: Oid| {
         let owner = lookup::owner(table)
             .filter(|owner| catalog::has_privileges_of(catalog::current_user(), *owner))?;
@@ -49,7 +61,9 @@ pub fn findings() -> Vec<Finding> {
             .collect();
         let try_with =
             |policies| attempt_unless_locked(|| as_owner(owner, || search(table, policies)));
-        // An old entry can have a value that the column's present type refuses.
+        // Testing the table's policies casts logged values to the columns' current types, which can
+        // fail after ALTER COLUMN TYPE. Then retry without the policies, which finds only deleted
+        // rows whose entries show that a policy has processed them.
         try_with(&own).or_else(|_| try_with(&[])).ok()?
     };
     with_fixed_settings(|| guard::each(tables, check))
@@ -59,10 +73,12 @@ fn search(table: Oid, policies: &[&Policy]) -> Option<Finding> {
     let audited = AuditedTable::of(table)?;
     let table = &audited.table;
     let logs = audited.searchable();
-    // The remedy would be refused.
+    // Report nothing while a legal hold defers erasures, because the suggested call could not erase
+    // the values yet.
     if logs.iter().any(LoggedTable::defers_erasure) {
         return None;
     }
+
     logs.iter().find_map(|logged| {
         let percent = query::value::<f64>(PERCENT, &[logged.log().oid.into()])?;
         let sample = expired_keys_query(
@@ -72,6 +88,7 @@ fn search(table: Oid, policies: &[&Policy]) -> Option<Finding> {
             &format!(" TABLESAMPLE SYSTEM ({percent}) REPEATABLE (0)"),
         )?;
         let rows = query::value::<i64>(&format!("SELECT count(*) FROM ({sample}) k"), &[])?;
+
         let all = expired_keys_query(policies, table, logged, "")?;
         let call = format!(
             "community_core.erase_audit_record({}, k.key)",
@@ -90,7 +107,8 @@ fn search(table: Oid, policies: &[&Policy]) -> Option<Finding> {
     })
 }
 
-/// Returns the query for the keys of the treated rows whose entries still have the removed values.
+/// Returns a query for the primary keys of the rows whose erasable entries still have expired
+/// values. `sample` is a TABLESAMPLE clause, or empty to search the whole log.
 fn expired_keys_query(
     policies: &[&Policy],
     table: &Table,
@@ -117,10 +135,12 @@ fn expired_keys_query(
     ))
 }
 
-/// Returns SQL that is true if the row of `image` is gone, and a policy has removed one of these values from it.
+/// Returns SQL that is true if the row of `image` has been deleted, and an entry shows that a
+/// policy removed one of the values in `image`.
 ///
-/// The entries of a policy's statement lack the old values that it removed. That shows a cascade without its parent's
-/// entries, and does not depend on today's settings.
+/// The entries that a policy causes are recognizable, because their old row omits the removed
+/// values: for a DELETE, it has only the primary key. So this test also finds rows that were
+/// deleted by cascade, and needs neither the parent's entries nor the policy's current definition.
 fn was_removed(table: &Table, logged: &LoggedTable, live: &str) -> Option<String> {
     let image = |sources| Some(logged.layout.find(sources)? + "::jsonb");
     let old = image(&OLD)?;
@@ -131,6 +151,7 @@ fn was_removed(table: &Table, logged: &LoggedTable, live: &str) -> Option<String
         .map(|name| quote_literal(name))
         .collect::<Vec<_>>()
         .join(", ");
+
     Some(format!(
         "NOT EXISTS ({live}) AND EXISTS (SELECT FROM (SELECT {id}, image) own (id, image), {log} l, jsonb_each(own.image) v \
          WHERE {id} = own.id AND {is_named} AND {} AND v.value <> 'null' AND NOT {old} ? v.key \
@@ -158,7 +179,8 @@ fn live_row(table: &Table) -> Option<String> {
     Some(format!("SELECT FROM {} t WHERE {is_row}", table.name))
 }
 
-/// Returns SQL that is true if `image` has values that are due by the policy, and that the table no longer has.
+/// Returns SQL that is true if `image` has values that have expired under `policy`, and that the
+/// table no longer has, because the row was deleted or the policy's columns were overwritten.
 fn is_due(policy: &Policy, table: &Table, logged: &LoggedTable, live: &str) -> Option<String> {
     let spec = &policy.spec;
     let cutoff = query::value::<String>("SELECT $1::text", &[policy.cutoff(now()).into()])?;
@@ -170,6 +192,7 @@ fn is_due(policy: &Policy, table: &Table, logged: &LoggedTable, live: &str) -> O
     if spec.deletes_rows() {
         return Some(is_gone);
     }
+
     let mut differs_from_row = Vec::new();
     let mut is_untreated = Vec::new();
     for (name, replacement) in &spec.columns {
@@ -188,6 +211,7 @@ fn is_due(policy: &Policy, table: &Table, logged: &LoggedTable, live: &str) -> O
             table.column(name)?.type_name
         )));
     }
+
     Some(format!(
         "EXISTS ({live} AND t.{} < {cutoff} AND ({}) AND ({})) OR {is_gone} AND {}",
         quote_ident(&spec.age_column),
@@ -197,7 +221,9 @@ fn is_due(policy: &Policy, table: &Table, logged: &LoggedTable, live: &str) -> O
     ))
 }
 
-/// Returns SQL that is true if the row of entry `l` would be due by now, had it stayed as its entries last show it.
+/// Returns SQL that is true if the deleted row of entry `l` would have expired by now: the greatest
+/// value of the policy's timestamp column in all its entries is before `cutoff`, and the row met
+/// the policy's condition.
 fn would_be_due(
     policy: &Policy,
     table: &Table,
@@ -209,13 +235,16 @@ fn would_be_due(
         "(image ->> {})::timestamptz",
         quote_literal(&policy.spec.age_column)
     );
+
     let mut verdict = format!("max({age}) < {cutoff}");
     if let Some(condition) = &policy.spec.condition {
-        // The entry of the DELETE has the last version. Without its values, every version has to meet the condition.
+        // Test the condition on the row's last version, which is in the DELETE entry (the one
+        // without a new row). If that entry has no values, all logged versions must meet it.
         let meets = format!("bool_and({})", image_meets(table, condition));
         let new = logged.layout.column(&NEW);
         verdict += &format!(" AND coalesce({meets} FILTER (WHERE {new} IS NULL), {meets})");
     }
+
     Some(format!(
         "({age} < {cutoff}) IS NOT FALSE AND (SELECT {verdict} FROM (SELECT {id}) own (id), {} l, {} \
          WHERE {id} = own.id AND CASE WHEN {} THEN {age} IS NOT NULL END)",

@@ -1,4 +1,5 @@
-//! Describes a retention policy.
+//! Defines the trigger that stores a retention policy, and updates and checks the policy after a
+//! migration.
 
 use super::log_copies::ERASE_LOG;
 use super::policy::trigger_path;
@@ -62,15 +63,19 @@ impl FeatureSpec for Retention {
         if ![TIMESTAMPTZOID, TIMESTAMPOID, DATEOID].contains(&age.base_type) {
             check.refuse(errors::not_an_age(&age.table, &age.name, &age.type_name));
         }
+
         let log = Table::named(&table.name_in_schema(&self.log_schema, &self.log))?;
         check.expect_insert_privilege(&log);
         check.expect_insertable(&log, &LOG_COLUMNS);
+
         match &self.summary {
             Some(summary) => self.check_summary(check, &Table::parse(summary)?),
             None if self.columns.is_empty() => (),
             None => self.check_updates(check)?,
         }
-        // The create call checks this separately, under its caller's search path.
+
+        // Warn of application triggers that may not find their tables under a batch's search path.
+        // `create_retention_policy` does so itself, after it has restored its caller's search path.
         if !check.is_creating {
             check.writes_under(|| trigger_path(table, self));
         }
@@ -125,7 +130,9 @@ impl FeatureHooks for Retention {
         Some(self.name.clone())
     }
 
-    /// A schema tool drops a log that it does not know. The data must not stay for ever because of that, unnoticed.
+    /// Called when DROP … CASCADE removes an object that the policy uses. The policy is removed
+    /// too, unless its `retention_log` was dropped, as schema tools do with unknown tables. It is
+    /// then suspended and reported by `status()`, so that expired rows do not accumulate unnoticed.
     fn on_cascade(&self, table: &Table) -> CascadeAction {
         match table.name_in_schema(&self.log_schema, &self.log).find() {
             None => CascadeAction::Suspend,
@@ -141,6 +148,7 @@ impl Retention {
             summary,
             &self.columns.keys().map(String::as_str).collect::<Vec<_>>(),
         );
+
         let mut key = Vec::new();
         for (name, sql) in &self.columns {
             let (Ok(value), Some(column)) = (
@@ -149,6 +157,7 @@ impl Retention {
             ) else {
                 continue;
             };
+
             let is_added = matches!(value.aggregate.as_deref(), Some("count" | "sum"));
             let addition = || {
                 format!(
@@ -162,10 +171,12 @@ impl Retention {
                 let reason = format!("it has type {}", column.type_name);
                 check.refuse(errors::unfit_value(&column.table, name, sql, &reason));
             }
+
             if value.aggregate.is_none() {
                 key.push(column.name);
             }
         }
+
         if !check.is_unique(summary, &key) {
             let text = format!(
                 "({}) is not a unique key of {}",
@@ -193,7 +204,8 @@ impl Retention {
     }
 }
 
-/// Checks that an expression can be cast to a type. A text casts to any type, so a constant is also evaluated.
+/// Checks that an expression can be cast to a type. A cast from text, such as `'gone'::text` to
+/// integer, fails only when it runs, so a constant expression is also evaluated.
 fn try_cast(table: &Table, sql: &str, type_name: &str) -> Result<(), String> {
     let cast = parse_expression(table, || format!("CAST(({sql}) AS {type_name})"))?;
     if !cast.is_immutable || !cast.columns.is_empty() {

@@ -1,13 +1,16 @@
-//! Keeps runs without work from filling the log. One such entry a day shows that a policy is being applied.
+//! Keeps idle runs of a retention policy, which found no expired rows, from filling
+//! `retention_log`. One entry a day is enough to show that the policy is being applied.
 
 use super::policy::Policy;
 use crate::pg::query;
 use pgrx::prelude::*;
 
-/// The log has no index for this search, and today's entries nearly always lie in its last pages.
+/// How many pages at the end of the log are searched before the whole log is. It has no suitable
+/// index, and today's entries are nearly always at its end.
 const RECENT_PAGES: i32 = 16;
 
-/// Checks whether the log has an idle run of the policy with a cutoff that lies less than a day from this one.
+/// Returns true if the log has an idle run of this policy whose cutoff (the run's time minus the
+/// retention period) is less than a day from `cutoff`.
 pub fn is_logged(log: &str, policy: &Policy, cutoff: TimestampWithTimeZone) -> bool {
     let entries = format!(
         "SELECT FROM {log} WHERE table_name = $1 AND policy = $2 AND rows = 0 AND failure IS NULL

@@ -1,4 +1,8 @@
-//! Erases the log's copies of the rows that a batch treats, and of those that it deletes by cascade.
+//! Implements the option `erase_log`: when a retention policy deletes or updates rows of an audited
+//! table, their values are also erased from the audit log.
+//!
+//! If deleting from `orders` cascades to `order_items`, the items' logged values are erased too.
+//! Rows are passed as locators: texts that begin with `tableoid|ctid`.
 
 use super::policy::Policy;
 use super::spec::Retention;
@@ -32,17 +36,19 @@ pub const ERASE_LOG: OptionDefinition = OptionDefinition {
 struct Cascade {
     parent: Oid,
     child: Oid,
-    /// Joins child `t` to parent `p`.
+    /// The foreign key as a join condition of child `t` and parent `p`, like `p.id = t.order_id`.
     join: String,
 }
 
 impl Cascade {
-    /// Finds the cascades that lead to one of the tables and stay with one owner.
+    /// Finds the ON DELETE CASCADE keys through which a deletion can reach one of `tables`,
+    /// directly or in several steps. Ignores keys whose child table does not belong to `owner`.
     fn leading_to(tables: &[Oid], owner: Oid) -> Vec<Cascade> {
         let mut keys = constraints::declared_foreign_keys(None);
         keys.retain(|key| {
             key.on_delete == KeyAction::Cascade && lookup::owner(key.table) == Some(owner)
         });
+
         let mut worklist = tables.to_vec();
         let mut found = Vec::new();
         while let Some(table) = worklist.pop() {
@@ -61,6 +67,7 @@ impl Cascade {
                 columns::named(table, name)?.type_oid,
             ))
         };
+
         let mut tests = Vec::new();
         for ((there, here), equal) in key
             .referenced_names()
@@ -76,6 +83,7 @@ impl Cascade {
                 (&here, here_type),
             ));
         }
+
         Some(Cascade {
             parent: key.referenced,
             child: key.table,
@@ -84,11 +92,12 @@ impl Cascade {
     }
 }
 
-/// Rows are named as in a batch, by a text that begins with `tableoid` and `ctid`.
+/// The audited tables and cascading foreign keys that one policy's erasures must consider. The
+/// default value, used while `erase_log` is off, erases nothing.
 #[derive(Default)]
 pub struct LogCopies {
     table: Oid,
-    /// Empty while the option is off.
+    /// All tables whose audit entries are erasable, or none if `erase_log` is off.
     audited: Vec<Oid>,
     cascades: Vec<Cascade>,
 }
@@ -98,6 +107,7 @@ impl LogCopies {
         if ERASE_LOG.value(policy.table).as_deref() != Some("on") {
             return LogCopies::default();
         }
+
         let audited = AuditedTable::tables();
         let mut cascades = Vec::new();
         if policy.spec.deletes_rows() {
@@ -111,8 +121,10 @@ impl LogCopies {
         }
     }
 
-    /// Runs `treat`, and erases the entries of the rows that it changed or deleted.
+    /// Calls `run_action`, which deletes or updates `rows`. Then erases the logged values of those
+    /// that it did change, and of the rows that were deleted with them by cascade.
     pub fn erasing<T>(&self, rows: &[String], run_action: impl FnOnce() -> T) -> T {
+        // Read the primary keys first, because the action may delete the rows.
         let mut reached = self.with_cascaded_rows(rows);
         reached.retain(|(table, _)| self.audited.contains(table));
         let reached = reached.into_iter().filter_map(|(table, rows)| {
@@ -120,9 +132,12 @@ impl LogCopies {
             Some((unchanged_keys(&audited, &rows), audited, rows))
         });
         let reached: Vec<_> = reached.collect();
+
         let result = run_action();
+
         for (mut treated, audited, rows) in reached {
-            // A trigger may have kept a row as it was.
+            // A BEFORE trigger may have skipped a row by returning NULL. That row is still found at
+            // its old `ctid`, and keeps its logged values.
             let stayed = HashSet::<String>::from_iter(unchanged_keys(&audited, &rows));
             treated.retain(|key| !stayed.contains(key));
             audited.erase(&treated);
@@ -130,11 +145,13 @@ impl LogCopies {
         result
     }
 
-    /// Returns the rows and all that their deletion takes along.
+    /// Returns (table, locators) for `rows`, and for the rows that `self.cascades` would delete
+    /// with them: first the expired `orders`, and then their `order_items`.
     fn with_cascaded_rows(&self, rows: &[String]) -> Vec<(Oid, Vec<String>)> {
         let mut reached = Vec::new();
         let mut seen = HashSet::new();
         let mut worklist = vec![(self.table, rows.to_vec())];
+
         while let Some((table, rows)) = worklist.pop() {
             for cascade in self.cascades.iter().filter(|one| one.parent == table) {
                 let [parent, child] = [table, cascade.child].map(|oid| Table::existing(oid).name);
@@ -155,7 +172,8 @@ impl LogCopies {
     }
 }
 
-/// Returns the keys of those rows that are unchanged.
+/// Returns the primary keys of the rows with these locators. A row that has since been updated or
+/// deleted is no longer visible at its `ctid`, and is omitted.
 fn unchanged_keys(audited: &AuditedTable, rows: &[String]) -> Vec<String> {
     let sql = format!(
         "SELECT {} FROM {} t, {}",
@@ -166,7 +184,8 @@ fn unchanged_keys(audited: &AuditedTable, rows: &[String]) -> Vec<String> {
     query::values(&sql, &[rows.to_vec().into()])
 }
 
-/// Returns the end of a FROM list and a WHERE clause, which limit the table `alias` to the rows $1.
+/// Returns SQL of the form `unnest($1) … WHERE …`. Placed at the end of a FROM list, it restricts
+/// the table `alias` to the rows whose locators are in the array $1.
 pub fn restrict_to_rows(alias: &str) -> String {
     format!(
         "unnest($1::text[]) AS chosen WHERE {alias}.tableoid = split_part(chosen, '|', 1)::oid

@@ -1,7 +1,14 @@
-//! Retention policies, which delete, clear, anonymize or summarize expired rows, and record each batch in an audit log.
+//! Retention policies, which delete, clear, anonymize or summarize expired rows, and record each
+//! batch in an audit log.
 //!
-//! A policy is a trigger on its table. The trigger does nothing when it fires. Its argument stores the policy, so the
-//! policy is dumped, renamed and dropped with the table.
+//! A policy is a trigger on its table. The trigger does nothing when it fires. Its argument
+//! ([`spec`]) stores the policy, so the policy is dumped, renamed and dropped with the table.
+//!
+//! [`create`] writes that trigger, [`policy`] reads it, and [`feature`] keeps it valid through
+//! migrations. The procedure `apply_retention`, in `sql/extension/retention.sql`, runs one
+//! [`batch`] per transaction. If the table is audited, [`log_copies`] can erase the rows' logged
+//! values too. For the health checks, [`due`] counts the expired rows in the table, and [`expired`]
+//! finds expired values in its audit log.
 
 mod batch;
 mod create;
@@ -25,7 +32,6 @@ use policy::with_fixed_settings;
 use serde_json::json;
 use std::collections::BTreeMap;
 
-/// In microseconds.
 const MICROSECONDS_PER_HOUR: i64 = 3_600_000_000;
 
 #[pg_extern]
@@ -54,6 +60,7 @@ fn create_retention_policy(
             "rows are kept for only {keep}: a number without a unit means seconds, so write days as '30 days'"
         );
     }
+
     let spec = Retention {
         name: String::new(),
         age_column: required(age_column, "age_column").to_owned(),
@@ -181,6 +188,7 @@ fn apply_retention_batch(
     if size < 1 {
         error::raise(errors::invalid_batch(size));
     }
+
     let outcome = with_fixed_settings(|| batch::apply(target, policy, size, now, run, after));
     TableIterator::once((
         outcome.treated,
@@ -190,7 +198,7 @@ fn apply_retention_batch(
     ))
 }
 
-/// Trigger function of retention policies. It fires before TRUNCATE and does nothing: the trigger only stores the policy.
+/// Fires before TRUNCATE and does nothing. The trigger exists only to store the policy.
 #[pg_trigger]
 fn retention_policy<'a>(
     _trigger: &'a PgTrigger<'a>,

@@ -1,4 +1,5 @@
-//! Reads the policies of a table. Each is a trigger, so it is dumped, renamed and dropped with the table.
+//! Reads retention policies from the triggers that store them, and provides the settings under
+//! which they run.
 
 use super::spec::Retention;
 use crate::attachment::store::{self, Attachment};
@@ -20,7 +21,7 @@ pub struct Policy {
 }
 
 impl Policy {
-    /// Returns the time before which a row is due.
+    /// Returns `now` minus the retention period. Rows with an earlier timestamp have expired.
     pub fn cutoff(&self, now: TimestampWithTimeZone) -> TimestampWithTimeZone {
         let keep = self.spec.keep.as_str();
         let cutoff = query::values("SELECT $1 - $2::interval", &[now.into(), keep.into()]);
@@ -28,7 +29,8 @@ impl Policy {
     }
 }
 
-/// Derives the search path for the statement that deletes, summarizes or updates the expired rows.
+/// Returns the search path for the statement that deletes, summarizes or updates expired rows. It
+/// lets the application's triggers on the written tables resolve unqualified names.
 pub fn trigger_path(table: &Table, spec: &Retention) -> TriggerPath {
     let columns: Vec<_> = spec.columns.keys().cloned().collect();
     let writes = match spec.summary.as_deref().and_then(Table::parse) {
@@ -43,7 +45,8 @@ pub fn trigger_path(table: &Table, spec: &Retention) -> TriggerPath {
     TriggerPath::derive(table.owner, &writes)
 }
 
-/// Returns the policies of a table, or of all that the current user owns. Opens no table, and so never waits for a lock.
+/// Returns the policies of `table`, or for `None` those of all tables whose owner's privileges the
+/// current user has. It reads only the catalog, so a lock on one of the tables does not block it.
 pub fn all(table: Option<pg_sys::Oid>) -> Vec<Policy> {
     let mut found = table.map_or_else(store::all::<Retention>, store::attachments::<Retention>);
     let caller = catalog::current_user();
@@ -60,7 +63,8 @@ pub fn all(table: Option<pg_sys::Oid>) -> Vec<Policy> {
     policies
 }
 
-/// Opens a table of the caller's that can have policies.
+/// Opens a table with the lock mode `lock`. Raises an error if the current user lacks its owner's
+/// privileges, or if it is an audit log or one of a log's internal tables.
 pub fn open(table: pg_sys::Oid, lock: u32) -> PgRelation {
     let relation = catalog::open_table(table, lock as pg_sys::LOCKMODE);
     catalog::require_owner(&relation);
@@ -75,7 +79,8 @@ pub fn open(table: pg_sys::Oid, lock: u32) -> PgRelation {
     relation
 }
 
-/// Names resolve in PostgreSQL's own schema only, and times are read and written alike, whoever calls.
+/// Runs `work` with `search_path = pg_catalog, pg_temp`, in UTC, with fixed date and interval
+/// styles, and without notices. So `made_at::date` gives the same day in every session.
 pub fn with_fixed_settings<T>(work: impl FnOnce() -> T) -> T {
     let settings = [
         SAFE_SEARCH_PATH,

@@ -1,12 +1,13 @@
-//! The argument of a policy's trigger.
+//! The definition of a retention policy, which is stored as the JSON argument of a trigger.
 
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// The start of the name of a policy's trigger.
+/// Precedes a policy's name in the name of its trigger, as in `retention_delete_made_at`.
 pub const TRIGGER_PREFIX: &str = "retention_";
 
-/// The columns of the log that a batch fills.
+/// The columns that each batch inserts into `retention_log`. An existing table that lacks one of
+/// them is rejected as a log.
 pub const LOG_COLUMNS: [&str; 6] = [
     "run_id",
     "table_name",
@@ -16,33 +17,38 @@ pub const LOG_COLUMNS: [&str; 6] = [
     "failure",
 ];
 
-/// A retention policy: the argument of the trigger that it is. Expressions are those of a user, with each name qualified.
+/// A retention policy. The names in its SQL expressions are resolved when it is created, so that
+/// `slugify(title)` is stored with its schema and does not depend on a later search path.
 #[derive(Clone, Serialize, Deserialize)]
 pub struct Retention {
-    /// The name of the policy, which is that of its trigger without [`TRIGGER`].
+    /// Not stored in the JSON. It is read from the trigger's name, `retention_<name>`.
     #[serde(skip)]
     pub name: String,
     pub age_column: String,
-    /// An interval.
+    /// The retention period, as the text of an interval, such as `90 days`.
     pub keep: String,
     /// `delete`, `null`, `anonymize` or `summarize`.
     pub action: String,
-    /// The new value of each column: of the summary if there is one, else of the table.
+    /// Maps each column that the action writes to an SQL expression. For `summarize` these are
+    /// columns of the summary table, as in `"visits": "count(*)"`. Empty for `delete`.
     pub columns: BTreeMap<String, String>,
-    /// The table that deleted rows are counted in, as SQL writes it.
+    /// For `summarize`, the table that receives the totals of the deleted rows. The name is
+    /// schema-qualified, and quoted where SQL requires it.
     pub summary: Option<String>,
     pub condition: Option<String>,
-    /// The audit log.
+    /// The unqualified name of the table that records the batches, by default `retention_log`.
     pub log: String,
-    /// The schema of the log, unless the table is in the same one.
+    /// The schema of the retention log, or `None` if it is that of the policy's table.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub log_schema: Option<String>,
-    /// The caller chose the policy's name.
+    /// True if the caller passed `name`. Only a policy with the same name then replaces this one.
+    /// An unnamed policy is also replaced by an unnamed one with the same action and age column.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_named: bool,
 }
 
 impl Retention {
+    /// Returns true for the actions `delete` and `summarize`.
     pub fn deletes_rows(&self) -> bool {
         self.columns.is_empty() || self.summary.is_some()
     }
