@@ -1,4 +1,5 @@
-//! Creates and drops the triggers of value rules and quotas.
+//! Creates and drops the triggers of `create_value_rules`. A sentence is the caller's error message
+//! for a CHECK constraint, such as `until must be after since`.
 
 use super::quota_settings;
 use super::rule::ValueRule;
@@ -21,7 +22,9 @@ pub fn parse_text_map(document: Option<Document>, argument: &str) -> TextMap {
 
 pub fn attach(table: Oid, columns: TextMap, sentences: TextMap, quota: Option<String>) {
     catalog::require_own_table(table);
+
     for rule in columns.values() {
+        // Called only to raise an error for an unknown rule, such as `emial`.
         ValueRule::parse(rule);
     }
     let rules = ValueRules {
@@ -39,18 +42,21 @@ pub fn attach(table: Oid, columns: TextMap, sentences: TextMap, quota: Option<St
 
     store::write(table, &rules);
     store::write(table, &sentences);
+
     let Some(quota) = quota else {
         return store::remove(table, &Quota::default());
     };
-    // This raises an error for a quota that does not exist.
+    // Called only to raise an error for an unknown quota name.
     quota_settings::limit(&quota);
     let quota = Quota { quota };
     check::require_valid(table, &quota);
     store::write(table, &quota);
 }
 
-/// Files each sentence under the column that it begins with. An adopted table gets its constraints later, so a
-/// constraint may be missing.
+/// Groups the sentences by their first word, and raises an error if that is not a column.
+///
+/// The constraint names are not checked: when a module is installed on an existing table, its
+/// constraints are added after this call.
 fn by_column(table: &PgRelation, sentences: TextMap) -> Sentences {
     let mut spec = Sentences::default();
     for (constraint, sentence) in sentences {

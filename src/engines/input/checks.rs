@@ -1,5 +1,8 @@
-//! The last BEFORE trigger of a table: it refuses in a sentence what a CHECK constraint is about to refuse.
-//! The constraints stay the rules, so a value list that the application has extended is respected.
+//! A BEFORE trigger that reports a violated CHECK constraint with a readable message, such as
+//! `column "status" of public.posts must be one of: draft, published`.
+//!
+//! It reads the table's current constraints, so if the application adds a value to that list, the
+//! trigger accepts it too.
 
 use super::clause::{self, Clause};
 use super::spec::Sentences;
@@ -39,14 +42,16 @@ backend_state! {
     static CACHE: &'static TriggerCache<CheckedTable> = TriggerCache::leak();
 }
 
-/// Returns the constraints that have a sentence, declared or derived.
+/// Returns the CHECK constraints for which `spec` has a message, or for which one can be generated,
+/// as for `price > 0`. Violations of the others get PostgreSQL's own error.
 pub fn constraints(table: &PgRelation, spec: &Sentences) -> Vec<Constraint> {
     let all = columns::all(table.oid());
-    // A BEFORE trigger sees no generated or system column.
+    // Skip constraints on generated or system columns, whose values a BEFORE trigger cannot see.
     let plain_name = |number: i16| {
         let column = all.iter().find(|column| column.number == number)?;
         column.generated.is_none().then(|| column.name.clone())
     };
+
     let explained = |check: CheckConstraint| {
         let columns = stored_columns(&check.tree).into_iter().map(plain_name);
         let columns = columns.collect::<Option<Vec<_>>>()?;
@@ -57,6 +62,7 @@ pub fn constraints(table: &PgRelation, spec: &Sentences) -> Vec<Constraint> {
         } else {
             None
         };
+
         let declared = |column: &String| {
             Some((
                 column.clone(),
@@ -65,6 +71,7 @@ pub fn constraints(table: &PgRelation, spec: &Sentences) -> Vec<Constraint> {
         };
         let derived = || Some((first.clone(), clause::sentence(clauses.as_ref()?)));
         let (column, requirement) = columns.iter().find_map(declared).or_else(derived)?;
+
         let fields = columns
             .iter()
             .map(|name| MeasuredColumn::of(&catalog::column(table, name)))
@@ -78,11 +85,14 @@ pub fn constraints(table: &PgRelation, spec: &Sentences) -> Vec<Constraint> {
             check,
         })
     };
+
     let mut found: Vec<_> = CheckConstraint::all(table)
         .into_iter()
         .filter_map(explained)
         .collect();
-    // Constraints on one column come first: an unknown currency also fails the constraint on amount and currency.
+    // Only the first violation is reported, so test constraints with fewer columns first. An
+    // unknown currency also violates a constraint on (amount, currency), whose message would
+    // mislead.
     found.sort_by_cached_key(|constraint| (constraint.fields.len(), constraint.name.clone()));
     found
 }
@@ -99,6 +109,7 @@ pub fn explain<'a>(
         constraints: constraints(table, &argument::of(trigger)),
     };
     let known = CACHE.with(|cache| cache.get(identity.oid, read));
+
     let is_unchanged = |field: &MeasuredColumn| {
         old.as_ref()
             .is_some_and(|old| field.is_unchanged(old, &new))
@@ -108,6 +119,7 @@ pub fn explain<'a>(
             && !constraint.is_certainly_met(&new)
             && !constraint.check.passes(trigger)
     });
+
     match broken {
         Some(broken) if !violates_not_null(table, &new) => Err(Refusal {
             report: error::input::refused(
@@ -134,7 +146,8 @@ impl Constraint {
     }
 }
 
-/// Checks whether the row breaks a NOT NULL constraint, which PostgreSQL reports first and with another SQLSTATE.
+/// Returns true if the row has NULL in a NOT NULL column. The trigger then lets the row pass,
+/// because PostgreSQL reports that violation before any CHECK, and with a different SQLSTATE.
 fn violates_not_null(table: &PgRelation, row: &TriggerTuple) -> bool {
     let columns = table.tuple_desc();
     let mut required = columns

@@ -1,21 +1,26 @@
-//! Puts the common conditions of CHECK constraints into words.
+//! Generates messages for common CHECK constraints on one column: `CHECK (price > 0)` gives "must
+//! be more than 0". A clause is one of the conditions that AND joins.
 
 use crate::pg::trees::tree::ExpressionTerm;
 
-/// The modules' function for a text with a visible character and a greatest length.
+/// The modules' constraints call `is_visible_text(title, 100)` to require a visible character and
+/// at most 100 characters.
 const VISIBLE_TEXT: &str = "is_visible_text";
-/// The start of the pattern that constraints have in its place until their module is upgraded to 0.6.0.
+/// Before 0.6.0, the modules required a visible character with `column ~ pattern`. A pattern with
+/// this prefix gives the message "must have a visible character".
 const VISIBLE: &str = r"[^\s\u0001-\u001F\u007F-\u00A0";
 
 pub enum Clause {
     Visible,
     Characters(usize),
     OneOf(Vec<String>),
-    /// A condition that only PostgreSQL evaluates, in words.
+    /// A condition that has no shortcut in Rust, so PostgreSQL must evaluate it. Contains its
+    /// wording, such as "be at least 1".
     Other(String),
 }
 
-/// Reads a constraint on one column. Returns nothing unless all its conditions are known.
+/// Splits a constraint into clauses. Returns `None` if any condition has an unsupported form, such
+/// as an OR.
 pub fn parse(condition: &ExpressionTerm) -> Option<Vec<Clause>> {
     match condition {
         ExpressionTerm::And(conditions) => {
@@ -36,7 +41,7 @@ pub fn parse(condition: &ExpressionTerm) -> Option<Vec<Clause>> {
     }
 }
 
-/// Returns the end of a sentence about the column.
+/// Joins the clauses into a requirement, such as "must be at least 1 and be at most 5".
 pub fn sentence(clauses: &[Clause]) -> String {
     let words = |clause: &Clause| match clause {
         Clause::Visible => "have a visible character".to_owned(),
@@ -50,7 +55,7 @@ pub fn sentence(clauses: &[Clause]) -> String {
     )
 }
 
-/// Checks whether the term applies this function to the column.
+/// Returns true if `term` is `function(column)`.
 fn is_call(term: &ExpressionTerm, function: &str) -> bool {
     matches!(term, ExpressionTerm::Call(name, arguments) if name == function && matches!(arguments[..], [ExpressionTerm::Column]))
 }
@@ -101,7 +106,8 @@ impl Clause {
         }
     }
 
-    /// Checks whether a text plainly meets the condition, which saves evaluating the constraint twice.
+    /// A cheap test that saves the trigger from evaluating the constraint, which PostgreSQL does
+    /// again anyway. False means "unknown": for example, lengths are compared in bytes.
     pub fn is_certainly_met(&self, text: &str) -> bool {
         match self {
             Clause::Visible => text.bytes().any(|byte| byte.is_ascii_graphic()),

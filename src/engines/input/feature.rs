@@ -1,4 +1,6 @@
-//! Describes the value rules, the sentences and the quota of a table.
+//! Defines the three triggers of `create_value_rules`, and updates and checks their arguments after
+//! a migration. [`ValueRules`] normalizes values, [`Sentences`] has error messages for CHECK
+//! constraints, and [`Quota`] limits a member's inserts. Triggers fire in name order.
 
 use super::rule::ValueRule;
 use super::spec::{Quota, Sentences, ValueRules};
@@ -16,11 +18,13 @@ use std::collections::BTreeMap;
 const NAME: &str = "value rules";
 const WRITES: &str = "BEFORE INSERT OR UPDATE";
 
-/// Sorts directly after the triggers of `protect_columns`, so that all others see clean values.
+/// Fires after `_protect_columns`, and before triggers whose names begin with a lowercase letter,
+/// which therefore see normalized values.
 const VALUES_TRIGGER: &str = "_protect_values";
-/// Sorts after the triggers that complete a row.
+/// The prefix `zz` lets other BEFORE triggers fill in columns before the constraints are tested.
 const SENTENCES_TRIGGER: &str = "zz_explain_checks";
-/// Sorts last, so that a statement takes the lock after those of the counters.
+/// The prefix `zz` makes an INSERT lock the member's row in `quota_usage` after the rollup triggers
+/// have locked their parent rows.
 const QUOTA_TRIGGER: &str = "zz_count_quota";
 
 fn detach_call(table: &Table) -> String {
@@ -101,7 +105,7 @@ impl FeatureSpec for Sentences {
         names.marked_column_keys(&mut self.columns);
     }
 
-    /// The constraints are the application's, and a sentence without its constraint does no harm.
+    /// Reports nothing. The application may drop a constraint, whose message is then unused.
     fn find_problems(&self, _check: &mut ProblemCollector) -> Option<()> {
         Some(())
     }
@@ -157,17 +161,20 @@ impl FeatureHooks for Quota {
     }
 }
 
-/// One call creates all three attachments, so it is written from the remembered ones.
+/// Returns the call of `create_value_rules` that restores a table's lost triggers. That call
+/// replaces all three, so it combines the arguments that `community_state.rule` stores for each.
 fn create_call(table: &Table) -> String {
     let rules = definitions::<ValueRules>(&table.name).into_iter().next();
     let sentences = definitions::<Sentences>(&table.name).into_iter().next();
     let quotas = definitions::<Quota>(&table.name);
+
     let mut checks = BTreeMap::new();
     for (column, requirements) in sentences.unwrap_or_default().columns {
         for (constraint, requirement) in requirements {
             checks.insert(constraint, format!("{column} {requirement}"));
         }
     }
+
     format!(
         "create_value_rules({}, {}, {}, {})",
         table.literal(),

@@ -1,4 +1,5 @@
-//! Finds columns with a rule that were dropped and added again.
+//! The health check for columns that lost their value rule, because a migration dropped them and
+//! added them again.
 
 use super::spec::ValueRules;
 use crate::attachment::finding::Finding;

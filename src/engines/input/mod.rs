@@ -1,7 +1,14 @@
-//! Input validation and daily quotas. `create_value_rules` adds triggers that normalize new and changed values, reject
-//! invalid ones with a readable message, and limit how many rows a member can insert per day.
+//! Input validation and daily quotas. `create_value_rules` adds up to three triggers ([`attach`]),
+//! whose arguments are defined in [`spec`]:
 //!
-//! These are triggers because a CHECK constraint would also reject a row's unchanged, older values on every UPDATE.
+//! - [`values`] normalizes new and changed values and rejects invalid ones, by a [`rule`] such as
+//!   `email` or `text 500`.
+//! - [`checks`] reports a violated CHECK constraint with a readable message, which the caller
+//!   supplies or [`clause`] generates.
+//! - [`quota`] limits how many rows a member can insert per day.
+//!
+//! Value rules are triggers because a CHECK constraint would also reject a row's unchanged, older
+//! values on every UPDATE.
 
 mod attach;
 mod checks;
@@ -71,6 +78,7 @@ fn value_rules(
         Some(sentences) => checks::constraints(&table, &sentences),
         None => Vec::new(),
     };
+
     let columns = columns.map(|column| {
         (
             column.name,
@@ -98,7 +106,8 @@ fn email_spellings(address: Short) -> Vec<Utf8> {
         .collect()
 }
 
-/// Statement trigger of a quota.
+/// AFTER INSERT statement trigger. Adds the inserted rows to the member's daily count, and raises
+/// an error if that exceeds the quota.
 #[pg_trigger]
 fn count_quota<'a>(
     trigger: &'a PgTrigger<'a>,

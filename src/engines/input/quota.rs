@@ -1,5 +1,6 @@
-//! Counts the rows that a member inserts, in `quota_usage` of the table's schema. Deleting rows gives nothing back.
-//! The lock on the member's row makes the count exact among concurrent transactions.
+//! Enforces a daily quota, by counting the rows that a member inserts in the table `quota_usage` of
+//! the same schema. Deleting rows does not lower the count. The lock on the member's row in
+//! `quota_usage` keeps the count exact among concurrent transactions.
 
 use super::{quota_settings, spec};
 use crate::attachment::argument;
@@ -17,6 +18,8 @@ struct TableQuota {
     tables: [pg_sys::Oid; 2],
     name: String,
     usage: String,
+    /// Adds $3 rows to the count of user $1 for quota $2, or starts a new 24-hour period. Writes no
+    /// row if the running period's count would exceed $4, or if the user is not in `auth.users`.
     count: Statement,
 }
 
@@ -37,6 +40,7 @@ pub fn count(trigger: &PgTrigger) {
     if rows == 0 || owner_rights::is_service(owner) || writer::is_owners_trigger(owner) {
         return;
     }
+
     let quota =
         CACHE.with(|cache| cache.get(identity.oid, || TableQuota::of(trigger, &identity.relation)));
     let (Some(limit), Some(person)) = (quota_settings::limit(&quota.name), claims::user()) else {
@@ -45,6 +49,7 @@ pub fn count(trigger: &PgTrigger) {
     if rows > i64::from(limit) {
         error::raise(error::input::above_quota(&quota.name, limit, rows));
     }
+
     RoleSwitch::unrestricted(owner).with_settings(SAFE_PATH).run(|| {
         let arguments = [
             person.into(),
@@ -55,12 +60,14 @@ pub fn count(trigger: &PgTrigger) {
         if query::execute(&quota.count, &arguments) > 0 {
             return;
         }
+
         let reset = format!(
             "SELECT to_char((resets_at + interval '1 minute') AT TIME ZONE 'UTC', 'YYYY-MM-DD HH24:MI \"UTC\"')
              FROM {} WHERE user_id = $1 AND quota = $2",
             quota.usage
         );
-        // A caller without an account has no count. The table's own rules decide about that caller.
+        // Nothing was counted: either the quota is used up, or the user is not in `auth.users`. An
+        // unknown user has no row here, and is left to the table's policies and foreign keys.
         if let Some(time) = query::value::<String>(&reset, &arguments[..2]) {
             error::raise(error::input::quota_exceeded(&quota.name, limit, &time));
         }
@@ -74,6 +81,7 @@ impl TableQuota {
         let counts = spec::Quota::usage_table(&Table::existing(table.oid()))
             .unwrap_or_else(|| error::raise(missing()));
         let usage = counts.name.to_string();
+
         let count = format!(
             "INSERT INTO {usage} AS q (user_id, quota, used, resets_at)
              SELECT u.id, $2, $3, now() + interval '24 hours' FROM auth.users u WHERE u.id = $1
@@ -88,6 +96,7 @@ impl TableQuota {
             pg_sys::INT8OID,
             pg_sys::INT4OID,
         ];
+
         TableQuota {
             tables: [table.oid(), counts.oid],
             name: spec.quota,

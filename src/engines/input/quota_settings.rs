@@ -1,4 +1,5 @@
-//! The daily quotas and their settings. Only superusers change them, because the limits are against members.
+//! The settings of the daily quotas, such as `community_core.quota_posts`. Only superusers can
+//! change them, so that members cannot raise their own limits.
 
 use crate::error;
 use pgrx::guc::{GucContext, GucFlags, GucRegistry, GucSetting};
@@ -50,6 +51,7 @@ pub fn register() {
         GucContext::Suset,
         GucFlags::default(),
     );
+
     for quota in &QUOTAS {
         GucRegistry::define_int_guc(
             quota.setting,
@@ -64,7 +66,8 @@ pub fn register() {
     }
 }
 
-/// Returns the rows that a member may add in a day, unless the quota is lifted. Raises 22023 for an unknown quota.
+/// Returns how many rows a member may insert per day, or `None` if this quota is -1 or
+/// `community_core.quotas` is off. Raises 22023 for an unknown name.
 pub fn limit(name: &str) -> Option<i32> {
     let Some(quota) = QUOTAS.iter().find(|quota| quota.name() == name) else {
         let known: Vec<_> = QUOTAS.iter().map(QuotaSetting::name).collect();

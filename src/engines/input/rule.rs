@@ -1,4 +1,5 @@
-//! The kinds of values, their limits, and the judgement of one value.
+//! Parses a value rule, such as `email` or `text 500`, and applies it to one value. A requirement
+//! is the end of an error message, such as "must have at most 500 characters".
 
 use crate::error;
 use crate::pg::rows::row::TriggerTuple;
@@ -25,7 +26,8 @@ enum RuleKind {
     Finite,
 }
 
-/// Each kind with its name and its default limit.
+/// The name and default limit of each rule. The limit counts elements for `list`, bytes for `json`,
+/// nothing for `finite`, and characters for the others.
 const KINDS: [(&str, RuleKind, usize); 13] = [
     ("text", RuleKind::Text, 10_000),
     ("name", RuleKind::Name, 500),
@@ -50,7 +52,7 @@ pub struct ValueRule {
 }
 
 impl ValueRule {
-    /// Reads a kind and perhaps a limit, such as `text 300`.
+    /// Parses a name with an optional limit, such as `text 300`. Returns `None` if it is invalid.
     pub fn read(text: &str) -> Option<ValueRule> {
         let read = |&(name, kind, default): &(&'static str, RuleKind, usize)| {
             let limit = match text.strip_prefix(name)? {
@@ -63,7 +65,7 @@ impl ValueRule {
         KINDS.iter().find_map(read)
     }
 
-    /// As [`ValueRule::read`], but raises 22023.
+    /// Parses a rule such as `text 300`, and raises 22023 if it is invalid.
     pub fn parse(text: &str) -> ValueRule {
         ValueRule::read(text).unwrap_or_else(|| {
             error::raise(error::input::unknown_rule(
@@ -82,7 +84,6 @@ impl ValueRule {
         }
     }
 
-    /// Returns the limit as the end of a sentence about the column.
     pub fn limit_requirement(self) -> String {
         let limit = self.limit;
         match self.kind {
@@ -96,16 +97,18 @@ impl ValueRule {
         }
     }
 
-    /// Returns the size above which a text is refused unread: four bytes a character, and room for what cleaning removes.
+    /// Returns the size above which a text is rejected without being normalized. It allows four
+    /// bytes per character, plus 4,000 for what normalization removes, such as outer spaces.
     fn max_input_bytes(self) -> usize {
         4 * self.limit + 4000
     }
 
-    /// Returns the clean form of a text, or the requirement that it misses.
+    /// Returns the normalized text, or the requirement that it violates.
     pub fn clean(self, text: &str) -> Result<String, String> {
         if text.len() > self.max_input_bytes() {
             return Err(self.limit_requirement());
         }
+
         let cleaned = match self.kind {
             RuleKind::Text | RuleKind::List | RuleKind::Json | RuleKind::Finite => text.to_owned(),
             RuleKind::Name => clean::name(text),
@@ -116,7 +119,7 @@ impl ValueRule {
             RuleKind::Zone => {
                 value::time_zone(&clean::code(text)).unwrap_or_else(|| text.to_owned())
             }
-            // Forms send an empty text for a field that was left out.
+            // Accept a blank address, which is what a web form sends for an unfilled field.
             RuleKind::Email if clean::trim(text).is_empty() => String::new(),
             RuleKind::Email => {
                 clean::email(text).ok_or("must be one e-mail address, such as ada@example.org")?
@@ -130,13 +133,15 @@ impl ValueRule {
             }
             RuleKind::Link => clean::trim(text).to_owned(),
         };
+
         if cleaned.chars().count() > self.limit {
             return Err(self.limit_requirement());
         }
         Ok(cleaned)
     }
 
-    /// Checks whether prose or a document that was beyond its limit already has not grown.
+    /// Returns true if a `text` or `json` value already violated this rule in `old`, and is no
+    /// larger in `new`. The table's owner may then store it, although it still exceeds the limit.
     pub fn is_shortened(
         self,
         field: MeasuredColumn,
@@ -148,7 +153,8 @@ impl ValueRule {
             && self.validate(field, old).is_err()
     }
 
-    /// Returns the text that replaces a row's value, if any, or the requirement that the value misses.
+    /// Returns `Ok(None)` if the value can be stored as it is, `Ok(Some(text))` if it must be
+    /// replaced by its normalized form, or the requirement that it violates.
     pub fn validate(
         self,
         field: MeasuredColumn,
@@ -169,6 +175,7 @@ impl ValueRule {
                 None => true,
             },
         };
+
         if is_within {
             Ok(None)
         } else {

@@ -1,4 +1,5 @@
-//! Finds the name and the picture in a person's sign-up metadata. A feed asks for both once per row.
+//! Finds a user's name and picture in `auth.users.raw_user_meta_data`. A feed calls both functions
+//! for each row.
 
 use super::rule::ValueRule;
 use crate::pg::limited::KB;
@@ -28,7 +29,8 @@ fn signup_picture(metadata: JsonbArgument) -> Option<Utf8> {
     ValueRule::parse("link 2000").clean(&link).ok().map(Utf8)
 }
 
-/// Returns the texts under the keys as `signup_field` does, each cut to 64 kB.
+/// Returns the strings under `keys`, in that order, trimmed and truncated to 64 kB. Like the SQL
+/// function `signup_field`, it skips values that are missing, blank or not strings.
 fn fields(metadata: &JsonbArgument, keys: &[&str]) -> impl Iterator<Item = String> {
     let is_filled = |byte: &u8| !b" \t\n\r".contains(byte);
     keys.iter().filter_map(move |key| {
@@ -38,7 +40,8 @@ fn fields(metadata: &JsonbArgument, keys: &[&str]) -> impl Iterator<Item = Strin
     })
 }
 
-/// Checks whether a text contains an e-mail address, which some providers send as the name.
+/// Returns true if the text contains an email address. Some sign-in providers send one as the
+/// user's name, and `signup_name` skips it.
 fn has_address(text: &str) -> bool {
     text.match_indices('@').any(|(at, _)| {
         let is_in_word = |character: char| !character.is_whitespace();

@@ -1,4 +1,9 @@
-//! Recognizes an upsert that repeats a stored value. Its BEFORE INSERT trigger has no old row to compare with.
+//! Recognizes an upsert that repeats a stored value, which value rules must leave unchanged.
+//!
+//! Suppose that `contacts.phone` has an invalid value that is older than its rule, and a client
+//! saves the whole row with `INSERT … ON CONFLICT (id) DO UPDATE`. The BEFORE INSERT trigger has no
+//! old row to compare with. So it searches each unique index for a conflicting row with the same
+//! value in the validated column, `phone`.
 
 use crate::pg::catalog::lookup;
 use crate::pg::catalog::{self, quote_ident};
@@ -10,31 +15,36 @@ use crate::pg::trees::tree;
 use pgrx::datum::DatumWithOid;
 use pgrx::{PgRelation, pg_sys};
 
-/// A key must begin with a plain column, so that its index finds the row.
+/// Lists the valid, non-deferrable unique indexes of table $1. Skips those that begin with an
+/// expression, such as `lower(email)`: the search compares columns, so it could not use them.
 const UNIQUE_KEYS: &str = "
 SELECT ARRAY(SELECT unnest((indkey::int2[])[:indnkeyatts - 1])), indexprs::text, indpred::text, pg_get_expr(indpred, indrelid)
 FROM pg_index WHERE indrelid = $1 AND indisunique AND indimmediate AND indisvalid AND indkey[0] <> 0
 ORDER BY indpred IS NOT NULL, indexrelid";
 
-/// A unique index.
+/// The columns of a unique index. For `(org_id, lower(email)) WHERE active`, `plain` has `org_id`,
+/// `in_expressions` has `email`, and `in_predicate` has `active`.
 struct ConflictKey {
     plain: Vec<String>,
-    /// The other columns that its expressions read.
+    /// The columns that the index's expressions read, except those that are also key columns.
     in_expressions: Vec<String>,
     in_predicate: Vec<String>,
     predicate: Option<String>,
 }
 
-/// Finds the row that conflicts with a new one in one key and has the same value.
+/// Finds a stored row that equals the new row in the columns of one unique index and in the
+/// validated column.
 struct ConflictQuery {
     statement: Statement,
-    /// The first arguments. A NULL among them conflicts with nothing.
+    /// The columns whose new values are bound as $1, $2 and so on: those in the index's
+    /// expressions, the validated column, and the key columns. If one is NULL, no row is found.
     compared: Vec<StoredColumn>,
-    /// The further arguments, if the key is partial.
+    /// For a partial index, the columns of its WHERE clause. Their new values are bound as the last
+    /// parameters, and may be NULL.
     in_predicate: Option<Vec<StoredColumn>>,
 }
 
-/// The queries for one column: one per unique key.
+/// The searches for one validated column: one query for each usable unique index of the table.
 pub struct StoredValue {
     table: pg_sys::Oid,
     queries: Vec<ConflictQuery>,
@@ -53,6 +63,7 @@ impl StoredValue {
                     .filter_map(|number| lookup::column_name(table.oid(), *number))
                     .collect::<Vec<_>>()
             };
+
             let plain = row.required::<Vec<i16>>(1);
             let mut in_expressions = read_by(2);
             in_expressions.retain(|number| !plain.contains(number));
@@ -63,6 +74,7 @@ impl StoredValue {
                 predicate: row.get(4),
             }
         });
+
         StoredValue {
             table: table.oid(),
             queries: keys
@@ -72,8 +84,9 @@ impl StoredValue {
         }
     }
 
-    /// Checks whether the new row conflicts with a row that has the same value. Reads with the writer's own rights,
-    /// so the answer reveals nothing about hidden rows.
+    /// Returns true if `new` conflicts with a stored row that has the same value in the validated
+    /// column. It reads with the current user's privileges, so it reveals nothing about hidden
+    /// rows.
     pub fn is_repeated_by(&self, new: &TriggerTuple) -> bool {
         catalog::may_select(self.table) && self.queries.iter().any(|query| query.finds(new))
     }
@@ -86,6 +99,7 @@ impl ConflictQuery {
             columns.push(catalog::stored_column(&catalog::column(table, name)));
             (quote_ident(name), columns.len())
         };
+
         let mut conditions = Vec::new();
         for name in key
             .in_expressions
@@ -103,17 +117,19 @@ impl ConflictQuery {
             conditions.push(format!("t.{name} OPERATOR(pg_catalog.=) ${position}"));
         }
         let compared = conditions.len();
+
         if let Some(predicate) = &key.predicate {
             let values = key.in_predicate.iter().map(|name| {
                 let (name, position) = argument(name);
                 format!("${position} AS {name}")
             });
             let new = values.collect::<Vec<_>>().join(", ");
-            // Two rows conflict only if the index holds both.
+            // Two rows conflict in a partial index only if both satisfy its WHERE clause.
             conditions.push(format!(
                 "({predicate}) AND (SELECT {predicate} FROM (SELECT {new}) n)"
             ));
         }
+
         let sql = format!(
             "SELECT true FROM ONLY {} t WHERE {}",
             catalog::qualified_name(table),
@@ -137,12 +153,14 @@ impl ConflictQuery {
         let Some(in_predicate) = &self.in_predicate else {
             return has_row(&arguments);
         };
+
         for column in in_predicate {
             let null = || vec![DatumWithOid::null_oid(column.type_oid)];
             arguments.extend(new.arguments(&[*column]).unwrap_or_else(null));
         }
         let _snapshot = Snapshot::Active.enter();
-        // The predicate may name a schema that the writer cannot use. The value then counts as new.
+        // The index's WHERE clause may call a function in a schema that the current user cannot
+        // use. Treat that error as "no row found", so that the value is validated.
         attempt_unless_locked(|| with_settings(&[SAFE_SEARCH_PATH], || has_row(&arguments)))
             .unwrap_or(false)
     }

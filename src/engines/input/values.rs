@@ -1,4 +1,5 @@
-//! The first trigger of a table: it cleans new and changed values, and refuses those that break their rule.
+//! The BEFORE trigger that applies value rules, such as `email` or `text 500`. It normalizes new
+//! and changed values, and rejects invalid ones.
 
 use super::rule::ValueRule;
 use super::spec::ValueRules;
@@ -37,7 +38,8 @@ backend_state! {
     static CACHE: &'static TriggerCache<TableRules> = TriggerCache::leak();
 }
 
-/// Returns the columns that have a rule. A rule findings while its column has a type that it does not fit.
+/// Returns the columns that have a rule. Skips a column that no longer exists or whose type does
+/// not fit its rule, such as an integer column with the rule `email`.
 pub fn columns(table: &PgRelation, spec: ValueRules) -> Vec<RuledColumn> {
     spec.columns
         .into_iter()
@@ -64,6 +66,7 @@ pub fn apply<'a>(
         columns: columns(table, argument::of(trigger)),
     };
     let known = CACHE.with(|cache| cache.get(identity.oid, read));
+
     let mut cleaned = Vec::new();
     for column in &known.columns {
         if old
@@ -72,6 +75,7 @@ pub fn apply<'a>(
         {
             continue;
         }
+
         match column.rule.validate(column.field, &new) {
             Ok(None) => {}
             _ if column.is_exempt(table, old.as_ref(), &new) => {}
@@ -89,13 +93,20 @@ pub fn apply<'a>(
             }
         }
     }
+
     new.replace(&cleaned);
     Ok(new)
 }
 
 impl RuledColumn {
-    /// Checks whether the value was in the database before: a dump restores it, an upsert repeats it, or the owner's
-    /// code edits it. An erasure must not fail because the text that it redacts is older than the limit.
+    /// Returns true if the value is stored as it is, because it may be older than its rule:
+    ///
+    /// - the owner or `service_role` restores a dump;
+    /// - an upsert repeats the stored value;
+    /// - a trigger updates it with the owner's privileges;
+    /// - the owner edits an oversized `text` or `json` value without making it longer.
+    ///
+    /// The last two let an erasure redact a name in an old text that exceeds the limit.
     fn is_exempt(
         &self,
         table: &PgRelation,
