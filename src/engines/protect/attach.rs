@@ -1,4 +1,5 @@
-//! Checks the lists of a protection, and creates its triggers.
+//! Validates the arguments of `protect_columns`, and creates or drops its triggers. A module is a
+//! schema that the extension installs, such as `forum`.
 
 use super::spec::Protection;
 use crate::attachment::locks::SetupLocks;
@@ -31,6 +32,7 @@ pub fn attach(table: Oid, protection: &Protection) {
             error::raise(error::protect::listed_twice(name));
         }
     }
+
     if !module_script::is_running()
         && let Some(previous) = store::read(table)
     {
@@ -39,7 +41,7 @@ pub fn attach(table: Oid, protection: &Protection) {
     store::write(table, protection);
 }
 
-/// Returns false if the table had no protection.
+/// Drops the triggers of `protect_columns`. Returns false if the table had none.
 pub fn detach(table: Oid) -> bool {
     catalog::require_own_table(table);
     SetupLocks::default()
@@ -53,17 +55,20 @@ pub fn detach(table: Oid) -> bool {
     true
 }
 
-/// Names the columns of a module that lose a protection. The module's policies rely on them.
+/// On a module's table, warns if `new` lets clients insert or update one of the module's own
+/// columns that `previous` protected. The module's policies rely on that protection.
 fn warn_of_module_columns(table: Oid, previous: &Protection, new: &Protection) {
     let name = RelationName::of(table).unwrap_or_default();
     let Some(module) = module_tables::installed_module(&name) else {
         return;
     };
+
     let mut lost = module_tables::columns(&name);
     lost.retain(|column| {
         previous.guards_insert(column) && !new.guards_insert(column)
             || previous.guards_update(column) && !new.guards_update(column)
     });
+
     if !lost.is_empty() {
         let repair = format!(
             "SELECT community_core.install_module({}, {})",

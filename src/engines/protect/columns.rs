@@ -1,4 +1,13 @@
-//! The work of the trigger: it compares the row that a client sent with the table's protection.
+//! The triggers of `protect_columns`, which ignore or reject the values that a client (a role
+//! without the owner's privileges) writes to protected columns.
+//!
+//! | list | a client's INSERT | a client's UPDATE | `service_role` |
+//! |---|---|---|---|
+//! | `maintained` | stores the default | keeps the old value | not exempt |
+//! | `immutable` | any value | fails on a change | not exempt |
+//! | `server` | stores the default | keeps the old value | exempt |
+//! | `initial` | fails unless default | any value | exempt |
+//! | `functions` | fails unless default | fails on a change | exempt |
 
 use super::spec::Protection;
 use crate::attachment::argument;
@@ -12,9 +21,11 @@ use crate::pg::rows::upsert::WriteKind;
 use pgrx::prelude::*;
 use pgrx::{AllocatedByPostgres, PgRelation};
 
-/// The protection of one table, with what the catalog says of its columns.
+/// A table's protected columns with their types and defaults. It is cached per trigger, so that
+/// they are not looked up for each row.
 struct ProtectedTable {
-    /// The table, and those of which it is a partition.
+    /// The trigger's table and, for a partition, its ancestors. Altering any of them invalidates
+    /// this cache entry.
     tables: Vec<pg_sys::Oid>,
     name: String,
     owner: pg_sys::Oid,
@@ -23,11 +34,14 @@ struct ProtectedTable {
     immutable: Vec<ProtectedColumn>,
     server: Vec<ProtectedColumn>,
     initial: Vec<ProtectedColumn>,
-    /// Each with the call that changes it.
+    /// Columns that clients must change through a function, each with the call that the error's
+    /// hint suggests, such as `publish_post(id)`.
     functions: Vec<(ProtectedColumn, String)>,
-    /// The primary key, where it is one column: kept on UPDATE.
+    /// The primary key, if it has one column. Even if no list has it, a client's UPDATE silently
+    /// keeps its old value, so an upsert by email address cannot change a row's `id`.
     key: Option<ProtectedColumn>,
-    /// Holds the defaults; declared last, so that it is freed last.
+    /// The memory context of the columns' default expressions. Declared last, so that it is dropped
+    /// after the fields that point into it.
     _memory: OwnMemory,
 }
 
@@ -55,12 +69,14 @@ pub fn protect<'a>(
     let identity = catalog::trigger_identity(trigger);
     let protected =
         CACHE.with(|cache| cache.get(identity.oid, || ProtectedTable::of(trigger, &identity)));
+
     let user = catalog::current_user();
     let (old, new) = TriggerTuple::old_and_new(trigger);
     let mut new = new?;
     if catalog::has_privileges_of(user, protected.owner) {
         return Some(new.into_result());
     }
+
     let is_service = protected
         .service_role
         .is_some_and(|role| catalog::has_privileges_of(user, role));
@@ -79,7 +95,9 @@ impl ProtectedTable {
         let name = catalog::qualified_name(relation);
         let protection: Protection = argument::of(trigger);
         let memory = OwnMemory::new();
-        // An attached partition has no defaults, and before PostgreSQL 17 no partition has the identity of its table.
+
+        // Look for defaults in the ancestors too. ATTACH PARTITION does not copy the parent's
+        // defaults, and before PostgreSQL 17 partitions do not inherit identity columns.
         let oids = [vec![relation.oid()], lookup::ancestors(relation.oid())].concat();
         let tables: Vec<_> = oids.iter().copied().map(catalog::open).collect();
         let columns = |names: Vec<String>| -> Vec<ProtectedColumn> {
@@ -88,6 +106,7 @@ impl ProtectedTable {
                 .filter_map(|name| ProtectedColumn::of(&tables, name, &memory))
                 .collect()
         };
+
         ProtectedTable {
             tables: oids,
             owner: catalog::owner(relation),
@@ -110,7 +129,8 @@ impl ProtectedTable {
         }
     }
 
-    /// Columns whose value is the database's, for this client.
+    /// Returns the columns whose submitted values are silently replaced: `maintained`, and also
+    /// `server` unless the client has the privileges of `service_role`.
     fn ignored_columns(&self, is_service: bool) -> impl Iterator<Item = &ProtectedColumn> {
         let server = if is_service { &[][..] } else { &self.server };
         self.maintained.iter().chain(server)
@@ -140,23 +160,27 @@ impl ProtectedTable {
                 new.value(column.stored),
             )
         };
+
         let mut kept: Vec<_> = self
             .ignored_columns(is_service)
             .chain(&self.key)
             .filter(is_changed)
             .collect();
+
         for column in self.immutable.iter().filter(is_changed) {
             if !column.is_truncated_to_milliseconds(old, new) {
                 error::raise(errors::immutable(&column.name, &self.name));
             }
             kept.push(column);
         }
+
         if !is_service {
             for (column, function) in &self.functions {
                 if !is_changed(&column) {
                     continue;
                 }
-                // An upsert that names every column sends the default: that is no attempt to change it.
+                // An upsert that lists every column sends the default for those that the client did
+                // not set. Keep the old value then, instead of raising an error.
                 let is_upserted_default = kind == WriteKind::Upsert && column.has_default(new);
                 if !is_upserted_default && !column.is_truncated_to_milliseconds(old, new) {
                     error::raise(errors::has_function(&column.name, &self.name, function));
@@ -164,6 +188,7 @@ impl ProtectedTable {
                 kept.push(column);
             }
         }
+
         let kept: Vec<_> = kept
             .iter()
             .map(|column| (column.stored, old.value(column.stored)))
@@ -171,7 +196,11 @@ impl ProtectedTable {
         new.replace(&kept);
     }
 
-    /// Runs after the INSERT: a reset before it would also reset what ON CONFLICT DO UPDATE reads as excluded.
+    /// Raises an error if a row was inserted with a non-default value in an `initial` or
+    /// `functions` column. Columns that are also in `server` have already been reset.
+    ///
+    /// This runs AFTER INSERT. A BEFORE trigger also fires for an upsert that ends as an UPDATE,
+    /// and resetting the value there would change `excluded` in ON CONFLICT DO UPDATE.
     fn require_defaults(&self, new: &TriggerTuple) {
         let evaluator = DefaultEvaluator::new();
         let is_reset =
@@ -188,7 +217,8 @@ impl ProtectedTable {
 }
 
 impl ProtectedColumn {
-    /// Returns `None` for a generated column, which no client can write. The first table is the trigger's.
+    /// Returns `None` for a generated column, which no client can write. `tables` has the trigger's
+    /// table first, and then its partitioned ancestors, which may supply the default.
     fn of(tables: &[PgRelation], name: String, memory: &OwnMemory) -> Option<ProtectedColumn> {
         let column = catalog::column(&tables[0], &name);
         let base_type = catalog::base_type(column.type_oid);
@@ -209,7 +239,8 @@ impl ProtectedColumn {
         )
     }
 
-    /// Checks whether a client sent the old time as its dates hold it, without the microseconds.
+    /// Returns true if the new timestamp is the old one truncated to milliseconds. A JavaScript
+    /// client reads `.123456` and sends back `.123`, which must not be rejected as a change.
     fn is_truncated_to_milliseconds(&self, old: &TriggerTuple, new: &TriggerTuple) -> bool {
         let microseconds =
             |row: &TriggerTuple| row.value(self.stored).map(|value| value.value() as i64);

@@ -1,4 +1,5 @@
-//! Describes the protection of a table.
+//! Defines the triggers of `protect_columns`, and updates and checks its column lists after a
+//! migration.
 
 use super::spec::Protection;
 use crate::attachment::feature::{Engine, FeatureHooks, FeatureSpec};
@@ -11,7 +12,8 @@ use crate::pg::query::{self, Snapshot};
 
 const FUNCTION: &str = "protect_row";
 
-/// Finds a role that may insert into table $1 without its owner's privileges. `service_role` counts only if $2.
+/// Returns a row if some role can insert into table $1 without having its owner's privileges.
+/// `service_role` and its members count only if $2 is true.
 const HAS_CLIENT: &str = "
 SELECT true FROM pg_class c, pg_roles r
 WHERE c.oid = $1 AND r.rolname !~ '^pg_' AND NOT pg_has_role(r.oid, c.relowner, 'USAGE')
@@ -26,7 +28,8 @@ impl FeatureSpec for Protection {
         &ENGINE
     }
 
-    /// Row triggers fire in the order of their names: these come before all in lower case.
+    /// Triggers fire in name order, and `_` sorts before lowercase letters. So a trigger such as
+    /// `set_updated_at` runs later, and its change is not mistaken for the client's.
     fn triggers(&self) -> Vec<TriggerDefinition> {
         let mut triggers = Vec::new();
         let mut add =
@@ -53,11 +56,14 @@ impl FeatureSpec for Protection {
         }
     }
 
-    /// A column of any type can be protected. PostgreSQL itself protects a generated one.
+    /// Warns of a protected NOT NULL column without a default, because clients can only insert its
+    /// default (unless it is listed in `immutable`). Nothing is rejected: any type can be
+    /// protected, and PostgreSQL itself protects a generated column.
     fn find_problems(&self, check: &mut ProblemCollector) -> Option<()> {
         if !check.wants_warnings {
             return Some(());
         }
+
         let table = check.table;
         for name in table.required_columns() {
             let needs_default =

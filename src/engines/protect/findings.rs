@@ -1,4 +1,5 @@
-//! Finds protected columns that were dropped and added again.
+//! The health check for columns that lost the protection of `protect_columns`, because a migration
+//! dropped them and added them again.
 
 use super::spec::Protection;
 use crate::attachment::feature::FeatureHooks;
@@ -17,6 +18,7 @@ pub fn columns() -> Vec<Finding> {
 fn finding(attachment: &Attachment) -> Option<Finding> {
     let table = &attachment.table;
     let spec = attachment.typed::<Protection>()?;
+
     let is_recreated = |name: &String| {
         lookup::column_number(table.oid, name).is_some() && !spec.columns().any(|own| own == name)
     };
@@ -29,6 +31,7 @@ fn finding(attachment: &Attachment) -> Option<Finding> {
     if recreated.is_empty() || !catalog::has_privileges_of(catalog::current_user(), table.owner) {
         return None;
     }
+
     let mut repaired = spec.clone();
     repaired.extend_from(dropped, is_recreated);
     let detail = format!(

@@ -1,7 +1,13 @@
-//! Implements `protect_columns`, which makes some columns of a table read-only for clients.
+//! Implements `protect_columns`, which makes some columns of a table read-only for clients. A
+//! client is a role without the privileges of the table's owner.
 //!
-//! An ORM sends every column in each INSERT and UPDATE, so column-level grants would reject its writes. Instead, roles may
-//! write whole rows, and a BEFORE trigger ignores or rejects changes to the protected columns.
+//! An ORM sends every column in each INSERT and UPDATE, so column-level grants would reject its
+//! writes. Instead, roles may write whole rows, and row triggers ignore or reject the values of the
+//! protected columns.
+//!
+//! [`attach`] stores the column lists ([`spec`]) as the argument of the triggers, and [`columns`]
+//! enforces them. [`feature`] keeps them valid through migrations, and [`findings`] reports columns
+//! that a migration left unprotected.
 
 mod attach;
 mod columns;
@@ -44,7 +50,8 @@ fn unprotect_columns(table: Option<Regclass>) -> bool {
     attach::detach(required(table, "table").oid())
 }
 
-/// Row trigger of `protect_columns`.
+/// The function of both triggers that `protect_columns` creates. For example, if a client's UPDATE
+/// changes a column listed in `immutable`, it raises an error.
 #[pg_extern(
     sql = "CREATE FUNCTION protect_row() RETURNS trigger LANGUAGE c AS 'MODULE_PATHNAME', '@FUNCTION_NAME@';"
 )]

@@ -1,9 +1,9 @@
-//! The argument of the triggers of a protected table.
+//! The column lists of `protect_columns`, which its triggers store as their JSON argument. A client
+//! is a role without the privileges of the table's owner.
 
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// The protected columns of a table, by kind of protection.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Protection {
@@ -11,15 +11,18 @@ pub struct Protection {
     pub immutable: Vec<String>,
     pub server: Vec<String>,
     pub initial: Vec<String>,
-    /// Columns that only functions change, with the call that a hint names.
+    /// Maps a column that clients must change through a function to the call that the error's hint
+    /// suggests: `status` to `publish_post(id)`.
     pub functions: BTreeMap<String, String>,
-    /// The columns that were dropped since the create call. A new column of such a name is not protected.
+    /// The protected columns that were dropped since `protect_columns` was called. If one is added
+    /// again, it is unprotected, and `status()` uses these lists to report it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub dropped: Option<Box<Protection>>,
 }
 
 impl Protection {
-    /// Gives the columns that `is_meant` accepts the protection that they have in `other`.
+    /// Appends the selected columns of each list of `other` to the corresponding list of `self`.
+    /// The columns that `self` already lists remain.
     pub fn extend_from(&mut self, other: &Protection, is_selected: impl Fn(&String) -> bool) {
         for (own, others) in [
             (&mut self.maintained, &other.maintained),
@@ -34,12 +37,14 @@ impl Protection {
             .extend(functions.filter(|(name, _)| is_selected(name)));
     }
 
-    /// Checks whether an app role is kept from choosing the column's first value.
+    /// Returns true if a client's INSERT cannot choose the column's value. That holds for every
+    /// list except `immutable`.
     pub fn guards_insert(&self, column: &String) -> bool {
         self.columns().any(|own| own == column) && !self.immutable.contains(column)
     }
 
-    /// Checks whether an app role is kept from changing the column.
+    /// Returns true if a client's UPDATE cannot change the column. That holds for every list except
+    /// `initial`.
     pub fn guards_update(&self, column: &String) -> bool {
         self.columns().any(|own| own == column) && !self.initial.contains(column)
     }
