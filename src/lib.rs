@@ -1,23 +1,29 @@
-//! community_core: counter caches, audit trails, k-anonymous statistics and contact pairs for PostgreSQL.
+//! community_core: counter caches, audit trails, k-anonymous statistics and contact pairs for
+//! PostgreSQL.
 //!
-//! The extension's members are functions, aggregates, types and one empty table in schema `community_core`, and event triggers.
-//! [`installer`] creates the tables from the files in `sql/`. They are ordinary tables of the database's owner, so they
+//! The extension's members are functions, aggregates, types and one empty table in schema
+//! `community_core`, and event triggers. [`installer`] creates the tables of the modules, such as
+//! the forum, from the files in `sql/`. They are ordinary tables of the database's owner, so they
 //! are dumped, restored, moved and dropped like any table.
 //!
-//! - [`engines`]: the features that can be configured on a table. [`attachment`] has their shared code.
+//! - [`engines`]: the features that can be configured on a table. [`attachment`] has their shared
+//!   code.
 //! - [`ddl`]: the event triggers that keep those features working through schema migrations.
 //! - [`installer`]: installs, compares, migrates and removes modules.
 //! - [`status`]: `status()`, `maintain()` and `metrics()`.
-//! - [`state`]: the tables of schema `community_state`, which the last two fill.
-//! - [`functions`]: native functions without state. [`text`] has their pure logic.
-//! - [`pg`]: calls to PostgreSQL's C functions. [`error`]: SQLSTATE, message and hint of each error.
+//! - [`state`]: the bookkeeping tables in schema `community_state`.
+//! - [`functions`]: stateless SQL functions, such as those for search.
+//! - [`text`]: string functions that need no server.
+//! - [`pg`]: calls to PostgreSQL's C functions.
+//! - [`error`]: the SQLSTATE, message and hint of each error.
 
-// The harness of the tests runs in no backend. Clippy heeds this exception only for a whole crate.
+// `clippy.toml` forbids `thread_local!`, whose destructors would run at a backend's exit. The test
+// harness is no backend and may use it. Clippy accepts this exception only for a whole crate.
 #![cfg_attr(test, allow(clippy::disallowed_macros))]
 
 use pgrx::prelude::*;
 
-// First, so that the other parts see its macro.
+// Declared first, because `backend_state!` is visible only to the modules declared after it.
 #[macro_use]
 mod pg;
 

@@ -1,5 +1,9 @@
-//! The settings of this extension. They are registered when the library is loaded. Read them through the functions
-//! here: a session that never loaded the library could otherwise define a setting of the same name itself.
+//! The `community_core.*` settings, except those of quotas. They are registered when the library is
+//! loaded.
+//!
+//! SQL code must read them through the functions here, not with `current_setting()`. Until a
+//! session loads the library, any role can SET a placeholder with the name of a superuser's
+//! setting.
 
 use crate::error;
 use crate::pg::limited::Short;
@@ -13,7 +17,7 @@ use std::ffi::{CStr, CString};
 static MODULES: GucSetting<Option<CString>> = GucSetting::<Option<CString>>::new(Some(c"all"));
 static CONSENT_GATES: GucSetting<Option<CString>> =
     GucSetting::<Option<CString>>::new(Some(c"benchmarks,directory"));
-/// The consent categories there are; `none` gates nothing.
+/// The valid items of `community_core.consent_gates`. Setting it to `none` enforces no category.
 const CATEGORIES: [&str; 6] = [
     "benchmarks",
     "directory",
@@ -28,7 +32,7 @@ static ALLOW_ANONYMOUS_SIGN_INS: GucSetting<bool> = GucSetting::<bool>::new(fals
 static FOLLOW_DDL: GucSetting<bool> = GucSetting::<bool>::new(true);
 static MIN_K: GucSetting<i32> = GucSetting::<i32>::new(5);
 
-/// A whole number that a module's SQL reads by `forum_setting` or `linkup_setting`.
+/// An integer setting that SQL reads with `forum_setting`, `linkup_setting` or `spaces_setting`.
 struct ModuleSetting {
     name: &'static str,
     guc: &'static CStr,
@@ -37,7 +41,7 @@ struct ModuleSetting {
     minimum: i32,
 }
 
-/// Defines the settings of a module: name, default, least value, description.
+/// Defines an array of settings. Each line is `"name" = default from minimum, "description";`.
 macro_rules! settings {
     ($list:ident $prefix:literal $($name:literal = $value:literal from $minimum:literal, $description:literal;)*) => {
         static $list: [ModuleSetting; [$($name),*].len()] = [$(ModuleSetting {
@@ -57,7 +61,8 @@ const fn c_str(text: &'static str) -> &'static CStr {
     }
 }
 
-// The founders module shares this list, because the settings of both have no prefix.
+// Also has the settings of the founders module, such as `checkin_days_back`. Neither module
+// prefixes its names, so both read them with `forum_setting()`.
 settings! { FORUM ""
     "popular_downloads" = 100 from 1, "Number of downloads at which a resource is marked as popular.";
     "new_days" = 30 from 0, "Days for which a published resource is marked as new.";
@@ -159,6 +164,7 @@ pub fn register() {
         GucContext::Suset,
         GucFlags::default(),
     );
+
     for setting in FORUM.iter().chain(&LINKUP).chain(&SPACES) {
         GucRegistry::define_int_guc(
             setting.guc,
@@ -173,7 +179,7 @@ pub fn register() {
     }
 }
 
-/// The words of a comma list, trimmed, in order, empty ones left out.
+/// Splits a setting at commas, trims the items and skips empty ones: `a, ,b` gives `a` and `b`.
 fn list_items(setting: &GucSetting<Option<CString>>) -> Vec<String> {
     let text = setting
         .get()
@@ -186,8 +192,8 @@ fn list_items(setting: &GucSetting<Option<CString>>) -> Vec<String> {
         .collect()
 }
 
-/// Warns of each unknown setting with the extension's prefix, once in a session. Reserving the prefix would make
-/// PostgreSQL refuse them, and so break an application that sets one.
+/// Warns once per session of each unknown setting, such as `community_core.modlues`. Reserving the
+/// prefix would make PostgreSQL reject them, and so break an application that sets one.
 pub fn warn_of_misspelled() {
     backend_state! {
         static WARNED: RefCell<BTreeSet<String>> = const { RefCell::new(BTreeSet::new()) };
@@ -204,7 +210,8 @@ pub fn modules() -> Vec<String> {
     list_items(&MODULES)
 }
 
-/// Returns the schema that keeps new tables of the engines out of a schema tool's sight, if one is set.
+/// Returns `community_core.side_schema`, or `None` if it is empty. Features create tables such as
+/// audit logs in that schema, so that an ORM's migration tool does not see and drop them.
 pub fn side_schema() -> Option<String> {
     let schema = SIDE_SCHEMA.get()?.to_string_lossy().into_owned();
     (!schema.is_empty()).then_some(schema)
@@ -234,7 +241,8 @@ pub fn is_anonymous_guest() -> bool {
 fn consent_gated(category: Short) -> bool {
     let category = &*category;
     let gates = list_items(&CONSENT_GATES);
-    // A misspelled gate would stand open in silence.
+    // Raise an error for a typo such as `directroy`, which would otherwise silently turn off the
+    // consent check for `directory`.
     if let Some(unknown) = gates
         .iter()
         .find(|gate| !CATEGORIES.contains(&gate.as_str()))

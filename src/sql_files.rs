@@ -1,6 +1,9 @@
-//! Reads the files of `sql/`, which are part of the library. A debug build prefers files in the folders that
-//! COMMUNITY_CORE_SQL lists, so that a new or edited file needs no new build. With the feature `external_sql`, the library
-//! has no files of its own, and reads the folder `community_core_sql` beside the server's program.
+//! Reads the `.sql` files of `sql/`, which are embedded in the library.
+//!
+//! A debug build prefers the files in the folders ("roots") that the environment variable
+//! `COMMUNITY_CORE_SQL` lists, so that a new or edited file needs no new build. With the Cargo
+//! feature `external_sql`, nothing is embedded, and the folder `community_core_sql` beside the
+//! `postgres` executable is a root.
 
 use include_dir::{Dir, DirEntry};
 use std::collections::{BTreeMap, BTreeSet};
@@ -11,7 +14,7 @@ static EMBEDDED: Dir = include_dir::include_dir!("$CARGO_MANIFEST_DIR/sql");
 #[cfg(feature = "external_sql")]
 static EMBEDDED: Dir = Dir::new("", &[]);
 
-/// Texts by their paths below `sql/`.
+/// Maps a path relative to `sql/` to the file's contents.
 type Files = BTreeMap<PathBuf, String>;
 
 /// Returns the texts of the files in `folder` itself, ordered by name.
@@ -33,7 +36,7 @@ pub fn text(folder: &str, name: &str) -> Option<String> {
     read(folder).remove(&Path::new(folder).join(name))
 }
 
-/// Returns the names of the subfolders of `folder`.
+/// Returns the names of the direct subfolders of `folder` that have an SQL file at any depth.
 pub fn subfolders(folder: &str) -> BTreeSet<String> {
     let name = |path: PathBuf| {
         let inner = path.strip_prefix(folder).ok()?.parent()?.iter().next()?;
@@ -55,10 +58,12 @@ fn read(folder: &str) -> Files {
             std::env::current_exe().map(|server| server.with_file_name("community_core_sql")),
         );
     }
-    // A unit test runs without a server.
+    // A unit test does not run inside the `postgres` executable, so it reads the source tree.
     #[cfg(all(test, feature = "external_sql"))]
     roots.push(Path::new(env!("CARGO_MANIFEST_DIR")).join("sql"));
-    // A checkout replaces the built files, so that a file can be deleted.
+
+    // A root with the subfolder `extension` is a complete copy of `sql/`. Ignore the embedded files
+    // then, or a file that was deleted from the root would still be returned.
     let has_checkout = roots.iter().any(|root| root.join("extension").is_dir());
     let embedded = if folder.is_empty() {
         Some(&EMBEDDED)
@@ -68,6 +73,8 @@ fn read(folder: &str) -> Files {
     if !has_checkout && let Some(embedded) = embedded {
         add_embedded(embedded, &mut files);
     }
+
+    // Add the first root last, so that its files overwrite those of the other roots.
     for root in roots.iter().rev() {
         add_from_disk(root, Path::new(folder), &mut files);
     }

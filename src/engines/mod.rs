@@ -1,5 +1,9 @@
-//! The features that can be configured on a table, which the code calls engines. Each has a folder, whose `mod.rs` explains
-//! what the feature guarantees and defines its SQL functions.
+//! The features that can be configured on a table. Each has a folder, whose `mod.rs` explains what
+//! the feature guarantees and defines its SQL functions.
+//!
+//! The event triggers, the installer and `status()` reach all features through the lists in this
+//! file. It also defines the SQL functions that need several features, such as `audit_tables()`,
+//! because most features may not import one another.
 
 pub mod audit;
 pub mod benchmark;
@@ -10,7 +14,8 @@ pub mod protect;
 pub mod retention;
 pub mod rollup;
 
-// The event triggers call these around every statement, for what no attachment stores.
+// The event triggers call these around DDL statements. They let the personal data map record a
+// column such as `orders.user_id` when it is dropped, for later erasures from the audit log.
 pub use person::map::migrations::{after_statement, before_statement};
 
 use crate::attachment::daily::DailyCheck;
@@ -35,7 +40,8 @@ use person::map::link::Link;
 use person::spec::Role;
 use pgrx::prelude::*;
 
-/// Returns every kind of attachment.
+/// Returns one [`Engine`] for each type of trigger argument. A feature can have several: audit has
+/// one for logs and one for audited tables.
 pub fn all() -> Vec<&'static Engine> {
     vec![
         audit::spec::AuditLog::engine(),
@@ -67,7 +73,8 @@ pub fn daily_checks() -> Vec<&'static DailyCheck> {
     ]
 }
 
-/// A schema that is loaded from a file brings triggers, but no rows of `community_state`.
+/// Adds missing rows to `community_state.rule`, from which `status()` reports features that have
+/// lost their triggers. A schema-only dump restores the triggers, but not those rows.
 static NEW_RULES: DailyCheck = DailyCheck {
     name: "remember_rules",
     subjects: || {
@@ -80,24 +87,25 @@ static NEW_RULES: DailyCheck = DailyCheck {
     },
 };
 
-/// Makes the writes that wait for the commit, before a statement changes what they would do.
+/// Applies the buffered updates of `at_commit` rollups now. Called before a DDL statement that
+/// could change their effect.
 pub fn apply_waiting_writes() {
     rollup::write::levels::flush_all();
 }
 
-/// Runs after a statement has renamed tables. Each element has a table before and after it.
+/// Updates the table names that the personal data map and formerly audited tables have stored
+/// outside triggers. Each element is `[before, after]` for one renamed table.
 pub fn follow_renames(renamed: Vec<[Table; 2]>) {
     person::map::migrations::follow_renames(&renamed);
     audit::tables::stopped::follow_renames(renamed);
 }
 
-/// Checks whether an engine creates relations with such a name and such columns.
+/// Returns true if a relation with this name and these columns looks like one that a feature
+/// creates, such as a retention log. It creates nothing.
 pub fn create(name: &str, columns: &[String]) -> bool {
     let mut patterns = all().into_iter().flat_map(|engine| engine.creates);
     patterns.any(|pattern| pattern.fits(name, columns))
 }
-
-// These functions lie here, because they ask other engines about the tables.
 
 #[pg_extern]
 fn audit_changes(
