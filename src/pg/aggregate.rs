@@ -3,8 +3,7 @@
 use pgrx::prelude::*;
 use pgrx::{Internal, PgMemoryContexts, pg_sys};
 
-/// Gives `work` the state of the aggregate that calls the function, at first the default. All support functions of
-/// one aggregate must use the same type.
+/// Passes the state of the calling aggregate to `work`. The first call creates it with `T::default()`. All support functions of one aggregate must use the same `T`.
 pub fn with_state<T: Default>(
     mut state: Internal,
     call: pg_sys::FunctionCallInfo,
@@ -19,6 +18,7 @@ pub fn with_state<T: Default>(
             "this function can only be called by its aggregate"
         );
     }
+
     // SAFETY: the context lives until the aggregate ends, and the state was made by this function: SQL cannot make an
     // argument of type internal.
     unsafe {
@@ -27,8 +27,8 @@ pub fn with_state<T: Default>(
     state
 }
 
-/// Returns the state, if there was any row.
+/// Returns the state that [`with_state`] created, or `None` if the aggregate had no rows.
 pub fn state<T>(state: &Internal) -> Option<&T> {
-    // SAFETY: as above.
+    // SAFETY: SQL cannot make an argument of type internal, so `with_state` made this state.
     unsafe { state.get::<T>() }
 }

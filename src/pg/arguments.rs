@@ -113,8 +113,7 @@ argument!(Regclass, "regclass");
 argument!(Texts, "text[]");
 argument!(Document, "jsonb");
 
-/// An optional argument that a release appended, at this place from 0. It is `None` under the earlier declaration, too,
-/// which stands until ALTER EXTENSION UPDATE.
+/// An optional argument that a later release added to an SQL function, at the zero-based position `PLACE`. Until ALTER EXTENSION UPDATE, the function is declared without it, and it is `None`.
 pub struct Appended<T, const PLACE: usize>(pub Option<T>);
 
 // SAFETY: reads the argument only if the call has it, and then it has the SQL type of T.

@@ -9,9 +9,9 @@ use std::ffi::CStr;
 /// Longer claims count as malformed. Parsed, they would take many times their size.
 const MOST_BYTES: usize = 1024 * 1024;
 
-/// Returns the person who is asking: the claim `sub` if it is a uuid.
+/// Returns the id of the signed-in user: the claim `sub`, if it is a uuid.
 pub fn user() -> Option<Uuid> {
-    // Every policy and most functions ask, and the claims stay the same text during a request.
+    // Cache the last result. Policies call this repeatedly, and the claims rarely change.
     backend_state! {
         static LAST: RefCell<(String, Option<Uuid>)> = RefCell::default();
     }
@@ -75,7 +75,7 @@ fn parse(text: &str) -> Option<Map<String, Value>> {
     }
 }
 
-/// Checks that jsonb can hold the value: it has no NUL character, and its numbers end at 131,072 digits.
+/// Checks that jsonb can store the value: it has no NUL character, and no number whose length or exponent reaches 1,000. That is well within the limits of `numeric`.
 fn fits(value: &Value) -> bool {
     match value {
         Value::String(text) => fits_text(text),

@@ -33,7 +33,7 @@ impl Drop for SettingsLevel {
     }
 }
 
-/// Returns when the client's message began whose statements are running.
+/// Returns `statement_timestamp()`, which is the same for all statements of one client message.
 pub fn message_start() -> pg_sys::TimestampTz {
     // SAFETY: reads backend state.
     unsafe { pg_sys::GetCurrentStatementStartTimestamp() }
@@ -57,8 +57,7 @@ fn is_standard_sql() -> bool {
     }
 }
 
-/// Runs `work` with some settings, as a function with SET clauses does. Stored and built-in SQL is always read and printed
-/// in the standard way, whatever the session has chosen.
+/// Runs `work` with `settings`, as a function with SET clauses does. Also resets the settings of [`STANDARD_SQL`], such as `standard_conforming_strings`, so that stored SQL means the same in every session.
 pub fn with_settings<T>(settings: &[Setting], work: impl FnOnce() -> T) -> T {
     let _level = apply(settings);
     work()
@@ -74,6 +73,7 @@ pub(super) fn apply(settings: &[Setting]) -> Option<SettingsLevel> {
     } else {
         &STANDARD_SQL
     };
+
     for (name, value) in standard.iter().chain(settings) {
         if is_known_to_be(name, value) {
             continue;
@@ -109,7 +109,7 @@ fn set(name: &CStr, value: &CStr, rights: pg_sys::GucContext::Type) {
     };
 }
 
-/// Runs work that has waited, so that it fires triggers although the session has become a replica since its cause.
+/// Runs deferred `work` with triggers enabled, even if the session has set `session_replication_role = replica` since the write that requested it.
 pub fn as_origin(work: impl FnOnce()) {
     // SAFETY: reads the variable of a setting.
     let is_replica = unsafe { pg_sys::SessionReplicationRole }
@@ -125,8 +125,7 @@ pub fn as_origin(work: impl FnOnce()) {
     work();
 }
 
-/// Checks the settings of each recorded write by their variables, which costs less than to look them up. Debian and Docker
-/// spell UTC `Etc/UTC`.
+/// Checks whether a setting already has `value` by reading its C variable, which is cheaper than a lookup by name. Covers the settings that every audited write needs, and returns false for others. Debian and Docker spell UTC `Etc/UTC`.
 fn is_known_to_be(name: &CStr, value: &str) -> bool {
     // SAFETY: reads backend state. The session has a search path and a time zone, whose texts are NUL-terminated.
     unsafe {
@@ -166,7 +165,7 @@ pub fn with_standard_sql<T>(work: impl FnOnce() -> T) -> T {
     with_settings(&[], work)
 }
 
-/// As [`with_standard_sql`], with `enable_seqscan` off.
+/// Runs `work` with `enable_seqscan` off, and with the default settings for parsing SQL.
 pub fn preferring_indexes<T>(work: impl FnOnce() -> T) -> T {
     // SAFETY: this is the variable of a setting without hooks.
     unsafe {
@@ -197,6 +196,8 @@ pub const SAFE_SEARCH_PATH: (&CStr, &str) = (c"search_path", "pg_catalog, pg_tem
 
 /// Runs `work` so that CREATE makes ordinary objects and not members of the extension, also in a script of the
 /// extension.
+///
+/// The modules' tables must not become members, so this is needed as long as CREATE EXTENSION installs them. The test is `only_code_and_one_empty_table_are_members_of_the_extension`.
 pub fn with_ordinary_objects<T>(work: impl FnOnce() -> T) -> T {
     // SAFETY: a plain flag of this backend.
     unsafe { with_variable(&raw mut pg_sys::creating_extension, false, work) }

@@ -1,4 +1,4 @@
-//! Describes the library that this session has loaded. After an update, an open session still has the former one.
+//! Describes the library that this session has loaded. After an update, an open session still has the previous one.
 
 use crate::pg::catalog::lookup;
 use crate::pg::query::{self, Snapshot};
@@ -22,7 +22,7 @@ fn file() -> Option<String> {
     }
 }
 
-/// Finds the other sessions that began before the file $1 was installed. Packages keep the time of the last modification.
+/// Finds the other sessions that began before the file $1 was installed. It uses the file's ctime, because package managers preserve the mtime.
 const OLDER_SESSIONS: &str = "
 SELECT pid::text FROM pg_stat_activity
 WHERE datname = current_database() AND backend_type = 'client backend' AND pid <> pg_backend_pid()
@@ -30,6 +30,8 @@ WHERE datname = current_database() AND backend_type = 'client backend' AND pid <
 
 /// Returns the process IDs of this database's sessions that may have loaded an earlier library. Only a superuser can read the
 /// time of the file and the start of every session.
+///
+/// A log's owner must not enable compact seals, a newer format of the log's hash records, while such a session is open. The times are needed until PostgreSQL reports other sessions' libraries. The test is `compact_seals_are_refused_while_an_older_session_is_connected`.
 pub fn older_sessions() -> Vec<String> {
     RoleSwitch::restricted(pg_sys::BOOTSTRAP_SUPERUSERID.into())
         .with_settings(SAFE_PATH)
@@ -46,7 +48,7 @@ pub fn compare_extension_with(version: &str) -> Option<Ordering> {
     Some(numbers(&installed)?.cmp(&numbers(version)?))
 }
 
-/// Replaces the hint of an error about a trigger or a seal, if a later release than this library may have written it.
+/// Replaces an error's hint with the advice to reconnect, if the installed extension is newer than this library. Use it for unreadable data that the newer release may have written.
 pub fn with_version_hint(error: ErrorReport) -> ErrorReport {
     if compare_extension_with(env!("CARGO_PKG_VERSION")) == Some(Ordering::Greater) {
         error

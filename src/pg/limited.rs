@@ -16,7 +16,7 @@ pub const KB: usize = 1024;
 pub const MB: usize = 1024 * KB;
 const MOST_ELEMENTS: usize = 10_000;
 
-/// A `text` of at most so many bytes. A longer one raises 22001.
+/// A `text` of at most `BYTES` bytes. A longer one raises 22001.
 pub struct Text<const BYTES: usize>(String);
 
 /// A name, a key or an address.
@@ -25,7 +25,7 @@ pub type Short = Text<{ 64 * KB }>;
 /// Prose or a document.
 pub type Long = Text<{ 4 * MB }>;
 
-/// The start of a `text`, with at least so many characters. The rest is never read, so no text is too long.
+/// A prefix of a `text` that includes its first `CHARACTERS` characters. The remainder is never read, so no text is too long.
 pub struct Start<const CHARACTERS: usize>(String);
 
 /// The elements of a `text[]` of at most 4 MB and 10,000 elements, without the NULLs.
@@ -168,7 +168,7 @@ pub fn require_free_memory(bytes: usize) {
     if room.try_reserve_exact(bytes).is_err() {
         error::raise(error::out_of_memory(bytes));
     }
-    // The compiler would leave an unused allocation out.
+    // Without this, the compiler would optimize the unused allocation away.
     std::hint::black_box(room);
 }
 

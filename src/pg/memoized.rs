@@ -13,7 +13,7 @@ const MOST_RESULTS: usize = 100_000;
 struct Memo {
     condition: pg_sys::FmgrInfo,
     results: HashMap<[u8; 16], Option<bool>>,
-    /// Neighbouring rows usually have one parent, which then needs no hashing.
+    /// The latest key and its result. Consecutive rows often share a key, and skip the hash table.
     last: Option<(Uuid, Option<bool>)>,
 }
 
@@ -23,7 +23,7 @@ pub fn evaluate(call: pg_sys::FunctionCallInfo, condition: pg_sys::Oid, key: Uui
     // dropped with `fn_mcxt`. A query that the condition runs has call sites of its own.
     unsafe {
         let site = (*call).flinfo;
-        // An expression without columns can outlive its statement, as in PL/pgSQL.
+        // Cache only if the call references a column. Otherwise its state can outlive the statement, as in PL/pgSQL, and would return outdated results.
         if (*site).fn_extra.is_null() && pg_sys::contain_var_clause((*site).fn_expr) {
             let memo = Memo::of(condition, (*site).fn_mcxt);
             let mut context = PgMemoryContexts::For((*site).fn_mcxt);
@@ -93,7 +93,7 @@ impl Memo {
 fn may_call(function: pg_sys::Oid) -> bool {
     let user = catalog::current_user();
     let [usage, execute] = [pg_sys::ACL_USAGE, pg_sys::ACL_EXECUTE].map(pg_sys::AclMode::from);
-    // SAFETY: look-ups in the catalog. The first answers InvalidOid for a missing function; the others raise an ordinary ERROR.
+    // SAFETY: lookups in the catalog. The first answers InvalidOid for a missing function; the others raise an ordinary ERROR.
     unsafe {
         let schema = pg_sys::get_func_namespace(function);
         if schema == pg_sys::InvalidOid {

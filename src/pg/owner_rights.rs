@@ -1,5 +1,5 @@
 //! Acts as the role that owns the modules. A superuser's call runs as this role, so no code of the owner gets a
-//! superuser's rights.
+//! superuser's privileges.
 
 use crate::error;
 use crate::pg::catalog;
@@ -8,8 +8,7 @@ use crate::pg::query;
 use crate::pg::role_switch::{RoleSwitch, SAFE_PATH};
 use pgrx::pg_sys;
 
-/// The owner of the database is the state's owner while `community_state` is missing, and inherits an open one unless it is a
-/// superuser. `crate::state` has the rules.
+/// Finds the role that owns schema `community_state`, or is about to. That is the database's owner if the schema is missing, or if it has no module yet and the database's owner is no superuser. `crate::state` has the rules.
 const STATE_OWNER: &str = "
 SELECT CASE WHEN n.oid IS NULL OR NOT r.rolsuper AND NOT c.relrowsecurity
                  AND EXISTS (SELECT FROM aclexplode(n.nspacl) WHERE grantee = 'pg_database_owner'::regrole)
@@ -22,7 +21,7 @@ fn state_owner() -> pg_sys::Oid {
     found.unwrap_or_else(catalog::current_user)
 }
 
-/// Checks whether the caller may use [`as_state_owner`].
+/// Checks whether the current user has the privileges of the owner of `community_state`.
 pub fn is_state_owner() -> bool {
     catalog::has_privileges_of(catalog::current_user(), state_owner())
 }
@@ -35,26 +34,24 @@ pub fn as_state_owner<T>(work: impl FnOnce() -> T) -> T {
         let name = query::values::<String>(name, &[state_owner.into()]).concat();
         error::raise(error::module::not_state_owner(&name));
     }
-    // Only the registry of the format before release 0.2.0 has this table.
+    // Refuse a `community_state` from before release 0.2.0. Only that format has `module_part`.
     if catalog::find_named(c"community_state", c"module_part").is_some() {
         error::raise(error::module::former_format());
     }
-    // A module keeps all its tables in its own schema.
+    // Ignore the session's `side_schema`, because a module keeps all its tables in its own schema.
     with_settings(&[(c"community_core.side_schema", "")], || {
         as_owner(state_owner, work)
     })
 }
 
-/// Runs `work` as `owner` of objects that it reads or changes. Names resolve in PostgreSQL's own schema only, and
-/// nothing that `work` sets off outlasts it.
+/// Runs `work` as `owner`, with `search_path = pg_catalog, pg_temp`. If that is another role than the current user, `work` can leave no setting or deferred trigger behind.
 pub fn as_owner<T>(owner: pg_sys::Oid, work: impl FnOnce() -> T) -> T {
     RoleSwitch::restricted(owner)
         .with_settings(SAFE_PATH)
         .run(work)
 }
 
-/// Returns the roles whose tables have an engine, if the caller has their privileges and they may call the engines.
-/// The grants to PUBLIC are not enough for that.
+/// Returns the owners of tables with the extension's triggers, if the caller has their privileges and they have been granted the use of the extension. The default grants to PUBLIC do not count.
 pub fn engine_owners() -> Vec<pg_sys::Oid> {
     let owners = "SELECT DISTINCT c.relowner
     FROM @triggers@ t JOIN pg_class c ON c.oid = t.table_id

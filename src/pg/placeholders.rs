@@ -25,6 +25,7 @@ pub fn misspelled(prefix: &str) -> Vec<Misspelled> {
             unknown.push(name.into());
         }
     }
+
     let describe = |name: &CString| {
         let nearest = defined.iter().min_by_key(|other| distance(name, other))?;
         Some(Misspelled {
@@ -50,7 +51,7 @@ fn all() -> Vec<*mut config_generic> {
     }
 }
 
-/// RESET leaves a placeholder with an empty text.
+/// Checks that a setting is not empty. RESET does not remove a placeholder, but empties it.
 fn has_value(name: &CStr) -> bool {
     // SAFETY: without its check of privileges, GetConfigOption reads no catalog. It returns NULL or a NUL-terminated text.
     unsafe {

@@ -1,5 +1,7 @@
 //! Raises check violations with their table, column and constraint. pgrx's own reports lack these
 //! fields, so the trigger returns its refusal, and the error is raised outside pgrx's guard.
+//!
+//! This is needed until pgrx's reports have these fields. The test is `a_refusal_names_its_column_rule_and_constraint`.
 
 use crate::pg::query::Snapshot;
 use crate::pg::rows::row::TriggerTuple;
@@ -62,11 +64,13 @@ pub unsafe fn run(call: pg_sys::FunctionCallInfo, judge: Judge) -> pg_sys::Datum
             let (old, Some(new)) = TriggerTuple::old_and_new(&trigger) else {
                 misplaced()
             };
+
             match judge(&trigger, old, new) {
                 Ok(row) => Ok(pg_sys::Datum::from(row.into_result().into_pg())),
                 Err(refusal) => Err(error_data(&trigger, &refusal)),
             }
         });
+
         outcome.unwrap_or_else(|mut error| {
             ThrowErrorData(&mut error);
             pg_sys::Datum::null()

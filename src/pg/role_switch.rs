@@ -1,4 +1,4 @@
-//! Runs code with another role's rights, as PostgreSQL's own foreign key triggers run. Row policies that are forced on the
+//! Runs code with another role's privileges, as PostgreSQL's own foreign key triggers run. Row policies that are forced on the
 //! owner do not apply. The caller's role and settings come back also after an ERROR.
 
 use crate::pg::context::{self, SAFE_SEARCH_PATH, Setting, SettingsLevel};
@@ -18,8 +18,7 @@ pub struct RoleSwitch<'a> {
 }
 
 impl<'a> RoleSwitch<'a> {
-    /// The work can leave neither a setting nor a deferred trigger behind, which would run with the caller's rights at the end
-    /// of the transaction. A caller that is `role` already needs no such protection, and gets no restriction.
+    /// Switches to `role` in a security-restricted context. The work can then leave no setting or deferred trigger behind, which would later act with the caller's privileges. If the caller already is `role`, nothing is restricted.
     pub fn restricted(role: Oid) -> Self {
         RoleSwitch {
             role,
@@ -28,7 +27,7 @@ impl<'a> RoleSwitch<'a> {
         }
     }
 
-    /// The work may defer triggers. This serves triggers, whose caller has chosen to write the role's table.
+    /// Switches to `role` as SECURITY DEFINER does, so the work may defer triggers. This is for triggers, whose caller has chosen to write the role's table.
     pub fn unrestricted(role: Oid) -> Self {
         RoleSwitch {
             role,
@@ -62,6 +61,7 @@ impl<'a> RoleSwitch<'a> {
             settings: None,
             _restriction: restricts.then(|| SettingsLevel::open(false)),
         };
+
         let mut flags = pg_sys::SECURITY_LOCAL_USERID_CHANGE | pg_sys::SECURITY_NOFORCE_RLS;
         if restricts {
             flags |= pg_sys::SECURITY_RESTRICTED_OPERATION;
@@ -78,7 +78,7 @@ struct Switched {
     caller: Oid,
     caller_flags: i32,
     settings: Option<SettingsLevel>,
-    /// Takes back each SET of restricted work.
+    /// In a security-restricted context, reverts every SET of the work when it is dropped.
     _restriction: Option<SettingsLevel>,
 }
 

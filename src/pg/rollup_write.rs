@@ -1,10 +1,10 @@
-//! Marks the UPDATE of a counter, so that triggers on the row can tell it from an edit.
+//! Marks the UPDATE of a rollup, such as a counter, so that triggers on the row can distinguish it from a user's edit.
 
 use pgrx::pg_sys;
 use std::cell::Cell;
 
 backend_state! {
-    /// The trigger depth at which such an update runs.
+    /// `pg_trigger_depth()` at the start of the running rollup UPDATE, if there is one.
     static DEPTH: Cell<Option<i32>> = const { Cell::new(None) };
 }
 
@@ -16,7 +16,7 @@ pub fn as_rollup_write<T>(work: impl FnOnce() -> T) -> T {
     work()
 }
 
-/// Checks whether the running trigger was fired by such an update. Triggers that such a trigger fires in turn were not.
+/// Checks whether a rollup's UPDATE fired the running trigger directly, and not through a statement of another trigger.
 pub fn is_rollup_write() -> bool {
     DEPTH
         .get()

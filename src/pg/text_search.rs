@@ -19,7 +19,7 @@ fn c_string(text: &str) -> Option<pg_sys::Datum> {
     Some(utf8::to_server(text).into())
 }
 
-/// Spells tokens in ASCII if the database's encoding may lack their folded letters.
+/// Spells non-ASCII characters by their code points, such as `u3c3` for `σ`, unless the database's encoding is UTF8 or SQL_ASCII. Case folding can produce letters that other encodings lack.
 fn storable(tokens: &str) -> Cow<'_, str> {
     if tokens.is_ascii() || !utf8::needs_conversion() {
         return tokens.into();
@@ -61,6 +61,7 @@ impl Language {
                 utf8::to_server(&tokens),
                 tokens.len() as i32,
             );
+
             let lexeme = |word: &pg_sys::ParsedWord| {
                 let bytes = std::slice::from_raw_parts(word.word.cast::<u8>(), word.len.into());
                 (utf8::from_server(bytes), word.pos.pos)

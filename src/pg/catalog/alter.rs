@@ -1,5 +1,6 @@
-//! Changes the engines' own objects as a consequence of a user's DDL, as PostgreSQL changes a table's indexes with the
-//! table. The user needs no privilege on the extension, and no event trigger fires.
+//! Changes the extension's triggers and internal tables as a consequence of a user's DDL, as PostgreSQL changes a table's indexes with the table. The user needs no privilege on the extension.
+//!
+//! Writing `pg_trigger` directly is necessary until PostgreSQL can alter a trigger's arguments. The test is `each_engine_follows_or_refuses_each_migration`.
 
 use crate::pg::query::{self, Snapshot};
 use crate::pg::role_switch::{RoleSwitch, SAFE_PATH};
@@ -9,7 +10,7 @@ use pgrx::pg_sys::{self, LOCKMODE, Oid};
 use std::ffi::CString;
 use std::ptr::null_mut;
 
-/// `work` must touch PostgreSQL's catalog only.
+/// Runs `work` as the bootstrap superuser. It must access only PostgreSQL's catalog, so that no user's code runs with these privileges.
 fn as_superuser<T>(work: impl FnOnce() -> T) -> T {
     let superuser = Oid::from(pg_sys::BOOTSTRAP_SUPERUSERID);
     RoleSwitch::restricted(superuser)
@@ -61,6 +62,7 @@ pub fn copy_trigger(trigger: Oid, table: Oid, after_each_delete: bool) {
                 statement.timing = pg_sys::TRIGGER_TYPE_AFTER as i16;
                 statement.events = pg_sys::TRIGGER_TYPE_DELETE as i16;
             }
+
             pg_sys::CreateTrigger(
                 (*raw).stmt.cast(),
                 sql.as_ptr(),
@@ -96,7 +98,7 @@ pub fn drop_trigger(trigger: Oid) {
     }
 }
 
-/// Gives a relation to a role, whatever the caller's rights are.
+/// Changes the owner of a relation, without checking the caller's privileges.
 pub fn set_owner(relation: Oid, owner: Oid) {
     // SAFETY: opens the relation itself; one that was dropped meanwhile is an ordinary ERROR. `true` says that the
     // relation is part of another one, as indexes are.
@@ -111,7 +113,7 @@ pub fn set_owner(relation: Oid, owner: Oid) {
     }
 }
 
-/// Gives a schema to a role, whatever the caller's rights are.
+/// Changes the owner of a schema, without checking the caller's privileges.
 pub fn set_schema_owner(schema: Oid, owner: Oid) {
     let statement = "SELECT format('ALTER SCHEMA %s OWNER TO %s', $1::regnamespace, $2::regrole)";
     for statement in query::values::<String>(statement, &[schema.into(), owner.into()]) {

@@ -21,9 +21,9 @@ pub fn parse(text: &str, column: &Column, memory: &OwnMemory) -> pg_sys::Datum {
     })
 }
 
-/// Returns the type and the modifier that a domain is based on, or else the arguments.
+/// Returns the base type of a domain, with its modifier. Any other type is returned unchanged.
 pub fn base_type(type_oid: pg_sys::Oid, mut type_mod: i32) -> (pg_sys::Oid, i32) {
-    // SAFETY: a look-up in the catalog's cache, which raises an ordinary ERROR for an unknown type.
+    // SAFETY: a lookup in the catalog's cache, which raises an ordinary ERROR for an unknown type.
     let base = unsafe { pg_sys::getBaseTypeAndTypmod(type_oid, &mut type_mod) };
     (base, type_mod)
 }

@@ -65,9 +65,9 @@ impl Column {
         self.generated == Some(Generated::Virtual)
     }
 
-    /// Checks whether an INSERT that leaves the column out gives it a default, its domain's default or an identity.
+    /// Checks whether an INSERT that omits the column fills it from a default, a generation expression, its domain's default or an identity.
     pub fn fills_itself(&self) -> bool {
-        // SAFETY: a look-up in the type cache that raises an ordinary ERROR for an unknown type.
+        // SAFETY: a lookup in the type cache that raises an ordinary ERROR for an unknown type.
         self.has_default
             || self.identity.is_some()
             || unsafe { !pg_sys::get_typdefault(self.type_oid).is_null() }

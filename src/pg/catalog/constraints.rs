@@ -1,4 +1,4 @@
-//! Reads primary and foreign keys from the latest catalog, and takes no lock on their tables. A connection's first write
+//! Reads primary and foreign keys from the latest catalog, and acquires no lock on their tables. A connection's first write
 //! needs them, and planning one query of the catalog would take longer than that write.
 
 use crate::pg::catalog::scan::CatalogIndex;
@@ -7,9 +7,9 @@ use pgrx::FromDatum;
 use pgrx::pg_sys::{self, Oid};
 use rustc_hash::FxHashMap;
 
-/// `pg_constraint`, its index that begins with the table, and that column.
+/// `pg_constraint`, with its index on the table's OID and the name of that column.
 const CONSTRAINTS: (u32, u32, &str) = (2606, 2665, "conrelid");
-/// The same for `pg_trigger`.
+/// `pg_trigger`, with its index on the table's OID and the name of that column.
 const TRIGGERS: (u32, u32, &str) = (2620, 2701, "tgrelid");
 
 pub struct PrimaryKey {
@@ -20,7 +20,7 @@ pub struct PrimaryKey {
 
 pub struct ForeignKey {
     pub oid: Oid,
-    /// The key of a partitioned table, on either side, of which this one is a partition's copy.
+    /// `conparentid`: the foreign key from which PostgreSQL cloned this one for a partition of the referencing or the referenced table. `InvalidOid` for a key that the user declared.
     copy_of: Oid,
     pub table: Oid,
     pub columns: Vec<i16>,
@@ -30,7 +30,7 @@ pub struct ForeignKey {
     pub index: Oid,
     /// The operators that compare each referenced column with its referencing one.
     pub operators: Vec<Oid>,
-    /// All rows satisfy the key at the end of each statement.
+    /// The key is validated and not deferrable, so all rows satisfy it after each statement.
     pub always_holds: bool,
     /// The key is INITIALLY DEFERRED, or is not enforced at all.
     pub is_deferred: bool,
@@ -41,7 +41,7 @@ pub struct ForeignKey {
     pub on_update: KeyAction,
 }
 
-/// The effect on a referencing row when the referenced row goes or changes its key.
+/// The effect on a referencing row when the referenced row is deleted or its key changes.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum KeyAction {
     /// NO ACTION or RESTRICT.
@@ -75,6 +75,7 @@ impl ForeignKey {
                     .filter(|_| is_enforced)
                     .map_or(KeyAction::Refuse, KeyAction::of)
             };
+
             Some(ForeignKey {
                 oid: row.get("oid")?,
                 copy_of: row.get("conparentid").unwrap_or_default(),
@@ -239,7 +240,7 @@ impl CatalogRow<'_> {
     }
 }
 
-/// Reads the rows about one table, or all rows.
+/// Converts with `read` the rows of the catalog `source` that describe `table`, or all its rows if `table` is `None`.
 fn rows<T>(
     (source, index, column): (u32, u32, &str),
     table: Option<Oid>,
@@ -251,6 +252,7 @@ fn rows<T>(
         index,
         column: catalog::column(&relation, column).number,
     };
+
     let attributes = relation.tuple_desc();
     let numbers = &FxHashMap::from_iter(attributes.iter().map(|one| (one.name(), one.attnum)));
     let add = |tuple, columns| {

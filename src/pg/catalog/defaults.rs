@@ -14,8 +14,7 @@ const ADDED_VALUE: &str = "
 SELECT format('(%L::text[])[1]::%s', attmissingval, format_type(atttypid, atttypmod))
 FROM pg_attribute WHERE attrelid = $1 AND attname = $2 AND atthasmissing";
 
-/// Reads the JSON value that the existing rows got in the new column $2 of table $1, if the catalog knows that all got the same.
-/// Only tables with storage have that value, so it looks at the whole family $3. jsonb refuses some escapes of `json`.
+/// Reads as JSON the value that ADD COLUMN gave all existing rows in column $2 of table $1, if the catalog has it. A partitioned table has no `attmissingval`, so $3 lists the table with its partitions. A `json` value that contains `\u` is skipped, because jsonb rejects some escapes.
 const ADDED_JSON: &str = r"
 SELECT CASE WHEN atthasmissing THEN (array_to_json(attmissingval) -> 0)::jsonb::text
             WHEN NOT atthasdef AND attidentity = '' AND t.typdefault IS NULL THEN 'null' END
@@ -71,7 +70,7 @@ pub fn added_value(table: Oid, column: &str) -> Option<String> {
     Snapshot::Latest.run(|| query::value(ADDED_VALUE, &[table.into(), column.into()]))
 }
 
-/// As [`added_value`], as JSON. It also knows a NULL, and the value in the partitions.
+/// Returns as JSON the value that ADD COLUMN gave the existing rows, or `None` if it is unknown. Unlike [`added_value`], it also searches the partitions, and returns `null` for a column that has neither a stored value nor a default.
 pub fn added_json(table: Oid, column: &str) -> Option<String> {
     let family = [vec![table], lookup::partitions(table)].concat();
     Snapshot::Latest.run(|| query::value(ADDED_JSON, &[table.into(), column.into(), family.into()]))

@@ -9,7 +9,7 @@ backend_state! {
     static TABLES: RefCell<Vec<Oid>> = RefCell::default();
 }
 
-/// Notes the table that a statement has created, if each commit empties it.
+/// Records the table that a statement has created, if it has `ON COMMIT DELETE ROWS`.
 pub fn note(event: &DdlEvent) {
     let node = event.tree();
     // SAFETY: the tag of a node tells its struct. Both statements name their table, which is temporary with this clause.
@@ -31,6 +31,7 @@ pub fn note(event: &DdlEvent) {
         let schema = pg_sys::LookupExplicitNamespace(c"pg_temp".as_ptr(), true);
         pg_sys::get_relname_relid((*name).relname, schema)
     };
+
     TABLES.with_borrow_mut(|tables| {
         tables.retain(|other| *other != table && super::lookup::is_table(*other));
         tables.push(table);

@@ -7,14 +7,14 @@ use std::cell::{Cell, RefCell};
 
 #[derive(Clone, Copy)]
 pub enum Change {
-    /// A table's columns, indexes, constraints, triggers, owner or rights.
+    /// A table's columns, indexes, constraints, triggers, owner or privileges.
     Table(pg_sys::Oid),
     /// A schema, a type, a function, an operator, a role or a database, or any number of tables.
     Other,
 }
 
 pub trait Watcher {
-    /// PostgreSQL can call this at any time.
+    /// Handles an invalidation. PostgreSQL can deliver one whenever it acquires a lock, even while the watcher is building a cache entry.
     fn changed(&self, change: Change);
 }
 
@@ -28,11 +28,10 @@ backend_state! {
     static TYPE_CHANGES: Cell<u64> = const { Cell::new(0) };
 }
 
-/// A backend notes at most this many changed relations.
+/// Limits the size of `CHANGED`. Beyond it, all relations count as changed.
 const MOST_CHANGED: usize = 10_000;
 
-/// Returns the relations that have changed since the last call, by a rollback too, or `None` if any may have. It can serve
-/// only one cache.
+/// Returns the relations that have changed since the last call, including by a rollback, or `None` if any may have. The call clears the list, so only one cache can use it.
 pub fn take_changed_tables() -> Option<Vec<pg_sys::Oid>> {
     // The first use of the watchers registers the callbacks.
     WATCHERS.with(|_| ());
@@ -48,12 +47,12 @@ pub fn type_changes() -> u64 {
     TYPE_CHANGES.get()
 }
 
-/// Forwards every change from now on.
+/// Passes every later invalidation to `watcher`.
 pub fn subscribe(watcher: &'static dyn Watcher) {
     WATCHERS.with_borrow_mut(|watchers| watchers.push(watcher));
 }
 
-/// `pg_transform`, a catalog that hardly ever changes. A message about it says that a type has changed.
+/// The OID of `pg_transform`, a catalog that hardly ever changes. [`announce_changed_type`] invalidates it as a signal to all backends that a type has changed.
 const TYPES_CHANGED: pg_sys::Oid = pg_sys::Oid::from_u32(3576);
 
 /// Tells all backends, at the commit, that a type has changed. PostgreSQL's own messages about types are of no use here:

@@ -1,4 +1,4 @@
-//! Looks up relations and columns in the catalog. Takes no lock and needs no privilege.
+//! Looks up relations and columns in the catalog. Acquires no lock and needs no privilege.
 
 use crate::pg::query::{self, Snapshot};
 use pgrx::PgList;
@@ -27,7 +27,7 @@ impl RelationName {
     }
 
     pub fn of(relation: Oid) -> Option<RelationName> {
-        // SAFETY: both look-ups return a NUL-terminated string, or NULL for an unknown OID.
+        // SAFETY: both lookups return a NUL-terminated string, or NULL for an unknown OID.
         unsafe {
             Some(RelationName {
                 relation: text(pg_sys::get_rel_name(relation))?,
@@ -160,7 +160,7 @@ pub fn ancestors(table: Oid) -> Vec<Oid> {
 }
 
 /// Returns the partitions of all levels, ordered by OID. `pg_partition_tree` would lock each of them. Foreign tables are
-/// left out, because they cannot have the engines' triggers.
+/// left out, because they cannot have the features' triggers.
 pub fn partitions(table: Oid) -> Vec<Oid> {
     let (mut all, mut level) = (Vec::new(), vec![table]);
     loop {

@@ -1,4 +1,6 @@
 //! Looks up tables, columns, types and roles, and quotes their names.
+//!
+//! This file has the common lookups. [`lookup`], [`columns`], [`constraints`], [`types`] and [`triggers`] read more, mostly through PostgreSQL's caches or [`scan`], which need no query plan. Triggers keep the results in a [`trigger_cache`] until [`invalidation`] reports a change. [`alter`] and [`side_table`] write the catalog.
 
 pub mod alter;
 pub mod column_value;
@@ -46,14 +48,14 @@ pub fn qualified_name(relation: &PgRelation) -> String {
     quote_qualified(relation.namespace(), relation.name())
 }
 
-/// Finds a relation. The current user needs no right to use the schema.
+/// Finds a relation. The current user needs no USAGE privilege on the schema.
 pub fn find(schema: &str, name: &str) -> Option<pg_sys::Oid> {
     find_named(&CString::new(schema).ok()?, &CString::new(name).ok()?)
 }
 
-/// As [`find`].
+/// Finds a relation by C strings, without checking privileges.
 pub fn find_named(schema: &CStr, name: &CStr) -> Option<pg_sys::Oid> {
-    // SAFETY: both names are NUL-terminated, and both look-ups answer InvalidOid for what is not there.
+    // SAFETY: both names are NUL-terminated, and both lookups answer InvalidOid for what is not there.
     let oid = unsafe {
         let schema = pg_sys::get_namespace_oid(schema.as_ptr(), true);
         pg_sys::get_relname_relid(name.as_ptr(), schema)
@@ -79,7 +81,7 @@ pub fn try_open(oid: pg_sys::Oid, lock: pg_sys::LOCKMODE) -> Option<PgRelation> 
     }
 }
 
-/// As [`try_open`], but raises 42P01.
+/// Opens a relation with `lock`, or raises 42P01 if it was dropped.
 pub fn open_relation(oid: pg_sys::Oid, lock: pg_sys::LOCKMODE) -> PgRelation {
     try_open(oid, lock).unwrap_or_else(|| error::raise(error::undefined_relation(oid.to_u32())))
 }
@@ -137,7 +139,7 @@ pub fn has_column(relation: &PgRelation, name: &str) -> bool {
 
 /// Returns the type that a domain is based on, or else the type itself.
 pub fn base_type(type_oid: pg_sys::Oid) -> pg_sys::Oid {
-    // SAFETY: a look-up in the catalog's cache, which raises an ordinary ERROR for an unknown type.
+    // SAFETY: a lookup in the catalog's cache, which raises an ordinary ERROR for an unknown type.
     unsafe { pg_sys::getBaseType(type_oid) }
 }
 
@@ -154,7 +156,7 @@ pub fn type_name(type_oid: pg_sys::Oid, type_mod: i32) -> String {
     }
 }
 
-/// As [`type_name`], with the schema only for a type that is not PostgreSQL's own.
+/// Returns a type as SQL writes it, with its schema unless that is `pg_catalog`.
 pub fn short_type_name(type_oid: pg_sys::Oid, type_mod: i32) -> String {
     let name = type_name(type_oid, type_mod);
     name.strip_prefix("pg_catalog.").unwrap_or(&name).to_owned()
@@ -163,7 +165,7 @@ pub fn short_type_name(type_oid: pg_sys::Oid, type_mod: i32) -> String {
 /// Returns how the column's values are stored.
 pub fn stored_column(column: &Column) -> StoredColumn {
     let (mut length, mut by_value) = (0, false);
-    // SAFETY: a look-up in the type cache that raises an ordinary ERROR for an unknown type.
+    // SAFETY: a lookup in the type cache that raises an ordinary ERROR for an unknown type.
     unsafe { pg_sys::get_typlenbyval(column.type_oid, &mut length, &mut by_value) };
     StoredColumn {
         type_oid: column.type_oid,
@@ -226,7 +228,7 @@ pub fn trigger_identity(trigger: &PgTrigger) -> TriggerIdentity {
     }
 }
 
-/// Checks whether row security applies to the current user, as `row_security_active` does.
+/// Checks whether row-level security applies to the current user, as `row_security_active` does.
 pub fn is_row_security_active(table: pg_sys::Oid) -> bool {
     // SAFETY: check_enable_rls only reads the catalog, and answers RLS_NONE for an unknown relation.
     let state = unsafe { pg_sys::check_enable_rls(table, pg_sys::InvalidOid, true) };

@@ -22,13 +22,13 @@ pub fn bounds(left: pg_sys::Oid, right: pg_sys::Oid) -> Option<(String, String)>
     at_most.zip(operator(left, right, pg_sys::BTGreaterEqualStrategyNumber))
 }
 
-/// Returns `None` if no index compares the types.
+/// Finds the operator for a btree strategy, such as `<`. Returns `None` if the default operator family of `left` has none for these types.
 pub(in crate::pg) fn find(
     left: pg_sys::Oid,
     right: pg_sys::Oid,
     strategy: u32,
 ) -> Option<pg_sys::Oid> {
-    // SAFETY: look-ups in the catalog, which give InvalidOid for what is missing. The type cache's entries live
+    // SAFETY: lookups in the catalog, which give InvalidOid for what is missing. The type cache's entries live
     // as long as the backend.
     unsafe {
         let wanted = pg_sys::TYPECACHE_BTREE_OPFAMILY as i32;
@@ -44,7 +44,7 @@ pub(in crate::pg) fn find(
     }
 }
 
-/// Returns the operator as SQL, bare if it is PostgreSQL's own.
+/// Returns the operator as SQL: `=` if it is in `pg_catalog`, or else `OPERATOR(public.=)`.
 fn operator(left: pg_sys::Oid, right: pg_sys::Oid, strategy: u32) -> Option<String> {
     let operator = find(left, right, strategy)?;
     // SAFETY: format_operator_parts returns a list of two strings, the schema and the operator.

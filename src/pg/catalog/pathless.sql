@@ -18,7 +18,7 @@ WITH RECURSIVE written (relation, event, columns) AS (
 ), fired AS (
     SELECT DISTINCT t.oid, t.tgname, t.tgrelid, t.tgfoid, t.tginitdeferred
     FROM reached w CROSS JOIN LATERAL (SELECT * FROM pg_trigger WHERE tgrelid = w.part OFFSET 0) t
-    -- Of a partition's triggers, only its own row triggers are left.
+    -- On a partition, only row triggers fire. Skip those cloned from its parent.
     WHERE (t.tgrelid = w.relation OR t.tgtype & 1 = 1 AND t.tgparentid = 0)
       AND t.tgtype::int & w.event <> 0 AND t.tgenabled IN ('O', 'A') AND NOT t.tgisinternal
       AND (w.event <> 16 OR cardinality(w.columns) = 0 OR cardinality(t.tgattr::int2[]) = 0

@@ -7,7 +7,7 @@ use pgrx::pg_sys::{self, LOCKMODE, Oid};
 pub(super) struct CatalogIndex {
     pub catalog: u32,
     pub index: u32,
-    /// The number of that column in the catalog.
+    /// The attribute number, in the catalog, of the index's first column.
     pub column: i16,
 }
 
@@ -17,12 +17,12 @@ impl CatalogIndex {
         self.scan_columns(keys.as_chunks::<1>().0, &mut read);
     }
 
-    /// As [`CatalogIndex::scan`], for all rows.
+    /// Passes every row of the catalog to `read`, as the latest snapshot shows it.
     pub fn scan_all(&self, mut read: impl FnMut(pg_sys::HeapTuple, pg_sys::TupleDesc)) {
         self.scan_columns(&[[]], &mut read);
     }
 
-    /// As [`CatalogIndex::scan`], for an index whose first `N` columns are OIDs that follow each other in the catalog.
+    /// Passes the rows that match one of `keys` to `read`. The index's first `N` columns must be OIDs that are adjacent in the catalog, such as `classid` and `objid` of `pg_depend`.
     fn scan_columns<const N: usize>(
         &self,
         keys: &[[Oid; N]],
@@ -41,6 +41,7 @@ impl CatalogIndex {
                 for ((part, value), column) in key.iter_mut().zip(values).zip(self.column..) {
                     pg_sys::ScanKeyInit(part, column, strategy, equals, value.into());
                 }
+
                 let (index, snapshot) = (self.index.into(), pg_sys::GetActiveSnapshot());
                 let scan = pg_sys::systable_beginscan(
                     catalog,
@@ -72,7 +73,7 @@ const BY_PARENT: CatalogIndex = CatalogIndex {
     ..BY_CHILD
 };
 
-/// Returns the direct partitions and heirs of the tables.
+/// Returns the direct partitions and inheritance children of the tables.
 pub fn children(tables: &[Oid]) -> Vec<Oid> {
     inheritance(&BY_PARENT, tables)
         .into_iter()
@@ -91,7 +92,7 @@ pub fn with_descendants(table: Oid) -> Vec<Oid> {
     all
 }
 
-/// Returns the tables of which a table is a direct partition or heir.
+/// Returns the tables of which a table is a direct partition or inheritance child.
 pub fn parents(table: Oid) -> Vec<Oid> {
     inheritance(&BY_CHILD, &[table])
         .into_iter()
@@ -120,7 +121,7 @@ const BY_REFERENCED: CatalogIndex = CatalogIndex {
     ..BY_DEPENDENT
 };
 
-/// Returns the relations that depend internally on a table, such as its side tables and its TOAST table.
+/// Returns the relations with an internal dependency on a table, such as its TOAST table or an audit log's `<log>_seal`.
 pub fn internal_parts(table: Oid) -> Vec<Oid> {
     bindings(&BY_REFERENCED, table)
         .into_iter()

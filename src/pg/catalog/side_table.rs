@@ -1,7 +1,6 @@
-//! Tables that an engine keeps beside a table, in the same schema. A side table depends on its table as an
-//! index does: PostgreSQL refuses to drop it alone, even with CASCADE, and drops it with its table.
+//! Manages side tables: a feature's internal tables, such as `audit_log_seal` for `audit_log`. A side table is *bound* to its table by an internal dependency in `pg_depend`. PostgreSQL then refuses to drop it alone, even with CASCADE, and drops it with its table.
 //!
-//! An engine calls [`bind`] when it has made the side table, and names it in the argument of one of the
+//! A feature calls [`bind`] when it has made the side table, and names it in the argument of one of the
 //! triggers on the table.
 
 use crate::pg::catalog::lookup::{self, RelationName};
@@ -10,10 +9,9 @@ use crate::pg::query;
 use crate::pg::transaction::advisory_lock::{self, LockTarget};
 use pgrx::pg_sys;
 
-/// Makes the side table part of the table. Both must have one owner.
+/// Records the side table's dependency on the table. Both must have the same owner.
 ///
-/// Leaves that to another transaction that is binding it, as the first writers after a restore all do. The catalog has no row
-/// locks: the second of two transactions that delete one dependency fails.
+/// Does nothing if another transaction is binding it, as all the first writers after a restore try to. If two transactions deleted the same row of `pg_depend`, the second would fail.
 pub fn bind(side: pg_sys::Oid, table: pg_sys::Oid) {
     if !advisory_lock::try_acquire(LockTarget::Binding(side), pg_sys::ExclusiveLock) {
         return;
@@ -43,7 +41,7 @@ pub fn release(side: pg_sys::Oid) {
     }
 }
 
-/// Gives the side tables that are bound to a table to its owner, who may have changed.
+/// Transfers a table's bound side tables to the table's current owner.
 pub fn follow_owner(table: pg_sys::Oid) {
     for side in bound_to(table) {
         if let Some(owner) =
@@ -83,8 +81,7 @@ impl SideTable {
     }
 }
 
-/// Returns the side table of that name: one that is bound to the table, also if either has moved to another
-/// schema, or else a table of the same owner beside it.
+/// Finds the side table called `name`. A bound one is found in any schema. An unbound one, as after a restore, must have the table's schema and owner.
 pub fn find(table: pg_sys::Oid, name: &str) -> Option<SideTable> {
     let mut bound = bound_to(table).filter_map(|side| Some((side, RelationName::of(side)?)));
     if let Some((oid, found)) = bound.find(|(_, found)| found.relation == name) {

@@ -11,7 +11,7 @@ use std::rc::Rc;
 
 /// An entry of the cache.
 pub trait Cacheable {
-    /// Checks whether the entry was made from this table: its columns, indexes, constraints, triggers, owner or rights.
+    /// Checks whether the entry was made from this table: its columns, indexes, constraints, triggers, owner or privileges.
     fn depends_on(&self, table: pg_sys::Oid) -> bool;
 }
 
@@ -21,7 +21,7 @@ pub struct Cached<T> {
 }
 
 impl<T> Cached<T> {
-    /// Checks whether nothing has changed from which the entry was made.
+    /// Checks that the catalog objects from which the entry was built are unchanged.
     fn is_valid(&self) -> bool {
         self.valid.get()
     }
@@ -35,7 +35,7 @@ impl<T> Deref for Cached<T> {
     }
 }
 
-/// The entries by trigger.
+/// The cached entries, by the OID of their trigger or table.
 pub struct TriggerCache<T>(RefCell<FxHashMap<pg_sys::Oid, Rc<Cached<T>>>>);
 
 impl<T: Cacheable> TriggerCache<T> {
@@ -53,14 +53,16 @@ impl<T: Cacheable> TriggerCache<T> {
         if let Some(known) = known.filter(|known| known.is_valid()) {
             return known;
         }
+
         let before = CHANGES.get();
-        // The entry outlives the transaction, whose own snapshot may be older than the last ALTER TABLE.
+        // Read the latest catalog. The entry outlives the transaction, whose own snapshot may be older than the last ALTER TABLE.
         let what = Snapshot::Latest.run(work_out);
-        // If something changed meanwhile, `work_out` may have read it before. Such an entry is used once.
+        // If an invalidation arrived while `work_out` ran, its result may already be outdated. It then serves this call only.
         let fresh = Rc::new(Cached {
             what,
             valid: Cell::new(CHANGES.get() == before),
         });
+
         let old: Vec<_> = {
             let mut known = self.0.borrow_mut();
             let mut old: Vec<_> = known
@@ -70,14 +72,14 @@ impl<T: Cacheable> TriggerCache<T> {
             old.extend(known.insert(trigger, Rc::clone(&fresh)));
             old
         };
-        // Freeing a plan calls PostgreSQL, so nothing may borrow the registry here.
+        // Drop the old entries after the borrow has ended. Freeing their plans calls PostgreSQL, which must be able to deliver invalidations to this cache.
         drop(old);
         fresh
     }
 }
 
 impl<T: Cacheable> Watcher for TriggerCache<T> {
-    /// No call to PostgreSQL happens while the registry is borrowed for writing, so it can be read here.
+    /// Marks the affected entries as invalid. The borrow succeeds because `get` never calls PostgreSQL while it has borrowed the map mutably.
     fn changed(&self, change: Change) {
         CHANGES.set(CHANGES.get().wrapping_add(1));
         let Ok(known) = self.0.try_borrow() else {
@@ -96,6 +98,6 @@ impl<T: Cacheable> Watcher for TriggerCache<T> {
 }
 
 backend_state! {
-    /// The number of invalidation messages that this backend has received.
+    /// Counts invalidations, so that `get` notices one that arrives while it builds an entry.
     static CHANGES: Cell<u64> = const { Cell::new(0) };
 }

@@ -76,8 +76,7 @@ impl TriggerPath {
         path
     }
 
-    /// Returns the warnings of a create call: one for each trigger, if the path omits an unsafe schema
-    /// or lacks a schema of the caller's path. The application probably runs with the caller's path.
+    /// Returns the warnings for a call such as `create_rollup()`: one for each trigger that is not deferred, if the path omits an unsafe schema or lacks a schema of the caller's path. The application probably runs with the caller's path.
     pub fn warnings(&self) -> Vec<PathWarning> {
         let callers = unpinned::search_path();
         let is_missing = |name: &&String| !name.starts_with("pg_") && !self.schemas.contains(name);
@@ -95,7 +94,7 @@ impl TriggerPath {
         unpinned::warn_of_each(&self.triggers, &place, &wanted)
     }
 
-    /// Runs `work` under this path. Only its unpinned statements are affected.
+    /// Runs `work` under this path. That affects only `Unpinned` queries and unpinned statements, because all others set `pg_catalog, pg_temp` themselves.
     pub fn run<T>(&self, work: impl FnOnce() -> T) -> T {
         with_settings(&[(c"search_path", &self.setting)], work)
     }
@@ -155,8 +154,7 @@ fn cached_path(table: Oid, write: TableWrite) -> Option<Rc<TriggerPath>> {
         return None;
     }
 
-    // An omitted schema can become safe when another role's table or type is dropped or reassigned.
-    // Complete paths ignore this count, because every temporary table raises it.
+    // Derive incomplete paths again after any change to `pg_type`: an omitted schema can become safe when another role's table or type is dropped or reassigned. Complete paths are kept, because every temporary table changes `pg_type`.
     let type_changes = invalidation::type_changes();
     let mut paths = known.paths.borrow_mut();
     paths.retain(|one| one.path.omitted.is_empty() || one.type_changes == type_changes);

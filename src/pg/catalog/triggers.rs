@@ -95,7 +95,7 @@ impl TriggerRow<'_> {
 
 /// Returns the name of a function, if it is one of the extension.
 pub(in crate::pg) fn own_function(function: Oid) -> Option<String> {
-    // SAFETY: the look-ups answer InvalidOid or NULL for an object that does not exist.
+    // SAFETY: the lookups answer InvalidOid or NULL for an object that does not exist.
     unsafe {
         let schema = pg_sys::get_namespace_oid(c"community_core".as_ptr(), true);
         (pg_sys::get_func_namespace(function) == schema)
@@ -103,20 +103,19 @@ pub(in crate::pg) fn own_function(function: Oid) -> Option<String> {
     }
 }
 
-/// Returns the triggers of distinct tables, ordered by table and name.
+/// Returns the extension's one-argument triggers on `tables`, ordered by table and name. `tables` must have no duplicates.
 pub fn on(tables: &[Oid]) -> Vec<Trigger> {
     on_except(tables, |_, _| false)
 }
 
-/// As [`on`], without the triggers that stem from a partitioned table above. Partitions get copies of the statement triggers
-/// of the functions `copied`.
+/// Returns the extension's triggers on `tables`, except a partition's copies of its parent's triggers. PostgreSQL clones row triggers, and we copy the statement triggers of the functions in `copied`.
 pub fn originals_on(tables: &[Oid], copied: &[&str]) -> Vec<Trigger> {
     on_except(tables, |function, is_inherited| {
         is_inherited || copied.contains(&function)
     })
 }
 
-/// `is_skipped` decides about each trigger with a twin above, by its function and by whether PostgreSQL cloned it.
+/// Lists the extension's triggers. If a partition's trigger has the name of a trigger on its parent, `is_skipped` can exclude it, given its function and whether PostgreSQL cloned it.
 fn on_except(tables: &[Oid], is_skipped: impl Fn(&str, bool) -> bool) -> Vec<Trigger> {
     let mut tables = tables.to_vec();
     tables.sort_by_key(|table| table.to_u32());
@@ -125,6 +124,7 @@ fn on_except(tables: &[Oid], is_skipped: impl Fn(&str, bool) -> bool) -> Vec<Tri
         FxHashMap::default(),
         FxHashMap::default(),
     );
+
     collect(&tables, |row| {
         let fixed = Some(row.fixed).filter(|fixed| fixed.tgnargs == 1)?;
         let function = functions
@@ -132,6 +132,7 @@ fn on_except(tables: &[Oid], is_skipped: impl Fn(&str, bool) -> bool) -> Vec<Tri
             .or_insert_with(|| own_function(fixed.tgfoid))
             .as_ref()?;
         let (table, name) = (fixed.tgrelid, row.name()?);
+
         let parent = parents
             .entry(table)
             .or_insert_with(|| partitioned_parent(table));
@@ -145,6 +146,7 @@ fn on_except(tables: &[Oid], is_skipped: impl Fn(&str, bool) -> bool) -> Vec<Tri
         if has_twin_above && is_skipped(function, is_inherited) {
             return None;
         }
+
         Some(Trigger {
             oid: fixed.oid,
             table,
@@ -200,6 +202,7 @@ fn is_pathless_function(function: Oid) -> bool {
         if row.is_null() {
             return false;
         }
+
         let language = (*pg_sys::heap_tuple_get_struct::<pg_sys::FormData_pg_proc>(row)).prolang;
         let mut is_null = false;
         let settings = pg_sys::SysCacheGetAttr(cache, row, proconfig, &mut is_null);

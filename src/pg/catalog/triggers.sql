@@ -8,6 +8,6 @@ SELECT t.oid, t.tgrelid AS table_id, t.tgname AS trigger_name, t.tgfoid AS funct
        t.tgtype & 3 = 3 AS is_before_row, t.tgtype & 4 = 4 AS is_on_insert,
        -- Each argument ends with a zero byte.
        t.tgargs AS arguments,
-       -- Read it only for the triggers of an engine, because other arguments need not be JSON.
+       -- Read it only for the triggers of a feature, because other arguments need not be JSON.
        CASE t.tgnargs WHEN 1 THEN convert_from(substr(t.tgargs, 1, length(t.tgargs) - 1), getdatabaseencoding())::jsonb END AS spec
 FROM pg_trigger t LEFT JOIN pg_proc f ON f.oid = t.tgfoid AND f.pronamespace = (SELECT to_regnamespace('community_core'))

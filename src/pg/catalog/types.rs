@@ -113,7 +113,7 @@ pub fn contains(type_oid: Oid, wanted: Oid) -> bool {
 
 /// Returns a type and all types of which its values consist, also within ranges.
 fn parts(type_oid: Oid) -> Vec<Oid> {
-    // SAFETY: look-ups in the cache that answer InvalidOid for a type of another kind.
+    // SAFETY: lookups in the cache that answer InvalidOid for a type of another kind.
     within(type_oid, |part| unsafe {
         let inner = [
             pg_sys::get_range_subtype(part),
@@ -142,7 +142,7 @@ fn within(type_oid: Oid, further: fn(Oid) -> Option<Oid>) -> Vec<Oid> {
     seen
 }
 
-/// A label or a list of fields within a type. Its text changes when they do.
+/// An enum label or a composite type's list of fields, at any depth of a column's type. Callers compare these strings with earlier ones to detect ALTER TYPE.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub enum NestedFact {
     Label(String),
@@ -173,7 +173,7 @@ pub fn nested_facts(type_oid: Oid, of_field: fn(&columns::Column) -> String) -> 
     facts
 }
 
-/// Returns what `format_type(oid, NULL)` does under the safe search path.
+/// Returns `format_type(oid, NULL)` under `search_path = pg_catalog, pg_temp`.
 pub fn bare_name(type_oid: Oid) -> String {
     // SAFETY: returns a NUL-terminated string, or raises an ordinary ERROR for an unknown type.
     with_settings(&[SAFE_SEARCH_PATH], || unsafe {

@@ -58,7 +58,7 @@ pub struct PathlessTrigger {
 }
 
 impl PathlessTrigger {
-    /// Returns a warning whose remedy gives the function these schemas.
+    /// Returns a warning whose remedy is `ALTER FUNCTION … SET search_path` with `schemas`.
     fn warning(&self, problem: &str, schemas: &[&[String]]) -> PathWarning {
         let mut path = Vec::new();
         for schema in schemas.concat() {
@@ -104,7 +104,7 @@ pub(super) fn fired_by(table: Oid, write: TableWrite) -> Vec<PathlessTrigger> {
     query::rows(include_str!("pathless.sql"), &arguments, read)
 }
 
-/// [`find`] or [`find_all`].
+/// Selects the triggers to warn about: [`find`] reports those whose source uses an unqualified table or function, and [`find_all`] those without a search path, whatever their source is.
 pub type TriggerSearch = fn(Oid, TableWrite) -> Vec<PathWarning>;
 
 /// Reports each trigger of the table whose text shows that it fails under `pg_catalog, pg_temp`.
@@ -114,8 +114,7 @@ pub fn find(table: Oid, write: TableWrite) -> Vec<PathWarning> {
     unresolved_names(&fired, &[])
 }
 
-/// As [`find`], for each pathless trigger that the write fires, whatever its text is. A search of
-/// the text cannot see types and operators.
+/// Reports each trigger without a search path that the write fires, unless it is deferred. This is stricter than [`find`], whose search of the source cannot see types and operators.
 pub fn find_all(table: Oid, write: TableWrite) -> Vec<PathWarning> {
     warn_of_each(&fired_by(table, write), "without a schema", &search_path())
 }
@@ -150,7 +149,7 @@ pub(super) fn warn_of_each(
         .collect()
 }
 
-/// Returns the schemas of the present search path.
+/// Returns the schemas of the current search path.
 pub fn search_path() -> Vec<String> {
     // SAFETY: fetch_search_path returns a list of OIDs, and get_namespace_name NULL or a NUL-terminated string.
     unsafe {

@@ -1,7 +1,7 @@
 -- Searches the code of trigger $1 for unqualified tables and functions that are neither in pg_catalog nor in the schemas $2.
 -- If there are any, returns the first of their names, and the schemas that contain them.
 WITH unpinned AS MATERIALIZED (
-    -- Comments are no code. Nor are strings, unless the function executes them.
+    -- Remove comments. Remove strings too, unless the function contains EXECUTE.
     SELECT t.tgoldtable, t.tgnewtable, f.pronamespace,
            regexp_replace(f.prosrc, $$--[^\n]*|/\*([^*]|\*+[^*/])*\*+/|\mdistinct\s+from\M$$
                                     || CASE WHEN f.prosrc ~* $$\mexecute\M$$ THEN '' ELSE $$|'[^']*'$$ END, ' ', 'gi') AS code

@@ -1,5 +1,6 @@
-//! Inserts many rows into an engine's own table, a page at a time as COPY does. A table that is not
-//! [plain](super::plain) gets an INSERT for each row.
+//! Inserts many rows into a feature's own table, a page at a time as COPY does. One prepared INSERT for each row would dominate a benchmark's first build. That remains the fallback for a table that is not [plain](super::plain), which means that writing it can run a user's code.
+//!
+//! The test is `a_first_build_keeps_the_rules_of_its_tables`.
 
 use crate::error;
 use crate::pg::catalog::{self, lookup};
@@ -25,6 +26,7 @@ pub fn insert_all<'a, T, const COLUMNS: usize>(
     if !described.allows_direct_insert() {
         return insert_each(table, names, items, values);
     }
+
     let insert = BulkInsert::of(table, OpenTable::open(described), names);
     for batch in items.chunks(ROWS_PER_BATCH) {
         let evaluator = DefaultEvaluator::new();
@@ -53,6 +55,7 @@ fn insert_each<'a, T, const COLUMNS: usize>(
         .collect::<Vec<_>>()
         .join(", ");
     let sql = format!("INSERT INTO {table} ({names}) VALUES ({parameters})");
+
     let mut insert = None;
     for item in items {
         query::connect(|connection| {
@@ -68,11 +71,11 @@ struct BulkInsert {
     oid: Oid,
     table: OpenTable,
     layout: Rc<ColumnLayout>,
-    /// The place and the default of each column that the caller leaves out.
+    /// The zero-based position and the default of each column that the caller omits.
     defaults: Vec<(usize, ColumnDefault)>,
 }
 
-/// A slot with a row of the table. It holds no pin, so it can go with its memory.
+/// A slot with a row of the table. It holds no pin, so resetting its memory context frees it.
 #[repr(transparent)]
 struct NewRow(*mut TupleTableSlot);
 
@@ -128,6 +131,7 @@ impl BulkInsert {
                     pg_sys::ExecConstraints(*target, *row, *state);
                 }
             }
+
             let (slots, count) = (rows.as_mut_ptr().cast(), rows.len() as i32);
             pg_sys::table_multi_insert(
                 relation,
@@ -137,6 +141,7 @@ impl BulkInsert {
                 0,
                 null_mut(),
             );
+
             for NewRow(row) in rows {
                 self.table.open_partial_indexes(*row);
                 pg_sys::ExecInsertIndexTuples(

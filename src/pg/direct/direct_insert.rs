@@ -1,5 +1,4 @@
-//! Runs an INSERT of one row without starting an executor, if the statement and its table are [plain](crate::pg::direct::plain).
-//! PostgreSQL plans the statement, with the table's defaults, and the planned row is compiled once.
+//! Runs an INSERT of one row without starting an executor, if the statement and its table are [plain](crate::pg::direct::plain): they run only PostgreSQL's built-in code. PostgreSQL plans the statement, with the table's defaults, and the planned row is compiled once.
 
 use crate::pg::catalog;
 use crate::pg::catalog::trigger_cache::Cached;
@@ -42,7 +41,7 @@ pub struct Ready<'a> {
 }
 
 impl DirectInsert {
-    /// `sql` inserts into `table`. The caller does the work of the triggers that call the extension's functions `own_triggers`.
+    /// `sql` inserts into `table`. Triggers that call the extension's functions `own_triggers` will not fire, so the caller must do their work.
     pub fn new(
         table: Oid,
         own_triggers: &'static [&'static str],
@@ -58,7 +57,7 @@ impl DirectInsert {
         }
     }
 
-    /// Returns `None` if the statement must run as SQL, which also raises the errors about rights.
+    /// Locks the table and compiles the statement if necessary. Returns `None` if it must run as SQL, for example so that PostgreSQL reports a missing privilege.
     pub fn ready(&self) -> Option<Ready<'_>> {
         let table = open_table::lock(self.table, self.own_triggers);
         if !table.allows_direct_insert() {
@@ -85,6 +84,7 @@ impl DirectInsert {
         // description, into the memory in which it is compiled.
         unsafe {
             let columns = self.planned_row();
+
             let memory = pg_sys::AllocSetContextCreateExtended(
                 pg_sys::CurrentMemoryContext,
                 c"community_core direct insert".as_ptr(),
@@ -92,6 +92,7 @@ impl DirectInsert {
                 pg_sys::ALLOCSET_SMALL_INITSIZE as usize,
                 pg_sys::ALLOCSET_SMALL_MAXSIZE as usize,
             );
+
             let caller = pg_sys::MemoryContextSwitchTo(memory);
             let row = columns.map(|columns| {
                 let columns = pg_sys::copyObjectImpl(columns.cast()).cast();
@@ -117,6 +118,7 @@ impl DirectInsert {
                 pg_sys::pg_analyze_and_rewrite_fixedparams(parsed, sql, types, count, null_mut());
             let query = PgList::<pg_sys::Query>::from_pg(queries).head()?;
             let planned = &*pg_sys::pg_plan_query(query, sql, 0, null_mut());
+
             let source = (*planned.planTree).lefttree;
             let is_one_row = planned.subplans.is_null()
                 && is_a(source.cast(), NodeTag::T_Result)
@@ -134,7 +136,7 @@ impl DirectInsert {
 }
 
 impl Ready<'_> {
-    /// Inserts the row, with the values of `replaced` in the place of the statement's. Passes its columns `sent` to `read`.
+    /// Inserts the row. The values in `replaced` override those that the statement computes. `read` receives the columns listed in `sent`, in their binary send format.
     pub fn run(
         self,
         arguments: &[DatumWithOid],
@@ -155,18 +157,21 @@ impl Ready<'_> {
                     .evalfunc
                     .map(|evaluate| evaluate(state, context, &mut false))
             });
+
             for (column, value) in replaced {
                 let place = column.number as usize - 1;
                 *(*slot).tts_values.add(place) = value;
                 *(*slot).tts_isnull.add(place) = false;
             }
             unguarded::ExecStoreVirtualTuple(slot);
+
             let row = send(slot, sent);
             table.open_partial_indexes(slot);
             pg_sys::ExecSimpleRelationInsert(executor.target, executor.state, slot);
             read(row);
             pg_sys::ExecClearTuple(slot);
         });
+
         table.close();
         self.insert.keep(self.compiled);
     }

@@ -1,6 +1,4 @@
-//! Writes an engine's own side table without SPI. Indexes, constraints, row triggers and logical replication work as for
-//! SQL. Statement triggers, `UPDATE OF`, transition tables and privileges do not apply. A column that the application has added
-//! gets its default, and keeps its value in an update.
+//! Writes a feature's internal table, such as `<log>_head`, without SPI. Indexes, constraints, row triggers and logical replication work as for SQL. Statement triggers, `UPDATE OF`, transition tables and privileges do not apply. A column that the application has added gets its default, and keeps its value in an update.
 
 use crate::error;
 use crate::pg::context::with_variable;
@@ -23,7 +21,7 @@ use std::rc::Rc;
 /// one commit has to merge it.
 const PENDING_KB: i32 = 64;
 
-/// Locks the table for writing, and checks that this runs no code of its owner.
+/// Locks the table for writing, and checks that a write would run no code of its owner.
 pub fn is_plain(table: Oid) -> bool {
     open_table::lock(table, &[]).is_plain
 }
@@ -32,16 +30,16 @@ pub fn is_plain(table: Oid) -> bool {
 #[derive(Clone, Copy)]
 pub enum DirectValue<'a> {
     Null,
-    /// Is read by the input function of the column's type.
+    /// Text that is parsed by the input function of the column's type.
     Text(&'a str),
     Bytes(&'a [u8]),
-    /// A container of [`crate::pg::rows::jsonb_format`].
+    /// The stored bytes of a `jsonb`, as [`crate::pg::rows::jsonb_format`] writes them.
     Jsonb(&'a [u8]),
     Number(i64),
     Time(pg_sys::TimestampTz),
 }
 
-/// The place of a row version that this transaction has locked.
+/// The `ctid` of a row version that this transaction has locked.
 #[derive(Clone, Copy)]
 pub struct LockedRow(pg_sys::ItemPointerData);
 
@@ -66,7 +64,7 @@ pub struct DirectTable<const COLUMNS: usize> {
 }
 
 impl<const COLUMNS: usize> DirectTable<COLUMNS> {
-    /// Opens an ordinary table to write these columns. The first one is the key of [`DirectTable::lock`].
+    /// Opens an ordinary table to write the columns `names`. The first is the primary key by which [`DirectTable::lock`] finds a row.
     pub fn open(table: Oid, names: &'static [&'static str; COLUMNS]) -> Self {
         let table = OpenTable::open(open_table::lock(table, &[]));
         DirectTable {
@@ -89,7 +87,7 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
         let Executor {
             target, state, new, ..
         } = self.table.executor;
-        // Made here, since `write` resets the memory of the row.
+        // Create the evaluator outside `write`, which would free it when it resets its per-row memory.
         let evaluator = (!self.layout.added.is_empty()).then(DefaultEvaluator::new);
         let default = |_, name: &str| {
             // SAFETY: the relation is open.
@@ -98,6 +96,7 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
                 .as_ref()?
                 .value(&ColumnDefault::of(&[table], name))
         };
+
         // SAFETY: `write` has filled the slot with a row of the table. The setting has no hook.
         self.write(row, default, || unsafe {
             let insert = || pg_sys::ExecSimpleRelationInsert(target, state, new);
@@ -109,7 +108,7 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
         });
     }
 
-    /// Replaces a locked row, at most once.
+    /// Updates a locked row. `place` then points to the old version, and must not be used again.
     pub fn update(&self, place: LockedRow, row: [DirectValue; COLUMNS]) {
         let Executor {
             target,
@@ -127,6 +126,7 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
                 read_values(found);
             }
         }
+
         // SAFETY: as above.
         let kept = |column: usize, _: &str| unsafe {
             (!*(*found).tts_isnull.add(column)).then(|| *(*found).tts_values.add(column))
@@ -142,7 +142,7 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
         });
     }
 
-    /// `added` returns the value of an added column, given its place and name.
+    /// Fills the slot `new` with `row`, and calls `store` to insert or update. `added` returns the value of a column that the application has added, given its position and name.
     fn write(
         &self,
         row: [DirectValue; COLUMNS],
@@ -222,8 +222,7 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
         }
     }
 
-    /// Counts a wait where all sessions can see it: as a sequential scan of the table's TOAST table, which nothing else scans.
-    /// An extension without shared memory has no counter of its own.
+    /// Counts a wait for a row lock in PostgreSQL's statistics, as a sequential scan of the table's TOAST table, which nothing else scans. Without shared memory, the extension has no other counter that all sessions can see.
     pub fn count_wait(&self) {
         let reading = pg_sys::AccessShareLock as pg_sys::LOCKMODE;
         // SAFETY: the TOAST table is open while the scan begins and ends. The scan reads no row.
@@ -238,12 +237,12 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
         }
     }
 
-    /// Returns a `bigint` of the row that was just locked. `column` counts among those of `open`.
+    /// Returns a `bigint` of the row that was just locked. `column` is an index into the names that were passed to `open`.
     pub fn number(&self, column: usize) -> i64 {
         self.value(column, pg_sys::INT8OID).value() as i64
     }
 
-    /// As [`DirectTable::number`], for a `bytea`.
+    /// Returns a `bytea` of the row that was just locked.
     pub fn bytes(&self, column: usize) -> Vec<u8> {
         // SAFETY: a bytea has a variable length.
         unsafe { varlena_bytes::of(self.value(column, pg_sys::BYTEAOID)) }.to_vec()
@@ -261,14 +260,13 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
         }
     }
 
-    /// Inserts the row unless another transaction does. That one's row is visible to `scan` as soon as it is written, so the
-    /// lock is short, and a transaction can insert any number of rows.
+    /// Inserts the row unless another transaction has inserted its key. An advisory lock covers the check and the insertion. It is released at once, because `scan` also sees uncommitted rows. So a transaction can insert any number of rows without filling the lock table.
     fn insert_once(&self, key: &str, row: [DirectValue; COLUMNS]) {
         // SAFETY: the relation is open.
         let table = unsafe { (*self.table.relation).rd_id };
         let turn = LockTarget::Row(table, FxBuildHasher.hash_one(key) as u32);
         advisory_lock::acquire(turn, pg_sys::ExclusiveLock);
-        // A scan can miss a row that moves to another page at that moment.
+        // Scan three times, because a scan can miss a row that a concurrent UPDATE moves to another page.
         if (0..3).all(|_| self.scan(key, |_, _| ()).is_none()) {
             self.insert(row);
             // SAFETY: makes the row visible to this transaction's next lock.
@@ -283,13 +281,14 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
     fn try_lock(&self, key: &str, if_busy: IfBusy) -> Attempt {
         let Executor { state, found, .. } = self.table.executor;
         let lock = |mut place: pg_sys::ItemPointerData, seen: &mut pg_sys::SnapshotData| {
-            // The snapshot names the running transactions that have written this version, or are replacing it.
+            // A dirty snapshot reports the running transaction that has written this row version in `xmin`, and the one that is replacing it in `xmax`.
             let is_uncommitted = seen.xmin != pg_sys::InvalidTransactionId;
             if if_busy == IfBusy::Skip
                 && (is_uncommitted || seen.xmax != pg_sys::InvalidTransactionId)
             {
                 return Attempt::Busy;
             }
+
             let policy = match if_busy {
                 IfBusy::Wait => pg_sys::LockWaitPolicy::LockWaitBlock,
                 IfBusy::Skip => pg_sys::LockWaitPolicy::LockWaitSkip,
@@ -301,6 +300,7 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
                     pg_sys::XactLockTableWait(seen.xmin, self.table.relation, &mut place, purpose);
                     return Attempt::Stale;
                 }
+
                 match pg_sys::table_tuple_lock(
                     self.table.relation,
                     &mut place,
@@ -319,6 +319,7 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
                 }
             }
         };
+
         let attempt = self.recall(key, lock).or_else(|| self.scan(key, lock));
         attempt.unwrap_or(Attempt::Missing)
     }
@@ -328,7 +329,7 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
         &places[FxBuildHasher.hash_one(key) as usize % places.len()]
     }
 
-    /// As [`DirectTable::scan`], if the row is still where this session has last updated it. That needs no index.
+    /// Looks for the row at the `ctid` of this session's last update, which saves an index scan. Passes that `ctid` to `read`, or returns `None` if the row is no longer there.
     fn recall<T>(
         &self,
         key: &str,
@@ -349,15 +350,15 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
             if !is_there {
                 return None;
             }
-            // An index scan does this too. Without it, the dead versions would fill the page.
+
+            // Prune the page, as an index scan would. Otherwise dead row versions would fill it.
             let page = (*found.cast::<pg_sys::BufferHeapTupleTableSlot>()).buffer;
             pg_sys::heap_page_prune_opt(relation, page);
         }
         Some(read(place, &mut dirty))
     }
 
-    /// Passes the place of the row to `read`, also if it is uncommitted. The scan runs backwards, because the latest version
-    /// usually lies last. So the dead versions that a long snapshot keeps cost nothing.
+    /// Finds the row by its primary key, even if it is uncommitted, and passes its `ctid` to `read`. The scan runs backwards, because the latest version is usually last. It thus avoids the dead versions that an old snapshot keeps.
     fn scan<T>(
         &self,
         key: &str,
@@ -378,11 +379,13 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
             if *(*(*index).rd_index).indkey.values.as_ptr() != number {
                 self.refuse("it has another primary key");
             }
+
             let mut equal = pg_sys::ScanKeyData::default();
             let (strategy, function) = (pg_sys::BTEqualStrategyNumber as u16, pg_sys::F_TEXTEQ);
             let key = key.into_datum()?;
             pg_sys::ScanKeyInit(&mut equal, number, strategy, function.into(), key);
             equal.sk_collation = *(*index).rd_indcollation;
+
             let mut dirty = dirty_snapshot();
             let dirty = &raw mut dirty;
             let scan = pg_sys::systable_beginscan_ordered(

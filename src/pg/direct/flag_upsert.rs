@@ -1,6 +1,6 @@
-//! Sets a flag in the side table of a mutual choice without starting an executor. The steps are those that `ExecInsert` takes
-//! for `INSERT … ON CONFLICT DO UPDATE`, so this interlocks with concurrent SQL. Where `ExecInsert` would try again after a
-//! conflict, this leaves the write to SQL.
+//! Records one person's choice of another without starting an executor. The internal table of a mutual choice has one row for each pair, with a boolean flag for each of the two people.
+//!
+//! The steps are those of `ExecInsert` for `INSERT … ON CONFLICT DO UPDATE`, so this interlocks with concurrent SQL. Where `ExecInsert` would retry after a conflict, the caller falls back to SQL. The test is `a_choice_without_an_executor_behaves_as_the_upsert_does`.
 
 use crate::pg::direct::open_table::{self, Executor, OpenTable};
 use crate::pg::query::snapshot;
@@ -24,7 +24,7 @@ pub fn set_flag(table: Oid, key: &[&DatumWithOid], flag: PairFlag) -> Option<boo
     let types = key.iter().map(|value| value.oid());
     // SAFETY: reads backend state.
     let has_snapshot = unsafe { pg_sys::ActiveSnapshotSet() };
-    // SQL raises the serialization failures of the stricter isolation levels.
+    // Fall back to SQL above READ COMMITTED, so that PostgreSQL raises any serialization failure.
     if snapshot::is_repeatable_read()
         || !has_snapshot
         || !described.allows_direct_insert()
@@ -32,6 +32,7 @@ pub fn set_flag(table: Oid, key: &[&DatumWithOid], flag: PairFlag) -> Option<boo
     {
         return None;
     }
+
     let (own, other) = match flag {
         PairFlag::Low => (key.len(), key.len() + 1),
         PairFlag::High => (key.len() + 1, key.len()),
@@ -45,6 +46,7 @@ pub fn set_flag(table: Oid, key: &[&DatumWithOid], flag: PairFlag) -> Option<boo
         found,
         ..
     } = table.executor;
+
     let mut result = None;
     // SAFETY: the values have the types of the table's columns. `found` pins the page of the locked row until `close`. A
     // plain table fires no trigger, so nothing reads the empty `EPQState`.
@@ -52,6 +54,7 @@ pub fn set_flag(table: Oid, key: &[&DatumWithOid], flag: PairFlag) -> Option<boo
         if !prepare(&table) {
             return;
         }
+
         let values = key.iter().map(|value| Some(value.datum()?.sans_lifetime()));
         open_table::fill(new, values.enumerate().chain([yes]));
         let mut existing = ItemPointerData::default();
@@ -65,6 +68,7 @@ pub fn set_flag(table: Oid, key: &[&DatumWithOid], flag: PairFlag) -> Option<boo
             &mut ItemPointerData::default(),
             null_mut(),
         );
+
         if is_missing {
             result = insert_speculatively(&table).then_some(false);
         } else if lock_row(&table, existing) {
@@ -78,6 +82,7 @@ pub fn set_flag(table: Oid, key: &[&DatumWithOid], flag: PairFlag) -> Option<boo
         }
         pg_sys::ExecClearTuple(new);
     });
+
     table.close();
     result
 }
@@ -95,6 +100,7 @@ fn prepare(table: &OpenTable) -> bool {
         if index.is_null() || !(*(*index).rd_index).indisprimary {
             return false;
         }
+
         let description = *(*target).ri_IndexRelationInfo;
         if (*description).ii_UniqueOps.is_null() {
             let caller = pg_sys::MemoryContextSwitchTo((*state).es_query_cxt);
@@ -118,9 +124,10 @@ unsafe fn insert_speculatively(table: &OpenTable) -> bool {
     // SAFETY: the calls and their order are those of ExecInsert. A table with a primary key has the constraints that
     // ExecConstraints expects. After an ERROR, the abort releases the insertion lock.
     unsafe {
-        // An error that only the second yes raised would reveal the first.
+        // Fail now if an UPDATE would fail for lack of a replica identity. An error that only the second person's choice raised would reveal that the first had chosen them.
         pg_sys::CheckCmdReplicaIdentity(relation, pg_sys::CmdType::CMD_UPDATE);
         pg_sys::ExecConstraints(target, new, state);
+
         let token = pg_sys::SpeculativeInsertionLockAcquire(transaction);
         let command = (*state).es_output_cid;
         pg_sys::table_tuple_insert_speculative(relation, new, command, 0, null_mut(), token);

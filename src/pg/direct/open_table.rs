@@ -1,5 +1,4 @@
-//! Opens a table for writing without SPI. The executor's state for a [plain](crate::pg::direct::plain) table is kept for the next
-//! transaction: to prepare its indexes costs more than to write a row.
+//! Opens a table for writing without SPI. A table is [plain](crate::pg::direct::plain) if writing it runs only PostgreSQL's built-in code. Its executor state is then kept for the next transaction, because preparing its indexes costs more than writing a row.
 
 use crate::error;
 use crate::pg::catalog;
@@ -17,7 +16,7 @@ use std::rc::Rc;
 
 const WRITING: pg_sys::LOCKMODE = pg_sys::RowExclusiveLock as pg_sys::LOCKMODE;
 
-/// Facts about a table that hold until it changes.
+/// The cached description of a table, valid until PostgreSQL invalidates the table.
 pub(in crate::pg) struct Described {
     table: Oid,
     owner: Oid,
@@ -28,12 +27,12 @@ pub(in crate::pg) struct Described {
     idle: CachedState<Executor>,
 }
 
-/// The columns of a table, divided into those that an engine writes and the others.
+/// The columns of a table, divided into those that a feature writes and the others.
 pub(in crate::pg) struct ColumnLayout {
     names: &'static [&'static str],
-    /// The place and type of each column in `names`.
+    /// The zero-based position and the type of each column in `names`.
     pub written: Vec<(usize, Oid)>,
-    /// The place and name of each other column.
+    /// The zero-based position and the name of each column that is not in `names`.
     pub added: Vec<(usize, String)>,
 }
 
@@ -43,7 +42,7 @@ impl Described {
         self.columns.iter().map(|(_, type_oid)| *type_oid)
     }
 
-    /// Returns false if an INSERT must run as SQL, which also raises the errors about rights.
+    /// Returns false if an INSERT must run as SQL, for example so that PostgreSQL applies row-level security or reports a missing privilege.
     pub fn allows_direct_insert(&self) -> bool {
         // SAFETY: reads the state of the session, and the catalog for a table that is locked.
         unsafe {
@@ -79,16 +78,17 @@ pub(in crate::pg) struct OpenTable {
     pub executor: Executor,
 }
 
-/// All of this lies in the memory of `state`.
+/// The executor state for writing one table. `target` and the slots are allocated in the memory context of `state`, and freed with it.
 pub(in crate::pg) struct Executor {
     pub state: *mut pg_sys::EState,
     pub target: *mut pg_sys::ResultRelInfo,
-    /// The row that is written, and the one that was read last.
+    /// The slot for the row to write.
     pub new: *mut pg_sys::TupleTableSlot,
+    /// The slot for the row that was last read or locked.
     pub found: *mut pg_sys::TupleTableSlot,
-    /// The places of the rows that were updated last, by the hashes of their keys. Any row may lie there now.
+    /// The `ctid`s of recently updated rows, indexed by a hash of their key. They are only hints: another row may be stored there by now.
     pub updated: [Cell<Option<pg_sys::ItemPointerData>>; 8],
-    /// Each index, with the addresses at which it and its columns were described when it was open last.
+    /// Each index, with the addresses of its relcache entry and tuple descriptor when it was last open. GIN's cached state points to them, and is discarded if they change.
     indexes: Vec<(Oid, Cell<Addresses>)>,
 }
 
@@ -97,8 +97,9 @@ type Addresses = (pg_sys::Relation, pg_sys::TupleDesc);
 /// Locks an ordinary table for writing, and describes it. No trigger of a plain table fires: the caller does the work of
 /// those that call the extension's functions `own_triggers`.
 pub(in crate::pg) fn lock(table: Oid, own_triggers: &[&str]) -> Rc<Cached<Described>> {
-    // This also reads the messages about changes to the table.
+    // Acquiring the lock also processes invalidations, so the cached description is current.
     table_lock::lock_for_writing(table);
+
     let describe = || {
         let relation = catalog::open_relation(table, WRITING);
         if !relation.is_table() {
@@ -121,13 +122,14 @@ pub(in crate::pg) fn lock(table: Oid, own_triggers: &[&str]) -> Rc<Cached<Descri
             idle: CachedState::default(),
         }
     };
+
     TABLES.with(|tables| tables.get(table, describe))
 }
 
-/// Stores a row with these values at their places, and NULL elsewhere.
+/// Stores `values` at their zero-based positions in the slot, and NULL in the other columns.
 ///
 /// # Safety
-/// The slot is empty. Each place is one of its columns, and each value has that column's type.
+/// The slot is empty. Each position is one of its columns, and each value has that column's type.
 pub(in crate::pg) unsafe fn fill(
     slot: *mut pg_sys::TupleTableSlot,
     values: impl Iterator<Item = (usize, Option<Datum>)>,
@@ -171,7 +173,7 @@ impl OpenTable {
         self.described.is_plain
     }
 
-    /// Returns the place and the type of a column, or raises 42703.
+    /// Returns the zero-based position and the type of a column, or raises 42703.
     fn column(&self, name: &str) -> (usize, Oid) {
         let mut columns = self.described.columns.iter().enumerate();
         match columns.find(|(_, column)| column.0 == name) {
@@ -203,6 +205,7 @@ impl OpenTable {
                     .collect(),
             })
         });
+
         self.described.layout.set(Some(layout.clone()));
         layout
     }
@@ -244,7 +247,7 @@ impl OpenTable {
         }
     }
 
-    /// Runs `write` in the memory of one row.
+    /// Runs `write` in the executor's per-tuple memory context, and resets that afterwards.
     pub fn write_row(&self, write: impl FnOnce()) {
         pgrx::check_for_interrupts!();
         let state = self.executor.state;
@@ -280,7 +283,7 @@ impl OpenTable {
         // SAFETY: `open` made each of these. With its indexes closed and its slots empty, an executor holds memory only.
         unsafe {
             if self.is_plain() {
-                // The commit releases the locks for less.
+                // Close the indexes but keep their locks, which are cheaper to release at the commit.
                 for i in 0..self.executor.indexes.len() {
                     let index = (*target).ri_IndexRelationDescs.add(i).replace(null_mut());
                     if !index.is_null() {
@@ -296,6 +299,7 @@ impl OpenTable {
                 pg_sys::ExecResetTupleTable((*state).es_tupleTable, false);
                 pg_sys::FreeExecutorState(state);
             }
+
             pg_sys::table_close(self.relation, pg_sys::NoLock as pg_sys::LOCKMODE);
             pg_sys::CommandCounterIncrement();
         }
@@ -314,17 +318,19 @@ impl Executor {
             let target: *mut pg_sys::ResultRelInfo =
                 pg_sys::palloc0(size_of::<pg_sys::ResultRelInfo>()).cast();
             pg_sys::InitResultRelInfo(target, relation, 0, null_mut(), 0);
-            // No trigger may fire in the pre-commit callback. One that is found there is younger than the work it would see.
+            // Skip the triggers of a plain table, whose work the caller does. Also skip them in the pre-commit callback, where none may fire. A trigger that is found there was created after this write was requested.
             if is_plain || deferred::is_over() {
                 (*target).ri_TrigDesc = null_mut();
             }
             pg_sys::ExecOpenIndices(target, false);
             pg_sys::MakePerTupleExprContext(state);
+
             let columns = pg_sys::CreateTupleDescCopyConstr((*relation).rd_att);
             let slot = |kind| pg_sys::ExecInitExtraTupleSlot(state, columns, kind);
             let new = slot(&raw const pg_sys::TTSOpsHeapTuple);
             let found = slot(pg_sys::table_slot_callbacks(relation));
             pg_sys::MemoryContextSwitchTo(caller);
+
             let indexes = (0..(*target).ri_NumIndices as usize).map(|i| {
                 let index = *(*target).ri_IndexRelationDescs.add(i);
                 ((*index).rd_id, Cell::new((index, (*index).rd_att)))
@@ -340,7 +346,7 @@ impl Executor {
         }
     }
 
-    /// Opens the indexes again, but for partial ones whose predicate is compiled.
+    /// Reopens the indexes of a cached executor. A partial index whose predicate is already compiled stays closed until a row matches it.
     ///
     /// # Safety
     /// The executor was made for this relation, which is open for writing and has not changed since.

@@ -17,17 +17,17 @@ const CHANGING: [u32; 7] = [
     pg_sys::F_TRANSACTION_TIMESTAMP,
 ];
 
-/// These are plain only for some arguments. So an engine's statement may call them, but not a table's definition.
+/// Functions that are plain only for some arguments: `to_jsonb` can call the cast of a user's type. Our own statements may use them, but a table's defaults, constraints and indexes may not.
 const OF_ENGINES: [u32; 3] = [
     pg_sys::F_CONVERT_TO,
     pg_sys::F_JSONB_BUILD_ARRAY_ANY,
     pg_sys::F_TO_JSONB,
 ];
 
-/// The author of an expression.
+/// Who wrote an expression: the extension, which may call a few more functions, or a table's owner.
 #[derive(Clone, Copy, PartialEq)]
 pub(in crate::pg) enum Author {
-    /// It sets a safe search path if an argument has a type that is not PostgreSQL's own.
+    /// The extension. Its code sets a safe search path if an argument's type is not built in.
     Engine,
     Owner,
 }
@@ -93,8 +93,7 @@ unsafe extern "C-unwind" fn is_other_function(function: Oid, author: *mut c_void
         || OF_ENGINES.contains(&function.to_u32()) && Author::Engine == author)
 }
 
-/// Checks columns, defaults, constraints, rules, triggers and indexes. Triggers that call one of the extension's functions
-/// `own_triggers` do not count. Reading an index can run code of the table's owner.
+/// Checks that a table's columns, defaults, constraints and indexes are plain, that it is no partition, and that it has no rule and no trigger that a direct write would fire. Triggers that call the extension's functions `own_triggers` are ignored. Reading an index can run code of the table's owner.
 ///
 /// # Safety
 /// The relation is an ordinary table, open, and locked for writing.
@@ -109,6 +108,7 @@ pub(in crate::pg) unsafe fn is_plain_table(
         let is_plain_column = |column: &pg_sys::FormData_pg_attribute| {
             column.attisdropped || is_builtin(column.atttypid) && column.attgenerated == 0
         };
+
         let trees = (*(*relation).rd_att).constr.as_ref().map(|all| {
             let checks = (0..all.num_check as usize).map(|i| (*all.check.add(i)).ccbin);
             let defaults = (0..all.num_defval as usize).map(|i| (*all.defval.add(i)).adbin);
@@ -118,6 +118,7 @@ pub(in crate::pg) unsafe fn is_plain_table(
                 .map(|text| read(text))
                 .collect::<Vec<_>>()
         });
+
         let functions = (*relation).trigdesc.as_ref().map(|all| {
             let all = std::slice::from_raw_parts(all.triggers, all.numtriggers as usize);
             all.iter()
@@ -131,6 +132,7 @@ pub(in crate::pg) unsafe fn is_plain_table(
                 && text(pg_sys::get_func_name(function))
                     .is_some_and(|name| own_triggers.contains(&name.as_str()))
         };
+
         (*relation).rd_rules.is_null()
             && !(*(*relation).rd_rel).relispartition
             && table.tuple_desc().iter().all(is_plain_column)
@@ -145,15 +147,14 @@ pub(in crate::pg) unsafe fn is_plain_table(
     }
 }
 
-/// Checks whether a trigger is for an INSERT, or for each row of an UPDATE. No other write goes without SQL.
+/// Checks whether a trigger is for an INSERT, or for each row of an UPDATE. Other triggers do not matter, because we bypass SQL only for those writes.
 fn fires(trigger: &pg_sys::Trigger) -> bool {
     let has = |flag: u32| trigger.tgtype as u32 & flag != 0;
     has(pg_sys::TRIGGER_TYPE_INSERT)
         || has(pg_sys::TRIGGER_TYPE_UPDATE) && has(pg_sys::TRIGGER_TYPE_ROW)
 }
 
-/// Other methods than B-tree and GIN keep more than memory from one row to the next. An index that is being built
-/// concurrently is not plain until it is valid.
+/// Checks whether an index is a plain B-tree or GIN index. The state that other access methods keep between rows is more than memory, so it cannot be cached. An index that is being built concurrently is not plain until it is valid.
 unsafe fn is_plain_index(index: Oid) -> bool {
     let lock = pg_sys::RowExclusiveLock as pg_sys::LOCKMODE;
     // SAFETY: the index is open while it is read.

@@ -1,4 +1,4 @@
-//! Reads a query portion by portion, all under the snapshot with which it was opened.
+//! Reads a query's result in batches, all under the snapshot with which it was opened.
 
 use super::executor::{connect, parameter_list, without_jit};
 use super::record::{Receiver, Record};
@@ -12,7 +12,7 @@ use std::ffi::{CStr, CString};
 pub struct Cursor(Option<CString>);
 
 impl Cursor {
-    /// Parses and plans the query with a pinned search path.
+    /// Parses and plans the query with `search_path = pg_catalog, pg_temp`.
     pub fn open(sql: &str, arguments: &[DatumWithOid]) -> Cursor {
         let sql = CString::new(sql).unwrap_or_default();
         let _path = context::apply(&[SAFE_SEARCH_PATH]);

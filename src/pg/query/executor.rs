@@ -40,12 +40,12 @@ pub fn connect<T>(work: impl FnOnce(&Connection) -> T) -> T {
 }
 
 impl Connection {
-    /// As [`crate::pg::query::execute`], in this connection.
+    /// Runs a statement that writes or locks, under a new snapshot. Returns its row count.
     pub fn execute(&self, query: impl Query, arguments: &[DatumWithOid]) -> usize {
         Snapshot::PerQuery.run(|| self.stream(&query, arguments, &mut |_| ()))
     }
 
-    /// As [`crate::pg::query::for_each`], in this connection. Returns the number of rows.
+    /// Passes each row to `read` as the executor produces it. Returns the number of rows.
     pub fn for_each(
         &self,
         query: impl Query,
@@ -55,7 +55,7 @@ impl Connection {
         self.stream(&query, arguments, &mut read)
     }
 
-    /// As [`execute_on_latest`], in this connection and with the current search path.
+    /// Runs a statement with the current search path, under a snapshot that shows every commit so far. Returns its row count.
     pub fn execute_unpinned_on_latest(&self, sql: &str, arguments: &[DatumWithOid]) -> usize {
         let sql = CString::new(sql).unwrap_or_default();
         let mut types: Vec<_> = arguments.iter().map(DatumWithOid::oid).collect();

@@ -16,8 +16,7 @@
 //! | [`Unpinned`] | made for this call's arguments | unchanged |
 //! | `&`[`Statement`] | generic, kept with the statement | pinned, unless [`Statement::unpinned`] |
 //!
-//! A statement that reads transition tables runs in the [`Connection`] that they are registered
-//! with. A [`Cursor`] reads a large result in portions. No query is JIT-compiled.
+//! A statement that reads transition tables runs in the [`Connection`] that they are registered with. A [`Cursor`] reads a large result in batches. No query is JIT-compiled.
 
 mod cursor;
 mod executor;
@@ -87,7 +86,7 @@ pub fn execute(query: impl Query, arguments: &[DatumWithOid]) -> usize {
     Snapshot::PerQuery.run(|| executor::stream(&query, arguments, &mut |_| ()))
 }
 
-/// As [`execute`], for one or more DDL statements. Hides notices such as "does not exist, skipping".
+/// Runs one or more DDL statements. Hides notices such as "does not exist, skipping".
 pub fn execute_ddl(sql: &str) {
     let settings = [SAFE_SEARCH_PATH, (c"client_min_messages", "warning")];
     with_settings(&settings, || execute(Uncached(sql), &[]));

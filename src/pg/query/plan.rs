@@ -1,6 +1,6 @@
-//! A kept plan that is made again when one of its tables has grown.
+//! A cached plan that is replanned when one of its tables has grown.
 //!
-//! PostgreSQL keeps a generic plan until the next ANALYZE. A plan for a small table reads all of it, also after a load.
+//! PostgreSQL keeps a generic plan until the next ANALYZE. The sequential scan that suits a small table would therefore still be used after a bulk load. This is needed until PostgreSQL replans when a table grows. The test is `a_kept_plan_suits_the_size_of_statement_and_table`.
 
 use crate::pg::context::with_settings;
 use crate::pg::unwinding::garbage::{self, Garbage};
@@ -11,15 +11,15 @@ use std::time::{Duration, Instant};
 
 pub struct Plan {
     prepared: pg_sys::SPIPlanPtr,
-    /// The plan's small tables, with their pages after its first run.
+    /// The plan's small tables, each with its size in pages after the plan's first run.
     small_tables: Cell<Option<Vec<(pg_sys::Oid, u32)>>>,
-    /// The number of the generic plan that [`Plan::make_under`] made last.
+    /// `CachedPlan.generation` of the last plan that [`Plan::make_under`] built. Another value means that PostgreSQL has replanned without our planner settings.
     generation: Cell<Option<i32>>,
 }
 
-/// A faster run has read no large table, and is not worth a look at the tables.
+/// After a run that is faster than this, table sizes are not checked: it scanned no large table.
 const FAST: Duration = Duration::from_micros(200);
-/// A table of more pages already has the plan of a large one.
+/// Tables with at least this many pages are not watched, because their plan already suits a large table.
 const SMALL: u32 = 4096;
 
 impl Plan {
@@ -42,7 +42,7 @@ impl Plan {
         }
     }
 
-    /// Passes the plan to `execute`. Invalidates it afterwards if a table has doubled.
+    /// Passes the plan to `execute`. After a slow run, invalidates it if a small table has more than doubled.
     pub fn run<T>(&self, execute: impl FnOnce(pg_sys::SPIPlanPtr) -> T) -> T {
         let start = Instant::now();
         let result = execute(self.prepared);

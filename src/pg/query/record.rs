@@ -55,7 +55,7 @@ impl Record<'_> {
             .unwrap_or_else(|| error::raise(error::unexpected_null(column)))
     }
 
-    /// Copies an array of numbers at once, which is faster than reading a `Vec`. NULL and an array with a NULL have none.
+    /// Copies an array of numbers at once, which is faster than reading a `Vec`. The result is empty if the array is NULL or contains a NULL.
     pub fn numbers<T>(&self, column: usize) -> Vec<T>
     where
         T: Scalar + UnboxDatum + IntoDatum + Copy + 'static,
@@ -122,6 +122,7 @@ pub(in crate::pg) unsafe fn output(value: pg_sys::Datum, type_oid: pg_sys::Oid) 
         if let Some(Ok(text)) = printed.map(String::from_utf8) {
             return text;
         }
+
         pg_sys::getTypeOutputInfo(type_oid, &mut function, &mut is_varlena);
         let text = pg_sys::OidOutputFunctionCall(function, value);
         let length = CStr::from_ptr(text).count_bytes() as i32;
@@ -174,7 +175,7 @@ unsafe fn column_types(descriptor: pg_sys::TupleDesc) -> Vec<pg_sys::Oid> {
     columns.iter().map(|column| column.atttypid).collect()
 }
 
-/// A destination of rows. PostgreSQL knows its first field only.
+/// A `DestReceiver` that passes each row to a closure. `callbacks` must be the first field, because PostgreSQL treats a pointer to this struct as a pointer to that field.
 #[repr(C)]
 pub struct Receiver<'a> {
     callbacks: pg_sys::DestReceiver,
@@ -242,9 +243,11 @@ unsafe extern "C-unwind" fn receive(
                 pg_sys::ALLOCSET_DEFAULT_MAXSIZE as usize,
             );
         }
+
         if ((*slot).tts_nvalid as usize) < types.len() {
             pg_sys::slot_getsomeattrs_int(slot, types.len() as i32);
         }
+
         let executor = pg_sys::MemoryContextSwitchTo(*of_row);
         read(&Record {
             descriptor: (*slot).tts_tupleDescriptor,

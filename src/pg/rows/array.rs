@@ -9,9 +9,10 @@ pub fn of<T: IntoDatum>(elements: impl Iterator<Item = T>) -> DatumWithOid<'stat
         .map(IntoDatum::into_datum)
         .map(|value| (value.unwrap_or(pg_sys::Datum::null()), value.is_none()))
         .unzip();
-    // PostgreSQL refuses this count before it reads an element.
+    // Saturating is safe: PostgreSQL rejects `i32::MAX` elements before it reads any.
     let mut count = i32::try_from(values.len()).unwrap_or(i32::MAX);
     let (element, mut length, mut by_value, mut alignment) = (T::type_oid(), 0, false, 0);
+
     // SAFETY: both lists have `count` entries of the element's type, which construct_md_array copies.
     unsafe {
         pg_sys::get_typlenbyvalalign(element, &mut length, &mut by_value, &mut alignment);

@@ -21,10 +21,10 @@ pub enum RowSide {
     New,
 }
 
-/// One row, before and after its change. Methods name a column by its place in `columns`.
+/// One row, before and after its change. The methods' argument `place` is an index into `columns`.
 pub struct ChangedRow<'a> {
     columns: &'a [StoredColumn],
-    /// A slot for each side. That of a missing side is NULL.
+    /// The slots of the old and the new row. The first is NULL for an INSERT, the second for a DELETE.
     slots: [*mut pg_sys::TupleTableSlot; 2],
 }
 
@@ -56,7 +56,8 @@ pub fn each_changed_row(
             .flatten()
             .map(|(rows, ..)| unguarded::tuplestore_tuple_count(*rows));
         let count = counts.min().unwrap_or(0);
-        // A single row uses the trigger's memory. After an ERROR, this memory goes with that, its parent.
+
+        // Several rows get a memory context that is reset after each. A single row uses the trigger's. After an ERROR, PostgreSQL deletes the new context with its parent, so Rust must not drop it.
         let mut of_row = ManuallyDrop::new(
             (count > 1).then(|| PgMemoryContexts::new("community_core changed row")),
         );
@@ -73,6 +74,7 @@ pub fn each_changed_row(
             pg_sys::MemoryContextSwitchTo(caller);
             of_row.iter_mut().for_each(|memory| memory.reset());
         }
+
         for &(_, _, slot) in readers.iter().flatten() {
             pg_sys::ExecDropSingleTupleTableSlot(slot);
         }
@@ -95,7 +97,7 @@ impl ChangedRow<'_> {
         unsafe { DatumWithOid::new(self.value(side, place), self.columns[place].type_oid) }
     }
 
-    /// Returns the uncompressed bytes of a value of variable length, without reading it. Other values and NULL have none.
+    /// Returns the uncompressed size of a variable-length value in bytes, without detoasting it. Returns `None` for NULL and for fixed-length types.
     pub fn size(&self, side: RowSide, place: usize) -> Option<usize> {
         let value = self
             .value(side, place)
@@ -104,7 +106,7 @@ impl ChangedRow<'_> {
         Some(unsafe { pg_sys::toast_raw_datum_size(value) })
     }
 
-    /// Checks whether an UPDATE changed the bytes of a value. Reads no value that is stored as it was.
+    /// Checks whether an UPDATE changed the bytes of a value. An unchanged TOAST pointer is not followed.
     pub fn is_changed(&self, place: usize) -> bool {
         let (column, old, new) = (
             self.columns[place],
@@ -124,8 +126,7 @@ impl ChangedRow<'_> {
         !is_same(column, old, new)
     }
 
-    /// Returns the columns as `to_jsonb` would, with its size. `places` are in the order of `jsonb` keys. `replace` can
-    /// give a column another value.
+    /// Returns the columns at the indexes `places` as a `jsonb` object, as `to_jsonb` would, and its size in bytes. `places` must be in the order of `jsonb` keys. `replace` can override a value.
     pub fn image(
         &self,
         side: RowSide,
@@ -152,6 +153,7 @@ impl ChangedRow<'_> {
                     value,
                 ));
             }
+
             let image = jsonb_format::object(&members);
             let size = image.len() + pg_sys::VARHDRSZ;
             (
@@ -184,6 +186,7 @@ unsafe fn json_value<'a>(value: Option<Datum>, type_oid: pg_sys::Oid) -> JsonbEl
                 return number(plain);
             }
         }
+
         match type_oid {
             pg_sys::BOOLOID => JsonbElement::Bool(value.value() != 0),
             pg_sys::INT2OID | pg_sys::INT4OID | pg_sys::INT8OID => {
@@ -213,6 +216,7 @@ unsafe fn json_value<'a>(value: Option<Datum>, type_oid: pg_sys::Oid) -> JsonbEl
                     ..Default::default()
                 };
                 call.xpr.type_ = pg_sys::NodeTag::T_FuncExpr;
+
                 let mut function = pg_sys::FmgrInfo::default();
                 pg_sys::fmgr_info(pg_sys::F_TO_JSONB.into(), &mut function);
                 function.fn_expr = (&raw mut call).cast();

@@ -33,6 +33,7 @@ impl CheckConstraint {
                 })
                 .collect::<Vec<_>>()
         };
+
         stored
             .iter()
             .map(|[name, tree]| CheckConstraint {
@@ -59,6 +60,7 @@ impl CheckConstraint {
                     memory,
                 )
             });
+
             let context = pg_sys::CreateStandaloneExprContext();
             (*context).ecxt_scantuple = if data.tg_newtuple.is_null() {
                 data.tg_trigslot

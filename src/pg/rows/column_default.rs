@@ -10,8 +10,7 @@ pub enum ColumnDefault {
 }
 
 impl ColumnDefault {
-    /// The planned default of a column in the first of the tables that gives it one. It lies in the current memory context.
-    /// A generated column has none: its expression reads a row, which an [`DefaultEvaluator`] lacks.
+    /// Plans the default of column `name`, from the first of `tables` that defines one, in the current memory context. A generated column gives NULL, because its expression reads a row, which a [`DefaultEvaluator`] lacks.
     pub fn of(tables: &[PgRelation], name: &str) -> ColumnDefault {
         let columns: Vec<_> = tables
             .iter()
@@ -21,14 +20,16 @@ impl ColumnDefault {
                 Some((table, *column))
             })
             .collect();
+
         let has_default =
             |column: &pg_sys::FormData_pg_attribute| column.atthasdef || column.attidentity != 0;
         let found = columns.iter().find(|(_, column)| has_default(column));
-        // Without one, the column's domain can have a default.
+        // If no table defines a default, use the first column, whose domain may have one.
         let found = found.or(columns.first());
         let Some((relation, column)) = found.filter(|(_, column)| column.attgenerated == 0) else {
             return ColumnDefault::Constant(None);
         };
+
         // SAFETY: the relation is open and has the column. The planned tree belongs to this memory context,
         // and a Const node holds its value there.
         unsafe {

@@ -9,7 +9,7 @@ use pgrx::pg_sys::{self, Datum, Oid};
 use std::cmp::Ordering;
 
 pub struct ColumnOrder {
-    /// The lower and the higher column, each with its type modifier.
+    /// The columns for the smaller and for the larger value, each with its type modifier.
     columns: [(StoredColumn, i32); 2],
     /// The function of `high < low`.
     is_reversed: Oid,
@@ -25,7 +25,7 @@ impl ColumnOrder {
         let ordered = operators::find(low.type_oid, high.type_oid, pg_sys::BTLessStrategyNumber)?;
         Some(ColumnOrder {
             columns: [low, high].map(|column| (stored_column(column), column.type_mod)),
-            // SAFETY: a look-up of an operator that exists.
+            // SAFETY: a lookup of an operator that exists.
             is_reversed: unsafe { pg_sys::get_opcode(less) },
             // SAFETY: as above.
             is_ordered: unsafe { pg_sys::get_opcode(ordered) },
@@ -56,7 +56,7 @@ impl ColumnOrder {
         })
     }
 
-    /// Puts the smaller value into the lower column. The row belongs to the columns' table.
+    /// Swaps the two values if the first column has the larger one. `row` must belong to the columns' table.
     pub fn sort(&self, row: &mut TriggerTuple) {
         let [low, high] = self.columns;
         let (Some(a), Some(b)) = (row.value(low.0), row.value(high.0)) else {

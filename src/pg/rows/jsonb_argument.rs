@@ -23,6 +23,7 @@ impl JsonbArgument {
         if !self.is_within(usize::MAX, limit) {
             error::raise(error::too_many_digits(limit));
         }
+
         // SAFETY: without a buffer, the function returns a NUL-terminated string in the current memory context.
         let text = unsafe {
             CStr::from_ptr(pg_sys::JsonbToCString(
@@ -41,7 +42,7 @@ impl JsonbArgument {
         utf8::from_server(text.to_bytes())
     }
 
-    /// Checks the levels of nesting, and the digits that all numbers print. `1e131071` takes only a few bytes until then.
+    /// Checks that the document has at most `levels` levels of nesting, and that its numbers print as at most `digits` characters in total. `1e131071` is stored in a few bytes, but prints 131,072.
     pub fn is_within(&self, levels: usize, digits: usize) -> bool {
         use pg_sys::JsonbIteratorToken::*;
         let mut depth = 0;

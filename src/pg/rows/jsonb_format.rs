@@ -1,5 +1,4 @@
-//! Writes and prints the stored form of `jsonb`, which costs a fraction of PostgreSQL's general functions. `utils/jsonb.h`
-//! describes that form, and pg_upgrade keeps it the same in every version.
+//! Writes and prints the stored form of `jsonb`. PostgreSQL's general functions allocate memory for each value, which slows the auditing of wide rows. `utils/jsonb.h` describes the form, and pg_upgrade requires it to stay the same in every version. The test is `recorded_rows_are_what_to_jsonb_makes_of_them_in_utc`.
 //!
 //! A container has a header, an entry with the kind and length of each child, and then the children's bytes. The children
 //! of an object are its keys, followed by its values.
@@ -11,7 +10,7 @@ const OBJECT: u32 = 0x2000_0000;
 const ARRAY: u32 = 0x4000_0000;
 /// The bits of a header with the count, and those of an entry with the length.
 const SIZE: u32 = 0x0FFF_FFFF;
-/// The entry has the end of its child in the place of the length, as every 32nd does.
+/// Marks an entry that stores its child's end offset instead of its length, as every 32nd does.
 const HAS_END: u32 = 0x8000_0000;
 
 #[derive(Clone, Copy, PartialEq)]
@@ -45,7 +44,7 @@ pub fn array<'a>(elements: impl ExactSizeIterator<Item = JsonbElement<'a>>) -> V
 
 struct ContainerWriter {
     bytes: Vec<u8>,
-    /// The place of the first child.
+    /// The offset in `bytes` of the first child's content.
     start: usize,
     written: usize,
 }
@@ -71,12 +70,14 @@ impl ContainerWriter {
             JsonbElement::Null => (4, 1, &[]),
             JsonbElement::Container(container) => (5, 4, container),
         };
+
         let before = self.bytes.len();
         self.bytes.resize(before.next_multiple_of(alignment), 0);
         self.bytes.extend_from_slice(content);
         if self.bytes.len() > SIZE as usize {
             error::raise(error::audit::large_image(SIZE));
         }
+
         let size = match self.written % 32 {
             0 => HAS_END | (self.bytes.len() - self.start) as u32,
             _ => (self.bytes.len() - before) as u32,
@@ -187,6 +188,7 @@ fn print_number(number: &[u8], text: &mut Vec<u8>) -> Option<()> {
     if word(number, 0)? as usize != number.len() << 2 || header & 0xC000 != 0x8000 {
         return None;
     }
+
     let scale = i32::from((header >> 7) & 0x3F);
     let weight = i32::from(header & 0x3F) - i32::from(header & 0x40);
     let digit = |power: i32| {
@@ -196,6 +198,7 @@ fn print_number(number: &[u8], text: &mut Vec<u8>) -> Option<()> {
             .map_or(0, |group| u16::from_ne_bytes(*group));
         b'0' + (group / [1, 10, 100, 1000][power.rem_euclid(4) as usize] % 10) as u8
     };
+
     if header & 0x2000 != 0 {
         text.push(b'-');
     }

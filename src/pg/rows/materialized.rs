@@ -1,5 +1,7 @@
 //! Returns the rows of a set-returning function in one tuplestore, under the description that the executor has already built.
 //! pgrx's `TableIterator` reads that description from the catalog again in each call.
+//!
+//! This is needed until pgrx uses the executor's description. The test is `a_history_is_returned_in_every_position_of_a_query`.
 
 use crate::error;
 use pgrx::callconv::RetAbi;
@@ -39,12 +41,14 @@ unsafe impl<Row: IntoHeapTuple> RetAbi for TableIterator<'_, Row> {
             }) else {
                 error::raise(error::set_not_accepted())
             };
+
             let is_scrollable = result.allowedModes & SFRM_Materialize_Random as i32 != 0;
             let mut of_row = PgMemoryContexts::new("community_core returned row");
             let caller = pg_sys::MemoryContextSwitchTo((*result.econtext).ecxt_per_query_memory);
             result.returnMode = SFRM_Materialize;
             result.setResult =
                 pg_sys::tuplestore_begin_heap(is_scrollable, false, pg_sys::work_mem);
+
             pg_sys::MemoryContextSwitchTo(of_row.value());
             for row in rows.0 {
                 pgrx::check_for_interrupts!();

@@ -1,16 +1,16 @@
-//! Refuses a MERGE that moves a row to another partition past the statement triggers.
+//! Refuses a MERGE that moves a row to another partition without the statement triggers seeing it.
 //!
 //! An UPDATE puts a moved row into its own transition tables. A MERGE puts it into those of DELETE and INSERT, whose
 //! statement triggers fire only if the MERGE has these actions. No trigger is told which command is running. So the triggers
 //! of a statement collect evidence, in the order in which they fire:
 //!
-//! 1. BEFORE INSERT notes that the statement has an INSERT action.
-//! 2. The AFTER DELETE row trigger of a partition notes a hash of each row that has left it.
-//! 3. AFTER DELETE notes that the statement also has a DELETE action.
+//! 1. BEFORE INSERT records that the statement has an INSERT action.
+//! 2. The AFTER DELETE row trigger of a partition records a hash of each row that has left it.
+//! 3. AFTER DELETE records that the statement also has a DELETE action.
 //! 4. AFTER UPDATE looks for the moved rows among its old rows, unless the statement has both actions.
-//! 5. AFTER INSERT drops the note of step 1.
+//! 5. AFTER INSERT drops the record of step 1.
 //!
-//! Several engines may repeat each step.
+//! Several features may repeat each step. All this is needed until MERGE reports a moved row as UPDATE does. The test is `a_merge_that_would_lose_a_moved_row_is_refused`.
 
 use crate::error;
 use crate::pg::catalog::{self, lookup};
@@ -24,7 +24,7 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 /// A statement of the transaction, and a table that it writes.
 type StatementWrite = (CommandId, Oid);
 
-/// A failed statement leaves its notes behind. No later statement of the transaction has its number.
+/// The evidence that the transaction's triggers have collected. That of a failed statement remains, which is harmless because no later statement has the same command id.
 #[derive(Default)]
 struct Notes {
     transaction: Option<TransactionId>,
@@ -38,7 +38,7 @@ backend_state! {
     static NOTES: RefCell<Notes> = RefCell::default();
 }
 
-/// Takes the step of this trigger. Returns true if the trigger exists for that step alone.
+/// Performs the step of the heading's list that matches this trigger's event. Returns true for the triggers of steps 1 and 2, which have no other work.
 pub fn watch(trigger: &PgTrigger) -> bool {
     use pg_sys::{TRIGGER_EVENT_BEFORE, TRIGGER_EVENT_OPMASK};
     let data = trigger.trigger_data();
@@ -48,6 +48,7 @@ pub fn watch(trigger: &PgTrigger) -> bool {
         note_if_moved(trigger, &table);
         return true;
     }
+
     if table.is_partitioned_table() {
         let is_before = data.tg_event & TRIGGER_EVENT_BEFORE != 0;
         match (is_before, data.tg_event & TRIGGER_EVENT_OPMASK) {
@@ -64,6 +65,7 @@ pub fn watch(trigger: &PgTrigger) -> bool {
             _ => (),
         }
     }
+
     is(pg_sys::TRIGGER_TYPE_BEFORE | pg_sys::TRIGGER_TYPE_INSERT)
 }
 
@@ -86,7 +88,7 @@ fn with_notes<T>(table: &PgRelation, work: impl FnOnce(&mut Notes, StatementWrit
 }
 
 fn note_if_moved(trigger: &PgTrigger, partition: &PgRelation) {
-    /// `MovedPartitionsOffsetNumber`, which a moved row has in the place of a link to its next version.
+    /// `MovedPartitionsOffsetNumber`, which a moved row has in `t_ctid` instead of a link to its next version.
     const MOVED: pg_sys::OffsetNumber = 0xfffd;
     let data = trigger.trigger_data();
     // SAFETY: a row trigger has its row as a heap tuple, and in a slot of the partition.
@@ -112,10 +114,12 @@ fn require_moved_rows(trigger: &PgTrigger, table: &PgRelation) {
         let moved = writes.iter().filter_map(|write| notes.moved.remove(write));
         moved.flatten().collect()
     });
+
     let old_rows = trigger.trigger_data().tg_oldtable;
     if is_complete || missing.is_empty() || old_rows.is_null() {
         return;
     }
+
     // SAFETY: the transition table holds rows of the trigger's table. After an ERROR the abort releases the slot.
     unsafe {
         let slot = start_reading(trigger, old_rows);
@@ -125,6 +129,7 @@ fn require_moved_rows(trigger: &PgTrigger, table: &PgRelation) {
         }
         pg_sys::ExecDropSingleTupleTableSlot(slot);
     }
+
     if !missing.is_empty() {
         error::raise(error::merge_moves_row(&catalog::qualified_name(table)));
     }

@@ -1,6 +1,6 @@
 //! Finds the columns that a foreign key's SET NULL, SET DEFAULT or CASCADE has to change.
 //!
-//! PostgreSQL does not tell a trigger that an action fired it. The rows do: the old values refer to a row that is gone.
+//! PostgreSQL does not tell a trigger that a referential action fired it. We infer that when the old values reference a key that no longer exists.
 
 use crate::pg::catalog::constraints::{self, ForeignKey};
 use crate::pg::catalog::trigger_cache::{Cacheable, TriggerCache};
@@ -71,6 +71,7 @@ impl ReferenceQuery {
             columns(table, &key.columns)?,
             columns(&referenced, &key.referenced_columns)?,
         );
+
         let conditions = key.operators.iter().enumerate().map(|(i, operator)| {
             let (left, right) = (quote_ident(&other[i].name), format!("${}", i + 1));
             operators::clause(
@@ -85,6 +86,7 @@ impl ReferenceQuery {
             catalog::qualified_name(&referenced),
             Vec::from_iter(conditions).join(" AND ")
         );
+
         Some(ReferenceQuery {
             columns: own.iter().map(catalog::stored_column).collect(),
             owner: catalog::owner(&referenced),
@@ -92,7 +94,7 @@ impl ReferenceQuery {
         })
     }
 
-    /// Reads the referenced table as its owner, as the foreign key does.
+    /// Checks whether `row` references a key that no longer exists. Reads the referenced table as its owner, as the foreign key does.
     fn misses(&self, row: &TriggerTuple) -> bool {
         row.arguments(&self.columns).is_some_and(|key| {
             let find = || query::execute(&self.statement, &key);

@@ -1,5 +1,4 @@
-//! Finds out whether an inserted row has taken over the key of another. A foreign key with NO ACTION then keeps the rows
-//! that referred to the former one.
+//! Detects that an inserted row reuses the key of a deleted or updated row. If post 1 is deleted and inserted again before a NO ACTION foreign key is checked, the new post keeps the old likes.
 
 use crate::pg::catalog;
 use pgrx::pg_sys::{self, Oid};
@@ -12,7 +11,8 @@ pub fn is_reused(trigger: &PgTrigger, index: Oid) -> bool {
     if !may_have_removed_rows(table.oid()) {
         return false;
     }
-    // REINDEX CONCURRENTLY replaces the index beside writers.
+
+    // REINDEX CONCURRENTLY may have replaced the index meanwhile. Assume a reused key then.
     let Some(index) = catalog::try_open(index, pg_sys::AccessShareLock as pg_sys::LOCKMODE) else {
         return true;
     };
@@ -29,6 +29,7 @@ pub fn is_reused(trigger: &PgTrigger, index: Oid) -> bool {
         }) else {
             return true;
         };
+
         let mut keys = vec![pg_sys::ScanKeyData::default(); form.indnkeyatts as usize];
         for (i, key) in keys.iter_mut().enumerate() {
             let (number, mut is_null) = (*form.indkey.values.as_ptr().add(i), false);
@@ -42,6 +43,7 @@ pub fn is_reused(trigger: &PgTrigger, index: Oid) -> bool {
             pg_sys::ScanKeyInit(key, number, equal, pg_sys::get_opcode(operator), value);
             key.sk_collation = *index.rd_indcollation.add(i);
         }
+
         let (any, count) = (&raw mut pg_sys::SnapshotAnyData, keys.len() as i32);
         let scan = pg_sys::systable_beginscan(
             table.as_ptr(),
@@ -63,7 +65,7 @@ pub fn is_reused(trigger: &PgTrigger, index: Oid) -> bool {
     }
 }
 
-/// Spares a load of new rows the search. The backend's statistics include all writes of the running transaction.
+/// Checks in the backend's statistics whether the transaction may have deleted or updated rows of the table. If not, as in a bulk load, the index search can be skipped.
 fn may_have_removed_rows(table: Oid) -> bool {
     let counts = [
         pg_sys::pg_stat_get_xact_tuples_deleted,

@@ -82,12 +82,14 @@ impl<'a> TriggerTuple<'a> {
         if columns.is_empty() {
             return;
         }
+
         let mut numbers: Vec<_> = columns.iter().map(|(c, _)| i32::from(c.number)).collect();
         let mut values: Vec<_> = columns
             .iter()
             .map(|(_, value)| value.unwrap_or(pg_sys::Datum::null()))
             .collect();
         let mut nulls: Vec<_> = columns.iter().map(|(_, value)| value.is_none()).collect();
+
         // SAFETY: three arrays of one length, values of the columns' types; the new tuple copies them.
         self.tuple = unsafe {
             pg_sys::heap_modify_tuple_by_cols(
@@ -121,6 +123,7 @@ pub fn is_same(column: StoredColumn, a: Option<pg_sys::Datum>, b: Option<pg_sys:
     if column.by_value || a == b {
         return a == b;
     }
+
     // SAFETY: both values are of the column's type, whose length says how they are stored.
     unsafe {
         match column.length {

@@ -18,7 +18,7 @@ pub struct RowSet {
 pub struct RowChanges {
     pub old: Option<RowSet>,
     pub new: Option<RowSet>,
-    /// Rows of other tables, which an engine keeps with them.
+    /// Buffered rows of other tables, such as a rollup's parent rows that need a recount.
     pub others: Vec<RowSet>,
 }
 
@@ -47,11 +47,12 @@ impl RowChanges {
         self.old.iter().chain(&self.new).map(RowSet::count).sum()
     }
 
-    /// Checks whether these are the rows of an UPDATE that left some columns as they were.
+    /// Checks whether these are the rows of an UPDATE that changed none of `columns`. A compressed or out-of-line value counts as changed.
     pub fn leaves_unchanged(&self, columns: &[StoredColumn]) -> bool {
         let (Some(old), Some(new)) = (&self.old, &self.new) else {
             return false;
         };
+
         // SAFETY: both stores hold equally many rows of the table with these columns, and each row stays in its slot until
         // the next is read.
         let compare = |before, after| unsafe {
@@ -59,7 +60,7 @@ impl RowChanges {
                 |set: &RowSet, slot| pg_sys::tuplestore_gettupleslot(set.store, true, false, slot);
             let is_kept = |column: &StoredColumn| {
                 let [a, b] = [before, after].map(|slot| attribute(slot, column.number));
-                // Fetching values from a TOAST table for each row would use up memory.
+                // Treat compressed and out-of-line values as changed. Detoasting them for each row would use up memory.
                 let is_packed = |value: pg_sys::Datum| {
                     let value = value.cast_mut_ptr();
                     pgrx::varatt_is_1b_e(value) || pgrx::varatt_is_4b_c(value)
@@ -67,6 +68,7 @@ impl RowChanges {
                 !(column.length == -1 && a.into_iter().chain(b).any(is_packed))
                     && is_same(*column, a, b)
             };
+
             while next(old, before) && next(new, after) {
                 pgrx::check_for_interrupts!();
                 if !columns.iter().all(is_kept) {
@@ -75,6 +77,7 @@ impl RowChanges {
             }
             true
         };
+
         old.count() == new.count()
             && old.with_slot(|before| new.with_slot(|after| compare(before, after)))
     }
@@ -214,7 +217,7 @@ impl Copier {
         Copier { to, columns }
     }
 
-    /// Copies the new row of an AFTER ROW trigger on the source.
+    /// Copies the new row of an AFTER ROW trigger on the table that this copier reads.
     pub fn copy_new_row(&self, trigger: &PgTrigger) -> Vec<u8> {
         let data = trigger.trigger_data();
         let slot = if data.tg_newslot.is_null() {
@@ -248,6 +251,7 @@ impl Copier {
                 let place = to.number as usize - 1;
                 (values[place], nulls[place]) = (value, false);
             }
+
             let tuple =
                 pg_sys::heap_form_tuple(self.to.rd_att, values.as_mut_ptr(), nulls.as_mut_ptr());
             let length = (*tuple).t_len;

@@ -13,7 +13,7 @@ pub enum SendMethod {
     Integer(pg_sys::Oid),
     /// The stored bytes of a text, in a database whose encoding is UTF8.
     Text,
-    /// The version 1 and the text of a `jsonb`, in such a database.
+    /// The version byte 1 and the text of a `jsonb`, in a database whose encoding is UTF8.
     Jsonb,
     Uuid,
     /// The send function of the column's type, which is one of PostgreSQL's own.
@@ -50,6 +50,7 @@ pub fn each_new_row(
     if rows.is_null() {
         return;
     }
+
     let mut of_row = PgMemoryContexts::new("community_core sent row");
     // SAFETY: the transition table holds rows of the trigger's relation, and other readers have pointers of their own. The
     // bytes live in the slot or in `of_row`, which is reset after `read` has dropped them.

@@ -10,7 +10,7 @@ pub struct Spool {
     end: (i32, pg_sys::off_t),
 }
 
-/// The place and the length of bytes in a spool.
+/// The position (file segment and offset) and the length of bytes in a [`Spool`].
 #[derive(Clone, Copy)]
 pub struct Extent((i32, pg_sys::off_t), usize);
 

@@ -8,7 +8,7 @@ use pgrx::pgrx_sql_entity_graph::metadata::{
 };
 use pgrx::{IntoDatum, pg_sys, varlena};
 
-/// The bytes behind the value's header.
+/// The stored bytes of a `jsonb`, without the varlena header.
 #[derive(Clone)]
 pub struct StoredJsonb(Vec<u8>);
 

@@ -28,7 +28,7 @@ pub fn count_rows(trigger: &PgTrigger) -> i64 {
         .sum()
 }
 
-/// Checks whether an UPDATE has an old row without a new one. That row left its partition, and a trigger kept it out of the next.
+/// Checks whether an UPDATE has an old row without a new one. That happens if a row moves out of its partition, and a BEFORE INSERT trigger of the new partition returns NULL.
 pub fn has_unpaired_row(trigger: &PgTrigger) -> bool {
     let data = trigger.trigger_data();
     // SAFETY: the transition tables live as long as the trigger runs.

@@ -25,6 +25,7 @@ pub fn run_trigger(
     let Ok(trigger) = (unsafe { PgTrigger::from_fcinfo(&*call) }) else {
         error::raise(error::protect::not_a_trigger());
     };
+
     let event = trigger.event();
     let mark = if event.fired_before() && event.fired_by_insert() {
         std::ptr::dangling_mut()
@@ -39,6 +40,7 @@ pub fn run_trigger(
     } else {
         WriteKind::Plain
     };
+
     let row = work(&trigger, kind).and_then(PgHeapTuple::into_trigger_datum);
     // A trigger returns no row as a null pointer, never as SQL's NULL.
     pgrx::Internal::from(row.or(Some(pg_sys::Datum::null())))

@@ -28,7 +28,7 @@ pub struct MeasuredColumn {
 
 impl TypeFamily {
     pub fn of(base_type: pg_sys::Oid) -> TypeFamily {
-        // SAFETY: look-ups in the catalog's cache, for a type that exists.
+        // SAFETY: lookups in the catalog's cache, for a type that exists.
         let (category, length, element) = unsafe {
             (
                 pg_sys::TypeCategory(base_type),
@@ -65,7 +65,7 @@ impl MeasuredColumn {
         row.value(self.stored).filter(|_| self.family == family)
     }
 
-    /// Returns the bytes of a value of variable length, uncompressed; 0 for others and for NULL.
+    /// Returns the uncompressed size in bytes of a variable-length value, or 0 for others and NULL.
     pub fn size(self, row: &TriggerTuple) -> usize {
         let value = row.value(self.stored).filter(|_| self.stored.length == -1);
         // SAFETY: the value has a variable length.

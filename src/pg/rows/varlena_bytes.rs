@@ -20,7 +20,7 @@ pub(in crate::pg) unsafe fn of<'a>(value: Datum) -> &'a [u8] {
 
 /// Returns a value with these bytes, in the current memory context.
 pub(in crate::pg) fn datum(bytes: &[u8]) -> Datum {
-    // palloc refuses this length, and so any longer one.
+    // Cap the length so that it fits an `i32`. Nothing is truncated, because palloc rejects 1 GB.
     let length = bytes.len().min(1 << 30) as i32;
     // SAFETY: the function copies `length` bytes behind a header, and does not look at them.
     unsafe { pg_sys::cstring_to_text_with_len(bytes.as_ptr().cast(), length) }.into()

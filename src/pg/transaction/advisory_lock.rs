@@ -5,11 +5,11 @@ use pgrx::pg_sys;
 
 #[derive(Clone, Copy)]
 pub enum LockTarget {
-    /// Some keys of this table that have no row, until the extension has the table for [`super::key_lock`].
+    /// One hash bucket of the keys that have no row in this table. [`super::key_lock`] falls back to it until ALTER EXTENSION UPDATE has created the index that it normally uses.
     Orphans(pg_sys::Oid, u32),
-    /// The queue of the sessions that wait for one row of this table.
+    /// A key of this table, by its hash. Keeps two sessions from inserting that key at once.
     Row(pg_sys::Oid, u32),
-    /// The right to write the dependency of this side table.
+    /// Lets one transaction at a time write the `pg_depend` row of an internal table, such as `<log>_seal`.
     Binding(pg_sys::Oid),
 }
 
@@ -35,14 +35,14 @@ pub fn acquire(of: LockTarget, mode: u32) {
     unsafe { pg_sys::LockAcquire(&tag(of), mode as i32, false, false) };
 }
 
-/// Takes the lock unless another session has it.
+/// Acquires the lock unless another session has it.
 pub fn try_acquire(of: LockTarget, mode: u32) -> bool {
-    // SAFETY: as in `take`.
+    // SAFETY: the tag is complete, and the lock manager copies it.
     let result = unsafe { pg_sys::LockAcquire(&tag(of), mode as i32, false, true) };
     result != pg_sys::LockAcquireResult::LOCKACQUIRE_NOT_AVAIL
 }
 
-/// Gives a lock back before the transaction ends.
+/// Releases a lock before the transaction ends.
 pub fn release(of: LockTarget, mode: u32) {
     // SAFETY: this transaction holds the lock.
     unsafe { pg_sys::LockRelease(&tag(of), mode as i32, false) };

@@ -1,5 +1,5 @@
 //! Runs the batches of a procedure beside other sessions. Writers queue behind a batch that waits for a lock, so a batch
-//! waits briefly, gives its locks back, and is tried again in a new transaction.
+//! waits briefly, releases its locks, and is tried again in a new transaction.
 
 use super::subtransaction::{attempt, sql_error_code};
 use crate::error::{self, batch as errors};
@@ -14,7 +14,7 @@ use std::time::{Duration, Instant};
 /// The first try waits this many milliseconds for a lock, and each further one twice as long.
 const SHORTEST_WAIT: u32 = 10;
 const LONGEST_WAIT: u32 = 500;
-/// The wait of a caller that cannot commit, and so has one try.
+/// The lock timeout, in milliseconds, for a caller that cannot commit and therefore cannot retry.
 const ONLY_WAIT: u32 = 100;
 const PATIENCE: Duration = Duration::from_secs(60);
 
@@ -36,12 +36,12 @@ pub fn can_commit() -> bool {
     unsafe { pg_sys::SPI_inside_nonatomic_context() }
 }
 
-/// Runs a batch. Returns `None` if it met a lock, and `procedure` is to commit and call again. Raises 55P03 after a minute
-/// of that, or at once if the caller cannot commit.
+/// Runs a batch. Returns `None` after a lock timeout or a deadlock, and `procedure` must then commit and call again. Raises 55P03 after a minute of retries, or at the first timeout if the caller cannot commit.
 pub fn run_unless_blocked<T>(procedure: &str, batch: impl FnOnce() -> T) -> Option<T> {
     if !can_commit() {
         return Some(waiting_at_most(ONLY_WAIT, batch));
     }
+
     let call = message_start();
     let earlier = FAILURES.take().filter(|failures| failures.call == call);
     let (since, wait) = earlier.map_or((Instant::now(), SHORTEST_WAIT), |failures| {
@@ -51,6 +51,7 @@ pub fn run_unless_blocked<T>(procedure: &str, batch: impl FnOnce() -> T) -> Opti
         Ok(result) => return Some(result),
         Err(failure) => failure,
     };
+
     let code = sql_error_code(&failure);
     if ![ERRCODE_LOCK_NOT_AVAILABLE, ERRCODE_T_R_DEADLOCK_DETECTED].contains(&code) {
         failure.rethrow();
@@ -58,7 +59,8 @@ pub fn run_unless_blocked<T>(procedure: &str, batch: impl FnOnce() -> T) -> Opti
     if since.elapsed() > PATIENCE {
         error::raise(errors::lock_is_held(procedure));
     }
-    // Writers have the rows for four fifths of the time.
+
+    // Sleep four times as long as the lock timeout, so that other writers are unblocked for four fifths of the time.
     let pause = f64::from(4 * wait) / 1000.0;
     query::values::<bool>("SELECT true FROM pg_sleep($1)", &[pause.into()]);
     FAILURES.set(Some(Failures {
@@ -75,8 +77,7 @@ fn waiting_at_most<T>(milliseconds: u32, work: impl FnOnce() -> T) -> T {
 
 /// Keeps writers out of a table and its partitions until the transaction ends.
 ///
-/// It first waits for autovacuum and for the present writers, in a way that holds up no writer. PostgreSQL cancels
-/// autovacuum only for a session that has waited `deadlock_timeout`.
+/// It first waits for autovacuum and for the current writers, without blocking new writers. That wait may exceed `deadlock_timeout`, because only then does PostgreSQL cancel autovacuum.
 pub fn keep_writers_out(table: Oid) {
     let tables = [vec![table], lookup::partitions(table)].concat();
     let lock = |mode: u32| {
@@ -85,6 +86,7 @@ pub fn keep_writers_out(table: Oid) {
             unsafe { pg_sys::LockRelationOid(*table, mode as LOCKMODE) }
         }
     };
+
     // SAFETY: reads two globals of this backend.
     let (database, timeout) = unsafe { (pg_sys::MyDatabaseId, pg_sys::DeadlockTimeout) };
     waiting_at_most(timeout.saturating_add(500).unsigned_abs(), || {
@@ -102,5 +104,6 @@ pub fn keep_writers_out(table: Oid) {
             unsafe { pg_sys::WaitForLockers(tag, pg_sys::ShareLock as LOCKMODE, false) }
         }
     });
+
     lock(pg_sys::ShareRowExclusiveLock);
 }

@@ -16,7 +16,7 @@ extern "C" fn cancel() {
 pub struct Deadline(pg_sys::TimestampTz);
 
 impl Deadline {
-    /// `None` never comes.
+    /// Creates a deadline. With `None`, it never expires.
     pub fn at(time: Option<TimestampWithTimeZone>) -> Deadline {
         Deadline(time.map_or(i64::MAX, TimestampWithTimeZone::into_inner))
     }
@@ -27,7 +27,7 @@ impl Deadline {
         Duration::from_micros(self.0.saturating_sub(now).max(0) as u64)
     }
 
-    /// As [`subtransaction::attempt`], but the deadline cancels `work`, and that error is returned too.
+    /// Runs `work` in a subtransaction, and cancels it at the deadline. Returns its error, including that cancellation. A user's cancel request or `statement_timeout` is raised.
     pub fn attempt<T>(self, work: impl FnOnce() -> T) -> Result<T, CaughtError> {
         const YEAR: Duration = Duration::from_secs(365 * 86_400);
         if self.time_left() < YEAR {

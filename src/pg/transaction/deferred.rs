@@ -1,13 +1,13 @@
 //! Runs work at the commit that can fire the application's triggers. PostgreSQL allows that in a deferred trigger, and not
 //! in a pre-commit callback: by then it has closed the cursors, and `postgres_fdw` may have committed.
 //!
-//! While work waits, an event of the constraint trigger on `community_core.deferred_work` is queued. The event has no row,
-//! so the table stays empty and writers need no privilege on it. Each firing first queues the next event, unless
-//! [`only_held_rows_are_due`].
+//! While work waits, an event of the constraint trigger on `community_core.deferred_work` is queued. An event on the application's table would forbid ALTER TABLE. The event has no row, so the table stays empty and writers need no privilege on it. Each firing first queues the next event, unless [`only_held_rows_are_due`].
 //!
 //! - If the next event fires at once, SET CONSTRAINTS caused the firing. The trigger is deferred again, and the work waits.
 //! - Otherwise the transaction is committing. A firing runs one stage if nothing was written since the firing before.
 //!   No other event can be queued then, so the work sees the result of every deferred trigger and cascade.
+//!
+//! This is needed until PostgreSQL has callbacks that may run SQL at the end of a query and before the commit. The test is `triggers_of_a_parent_run_at_the_commit_like_any_deferred_trigger`.
 
 use crate::pg::catalog;
 use crate::pg::context::as_origin;
@@ -35,11 +35,11 @@ struct DeferredWork {
     stage: Stage,
     work: fn(),
     by: SubTransactionId,
-    /// The table with the event. A transaction can create or drop it.
+    /// The OID of `deferred_work` at the time of the request, if it existed. A transaction can create or drop that table, and a new table needs a new event.
     table: Option<Oid>,
 }
 
-/// The state of [`finishing`]: its stage, and the work that was requested within it.
+/// While [`finishing`] runs statements in a security-restricted context: its stage, and the work that they have requested, which runs right after them instead of at the commit.
 type Finishing = Option<(Stage, Option<fn()>)>;
 
 const SCHEMA: &CStr = c"community_core";
@@ -51,7 +51,7 @@ backend_state! {
         rollback::subscribe(&Forget(forget));
         RefCell::default()
     };
-    /// The command of the last firing during this commit.
+    /// The command id at the trigger's previous firing in this commit. If it is unchanged at the next firing, nothing was written in between.
     static LAST_FIRING: Cell<Option<CommandId>> = const { Cell::new(None) };
     /// Is set while an event is being queued, and becomes true if that event fires at once.
     static FIRED_AT_ONCE: Cell<Option<bool>> = const { Cell::new(None) };
@@ -59,32 +59,33 @@ backend_state! {
     static FINISHING: Cell<Finishing> = const { Cell::new(None) };
 }
 
-/// A rollback also drops the event that was queued with the first request, and restores one that has fired since.
+/// Discards the requests of the rolled-back subtransaction `first` and of later ones. Also resets the state of the firings, because PostgreSQL drops the events queued since the savepoint, and restores those that have fired since.
 fn forget(first: SubTransactionId) {
     LAST_FIRING.set(None);
     FIRED_AT_ONCE.set(None);
     REQUESTS.with_borrow_mut(|all| all.retain(|one| one.by < first));
 }
 
-/// Has `work` run once at the commit or at PREPARE TRANSACTION, before audit entries are sealed. Call this whenever there
-/// is more to do, because a rollback to a savepoint takes the request back.
+/// Schedules `work` to run once at the commit or at PREPARE TRANSACTION, before audit entries are added to their hash chains. Call this whenever there is more to do, because a rollback to a savepoint cancels the request.
 ///
-/// Where [`is_possible`] is false, `work` must restrict the context of each owner whose code it runs. Without the table,
-/// as before ALTER EXTENSION … UPDATE, it runs in the pre-commit callback.
+/// Where [`is_possible`] is false, `work` must run each owner's code in a security-restricted context. If the table `deferred_work` is missing, as before ALTER EXTENSION … UPDATE, `work` runs in the pre-commit callback.
 pub fn at_commit(stage: Stage, work: fn()) {
     if is_finishing(stage) {
         return FINISHING.set(Some((stage, Some(work))));
     }
+
     let table = table();
     if has_request(|one| (one.stage, one.table) == (stage, table)) {
         return;
     }
+
     if !has_request(|one| one.table == table) {
         transaction::first_before_commit(run_remaining);
         if let Some(table) = table.filter(|_| !transaction::is_ending()) {
             queue_deferred(table);
         }
     }
+
     let by = rollback::subtransaction();
     REQUESTS.with_borrow_mut(|all| {
         all.push(DeferredWork {
@@ -96,10 +97,9 @@ pub fn at_commit(stage: Stage, work: fn()) {
     });
 }
 
-/// Has `work` run when all AFTER triggers of the running trigger's query have fired, as the triggers of a cascade do. Returns
-/// false if that is impossible. One function serves all requests, and it may run more often than requested.
+/// Schedules `work` to run after all AFTER triggers of the query that fired `trigger`. Returns false if that is impossible. Only the latest `work` is stored, so all callers must pass the same function. It may run more often than requested.
 pub fn after_query(trigger: &PgTrigger, work: fn()) -> bool {
-    // A deferrable trigger can fire outside any query.
+    // Refuse a deferrable trigger: it can fire at the commit, where there is no query to wait for.
     let Some(table) = table().filter(|_| !trigger.trigger().tgdeferrable) else {
         return false;
     };
@@ -125,7 +125,7 @@ fn is_statement_event(call: pg_sys::FunctionCallInfo) -> bool {
     }
 }
 
-/// Checks whether work can wait for the commit. Work of a restricted context cannot: it would run with the caller's rights.
+/// Checks whether work can wait for the commit. Work of a restricted context cannot: it would run with the caller's privileges.
 pub fn is_possible() -> bool {
     !is_restricted() && !transaction::is_ending() && table().is_some()
 }
@@ -135,7 +135,7 @@ pub fn is_over() -> bool {
     transaction::is_ending() && table().is_some()
 }
 
-/// Runs `statements`. In a restricted context, it then runs the work of one stage that they requested.
+/// Runs `statements`. A security-restricted context cannot defer work to the commit, so there the work of `stage` that they request runs right after them.
 pub fn finishing<T>(stage: Stage, statements: impl FnOnce() -> T) -> T {
     if !is_restricted() {
         return statements();
@@ -150,7 +150,7 @@ pub fn finishing<T>(stage: Stage, statements: impl FnOnce() -> T) -> T {
     result
 }
 
-/// Checks whether [`finishing`] is running. The work then leaves alone what earlier statements noted for the commit.
+/// Checks whether [`finishing`] is running the work of `stage` early, in a security-restricted context. The work must then skip the items that earlier statements queued for the commit.
 pub fn is_finishing(stage: Stage) -> bool {
     FINISHING.get().is_some_and(|(own, _)| own == stage)
 }
@@ -192,8 +192,9 @@ fn run_deferred_work(call: pg_sys::FunctionCallInfo) {
     }
 }
 
-/// Checks whether a firing needs no next event. The firing before has shown that the transaction commits, and held rows may be
-/// applied early if a deferred trigger runs SET CONSTRAINTS. A savepoint could bring them back without their request.
+/// Checks whether this firing can run its work without queuing another event, which saves time.
+///
+/// That requires that the previous firing has detected the commit, that nothing was written since, and that only buffered rows are waiting. It is harmless to apply them early, should a deferred trigger run SET CONSTRAINTS. Subtransactions are excluded, because a rollback could restore the rows without their request.
 fn only_held_rows_are_due() -> bool {
     const TOP: SubTransactionId = 1;
     REQUESTS.with_borrow(|all| matches!(&all[..], [one] if one.stage == Stage::BufferedRows))
@@ -203,7 +204,7 @@ fn only_held_rows_are_due() -> bool {
             .is_some_and(|command| command == next_command())
 }
 
-/// PostgreSQL drops no table with a queued event. This applies the held rows while their engines exist, and discards the event.
+/// Runs before DROP EXTENSION. Applies the buffered rows while their triggers still exist, and discards the queued event, with which PostgreSQL would refuse to drop `deferred_work`.
 #[pg_extern(
     sql = "CREATE FUNCTION suspend_deferred_work() RETURNS event_trigger LANGUAGE c AS 'MODULE_PATHNAME', '@FUNCTION_NAME@';"
 )]
@@ -222,7 +223,7 @@ fn suspend_deferred_work() {
     }
 }
 
-/// Queues the event again after another extension was dropped.
+/// Runs after DROP EXTENSION. If it dropped another extension than ours, queues the event that [`suspend_deferred_work`] discarded.
 #[pg_extern(
     sql = "CREATE FUNCTION resume_deferred_work() RETURNS event_trigger LANGUAGE c AS 'MODULE_PATHNAME', '@FUNCTION_NAME@';"
 )]
@@ -235,7 +236,7 @@ fn resume_deferred_work() {
 
 /// Returns a number that changes with each write.
 fn next_command() -> CommandId {
-    // SAFETY: a transaction is running. The counter advances only if the present command was used.
+    // SAFETY: a transaction is running. The counter advances only if the current command was used.
     unsafe {
         pg_sys::CommandCounterIncrement();
         pg_sys::GetCurrentCommandId(false)
@@ -280,7 +281,7 @@ fn queue_deferred(table: Oid) -> bool {
     was_deferred
 }
 
-/// Runs SET CONSTRAINTS for the extension's trigger alone. Naming it takes USAGE on its schema, which a writer may lack.
+/// Runs SET CONSTRAINTS for the extension's trigger alone. It acts as a superuser, because the command requires USAGE on the trigger's schema, which a writer may lack.
 fn set_deferred(deferred: bool) {
     // SAFETY: AfterTriggerSetState only reads the statement and its names.
     RoleSwitch::unrestricted(pg_sys::BOOTSTRAP_SUPERUSERID.into()).run(|| unsafe {
@@ -329,6 +330,7 @@ fn with_own_trigger(
         let mut target = pg_sys::ResultRelInfo::default();
         pg_sys::InitResultRelInfo(&mut target, relation, 0, null_mut(), 0);
         pg_sys::MemoryContextSwitchTo(memory);
+
         if let Some(triggers) = target.ri_TrigDesc.as_mut() {
             let all = (0..triggers.numtriggers as usize).map(|i| triggers.triggers.add(i));
             let mut own = all.filter(|one| CStr::from_ptr((**one).tgname) == NAME);
@@ -339,6 +341,7 @@ fn with_own_trigger(
                 is_found = true;
             }
         }
+
         pg_sys::ExecCloseResultRelations(state);
         pg_sys::ExecResetTupleTable((*state).es_tupleTable, false);
         pg_sys::FreeExecutorState(state);

@@ -1,8 +1,9 @@
-//! Locks keys that have no row, until the transaction ends. Any number of keys can be locked, because they take no room in
-//! PostgreSQL's lock table.
+//! Locks keys that have no row, such as that of a rollup's missing parent, until the transaction ends. An advisory lock for each key would fill PostgreSQL's lock table, whose size is fixed.
 //!
 //! A transaction inserts the key into `community_core.deferred_work` and deletes it at once. The table's unique index makes
 //! the next inserter of that key wait until the first has ended.
+//!
+//! The test is `the_missing_parents_of_two_rollups_are_locked_in_one_order`.
 
 use crate::pg::catalog;
 use crate::pg::transaction::advisory_lock::{self, LockTarget};
@@ -12,11 +13,11 @@ use pgrx::pg_sys::{self, Datum, Oid, SubTransactionId};
 use rustc_hash::FxHashMap;
 use std::cell::RefCell;
 
-/// The number of remembered keys, and of the advisory locks that stand for a table's keys before ALTER EXTENSION … UPDATE.
+/// The size at which the cache of locked keys is cleared. It is also the number of advisory locks that a table's keys share if the unique index is missing, as before ALTER EXTENSION … UPDATE.
 const MOST_KEYS: usize = 1024;
 
 backend_state! {
-    /// Some keys that the transaction has locked. Each further insertion of a key would visit all earlier ones.
+    /// Caches recently locked keys, so that they are not inserted again. Each repeated insertion would have to visit the index entries of all earlier ones.
     static LOCKED: RefCell<FxHashMap<(Oid, i64), SubTransactionId>> = {
         rollback::subscribe(&Forget(forget));
         RefCell::default()
@@ -33,6 +34,7 @@ pub fn acquire(table: Oid, mut keys: Vec<i64>) {
     if keys.is_empty() {
         return;
     }
+
     let store = deferred::table().zip(catalog::find_named(
         c"community_core",
         c"deferred_work_pkey",
@@ -43,6 +45,7 @@ pub fn acquire(table: Oid, mut keys: Vec<i64>) {
     }
     keys.sort_unstable();
     keys.dedup();
+
     let Some((store, index)) = store else {
         let lock = |key| {
             advisory_lock::acquire(
@@ -52,9 +55,11 @@ pub fn acquire(table: Oid, mut keys: Vec<i64>) {
         };
         return keys.into_iter().for_each(lock);
     };
-    // On a standby, this raises 25006 in place of the insertion's internal error.
+
+    // On a standby, this raises 25006 instead of the insertion's internal error.
     super::current_subtransaction();
     insert_and_delete(store, index, table, &keys);
+
     let by = rollback::subtransaction();
     LOCKED.with_borrow_mut(|locked| {
         if locked.len() >= MOST_KEYS {
@@ -79,6 +84,7 @@ fn insert_and_delete(store: Oid, index: Oid, table: Oid, keys: &[i64]) {
         let count = ((*(*store).rd_att).natts as usize).max(2);
         let (mut values, mut nulls) = (vec![Datum::null(); count], vec![true; count]);
         (values[0], nulls[0], nulls[1]) = (table.into(), false, false);
+
         let mut places = Vec::with_capacity(keys.len());
         for key in keys {
             pgrx::check_for_interrupts!();
@@ -100,10 +106,12 @@ fn insert_and_delete(store: Oid, index: Oid, table: Oid, keys: &[i64]) {
             );
             places.push(place);
         }
+
         pg_sys::CommandCounterIncrement();
         for place in &mut places {
             pg_sys::simple_heap_delete(store, place);
         }
+
         pg_sys::index_close(index, pg_sys::NoLock as pg_sys::LOCKMODE);
         pg_sys::table_close(store, pg_sys::NoLock as pg_sys::LOCKMODE);
     }

@@ -1,5 +1,7 @@
 //! Cancels a long read that blocks another session, as PostgreSQL cancels autovacuum. A single query can run for minutes, so a
 //! timer looks for waiting sessions.
+//!
+//! This is needed until a session can ask PostgreSQL to cancel it when it blocks another. The test is `the_search_for_leftovers_cancels_itself_when_it_blocks_a_migration`.
 
 use super::subtransaction::sql_error_code;
 use super::timer::Timer;
@@ -49,6 +51,7 @@ fn held_locks() -> Vec<HeldLock> {
                 .filter(|mode| lock.holdMask & (1 << mode) != 0)
                 .fold(0, |mask, mode| mask | *method.conflictTab.add(mode));
             held.push(HeldLock { tag, conflicts });
+
             if tag.locktag_type == pg_sys::LockTagType::LOCKTAG_RELATION as u8 {
                 let table = Oid::from(tag.locktag_field2);
                 for index in query::values::<Oid>(INDEXES, &[table.into()]) {
@@ -68,7 +71,7 @@ fn is_same(one: &LOCKTAG, other: &LOCKTAG) -> bool {
         && one.locktag_field3 == other.locktag_field3
 }
 
-/// Runs in a signal handler, so it cannot lock the lock table. An outdated value can only cause or delay a cancel.
+/// Cancels the work if another session has waited `deadlock_timeout` for one of our locks. This runs in a signal handler, so it reads the lock table without locking it. An outdated value can only cause or delay a cancellation.
 extern "C" fn cancel_if_blocking() {
     // SAFETY: `HELD` is valid while the timer runs. `allProcs` has `allProcCount` elements, and `waitLock` is NULL or points
     // into the shared lock table. PostgreSQL never frees shared memory, and all bit patterns of these fields are valid.

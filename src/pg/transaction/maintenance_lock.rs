@@ -1,13 +1,12 @@
 //! The lock that admits one `maintain()` to a database at a time.
 //!
-//! It outlasts commits, and PostgreSQL releases it when a transaction aborts, as it does for the locks of VACUUM. A
-//! cancelled call would leave an advisory lock of the session behind, and so keep all later calls out.
+//! It outlasts commits, and PostgreSQL releases it when a transaction aborts, as it does for the locks of VACUUM. A session-level advisory lock would survive a cancelled call, and block the calls of all other sessions.
 
 use pgrx::pg_sys::{self, LockAcquireResult};
 
 const MODE: pg_sys::LOCKMODE = pg_sys::ExclusiveLock as pg_sys::LOCKMODE;
 
-/// Names the extension with OID 0, which no command of PostgreSQL locks.
+/// Returns the tag of an object lock on OID 0 in `pg_extension`, which PostgreSQL never locks.
 fn tag() -> pg_sys::LOCKTAG {
     pg_sys::LOCKTAG {
         // SAFETY: reads a global of this backend.
@@ -20,7 +19,7 @@ fn tag() -> pg_sys::LOCKTAG {
     }
 }
 
-/// Takes the lock unless another session has it. Raises 25006 on a standby.
+/// Acquires the lock unless another session has it. Raises 25006 on a standby.
 pub fn try_acquire() -> bool {
     // SAFETY: the name is NUL-terminated, and the lock manager copies the tag.
     let result = unsafe {
@@ -30,7 +29,7 @@ pub fn try_acquire() -> bool {
     match result {
         LockAcquireResult::LOCKACQUIRE_NOT_AVAIL => return false,
         LockAcquireResult::LOCKACQUIRE_OK => (),
-        // The session had it already, and one release must still free it.
+        // The session already held the lock. Undo this acquisition, so that one release frees it.
         _ => release(),
     }
     true

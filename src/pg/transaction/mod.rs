@@ -34,13 +34,13 @@ pub fn require_writable(work: &CStr) {
     unsafe { pg_sys::PreventCommandIfReadOnly(work.as_ptr()) }
 }
 
-/// Returns the subtransaction that is writing: the one of the innermost savepoint.
+/// Returns the transaction id of the innermost subtransaction, and assigns one if it has none.
 pub fn current_subtransaction() -> TransactionId {
     // SAFETY: gives the running transaction an id if it has none.
     unsafe {
         match unguarded::GetCurrentTransactionIdIfAny() {
             pg_sys::InvalidTransactionId => {
-                // On a standby, this raises 25006 in place of the next call's internal error.
+                // On a standby, this raises 25006 instead of the next call's internal error.
                 pg_sys::PreventCommandDuringRecovery(
                     c"a function of community_core that writes".as_ptr(),
                 );
@@ -53,7 +53,7 @@ pub fn current_subtransaction() -> TransactionId {
 
 /// Checks whether a subtransaction was rolled back, alone or together with one around it.
 pub fn is_rolled_back(subtransaction: TransactionId) -> bool {
-    // SAFETY: reads the commit log; every id that `current` returned is in it.
+    // SAFETY: reads the commit log, which has every id that `current_subtransaction` returned.
     Some(subtransaction) != id() && unsafe { pg_sys::TransactionIdDidAbort(subtransaction) }
 }
 
@@ -114,7 +114,7 @@ pub fn before_commit(work: fn()) {
     WAITING.with_borrow_mut(|waiting| waiting.push_back(work));
 }
 
-/// As [`before_commit`], ahead of the work that is waiting.
+/// Registers `work` for the pre-commit callback, ahead of all work that is already registered.
 fn first_before_commit(work: fn()) {
     before_commit(work);
     WAITING.with_borrow_mut(|waiting| waiting.rotate_right(1));

@@ -7,7 +7,7 @@ use crate::pg::catalog::lookup::{self, RelationName};
 use crate::pg::query::{self, Snapshot, snapshot};
 use pgrx::pg_sys::{self, Oid};
 
-/// OFFSET keeps the index scan.
+/// Reads the `relfilenode` of the tables $1, which a rewrite changes. `OFFSET 0` makes the planner look up each table by index.
 const FILES: &str = "
 SELECT c.* FROM unnest($1) AS t (oid), LATERAL (SELECT oid, relfilenode FROM pg_class WHERE oid = t.oid OFFSET 0) c";
 
@@ -41,6 +41,7 @@ fn lock(tables: &[Oid]) -> Option<Oid> {
         .flat_map(|table| lookup::partitions(*table))
         .collect();
     share(&partitions);
+
     let all = [[tables, &partitions].concat().into()];
     let files = || {
         query::rows(FILES, &all, |row| {

@@ -1,4 +1,4 @@
-//! Tells state in the backend's memory when the subtransactions that made it are rolled back.
+//! Notifies backend-local state of rollbacks, so that it can discard what they have undone.
 
 use pgrx::pg_guard;
 use pgrx::pg_sys::{self, SubTransactionId, SubXactEvent, XactEvent};
@@ -29,7 +29,7 @@ unsafe extern "C-unwind" fn transaction_event(event: XactEvent::Type, forget: *m
         event,
         XactEvent::XACT_EVENT_COMMIT | XactEvent::XACT_EVENT_ABORT | XactEvent::XACT_EVENT_PREPARE
     ) {
-        // SAFETY: `tell` registered this argument.
+        // SAFETY: `subscribe` registered this argument.
         unsafe { ((*forget.cast::<Forget>()).0)(0) };
     }
 }
@@ -42,7 +42,7 @@ unsafe extern "C-unwind" fn subtransaction_event(
     forget: *mut c_void,
 ) {
     if event == SubXactEvent::SUBXACT_EVENT_ABORT_SUB {
-        // SAFETY: `tell` registered this argument.
+        // SAFETY: `subscribe` registered this argument.
         unsafe { ((*forget.cast::<Forget>()).0)(own) };
     }
 }

@@ -1,8 +1,6 @@
-//! Holds the rows that statements wrote until an engine applies them together: when the last open statement on their
-//! table ends, or at the commit.
+//! Buffers the rows that statements wrote until a feature applies them together: when the last running statement on their table ends, or at the commit. For example, a rollup buffers changed rows of `likes`, and applies them to the counters of `posts`, which is their *target*.
 //!
-//! A rollback to a savepoint drops the rows that were held since, and holds the earlier rows again that were applied since.
-//! Beyond `work_mem`, rows wait in a temporary file.
+//! A rollback to a savepoint drops the rows that were buffered since. Earlier rows that were applied since become pending again. Beyond `work_mem`, rows are stored in a temporary file.
 
 use crate::error;
 use crate::pg::catalog::{self, lookup};
@@ -15,15 +13,15 @@ use pgrx::PgTrigger;
 use pgrx::pg_sys::{Oid, SubTransactionId};
 use std::cell::RefCell;
 
-/// One use that an engine has for held rows.
+/// Identifies one buffer of a feature by its address. For example, immediate rollups and those with `at_commit` each have a static of this type.
 pub struct RowBuffer {
-    /// The engine's name in [`super::open_statements`].
+    /// The feature's name in [`super::open_statements`].
     pub engine: &'static str,
-    /// Applies all held rows, at the commit.
+    /// The function that applies all buffered rows at the commit.
     pub drain: fn(),
 }
 
-/// The table whose rows are held, and the table to which they will be applied.
+/// The table whose rows are buffered, and the table to which they will be applied.
 #[derive(Clone, Copy, PartialEq)]
 pub struct BufferKey {
     pub table: Oid,
@@ -34,7 +32,7 @@ pub struct BufferKey {
 enum Part {
     Old,
     New,
-    /// Rows of the target.
+    /// Rows of the target table, such as new posts whose counters need a recount.
     Target,
 }
 
@@ -43,7 +41,7 @@ struct HeldQueue {
     key: BufferKey,
     part: Part,
     chunks: Vec<Chunk>,
-    /// The number of applied chunks after each subtransaction that applied chunks of an outer one.
+    /// A stack of subtransactions, each with the number of leading `chunks` that were applied by then. Applied chunks of an outer subtransaction are kept, so that a rollback can make them pending again by popping this stack.
     applied: Vec<(SubTransactionId, usize)>,
     bytes_in_memory: usize,
 }
@@ -66,7 +64,7 @@ struct Held {
     spool: Option<Spool>,
 }
 
-/// Applying rows can write more of them, once for each level of a tree. A cycle would never end.
+/// Limits the rounds of applying rows. Each round can buffer further rows, as when a total moves up one level in a tree of comments, so cyclic data would loop forever.
 const MOST_ROUNDS: usize = 10_000;
 
 backend_state! {
@@ -91,7 +89,7 @@ fn forget(first: SubTransactionId) {
     });
 }
 
-/// Checks whether the transaction has held no row so far.
+/// Checks whether the transaction has buffered no row so far.
 pub fn is_unused() -> bool {
     HELD.with_borrow(|held| held.queues.is_empty())
 }
@@ -106,7 +104,7 @@ pub fn require_progress(round: usize, table: Oid) {
 }
 
 impl RowBuffer {
-    /// Holds some columns of the rows that a statement wrote to the table or to one of its partitions.
+    /// Buffers `columns` of the rows that a statement wrote to the table or to one of its partitions.
     pub fn add_rows(&'static self, key: BufferKey, changes: &RowChanges, columns: &[String]) {
         for (part, rows) in [(Part::Old, &changes.old), (Part::New, &changes.new)] {
             let Some(rows) = rows else { continue };
@@ -117,7 +115,7 @@ impl RowBuffer {
         }
     }
 
-    /// Holds the new row of an AFTER ROW trigger on the target, or on one of its partitions.
+    /// Buffers the new row of an AFTER ROW trigger on the target, or on one of its partitions.
     pub fn add_target_row(&'static self, key: BufferKey, trigger: &PgTrigger, columns: &[String]) {
         let copier = Copier::new(
             &catalog::trigger_identity(trigger).relation,
@@ -130,8 +128,7 @@ impl RowBuffer {
         });
     }
 
-    /// Has the held rows applied at the commit, unless the engine applies them before. Where [`deferred::is_possible`] is
-    /// false, the engine must apply them itself.
+    /// Schedules the buffered rows to be applied at the commit, if they are still pending then. Where [`deferred::is_possible`] is false, this does nothing and the feature must apply them itself.
     pub fn apply_at_commit(&self) {
         if self.has(|_| true) && deferred::is_possible() {
             deferred::at_commit(Stage::BufferedRows, drain_all);
@@ -142,17 +139,17 @@ impl RowBuffer {
         self.has(|queue| queue.key.table == table)
     }
 
-    /// Checks whether held statements have deleted or updated rows.
+    /// Checks whether the buffer has pending rows from a DELETE or UPDATE of `table`.
     pub fn has_old_rows(&self, table: Oid) -> bool {
         self.has(|queue| queue.key.table == table && queue.part == Part::Old)
     }
 
-    /// Checks whether rows of the target are held.
+    /// Checks whether the buffer has pending rows of the target table itself.
     pub fn has_target_rows(&self, key: BufferKey) -> bool {
         self.has(|queue| queue.key == key && queue.part == Part::Target)
     }
 
-    /// Counts the held rows of a table as applied. Those of its targets stay.
+    /// Marks the buffered rows of `table` as applied, without applying them. Buffered rows of its targets remain pending.
     pub fn discard(&self, table: Oid) {
         HELD.with_borrow_mut(|held| {
             for queue in &mut held.queues {
@@ -179,7 +176,7 @@ impl RowBuffer {
         })
     }
 
-    /// Returns the held rows, and counts them as applied.
+    /// Returns the pending rows, and marks them as applied.
     pub fn take(&self, key: BufferKey) -> RowChanges {
         let mut changes = RowChanges::default();
         HELD.with_borrow_mut(|Held { queues, spool }| {
@@ -231,7 +228,7 @@ fn drain_all() {
     }
 }
 
-/// Runs in the pre-commit callback, where it is too late to apply rows.
+/// Frees the buffers in the pre-commit callback. Raises an error if rows are still pending, because it is too late to apply them.
 fn close() {
     let held = HELD.take();
     if let Some(queue) = held.queues.iter().find(|queue| queue.is_waiting()) {
@@ -289,6 +286,7 @@ impl HeldQueue {
                 rows: ChunkBytes::Memory(row.to_vec()),
             }),
         }
+
         self.bytes_in_memory += row.len();
         if self.bytes_in_memory > spool::work_mem() {
             let spool = spool.get_or_insert_with(Spool::create);
@@ -326,7 +324,7 @@ impl HeldQueue {
 
     fn mark_applied(&mut self) {
         let (current, applied) = (rollback::subtransaction(), self.applied());
-        // No rollback can bring back the rows of this subtransaction.
+        // Free the chunks of this subtransaction, which its rollback would drop anyway. Those of outer subtransactions must stay, because a rollback makes them pending again.
         while self.chunks.len() > applied
             && self.chunks.pop_if(|chunk| chunk.by >= current).is_some()
         {}
@@ -339,7 +337,7 @@ impl HeldQueue {
 }
 
 impl Chunk {
-    /// Engines apply their rows before DDL, unless the event triggers are off.
+    /// Raises an error if a buffered column was dropped or has changed its type. Features apply their rows before DDL, so this happens only if the event triggers are disabled.
     fn require_same_types(&self, rows: &RowSet) {
         let columns = rows.table.tuple_desc();
         let is_same = |(number, type_oid): &(i16, Oid)| {

@@ -12,6 +12,7 @@ pub fn may_be_held(table: Oid, place: ItemPointerData) -> bool {
         t_self: place,
         ..Default::default()
     };
+
     // SAFETY: heap_fetch checks the place, and returns true with the row's page pinned. The page's lock keeps the fields of
     // the header consistent while they are copied.
     let (writers, flags) = unsafe {
@@ -30,10 +31,11 @@ pub fn may_be_held(table: Oid, place: ItemPointerData) -> bool {
         pg_sys::UnlockReleaseBuffer(page);
         header
     };
+
     is_own(writers.t_xmin) || is_locker(writers.t_xmax, flags)
 }
 
-/// A foreign key's lock, FOR KEY SHARE, lacks the flag HEAP_XMAX_EXCL_LOCK. FOR SHARE has it.
+/// Checks whether this transaction is in `xmax` with a lock that blocks an UPDATE. FOR SHARE counts, and has the flag HEAP_XMAX_EXCL_LOCK. A foreign key's FOR KEY SHARE lacks it, and does not count.
 fn is_locker(xmax: TransactionId, flags: u32) -> bool {
     let has = |flag| flags & flag != 0;
     let is_lock_only = has(pg_sys::HEAP_XMAX_LOCK_ONLY);

@@ -49,7 +49,7 @@ pub fn attempt<T>(work: impl FnOnce() -> T) -> Result<T, CaughtError> {
     })
 }
 
-/// As [`attempt`], but returns the message. A lock timeout or a deadlock says nothing about `work`, and is raised.
+/// Runs `work`. An ERROR undoes its changes, and its message is returned. A cancellation, a lock timeout or a deadlock says nothing about `work`, and is raised.
 pub fn attempt_unless_locked<T>(work: impl FnOnce() -> T) -> Result<T, String> {
     use PgSqlErrorCode::{ERRCODE_LOCK_NOT_AVAILABLE, ERRCODE_T_R_DEADLOCK_DETECTED};
     attempt(work).map_err(|failure| match sql_error_code(&failure) {

@@ -8,17 +8,17 @@ use pgrx::PgSqlErrorCode;
 use pgrx::pg_sys::{self, LOCKMODE, Oid};
 use std::time::{Duration, Instant};
 
-/// After this many rounds, other sessions are too busy to leave all relations free at one moment.
+/// The number of rounds in which [`lock_all`] waits for a relation only while it holds no other. After that it also waits while holding locks, because the relations may never all be free at once.
 const POLITE_ROUNDS: usize = 3;
 
-/// PostgreSQL finds a deadlock, and cancels autovacuum, only for a session that has waited `deadlock_timeout`.
+/// How much longer than `deadlock_timeout` one wait may last. PostgreSQL detects a deadlock, and cancels autovacuum, only for a session that has waited that timeout.
 const BEYOND_DEADLOCK_TIMEOUT: Duration = Duration::from_millis(200);
 
 /// Locks the relations until the transaction ends. `lock_timeout` bounds the whole wait.
 ///
 /// Other sessions lock a child first when they insert and a parent first when they delete, so no order suits both. Therefore
 /// this waits for one relation only while it holds none. If that fails repeatedly, it keeps its locks while it waits for the
-/// others, but gives them back before a session that it blocks would look for a deadlock.
+/// others, but releases them before a session that it blocks would look for a deadlock.
 pub fn lock_all(relations: &[(Oid, LOCKMODE)]) {
     let deadline = lock_deadline();
     let (mut next, mut round) = (0, 0);
@@ -28,6 +28,7 @@ pub fn lock_all(relations: &[(Oid, LOCKMODE)]) {
         let Some(busy) = lock_if_free(relations) else {
             return;
         };
+
         round += 1;
         let patience = Instant::now() + deadlock_timeout() / 2;
         if round > POLITE_ROUNDS
@@ -38,6 +39,7 @@ pub fn lock_all(relations: &[(Oid, LOCKMODE)]) {
         {
             return;
         }
+
         unlock(awaited);
         next = busy;
     }
@@ -53,6 +55,7 @@ pub fn letting_others_pass(work: impl Fn()) {
         })
     };
     let patience = deadlock_timeout() + BEYOND_DEADLOCK_TIMEOUT;
+
     for round in 1_u32.. {
         let milliseconds = patience.min(left()).as_millis() + 1;
         let timeout = milliseconds.min(i32::MAX as u128).to_string();
@@ -64,7 +67,8 @@ pub fn letting_others_pass(work: impl Fn()) {
         {
             failure.rethrow();
         }
-        // In a long wait, the others have four fifths of the time.
+
+        // Pause so that the blocked sessions can run. The pause grows to four times the wait.
         let pause = (patience * round.min(4)).min(left());
         query::values::<bool>(
             "SELECT true FROM pg_sleep($1)",
@@ -142,7 +146,7 @@ pub fn try_with_lock<T>(
     result
 }
 
-/// Takes the lock that an UPDATE of the table takes, until the transaction ends.
+/// Acquires the lock that an UPDATE of the table takes, until the transaction ends.
 pub fn lock_for_writing(table: Oid) {
     // SAFETY: any OID is acceptable.
     unsafe { pg_sys::LockRelationOid(table, pg_sys::RowExclusiveLock as LOCKMODE) };

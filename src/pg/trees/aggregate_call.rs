@@ -8,7 +8,7 @@ use pgrx::pg_sys::{self, Node, NodeTag};
 use pgrx::{PgList, PgRelation, is_a};
 use std::ffi::CString;
 
-/// The expressions read the table as `t`, and mean the same under every search path.
+/// A parsed aggregate call. Its expressions refer to the table as `t`, and mean the same under every search path.
 pub struct AggregateCall {
     pub function: String,
     /// `None` stands for `*`.
@@ -38,6 +38,7 @@ pub fn parse(sql: &str, table: &PgRelation) -> Option<AggregateCall> {
         let target = only::<pg_sys::ResTarget>((*select).targetList)?;
         let call = &mut *of_kind::<pg_sys::FuncCall>((*target).val, NodeTag::T_FuncCall)?;
         let function = text((*only::<pg_sys::String>(call.funcname)?).sval)?;
+
         let order = PgList::<pg_sys::SortBy>::from_pg(call.agg_order);
         if !call.agg_filter.is_null()
             || !call.over.is_null()
@@ -48,6 +49,7 @@ pub fn parse(sql: &str, table: &PgRelation) -> Option<AggregateCall> {
         {
             return None;
         }
+
         let mut count = PgList::<pg_sys::String>::new();
         for name in [c"pg_catalog", c"count"] {
             count.push(pg_sys::makeString(pg_sys::pstrdup(name.as_ptr())));
@@ -57,6 +59,7 @@ pub fn parse(sql: &str, table: &PgRelation) -> Option<AggregateCall> {
         let analyzed = own_name::analyze(statement, &query);
         let target = only::<pg_sys::TargetEntry>((*analyzed).targetList)?;
         let call = &*of_kind::<pg_sys::Aggref>((*target).expr.cast(), NodeTag::T_Aggref)?;
+
         let argument = PgList::<pg_sys::TargetEntry>::from_pg(call.args).head();
         let order = PgList::<pg_sys::SortGroupClause>::from_pg(call.aggorder);
         let key = |key: *mut pg_sys::SortGroupClause| {
@@ -71,6 +74,7 @@ pub fn parse(sql: &str, table: &PgRelation) -> Option<AggregateCall> {
                 has_nulls_first: (*key).nulls_first,
             }
         };
+
         Some(AggregateCall {
             function,
             argument: argument

@@ -5,7 +5,7 @@ use pgrx::pg_guard;
 use pgrx::pg_sys::{self, Node, NodeTag, Oid};
 use std::ffi::{CStr, c_void};
 
-/// `age` reads the clock only if it has one argument.
+/// The functions that read the clock. Of `age`, only the one-argument forms do.
 const FUNCTIONS: [u32; 7] = [
     pg_sys::F_AGE_TIMESTAMP,
     pg_sys::F_AGE_TIMESTAMPTZ,
@@ -16,7 +16,7 @@ const FUNCTIONS: [u32; 7] = [
     pg_sys::F_TRANSACTION_TIMESTAMP,
 ];
 
-/// Checks the view's own query, without the views that it reads. A column named `exempt` may be the clock itself.
+/// Checks whether the view's own query reads the clock, ignoring the views that it reads. An output column named `exempt` that is just the clock, such as `now() AS observed_at`, does not count.
 pub fn is_read_by(view: Oid, mut exempt: &CStr) -> bool {
     let view = catalog::try_open(view, pg_sys::AccessShareLock as _);
     // SAFETY: the view stays open and locked, and the walk changes nothing in its query.

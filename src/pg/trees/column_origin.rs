@@ -11,9 +11,9 @@ pub type ColumnOrigin = (u32, i16);
 
 #[derive(Default)]
 struct OriginSearch {
-    /// The query that is being searched, after those that enclose it.
+    /// The stack of nested queries, with the one that is being searched last.
     queries: Vec<*mut Query>,
-    /// The views that are being searched. Views can read each other in a circle.
+    /// The stack of views that are being searched. It ends the recursion if views read each other.
     views: Vec<Oid>,
     found: BTreeSet<ColumnOrigin>,
 }
@@ -75,6 +75,7 @@ impl OriginSearch {
             let entries = PgList::<RangeTblEntry>::from_pg((*self.queries[level]).rtable);
             let entry = &*entries.get_ptr(usize::try_from(var.varno - 1).ok()?)?;
             let nth = |list| PgList::<Node>::from_pg(list).get_ptr(place);
+
             match entry.rtekind {
                 RTEKind::RTE_RELATION => self.relation(entry.relid, column),
                 RTEKind::RTE_SUBQUERY => self.output(entry.subquery, column, level + 1),
@@ -116,7 +117,7 @@ unsafe extern "C-unwind" fn walker(node: *mut Node, context: *mut c_void) -> boo
 }
 
 unsafe fn visit(node: *mut Node, context: *mut c_void) -> bool {
-    // SAFETY: the context is a `Search`, and the node is NULL or an expression of its innermost query.
+    // SAFETY: the context is an `OriginSearch`, and the node is NULL or an expression of its innermost query.
     unsafe {
         pg_sys::check_stack_depth();
         match node.as_ref().map(|node| node.type_) {

@@ -22,6 +22,7 @@ unsafe fn is_constant_node(node: *mut Node) -> bool {
                 .iter_ptr()
                 .all(|part| is_constant_node(part))
         };
+
         let argument = match (*node).type_ {
             NodeTag::T_Const => return true,
             NodeTag::T_ArrayExpr => return all((*node.cast::<pg_sys::ArrayExpr>()).elements),

@@ -19,7 +19,7 @@ pub enum DdlTarget {
 
 #[derive(Default, PartialEq)]
 pub enum DdlAction {
-    /// Adds columns or a primary key, or changes defaults or NOT NULL.
+    /// An ALTER TABLE that adds columns or a primary key, changes defaults or NOT NULL, or runs DROP IDENTITY, DROP EXPRESSION or SET UNLOGGED.
     Adjust,
     #[default]
     Alter,
@@ -31,7 +31,7 @@ pub enum DdlAction {
     Attach,
     Drop,
     DropTable,
-    /// Drops tables with CASCADE.
+    /// DROP TABLE or DROP SCHEMA with CASCADE, or DROP OWNED.
     Cascade,
     DetachConcurrently,
     DropIndexConcurrently(Oid),
@@ -43,7 +43,7 @@ pub struct DdlCommand {
     pub targets: Vec<DdlTarget>,
     /// The lock that PostgreSQL takes before all others, on the first target.
     pub lock: Option<pg_sys::LOCKMODE>,
-    /// Columns that get another type.
+    /// Columns that get another type or generation expression.
     pub retyped: Vec<String>,
     /// Columns whose values are computed anew, by more than a cast.
     pub rewritten: Vec<String>,
@@ -115,13 +115,13 @@ impl DdlEvent {
         self.0
     }
 
-    /// Identifies the statement from its start to its end.
+    /// Returns the address of the parse tree, which is the same in all event triggers of a statement.
     pub fn id(&self) -> usize {
         self.0 as usize
     }
 
     /// Resolves the statement's names under the caller's search path, without locks. Returns `None` for statements that
-    /// cannot affect an engine.
+    /// cannot affect a feature.
     pub fn command(&self) -> Option<DdlCommand> {
         let node = self.0;
         // SAFETY: the tag of a node tells its struct, and the tree lives as long as the statement.
@@ -165,7 +165,7 @@ impl DdlEvent {
                     )
                 }
                 NodeTag::T_CreateStmt => command(DdlAction::CreateTable, parents(node)),
-                // The statements inside it fire no event trigger.
+                // A CREATE TABLE inside CREATE SCHEMA fires no event trigger of its own, so read it here.
                 NodeTag::T_CreateSchemaStmt => {
                     let parts = items((*node.cast::<pg_sys::CreateSchemaStmt>()).schemaElts);
                     command(DdlAction::CreateTable, parts.flat_map(|part| parents(part)))
@@ -206,7 +206,7 @@ fn renaming(target: DdlTarget) -> DdlCommand {
     }
 }
 
-/// Returns the tables of which a CREATE TABLE makes a partition or an heir.
+/// Returns the tables in the PARTITION OF or INHERITS clause of a CREATE TABLE.
 ///
 /// # Safety
 /// `statement` is part of a raw parse tree.
@@ -280,6 +280,7 @@ unsafe fn alter_table(statement: &pg_sys::AlterTableStmt) -> Option<DdlCommand> 
             }
             matters = true;
         }
+
         command.lock = Some(pg_sys::AlterTableGetLockLevel(statement.cmds));
         matters.then_some(command)
     }
@@ -308,6 +309,7 @@ unsafe fn dropping(statement: &pg_sys::DropStmt) -> Option<DdlCommand> {
             .filter_map(|name| object(kind, name))
             .collect()
     };
+
     let cascades = statement.behavior == pg_sys::DropBehavior::DROP_CASCADE;
     let action = match (kind, targets.first()?) {
         (Object::OBJECT_TABLE | Object::OBJECT_SCHEMA, _) if cascades => DdlAction::Cascade,
@@ -317,9 +319,10 @@ unsafe fn dropping(statement: &pg_sys::DropStmt) -> Option<DdlCommand> {
         (Object::OBJECT_TABLE, _) => DdlAction::DropTable,
         _ => DdlAction::Drop,
     };
+
     for target in &mut targets {
         if let (Object::OBJECT_INDEX, DdlTarget::Relation(index)) = (kind, target) {
-            // SAFETY: a look-up that answers InvalidOid for other relations than indexes.
+            // SAFETY: a lookup that answers InvalidOid for other relations than indexes.
             *index = unsafe { pg_sys::IndexGetRelation(*index, true) };
         }
     }

@@ -13,7 +13,7 @@ use std::ffi::{CStr, CString, c_void};
 pub struct Expression {
     /// SQL that means the same in every session, if `with_settings` runs it. Columns are those of `t`.
     pub sql: String,
-    /// The name of PostgreSQL's own aggregate of which the whole expression is a call, without DISTINCT.
+    /// The aggregate's name if the whole expression is a call of a built-in aggregate without DISTINCT, such as `sum` for `sum(price)`.
     pub aggregate: Option<String>,
     pub type_oid: pg_sys::Oid,
     pub type_mod: i32,
@@ -21,8 +21,9 @@ pub struct Expression {
     pub columns: Vec<i16>,
     /// The value changes only if one of the columns does.
     pub is_immutable: bool,
+    /// The enum casts and text constants through which renaming an enum label can affect the result.
     pub labels: Labels,
-    /// The parse tree, which refers to objects by their numbers.
+    /// The parse tree, which refers to objects by OID and therefore survives their renaming.
     tree: CString,
 }
 
@@ -46,6 +47,7 @@ impl Expression {
             if statements.is_null() || (*statements).length != 1 {
                 return None;
             }
+
             let statement = (*(*statements).elements).ptr_value.cast();
             let query = &*own_name::analyze(statement, &text);
             let targets = query.targetList;
@@ -80,7 +82,7 @@ impl Expression {
         }
     }
 
-    /// Resolves a condition that a user passed. A syntax error names the argument, and not a place in our own query.
+    /// Resolves a condition that a user passed. A syntax error reports the name `argument`, instead of a position in our own query.
     pub fn of_condition(argument: &str, sql: &str, table: &PgRelation) -> Expression {
         attempt(|| Expression::resolve(sql, table)).unwrap_or_else(|failure| {
             if sql_error_code(&failure) != PgSqlErrorCode::ERRCODE_SYNTAX_ERROR {
@@ -110,7 +112,7 @@ impl Expression {
         unsafe { deparse(pg_sys::stringToNode(self.tree.as_ptr()).cast(), table, true) }
     }
 
-    /// Writes the expression as in the definition of an index.
+    /// Prints the expression without the alias `t`, as CREATE INDEX needs it.
     pub fn without_alias(&self, table: pg_sys::Oid) -> String {
         // SAFETY: nodeToString wrote the tree of an analyzed expression.
         unsafe {
@@ -144,7 +146,7 @@ pub fn with_explicit_casts(sql: &str, table: &PgRelation) -> String {
     }
 }
 
-/// PostgreSQL prints the implicit casts of all operands, except that of `y` in `CASE x WHEN y`.
+/// Marks the implicit cast of `y` in `CASE x WHEN y` as explicit, so that it is printed. PostgreSQL already prints the implicit casts of other operands.
 #[pg_guard]
 unsafe extern "C-unwind" fn show_casts_after_when(
     node: *mut pg_sys::Node,
@@ -184,7 +186,7 @@ unsafe extern "C-unwind" fn leaves_row(node: *mut pg_sys::Node, context: *mut c_
 
 #[pg_guard]
 unsafe extern "C-unwind" fn may_read_tables(function: pg_sys::Oid, _context: *mut c_void) -> bool {
-    // SAFETY: a look-up in the catalog's cache, which raises an ordinary ERROR for an unknown function.
+    // SAFETY: a lookup in the catalog's cache, which raises an ordinary ERROR for an unknown function.
     !lookup::is_builtin(function) && unsafe { pg_sys::func_volatile(function) } as u8 != b'i'
 }
 

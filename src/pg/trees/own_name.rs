@@ -53,6 +53,7 @@ unsafe fn column(state: *mut ParseState, reference: &ColumnRef) -> Option<*mut N
         }
         let item = PgList::<ParseNamespaceItem>::from_pg((*outermost).p_namespace).head()?;
         let table = RelationName::of((*(*item).p_rte).relid)?;
+
         let name = |field: *mut Node| {
             is_a(field, NodeTag::T_String).then(|| (*field.cast::<pg_sys::String>()).sval)
         };
@@ -64,6 +65,7 @@ unsafe fn column(state: *mut ParseState, reference: &ColumnRef) -> Option<*mut N
         if qualifier.is_empty() || !own.ends_with(&qualifier) {
             return None;
         }
+
         let found = pg_sys::scanNSItemForColumn(state, item, levels, *column, reference.location);
         if found.is_null() {
             error::raise(error::undefined_column(&table.to_string(), &text(*column)?));

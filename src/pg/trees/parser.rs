@@ -29,7 +29,7 @@ pub enum StatementKind {
     },
     /// CREATE INDEX or ALTER TABLE.
     ChangeTable(String),
-    /// SELECT, which calls a function.
+    /// Any SELECT. The modules' scripts use it to call functions.
     Call,
     Other,
 }

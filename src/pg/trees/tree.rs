@@ -15,7 +15,7 @@ pub enum ExpressionTerm {
     Number(String),
     /// A function or an operator of PostgreSQL, with its arguments.
     Call(String, Vec<ExpressionTerm>),
-    /// Any other function, without its schema.
+    /// A call of a function that is not built in, with its unqualified name and its arguments.
     UserCall(String, Vec<ExpressionTerm>),
     /// `term = ANY (ARRAY[…])`.
     OneOf(Box<ExpressionTerm>, Vec<ExpressionTerm>),
@@ -57,6 +57,7 @@ unsafe fn term(node: *mut Node) -> ExpressionTerm {
         let call = |name, arguments| {
             ExpressionTerm::Call(text(name).unwrap_or_default(), terms(arguments))
         };
+
         match (*node).type_ {
             NodeTag::T_Var => ExpressionTerm::Column,
             NodeTag::T_Const => constant(&*node.cast()),
@@ -69,7 +70,7 @@ unsafe fn term(node: *mut Node) -> ExpressionTerm {
                 function if function.funcformat == pg_sys::CoercionForm::COERCE_EXPLICIT_CALL => {
                     call(pg_sys::get_func_name(function.funcid), function.args)
                 }
-                // A cast of a column can change its value.
+                // Look through a cast only if it casts a number. A cast of a column can change its value.
                 cast => match terms(cast.args).into_iter().next() {
                     Some(number @ ExpressionTerm::Number(_)) => number,
                     _ => ExpressionTerm::Other,

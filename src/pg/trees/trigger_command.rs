@@ -59,6 +59,7 @@ impl TriggerCommand {
                 }
                 _ => return None,
             };
+
             let missing_ok = pg_sys::RVROption::RVR_MISSING_OK;
             let table =
                 pg_sys::RangeVarGetRelidExtended(table, 0, missing_ok, None, std::ptr::null_mut());

@@ -6,7 +6,7 @@ use pgrx::pg_sys::Oid;
 /// Reading this many pages takes a few milliseconds.
 const FEW_PAGES: i64 = 128;
 
-/// An index can belong to a single partition, so each partition counts by itself.
+/// Computes what percentage of table $1 fits in $3 pages. Returns no row unless more than $3 pages lack an index that begins with one of the columns $2. Each partition is checked separately, because it can have indexes of its own.
 const SHARE: &str = "
 SELECT 100 * $3::float8 / sum(pages)::float8
 FROM pg_class c, LATERAL (SELECT pg_relation_size(c.oid) / current_setting('block_size')::int) AS size (pages)

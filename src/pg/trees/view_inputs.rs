@@ -1,4 +1,4 @@
-//! Finds the columns on which the rows of a view depend, also through other views. Takes no lock on any of them.
+//! Finds the columns on which the rows of a view depend, also through other views. Acquires no lock on any of them.
 //!
 //! `pg_depend` cannot tell: it lacks references to whole rows, and has the unused columns of a `SELECT *`.
 
@@ -26,11 +26,11 @@ pub struct ViewInputs {
 
 /// A view whose WHERE clause ends in `AND EXISTS (SELECT FROM relation WHERE …)`.
 pub struct FilteredView {
-    /// The inputs of the view without that test.
+    /// The inputs of the view without its final EXISTS condition.
     pub rows: ViewInputs,
     pub filter: ViewInputs,
     pub filter_relation: Oid,
-    /// The columns of that relation, in the order in which the test names them.
+    /// The columns of `filter_relation`, in the order in which the EXISTS subquery's WHERE clause references them.
     pub filter_columns: Vec<i16>,
 }
 
@@ -42,8 +42,7 @@ impl ViewInputs {
         all
     }
 
-    /// Returns the names of the columns that are read, or `None` if neither the table nor one above it is read. A virtual
-    /// column brings those from which it is computed.
+    /// Returns the names of the table's columns that are read, directly or through a parent table, or `None` if neither is read. Includes the columns from which a virtual column is computed.
     pub fn columns_of(&self, table: Oid) -> Option<BTreeSet<String>> {
         let own = self.columns.get(&table).map(|numbers| {
             let is_read =
@@ -84,11 +83,13 @@ impl FilteredView {
                 .filter(|test| is_a(*test, NodeTag::T_SubLink))?;
             let link = &mut *last.cast::<pg_sys::SubLink>();
             (link.subLinkType == pg_sys::SubLinkType::EXISTS_SUBLINK).then_some(())?;
+
             let filter = std::mem::replace(&mut link.subselect, std::ptr::null_mut());
             let filter = filter.cast::<Query>();
             let entry = PgList::<pg_sys::RangeTblEntry>::from_pg((*filter).rtable).head()?;
             let named = pg_sys::pull_vars_of_level((*(*filter).jointree).quals, 0);
             let named = PgList::<pg_sys::Var>::from_pg(named);
+
             let [rows, filter] = [query, filter].map(|part| {
                 let mut search = InputSearch {
                     views: vec![view],
@@ -117,7 +118,7 @@ fn copy_of_query(view: Oid) -> Option<*mut Query> {
 
 #[derive(Default)]
 struct InputSearch {
-    /// The used columns by range table index, for the query that is being searched, after those that enclose it.
+    /// A stack with an element for each nested query, the innermost last. Each maps a range table index to the columns that are used from it.
     used: Vec<HashMap<usize, BTreeSet<i16>>>,
     /// The views that are being searched. On PostgreSQL 15, each view has itself in its range table.
     views: Vec<Oid>,
@@ -143,11 +144,13 @@ impl InputSearch {
                     (*column).expr = std::ptr::null_mut();
                 }
             }
+
             let flags = pg_sys::QTW_IGNORE_RT_SUBQUERIES | pg_sys::QTW_IGNORE_JOINALIASES;
             let context = std::ptr::from_mut(self).cast();
             pg_sys::query_tree_walker(query, Some(walker), context, flags as i32);
+
             let entries = PgList::<pg_sys::RangeTblEntry>::from_pg((*query).rtable);
-            // Joins and lateral subqueries use only earlier entries.
+            // Go backwards, so that all uses of an entry are known when it is reached. Joins and lateral subqueries reference only earlier entries.
             for (place, entry) in Vec::from_iter(entries.iter_ptr())
                 .into_iter()
                 .enumerate()
@@ -160,7 +163,7 @@ impl InputSearch {
                 match (*entry).rtekind {
                     RTEKind::RTE_RELATION => self.relation((*entry).relid, used),
                     RTEKind::RTE_SUBQUERY => self.query((*entry).subquery, &used),
-                    // A single column of a join is a merged one, which the join's condition reads too.
+                    // Only a whole-row reference to a join needs expanding. Any other reference to it is a column merged by USING, which the join's condition already reads.
                     RTEKind::RTE_JOIN if used.contains(&WHOLE_ROW) => {
                         let (all, context) = ((*entry).joinaliasvars, std::ptr::from_mut(self));
                         pg_sys::expression_tree_walker(all.cast(), Some(walker), context.cast());
@@ -188,7 +191,7 @@ impl InputSearch {
         self.found.columns.entry(relation).or_default().extend(used);
     }
 
-    /// A system column can change with any other column.
+    /// Marks a column as used. A system column such as `xmin` counts as the whole row, because it can change with any column.
     fn variable(&mut self, var: &pg_sys::Var) {
         if let Some(used) = self.used.iter_mut().nth_back(var.varlevelsup as usize) {
             let of_entry = used.entry(var.varno as usize).or_default();
@@ -197,7 +200,7 @@ impl InputSearch {
     }
 
     fn call(&mut self, function: Oid) {
-        // SAFETY: a look-up in the catalog's cache, which raises an ordinary ERROR for an unknown function.
+        // SAFETY: a lookup in the catalog's cache, which raises an ordinary ERROR for an unknown function.
         let is_immutable = || unsafe { pg_sys::func_volatile(function) as u8 == b'i' };
         self.found.is_opaque |= !lookup::is_builtin(function) && !is_immutable();
     }

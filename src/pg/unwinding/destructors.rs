@@ -2,6 +2,8 @@
 //!
 //! An ERROR can leave another resource owner or SPI connection current, as a wait for a sequence does. Closing a relation
 //! then raises a second ERROR, and a panic in a destructor aborts the backend.
+//!
+//! This is needed until pgrx skips these calls itself. The test is `a_cancelled_wait_of_an_engine_ends_its_statement_only`.
 
 use pgrx::pg_sys::{self, LOCKMODE, Portal, Relation, TupleDesc};
 use std::ffi::{c_int, c_void};

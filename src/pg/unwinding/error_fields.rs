@@ -3,6 +3,8 @@
 //!
 //! pgrx keeps the name of the C function that raised the error. So the fields travel packed into that name, and stay with
 //! their error when a subtransaction catches it and raises it later.
+//!
+//! pgrx 0.19 keeps the fields, but needs Rust 1.96. With it, this file can be removed once [`row_detail`] is called elsewhere. The test is `an_error_passes_through_each_engine_unchanged`.
 
 use super::row_detail;
 use percent_encoding::{AsciiSet, CONTROLS, percent_decode, percent_encode};
@@ -31,12 +33,13 @@ const SEPARATOR: u8 = b'|';
 const ESCAPED: &AsciiSet = &CONTROLS.add(b'%').add(SEPARATOR);
 
 fn pack(error: &mut ErrorData) -> CString {
-    // pgrx would send a detail that stays in the error.
+    // Remove a detail such as "Failing row contains …" that was printed with the owner's privileges, or pgrx would send it to the client. `unpack` restores it if the client may read the table.
     let row = if row_detail::is_printed_as_owner(error) {
         std::mem::take(&mut error.detail)
     } else {
         null_mut()
     };
+
     let fields = [
         ('R', error.funcname),
         ('M', error.message),
@@ -50,9 +53,10 @@ fn pack(error: &mut ErrorData) -> CString {
         ('c', error.column_name),
         ('d', error.datatype_name),
         ('n', error.constraint_name),
-        // A detail with a row has no letter either. It follows the names of its table.
+        // Our own letter for a detail that shows a row. It must follow the schema and the table, which `unpack` needs to decide whether the client may see it.
         ('r', row),
     ];
+
     let separator = char::from(SEPARATOR);
     let mut packed = format!("{separator}C{}", error.sqlerrcode);
     for (letter, text) in fields.into_iter().filter(|(_, text)| !text.is_null()) {
@@ -95,6 +99,7 @@ unsafe fn unpack(packed: &[u8]) -> *const c_char {
                 name => err_generic_string(c_int::from(*name), text),
             };
         }
+
         match letter {
             b's' => schema = value,
             b't' => table = value,
@@ -124,7 +129,7 @@ unsafe extern "C-unwind" fn finish(file: *const c_char, line: c_int, mut functio
     unsafe {
         if !function.is_null() && *function.cast::<u8>() == SEPARATOR {
             function = unpack(CStr::from_ptr(function).to_bytes());
-            // The context has the lines of all callers already.
+            // Skip the context callbacks. The restored CONTEXT is complete, and they would repeat lines.
             pg_sys::error_context_stack = null_mut();
         }
         __real_errfinish(file, line, function);

@@ -1,5 +1,4 @@
-//! Frees memory that outlives transactions, and that no abort would free. While the thread unwinds, the memory waits for the
-//! next call.
+//! Frees plans and memory contexts that outlive transactions, and that no abort would free. Calling PostgreSQL is unsafe while an ERROR unwinds the thread, so they are then queued for a later call.
 
 use pgrx::pg_sys;
 use std::cell::RefCell;

@@ -8,7 +8,7 @@
 //! An ERROR must therefore be caught by [`crate::pg::transaction::subtransaction`] only: its rollback releases what the
 //! destructors have left. Memory that outlives transactions goes through [`garbage`].
 
-// The linker of macOS has no such option.
+// The linker of macOS has no `--wrap`.
 #[cfg(not(target_os = "macos"))]
 mod destructors;
 #[cfg(not(target_os = "macos"))]

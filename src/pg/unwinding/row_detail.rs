@@ -1,7 +1,9 @@
-//! Keeps a row in the detail of an error from a client that may not read it.
+//! Hides the row in an error's DETAIL from a client that may not read it.
 //!
-//! PostgreSQL prints the failing row or key of a violated constraint by the rights of the current role. In an engine's
+//! PostgreSQL prints the failing row or key of a violated constraint according to the privileges of the current role. In a feature's
 //! statement, that role is the table's owner.
+//!
+//! This is needed until PostgreSQL decides by the session's role. The test is `a_violated_constraint_shows_an_engines_row_only_to_its_readers`.
 
 use crate::pg::catalog::{self, lookup};
 use crate::pg::unguarded;
@@ -40,7 +42,7 @@ pub fn may_client_read(schema: &CStr, table: &CStr) -> bool {
     if unsafe { pg_sys::IsInParallelMode() } {
         return reads_all_rows(client, table);
     }
-    // The error names the partition, and the grants are usually those of the partitioned table.
+    // Check the ancestors too. The error reports the partition, but privileges are usually granted on the partitioned table.
     let mut tables = [table].into_iter().chain(lookup::ancestors(table));
     tables.any(|table| reads_all_rows(client, table))
 }
@@ -48,7 +50,7 @@ pub fn may_client_read(schema: &CStr, table: &CStr) -> bool {
 fn reads_all_rows(role: Oid, table: Oid) -> bool {
     let (mut user, mut flags) = (pg_sys::InvalidOid, 0);
     // SAFETY: both checks only read the catalog. check_enable_rls would ignore forced policies under the flag, which a foreign
-    // key's action around the engine can have set. After an ERROR the abort restores the flags.
+    // key's action around the feature can have set. After an ERROR the abort restores the flags.
     unsafe {
         unguarded::GetUserIdAndSecContext(&mut user, &mut flags);
         unguarded::SetUserIdAndSecContext(user, flags & !(pg_sys::SECURITY_NOFORCE_RLS as i32));
