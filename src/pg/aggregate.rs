@@ -3,14 +3,16 @@
 use pgrx::prelude::*;
 use pgrx::{Internal, PgMemoryContexts, pg_sys};
 
-/// Passes the state of the calling aggregate to `work`. The first call creates it with `T::default()`. All support functions of one aggregate must use the same `T`.
+/// Passes the state of the calling aggregate to `work`. The first call creates it with
+/// `T::default()`. All support functions of one aggregate must use the same `T`.
 pub fn with_state<T: Default>(
     mut state: Internal,
     call: pg_sys::FunctionCallInfo,
     work: impl FnOnce(&mut T),
 ) -> Internal {
     let mut context: pg_sys::MemoryContext = std::ptr::null_mut();
-    // SAFETY: PostgreSQL passes a valid call. It gives no memory context to a call outside of an aggregate.
+    // SAFETY: PostgreSQL passes a valid call. It gives no memory context to a call outside of an
+    // aggregate.
     if unsafe { pg_sys::AggCheckCallContext(call, &mut context) } == 0 {
         ereport!(
             ERROR,
@@ -19,8 +21,8 @@ pub fn with_state<T: Default>(
         );
     }
 
-    // SAFETY: the context lives until the aggregate ends, and the state was made by this function: SQL cannot make an
-    // argument of type internal.
+    // SAFETY: the context lives until the aggregate ends, and the state was made by this function:
+    // SQL cannot make an argument of type internal.
     unsafe {
         PgMemoryContexts::For(context).switch_to(|_| work(state.get_or_insert_default::<T>()));
     }

@@ -1,4 +1,5 @@
-//! Types of SQL arguments. An invalid value raises a clear error, where pgrx would raise an internal one.
+//! Types of SQL arguments. An invalid value raises a clear error, where pgrx would raise an
+//! internal one.
 
 use crate::error;
 use crate::pg::limited::MB;
@@ -113,7 +114,8 @@ argument!(Regclass, "regclass");
 argument!(Texts, "text[]");
 argument!(Document, "jsonb");
 
-/// An optional argument that a later release added to an SQL function, at the zero-based position `PLACE`. Until ALTER EXTENSION UPDATE, the function is declared without it, and it is `None`.
+/// An optional argument that a later release added to an SQL function, at the zero-based position
+/// `PLACE`. Until ALTER EXTENSION UPDATE, the function is declared without it, and it is `None`.
 pub struct Appended<T, const PLACE: usize>(pub Option<T>);
 
 // SAFETY: reads the argument only if the call has it, and then it has the SQL type of T.

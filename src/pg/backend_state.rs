@@ -1,8 +1,9 @@
 //! State that lasts as long as the backend, and is never dropped.
 //!
-//! Rust drops thread-local values at the process's exit, in any order and after PostgreSQL has shut the backend down. A
-//! destructor that fails there aborts the process, and the postmaster then restarts the whole server. So all such state is
-//! declared with [`backend_state!`], and `clippy.toml` forbids `thread_local!`.
+//! Rust drops thread-local values at the process's exit, in any order and after PostgreSQL has shut
+//! the backend down. A destructor that fails there aborts the process, and the postmaster then
+//! restarts the whole server. So all such state is declared with [`backend_state!`], and
+//! `clippy.toml` forbids `thread_local!`.
 
 use std::cell::{Cell, OnceCell, RefCell};
 
@@ -21,7 +22,8 @@ pub struct BackendState<T> {
     create: fn() -> T,
 }
 
-// SAFETY: a backend has one thread, and this crate starts no other. Unit tests have several, so `with` refuses them.
+// SAFETY: a backend has one thread, and this crate starts no other. Unit tests have several, so
+// `with` refuses them.
 unsafe impl<T> Sync for BackendState<T> {}
 
 impl<T> BackendState<T> {

@@ -1,4 +1,5 @@
-//! Keeps Rust's backtraces out of PostgreSQL's errors, even if the server's environment asks for them.
+//! Keeps Rust's backtraces out of PostgreSQL's errors, even if the server's environment asks for
+//! them.
 
 /// Call this when the library is loaded, before the first error.
 pub fn disable() {

@@ -1,5 +1,5 @@
-//! Reads the setting `request.jwt.claims`, which PostgREST and Supabase fill. A malformed claim makes the request
-//! anonymous. It is never an error and never another person.
+//! Reads the setting `request.jwt.claims`, which PostgREST and Supabase fill. A malformed claim
+//! makes the request anonymous. It is never an error and never another person.
 
 use pgrx::{Uuid, pg_sys};
 use serde_json::{Map, Value};
@@ -34,8 +34,8 @@ pub fn subject() -> Option<String> {
     }
 }
 
-/// Checks whether the setting has a text that is no JSON object, or an object that lacks `sub` by mistake. The claims of a guest
-/// or a service are empty or have `role`.
+/// Checks whether the setting has a text that is no JSON object, or an object that lacks `sub` by
+/// mistake. The claims of a guest or a service are empty or have `role`.
 pub fn are_malformed() -> bool {
     let is_sound = |claims: Map<String, Value>| {
         claims.is_empty() || claims.contains_key("sub") || claims.contains_key("role")
@@ -50,8 +50,9 @@ pub fn claims() -> Option<Map<String, Value>> {
 
 /// Returns the setting. Use the text before anything can change it.
 fn claims_text<'a>() -> Option<&'a str> {
-    // SAFETY: GetConfigOption returns NULL for a setting that does not exist, or a NUL-terminated string that
-    // stays valid until the setting changes. The callers change no setting while they use it.
+    // SAFETY: GetConfigOption returns NULL for a setting that does not exist, or a NUL-terminated
+    // string that stays valid until the setting changes. The callers change no setting while they
+    // use it.
     unsafe {
         let value = pg_sys::GetConfigOption(c"request.jwt.claims".as_ptr(), true, false);
         if value.is_null() {
@@ -75,7 +76,8 @@ fn parse(text: &str) -> Option<Map<String, Value>> {
     }
 }
 
-/// Checks that jsonb can store the value: it has no NUL character, and no number whose length or exponent reaches 1,000. That is well within the limits of `numeric`.
+/// Checks that jsonb can store the value: it has no NUL character, and no number whose length or
+/// exponent reaches 1,000. That is well within the limits of `numeric`.
 fn fits(value: &Value) -> bool {
     match value {
         Value::String(text) => fits_text(text),

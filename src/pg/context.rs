@@ -28,7 +28,8 @@ impl SettingsLevel {
 impl Drop for SettingsLevel {
     #[inline(never)]
     fn drop(&mut self) {
-        // SAFETY: `open` opened the level. After an ERROR the transaction's abort closes it again, which is harmless.
+        // SAFETY: `open` opened the level. After an ERROR the transaction's abort closes it again,
+        // which is harmless.
         unsafe { pg_sys::AtEOXact_GUC(self.keeps_changes, self.number) }
     }
 }
@@ -57,7 +58,9 @@ fn is_standard_sql() -> bool {
     }
 }
 
-/// Runs `work` with `settings`, as a function with SET clauses does. Also resets the settings of [`STANDARD_SQL`], such as `standard_conforming_strings`, so that stored SQL means the same in every session.
+/// Runs `work` with `settings`, as a function with SET clauses does. Also resets the settings of
+/// [`STANDARD_SQL`], such as `standard_conforming_strings`, so that stored SQL means the same in
+/// every session.
 pub fn with_settings<T>(settings: &[Setting], work: impl FnOnce() -> T) -> T {
     let _level = apply(settings);
     work()
@@ -109,7 +112,8 @@ fn set(name: &CStr, value: &CStr, rights: pg_sys::GucContext::Type) {
     };
 }
 
-/// Runs deferred `work` with triggers enabled, even if the session has set `session_replication_role = replica` since the write that requested it.
+/// Runs deferred `work` with triggers enabled, even if the session has set
+/// `session_replication_role = replica` since the write that requested it.
 pub fn as_origin(work: impl FnOnce()) {
     // SAFETY: reads the variable of a setting.
     let is_replica = unsafe { pg_sys::SessionReplicationRole }
@@ -125,9 +129,12 @@ pub fn as_origin(work: impl FnOnce()) {
     work();
 }
 
-/// Checks whether a setting already has `value` by reading its C variable, which is cheaper than a lookup by name. Covers the settings that every audited write needs, and returns false for others. Debian and Docker spell UTC `Etc/UTC`.
+/// Checks whether a setting already has `value` by reading its C variable, which is cheaper than a
+/// lookup by name. Covers the settings that every audited write needs, and returns false for
+/// others. Debian and Docker spell UTC `Etc/UTC`.
 fn is_known_to_be(name: &CStr, value: &str) -> bool {
-    // SAFETY: reads backend state. The session has a search path and a time zone, whose texts are NUL-terminated.
+    // SAFETY: reads backend state. The session has a search path and a time zone, whose texts are
+    // NUL-terminated.
     unsafe {
         match (name.to_bytes(), value) {
             (b"DateStyle", "ISO, MDY") => {
@@ -152,8 +159,8 @@ fn is_known_to_be(name: &CStr, value: &str) -> bool {
 
 /// Checks whether the setting has this value already, which costs less than to set it.
 fn is_set_to(name: &CStr, value: &CStr) -> bool {
-    // SAFETY: GetConfigOption returns NULL for a setting that does not exist, or a NUL-terminated string that stays
-    // valid until the setting changes.
+    // SAFETY: GetConfigOption returns NULL for a setting that does not exist, or a NUL-terminated
+    // string that stays valid until the setting changes.
     unsafe {
         let current = pg_sys::GetConfigOption(name.as_ptr(), true, false);
         !current.is_null() && CStr::from_ptr(current) == value
@@ -175,7 +182,8 @@ pub fn preferring_indexes<T>(work: impl FnOnce() -> T) -> T {
     }
 }
 
-/// Runs `work` with another value in the variable of a setting, which costs far less than [`with_settings`].
+/// Runs `work` with another value in the variable of a setting, which costs far less than
+/// [`with_settings`].
 ///
 /// # Safety
 /// `variable` is a static variable of PostgreSQL, from which no hook derives other state.
@@ -194,10 +202,11 @@ pub(in crate::pg) unsafe fn with_variable<V: Copy, T>(
 /// The search path for code that runs as an owner: it finds PostgreSQL's own objects only.
 pub const SAFE_SEARCH_PATH: (&CStr, &str) = (c"search_path", "pg_catalog, pg_temp");
 
-/// Runs `work` so that CREATE makes ordinary objects and not members of the extension, also in a script of the
-/// extension.
+/// Runs `work` so that CREATE makes ordinary objects and not members of the extension, also in a
+/// script of the extension.
 ///
-/// The modules' tables must not become members, so this is needed as long as CREATE EXTENSION installs them. The test is `only_code_and_one_empty_table_are_members_of_the_extension`.
+/// The modules' tables must not become members, so this is needed as long as CREATE EXTENSION
+/// installs them. The test is `only_code_and_one_empty_table_are_members_of_the_extension`.
 pub fn with_ordinary_objects<T>(work: impl FnOnce() -> T) -> T {
     // SAFETY: a plain flag of this backend.
     unsafe { with_variable(&raw mut pg_sys::creating_extension, false, work) }

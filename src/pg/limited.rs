@@ -1,7 +1,8 @@
-//! Arguments with a limit, for the functions that app roles can reach. `docs/security.md` lists them.
+//! Arguments with a limit, for the functions that app roles can reach. `docs/security.md` lists
+//! them.
 //!
-//! Rust aborts the backend when an allocation fails, and PostgreSQL then restarts all sessions. So the size of an argument
-//! is read from its header, before it is decompressed or copied.
+//! Rust aborts the backend when an allocation fails, and PostgreSQL then restarts all sessions. So
+//! the size of an argument is read from its header, before it is decompressed or copied.
 
 use crate::error;
 use crate::pg::utf8::{self, Utf8};
@@ -25,7 +26,8 @@ pub type Short = Text<{ 64 * KB }>;
 /// Prose or a document.
 pub type Long = Text<{ 4 * MB }>;
 
-/// A prefix of a `text` that includes its first `CHARACTERS` characters. The remainder is never read, so no text is too long.
+/// A prefix of a `text` that includes its first `CHARACTERS` characters. The remainder is never
+/// read, so no text is too long.
 pub struct Start<const CHARACTERS: usize>(String);
 
 /// The elements of a `text[]` of at most 4 MB and 10,000 elements, without the NULLs.
@@ -75,7 +77,8 @@ impl<const CHARACTERS: usize> FromDatum for Start<CHARACTERS> {
         }
         // A character has at most four bytes in every encoding.
         let bytes = 4 * CHARACTERS as i32;
-        // SAFETY: the datum is a text. The slice has four more bytes than are kept, so the last character is whole.
+        // SAFETY: the datum is a text. The slice has four more bytes than are kept, so the last
+        // character is whole.
         unsafe {
             if size(datum) <= bytes as usize + 4 {
                 return Utf8::from_datum(datum, false).map(|text| Start(text.0));
@@ -161,7 +164,8 @@ argument!(Start<CHARACTERS>, "text");
 argument!(List, "text[]");
 argument!(NameList, "text[]");
 
-/// Raises a pending cancel, or 53200 unless `bytes` of memory can be had. Long loops call this before they allocate more.
+/// Raises a pending cancel, or 53200 unless `bytes` of memory can be had. Long loops call this
+/// before they allocate more.
 pub fn require_free_memory(bytes: usize) {
     pgrx::check_for_interrupts!();
     let mut room = Vec::<u8>::new();
@@ -177,7 +181,8 @@ pub fn require_free_memory(bytes: usize) {
 pub struct MemoryGrowth(usize);
 
 impl MemoryGrowth {
-    /// Calls [`require_free_memory`] after each megabyte. It asks for the whole size again, because a full collection doubles.
+    /// Calls [`require_free_memory`] after each megabyte. It asks for the whole size again, because
+    /// a full collection doubles.
     pub fn add(&mut self, bytes: usize) {
         let before = self.0;
         self.0 += bytes;
@@ -187,10 +192,11 @@ impl MemoryGrowth {
     }
 }
 
-/// Runs one iteration of a long loop, and frees what it has allocated in PostgreSQL's memory, such as the arguments of queries.
-/// `work` must keep no datum.
+/// Runs one iteration of a long loop, and frees what it has allocated in PostgreSQL's memory, such
+/// as the arguments of queries. `work` must keep no datum.
 pub fn in_scratch_memory(work: impl FnOnce()) {
-    // SAFETY: only `work` uses the context. After an ERROR it is deleted with its parent, and the abort leaves it.
+    // SAFETY: only `work` uses the context. After an ERROR it is deleted with its parent, and the
+    // abort leaves it.
     unsafe {
         let scratch = pg_sys::AllocSetContextCreateInternal(
             pg_sys::CurrentMemoryContext,

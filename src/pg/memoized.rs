@@ -19,11 +19,13 @@ struct Memo {
 
 /// Returns `condition(key)`. `call` is the running call of the SQL function that asks.
 pub fn evaluate(call: pg_sys::FunctionCallInfo, condition: pg_sys::Oid, key: Uuid) -> Option<bool> {
-    // SAFETY: the executor passes a call with its `flinfo`. Only this function sets its `fn_extra`, to a `Memo` that is
-    // dropped with `fn_mcxt`. A query that the condition runs has call sites of its own.
+    // SAFETY: the executor passes a call with its `flinfo`. Only this function sets its `fn_extra`,
+    // to a `Memo` that is dropped with `fn_mcxt`. A query that the condition runs has call sites of
+    // its own.
     unsafe {
         let site = (*call).flinfo;
-        // Cache only if the call references a column. Otherwise its state can outlive the statement, as in PL/pgSQL, and would return outdated results.
+        // Cache only if the call references a column. Otherwise its state can outlive the
+        // statement, as in PL/pgSQL, and would return outdated results.
         if (*site).fn_extra.is_null() && pg_sys::contain_var_clause((*site).fn_expr) {
             let memo = Memo::of(condition, (*site).fn_mcxt);
             let mut context = PgMemoryContexts::For((*site).fn_mcxt);
@@ -76,8 +78,9 @@ impl Memo {
         let function = self.condition.fn_addr?;
         let size =
             size_of::<pg_sys::FunctionCallInfoBaseData>() + size_of::<pg_sys::NullableDatum>();
-        // SAFETY: the function takes one uuid and returns a boolean, and the zeroed call has room for one argument. The
-        // guard turns an error of the function into a panic; its closure owns nothing.
+        // SAFETY: the function takes one uuid and returns a boolean, and the zeroed call has room
+        // for one argument. The guard turns an error of the function into a panic; its closure owns
+        // nothing.
         unsafe {
             let call: pg_sys::FunctionCallInfo = pg_sys::palloc0(size).cast();
             (*call).flinfo = &mut self.condition;
@@ -93,7 +96,8 @@ impl Memo {
 fn may_call(function: pg_sys::Oid) -> bool {
     let user = catalog::current_user();
     let [usage, execute] = [pg_sys::ACL_USAGE, pg_sys::ACL_EXECUTE].map(pg_sys::AclMode::from);
-    // SAFETY: lookups in the catalog. The first answers InvalidOid for a missing function; the others raise an ordinary ERROR.
+    // SAFETY: lookups in the catalog. The first answers InvalidOid for a missing function; the
+    // others raise an ordinary ERROR.
     unsafe {
         let schema = pg_sys::get_func_namespace(function);
         if schema == pg_sys::InvalidOid {

@@ -1,6 +1,9 @@
 //! Calls to PostgreSQL's C functions. No other folder has `unsafe` code.
 //!
-//! Read [`catalog`], [`context`] and [`query`] first: most features use them. [`catalog`] reads the catalog and caches it, [`query`] runs SQL under a chosen snapshot, [`trees`] reads parse trees, [`rows`] reads rows, [`transaction`] has locks and the work before a commit, [`direct`] writes without an executor, and [`unwinding`] carries errors through Rust.
+//! Read [`catalog`], [`context`] and [`query`] first: most features use them. [`catalog`] reads the
+//! catalog and caches it, [`query`] runs SQL under a chosen snapshot, [`trees`] reads parse trees,
+//! [`rows`] reads rows, [`transaction`] has locks and the work before a commit, [`direct`] writes
+//! without an executor, and [`unwinding`] carries errors through Rust.
 
 #[macro_use]
 pub mod backend_state;

@@ -1,5 +1,5 @@
-//! Acts as the role that owns the modules. A superuser's call runs as this role, so no code of the owner gets a
-//! superuser's privileges.
+//! Acts as the role that owns the modules. A superuser's call runs as this role, so no code of the
+//! owner gets a superuser's privileges.
 
 use crate::error;
 use crate::pg::catalog;
@@ -8,7 +8,9 @@ use crate::pg::query;
 use crate::pg::role_switch::{RoleSwitch, SAFE_PATH};
 use pgrx::pg_sys;
 
-/// Finds the role that owns schema `community_state`, or is about to. That is the database's owner if the schema is missing, or if it has no module yet and the database's owner is no superuser. `crate::state` has the rules.
+/// Finds the role that owns schema `community_state`, or is about to. That is the database's owner
+/// if the schema is missing, or if it has no module yet and the database's owner is no superuser.
+/// `crate::state` has the rules.
 const STATE_OWNER: &str = "
 SELECT CASE WHEN n.oid IS NULL OR NOT r.rolsuper AND NOT c.relrowsecurity
                  AND EXISTS (SELECT FROM aclexplode(n.nspacl) WHERE grantee = 'pg_database_owner'::regrole)
@@ -26,7 +28,8 @@ pub fn is_state_owner() -> bool {
     catalog::has_privileges_of(catalog::current_user(), state_owner())
 }
 
-/// Runs `work` as the owner of schema `community_state`, or as the owner of the database who will create or inherit it.
+/// Runs `work` as the owner of schema `community_state`, or as the owner of the database who will
+/// create or inherit it.
 pub fn as_state_owner<T>(work: impl FnOnce() -> T) -> T {
     let state_owner = state_owner();
     if !catalog::has_privileges_of(catalog::current_user(), state_owner) {
@@ -44,14 +47,16 @@ pub fn as_state_owner<T>(work: impl FnOnce() -> T) -> T {
     })
 }
 
-/// Runs `work` as `owner`, with `search_path = pg_catalog, pg_temp`. If that is another role than the current user, `work` can leave no setting or deferred trigger behind.
+/// Runs `work` as `owner`, with `search_path = pg_catalog, pg_temp`. If that is another role than
+/// the current user, `work` can leave no setting or deferred trigger behind.
 pub fn as_owner<T>(owner: pg_sys::Oid, work: impl FnOnce() -> T) -> T {
     RoleSwitch::restricted(owner)
         .with_settings(SAFE_PATH)
         .run(work)
 }
 
-/// Returns the owners of tables with the extension's triggers, if the caller has their privileges and they have been granted the use of the extension. The default grants to PUBLIC do not count.
+/// Returns the owners of tables with the extension's triggers, if the caller has their privileges
+/// and they have been granted the use of the extension. The default grants to PUBLIC do not count.
 pub fn engine_owners() -> Vec<pg_sys::Oid> {
     let owners = "SELECT DISTINCT c.relowner
     FROM @triggers@ t JOIN pg_class c ON c.oid = t.table_id
@@ -65,8 +70,8 @@ pub fn engine_owners() -> Vec<pg_sys::Oid> {
     query::values(owners, &[])
 }
 
-/// Checks whether the caller has the privileges of `service_role` or of `owner`. The caller is the role of SET ROLE,
-/// or else the session's user, also within a SECURITY DEFINER function.
+/// Checks whether the caller has the privileges of `service_role` or of `owner`. The caller is the
+/// role of SET ROLE, or else the session's user, also within a SECURITY DEFINER function.
 pub fn is_service(owner: pg_sys::Oid) -> bool {
     // SAFETY: reads a variable that is set before the session's first statement.
     let caller = unsafe { pg_sys::GetOuterUserId() };

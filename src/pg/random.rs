@@ -1,10 +1,12 @@
-//! Returns cryptographically strong random bytes. They are generated in batches, because each call of `pg_strong_random` costs a microsecond.
+//! Returns cryptographically strong random bytes. They are generated in batches, because each call
+//! of `pg_strong_random` costs a microsecond.
 
 use pgrx::pg_sys;
 use std::cell::RefCell;
 
 backend_state! {
-    /// The remainder of the last batch. Only backends fill it, and they do not fork, so no two processes have the same bytes.
+    /// The remainder of the last batch. Only backends fill it, and they do not fork, so no two
+    /// processes have the same bytes.
     static UNUSED: RefCell<Vec<[u8; 16]>> = const { RefCell::new(Vec::new()) };
 }
 

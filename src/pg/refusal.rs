@@ -1,7 +1,8 @@
 //! Raises check violations with their table, column and constraint. pgrx's own reports lack these
 //! fields, so the trigger returns its refusal, and the error is raised outside pgrx's guard.
 //!
-//! This is needed until pgrx's reports have these fields. The test is `a_refusal_names_its_column_rule_and_constraint`.
+//! This is needed until pgrx's reports have these fields. The test is
+//! `a_refusal_names_its_column_rule_and_constraint`.
 
 use crate::pg::query::Snapshot;
 use crate::pg::rows::row::TriggerTuple;
@@ -49,9 +50,11 @@ macro_rules! refusing_trigger {
 pub(crate) use refusing_trigger;
 
 /// # Safety
-/// `call` comes from PostgreSQL's function manager, and the calling Rust frames have nothing to drop.
+/// `call` comes from PostgreSQL's function manager, and the calling Rust frames have nothing to
+/// drop.
 pub unsafe fn run(call: pg_sys::FunctionCallInfo, judge: Judge) -> pg_sys::Datum {
-    // SAFETY: as the caller promises. All Rust values are dropped when the guard returns, before the error jumps.
+    // SAFETY: as the caller promises. All Rust values are dropped when the guard returns, before
+    // the error jumps.
     unsafe {
         let outcome = pgrx_extern_c_guard(|| {
             let _snapshot = Snapshot::PerQuery.enter();

@@ -1,4 +1,5 @@
-//! Marks the statements of a retention policy, so that triggers do not copy the values that they remove.
+//! Marks the statements of a retention policy, so that triggers do not copy the values that they
+//! remove.
 
 use pgrx::pg_sys::Oid;
 use std::cell::Cell;

@@ -1,5 +1,6 @@
-//! Runs code with another role's privileges, as PostgreSQL's own foreign key triggers run. Row policies that are forced on the
-//! owner do not apply. The caller's role and settings come back also after an ERROR.
+//! Runs code with another role's privileges, as PostgreSQL's own foreign key triggers run. Row
+//! policies that are forced on the owner do not apply. The caller's role and settings come back
+//! also after an ERROR.
 
 use crate::pg::context::{self, SAFE_SEARCH_PATH, Setting, SettingsLevel};
 use crate::pg::unguarded;
@@ -18,7 +19,9 @@ pub struct RoleSwitch<'a> {
 }
 
 impl<'a> RoleSwitch<'a> {
-    /// Switches to `role` in a security-restricted context. The work can then leave no setting or deferred trigger behind, which would later act with the caller's privileges. If the caller already is `role`, nothing is restricted.
+    /// Switches to `role` in a security-restricted context. The work can then leave no setting or
+    /// deferred trigger behind, which would later act with the caller's privileges. If the caller
+    /// already is `role`, nothing is restricted.
     pub fn restricted(role: Oid) -> Self {
         RoleSwitch {
             role,
@@ -27,7 +30,8 @@ impl<'a> RoleSwitch<'a> {
         }
     }
 
-    /// Switches to `role` as SECURITY DEFINER does, so the work may defer triggers. This is for triggers, whose caller has chosen to write the role's table.
+    /// Switches to `role` as SECURITY DEFINER does, so the work may defer triggers. This is for
+    /// triggers, whose caller has chosen to write the role's table.
     pub fn unrestricted(role: Oid) -> Self {
         RoleSwitch {
             role,

@@ -1,4 +1,5 @@
-//! Marks the UPDATE of a rollup, such as a counter, so that triggers on the row can distinguish it from a user's edit.
+//! Marks the UPDATE of a rollup, such as a counter, so that triggers on the row can distinguish it
+//! from a user's edit.
 
 use pgrx::pg_sys;
 use std::cell::Cell;
@@ -16,7 +17,8 @@ pub fn as_rollup_write<T>(work: impl FnOnce() -> T) -> T {
     work()
 }
 
-/// Checks whether a rollup's UPDATE fired the running trigger directly, and not through a statement of another trigger.
+/// Checks whether a rollup's UPDATE fired the running trigger directly, and not through a statement
+/// of another trigger.
 pub fn is_rollup_write() -> bool {
     DEPTH
         .get()

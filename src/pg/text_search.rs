@@ -19,7 +19,8 @@ fn c_string(text: &str) -> Option<pg_sys::Datum> {
     Some(utf8::to_server(text).into())
 }
 
-/// Spells non-ASCII characters by their code points, such as `u3c3` for `σ`, unless the database's encoding is UTF8 or SQL_ASCII. Case folding can produce letters that other encodings lack.
+/// Spells non-ASCII characters by their code points, such as `u3c3` for `σ`, unless the database's
+/// encoding is UTF8 or SQL_ASCII. Case folding can produce letters that other encodings lack.
 fn storable(tokens: &str) -> Cow<'_, str> {
     if tokens.is_ascii() || !utf8::needs_conversion() {
         return tokens.into();
@@ -48,7 +49,8 @@ impl Language {
     pub fn lexemes(self, tokens: &str) -> Vec<(String, u16)> {
         const CAPACITY: usize = 4;
         let tokens = storable(tokens);
-        // SAFETY: parsetext enlarges the palloc'ed array and fills `curwords` entries, each with one position.
+        // SAFETY: parsetext enlarges the palloc'ed array and fills `curwords` entries, each with
+        // one position.
         unsafe {
             let mut parsed = pg_sys::ParsedText {
                 words: pg_sys::palloc(CAPACITY * size_of::<pg_sys::ParsedWord>()).cast(),

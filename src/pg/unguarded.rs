@@ -1,5 +1,6 @@
-//! Functions of PostgreSQL that raise no ERROR, without pgrx's guard. The guard costs more than each of them, and a trigger
-//! calls them dozens of times. A function belongs here only if it neither allocates nor reports, in any version.
+//! Functions of PostgreSQL that raise no ERROR, without pgrx's guard. The guard costs more than
+//! each of them, and a trigger calls them dozens of times. A function belongs here only if it
+//! neither allocates nor reports, in any version.
 //!
 //! `make check-deep` tests these calls.
 

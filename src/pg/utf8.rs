@@ -1,4 +1,5 @@
-//! Passes text between Rust and a database of any encoding. pgrx's own strings need a database in UTF-8.
+//! Passes text between Rust and a database of any encoding. pgrx's own strings need a database in
+//! UTF-8.
 
 use pgrx::pg_sys::{self, AsPgCStr, pg_enc};
 use pgrx::{FromDatum, IntoDatum};
@@ -16,7 +17,8 @@ pub fn needs_conversion() -> bool {
 
 /// Returns a C string in the database's encoding and the current memory context.
 pub fn to_server(text: &str) -> *mut c_char {
-    // SAFETY: the copy has this length and ends with NUL. The result is the copy, or another C string.
+    // SAFETY: the copy has this length and ends with NUL. The result is the copy, or another C
+    // string.
     unsafe {
         pg_sys::pg_any_to_server(text.as_pg_cstr(), text.len() as i32, pg_enc::PG_UTF8 as i32)
     }

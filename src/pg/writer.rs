@@ -6,7 +6,8 @@ use crate::pg::{catalog, owner_rights};
 use pgrx::{IntoDatum, pg_sys};
 use std::ffi::CStr;
 
-/// Checks whether `owner` or `service_role` is restoring a dump. Every dump turns off `check_function_bodies` and `row_security`.
+/// Checks whether `owner` or `service_role` is restoring a dump. Every dump turns off
+/// `check_function_bodies` and `row_security`.
 pub fn is_restore(owner: pg_sys::Oid) -> bool {
     // SAFETY: reads two settings of this backend.
     let has_settings = unsafe { !pg_sys::check_function_bodies && !pg_sys::row_security };
@@ -33,7 +34,8 @@ pub fn role() -> ServerText {
 }
 
 fn name_of(role: pg_sys::Oid) -> ServerText {
-    // SAFETY: with `noerr`, the lookup returns a palloc'ed NUL-terminated name, or NULL for a role that was dropped.
+    // SAFETY: with `noerr`, the lookup returns a palloc'ed NUL-terminated name, or NULL for a role
+    // that was dropped.
     ServerText::new(unsafe {
         let name = pg_sys::GetUserNameFromId(role, true);
         if name.is_null() {

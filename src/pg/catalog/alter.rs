@@ -1,6 +1,9 @@
-//! Changes the extension's triggers and internal tables as a consequence of a user's DDL, as PostgreSQL changes a table's indexes with the table. The user needs no privilege on the extension.
+//! Changes the extension's triggers and internal tables as a consequence of a user's DDL, as
+//! PostgreSQL changes a table's indexes with the table. The user needs no privilege on the
+//! extension.
 //!
-//! Writing `pg_trigger` directly is necessary until PostgreSQL can alter a trigger's arguments. The test is `each_engine_follows_or_refuses_each_migration`.
+//! Writing `pg_trigger` directly is necessary until PostgreSQL can alter a trigger's arguments. The
+//! test is `each_engine_follows_or_refuses_each_migration`.
 
 use crate::pg::query::{self, Snapshot};
 use crate::pg::role_switch::{RoleSwitch, SAFE_PATH};
@@ -10,7 +13,8 @@ use pgrx::pg_sys::{self, LOCKMODE, Oid};
 use std::ffi::CString;
 use std::ptr::null_mut;
 
-/// Runs `work` as the bootstrap superuser. It must access only PostgreSQL's catalog, so that no user's code runs with these privileges.
+/// Runs `work` as the bootstrap superuser. It must access only PostgreSQL's catalog, so that no
+/// user's code runs with these privileges.
 fn as_superuser<T>(work: impl FnOnce() -> T) -> T {
     let superuser = Oid::from(pg_sys::BOOTSTRAP_SUPERUSERID);
     RoleSwitch::restricted(superuser)
@@ -18,7 +22,8 @@ fn as_superuser<T>(work: impl FnOnce() -> T) -> T {
         .run(work)
 }
 
-/// Replaces the one argument of a trigger. CREATE OR REPLACE TRIGGER would also enable a disabled trigger.
+/// Replaces the one argument of a trigger. CREATE OR REPLACE TRIGGER would also enable a disabled
+/// trigger.
 pub fn set_trigger_argument(table: Oid, trigger: Oid, argument: &str) {
     let update = "UPDATE pg_trigger SET tgargs = $2 WHERE oid = $1 AND tgnargs = 1";
     let argument = [argument.as_bytes(), &[0]].concat();
@@ -40,8 +45,8 @@ fn update_trigger(table: Oid, update: &str, arguments: &[DatumWithOid]) {
     }
 }
 
-/// Creates a copy of a trigger on another table. Skips a trigger with a WHEN clause, which is a user's code. With
-/// `after_each_delete`, the copy is an AFTER DELETE row trigger.
+/// Creates a copy of a trigger on another table. Skips a trigger with a WHEN clause, which is a
+/// user's code. With `after_each_delete`, the copy is an AFTER DELETE row trigger.
 pub fn copy_trigger(trigger: Oid, table: Oid, after_each_delete: bool) {
     let definition =
         "SELECT pg_get_triggerdef(oid) FROM pg_trigger WHERE oid = $1 AND tgqual IS NULL";
@@ -49,7 +54,8 @@ pub fn copy_trigger(trigger: Oid, table: Oid, after_each_delete: bool) {
         Snapshot::Latest.run(|| query::values::<String>(definition, &[trigger.into()]))
     {
         let (sql, none) = (CString::new(definition).unwrap_or_default(), Oid::INVALID);
-        // SAFETY: the text is one CREATE TRIGGER. CreateTrigger prefers the given table to the statement's, and locks it.
+        // SAFETY: the text is one CREATE TRIGGER. CreateTrigger prefers the given table to the
+        // statement's, and locks it.
         as_superuser(|| unsafe {
             let statements =
                 pg_sys::raw_parser(sql.as_ptr(), pg_sys::RawParseMode::RAW_PARSE_DEFAULT);
@@ -100,8 +106,8 @@ pub fn drop_trigger(trigger: Oid) {
 
 /// Changes the owner of a relation, without checking the caller's privileges.
 pub fn set_owner(relation: Oid, owner: Oid) {
-    // SAFETY: opens the relation itself; one that was dropped meanwhile is an ordinary ERROR. `true` says that the
-    // relation is part of another one, as indexes are.
+    // SAFETY: opens the relation itself; one that was dropped meanwhile is an ordinary ERROR.
+    // `true` says that the relation is part of another one, as indexes are.
     unsafe {
         pg_sys::ATExecChangeOwner(
             relation,

@@ -9,7 +9,8 @@ use std::ffi::CString;
 pub fn parse(text: &str, column: &Column, memory: &OwnMemory) -> pg_sys::Datum {
     let text = CString::new(text).unwrap_or_default();
     let (mut function, mut parameter) = (pg_sys::InvalidOid, pg_sys::InvalidOid);
-    // SAFETY: the input function reads a NUL-terminated string, and allocates its result in the current context.
+    // SAFETY: the input function reads a NUL-terminated string, and allocates its result in the
+    // current context.
     memory.within(|| unsafe {
         pg_sys::getTypeInputInfo(column.type_oid, &mut function, &mut parameter);
         pg_sys::OidInputFunctionCall(

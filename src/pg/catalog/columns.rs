@@ -1,4 +1,5 @@
-//! Reads the columns of a relation from the latest catalog, without a query and without a lock on the relation.
+//! Reads the columns of a relation from the latest catalog, without a query and without a lock on
+//! the relation.
 
 use super::scan::CatalogIndex;
 use pgrx::pg_sys::{self, Oid};
@@ -17,7 +18,8 @@ pub struct Column {
     pub type_oid: Oid,
     pub type_mod: i32,
     pub collation: Oid,
-    /// The column refuses a new NULL. Old rows can still have one: ask [`super::constraints::has_no_nulls`].
+    /// The column refuses a new NULL. Old rows can still have one: ask
+    /// [`super::constraints::has_no_nulls`].
     pub not_null: bool,
     /// The column has a default or a generation expression.
     pub has_default: bool,
@@ -65,7 +67,8 @@ impl Column {
         self.generated == Some(Generated::Virtual)
     }
 
-    /// Checks whether an INSERT that omits the column fills it from a default, a generation expression, its domain's default or an identity.
+    /// Checks whether an INSERT that omits the column fills it from a default, a generation
+    /// expression, its domain's default or an identity.
     pub fn fills_itself(&self) -> bool {
         // SAFETY: a lookup in the type cache that raises an ordinary ERROR for an unknown type.
         self.has_default
@@ -78,7 +81,8 @@ impl Column {
 pub fn all(relation: Oid) -> Vec<Column> {
     let mut all = Vec::new();
     BY_NUMBER.scan(&[relation], |row, _| {
-        // SAFETY: a row of pg_attribute begins with the fields of this struct, which are never NULL.
+        // SAFETY: a row of pg_attribute begins with the fields of this struct, which are never
+        // NULL.
         let attribute =
             unsafe { &*pg_sys::heap_tuple_get_struct::<pg_sys::FormData_pg_attribute>(row) };
         if attribute.attnum > 0 && !attribute.attisdropped {
@@ -102,7 +106,8 @@ const INDEXES: CatalogIndex = CatalogIndex {
 /// Returns the numbers of the columns that an index stores, possibly more than once.
 pub fn indexed(table: Oid) -> Vec<i16> {
     let mut numbers = Vec::new();
-    // SAFETY: a row of pg_index begins with the fields of this struct. The last of them holds `indnatts` numbers.
+    // SAFETY: a row of pg_index begins with the fields of this struct. The last of them holds
+    // `indnatts` numbers.
     INDEXES.scan(&[table], |row, _| unsafe {
         let index = pg_sys::heap_tuple_get_struct::<pg_sys::FormData_pg_index>(row);
         let first = (&raw const (*index).indkey.values).cast::<i16>();

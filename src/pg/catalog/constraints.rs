@@ -1,5 +1,6 @@
-//! Reads primary and foreign keys from the latest catalog, and acquires no lock on their tables. A connection's first write
-//! needs them, and planning one query of the catalog would take longer than that write.
+//! Reads primary and foreign keys from the latest catalog, and acquires no lock on their tables. A
+//! connection's first write needs them, and planning one query of the catalog would take longer
+//! than that write.
 
 use crate::pg::catalog::scan::CatalogIndex;
 use crate::pg::catalog::{self, lookup};
@@ -20,7 +21,8 @@ pub struct PrimaryKey {
 
 pub struct ForeignKey {
     pub oid: Oid,
-    /// `conparentid`: the foreign key from which PostgreSQL cloned this one for a partition of the referencing or the referenced table. `InvalidOid` for a key that the user declared.
+    /// `conparentid`: the foreign key from which PostgreSQL cloned this one for a partition of the
+    /// referencing or the referenced table. `InvalidOid` for a key that the user declared.
     copy_of: Oid,
     pub table: Oid,
     pub columns: Vec<i16>,
@@ -161,7 +163,8 @@ pub fn single_key_column(table: Oid) -> Option<String> {
     Some(name)
 }
 
-/// Returns the foreign keys of a table, without the copies for the partitions of a referenced table.
+/// Returns the foreign keys of a table, without the copies for the partitions of a referenced
+/// table.
 pub fn foreign_keys(table: Oid) -> Vec<ForeignKey> {
     let mut all = rows(CONSTRAINTS, Some(table), ForeignKey::read);
     let own: Vec<_> = all.iter().map(|key| key.oid).collect();
@@ -169,7 +172,8 @@ pub fn foreign_keys(table: Oid) -> Vec<ForeignKey> {
     all
 }
 
-/// Returns the foreign keys of one table or of the whole database, the oldest first and without any partition's copies.
+/// Returns the foreign keys of one table or of the whole database, the oldest first and without any
+/// partition's copies.
 pub fn declared_foreign_keys(table: Option<Oid>) -> Vec<ForeignKey> {
     let mut all = rows(CONSTRAINTS, table, ForeignKey::read);
     all.retain(|key| !key.is_copy());
@@ -177,7 +181,8 @@ pub fn declared_foreign_keys(table: Option<Oid>) -> Vec<ForeignKey> {
     all
 }
 
-/// Checks whether a constraint proves that no row has NULL in the column. From PostgreSQL 18 on, NOT NULL can be NOT VALID.
+/// Checks whether a constraint proves that no row has NULL in the column. From PostgreSQL 18 on,
+/// NOT NULL can be NOT VALID.
 pub fn has_no_nulls(table: Oid, column: &catalog::Column) -> bool {
     // SAFETY: each column of pg_constraint is read as its type.
     let unproven = |row: CatalogRow| unsafe {
@@ -191,7 +196,8 @@ pub fn has_no_nulls(table: Oid, column: &catalog::Column) -> bool {
                 .contains(&column.number))
 }
 
-/// Returns the tables to which a deletion cascades, directly or through others. The table itself is one only in a cycle.
+/// Returns the tables to which a deletion cascades, directly or through others. The table itself is
+/// one only in a cycle.
 pub fn cascade_targets(table: Oid) -> Vec<Oid> {
     let (mut reached, mut open) = (Vec::new(), vec![table]);
     while let Some(parent) = open.pop() {
@@ -208,7 +214,8 @@ pub fn cascade_targets(table: Oid) -> Vec<Oid> {
     reached
 }
 
-/// Returns the tables at the other end of the foreign keys from and to a table, possibly more than once.
+/// Returns the tables at the other end of the foreign keys from and to a table, possibly more than
+/// once.
 pub fn linked_tables(table: Oid) -> Vec<Oid> {
     // SAFETY: this column of pg_trigger has the type oid.
     let mut all = rows(TRIGGERS, Some(table), |row| unsafe {
@@ -225,7 +232,8 @@ struct CatalogRow<'a> {
 }
 
 impl CatalogRow<'_> {
-    /// Finds a column by its name, because its number differs between versions of PostgreSQL. One that this version lacks is NULL.
+    /// Finds a column by its name, because its number differs between versions of PostgreSQL. One
+    /// that this version lacks is NULL.
     ///
     /// # Safety
     /// The column has the type that `T` reads.
@@ -240,7 +248,8 @@ impl CatalogRow<'_> {
     }
 }
 
-/// Converts with `read` the rows of the catalog `source` that describe `table`, or all its rows if `table` is `None`.
+/// Converts with `read` the rows of the catalog `source` that describe `table`, or all its rows if
+/// `table` is `None`.
 fn rows<T>(
     (source, index, column): (u32, u32, &str),
     table: Option<Oid>,

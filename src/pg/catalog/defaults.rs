@@ -1,4 +1,5 @@
-//! Reads the defaults and generation expressions of columns, and the values with which columns were added.
+//! Reads the defaults and generation expressions of columns, and the values with which columns were
+//! added.
 
 use super::columns::Column;
 use super::{lookup, type_name};
@@ -14,7 +15,9 @@ const ADDED_VALUE: &str = "
 SELECT format('(%L::text[])[1]::%s', attmissingval, format_type(atttypid, atttypmod))
 FROM pg_attribute WHERE attrelid = $1 AND attname = $2 AND atthasmissing";
 
-/// Reads as JSON the value that ADD COLUMN gave all existing rows in column $2 of table $1, if the catalog has it. A partitioned table has no `attmissingval`, so $3 lists the table with its partitions. A `json` value that contains `\u` is skipped, because jsonb rejects some escapes.
+/// Reads as JSON the value that ADD COLUMN gave all existing rows in column $2 of table $1, if the
+/// catalog has it. A partitioned table has no `attmissingval`, so $3 lists the table with its
+/// partitions. A `json` value that contains `\u` is skipped, because jsonb rejects some escapes.
 const ADDED_JSON: &str = r"
 SELECT CASE WHEN atthasmissing THEN (array_to_json(attmissingval) -> 0)::jsonb::text
             WHEN NOT atthasdef AND attidentity = '' AND t.typdefault IS NULL THEN 'null' END
@@ -65,12 +68,15 @@ pub fn inputs(table: Oid, column: &Column) -> Vec<String> {
     })
 }
 
-/// Returns SQL for the value that the existing rows got in a new column. PostgreSQL forgets it when it rewrites the table.
+/// Returns SQL for the value that the existing rows got in a new column. PostgreSQL forgets it when
+/// it rewrites the table.
 pub fn added_value(table: Oid, column: &str) -> Option<String> {
     Snapshot::Latest.run(|| query::value(ADDED_VALUE, &[table.into(), column.into()]))
 }
 
-/// Returns as JSON the value that ADD COLUMN gave the existing rows, or `None` if it is unknown. Unlike [`added_value`], it also searches the partitions, and returns `null` for a column that has neither a stored value nor a default.
+/// Returns as JSON the value that ADD COLUMN gave the existing rows, or `None` if it is unknown.
+/// Unlike [`added_value`], it also searches the partitions, and returns `null` for a column that
+/// has neither a stored value nor a default.
 pub fn added_json(table: Oid, column: &str) -> Option<String> {
     let family = [vec![table], lookup::partitions(table)].concat();
     Snapshot::Latest.run(|| query::value(ADDED_JSON, &[table.into(), column.into(), family.into()]))

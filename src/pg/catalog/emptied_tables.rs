@@ -1,5 +1,5 @@
-//! Remembers the session's temporary tables with `ON COMMIT DELETE ROWS`. The catalog does not record that clause, so the
-//! event trigger reads it from the statement.
+//! Remembers the session's temporary tables with `ON COMMIT DELETE ROWS`. The catalog does not
+//! record that clause, so the event trigger reads it from the statement.
 
 use crate::pg::trees::ddl_command::DdlEvent;
 use pgrx::pg_sys::{self, NodeTag, Oid, OnCommitAction};
@@ -12,7 +12,8 @@ backend_state! {
 /// Records the table that a statement has created, if it has `ON COMMIT DELETE ROWS`.
 pub fn note(event: &DdlEvent) {
     let node = event.tree();
-    // SAFETY: the tag of a node tells its struct. Both statements name their table, which is temporary with this clause.
+    // SAFETY: the tag of a node tells its struct. Both statements name their table, which is
+    // temporary with this clause.
     let table = unsafe {
         let (name, action) = match (*node).type_ {
             NodeTag::T_CreateStmt => {

@@ -1,5 +1,5 @@
-//! Forwards PostgreSQL's catalog invalidation messages to this crate's caches. A backend receives them before it gets a
-//! lock on a changed table, so a cache is current while its table is locked.
+//! Forwards PostgreSQL's catalog invalidation messages to this crate's caches. A backend receives
+//! them before it gets a lock on a changed table, so a cache is current while its table is locked.
 
 use pgrx::{pg_guard, pg_sys};
 use rustc_hash::FxHashSet;
@@ -14,7 +14,8 @@ pub enum Change {
 }
 
 pub trait Watcher {
-    /// Handles an invalidation. PostgreSQL can deliver one whenever it acquires a lock, even while the watcher is building a cache entry.
+    /// Handles an invalidation. PostgreSQL can deliver one whenever it acquires a lock, even while
+    /// the watcher is building a cache entry.
     fn changed(&self, change: Change);
 }
 
@@ -31,7 +32,8 @@ backend_state! {
 /// Limits the size of `CHANGED`. Beyond it, all relations count as changed.
 const MOST_CHANGED: usize = 10_000;
 
-/// Returns the relations that have changed since the last call, including by a rollback, or `None` if any may have. The call clears the list, so only one cache can use it.
+/// Returns the relations that have changed since the last call, including by a rollback, or `None`
+/// if any may have. The call clears the list, so only one cache can use it.
 pub fn take_changed_tables() -> Option<Vec<pg_sys::Oid>> {
     // The first use of the watchers registers the callbacks.
     WATCHERS.with(|_| ());
@@ -52,11 +54,13 @@ pub fn subscribe(watcher: &'static dyn Watcher) {
     WATCHERS.with_borrow_mut(|watchers| watchers.push(watcher));
 }
 
-/// The OID of `pg_transform`, a catalog that hardly ever changes. [`announce_changed_type`] invalidates it as a signal to all backends that a type has changed.
+/// The OID of `pg_transform`, a catalog that hardly ever changes. [`announce_changed_type`]
+/// invalidates it as a signal to all backends that a type has changed.
 const TYPES_CHANGED: pg_sys::Oid = pg_sys::Oid::from_u32(3576);
 
-/// Tells all backends, at the commit, that a type has changed. PostgreSQL's own messages about types are of no use here:
-/// it sends them for the row type of each temporary table of each session, too.
+/// Tells all backends, at the commit, that a type has changed. PostgreSQL's own messages about
+/// types are of no use here: it sends them for the row type of each temporary table of each
+/// session, too.
 pub fn announce_changed_type() {
     // SAFETY: the catalog exists in every database.
     unsafe { pg_sys::CacheInvalidateRelcacheByRelid(TYPES_CHANGED) };

@@ -6,7 +6,8 @@ use pgrx::pg_sys::{self, Oid};
 use std::ffi::{CStr, CString, c_char};
 use std::fmt;
 
-/// Checks whether an object is compiled into PostgreSQL. Those of `information_schema` and of extensions are not.
+/// Checks whether an object is compiled into PostgreSQL. Those of `information_schema` and of
+/// extensions are not.
 pub fn is_builtin(oid: Oid) -> bool {
     oid.to_u32() < pg_sys::FirstGenbkiObjectId
 }
@@ -159,8 +160,8 @@ pub fn ancestors(table: Oid) -> Vec<Oid> {
     std::iter::successors(above(&table), above).collect()
 }
 
-/// Returns the partitions of all levels, ordered by OID. `pg_partition_tree` would lock each of them. Foreign tables are
-/// left out, because they cannot have the features' triggers.
+/// Returns the partitions of all levels, ordered by OID. `pg_partition_tree` would lock each of
+/// them. Foreign tables are left out, because they cannot have the features' triggers.
 pub fn partitions(table: Oid) -> Vec<Oid> {
     let (mut all, mut level) = (Vec::new(), vec![table]);
     loop {
@@ -174,7 +175,8 @@ pub fn partitions(table: Oid) -> Vec<Oid> {
     }
 }
 
-/// Returns the direct parents and children of a table by INHERITS, ordered by OID. Partitions do not count.
+/// Returns the direct parents and children of a table by INHERITS, ordered by OID. Partitions do
+/// not count.
 pub fn inheritance_relatives(table: Oid) -> Vec<Oid> {
     if is_partition(table) || is_partitioned(table) {
         return Vec::new();

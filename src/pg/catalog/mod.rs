@@ -1,6 +1,9 @@
 //! Looks up tables, columns, types and roles, and quotes their names.
 //!
-//! This file has the common lookups. [`lookup`], [`columns`], [`constraints`], [`types`] and [`triggers`] read more, mostly through PostgreSQL's caches or [`scan`], which need no query plan. Triggers keep the results in a [`trigger_cache`] until [`invalidation`] reports a change. [`alter`] and [`side_table`] write the catalog.
+//! This file has the common lookups. [`lookup`], [`columns`], [`constraints`], [`types`] and
+//! [`triggers`] read more, mostly through PostgreSQL's caches or [`scan`], which need no query
+//! plan. Triggers keep the results in a [`trigger_cache`] until [`invalidation`] reports a change.
+//! [`alter`] and [`side_table`] write the catalog.
 
 pub mod alter;
 pub mod column_value;
@@ -55,7 +58,8 @@ pub fn find(schema: &str, name: &str) -> Option<pg_sys::Oid> {
 
 /// Finds a relation by C strings, without checking privileges.
 pub fn find_named(schema: &CStr, name: &CStr) -> Option<pg_sys::Oid> {
-    // SAFETY: both names are NUL-terminated, and both lookups answer InvalidOid for what is not there.
+    // SAFETY: both names are NUL-terminated, and both lookups answer InvalidOid for what is not
+    // there.
     let oid = unsafe {
         let schema = pg_sys::get_namespace_oid(schema.as_ptr(), true);
         pg_sys::get_relname_relid(name.as_ptr(), schema)
@@ -68,10 +72,11 @@ pub fn open(table: pg_sys::Oid) -> PgRelation {
     open_table(table, pg_sys::AccessShareLock as pg_sys::LOCKMODE)
 }
 
-/// Opens a relation, or returns `None` if it was dropped, also while this session waited for the lock.
+/// Opens a relation, or returns `None` if it was dropped, also while this session waited for the
+/// lock.
 pub fn try_open(oid: pg_sys::Oid, lock: pg_sys::LOCKMODE) -> Option<PgRelation> {
-    // SAFETY: any OID is acceptable. The first lock keeps the relation from being dropped until the second is taken, which
-    // PgRelation gives back when it is dropped.
+    // SAFETY: any OID is acceptable. The first lock keeps the relation from being dropped until the
+    // second is taken, which PgRelation gives back when it is dropped.
     unsafe {
         let first = pg_sys::try_relation_open(oid, lock);
         first.as_ref()?;
@@ -115,7 +120,8 @@ pub fn require_owner(relation: &PgRelation) {
     }
 }
 
-/// Raises 42809 unless the relation is a table, and 42501 unless the current user owns it. Keeps no lock.
+/// Raises 42809 unless the relation is a table, and 42501 unless the current user owns it. Keeps no
+/// lock.
 pub fn require_own_table(table: pg_sys::Oid) {
     require_owner(&open(table));
 }
@@ -230,7 +236,8 @@ pub fn trigger_identity(trigger: &PgTrigger) -> TriggerIdentity {
 
 /// Checks whether row-level security applies to the current user, as `row_security_active` does.
 pub fn is_row_security_active(table: pg_sys::Oid) -> bool {
-    // SAFETY: check_enable_rls only reads the catalog, and answers RLS_NONE for an unknown relation.
+    // SAFETY: check_enable_rls only reads the catalog, and answers RLS_NONE for an unknown
+    // relation.
     let state = unsafe { pg_sys::check_enable_rls(table, pg_sys::InvalidOid, true) };
     state == pg_sys::CheckEnableRlsResult::RLS_ENABLED as i32
 }

@@ -22,14 +22,15 @@ pub fn bounds(left: pg_sys::Oid, right: pg_sys::Oid) -> Option<(String, String)>
     at_most.zip(operator(left, right, pg_sys::BTGreaterEqualStrategyNumber))
 }
 
-/// Finds the operator for a btree strategy, such as `<`. Returns `None` if the default operator family of `left` has none for these types.
+/// Finds the operator for a btree strategy, such as `<`. Returns `None` if the default operator
+/// family of `left` has none for these types.
 pub(in crate::pg) fn find(
     left: pg_sys::Oid,
     right: pg_sys::Oid,
     strategy: u32,
 ) -> Option<pg_sys::Oid> {
-    // SAFETY: lookups in the catalog, which give InvalidOid for what is missing. The type cache's entries live
-    // as long as the backend.
+    // SAFETY: lookups in the catalog, which give InvalidOid for what is missing. The type cache's
+    // entries live as long as the backend.
     unsafe {
         let wanted = pg_sys::TYPECACHE_BTREE_OPFAMILY as i32;
         let entry = |oid| &*pg_sys::lookup_type_cache(pg_sys::getBaseType(oid), wanted);
@@ -76,7 +77,8 @@ pub fn clause(
     }
 }
 
-/// The hash of a value, which equal values of one type share; 0 for NULL and for types that cannot be hashed.
+/// The hash of a value, which equal values of one type share; 0 for NULL and for types that cannot
+/// be hashed.
 pub fn hash(value: &DatumWithOid, collation: pg_sys::Oid) -> u32 {
     let (Some(datum), type_oid) = (value.datum(), value.oid()) else {
         return 0;

@@ -12,7 +12,8 @@ WITH RECURSIVE written (relation, event, columns) AS (
 ), reached (relation, event, columns, part) AS (
     SELECT *, relation FROM written
     UNION
-    -- pg_partition_tree() would lock every partition. An INSERT (4) does not reach inheritance children.
+    -- pg_partition_tree() would lock every partition. An INSERT (4) does not reach inheritance
+    -- children.
     SELECT r.relation, r.event, r.columns, i.inhrelid FROM reached r JOIN pg_inherits i ON i.inhparent = r.part
     WHERE r.event <> 4 OR (SELECT relispartition FROM pg_class WHERE oid = i.inhrelid)
 ), fired AS (

@@ -1,4 +1,5 @@
-//! Reads rows of a system catalog by an index, without planner and executor. The user's tables are not locked.
+//! Reads rows of a system catalog by an index, without planner and executor. The user's tables are
+//! not locked.
 
 use crate::pg::query::Snapshot;
 use pgrx::pg_sys::{self, LOCKMODE, Oid};
@@ -12,7 +13,8 @@ pub(super) struct CatalogIndex {
 }
 
 impl CatalogIndex {
-    /// Passes each row with one of the keys to `read`, as the latest snapshot shows it. The row is valid during that call.
+    /// Passes each row with one of the keys to `read`, as the latest snapshot shows it. The row is
+    /// valid during that call.
     pub fn scan(&self, keys: &[Oid], mut read: impl FnMut(pg_sys::HeapTuple, pg_sys::TupleDesc)) {
         self.scan_columns(keys.as_chunks::<1>().0, &mut read);
     }
@@ -22,15 +24,17 @@ impl CatalogIndex {
         self.scan_columns(&[[]], &mut read);
     }
 
-    /// Passes the rows that match one of `keys` to `read`. The index's first `N` columns must be OIDs that are adjacent in the catalog, such as `classid` and `objid` of `pg_depend`.
+    /// Passes the rows that match one of `keys` to `read`. The index's first `N` columns must be
+    /// OIDs that are adjacent in the catalog, such as `classid` and `objid` of `pg_depend`.
     fn scan_columns<const N: usize>(
         &self,
         keys: &[[Oid; N]],
         read: &mut dyn FnMut(pg_sys::HeapTuple, pg_sys::TupleDesc),
     ) {
         let lock = pg_sys::AccessShareLock as LOCKMODE;
-        // SAFETY: the catalog is open and the snapshot is active while the scans run. Each scan gets a key of its own,
-        // because systable_beginscan may overwrite the column's number. After an ERROR the abort closes scan and catalog.
+        // SAFETY: the catalog is open and the snapshot is active while the scans run. Each scan
+        // gets a key of its own, because systable_beginscan may overwrite the column's number.
+        // After an ERROR the abort closes scan and catalog.
         Snapshot::Latest.run(|| unsafe {
             let catalog = pg_sys::table_open(self.catalog.into(), lock);
             for &values in keys {
@@ -61,7 +65,8 @@ impl CatalogIndex {
     }
 }
 
-/// `pg_inherits_relid_seqno_index` and `pg_inherits_parent_index`. pgrx has no names for their fixed OIDs.
+/// `pg_inherits_relid_seqno_index` and `pg_inherits_parent_index`. pgrx has no names for their
+/// fixed OIDs.
 const BY_CHILD: CatalogIndex = CatalogIndex {
     catalog: 2611,
     index: 2680,
@@ -121,7 +126,8 @@ const BY_REFERENCED: CatalogIndex = CatalogIndex {
     ..BY_DEPENDENT
 };
 
-/// Returns the relations with an internal dependency on a table, such as its TOAST table or an audit log's `<log>_seal`.
+/// Returns the relations with an internal dependency on a table, such as its TOAST table or an
+/// audit log's `<log>_seal`.
 pub fn internal_parts(table: Oid) -> Vec<Oid> {
     bindings(&BY_REFERENCED, table)
         .into_iter()
@@ -137,7 +143,8 @@ pub fn owning_relation(part: Oid) -> Option<Oid> {
 fn bindings(index: &CatalogIndex, relation: Oid) -> Vec<[Oid; 2]> {
     let (class, mut pairs) = (pg_sys::RelationRelationId, Vec::new());
     index.scan_columns(&[[class, relation]], &mut |row, _| {
-        // SAFETY: a row of pg_depend consists of two object addresses and the letter of its kind. None is NULL.
+        // SAFETY: a row of pg_depend consists of two object addresses and the letter of its kind.
+        // None is NULL.
         let ([part, whole], kind) = unsafe {
             let ends = pg_sys::heap_tuple_get_struct::<[pg_sys::ObjectAddress; 2]>(row);
             (*ends, *ends.add(1).cast::<u8>())
@@ -173,8 +180,8 @@ pub fn owned_sequences(table: Oid, column: i16) -> Vec<Oid> {
 pub fn partition_key(table: Oid) -> Vec<i16> {
     let mut numbers = Vec::new();
     BY_DEPENDENT.scan_columns(&[[pg_sys::RelationRelationId, table]], &mut |row, _| {
-        // SAFETY: a row of pg_depend begins with two object addresses, which are never NULL. StorePartitionKey makes each
-        // column of the key depend on its own table.
+        // SAFETY: a row of pg_depend begins with two object addresses, which are never NULL.
+        // StorePartitionKey makes each column of the key depend on its own table.
         let [part, whole] =
             unsafe { *pg_sys::heap_tuple_get_struct::<[pg_sys::ObjectAddress; 2]>(row) };
         if (whole.classId, whole.objectId, whole.objectSubId) == (part.classId, table, 0) {

@@ -1,7 +1,9 @@
-//! Manages side tables: a feature's internal tables, such as `audit_log_seal` for `audit_log`. A side table is *bound* to its table by an internal dependency in `pg_depend`. PostgreSQL then refuses to drop it alone, even with CASCADE, and drops it with its table.
+//! Manages side tables: a feature's internal tables, such as `audit_log_seal` for `audit_log`. A
+//! side table is *bound* to its table by an internal dependency in `pg_depend`. PostgreSQL then
+//! refuses to drop it alone, even with CASCADE, and drops it with its table.
 //!
-//! A feature calls [`bind`] when it has made the side table, and names it in the argument of one of the
-//! triggers on the table.
+//! A feature calls [`bind`] when it has made the side table, and names it in the argument of one of
+//! the triggers on the table.
 
 use crate::pg::catalog::lookup::{self, RelationName};
 use crate::pg::catalog::{alter, scan};
@@ -11,17 +13,20 @@ use pgrx::pg_sys;
 
 /// Records the side table's dependency on the table. Both must have the same owner.
 ///
-/// Does nothing if another transaction is binding it, as all the first writers after a restore try to. If two transactions deleted the same row of `pg_depend`, the second would fail.
+/// Does nothing if another transaction is binding it, as all the first writers after a restore try
+/// to. If two transactions deleted the same row of `pg_depend`, the second would fail.
 pub fn bind(side: pg_sys::Oid, table: pg_sys::Oid) {
     if !advisory_lock::try_acquire(LockTarget::Binding(side), pg_sys::ExclusiveLock) {
         return;
     }
-    // SAFETY: makes the next read of the catalog take a snapshot that shows the work of the lock's last holder.
+    // SAFETY: makes the next read of the catalog take a snapshot that shows the work of the lock's
+    // last holder.
     unsafe { pg_sys::InvalidateCatalogSnapshot() };
     release(side);
     let lock = pg_sys::AccessShareLock as pg_sys::LOCKMODE;
-    // SAFETY: relation_open raises an ERROR for a table that was dropped meanwhile. The lock that it takes
-    // stays until the transaction ends, so that the table cannot be dropped before the dependency is visible.
+    // SAFETY: relation_open raises an ERROR for a table that was dropped meanwhile. The lock that
+    // it takes stays until the transaction ends, so that the table cannot be dropped before the
+    // dependency is visible.
     unsafe {
         pg_sys::relation_close(pg_sys::relation_open(table, lock), 0);
         let internal = pg_sys::DependencyType::DEPENDENCY_INTERNAL;
@@ -34,7 +39,8 @@ pub fn bind(side: pg_sys::Oid, table: pg_sys::Oid) {
 pub fn release(side: pg_sys::Oid) {
     let class = pg_sys::RelationRelationId;
     let internal = pg_sys::DependencyType::DEPENDENCY_INTERNAL as i8;
-    // SAFETY: deletes the matching rows of pg_depend, if there are any; all arguments are plain values.
+    // SAFETY: deletes the matching rows of pg_depend, if there are any; all arguments are plain
+    // values.
     unsafe {
         pg_sys::deleteDependencyRecordsForClass(class, side, class, internal as _);
         pg_sys::CommandCounterIncrement();
@@ -81,7 +87,8 @@ impl SideTable {
     }
 }
 
-/// Finds the side table called `name`. A bound one is found in any schema. An unbound one, as after a restore, must have the table's schema and owner.
+/// Finds the side table called `name`. A bound one is found in any schema. An unbound one, as after
+/// a restore, must have the table's schema and owner.
 pub fn find(table: pg_sys::Oid, name: &str) -> Option<SideTable> {
     let mut bound = bound_to(table).filter_map(|side| Some((side, RelationName::of(side)?)));
     if let Some((oid, found)) = bound.find(|(_, found)| found.relation == name) {
@@ -95,8 +102,8 @@ pub fn find(table: pg_sys::Oid, name: &str) -> Option<SideTable> {
     find_in_side_schema(&beside, lookup::owner(table)?).filter(|side| side.oid != table)
 }
 
-/// Returns a side table in another schema than its table's. It is never bound: dropping that schema with CASCADE would
-/// then drop the table too.
+/// Returns a side table in another schema than its table's. It is never bound: dropping that schema
+/// with CASCADE would then drop the table too.
 pub fn find_in_side_schema(name: &RelationName, owner: pg_sys::Oid) -> Option<SideTable> {
     let oid = name.find_table()?;
     (lookup::owner(oid) == Some(owner)).then(|| SideTable {

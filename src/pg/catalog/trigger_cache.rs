@@ -1,5 +1,5 @@
-//! Per-backend cache of what a trigger reads from the catalog. PostgreSQL's invalidation messages say when an entry is
-//! out of date.
+//! Per-backend cache of what a trigger reads from the catalog. PostgreSQL's invalidation messages
+//! say when an entry is out of date.
 
 use crate::pg::catalog::invalidation::{self, Change, Watcher};
 use crate::pg::query::Snapshot;
@@ -11,7 +11,8 @@ use std::rc::Rc;
 
 /// An entry of the cache.
 pub trait Cacheable {
-    /// Checks whether the entry was made from this table: its columns, indexes, constraints, triggers, owner or privileges.
+    /// Checks whether the entry was made from this table: its columns, indexes, constraints,
+    /// triggers, owner or privileges.
     fn depends_on(&self, table: pg_sys::Oid) -> bool;
 }
 
@@ -39,7 +40,8 @@ impl<T> Deref for Cached<T> {
 pub struct TriggerCache<T>(RefCell<FxHashMap<pg_sys::Oid, Rc<Cached<T>>>>);
 
 impl<T: Cacheable> TriggerCache<T> {
-    /// Makes a cache that is never freed: when the process exits, the memory contexts of its entries are gone.
+    /// Makes a cache that is never freed: when the process exits, the memory contexts of its
+    /// entries are gone.
     pub fn leak() -> &'static TriggerCache<T> {
         let registry: &'static TriggerCache<T> =
             Box::leak(Box::new(TriggerCache(RefCell::default())));
@@ -55,9 +57,11 @@ impl<T: Cacheable> TriggerCache<T> {
         }
 
         let before = CHANGES.get();
-        // Read the latest catalog. The entry outlives the transaction, whose own snapshot may be older than the last ALTER TABLE.
+        // Read the latest catalog. The entry outlives the transaction, whose own snapshot may be
+        // older than the last ALTER TABLE.
         let what = Snapshot::Latest.run(work_out);
-        // If an invalidation arrived while `work_out` ran, its result may already be outdated. It then serves this call only.
+        // If an invalidation arrived while `work_out` ran, its result may already be outdated. It
+        // then serves this call only.
         let fresh = Rc::new(Cached {
             what,
             valid: Cell::new(CHANGES.get() == before),
@@ -72,14 +76,16 @@ impl<T: Cacheable> TriggerCache<T> {
             old.extend(known.insert(trigger, Rc::clone(&fresh)));
             old
         };
-        // Drop the old entries after the borrow has ended. Freeing their plans calls PostgreSQL, which must be able to deliver invalidations to this cache.
+        // Drop the old entries after the borrow has ended. Freeing their plans calls PostgreSQL,
+        // which must be able to deliver invalidations to this cache.
         drop(old);
         fresh
     }
 }
 
 impl<T: Cacheable> Watcher for TriggerCache<T> {
-    /// Marks the affected entries as invalid. The borrow succeeds because `get` never calls PostgreSQL while it has borrowed the map mutably.
+    /// Marks the affected entries as invalid. The borrow succeeds because `get` never calls
+    /// PostgreSQL while it has borrowed the map mutably.
     fn changed(&self, change: Change) {
         CHANGES.set(CHANGES.get().wrapping_add(1));
         let Ok(known) = self.0.try_borrow() else {

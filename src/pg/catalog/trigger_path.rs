@@ -6,10 +6,10 @@
 //! path would let the client choose the code that runs as the owner. So the path comes from the
 //! catalog: `pg_catalog`, the table's schema, the trigger functions' schemas, `public`, `pg_temp`.
 //!
-//! Our own statement is parsed under that path too. Another role's `+ (numeric, bigint)` in `public`
-//! would fit better than PostgreSQL's operator, although `pg_catalog` comes first. So a schema is
-//! omitted if a less privileged role can have code in it. The schemas after it are omitted as well,
-//! because `versions` could otherwise resolve to the wrong table of that name.
+//! Our own statement is parsed under that path too. Another role's `+ (numeric, bigint)` in
+//! `public` would fit better than PostgreSQL's operator, although `pg_catalog` comes first. So a
+//! schema is omitted if a less privileged role can have code in it. The schemas after it are
+//! omitted as well, because `versions` could otherwise resolve to the wrong table of that name.
 
 use super::trigger_cache::{Cacheable, TriggerCache};
 use super::unpinned::{self, PathWarning, PathlessTrigger, TableWrite};
@@ -76,7 +76,9 @@ impl TriggerPath {
         path
     }
 
-    /// Returns the warnings for a call such as `create_rollup()`: one for each trigger that is not deferred, if the path omits an unsafe schema or lacks a schema of the caller's path. The application probably runs with the caller's path.
+    /// Returns the warnings for a call such as `create_rollup()`: one for each trigger that is not
+    /// deferred, if the path omits an unsafe schema or lacks a schema of the caller's path. The
+    /// application probably runs with the caller's path.
     pub fn warnings(&self) -> Vec<PathWarning> {
         let callers = unpinned::search_path();
         let is_missing = |name: &&String| !name.starts_with("pg_") && !self.schemas.contains(name);
@@ -94,7 +96,8 @@ impl TriggerPath {
         unpinned::warn_of_each(&self.triggers, &place, &wanted)
     }
 
-    /// Runs `work` under this path. That affects only `Unpinned` queries and unpinned statements, because all others set `pg_catalog, pg_temp` themselves.
+    /// Runs `work` under this path. That affects only `Unpinned` queries and unpinned statements,
+    /// because all others set `pg_catalog, pg_temp` themselves.
     pub fn run<T>(&self, work: impl FnOnce() -> T) -> T {
         with_settings(&[(c"search_path", &self.setting)], work)
     }
@@ -154,7 +157,9 @@ fn cached_path(table: Oid, write: TableWrite) -> Option<Rc<TriggerPath>> {
         return None;
     }
 
-    // Derive incomplete paths again after any change to `pg_type`: an omitted schema can become safe when another role's table or type is dropped or reassigned. Complete paths are kept, because every temporary table changes `pg_type`.
+    // Derive incomplete paths again after any change to `pg_type`: an omitted schema can become
+    // safe when another role's table or type is dropped or reassigned. Complete paths are kept,
+    // because every temporary table changes `pg_type`.
     let type_changes = invalidation::type_changes();
     let mut paths = known.paths.borrow_mut();
     paths.retain(|one| one.path.omitted.is_empty() || one.type_changes == type_changes);

@@ -1,5 +1,7 @@
--- Lists the schemas that the triggers of a write may need, in search order, each with whether it is safe.
--- $1: the schemas of the written tables, $2: the schemas of the trigger functions, $3: the role that writes.
+-- Lists the schemas that the triggers of a write may need, in search order, each with whether it is
+-- safe.
+-- $1: the schemas of the written tables, $2: the schemas of the trigger functions, $3: the role
+-- that writes.
 SELECT n.nspname::text,
        NOT EXISTS (
            SELECT FROM (SELECT n.nspowner
@@ -13,6 +15,7 @@ SELECT n.nspname::text,
                ELSE NOT pg_has_role(author.role, $3, 'USAGE') END)
 FROM pg_namespace n JOIN pg_database d ON d.datname = current_database()
 WHERE n.oid = ANY ($1 || $2 || to_regnamespace('public')::oid)
-  -- pg_catalog and pg_temp have fixed positions. In a search path, "$user" would mean another schema.
+  -- pg_catalog and pg_temp have fixed positions. In a search path, "$user" would mean another
+  -- schema.
   AND NOT starts_with(n.nspname, 'pg_') AND n.nspname <> '$user'
 ORDER BY array_position($1, n.oid), n.oid <> ALL ($2), n.nspname

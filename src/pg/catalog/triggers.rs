@@ -1,5 +1,6 @@
-//! Reads `pg_trigger`. [`super::alter`] writes it. No file outside this folder queries that catalog: Rust calls these
-//! functions, and a constant query names `@triggers@`, whose columns are in `triggers.sql`.
+//! Reads `pg_trigger`. [`super::alter`] writes it. No file outside this folder queries that
+//! catalog: Rust calls these functions, and a constant query names `@triggers@`, whose columns are
+//! in `triggers.sql`.
 
 use super::lookup::{self, text};
 use super::scan::{self, CatalogIndex};
@@ -23,7 +24,8 @@ pub struct Trigger {
     pub is_inherited: bool,
     /// The table is a partition of a table with a trigger of the same name.
     pub has_twin_above: bool,
-    /// Identifies its row in `pg_trigger`. It changes when the trigger is replaced, disabled or enabled.
+    /// Identifies its row in `pg_trigger`. It changes when the trigger is replaced, disabled or
+    /// enabled.
     pub version: String,
 }
 
@@ -40,7 +42,8 @@ struct TriggerRow<'scan> {
     columns: pg_sys::TupleDesc,
 }
 
-/// Returns what `read` makes of the tables' triggers, those of each table in the order of their names.
+/// Returns what `read` makes of the tables' triggers, those of each table in the order of their
+/// names.
 fn collect<T>(tables: &[Oid], mut read: impl FnMut(TriggerRow) -> Option<T>) -> Vec<T> {
     let mut all = Vec::new();
     BY_TABLE.scan(tables, |tuple, columns| {
@@ -61,7 +64,8 @@ impl TriggerRow<'_> {
             self.fixed.tgname.data.as_ptr(),
             pg_sys::pg_enc::PG_UTF8 as i32,
         );
-        // SAFETY: a name is NUL-terminated. The conversion returns the name itself or a NUL-terminated copy.
+        // SAFETY: a name is NUL-terminated. The conversion returns the name itself or a
+        // NUL-terminated copy.
         unsafe {
             let length = std::ffi::CStr::from_ptr(name).count_bytes() as i32;
             text(pg_sys::pg_server_to_any(name, length, utf8))
@@ -70,7 +74,8 @@ impl TriggerRow<'_> {
 
     fn argument(&self) -> Option<String> {
         let column = NonZeroUsize::new(pg_sys::Anum_pg_trigger_tgargs as usize)?;
-        // SAFETY: tgargs is a bytea, which `from_datum` detoasts. The bytes are copied while the row is valid.
+        // SAFETY: tgargs is a bytea, which `from_datum` detoasts. The bytes are copied while the
+        // row is valid.
         let bytes = unsafe {
             <&[u8]>::from_datum(
                 pgrx::heap_getattr_raw(self.tuple, column, self.columns)?,
@@ -103,19 +108,23 @@ pub(in crate::pg) fn own_function(function: Oid) -> Option<String> {
     }
 }
 
-/// Returns the extension's one-argument triggers on `tables`, ordered by table and name. `tables` must have no duplicates.
+/// Returns the extension's one-argument triggers on `tables`, ordered by table and name. `tables`
+/// must have no duplicates.
 pub fn on(tables: &[Oid]) -> Vec<Trigger> {
     on_except(tables, |_, _| false)
 }
 
-/// Returns the extension's triggers on `tables`, except a partition's copies of its parent's triggers. PostgreSQL clones row triggers, and we copy the statement triggers of the functions in `copied`.
+/// Returns the extension's triggers on `tables`, except a partition's copies of its parent's
+/// triggers. PostgreSQL clones row triggers, and we copy the statement triggers of the functions in
+/// `copied`.
 pub fn originals_on(tables: &[Oid], copied: &[&str]) -> Vec<Trigger> {
     on_except(tables, |function, is_inherited| {
         is_inherited || copied.contains(&function)
     })
 }
 
-/// Lists the extension's triggers. If a partition's trigger has the name of a trigger on its parent, `is_skipped` can exclude it, given its function and whether PostgreSQL cloned it.
+/// Lists the extension's triggers. If a partition's trigger has the name of a trigger on its
+/// parent, `is_skipped` can exclude it, given its function and whether PostgreSQL cloned it.
 fn on_except(tables: &[Oid], is_skipped: impl Fn(&str, bool) -> bool) -> Vec<Trigger> {
     let mut tables = tables.to_vec();
     tables.sort_by_key(|table| table.to_u32());
@@ -196,7 +205,8 @@ fn is_pathless_function(function: Oid) -> bool {
     let cache = pg_sys::SysCacheIdentifier::PROCOID as i32;
     let proconfig = pg_sys::Anum_pg_proc_proconfig as i16;
     // SAFETY: the cache returns NULL or a row of pg_proc, which is read before it is released. Its
-    // proconfig is NULL or a text[]. Text is stored like bytea, and bytes are valid in any encoding.
+    // proconfig is NULL or a text[]. Text is stored like bytea, and bytes are valid in any
+    // encoding.
     unsafe {
         let row = pg_sys::SearchSysCache1(cache, function.into());
         if row.is_null() {
@@ -244,7 +254,8 @@ pub fn tables_calling(functions: &[&str]) -> Vec<Oid> {
     reachable(Snapshot::Latest.run(|| query::values(CALLING, &[functions.to_vec().into()])))
 }
 
-/// Returns those of `tables` with a trigger of one of the functions whose argument `is_wanted` accepts.
+/// Returns those of `tables` with a trigger of one of the functions whose argument `is_wanted`
+/// accepts.
 pub fn tables_whose(
     tables: &[Oid],
     functions: &[&str],

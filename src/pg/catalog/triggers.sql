@@ -1,4 +1,5 @@
--- The triggers of the database, for queries that join them with other catalogs. The planner leaves out the unused columns.
+-- The triggers of the database, for queries that join them with other catalogs. The planner leaves
+-- out the unused columns.
 SELECT t.oid, t.tgrelid AS table_id, t.tgname AS trigger_name, t.tgfoid AS function_id, t.tgconstraint AS constraint_id,
        -- NULL unless the function is one of the extension.
        f.proname AS own_function,

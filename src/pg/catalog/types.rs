@@ -1,5 +1,5 @@
-//! Reads types and functions from PostgreSQL's caches. A connection's first write needs them, and planning one query of the
-//! catalog would take longer than that write.
+//! Reads types and functions from PostgreSQL's caches. A connection's first write needs them, and
+//! planning one query of the catalog would take longer than that write.
 
 use super::{columns, lookup};
 use crate::error;
@@ -41,8 +41,8 @@ fn cached<T>(
     oid: Oid,
     read: impl FnOnce(pg_sys::HeapTuple) -> T,
 ) -> T {
-    // SAFETY: both callers name a cache whose only key is an OID. The row stays pinned until it is released, or until the
-    // abort after an ERROR.
+    // SAFETY: both callers name a cache whose only key is an OID. The row stays pinned until it is
+    // released, or until the abort after an ERROR.
     unsafe {
         let row = pg_sys::SearchSysCache1(cache as i32, oid.into());
         if row.is_null() {
@@ -78,7 +78,8 @@ impl PgType {
 
 impl PgFunction {
     pub fn of(oid: Oid) -> PgFunction {
-        // SAFETY: a row of pg_proc begins with the fields of this struct. The last of them holds `pronargs` types.
+        // SAFETY: a row of pg_proc begins with the fields of this struct. The last of them holds
+        // `pronargs` types.
         cached(SysCacheIdentifier::PROCOID, oid, |row| unsafe {
             let fixed = pg_sys::heap_tuple_get_struct::<pg_sys::FormData_pg_proc>(row);
             let arguments = (&raw const (*fixed).proargtypes.values).cast::<Oid>();
@@ -94,7 +95,8 @@ impl PgFunction {
 
 /// Checks whether the installed version of the extension has this function.
 pub fn has_own_function(name: &CStr, arguments: &[Oid]) -> bool {
-    // SAFETY: the keys are those that ProcedureCreate passes to this cache. buildoidvector copies the types.
+    // SAFETY: the keys are those that ProcedureCreate passes to this cache. buildoidvector copies
+    // the types.
     unsafe {
         pg_sys::SearchSysCacheExists(
             SysCacheIdentifier::PROCNAMEARGSNSP as i32,
@@ -142,7 +144,8 @@ fn within(type_oid: Oid, further: fn(Oid) -> Option<Oid>) -> Vec<Oid> {
     seen
 }
 
-/// An enum label or a composite type's list of fields, at any depth of a column's type. Callers compare these strings with earlier ones to detect ALTER TYPE.
+/// An enum label or a composite type's list of fields, at any depth of a column's type. Callers
+/// compare these strings with earlier ones to detect ALTER TYPE.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub enum NestedFact {
     Label(String),

@@ -1,8 +1,8 @@
 //! Finds the application's triggers whose functions have no search path of their own, and warns
 //! about those that may fail when we write their table.
 //!
-//! Logs and the modules' functions write under `pg_catalog, pg_temp`; [`find`] and [`find_all`] serve
-//! them. Rollups, pairs and retention policies write under the path of `trigger_path.rs`.
+//! Logs and the modules' functions write under `pg_catalog, pg_temp`; [`find`] and [`find_all`]
+//! serve them. Rollups, pairs and retention policies write under the path of `trigger_path.rs`.
 
 use super::{lookup, quote_ident, scan, triggers};
 use crate::pg::query::{self, Record};
@@ -104,7 +104,8 @@ pub(super) fn fired_by(table: Oid, write: TableWrite) -> Vec<PathlessTrigger> {
     query::rows(include_str!("pathless.sql"), &arguments, read)
 }
 
-/// Selects the triggers to warn about: [`find`] reports those whose source uses an unqualified table or function, and [`find_all`] those without a search path, whatever their source is.
+/// Selects the triggers to warn about: [`find`] reports those whose source uses an unqualified
+/// table or function, and [`find_all`] those without a search path, whatever their source is.
 pub type TriggerSearch = fn(Oid, TableWrite) -> Vec<PathWarning>;
 
 /// Reports each trigger of the table whose text shows that it fails under `pg_catalog, pg_temp`.
@@ -114,7 +115,8 @@ pub fn find(table: Oid, write: TableWrite) -> Vec<PathWarning> {
     unresolved_names(&fired, &[])
 }
 
-/// Reports each trigger without a search path that the write fires, unless it is deferred. This is stricter than [`find`], whose search of the source cannot see types and operators.
+/// Reports each trigger without a search path that the write fires, unless it is deferred. This is
+/// stricter than [`find`], whose search of the source cannot see types and operators.
 pub fn find_all(table: Oid, write: TableWrite) -> Vec<PathWarning> {
     warn_of_each(&fired_by(table, write), "without a schema", &search_path())
 }
@@ -151,7 +153,8 @@ pub(super) fn warn_of_each(
 
 /// Returns the schemas of the current search path.
 pub fn search_path() -> Vec<String> {
-    // SAFETY: fetch_search_path returns a list of OIDs, and get_namespace_name NULL or a NUL-terminated string.
+    // SAFETY: fetch_search_path returns a list of OIDs, and get_namespace_name NULL or a
+    // NUL-terminated string.
     unsafe {
         let schemas = PgList::<Oid>::from_pg(pg_sys::fetch_search_path(false));
         let names = schemas

@@ -1,5 +1,6 @@
--- Searches the code of trigger $1 for unqualified tables and functions that are neither in pg_catalog nor in the schemas $2.
--- If there are any, returns the first of their names, and the schemas that contain them.
+-- Searches the code of trigger $1 for unqualified tables and functions that are neither in
+-- pg_catalog nor in the schemas $2. If there are any, returns the first of their names, and the
+-- schemas that contain them.
 WITH unpinned AS MATERIALIZED (
     -- Remove comments. Remove strings too, unless the function contains EXECUTE.
     SELECT t.tgoldtable, t.tgnewtable, f.pronamespace,

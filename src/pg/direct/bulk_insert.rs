@@ -1,4 +1,6 @@
-//! Inserts many rows into a feature's own table, a page at a time as COPY does. One prepared INSERT for each row would dominate a benchmark's first build. That remains the fallback for a table that is not [plain](super::plain), which means that writing it can run a user's code.
+//! Inserts many rows into a feature's own table, a page at a time as COPY does. One prepared INSERT
+//! for each row would dominate a benchmark's first build. That remains the fallback for a table
+//! that is not [plain](super::plain), which means that writing it can run a user's code.
 //!
 //! The test is `a_first_build_keeps_the_rules_of_its_tables`.
 
@@ -15,7 +17,8 @@ use std::rc::Rc;
 /// A batch fills a few pages, and stays in the processor's cache.
 const ROWS_PER_BATCH: usize = 200;
 
-/// Inserts a row for each item. `values` gives the columns `names`, and runs in memory that is freed with each batch.
+/// Inserts a row for each item. `values` gives the columns `names`, and runs in memory that is
+/// freed with each batch.
 pub fn insert_all<'a, T, const COLUMNS: usize>(
     table: Oid,
     names: &'static [&'static str; COLUMNS],
@@ -102,8 +105,8 @@ impl BulkInsert {
         });
         let defaults = self.defaults.iter();
         let defaults = defaults.map(|(place, default)| (*place, evaluator.value(default)));
-        // SAFETY: the executor's description of the columns is a copy without a reference count. The slot has a value and a
-        // flag for each column, and each value has its column's type.
+        // SAFETY: the executor's description of the columns is a copy without a reference count.
+        // The slot has a value and a flag for each column, and each value has its column's type.
         unsafe {
             let columns = (*self.table.executor.new).tts_tupleDescriptor;
             let slot = pg_sys::MakeTupleTableSlot(columns, &raw const pg_sys::TTSOpsVirtual);
@@ -123,8 +126,9 @@ impl BulkInsert {
     fn store(&self, rows: &mut [NewRow]) {
         let (relation, Executor { state, target, .. }) =
             (self.table.relation, &self.table.executor);
-        // SAFETY: these are the calls of CopyFrom and CopyMultiInsertBufferFlush for a table without triggers and generated
-        // columns. A deferrable key has a trigger, so no index asks for a later check. No call resets the rows' memory.
+        // SAFETY: these are the calls of CopyFrom and CopyMultiInsertBufferFlush for a table
+        // without triggers and generated columns. A deferrable key has a trigger, so no index asks
+        // for a later check. No call resets the rows' memory.
         unsafe {
             if !(*(*relation).rd_att).constr.is_null() {
                 for NewRow(row) in &*rows {

@@ -5,8 +5,9 @@ use crate::pg::unwinding::garbage::{self, Garbage};
 use pgrx::pg_sys::{self, MemoryContext};
 use std::cell::Cell;
 
-/// Holds at most one state. The caller takes it out, and puts it back after the work. So a nested call finds the cache
-/// empty, and a state that an ERROR interrupted is freed by the abort and never used again.
+/// Holds at most one state. The caller takes it out, and puts it back after the work. So a nested
+/// call finds the cache empty, and a state that an ERROR interrupted is freed by the abort and
+/// never used again.
 pub(in crate::pg) struct CachedState<T>(Cell<Option<(MemoryContext, T)>>);
 
 impl<T> Default for CachedState<T> {
@@ -25,7 +26,8 @@ impl<T> CachedState<T> {
     }
 
     /// # Safety
-    /// Nothing else uses or frees `memory`, and the state holds no pin, lock or other resource of a transaction.
+    /// Nothing else uses or frees `memory`, and the state holds no pin, lock or other resource of a
+    /// transaction.
     pub unsafe fn put(&self, memory: MemoryContext, state: T) {
         self.clear();
         // SAFETY: as the caller says.

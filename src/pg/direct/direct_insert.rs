@@ -1,4 +1,6 @@
-//! Runs an INSERT of one row without starting an executor, if the statement and its table are [plain](crate::pg::direct::plain): they run only PostgreSQL's built-in code. PostgreSQL plans the statement, with the table's defaults, and the planned row is compiled once.
+//! Runs an INSERT of one row without starting an executor, if the statement and its table are
+//! [plain](crate::pg::direct::plain): they run only PostgreSQL's built-in code. PostgreSQL plans
+//! the statement, with the table's defaults, and the planned row is compiled once.
 
 use crate::pg::catalog;
 use crate::pg::catalog::trigger_cache::Cached;
@@ -41,7 +43,8 @@ pub struct Ready<'a> {
 }
 
 impl DirectInsert {
-    /// `sql` inserts into `table`. Triggers that call the extension's functions `own_triggers` will not fire, so the caller must do their work.
+    /// `sql` inserts into `table`. Triggers that call the extension's functions `own_triggers` will
+    /// not fire, so the caller must do their work.
     pub fn new(
         table: Oid,
         own_triggers: &'static [&'static str],
@@ -57,7 +60,8 @@ impl DirectInsert {
         }
     }
 
-    /// Locks the table and compiles the statement if necessary. Returns `None` if it must run as SQL, for example so that PostgreSQL reports a missing privilege.
+    /// Locks the table and compiles the statement if necessary. Returns `None` if it must run as
+    /// SQL, for example so that PostgreSQL reports a missing privilege.
     pub fn ready(&self) -> Option<Ready<'_>> {
         let table = open_table::lock(self.table, self.own_triggers);
         if !table.allows_direct_insert() {
@@ -80,8 +84,8 @@ impl DirectInsert {
 
     fn compile(&self, table: Rc<Cached<Described>>) -> Compiled {
         let relation = catalog::open(self.table);
-        // SAFETY: the planned row has a value of the right type for each column of the table. It is copied, with the table's
-        // description, into the memory in which it is compiled.
+        // SAFETY: the planned row has a value of the right type for each column of the table. It is
+        // copied, with the table's description, into the memory in which it is compiled.
         unsafe {
             let columns = self.planned_row();
 
@@ -109,7 +113,8 @@ impl DirectInsert {
 
     /// Returns the expression for each column of the table, if the plan is one plain row.
     fn planned_row(&self) -> Option<*mut pg_sys::List> {
-        // SAFETY: the text is one INSERT into a table without rules, so it stays one query, whose plan modifies the table.
+        // SAFETY: the text is one INSERT into a table without rules, so it stays one query, whose
+        // plan modifies the table.
         unsafe {
             let sql = utf8::to_server(&self.sql);
             let parsed = PgList::<pg_sys::RawStmt>::from_pg(pg_sys::pg_parse_query(sql)).head()?;
@@ -136,7 +141,8 @@ impl DirectInsert {
 }
 
 impl Ready<'_> {
-    /// Inserts the row. The values in `replaced` override those that the statement computes. `read` receives the columns listed in `sent`, in their binary send format.
+    /// Inserts the row. The values in `replaced` override those that the statement computes. `read`
+    /// receives the columns listed in `sent`, in their binary send format.
     pub fn run(
         self,
         arguments: &[DatumWithOid],
@@ -146,8 +152,9 @@ impl Ready<'_> {
     ) {
         let table = OpenTable::open(self.compiled.table.clone());
         let executor = &table.executor;
-        // SAFETY: this is ExecProject, which fills the projection's slot, and compares the types of the arguments
-        // with the plan's. The caller has read `replaced` and `sent` from the table while it was locked.
+        // SAFETY: this is ExecProject, which fills the projection's slot, and compares the types of
+        // the arguments with the plan's. The caller has read `replaced` and `sent` from the table
+        // while it was locked.
         table.write_row(|| unsafe {
             let (state, context) = (&raw mut (*self.row).pi_state, (*self.row).pi_exprContext);
             let slot = (*state).resultslot;

@@ -1,4 +1,7 @@
-//! Writes a feature's internal table, such as `<log>_head`, without SPI. Indexes, constraints, row triggers and logical replication work as for SQL. Statement triggers, `UPDATE OF`, transition tables and privileges do not apply. A column that the application has added gets its default, and keeps its value in an update.
+//! Writes a feature's internal table, such as `<log>_head`, without SPI. Indexes, constraints, row
+//! triggers and logical replication work as for SQL. Statement triggers, `UPDATE OF`, transition
+//! tables and privileges do not apply. A column that the application has added gets its default,
+//! and keeps its value in an update.
 
 use crate::error;
 use crate::pg::context::with_variable;
@@ -17,8 +20,8 @@ use std::hash::BuildHasher;
 use std::ptr::null_mut;
 use std::rc::Rc;
 
-/// The limit of a GIN index's pending list. The default of 4 MB stays in the index for good, each search reads all of it, and
-/// one commit has to merge it.
+/// The limit of a GIN index's pending list. The default of 4 MB stays in the index for good, each
+/// search reads all of it, and one commit has to merge it.
 const PENDING_KB: i32 = 64;
 
 /// Locks the table for writing, and checks that a write would run no code of its owner.
@@ -64,7 +67,8 @@ pub struct DirectTable<const COLUMNS: usize> {
 }
 
 impl<const COLUMNS: usize> DirectTable<COLUMNS> {
-    /// Opens an ordinary table to write the columns `names`. The first is the primary key by which [`DirectTable::lock`] finds a row.
+    /// Opens an ordinary table to write the columns `names`. The first is the primary key by which
+    /// [`DirectTable::lock`] finds a row.
     pub fn open(table: Oid, names: &'static [&'static str; COLUMNS]) -> Self {
         let table = OpenTable::open(open_table::lock(table, &[]));
         DirectTable {
@@ -87,7 +91,8 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
         let Executor {
             target, state, new, ..
         } = self.table.executor;
-        // Create the evaluator outside `write`, which would free it when it resets its per-row memory.
+        // Create the evaluator outside `write`, which would free it when it resets its per-row
+        // memory.
         let evaluator = (!self.layout.added.is_empty()).then(DefaultEvaluator::new);
         let default = |_, name: &str| {
             // SAFETY: the relation is open.
@@ -117,7 +122,8 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
             found,
             ..
         } = self.table.executor;
-        // SAFETY: the row is locked, so it is there. The slot keeps its values until it is cleared or filled again.
+        // SAFETY: the row is locked, so it is there. The slot keeps its values until it is cleared
+        // or filled again.
         unsafe {
             pg_sys::ExecClearTuple(found);
             if !self.layout.added.is_empty() {
@@ -131,7 +137,8 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
         let kept = |column: usize, _: &str| unsafe {
             (!*(*found).tts_isnull.add(column)).then(|| *(*found).tts_values.add(column))
         };
-        // SAFETY: only the place of the old row is read. The row is locked, so no recheck needs the empty `EPQState`.
+        // SAFETY: only the place of the old row is read. The row is locked, so no recheck needs the
+        // empty `EPQState`.
         self.write(row, kept, || unsafe {
             (*found).tts_tid = place.0;
             let mut recheck = pg_sys::EPQState::default();
@@ -142,7 +149,8 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
         });
     }
 
-    /// Fills the slot `new` with `row`, and calls `store` to insert or update. `added` returns the value of a column that the application has added, given its position and name.
+    /// Fills the slot `new` with `row`, and calls `store` to insert or update. `added` returns the
+    /// value of a column that the application has added, given its position and name.
     fn write(
         &self,
         row: [DirectValue; COLUMNS],
@@ -150,7 +158,8 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
         store: impl FnOnce(),
     ) {
         let new = self.table.executor.new;
-        // SAFETY: the slot has a value and a flag for each column, and each value has its column's type.
+        // SAFETY: the slot has a value and a flag for each column, and each value has its column's
+        // type.
         self.table.write_row(|| unsafe {
             let written = row.into_iter().zip(&self.layout.written);
             let written =
@@ -179,7 +188,8 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
             (DirectValue::Text(text), _) => {
                 let text = CString::new(text).unwrap_or_default();
                 let (mut function, mut parameter) = (Oid::INVALID, Oid::INVALID);
-                // SAFETY: an input function reads a NUL-terminated string and returns a value of its type.
+                // SAFETY: an input function reads a NUL-terminated string and returns a value of
+                // its type.
                 unsafe {
                     pg_sys::getTypeInputInfo(type_oid, &mut function, &mut parameter);
                     let text = text.as_ptr().cast_mut();
@@ -201,10 +211,11 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
         error::raise(error::audit::altered_side_table(&name, reason))
     }
 
-    /// Locks the latest version of the row with this text as its primary key, which is inserted as `initial` if there is
-    /// none. Returns `None` if it skips a row that another transaction holds.
+    /// Locks the latest version of the row with this text as its primary key, which is inserted as
+    /// `initial` if there is none. Returns `None` if it skips a row that another transaction holds.
     ///
-    /// This uses no MVCC snapshot. So it neither fails under REPEATABLE READ, nor takes a predicate lock.
+    /// This uses no MVCC snapshot. So it neither fails under REPEATABLE READ, nor takes a predicate
+    /// lock.
     pub fn lock(
         &self,
         key: &str,
@@ -222,7 +233,9 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
         }
     }
 
-    /// Counts a wait for a row lock in PostgreSQL's statistics, as a sequential scan of the table's TOAST table, which nothing else scans. Without shared memory, the extension has no other counter that all sessions can see.
+    /// Counts a wait for a row lock in PostgreSQL's statistics, as a sequential scan of the table's
+    /// TOAST table, which nothing else scans. Without shared memory, the extension has no other
+    /// counter that all sessions can see.
     pub fn count_wait(&self) {
         let reading = pg_sys::AccessShareLock as pg_sys::LOCKMODE;
         // SAFETY: the TOAST table is open while the scan begins and ends. The scan reads no row.
@@ -237,7 +250,8 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
         }
     }
 
-    /// Returns a `bigint` of the row that was just locked. `column` is an index into the names that were passed to `open`.
+    /// Returns a `bigint` of the row that was just locked. `column` is an index into the names that
+    /// were passed to `open`.
     pub fn number(&self, column: usize) -> i64 {
         self.value(column, pg_sys::INT8OID).value() as i64
     }
@@ -260,13 +274,16 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
         }
     }
 
-    /// Inserts the row unless another transaction has inserted its key. An advisory lock covers the check and the insertion. It is released at once, because `scan` also sees uncommitted rows. So a transaction can insert any number of rows without filling the lock table.
+    /// Inserts the row unless another transaction has inserted its key. An advisory lock covers the
+    /// check and the insertion. It is released at once, because `scan` also sees uncommitted rows.
+    /// So a transaction can insert any number of rows without filling the lock table.
     fn insert_once(&self, key: &str, row: [DirectValue; COLUMNS]) {
         // SAFETY: the relation is open.
         let table = unsafe { (*self.table.relation).rd_id };
         let turn = LockTarget::Row(table, FxBuildHasher.hash_one(key) as u32);
         advisory_lock::acquire(turn, pg_sys::ExclusiveLock);
-        // Scan three times, because a scan can miss a row that a concurrent UPDATE moves to another page.
+        // Scan three times, because a scan can miss a row that a concurrent UPDATE moves to another
+        // page.
         if (0..3).all(|_| self.scan(key, |_, _| ()).is_none()) {
             self.insert(row);
             // SAFETY: makes the row visible to this transaction's next lock.
@@ -281,7 +298,8 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
     fn try_lock(&self, key: &str, if_busy: IfBusy) -> Attempt {
         let Executor { state, found, .. } = self.table.executor;
         let lock = |mut place: pg_sys::ItemPointerData, seen: &mut pg_sys::SnapshotData| {
-            // A dirty snapshot reports the running transaction that has written this row version in `xmin`, and the one that is replacing it in `xmax`.
+            // A dirty snapshot reports the running transaction that has written this row version in
+            // `xmin`, and the one that is replacing it in `xmax`.
             let is_uncommitted = seen.xmin != pg_sys::InvalidTransactionId;
             if if_busy == IfBusy::Skip
                 && (is_uncommitted || seen.xmax != pg_sys::InvalidTransactionId)
@@ -293,7 +311,8 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
                 IfBusy::Wait => pg_sys::LockWaitPolicy::LockWaitBlock,
                 IfBusy::Skip => pg_sys::LockWaitPolicy::LockWaitSkip,
             };
-            // SAFETY: the scan keeps the page of this version pinned. The lock leaves the latest version in the slot.
+            // SAFETY: the scan keeps the page of this version pinned. The lock leaves the latest
+            // version in the slot.
             unsafe {
                 if is_uncommitted {
                     let purpose = pg_sys::XLTW_Oper::XLTW_Lock;
@@ -329,7 +348,8 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
         &places[FxBuildHasher.hash_one(key) as usize % places.len()]
     }
 
-    /// Looks for the row at the `ctid` of this session's last update, which saves an index scan. Passes that `ctid` to `read`, or returns `None` if the row is no longer there.
+    /// Looks for the row at the `ctid` of this session's last update, which saves an index scan.
+    /// Passes that `ctid` to `read`, or returns `None` if the row is no longer there.
     fn recall<T>(
         &self,
         key: &str,
@@ -338,8 +358,9 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
         let (relation, found) = (self.table.relation, self.table.executor.found);
         let mut place = self.last_place(key).get()?;
         let mut dirty = dirty_snapshot();
-        // SAFETY: the page exists, and the fetch checks that the place holds a visible row. The slot of a heap pins its page.
-        // Pruning moves the row within that page, so nothing reads the slot until the lock fills it again.
+        // SAFETY: the page exists, and the fetch checks that the place holds a visible row. The
+        // slot of a heap pins its page. Pruning moves the row within that page, so nothing reads
+        // the slot until the lock fills it again.
         unsafe {
             let is_there = (*(*relation).rd_rel).relam == pg_sys::HEAP_TABLE_AM_OID
                 && self
@@ -358,15 +379,18 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
         Some(read(place, &mut dirty))
     }
 
-    /// Finds the row by its primary key, even if it is uncommitted, and passes its `ctid` to `read`. The scan runs backwards, because the latest version is usually last. It thus avoids the dead versions that an old snapshot keeps.
+    /// Finds the row by its primary key, even if it is uncommitted, and passes its `ctid` to
+    /// `read`. The scan runs backwards, because the latest version is usually last. It thus avoids
+    /// the dead versions that an old snapshot keeps.
     fn scan<T>(
         &self,
         key: &str,
         read: impl FnOnce(pg_sys::ItemPointerData, &mut pg_sys::SnapshotData) -> T,
     ) -> Option<T> {
         let ((place, type_oid), target) = (self.layout.written[0], self.table.executor.target);
-        // SAFETY: `open` has opened and locked all but partial indexes. A primary key is a B-tree, whose first column is
-        // checked to be the text that the scan key compares. Snapshot and key outlive the scan.
+        // SAFETY: `open` has opened and locked all but partial indexes. A primary key is a B-tree,
+        // whose first column is checked to be the text that the scan key compares. Snapshot and key
+        // outlive the scan.
         unsafe {
             let mut indexes = (0..(*target).ri_NumIndices as usize)
                 .map(|i| *(*target).ri_IndexRelationDescs.add(i));
@@ -405,7 +429,8 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
     }
 }
 
-/// Returns a snapshot that also shows uncommitted rows, and learns which transactions are writing them.
+/// Returns a snapshot that also shows uncommitted rows, and learns which transactions are writing
+/// them.
 fn dirty_snapshot() -> pg_sys::SnapshotData {
     pg_sys::SnapshotData {
         snapshot_type: pg_sys::SnapshotType::SNAPSHOT_DIRTY,

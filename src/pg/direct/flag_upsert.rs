@@ -1,6 +1,9 @@
-//! Records one person's choice of another without starting an executor. The internal table of a mutual choice has one row for each pair, with a boolean flag for each of the two people.
+//! Records one person's choice of another without starting an executor. The internal table of a
+//! mutual choice has one row for each pair, with a boolean flag for each of the two people.
 //!
-//! The steps are those of `ExecInsert` for `INSERT … ON CONFLICT DO UPDATE`, so this interlocks with concurrent SQL. Where `ExecInsert` would retry after a conflict, the caller falls back to SQL. The test is `a_choice_without_an_executor_behaves_as_the_upsert_does`.
+//! The steps are those of `ExecInsert` for `INSERT … ON CONFLICT DO UPDATE`, so this interlocks
+//! with concurrent SQL. Where `ExecInsert` would retry after a conflict, the caller falls back to
+//! SQL. The test is `a_choice_without_an_executor_behaves_as_the_upsert_does`.
 
 use crate::pg::direct::open_table::{self, Executor, OpenTable};
 use crate::pg::query::snapshot;
@@ -17,8 +20,9 @@ pub enum PairFlag {
     High,
 }
 
-/// Sets the flag in the row with this key, which is inserted if it is missing, and returns the other flag. Returns `None` and
-/// changes no row if the upsert must run as SQL. The caller has run that SQL since the table or its privileges last changed.
+/// Sets the flag in the row with this key, which is inserted if it is missing, and returns the
+/// other flag. Returns `None` and changes no row if the upsert must run as SQL. The caller has run
+/// that SQL since the table or its privileges last changed.
 pub fn set_flag(table: Oid, key: &[&DatumWithOid], flag: PairFlag) -> Option<bool> {
     let described = open_table::lock(table, &[]);
     let types = key.iter().map(|value| value.oid());
@@ -48,8 +52,8 @@ pub fn set_flag(table: Oid, key: &[&DatumWithOid], flag: PairFlag) -> Option<boo
     } = table.executor;
 
     let mut result = None;
-    // SAFETY: the values have the types of the table's columns. `found` pins the page of the locked row until `close`. A
-    // plain table fires no trigger, so nothing reads the empty `EPQState`.
+    // SAFETY: the values have the types of the table's columns. `found` pins the page of the locked
+    // row until `close`. A plain table fires no trigger, so nothing reads the empty `EPQState`.
     table.write_row(|| unsafe {
         if !prepare(&table) {
             return;
@@ -87,11 +91,13 @@ pub fn set_flag(table: Oid, key: &[&DatumWithOid], flag: PairFlag) -> Option<boo
     result
 }
 
-/// Prepares the primary key for finding conflicts. Returns false if the table has another index, or any trigger.
+/// Prepares the primary key for finding conflicts. Returns false if the table has another index, or
+/// any trigger.
 fn prepare(table: &OpenTable) -> bool {
     let Executor { state, target, .. } = table.executor;
-    // SAFETY: the target has a description of each index, and only a partial index is closed. A primary key is a unique
-    // B-tree. Its operators are stored in the memory that has its description.
+    // SAFETY: the target has a description of each index, and only a partial index is closed. A
+    // primary key is a unique B-tree. Its operators are stored in the memory that has its
+    // description.
     unsafe {
         if (*target).ri_NumIndices != 1 || !(*table.relation).trigdesc.is_null() {
             return false;
@@ -111,7 +117,8 @@ fn prepare(table: &OpenTable) -> bool {
     true
 }
 
-/// Inserts the row. Returns false, and removes it again, if another transaction has just inserted the same key.
+/// Inserts the row. Returns false, and removes it again, if another transaction has just inserted
+/// the same key.
 ///
 /// # Safety
 /// [`prepare`] has accepted the table, and the slot `new` holds a row of it.
@@ -121,10 +128,12 @@ unsafe fn insert_speculatively(table: &OpenTable) -> bool {
     } = table.executor;
     let (relation, transaction) = (table.relation, transaction::current_subtransaction());
     let mut has_conflict = false;
-    // SAFETY: the calls and their order are those of ExecInsert. A table with a primary key has the constraints that
-    // ExecConstraints expects. After an ERROR, the abort releases the insertion lock.
+    // SAFETY: the calls and their order are those of ExecInsert. A table with a primary key has the
+    // constraints that ExecConstraints expects. After an ERROR, the abort releases the insertion
+    // lock.
     unsafe {
-        // Fail now if an UPDATE would fail for lack of a replica identity. An error that only the second person's choice raised would reveal that the first had chosen them.
+        // Fail now if an UPDATE would fail for lack of a replica identity. An error that only the
+        // second person's choice raised would reveal that the first had chosen them.
         pg_sys::CheckCmdReplicaIdentity(relation, pg_sys::CmdType::CMD_UPDATE);
         pg_sys::ExecConstraints(target, new, state);
 
@@ -153,7 +162,8 @@ unsafe fn insert_speculatively(table: &OpenTable) -> bool {
 /// # Safety
 /// The row was live after the active snapshot was taken, so that it cannot have been pruned.
 unsafe fn lock_row(table: &OpenTable, mut row: ItemPointerData) -> bool {
-    // SAFETY: this is the call of ExecOnConflictUpdate, and `found` is a slot of the table's own kind.
+    // SAFETY: this is the call of ExecOnConflictUpdate, and `found` is a slot of the table's own
+    // kind.
     let result = unsafe {
         pg_sys::table_tuple_lock(
             table.relation,

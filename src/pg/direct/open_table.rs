@@ -1,4 +1,6 @@
-//! Opens a table for writing without SPI. A table is [plain](crate::pg::direct::plain) if writing it runs only PostgreSQL's built-in code. Its executor state is then kept for the next transaction, because preparing its indexes costs more than writing a row.
+//! Opens a table for writing without SPI. A table is [plain](crate::pg::direct::plain) if writing
+//! it runs only PostgreSQL's built-in code. Its executor state is then kept for the next
+//! transaction, because preparing its indexes costs more than writing a row.
 
 use crate::error;
 use crate::pg::catalog;
@@ -42,7 +44,8 @@ impl Described {
         self.columns.iter().map(|(_, type_oid)| *type_oid)
     }
 
-    /// Returns false if an INSERT must run as SQL, for example so that PostgreSQL applies row-level security or reports a missing privilege.
+    /// Returns false if an INSERT must run as SQL, for example so that PostgreSQL applies row-level
+    /// security or reports a missing privilege.
     pub fn allows_direct_insert(&self) -> bool {
         // SAFETY: reads the state of the session, and the catalog for a table that is locked.
         unsafe {
@@ -78,7 +81,8 @@ pub(in crate::pg) struct OpenTable {
     pub executor: Executor,
 }
 
-/// The executor state for writing one table. `target` and the slots are allocated in the memory context of `state`, and freed with it.
+/// The executor state for writing one table. `target` and the slots are allocated in the memory
+/// context of `state`, and freed with it.
 pub(in crate::pg) struct Executor {
     pub state: *mut pg_sys::EState,
     pub target: *mut pg_sys::ResultRelInfo,
@@ -86,16 +90,18 @@ pub(in crate::pg) struct Executor {
     pub new: *mut pg_sys::TupleTableSlot,
     /// The slot for the row that was last read or locked.
     pub found: *mut pg_sys::TupleTableSlot,
-    /// The `ctid`s of recently updated rows, indexed by a hash of their key. They are only hints: another row may be stored there by now.
+    /// The `ctid`s of recently updated rows, indexed by a hash of their key. They are only hints:
+    /// another row may be stored there by now.
     pub updated: [Cell<Option<pg_sys::ItemPointerData>>; 8],
-    /// Each index, with the addresses of its relcache entry and tuple descriptor when it was last open. GIN's cached state points to them, and is discarded if they change.
+    /// Each index, with the addresses of its relcache entry and tuple descriptor when it was last
+    /// open. GIN's cached state points to them, and is discarded if they change.
     indexes: Vec<(Oid, Cell<Addresses>)>,
 }
 
 type Addresses = (pg_sys::Relation, pg_sys::TupleDesc);
 
-/// Locks an ordinary table for writing, and describes it. No trigger of a plain table fires: the caller does the work of
-/// those that call the extension's functions `own_triggers`.
+/// Locks an ordinary table for writing, and describes it. No trigger of a plain table fires: the
+/// caller does the work of those that call the extension's functions `own_triggers`.
 pub(in crate::pg) fn lock(table: Oid, own_triggers: &[&str]) -> Rc<Cached<Described>> {
     // Acquiring the lock also processes invalidations, so the cached description is current.
     table_lock::lock_for_writing(table);
@@ -151,7 +157,8 @@ pub(in crate::pg) unsafe fn fill(
 impl OpenTable {
     /// Opens a table that [`lock`] has just described.
     pub fn open(described: Rc<Cached<Described>>) -> OpenTable {
-        // SAFETY: the relation stays open until `close`. An idle executor was made for the table as it is described.
+        // SAFETY: the relation stays open until `close`. An idle executor was made for the table as
+        // it is described.
         unsafe {
             let relation = pg_sys::table_open(described.table, pg_sys::NoLock as pg_sys::LOCKMODE);
             let executor = match described.idle.take() {
@@ -213,7 +220,8 @@ impl OpenTable {
     /// Checks whether the table has this page. The size that was measured last saves a system call.
     pub fn has_page(&self, page: pg_sys::BlockNumber) -> bool {
         let fork = pg_sys::ForkNumber::MAIN_FORKNUM;
-        // SAFETY: the relation is open and locked. Each truncation has reset that size by then, through CacheInvalidateSmgr.
+        // SAFETY: the relation is open and locked. Each truncation has reset that size by then,
+        // through CacheInvalidateSmgr.
         unsafe {
             let known = (*self.relation)
                 .rd_smgr
@@ -224,13 +232,15 @@ impl OpenTable {
         }
     }
 
-    /// Opens the partial indexes that the row belongs in. Call this before each write: ExecInsertIndexTuples skips a closed index.
+    /// Opens the partial indexes that the row belongs in. Call this before each write:
+    /// ExecInsertIndexTuples skips a closed index.
     ///
     /// # Safety
     /// The slot holds a row of the table.
     pub unsafe fn open_partial_indexes(&self, row: *mut pg_sys::TupleTableSlot) {
         let Executor { state, target, .. } = self.executor;
-        // SAFETY: the target has a place for each index. Only a plain table has closed ones, and nothing changes its row later.
+        // SAFETY: the target has a place for each index. Only a plain table has closed ones, and
+        // nothing changes its row later.
         unsafe {
             let context = (*state).es_per_tuple_exprcontext;
             (*context).ecxt_scantuple = row;
@@ -266,8 +276,8 @@ impl OpenTable {
         if self.is_plain() {
             return store();
         }
-        // SAFETY: ExecCallTriggerFunc has each function keep its cache in the current memory, and uses it again for the next
-        // row. So that memory must last as long as the executor's state.
+        // SAFETY: ExecCallTriggerFunc has each function keep its cache in the current memory, and
+        // uses it again for the next row. So that memory must last as long as the executor's state.
         unsafe {
             let caller = pg_sys::MemoryContextSwitchTo((*self.executor.state).es_query_cxt);
             pg_sys::AfterTriggerBeginQuery();
@@ -280,10 +290,12 @@ impl OpenTable {
     /// Closes the table, and keeps its lock. Later commands see what was written.
     pub fn close(self) {
         let Executor { state, target, .. } = self.executor;
-        // SAFETY: `open` made each of these. With its indexes closed and its slots empty, an executor holds memory only.
+        // SAFETY: `open` made each of these. With its indexes closed and its slots empty, an
+        // executor holds memory only.
         unsafe {
             if self.is_plain() {
-                // Close the indexes but keep their locks, which are cheaper to release at the commit.
+                // Close the indexes but keep their locks, which are cheaper to release at the
+                // commit.
                 for i in 0..self.executor.indexes.len() {
                     let index = (*target).ri_IndexRelationDescs.add(i).replace(null_mut());
                     if !index.is_null() {
@@ -310,15 +322,17 @@ impl Executor {
     /// # Safety
     /// The relation is an ordinary table, and open for writing.
     unsafe fn new(relation: pg_sys::Relation, is_plain: bool) -> Executor {
-        // SAFETY: a result relation with index 0 needs no range table. The slots have a description of their own, which
-        // needs no pin.
+        // SAFETY: a result relation with index 0 needs no range table. The slots have a description
+        // of their own, which needs no pin.
         unsafe {
             let state = pg_sys::CreateExecutorState();
             let caller = pg_sys::MemoryContextSwitchTo((*state).es_query_cxt);
             let target: *mut pg_sys::ResultRelInfo =
                 pg_sys::palloc0(size_of::<pg_sys::ResultRelInfo>()).cast();
             pg_sys::InitResultRelInfo(target, relation, 0, null_mut(), 0);
-            // Skip the triggers of a plain table, whose work the caller does. Also skip them in the pre-commit callback, where none may fire. A trigger that is found there was created after this write was requested.
+            // Skip the triggers of a plain table, whose work the caller does. Also skip them in the
+            // pre-commit callback, where none may fire. A trigger that is found there was created
+            // after this write was requested.
             if is_plain || deferred::is_over() {
                 (*target).ri_TrigDesc = null_mut();
             }
@@ -346,10 +360,12 @@ impl Executor {
         }
     }
 
-    /// Reopens the indexes of a cached executor. A partial index whose predicate is already compiled stays closed until a row matches it.
+    /// Reopens the indexes of a cached executor. A partial index whose predicate is already
+    /// compiled stays closed until a row matches it.
     ///
     /// # Safety
-    /// The executor was made for this relation, which is open for writing and has not changed since.
+    /// The executor was made for this relation, which is open for writing and has not changed
+    /// since.
     unsafe fn resume(self, relation: pg_sys::Relation) -> Executor {
         // SAFETY: the arrays of the target have a place for each index.
         unsafe {
@@ -370,7 +386,8 @@ impl Executor {
     /// The table is open for writing, and this index is closed.
     unsafe fn open_index(&self, i: usize) {
         let (oid, before) = &self.indexes[i];
-        // SAFETY: the arrays of the target have a place for each index. What GIN caches points to the two addresses.
+        // SAFETY: the arrays of the target have a place for each index. What GIN caches points to
+        // the two addresses.
         unsafe {
             let index = pg_sys::index_open(*oid, WRITING);
             *(*self.target).ri_IndexRelationDescs.add(i) = index;

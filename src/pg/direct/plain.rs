@@ -1,5 +1,6 @@
-//! Tells whether an expression, or a write to a table, is plain: it runs PostgreSQL's own code only, which looks up no name.
-//! Plain work needs no safe search path, and what is compiled for it stays right in later transactions.
+//! Tells whether an expression, or a write to a table, is plain: it runs PostgreSQL's own code
+//! only, which looks up no name. Plain work needs no safe search path, and what is compiled for it
+//! stays right in later transactions.
 
 use crate::pg::catalog::lookup::{is_builtin, text};
 use pgrx::pg_sys::{self, Node, NodeTag, Oid};
@@ -17,7 +18,8 @@ const CHANGING: [u32; 7] = [
     pg_sys::F_TRANSACTION_TIMESTAMP,
 ];
 
-/// Functions that are plain only for some arguments: `to_jsonb` can call the cast of a user's type. Our own statements may use them, but a table's defaults, constraints and indexes may not.
+/// Functions that are plain only for some arguments: `to_jsonb` can call the cast of a user's type.
+/// Our own statements may use them, but a table's defaults, constraints and indexes may not.
 const OF_ENGINES: [u32; 3] = [
     pg_sys::F_CONVERT_TO,
     pg_sys::F_JSONB_BUILD_ARRAY_ANY,
@@ -93,7 +95,10 @@ unsafe extern "C-unwind" fn is_other_function(function: Oid, author: *mut c_void
         || OF_ENGINES.contains(&function.to_u32()) && Author::Engine == author)
 }
 
-/// Checks that a table's columns, defaults, constraints and indexes are plain, that it is no partition, and that it has no rule and no trigger that a direct write would fire. Triggers that call the extension's functions `own_triggers` are ignored. Reading an index can run code of the table's owner.
+/// Checks that a table's columns, defaults, constraints and indexes are plain, that it is no
+/// partition, and that it has no rule and no trigger that a direct write would fire. Triggers that
+/// call the extension's functions `own_triggers` are ignored. Reading an index can run code of the
+/// table's owner.
 ///
 /// # Safety
 /// The relation is an ordinary table, open, and locked for writing.
@@ -101,8 +106,8 @@ pub(in crate::pg) unsafe fn is_plain_table(
     relation: pg_sys::Relation,
     own_triggers: &[&str],
 ) -> bool {
-    // SAFETY: each array of the relation's description has the length that stands beside it. The trees are copied
-    // before anything reads the catalog, which can replace that description.
+    // SAFETY: each array of the relation's description has the length that stands beside it. The
+    // trees are copied before anything reads the catalog, which can replace that description.
     unsafe {
         let table = PgRelation::from_pg(relation);
         let is_plain_column = |column: &pg_sys::FormData_pg_attribute| {
@@ -147,14 +152,17 @@ pub(in crate::pg) unsafe fn is_plain_table(
     }
 }
 
-/// Checks whether a trigger is for an INSERT, or for each row of an UPDATE. Other triggers do not matter, because we bypass SQL only for those writes.
+/// Checks whether a trigger is for an INSERT, or for each row of an UPDATE. Other triggers do not
+/// matter, because we bypass SQL only for those writes.
 fn fires(trigger: &pg_sys::Trigger) -> bool {
     let has = |flag: u32| trigger.tgtype as u32 & flag != 0;
     has(pg_sys::TRIGGER_TYPE_INSERT)
         || has(pg_sys::TRIGGER_TYPE_UPDATE) && has(pg_sys::TRIGGER_TYPE_ROW)
 }
 
-/// Checks whether an index is a plain B-tree or GIN index. The state that other access methods keep between rows is more than memory, so it cannot be cached. An index that is being built concurrently is not plain until it is valid.
+/// Checks whether an index is a plain B-tree or GIN index. The state that other access methods keep
+/// between rows is more than memory, so it cannot be cached. An index that is being built
+/// concurrently is not plain until it is valid.
 unsafe fn is_plain_index(index: Oid) -> bool {
     let lock = pg_sys::RowExclusiveLock as pg_sys::LOCKMODE;
     // SAFETY: the index is open while it is read.

@@ -22,7 +22,8 @@ impl Cursor {
                 cursorOptions: pg_sys::CURSOR_OPT_NO_SCROLL as i32,
                 read_only: snapshot::is_read_only(),
             };
-            // SAFETY: SPI is connected. The portal copies the plan and the parameters, and has a name.
+            // SAFETY: SPI is connected. The portal copies the plan and the parameters, and has a
+            // name.
             without_jit(|| unsafe {
                 let portal =
                     pg_sys::SPI_cursor_parse_open(std::ptr::null(), sql.as_ptr(), &options);
@@ -41,7 +42,8 @@ impl Cursor {
         let Some(name) = &self.0 else {
             return;
         };
-        // SAFETY: the portal is looked up anew, because a client can close it. The receiver outlives the call.
+        // SAFETY: the portal is looked up anew, because a client can close it. The receiver
+        // outlives the call.
         unsafe {
             let portal = pg_sys::SPI_cursor_find(name.as_ptr());
             if portal.is_null() {

@@ -55,7 +55,8 @@ impl Connection {
         self.stream(&query, arguments, &mut read)
     }
 
-    /// Runs a statement with the current search path, under a snapshot that shows every commit so far. Returns its row count.
+    /// Runs a statement with the current search path, under a snapshot that shows every commit so
+    /// far. Returns its row count.
     pub fn execute_unpinned_on_latest(&self, sql: &str, arguments: &[DatumWithOid]) -> usize {
         let sql = CString::new(sql).unwrap_or_default();
         let mut types: Vec<_> = arguments.iter().map(DatumWithOid::oid).collect();

@@ -6,8 +6,8 @@
 //! ```
 //!
 //! The function chooses the form of the result: [`rows`], [`values`], [`value`], [`is_true`],
-//! [`for_each`], or the row count of [`execute`]. The current [`Snapshot`] mode decides what a query
-//! sees. The type of the first argument decides about its plan and its search path:
+//! [`for_each`], or the row count of [`execute`]. The current [`Snapshot`] mode decides what a
+//! query sees. The type of the first argument decides about its plan and its search path:
 //!
 //! | argument | plan | `search_path` |
 //! |---|---|---|
@@ -16,7 +16,8 @@
 //! | [`Unpinned`] | made for this call's arguments | unchanged |
 //! | `&`[`Statement`] | generic, kept with the statement | pinned, unless [`Statement::unpinned`] |
 //!
-//! A statement that reads transition tables runs in the [`Connection`] that they are registered with. A [`Cursor`] reads a large result in batches. No query is JIT-compiled.
+//! A statement that reads transition tables runs in the [`Connection`] that they are registered
+//! with. A [`Cursor`] reads a large result in batches. No query is JIT-compiled.
 
 mod cursor;
 mod executor;

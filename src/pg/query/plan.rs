@@ -1,6 +1,8 @@
 //! A cached plan that is replanned when one of its tables has grown.
 //!
-//! PostgreSQL keeps a generic plan until the next ANALYZE. The sequential scan that suits a small table would therefore still be used after a bulk load. This is needed until PostgreSQL replans when a table grows. The test is `a_kept_plan_suits_the_size_of_statement_and_table`.
+//! PostgreSQL keeps a generic plan until the next ANALYZE. The sequential scan that suits a small
+//! table would therefore still be used after a bulk load. This is needed until PostgreSQL replans
+//! when a table grows. The test is `a_kept_plan_suits_the_size_of_statement_and_table`.
 
 use crate::pg::context::with_settings;
 use crate::pg::unwinding::garbage::{self, Garbage};
@@ -13,13 +15,15 @@ pub struct Plan {
     prepared: pg_sys::SPIPlanPtr,
     /// The plan's small tables, each with its size in pages after the plan's first run.
     small_tables: Cell<Option<Vec<(pg_sys::Oid, u32)>>>,
-    /// `CachedPlan.generation` of the last plan that [`Plan::make_under`] built. Another value means that PostgreSQL has replanned without our planner settings.
+    /// `CachedPlan.generation` of the last plan that [`Plan::make_under`] built. Another value
+    /// means that PostgreSQL has replanned without our planner settings.
     generation: Cell<Option<i32>>,
 }
 
 /// After a run that is faster than this, table sizes are not checked: it scanned no large table.
 const FAST: Duration = Duration::from_micros(200);
-/// Tables with at least this many pages are not watched, because their plan already suits a large table.
+/// Tables with at least this many pages are not watched, because their plan already suits a large
+/// table.
 const SMALL: u32 = 4096;
 
 impl Plan {
@@ -42,7 +46,8 @@ impl Plan {
         }
     }
 
-    /// Passes the plan to `execute`. After a slow run, invalidates it if a small table has more than doubled.
+    /// Passes the plan to `execute`. After a slow run, invalidates it if a small table has more
+    /// than doubled.
     pub fn run<T>(&self, execute: impl FnOnce(pg_sys::SPIPlanPtr) -> T) -> T {
         let start = Instant::now();
         let result = execute(self.prepared);
@@ -59,8 +64,9 @@ impl Plan {
         result
     }
 
-    /// Makes the generic plan of one statement under some settings, unless that plan is still valid. The settings do not reach
-    /// the triggers that the statement fires, and cost a run nothing. SPI must be connected.
+    /// Makes the generic plan of one statement under some settings, unless that plan is still
+    /// valid. The settings do not reach the triggers that the statement fires, and cost a run
+    /// nothing. SPI must be connected.
     pub fn make_under(&self, settings: &[(&CStr, &str)]) {
         // SAFETY: the plan source holds its generic plan.
         let is_own = |plan: &*mut pg_sys::CachedPlan| unsafe {
@@ -70,8 +76,8 @@ impl Plan {
             return;
         }
         self.invalidate();
-        // SAFETY: the call parses and plans with the connection's transition tables, as a run would. For a kept statement it
-        // registers its reference with the current resource owner.
+        // SAFETY: the call parses and plans with the connection's transition tables, as a run
+        // would. For a kept statement it registers its reference with the current resource owner.
         with_settings(settings, || unsafe {
             if let Some(plan) = pg_sys::SPI_plan_get_cached_plan(self.prepared).as_mut() {
                 self.generation.set(Some(plan.generation));
@@ -106,7 +112,8 @@ impl Plan {
     }
 
     fn generic_plans(&self) -> Vec<*mut pg_sys::CachedPlan> {
-        // SAFETY: a prepared statement has a list of plan sources, each of which holds its generic plan, if any.
+        // SAFETY: a prepared statement has a list of plan sources, each of which holds its generic
+        // plan, if any.
         unsafe {
             let sources = pg_sys::SPI_plan_get_plan_sources(self.prepared);
             let sources = PgList::<pg_sys::CachedPlanSource>::from_pg(sources);
@@ -126,7 +133,8 @@ impl Drop for Plan {
 /// Returns the size of an ordinary table, unless it was dropped.
 fn pages(table: pg_sys::Oid) -> Option<u32> {
     let lock = pg_sys::AccessShareLock as pg_sys::LOCKMODE;
-    // SAFETY: the relation is open and locked while it is measured, and an ordinary table has storage.
+    // SAFETY: the relation is open and locked while it is measured, and an ordinary table has
+    // storage.
     unsafe {
         let relation = pg_sys::try_relation_open(table, lock);
         let is_table = (*relation.as_ref()?.rd_rel).relkind as u8 == pg_sys::RELKIND_RELATION;

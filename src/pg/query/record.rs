@@ -55,7 +55,8 @@ impl Record<'_> {
             .unwrap_or_else(|| error::raise(error::unexpected_null(column)))
     }
 
-    /// Copies an array of numbers at once, which is faster than reading a `Vec`. The result is empty if the array is NULL or contains a NULL.
+    /// Copies an array of numbers at once, which is faster than reading a `Vec`. The result is
+    /// empty if the array is NULL or contains a NULL.
     pub fn numbers<T>(&self, column: usize) -> Vec<T>
     where
         T: Scalar + UnboxDatum + IntoDatum + Copy + 'static,
@@ -65,7 +66,8 @@ impl Record<'_> {
         numbers.unwrap_or_default().to_vec()
     }
 
-    /// Returns the stored bytes of a `bytea`, `text` or `text[]`. NULL and values of other types have none.
+    /// Returns the stored bytes of a `bytea`, `text` or `text[]`. NULL and values of other types
+    /// have none.
     pub fn bytes(&self, column: usize) -> Option<&[u8]> {
         let i = column - 1;
         let types = [pg_sys::BYTEAOID, pg_sys::TEXTOID, pg_sys::TEXTARRAYOID];
@@ -109,7 +111,8 @@ pub fn jsonb_text(value: &StoredJsonb) -> Option<String> {
 /// The value has this type.
 pub(in crate::pg) unsafe fn output(value: pg_sys::Datum, type_oid: pg_sys::Oid) -> String {
     let (mut function, mut is_varlena) = (pg_sys::InvalidOid, false);
-    // SAFETY: each arm reads the value as its type stores it. An output function returns a palloc'ed NUL-terminated string.
+    // SAFETY: each arm reads the value as its type stores it. An output function returns a
+    // palloc'ed NUL-terminated string.
     unsafe {
         let is_utf8 = || unguarded::GetDatabaseEncoding() == pg_sys::pg_enc::PG_UTF8 as i32;
         let printed = match type_oid {
@@ -175,13 +178,15 @@ unsafe fn column_types(descriptor: pg_sys::TupleDesc) -> Vec<pg_sys::Oid> {
     columns.iter().map(|column| column.atttypid).collect()
 }
 
-/// A `DestReceiver` that passes each row to a closure. `callbacks` must be the first field, because PostgreSQL treats a pointer to this struct as a pointer to that field.
+/// A `DestReceiver` that passes each row to a closure. `callbacks` must be the first field, because
+/// PostgreSQL treats a pointer to this struct as a pointer to that field.
 #[repr(C)]
 pub struct Receiver<'a> {
     callbacks: pg_sys::DestReceiver,
     types: Vec<pg_sys::Oid>,
     read: &'a mut dyn FnMut(&Record),
-    /// The memory in which `read` runs, or NULL before the first row. The executor's own would grow with every row.
+    /// The memory in which `read` runs, or NULL before the first row. The executor's own would grow
+    /// with every row.
     of_row: pg_sys::MemoryContext,
 }
 
@@ -225,8 +230,9 @@ unsafe extern "C-unwind" fn receive(
     slot: *mut pg_sys::TupleTableSlot,
     receiver: *mut pg_sys::DestReceiver,
 ) -> bool {
-    // SAFETY: the pointer comes from `as_ptr`. A deformed slot has a value and a flag for each column that `start` saw.
-    // `read` keeps only Rust's copies of values. After an ERROR, `of_row` goes with the executor's memory, its parent.
+    // SAFETY: the pointer comes from `as_ptr`. A deformed slot has a value and a flag for each
+    // column that `start` saw. `read` keeps only Rust's copies of values. After an ERROR, `of_row`
+    // goes with the executor's memory, its parent.
     unsafe {
         let Receiver {
             types,

@@ -7,8 +7,8 @@
 //! ```
 //!
 //! The mode lasts until the end of that scope, and also applies in subtransactions. An entry point
-//! cannot inherit its mode, because one of our own queries may have called it. `scripts/check-house`
-//! reports an entry point without that line.
+//! cannot inherit its mode, because one of our own queries may have called it.
+//! `scripts/check-house` reports an entry point without that line.
 
 use crate::pg::unguarded;
 use pgrx::pg_sys;

@@ -15,8 +15,8 @@ pub struct Uncached<'a>(pub &'a str);
 /// has written, and for callers that have set a path themselves.
 pub struct Unpinned<'a>(pub &'a str);
 
-/// A constant is planned once per backend, because planning a query of the catalog takes longer than
-/// running it. It may contain `@triggers@`; see [`with_triggers`].
+/// A constant is planned once per backend, because planning a query of the catalog takes longer
+/// than running it. It may contain `@triggers@`; see [`with_triggers`].
 impl Query for &'static str {
     fn submit(&self, execution: &Execution) -> i32 {
         backend_state! {

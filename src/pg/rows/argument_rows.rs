@@ -1,4 +1,5 @@
-//! Collects lists of arguments as rows that SQL reads by a name. The columns are called `p1`, `p2` and so on.
+//! Collects lists of arguments as rows that SQL reads by a name. The columns are called `p1`, `p2`
+//! and so on.
 
 use crate::pg::query::Connection;
 use pgrx::datum::DatumWithOid;
@@ -14,7 +15,8 @@ pub struct ArgumentRows {
 
 /// Runs `work` with an empty set of rows of these types.
 pub fn with_argument_rows(types: &[pg_sys::Oid], work: impl FnOnce(&ArgumentRows)) {
-    // SAFETY: each column of the description is filled, and copies its name. No statement reads the store after `work`.
+    // SAFETY: each column of the description is filled, and copies its name. No statement reads the
+    // store after `work`.
     unsafe {
         let columns = pg_sys::CreateTemplateTupleDesc(types.len() as i32);
         for (number, type_oid) in (1..).zip(types) {
@@ -44,7 +46,8 @@ impl ArgumentRows {
             None => (pg_sys::Datum::null(), true),
         };
         let (mut values, mut nulls): (Vec<_>, Vec<_>) = row.iter().map(value).unzip();
-        // SAFETY: both arrays have an entry of the right type for each column. The store copies them into its own memory.
+        // SAFETY: both arrays have an entry of the right type for each column. The store copies
+        // them into its own memory.
         unsafe {
             pg_sys::tuplestore_putvalues(
                 self.store,
@@ -62,7 +65,8 @@ impl ArgumentRows {
 
     /// Makes the rows readable under a name. The connection must end before the set does.
     pub fn register(&self, _connected: &Connection, name: &'static CStr) {
-        // SAFETY: SPI is connected, so the entry lives as long as the connection. PostgreSQL only reads the name.
+        // SAFETY: SPI is connected, so the entry lives as long as the connection. PostgreSQL only
+        // reads the name.
         unsafe {
             let size = size_of::<pg_sys::EphemeralNamedRelationData>();
             let relation = pg_sys::palloc0(size).cast::<pg_sys::EphemeralNamedRelationData>();

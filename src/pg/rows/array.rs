@@ -1,4 +1,5 @@
-//! Builds an array for a statement in one call. pgrx calls PostgreSQL once for each element of a `Vec`.
+//! Builds an array for a statement in one call. pgrx calls PostgreSQL once for each element of a
+//! `Vec`.
 
 use pgrx::datum::DatumWithOid;
 use pgrx::{IntoDatum, pg_sys};
@@ -13,7 +14,8 @@ pub fn of<T: IntoDatum>(elements: impl Iterator<Item = T>) -> DatumWithOid<'stat
     let mut count = i32::try_from(values.len()).unwrap_or(i32::MAX);
     let (element, mut length, mut by_value, mut alignment) = (T::type_oid(), 0, false, 0);
 
-    // SAFETY: both lists have `count` entries of the element's type, which construct_md_array copies.
+    // SAFETY: both lists have `count` entries of the element's type, which construct_md_array
+    // copies.
     unsafe {
         pg_sys::get_typlenbyvalalign(element, &mut length, &mut by_value, &mut alignment);
         let array = pg_sys::construct_md_array(

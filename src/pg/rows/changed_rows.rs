@@ -1,4 +1,5 @@
-//! Reads the rows that a statement changed from its transition tables, compares their values and converts them to `jsonb`.
+//! Reads the rows that a statement changed from its transition tables, compares their values and
+//! converts them to `jsonb`.
 
 use crate::pg::rows::jsonb_format::{self, JsonbElement};
 use crate::pg::rows::row::{StoredColumn, is_same};
@@ -24,20 +25,23 @@ pub enum RowSide {
 /// One row, before and after its change. The methods' argument `place` is an index into `columns`.
 pub struct ChangedRow<'a> {
     columns: &'a [StoredColumn],
-    /// The slots of the old and the new row. The first is NULL for an INSERT, the second for a DELETE.
+    /// The slots of the old and the new row. The first is NULL for an INSERT, the second for a
+    /// DELETE.
     slots: [*mut pg_sys::TupleTableSlot; 2],
 }
 
-/// Passes each row to `work`. `columns` are those of the trigger's table as it is now. What `work` gets from a row lives
-/// until it returns. Both transition tables of an UPDATE have the rows in the same order.
+/// Passes each row to `work`. `columns` are those of the trigger's table as it is now. What `work`
+/// gets from a row lives until it returns. Both transition tables of an UPDATE have the rows in the
+/// same order.
 pub fn each_changed_row(
     trigger: &PgTrigger,
     columns: &[StoredColumn],
     mut work: impl FnMut(&ChangedRow),
 ) {
     let data = trigger.trigger_data();
-    // SAFETY: a transition table holds rows of the trigger's relation, which is open. Other readers have pointers of their
-    // own, and may select them in `work`. After an ERROR, the abort releases the slots and restores the memory context.
+    // SAFETY: a transition table holds rows of the trigger's relation, which is open. Other readers
+    // have pointers of their own, and may select them in `work`. After an ERROR, the abort releases
+    // the slots and restores the memory context.
     unsafe {
         let descriptor = (*data.tg_relation).rd_att;
         let readers = [data.tg_oldtable, data.tg_newtable].map(|rows| {
@@ -57,7 +61,9 @@ pub fn each_changed_row(
             .map(|(rows, ..)| unguarded::tuplestore_tuple_count(*rows));
         let count = counts.min().unwrap_or(0);
 
-        // Several rows get a memory context that is reset after each. A single row uses the trigger's. After an ERROR, PostgreSQL deletes the new context with its parent, so Rust must not drop it.
+        // Several rows get a memory context that is reset after each. A single row uses the
+        // trigger's. After an ERROR, PostgreSQL deletes the new context with its parent, so Rust
+        // must not drop it.
         let mut of_row = ManuallyDrop::new(
             (count > 1).then(|| PgMemoryContexts::new("community_core changed row")),
         );
@@ -97,7 +103,8 @@ impl ChangedRow<'_> {
         unsafe { DatumWithOid::new(self.value(side, place), self.columns[place].type_oid) }
     }
 
-    /// Returns the uncompressed size of a variable-length value in bytes, without detoasting it. Returns `None` for NULL and for fixed-length types.
+    /// Returns the uncompressed size of a variable-length value in bytes, without detoasting it.
+    /// Returns `None` for NULL and for fixed-length types.
     pub fn size(&self, side: RowSide, place: usize) -> Option<usize> {
         let value = self
             .value(side, place)
@@ -106,7 +113,8 @@ impl ChangedRow<'_> {
         Some(unsafe { pg_sys::toast_raw_datum_size(value) })
     }
 
-    /// Checks whether an UPDATE changed the bytes of a value. An unchanged TOAST pointer is not followed.
+    /// Checks whether an UPDATE changed the bytes of a value. An unchanged TOAST pointer is not
+    /// followed.
     pub fn is_changed(&self, place: usize) -> bool {
         let (column, old, new) = (
             self.columns[place],
@@ -114,7 +122,8 @@ impl ChangedRow<'_> {
             self.value(RowSide::New, place),
         );
         if let (Some(old), Some(new), -1) = (old, new, column.length) {
-            // SAFETY: the header of a value of variable length has the size in which it is stored, also of a TOAST pointer.
+            // SAFETY: the header of a value of variable length has the size in which it is stored,
+            // also of a TOAST pointer.
             let [old, new] = [old, new].map(|value| unsafe {
                 let start = value.cast_mut_ptr::<pg_sys::varlena>();
                 std::slice::from_raw_parts(start.cast::<u8>(), varlena::varsize_any(start))
@@ -126,15 +135,18 @@ impl ChangedRow<'_> {
         !is_same(column, old, new)
     }
 
-    /// Returns the columns at the indexes `places` as a `jsonb` object, as `to_jsonb` would, and its size in bytes. `places` must be in the order of `jsonb` keys. `replace` can override a value.
+    /// Returns the columns at the indexes `places` as a `jsonb` object, as `to_jsonb` would, and
+    /// its size in bytes. `places` must be in the order of `jsonb` keys. `replace` can override a
+    /// value.
     pub fn image(
         &self,
         side: RowSide,
         places: &[usize],
         replace: impl Fn(usize) -> Option<StoredJsonb>,
     ) -> (DatumWithOid<'_>, usize) {
-        // SAFETY: names and values lie in the table's description, the row or the current memory context, and so outlive
-        // the call that copies them into the result. That has the bytes of a jsonb.
+        // SAFETY: names and values lie in the table's description, the row or the current memory
+        // context, and so outlive the call that copies them into the result. That has the bytes of
+        // a jsonb.
         unsafe {
             let slot = self.slots[side as usize];
             let descriptor = PgTupleDesc::from_pg_unchecked((*slot).tts_tupleDescriptor);
@@ -164,7 +176,8 @@ impl ChangedRow<'_> {
     }
 }
 
-/// Converts a value as `to_jsonb` does. That function prints and parses each value, which the usual types can skip.
+/// Converts a value as `to_jsonb` does. That function prints and parses each value, which the usual
+/// types can skip.
 ///
 /// # Safety
 /// The value has this type. The result points into it, or into the current memory context.
@@ -172,7 +185,8 @@ unsafe fn json_value<'a>(value: Option<Datum>, type_oid: pg_sys::Oid) -> JsonbEl
     let Some(value) = value else {
         return JsonbElement::Null;
     };
-    // SAFETY: each arm reads the value as its type stores it. `to_jsonb` takes that type from the call's expression.
+    // SAFETY: each arm reads the value as its type stores it. `to_jsonb` takes that type from the
+    // call's expression.
     unsafe {
         let number = |number: pg_sys::Numeric| {
             JsonbElement::Number(std::slice::from_raw_parts(

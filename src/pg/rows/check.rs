@@ -1,4 +1,5 @@
-//! Evaluates a CHECK constraint for the new row of a BEFORE trigger, as the current user, as PostgreSQL does later.
+//! Evaluates a CHECK constraint for the new row of a BEFORE trigger, as the current user, as
+//! PostgreSQL does later.
 
 use crate::pg::rows::column_default::OwnMemory;
 use crate::pg::utf8;
@@ -17,8 +18,9 @@ pub struct CheckConstraint {
 impl CheckConstraint {
     /// Returns the constraints that PostgreSQL enforces on a table.
     pub fn all(table: &PgRelation) -> Vec<CheckConstraint> {
-        // SAFETY: the relation is open, and `CheckConstraintFetch` has filled `num_check` entries of its descriptor with
-        // NUL-terminated texts. Nothing here reads the catalog, so no invalidation replaces the descriptor meanwhile.
+        // SAFETY: the relation is open, and `CheckConstraintFetch` has filled `num_check` entries
+        // of its descriptor with NUL-terminated texts. Nothing here reads the catalog, so no
+        // invalidation replaces the descriptor meanwhile.
         let stored = unsafe {
             let Some(constraints) = (*table.rd_att).constr.as_ref() else {
                 return Vec::new();
@@ -47,8 +49,9 @@ impl CheckConstraint {
     /// Checks whether the new row passes. The constraint is one of the trigger's table.
     pub fn passes(&self, trigger: &PgTrigger) -> bool {
         let data = trigger.trigger_data();
-        // SAFETY: the tree comes from the catalog and reads the scan tuple, which is the slot of the new row. The planned
-        // tree lives in its own memory. The rest lies in the trigger's memory, which is reset after the row.
+        // SAFETY: the tree comes from the catalog and reads the scan tuple, which is the slot of
+        // the new row. The planned tree lives in its own memory. The rest lies in the trigger's
+        // memory, which is reset after the row.
         unsafe {
             let (planned, _) = self.planned.get_or_init(|| {
                 let planned = pg_sys::expression_planner(

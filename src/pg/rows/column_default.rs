@@ -10,7 +10,9 @@ pub enum ColumnDefault {
 }
 
 impl ColumnDefault {
-    /// Plans the default of column `name`, from the first of `tables` that defines one, in the current memory context. A generated column gives NULL, because its expression reads a row, which a [`DefaultEvaluator`] lacks.
+    /// Plans the default of column `name`, from the first of `tables` that defines one, in the
+    /// current memory context. A generated column gives NULL, because its expression reads a row,
+    /// which a [`DefaultEvaluator`] lacks.
     pub fn of(tables: &[PgRelation], name: &str) -> ColumnDefault {
         let columns: Vec<_> = tables
             .iter()
@@ -30,8 +32,8 @@ impl ColumnDefault {
             return ColumnDefault::Constant(None);
         };
 
-        // SAFETY: the relation is open and has the column. The planned tree belongs to this memory context,
-        // and a Const node holds its value there.
+        // SAFETY: the relation is open and has the column. The planned tree belongs to this memory
+        // context, and a Const node holds its value there.
         unsafe {
             let default = pg_sys::build_column_default(relation.as_ptr(), column.attnum.into());
             if default.is_null() {
@@ -63,8 +65,8 @@ impl DefaultEvaluator {
             ColumnDefault::Constant(value) => return *value,
             ColumnDefault::Expression(expression) => *expression,
         };
-        // SAFETY: the executor's state is alive and the expression is planned. A default refers to no row,
-        // so an empty expression context is enough.
+        // SAFETY: the executor's state is alive and the expression is planned. A default refers to
+        // no row, so an empty expression context is enough.
         unsafe {
             let caller = pg_sys::MemoryContextSwitchTo((*self.0).es_query_cxt);
             let state = pg_sys::ExecInitExpr(expression, std::ptr::null_mut());

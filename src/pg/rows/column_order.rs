@@ -1,5 +1,5 @@
-//! Compares and exchanges the values of two columns of a row. Their types may differ within one operator family, as they
-//! do while a migration widens one column after the other.
+//! Compares and exchanges the values of two columns of a row. Their types may differ within one
+//! operator family, as they do while a migration widens one column after the other.
 
 use crate::pg::catalog::operators;
 use crate::pg::catalog::{Column, stored_column};
@@ -39,7 +39,8 @@ impl ColumnOrder {
         matches!(values.as_deref(), Some([a, b]) if self.compare(a, b) == Some(Ordering::Equal))
     }
 
-    /// Compares a value of the first column with one of the second. Returns `None` for a NULL or another type.
+    /// Compares a value of the first column with one of the second. Returns `None` for a NULL or
+    /// another type.
     pub fn compare(&self, a: &DatumWithOid, b: &DatumWithOid) -> Option<Ordering> {
         ([a.oid(), b.oid()] == self.columns.map(|(column, _)| column.type_oid)).then_some(())?;
         let (a, b) = (a.datum()?.sans_lifetime(), b.datum()?.sans_lifetime());
@@ -56,7 +57,8 @@ impl ColumnOrder {
         })
     }
 
-    /// Swaps the two values if the first column has the larger one. `row` must belong to the columns' table.
+    /// Swaps the two values if the first column has the larger one. `row` must belong to the
+    /// columns' table.
     pub fn sort(&self, row: &mut TriggerTuple) {
         let [low, high] = self.columns;
         let (Some(a), Some(b)) = (row.value(low.0), row.value(high.0)) else {

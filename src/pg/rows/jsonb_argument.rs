@@ -1,4 +1,5 @@
-//! Reads single strings of a `jsonb` argument in place, which needs no limit, or copies its text up to a limit.
+//! Reads single strings of a `jsonb` argument in place, which needs no limit, or copies its text up
+//! to a limit.
 
 use crate::error;
 use crate::pg::utf8;
@@ -15,7 +16,8 @@ pub struct JsonbArgument(*mut pg_sys::Jsonb);
 impl JsonbArgument {
     /// Returns the document as text. Raises 22001 if that has more than `limit` bytes.
     pub fn text(&self, limit: usize) -> String {
-        // SAFETY: the document is a detoasted varlena. Its size is checked first, because printing copies it.
+        // SAFETY: the document is a detoasted varlena. Its size is checked first, because printing
+        // copies it.
         let size = unsafe { pgrx::varsize_any(self.0.cast()) };
         if size > limit {
             error::raise(error::argument_too_large(size, limit, "bytes"));
@@ -24,7 +26,8 @@ impl JsonbArgument {
             error::raise(error::too_many_digits(limit));
         }
 
-        // SAFETY: without a buffer, the function returns a NUL-terminated string in the current memory context.
+        // SAFETY: without a buffer, the function returns a NUL-terminated string in the current
+        // memory context.
         let text = unsafe {
             CStr::from_ptr(pg_sys::JsonbToCString(
                 std::ptr::null_mut(),
@@ -42,13 +45,16 @@ impl JsonbArgument {
         utf8::from_server(text.to_bytes())
     }
 
-    /// Checks that the document has at most `levels` levels of nesting, and that its numbers print as at most `digits` characters in total. `1e131071` is stored in a few bytes, but prints 131,072.
+    /// Checks that the document has at most `levels` levels of nesting, and that its numbers print
+    /// as at most `digits` characters in total. `1e131071` is stored in a few bytes, but prints
+    /// 131,072.
     pub fn is_within(&self, levels: usize, digits: usize) -> bool {
         use pg_sys::JsonbIteratorToken::*;
         let mut depth = 0;
         let mut printed = 0;
         let mut item = pg_sys::JsonbValue::default();
-        // SAFETY: the document is detoasted. The iterator fills `item` for each scalar, and its type tells the union's member.
+        // SAFETY: the document is detoasted. The iterator fills `item` for each scalar, and its
+        // type tells the union's member.
         unsafe {
             let mut items = pg_sys::JsonbIteratorInit(&raw mut (*self.0).root);
             while depth <= levels && printed <= digits {
@@ -72,8 +78,8 @@ impl JsonbArgument {
     /// Returns the string under an ASCII key of an object, in the database's encoding.
     pub fn string(&self, key: &str) -> Option<&[u8]> {
         let mut value = pg_sys::JsonbValue::default();
-        // SAFETY: the lookup needs an object, as the header confirms. It fills `value` unless it returns NULL, and a string
-        // then points into the argument.
+        // SAFETY: the lookup needs an object, as the header confirms. It fills `value` unless it
+        // returns NULL, and a string then points into the argument.
         unsafe {
             let root = &raw mut (*self.0).root;
             if (*root).header & pg_sys::JB_FOBJECT == 0 {
@@ -95,7 +101,8 @@ impl FromDatum for JsonbArgument {
         is_null: bool,
         _type: pg_sys::Oid,
     ) -> Option<Self> {
-        // SAFETY: the datum is a jsonb. The result is aligned and has a header of four bytes, as in DatumGetJsonbP.
+        // SAFETY: the datum is a jsonb. The result is aligned and has a header of four bytes, as in
+        // DatumGetJsonbP.
         (!is_null).then(|| Self(unsafe { pg_sys::pg_detoast_datum(datum.cast_mut_ptr()) }.cast()))
     }
 }

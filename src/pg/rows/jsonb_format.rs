@@ -1,7 +1,10 @@
-//! Writes and prints the stored form of `jsonb`. PostgreSQL's general functions allocate memory for each value, which slows the auditing of wide rows. `utils/jsonb.h` describes the form, and pg_upgrade requires it to stay the same in every version. The test is `recorded_rows_are_what_to_jsonb_makes_of_them_in_utc`.
+//! Writes and prints the stored form of `jsonb`. PostgreSQL's general functions allocate memory for
+//! each value, which slows the auditing of wide rows. `utils/jsonb.h` describes the form, and
+//! pg_upgrade requires it to stay the same in every version. The test is
+//! `recorded_rows_are_what_to_jsonb_makes_of_them_in_utc`.
 //!
-//! A container has a header, an entry with the kind and length of each child, and then the children's bytes. The children
-//! of an object are its keys, followed by its values.
+//! A container has a header, an entry with the kind and length of each child, and then the
+//! children's bytes. The children of an object are its keys, followed by its values.
 
 use crate::error;
 
@@ -24,7 +27,8 @@ pub enum JsonbElement<'a> {
     Container(&'a [u8]),
 }
 
-/// Returns the container of an object. The keys must differ, and be ordered by their lengths and then by their bytes.
+/// Returns the container of an object. The keys must differ, and be ordered by their lengths and
+/// then by their bytes.
 pub fn object(members: &[(&[u8], JsonbElement)]) -> Vec<u8> {
     debug_assert!(members.is_sorted_by_key(|(key, _)| (key.len(), *key)));
     let mut writer = ContainerWriter::new(OBJECT | members.len() as u32, 2 * members.len());
@@ -139,8 +143,9 @@ fn children(container: &[u8], count: usize) -> Option<Vec<JsonbElement<'_>>> {
     Some(children)
 }
 
-/// Returns `prefix` and the text that `jsonb_out` writes in a UTF8 database. Returns `None` for the documents that are left
-/// to PostgreSQL: all but objects of scalars, and those with a number of extreme size.
+/// Returns `prefix` and the text that `jsonb_out` writes in a UTF8 database. Returns `None` for the
+/// documents that are left to PostgreSQL: all but objects of scalars, and those with a number of
+/// extreme size.
 pub fn print(prefix: &[u8], container: &[u8]) -> Option<Vec<u8>> {
     let count = (word(container, 0).filter(|header| header & OBJECT != 0)? & SIZE) as usize;
     let children = children(container, 2 * count)?;
@@ -181,7 +186,8 @@ fn print_scalar(child: JsonbElement, text: &mut Vec<u8>) -> Option<()> {
     Some(())
 }
 
-/// Prints the short form of a `numeric`: 16 bits with sign, scale and weight, and then groups of four digits.
+/// Prints the short form of a `numeric`: 16 bits with sign, scale and weight, and then groups of
+/// four digits.
 fn print_number(number: &[u8], text: &mut Vec<u8>) -> Option<()> {
     let (header, groups) = number.get(4..)?.as_chunks::<2>().0.split_first()?;
     let header = u16::from_ne_bytes(*header);

@@ -1,4 +1,5 @@
-//! A `jsonb` result that PostgreSQL parses from its text. Unlike pgrx's `JsonB`, it can be nested to any depth.
+//! A `jsonb` result that PostgreSQL parses from its text. Unlike pgrx's `JsonB`, it can be nested
+//! to any depth.
 
 use pgrx::callconv::{BoxRet, FcInfo};
 use pgrx::datum::Datum;

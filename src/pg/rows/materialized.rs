@@ -1,7 +1,9 @@
-//! Returns the rows of a set-returning function in one tuplestore, under the description that the executor has already built.
-//! pgrx's `TableIterator` reads that description from the catalog again in each call.
+//! Returns the rows of a set-returning function in one tuplestore, under the description that the
+//! executor has already built. pgrx's `TableIterator` reads that description from the catalog again
+//! in each call.
 //!
-//! This is needed until pgrx uses the executor's description. The test is `a_history_is_returned_in_every_position_of_a_query`.
+//! This is needed until pgrx uses the executor's description. The test is
+//! `a_history_is_returned_in_every_position_of_a_query`.
 
 use crate::error;
 use pgrx::callconv::RetAbi;
@@ -30,8 +32,9 @@ unsafe impl<Row: IntoHeapTuple> RetAbi for TableIterator<'_, Row> {
     }
 
     unsafe fn box_ret_in_fcinfo(call: pg_sys::FunctionCallInfo, rows: Self) -> pg_sys::Datum {
-        // SAFETY: `expectedDesc` has the function's OUT parameters, which were declared from `Row`. The tuplestore lives in
-        // the query's memory, copies each row, and is ended by the executor. `setDesc` may stay NULL.
+        // SAFETY: `expectedDesc` has the function's OUT parameters, which were declared from `Row`.
+        // The tuplestore lives in the query's memory, copies each row, and is ended by the
+        // executor. `setDesc` may stay NULL.
         unsafe {
             let result = (*call).resultinfo.cast::<pg_sys::ReturnSetInfo>().as_mut();
             let Some(result) = result.filter(|result| {

@@ -1,6 +1,10 @@
-//! Reads and changes rows and their values: those of row triggers, of transition tables and of query results.
+//! Reads and changes rows and their values: those of row triggers, of transition tables and of
+//! query results.
 //!
-//! Row triggers use [`row`], and statement triggers [`changed_rows`] or [`sent_rows`]. [`transition_tables`], [`row_set`] and [`argument_rows`] make rows readable in SQL. [`moved_rows`], [`referential_action`], [`reused_key`] and [`upsert`] detect situations that PostgreSQL does not report to a trigger. Most other files convert or measure values.
+//! Row triggers use [`row`], and statement triggers [`changed_rows`] or [`sent_rows`].
+//! [`transition_tables`], [`row_set`] and [`argument_rows`] make rows readable in SQL.
+//! [`moved_rows`], [`referential_action`], [`reused_key`] and [`upsert`] detect situations that
+//! PostgreSQL does not report to a trigger. Most other files convert or measure values.
 
 pub mod argument_rows;
 pub mod array;

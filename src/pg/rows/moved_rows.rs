@@ -1,16 +1,19 @@
 //! Refuses a MERGE that moves a row to another partition without the statement triggers seeing it.
 //!
-//! An UPDATE puts a moved row into its own transition tables. A MERGE puts it into those of DELETE and INSERT, whose
-//! statement triggers fire only if the MERGE has these actions. No trigger is told which command is running. So the triggers
-//! of a statement collect evidence, in the order in which they fire:
+//! An UPDATE puts a moved row into its own transition tables. A MERGE puts it into those of DELETE
+//! and INSERT, whose statement triggers fire only if the MERGE has these actions. No trigger is
+//! told which command is running. So the triggers of a statement collect evidence, in the order in
+//! which they fire:
 //!
 //! 1. BEFORE INSERT records that the statement has an INSERT action.
 //! 2. The AFTER DELETE row trigger of a partition records a hash of each row that has left it.
 //! 3. AFTER DELETE records that the statement also has a DELETE action.
-//! 4. AFTER UPDATE looks for the moved rows among its old rows, unless the statement has both actions.
+//! 4. AFTER UPDATE looks for the moved rows among its old rows, unless the statement has both
+//!    actions.
 //! 5. AFTER INSERT drops the record of step 1.
 //!
-//! Several features may repeat each step. All this is needed until MERGE reports a moved row as UPDATE does. The test is `a_merge_that_would_lose_a_moved_row_is_refused`.
+//! Several features may repeat each step. All this is needed until MERGE reports a moved row as
+//! UPDATE does. The test is `a_merge_that_would_lose_a_moved_row_is_refused`.
 
 use crate::error;
 use crate::pg::catalog::{self, lookup};
@@ -24,7 +27,8 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 /// A statement of the transaction, and a table that it writes.
 type StatementWrite = (CommandId, Oid);
 
-/// The evidence that the transaction's triggers have collected. That of a failed statement remains, which is harmless because no later statement has the same command id.
+/// The evidence that the transaction's triggers have collected. That of a failed statement remains,
+/// which is harmless because no later statement has the same command id.
 #[derive(Default)]
 struct Notes {
     transaction: Option<TransactionId>,
@@ -38,7 +42,8 @@ backend_state! {
     static NOTES: RefCell<Notes> = RefCell::default();
 }
 
-/// Performs the step of the heading's list that matches this trigger's event. Returns true for the triggers of steps 1 and 2, which have no other work.
+/// Performs the step of the heading's list that matches this trigger's event. Returns true for the
+/// triggers of steps 1 and 2, which have no other work.
 pub fn watch(trigger: &PgTrigger) -> bool {
     use pg_sys::{TRIGGER_EVENT_BEFORE, TRIGGER_EVENT_OPMASK};
     let data = trigger.trigger_data();
@@ -70,8 +75,8 @@ pub fn watch(trigger: &PgTrigger) -> bool {
 }
 
 fn with_notes<T>(table: &PgRelation, work: impl FnOnce(&mut Notes, StatementWrite) -> T) -> T {
-    // SAFETY: the triggers of INSERT, UPDATE and DELETE run under the snapshot of their statement. Taking the id early
-    // changes nothing for a statement that writes.
+    // SAFETY: the triggers of INSERT, UPDATE and DELETE run under the snapshot of their statement.
+    // Taking the id early changes nothing for a statement that writes.
     let (transaction, command) = unsafe {
         let transaction = Some(pg_sys::GetTopTransactionId());
         (transaction, (*pg_sys::GetActiveSnapshot()).curcid)
@@ -88,7 +93,8 @@ fn with_notes<T>(table: &PgRelation, work: impl FnOnce(&mut Notes, StatementWrit
 }
 
 fn note_if_moved(trigger: &PgTrigger, partition: &PgRelation) {
-    /// `MovedPartitionsOffsetNumber`, which a moved row has in `t_ctid` instead of a link to its next version.
+    /// `MovedPartitionsOffsetNumber`, which a moved row has in `t_ctid` instead of a link to its
+    /// next version.
     const MOVED: pg_sys::OffsetNumber = 0xfffd;
     let data = trigger.trigger_data();
     // SAFETY: a row trigger has its row as a heap tuple, and in a slot of the partition.
@@ -120,7 +126,8 @@ fn require_moved_rows(trigger: &PgTrigger, table: &PgRelation) {
         return;
     }
 
-    // SAFETY: the transition table holds rows of the trigger's table. After an ERROR the abort releases the slot.
+    // SAFETY: the transition table holds rows of the trigger's table. After an ERROR the abort
+    // releases the slot.
     unsafe {
         let slot = start_reading(trigger, old_rows);
         while !missing.is_empty() && pg_sys::tuplestore_gettupleslot(old_rows, true, false, slot) {
@@ -135,13 +142,15 @@ fn require_moved_rows(trigger: &PgTrigger, table: &PgRelation) {
     }
 }
 
-/// Hashes the stored bytes of a row. The order of the columns does not count, since a partition may have another one.
+/// Hashes the stored bytes of a row. The order of the columns does not count, since a partition may
+/// have another one.
 ///
 /// # Safety
 /// The slot holds a row of the table.
 unsafe fn hash(table: &PgRelation, slot: *mut pg_sys::TupleTableSlot) -> u64 {
     let (columns, mut sum) = (table.tuple_desc(), 0_u64);
-    // SAFETY: the deformed slot has a value and a flag for each column. Each value has its column's length.
+    // SAFETY: the deformed slot has a value and a flag for each column. Each value has its column's
+    // length.
     unsafe {
         read_values(slot);
         for (place, column) in columns.iter().enumerate() {

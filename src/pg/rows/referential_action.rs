@@ -1,6 +1,7 @@
 //! Finds the columns that a foreign key's SET NULL, SET DEFAULT or CASCADE has to change.
 //!
-//! PostgreSQL does not tell a trigger that a referential action fired it. We infer that when the old values reference a key that no longer exists.
+//! PostgreSQL does not tell a trigger that a referential action fired it. We infer that when the
+//! old values reference a key that no longer exists.
 
 use crate::pg::catalog::constraints::{self, ForeignKey};
 use crate::pg::catalog::trigger_cache::{Cacheable, TriggerCache};
@@ -35,7 +36,8 @@ impl Cacheable for Actions {
     }
 }
 
-/// Checks in a BEFORE UPDATE trigger whether keeping the old value of a column would undo an action.
+/// Checks in a BEFORE UPDATE trigger whether keeping the old value of a column would undo an
+/// action.
 pub fn must_change(table: &PgRelation, old: &TriggerTuple, column: i16) -> bool {
     // SAFETY: reads a flag of this backend. Each action sets it, and no statement of a client does.
     if !unsafe { pg_sys::InNoForceRLSOperation() } {
@@ -94,7 +96,8 @@ impl ReferenceQuery {
         })
     }
 
-    /// Checks whether `row` references a key that no longer exists. Reads the referenced table as its owner, as the foreign key does.
+    /// Checks whether `row` references a key that no longer exists. Reads the referenced table as
+    /// its owner, as the foreign key does.
     fn misses(&self, row: &TriggerTuple) -> bool {
         row.arguments(&self.columns).is_some_and(|key| {
             let find = || query::execute(&self.statement, &key);

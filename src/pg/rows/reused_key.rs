@@ -1,11 +1,13 @@
-//! Detects that an inserted row reuses the key of a deleted or updated row. If post 1 is deleted and inserted again before a NO ACTION foreign key is checked, the new post keeps the old likes.
+//! Detects that an inserted row reuses the key of a deleted or updated row. If post 1 is deleted
+//! and inserted again before a NO ACTION foreign key is checked, the new post keeps the old likes.
 
 use crate::pg::catalog;
 use pgrx::pg_sys::{self, Oid};
 use pgrx::{PgTrigger, direct_function_call};
 
-/// Checks in an AFTER INSERT row trigger whether this transaction may have deleted or updated another row with the same key.
-/// `index` is the unique index that a foreign key to the trigger's table uses.
+/// Checks in an AFTER INSERT row trigger whether this transaction may have deleted or updated
+/// another row with the same key. `index` is the unique index that a foreign key to the trigger's
+/// table uses.
 pub fn is_reused(trigger: &PgTrigger, index: Oid) -> bool {
     let table = catalog::trigger_identity(trigger).relation;
     if !may_have_removed_rows(table.oid()) {
@@ -17,9 +19,10 @@ pub fn is_reused(trigger: &PgTrigger, index: Oid) -> bool {
         return true;
     };
     let new = trigger.trigger_data().tg_trigtuple;
-    // SAFETY: both relations are open. The index is checked to be a B-tree of this heap, and that of a foreign key has no
-    // expressions. Each scan key compares a value of the row by its operator class. No row that a running transaction has
-    // deleted is pruned, so SnapshotAny finds it. After an ERROR the abort ends the scan.
+    // SAFETY: both relations are open. The index is checked to be a B-tree of this heap, and that
+    // of a foreign key has no expressions. Each scan key compares a value of the row by its
+    // operator class. No row that a running transaction has deleted is pruned, so SnapshotAny finds
+    // it. After an ERROR the abort ends the scan.
     unsafe {
         let Some(form) = index.rd_index.as_ref().filter(|form| {
             form.indisvalid
@@ -65,7 +68,8 @@ pub fn is_reused(trigger: &PgTrigger, index: Oid) -> bool {
     }
 }
 
-/// Checks in the backend's statistics whether the transaction may have deleted or updated rows of the table. If not, as in a bulk load, the index search can be skipped.
+/// Checks in the backend's statistics whether the transaction may have deleted or updated rows of
+/// the table. If not, as in a bulk load, the index search can be skipped.
 fn may_have_removed_rows(table: Oid) -> bool {
     let counts = [
         pg_sys::pg_stat_get_xact_tuples_deleted,

@@ -90,7 +90,8 @@ impl<'a> TriggerTuple<'a> {
             .collect();
         let mut nulls: Vec<_> = columns.iter().map(|(_, value)| value.is_none()).collect();
 
-        // SAFETY: three arrays of one length, values of the columns' types; the new tuple copies them.
+        // SAFETY: three arrays of one length, values of the columns' types; the new tuple copies
+        // them.
         self.tuple = unsafe {
             pg_sys::heap_modify_tuple_by_cols(
                 self.tuple,
@@ -113,8 +114,8 @@ impl<'a> TriggerTuple<'a> {
     }
 }
 
-/// Checks whether two values of a column are stored alike, as `IS NOT DISTINCT FROM` would say of all
-/// types whose equal values have one form.
+/// Checks whether two values of a column are stored alike, as `IS NOT DISTINCT FROM` would say of
+/// all types whose equal values have one form.
 pub fn is_same(column: StoredColumn, a: Option<pg_sys::Datum>, b: Option<pg_sys::Datum>) -> bool {
     let (a, b) = match (a, b) {
         (Some(a), Some(b)) => (a, b),

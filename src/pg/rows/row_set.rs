@@ -1,4 +1,5 @@
-//! Sets of rows that SQL reads by a name: transition tables, and rows that were copied out of them as bytes.
+//! Sets of rows that SQL reads by a name: transition tables, and rows that were copied out of them
+//! as bytes.
 
 use crate::pg::catalog::{self, Column};
 use crate::pg::query::Connection;
@@ -47,20 +48,22 @@ impl RowChanges {
         self.old.iter().chain(&self.new).map(RowSet::count).sum()
     }
 
-    /// Checks whether these are the rows of an UPDATE that changed none of `columns`. A compressed or out-of-line value counts as changed.
+    /// Checks whether these are the rows of an UPDATE that changed none of `columns`. A compressed
+    /// or out-of-line value counts as changed.
     pub fn leaves_unchanged(&self, columns: &[StoredColumn]) -> bool {
         let (Some(old), Some(new)) = (&self.old, &self.new) else {
             return false;
         };
 
-        // SAFETY: both stores hold equally many rows of the table with these columns, and each row stays in its slot until
-        // the next is read.
+        // SAFETY: both stores hold equally many rows of the table with these columns, and each row
+        // stays in its slot until the next is read.
         let compare = |before, after| unsafe {
             let next =
                 |set: &RowSet, slot| pg_sys::tuplestore_gettupleslot(set.store, true, false, slot);
             let is_kept = |column: &StoredColumn| {
                 let [a, b] = [before, after].map(|slot| attribute(slot, column.number));
-                // Treat compressed and out-of-line values as changed. Detoasting them for each row would use up memory.
+                // Treat compressed and out-of-line values as changed. Detoasting them for each row
+                // would use up memory.
                 let is_packed = |value: pg_sys::Datum| {
                     let value = value.cast_mut_ptr();
                     pgrx::varatt_is_1b_e(value) || pgrx::varatt_is_4b_c(value)
@@ -128,8 +131,9 @@ impl RowSet {
             let relation = pg_sys::palloc0(size).cast::<pg_sys::EphemeralNamedRelationData>();
             (*relation).md.name = pg_sys::pnstrdup(name.as_ptr().cast(), name.len());
             if self.is_own {
-                // Copied rows have NULLs in NOT NULL columns. JIT-compiled code trusts that constraint, and would read the
-                // later columns at wrong offsets. The copy of a descriptor has no constraints.
+                // Copied rows have NULLs in NOT NULL columns. JIT-compiled code trusts that
+                // constraint, and would read the later columns at wrong offsets. The copy of a
+                // descriptor has no constraints.
                 (*relation).md.tupdesc = pg_sys::CreateTupleDescCopy(self.table.rd_att)
             } else {
                 (*relation).md.reliddesc = self.table.oid()
@@ -147,7 +151,8 @@ impl RowSet {
         columns: &[Column],
         work: impl FnOnce(&[DatumWithOid]) -> T,
     ) -> T {
-        // SAFETY: the slot holds a row of the table while `work` runs, and each value has its column's type.
+        // SAFETY: the slot holds a row of the table while `work` runs, and each value has its
+        // column's type.
         self.with_slot(|slot| unsafe {
             let has_row = pg_sys::tuplestore_gettupleslot(self.store, true, true, slot);
             let value = |column: &Column| {
@@ -193,8 +198,8 @@ impl Drop for RowSet {
     }
 }
 
-/// Copies some columns of a table's rows into rows of the same table, or of the partitioned table above it. The other
-/// columns are NULL.
+/// Copies some columns of a table's rows into rows of the same table, or of the partitioned table
+/// above it. The other columns are NULL.
 pub(in crate::pg) struct Copier {
     to: PgRelation,
     /// Each column's number in the source, and the column in the copy.
@@ -204,7 +209,8 @@ pub(in crate::pg) struct Copier {
 impl Copier {
     pub fn new(from: &PgRelation, to: pg_sys::Oid, columns: &[String]) -> Copier {
         let to = if to == from.oid() {
-            // SAFETY: the relation is open, so it exists and is locked. Locking it again would cost more than to copy a row.
+            // SAFETY: the relation is open, so it exists and is locked. Locking it again would cost
+            // more than to copy a row.
             unsafe { PgRelation::open(to) }
         } else {
             catalog::open(to)
@@ -234,7 +240,8 @@ impl Copier {
     /// # Safety
     /// The slot holds a row of the source.
     unsafe fn copy(&self, slot: *mut pg_sys::TupleTableSlot) -> Vec<u8> {
-        // SAFETY: both arrays have an entry for each column of the descriptor. Only fresh copies are freed.
+        // SAFETY: both arrays have an entry for each column of the descriptor. Only fresh copies
+        // are freed.
         unsafe {
             let count = (*self.to.rd_att).natts as usize;
             let (mut values, mut nulls) = (vec![pg_sys::Datum::null(); count], vec![true; count]);

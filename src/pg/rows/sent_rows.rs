@@ -38,8 +38,8 @@ impl SendMethod {
 /// The bytes of each column. NULL is None.
 pub type SentRow<'a> = Vec<Option<Cow<'a, [u8]>>>;
 
-/// Passes each row of the trigger's new transition table to `read`. `columns` has the number of each column in the trigger's
-/// table as it is now.
+/// Passes each row of the trigger's new transition table to `read`. `columns` has the number of
+/// each column in the trigger's table as it is now.
 pub fn each_new_row(
     trigger: &PgTrigger,
     columns: &[(i16, SendMethod)],
@@ -52,8 +52,9 @@ pub fn each_new_row(
     }
 
     let mut of_row = PgMemoryContexts::new("community_core sent row");
-    // SAFETY: the transition table holds rows of the trigger's relation, and other readers have pointers of their own. The
-    // bytes live in the slot or in `of_row`, which is reset after `read` has dropped them.
+    // SAFETY: the transition table holds rows of the trigger's relation, and other readers have
+    // pointers of their own. The bytes live in the slot or in `of_row`, which is reset after `read`
+    // has dropped them.
     unsafe {
         let slot = start_reading(trigger, rows);
         while pg_sys::tuplestore_gettupleslot(rows, true, false, slot) {
@@ -70,8 +71,8 @@ pub fn each_new_row(
 }
 
 /// # Safety
-/// All values of the slot are read, and `columns` describes them. The bytes live as long as both the slot's row and the current
-/// memory context.
+/// All values of the slot are read, and `columns` describes them. The bytes live as long as both
+/// the slot's row and the current memory context.
 pub(in crate::pg) unsafe fn send<'a>(
     slot: *mut pg_sys::TupleTableSlot,
     columns: &[(i16, SendMethod)],

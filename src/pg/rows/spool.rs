@@ -40,7 +40,8 @@ impl Spool {
         }
     }
 
-    /// Runs `work` with a file that is deleted afterwards, also by the rollback of a subtransaction.
+    /// Runs `work` with a file that is deleted afterwards, also by the rollback of a
+    /// subtransaction.
     pub fn scoped<T>(work: impl FnOnce(&mut Spool) -> T) -> T {
         transaction::current_subtransaction();
         let mut spool = Spool {

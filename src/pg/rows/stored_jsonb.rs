@@ -17,7 +17,8 @@ impl StoredJsonb {
         jsonb_format::member_count(&self.0) > 0
     }
 
-    /// Returns the sorted keys whose values differ between two objects, or that only one of them has.
+    /// Returns the sorted keys whose values differ between two objects, or that only one of them
+    /// has.
     pub fn differing_keys(objects: &[Option<StoredJsonb>; 2]) -> Vec<String> {
         let members = objects
             .iter()

@@ -8,8 +8,8 @@ use pgrx::prelude::*;
 /// Runs `work` with the transition tables of the trigger readable by name.
 pub fn with_transition_tables<T>(trigger: &PgTrigger, work: impl FnOnce(&Connection) -> T) -> T {
     query::connect(|connection| {
-        // SAFETY: SPI is connected, and the trigger's data outlives this connection. PostgreSQL takes a
-        // mutable pointer but only reads it.
+        // SAFETY: SPI is connected, and the trigger's data outlives this connection. PostgreSQL
+        // takes a mutable pointer but only reads it.
         unsafe {
             pg_sys::SPI_register_trigger_data(std::ptr::from_ref(trigger.trigger_data()).cast_mut())
         };
@@ -28,7 +28,8 @@ pub fn count_rows(trigger: &PgTrigger) -> i64 {
         .sum()
 }
 
-/// Checks whether an UPDATE has an old row without a new one. That happens if a row moves out of its partition, and a BEFORE INSERT trigger of the new partition returns NULL.
+/// Checks whether an UPDATE has an old row without a new one. That happens if a row moves out of
+/// its partition, and a BEFORE INSERT trigger of the new partition returns NULL.
 pub fn has_unpaired_row(trigger: &PgTrigger) -> bool {
     let data = trigger.trigger_data();
     // SAFETY: the transition tables live as long as the trigger runs.
@@ -52,7 +53,8 @@ pub(in crate::pg) unsafe fn read_values(slot: *mut pg_sys::TupleTableSlot) {
     }
 }
 
-/// Moves to the start of a transition table without disturbing its other readers. Returns a slot for its rows.
+/// Moves to the start of a transition table without disturbing its other readers. Returns a slot
+/// for its rows.
 ///
 /// # Safety
 /// `rows` is a transition table of the trigger.

@@ -105,7 +105,8 @@ impl MeasuredColumn {
         count.unwrap_or_default() as usize
     }
 
-    /// Checks the depth of a document, and the digits of all its numbers: `1e100000` is stored in a few bytes.
+    /// Checks the depth of a document, and the digits of all its numbers: `1e100000` is stored in a
+    /// few bytes.
     pub fn is_document_within(self, row: &TriggerTuple, levels: usize, digits: usize) -> bool {
         let Some(document) = self.value(row, TypeFamily::Jsonb) else {
             return true;
@@ -144,7 +145,8 @@ impl MeasuredColumn {
 /// Returns a time zone's name as the IANA database spells it.
 pub fn time_zone(name: &str) -> Option<String> {
     let name = CString::new(name).ok().filter(|_| name.is_ascii())?;
-    // SAFETY: pg_tzset returns NULL for an unknown name, or a zone that lives as long as the backend.
+    // SAFETY: pg_tzset returns NULL for an unknown name, or a zone that lives as long as the
+    // backend.
     unsafe {
         let zone = pg_sys::pg_tzset(name.as_ptr()).as_mut()?;
         Some(

@@ -1,4 +1,5 @@
-//! Converts between a value of variable length and the bytes behind its header, with the fewest calls to PostgreSQL.
+//! Converts between a value of variable length and the bytes behind its header, with the fewest
+//! calls to PostgreSQL.
 
 use pgrx::pg_sys::{self, Datum};
 use pgrx::varlena;

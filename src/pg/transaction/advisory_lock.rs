@@ -1,15 +1,17 @@
-//! Advisory locks of this extension. They last until the transaction ends. Their kind, `objsubid` in `pg_locks`, is
-//! not 1 or 2, so they never collide with locks that SQL functions take.
+//! Advisory locks of this extension. They last until the transaction ends. Their kind, `objsubid`
+//! in `pg_locks`, is not 1 or 2, so they never collide with locks that SQL functions take.
 
 use pgrx::pg_sys;
 
 #[derive(Clone, Copy)]
 pub enum LockTarget {
-    /// One hash bucket of the keys that have no row in this table. [`super::key_lock`] falls back to it until ALTER EXTENSION UPDATE has created the index that it normally uses.
+    /// One hash bucket of the keys that have no row in this table. [`super::key_lock`] falls back
+    /// to it until ALTER EXTENSION UPDATE has created the index that it normally uses.
     Orphans(pg_sys::Oid, u32),
     /// A key of this table, by its hash. Keeps two sessions from inserting that key at once.
     Row(pg_sys::Oid, u32),
-    /// Lets one transaction at a time write the `pg_depend` row of an internal table, such as `<log>_seal`.
+    /// Lets one transaction at a time write the `pg_depend` row of an internal table, such as
+    /// `<log>_seal`.
     Binding(pg_sys::Oid),
 }
 

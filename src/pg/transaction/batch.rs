@@ -1,5 +1,6 @@
-//! Runs the batches of a procedure beside other sessions. Writers queue behind a batch that waits for a lock, so a batch
-//! waits briefly, releases its locks, and is tried again in a new transaction.
+//! Runs the batches of a procedure beside other sessions. Writers queue behind a batch that waits
+//! for a lock, so a batch waits briefly, releases its locks, and is tried again in a new
+//! transaction.
 
 use super::subtransaction::{attempt, sql_error_code};
 use crate::error::{self, batch as errors};
@@ -36,7 +37,9 @@ pub fn can_commit() -> bool {
     unsafe { pg_sys::SPI_inside_nonatomic_context() }
 }
 
-/// Runs a batch. Returns `None` after a lock timeout or a deadlock, and `procedure` must then commit and call again. Raises 55P03 after a minute of retries, or at the first timeout if the caller cannot commit.
+/// Runs a batch. Returns `None` after a lock timeout or a deadlock, and `procedure` must then
+/// commit and call again. Raises 55P03 after a minute of retries, or at the first timeout if the
+/// caller cannot commit.
 pub fn run_unless_blocked<T>(procedure: &str, batch: impl FnOnce() -> T) -> Option<T> {
     if !can_commit() {
         return Some(waiting_at_most(ONLY_WAIT, batch));
@@ -60,7 +63,8 @@ pub fn run_unless_blocked<T>(procedure: &str, batch: impl FnOnce() -> T) -> Opti
         error::raise(errors::lock_is_held(procedure));
     }
 
-    // Sleep four times as long as the lock timeout, so that other writers are unblocked for four fifths of the time.
+    // Sleep four times as long as the lock timeout, so that other writers are unblocked for four
+    // fifths of the time.
     let pause = f64::from(4 * wait) / 1000.0;
     query::values::<bool>("SELECT true FROM pg_sleep($1)", &[pause.into()]);
     FAILURES.set(Some(Failures {
@@ -77,7 +81,8 @@ fn waiting_at_most<T>(milliseconds: u32, work: impl FnOnce() -> T) -> T {
 
 /// Keeps writers out of a table and its partitions until the transaction ends.
 ///
-/// It first waits for autovacuum and for the current writers, without blocking new writers. That wait may exceed `deadlock_timeout`, because only then does PostgreSQL cancel autovacuum.
+/// It first waits for autovacuum and for the current writers, without blocking new writers. That
+/// wait may exceed `deadlock_timeout`, because only then does PostgreSQL cancel autovacuum.
 pub fn keep_writers_out(table: Oid) {
     let tables = [vec![table], lookup::partitions(table)].concat();
     let lock = |mode: u32| {
@@ -100,7 +105,8 @@ pub fn keep_writers_out(table: Oid) {
                 locktag_type: pg_sys::LockTagType::LOCKTAG_RELATION as u8,
                 locktag_lockmethodid: pg_sys::DEFAULT_LOCKMETHOD as u8,
             };
-            // SAFETY: the tag is that of SET_LOCKTAG_RELATION. The call waits for transactions, and queues for no table.
+            // SAFETY: the tag is that of SET_LOCKTAG_RELATION. The call waits for transactions, and
+            // queues for no table.
             unsafe { pg_sys::WaitForLockers(tag, pg_sys::ShareLock as LOCKMODE, false) }
         }
     });

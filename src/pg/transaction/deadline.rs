@@ -1,4 +1,5 @@
-//! Cancels work at a given time, as `statement_timeout` would, and lets the calling statement go on.
+//! Cancels work at a given time, as `statement_timeout` would, and lets the calling statement go
+//! on.
 
 use super::subtransaction;
 use super::timer::Timer;
@@ -27,7 +28,8 @@ impl Deadline {
         Duration::from_micros(self.0.saturating_sub(now).max(0) as u64)
     }
 
-    /// Runs `work` in a subtransaction, and cancels it at the deadline. Returns its error, including that cancellation. A user's cancel request or `statement_timeout` is raised.
+    /// Runs `work` in a subtransaction, and cancels it at the deadline. Returns its error,
+    /// including that cancellation. A user's cancel request or `statement_timeout` is raised.
     pub fn attempt<T>(self, work: impl FnOnce() -> T) -> Result<T, CaughtError> {
         const YEAR: Duration = Duration::from_secs(365 * 86_400);
         if self.time_left() < YEAR {

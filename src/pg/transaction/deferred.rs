@@ -1,13 +1,20 @@
-//! Runs work at the commit that can fire the application's triggers. PostgreSQL allows that in a deferred trigger, and not
-//! in a pre-commit callback: by then it has closed the cursors, and `postgres_fdw` may have committed.
+//! Runs work at the commit that can fire the application's triggers. PostgreSQL allows that in a
+//! deferred trigger, and not in a pre-commit callback: by then it has closed the cursors, and
+//! `postgres_fdw` may have committed.
 //!
-//! While work waits, an event of the constraint trigger on `community_core.deferred_work` is queued. An event on the application's table would forbid ALTER TABLE. The event has no row, so the table stays empty and writers need no privilege on it. Each firing first queues the next event, unless [`only_held_rows_are_due`].
+//! While work waits, an event of the constraint trigger on `community_core.deferred_work` is
+//! queued. An event on the application's table would forbid ALTER TABLE. The event has no row, so
+//! the table stays empty and writers need no privilege on it. Each firing first queues the next
+//! event, unless [`only_held_rows_are_due`].
 //!
-//! - If the next event fires at once, SET CONSTRAINTS caused the firing. The trigger is deferred again, and the work waits.
-//! - Otherwise the transaction is committing. A firing runs one stage if nothing was written since the firing before.
-//!   No other event can be queued then, so the work sees the result of every deferred trigger and cascade.
+//! - If the next event fires at once, SET CONSTRAINTS caused the firing. The trigger is deferred
+//!   again, and the work waits.
+//! - Otherwise the transaction is committing. A firing runs one stage if nothing was written since
+//!   the firing before. No other event can be queued then, so the work sees the result of every
+//!   deferred trigger and cascade.
 //!
-//! This is needed until PostgreSQL has callbacks that may run SQL at the end of a query and before the commit. The test is `triggers_of_a_parent_run_at_the_commit_like_any_deferred_trigger`.
+//! This is needed until PostgreSQL has callbacks that may run SQL at the end of a query and before
+//! the commit. The test is `triggers_of_a_parent_run_at_the_commit_like_any_deferred_trigger`.
 
 use crate::pg::catalog;
 use crate::pg::context::as_origin;
@@ -35,11 +42,13 @@ struct DeferredWork {
     stage: Stage,
     work: fn(),
     by: SubTransactionId,
-    /// The OID of `deferred_work` at the time of the request, if it existed. A transaction can create or drop that table, and a new table needs a new event.
+    /// The OID of `deferred_work` at the time of the request, if it existed. A transaction can
+    /// create or drop that table, and a new table needs a new event.
     table: Option<Oid>,
 }
 
-/// While [`finishing`] runs statements in a security-restricted context: its stage, and the work that they have requested, which runs right after them instead of at the commit.
+/// While [`finishing`] runs statements in a security-restricted context: its stage, and the work
+/// that they have requested, which runs right after them instead of at the commit.
 type Finishing = Option<(Stage, Option<fn()>)>;
 
 const SCHEMA: &CStr = c"community_core";
@@ -51,7 +60,8 @@ backend_state! {
         rollback::subscribe(&Forget(forget));
         RefCell::default()
     };
-    /// The command id at the trigger's previous firing in this commit. If it is unchanged at the next firing, nothing was written in between.
+    /// The command id at the trigger's previous firing in this commit. If it is unchanged at the
+    /// next firing, nothing was written in between.
     static LAST_FIRING: Cell<Option<CommandId>> = const { Cell::new(None) };
     /// Is set while an event is being queued, and becomes true if that event fires at once.
     static FIRED_AT_ONCE: Cell<Option<bool>> = const { Cell::new(None) };
@@ -59,16 +69,22 @@ backend_state! {
     static FINISHING: Cell<Finishing> = const { Cell::new(None) };
 }
 
-/// Discards the requests of the rolled-back subtransaction `first` and of later ones. Also resets the state of the firings, because PostgreSQL drops the events queued since the savepoint, and restores those that have fired since.
+/// Discards the requests of the rolled-back subtransaction `first` and of later ones. Also resets
+/// the state of the firings, because PostgreSQL drops the events queued since the savepoint, and
+/// restores those that have fired since.
 fn forget(first: SubTransactionId) {
     LAST_FIRING.set(None);
     FIRED_AT_ONCE.set(None);
     REQUESTS.with_borrow_mut(|all| all.retain(|one| one.by < first));
 }
 
-/// Schedules `work` to run once at the commit or at PREPARE TRANSACTION, before audit entries are added to their hash chains. Call this whenever there is more to do, because a rollback to a savepoint cancels the request.
+/// Schedules `work` to run once at the commit or at PREPARE TRANSACTION, before audit entries are
+/// added to their hash chains. Call this whenever there is more to do, because a rollback to a
+/// savepoint cancels the request.
 ///
-/// Where [`is_possible`] is false, `work` must run each owner's code in a security-restricted context. If the table `deferred_work` is missing, as before ALTER EXTENSION … UPDATE, `work` runs in the pre-commit callback.
+/// Where [`is_possible`] is false, `work` must run each owner's code in a security-restricted
+/// context. If the table `deferred_work` is missing, as before ALTER EXTENSION … UPDATE, `work`
+/// runs in the pre-commit callback.
 pub fn at_commit(stage: Stage, work: fn()) {
     if is_finishing(stage) {
         return FINISHING.set(Some((stage, Some(work))));
@@ -97,15 +113,18 @@ pub fn at_commit(stage: Stage, work: fn()) {
     });
 }
 
-/// Schedules `work` to run after all AFTER triggers of the query that fired `trigger`. Returns false if that is impossible. Only the latest `work` is stored, so all callers must pass the same function. It may run more often than requested.
+/// Schedules `work` to run after all AFTER triggers of the query that fired `trigger`. Returns
+/// false if that is impossible. Only the latest `work` is stored, so all callers must pass the same
+/// function. It may run more often than requested.
 pub fn after_query(trigger: &PgTrigger, work: fn()) -> bool {
     // Refuse a deferrable trigger: it can fire at the commit, where there is no query to wait for.
     let Some(table) = table().filter(|_| !trigger.trigger().tgdeferrable) else {
         return false;
     };
     AFTER_QUERY.set(Some(work));
-    // SAFETY: the trigger is a copy. AfterTriggerSaveEvent takes the event's kind and timing from it, and appends the event to
-    // those of the running query. AfterTriggerEndQuery goes on until none is left.
+    // SAFETY: the trigger is a copy. AfterTriggerSaveEvent takes the event's kind and timing from
+    // it, and appends the event to those of the running query. AfterTriggerEndQuery goes on until
+    // none is left.
     with_own_trigger(table, &|state, target| unsafe {
         let triggers = &mut *target.ri_TrigDesc;
         let own = &mut *triggers.triggers;
@@ -117,7 +136,8 @@ pub fn after_query(trigger: &PgTrigger, work: fn()) -> bool {
 }
 
 fn is_statement_event(call: pg_sys::FunctionCallInfo) -> bool {
-    // SAFETY: PostgreSQL passes a valid call, whose context is NULL or a node. The tag of a node tells its struct.
+    // SAFETY: PostgreSQL passes a valid call, whose context is NULL or a node. The tag of a node
+    // tells its struct.
     unsafe {
         let context = (*call).context;
         pgrx::is_a(context, pg_sys::NodeTag::T_TriggerData)
@@ -125,17 +145,20 @@ fn is_statement_event(call: pg_sys::FunctionCallInfo) -> bool {
     }
 }
 
-/// Checks whether work can wait for the commit. Work of a restricted context cannot: it would run with the caller's privileges.
+/// Checks whether work can wait for the commit. Work of a restricted context cannot: it would run
+/// with the caller's privileges.
 pub fn is_possible() -> bool {
     !is_restricted() && !transaction::is_ending() && table().is_some()
 }
 
-/// Checks whether the commit has passed the deferred trigger, and with it the last moment for the application's code.
+/// Checks whether the commit has passed the deferred trigger, and with it the last moment for the
+/// application's code.
 pub fn is_over() -> bool {
     transaction::is_ending() && table().is_some()
 }
 
-/// Runs `statements`. A security-restricted context cannot defer work to the commit, so there the work of `stage` that they request runs right after them.
+/// Runs `statements`. A security-restricted context cannot defer work to the commit, so there the
+/// work of `stage` that they request runs right after them.
 pub fn finishing<T>(stage: Stage, statements: impl FnOnce() -> T) -> T {
     if !is_restricted() {
         return statements();
@@ -150,7 +173,8 @@ pub fn finishing<T>(stage: Stage, statements: impl FnOnce() -> T) -> T {
     result
 }
 
-/// Checks whether [`finishing`] is running the work of `stage` early, in a security-restricted context. The work must then skip the items that earlier statements queued for the commit.
+/// Checks whether [`finishing`] is running the work of `stage` early, in a security-restricted
+/// context. The work must then skip the items that earlier statements queued for the commit.
 pub fn is_finishing(stage: Stage) -> bool {
     FINISHING.get().is_some_and(|(own, _)| own == stage)
 }
@@ -194,7 +218,10 @@ fn run_deferred_work(call: pg_sys::FunctionCallInfo) {
 
 /// Checks whether this firing can run its work without queuing another event, which saves time.
 ///
-/// That requires that the previous firing has detected the commit, that nothing was written since, and that only buffered rows are waiting. It is harmless to apply them early, should a deferred trigger run SET CONSTRAINTS. Subtransactions are excluded, because a rollback could restore the rows without their request.
+/// That requires that the previous firing has detected the commit, that nothing was written since,
+/// and that only buffered rows are waiting. It is harmless to apply them early, should a deferred
+/// trigger run SET CONSTRAINTS. Subtransactions are excluded, because a rollback could restore the
+/// rows without their request.
 fn only_held_rows_are_due() -> bool {
     const TOP: SubTransactionId = 1;
     REQUESTS.with_borrow(|all| matches!(&all[..], [one] if one.stage == Stage::BufferedRows))
@@ -204,7 +231,8 @@ fn only_held_rows_are_due() -> bool {
             .is_some_and(|command| command == next_command())
 }
 
-/// Runs before DROP EXTENSION. Applies the buffered rows while their triggers still exist, and discards the queued event, with which PostgreSQL would refuse to drop `deferred_work`.
+/// Runs before DROP EXTENSION. Applies the buffered rows while their triggers still exist, and
+/// discards the queued event, with which PostgreSQL would refuse to drop `deferred_work`.
 #[pg_extern(
     sql = "CREATE FUNCTION suspend_deferred_work() RETURNS event_trigger LANGUAGE c AS 'MODULE_PATHNAME', '@FUNCTION_NAME@';"
 )]
@@ -223,7 +251,8 @@ fn suspend_deferred_work() {
     }
 }
 
-/// Runs after DROP EXTENSION. If it dropped another extension than ours, queues the event that [`suspend_deferred_work`] discarded.
+/// Runs after DROP EXTENSION. If it dropped another extension than ours, queues the event that
+/// [`suspend_deferred_work`] discarded.
 #[pg_extern(
     sql = "CREATE FUNCTION resume_deferred_work() RETURNS event_trigger LANGUAGE c AS 'MODULE_PATHNAME', '@FUNCTION_NAME@';"
 )]
@@ -259,8 +288,8 @@ fn run_remaining() {
 
 fn run(work: fn()) {
     next_command();
-    // SAFETY: the transaction still runs, so it can take a snapshot, and its memory outlives the call. After an ERROR its
-    // abort pops the snapshot.
+    // SAFETY: the transaction still runs, so it can take a snapshot, and its memory outlives the
+    // call. After an ERROR its abort pops the snapshot.
     unsafe {
         pg_sys::PushActiveSnapshot(pg_sys::GetTransactionSnapshot());
         PgMemoryContexts::CurTransactionContext.switch_to(|_| as_origin(work));
@@ -268,7 +297,8 @@ fn run(work: fn()) {
     }
 }
 
-/// Queues an event that waits for the commit. Returns false if SET CONSTRAINTS had made the trigger immediate.
+/// Queues an event that waits for the commit. Returns false if SET CONSTRAINTS had made the trigger
+/// immediate.
 fn queue_deferred(table: Oid) -> bool {
     FIRED_AT_ONCE.set(Some(false));
     queue(table);
@@ -281,7 +311,8 @@ fn queue_deferred(table: Oid) -> bool {
     was_deferred
 }
 
-/// Runs SET CONSTRAINTS for the extension's trigger alone. It acts as a superuser, because the command requires USAGE on the trigger's schema, which a writer may lack.
+/// Runs SET CONSTRAINTS for the extension's trigger alone. It acts as a superuser, because the
+/// command requires USAGE on the trigger's schema, which a writer may lack.
 fn set_deferred(deferred: bool) {
     // SAFETY: AfterTriggerSetState only reads the statement and its names.
     RoleSwitch::unrestricted(pg_sys::BOOTSTRAP_SUPERUSERID.into()).run(|| unsafe {
@@ -296,11 +327,12 @@ fn set_deferred(deferred: bool) {
     });
 }
 
-/// Queues an INSERT event in a query of its own, as logical replication does. It runs no code of the application, so a
-/// restricted context may queue it too.
+/// Queues an INSERT event in a query of its own, as logical replication does. It runs no code of
+/// the application, so a restricted context may queue it too.
 fn queue(table: Oid) {
-    // SAFETY: AfterTriggerSaveEvent reads only the slot's place. That is invalid, so AfterTriggerExecute fetches no row, and
-    // `run_deferred_work` reads none. After an ERROR the abort restores the security context and the query depth.
+    // SAFETY: AfterTriggerSaveEvent reads only the slot's place. That is invalid, so
+    // AfterTriggerExecute fetches no row, and `run_deferred_work` reads none. After an ERROR the
+    // abort restores the security context and the query depth.
     with_own_trigger(table, &|state, target| unsafe {
         let (mut user, mut flags) = (pg_sys::InvalidOid, 0);
         pg_sys::GetUserIdAndSecContext(&mut user, &mut flags);
@@ -314,15 +346,16 @@ fn queue(table: Oid) {
     });
 }
 
-/// Passes the table to `queue` with the extension's trigger alone, even if a tool has disabled that trigger or added others.
-/// Returns false if the trigger is gone.
+/// Passes the table to `queue` with the extension's trigger alone, even if a tool has disabled that
+/// trigger or added others. Returns false if the trigger is gone.
 fn with_own_trigger(
     table: Oid,
     queue: &dyn Fn(*mut pg_sys::EState, &mut pg_sys::ResultRelInfo),
 ) -> bool {
     let mut is_found = false;
-    // SAFETY: the lock lasts as long as the event, as ExecGetTriggerResultRel expects. InitResultRelInfo copies the triggers,
-    // so the relation's own stay as they are. After an ERROR the abort releases the relation.
+    // SAFETY: the lock lasts as long as the event, as ExecGetTriggerResultRel expects.
+    // InitResultRelInfo copies the triggers, so the relation's own stay as they are. After an ERROR
+    // the abort releases the relation.
     unsafe {
         let relation = pg_sys::table_open(table, pg_sys::AccessShareLock as pg_sys::LOCKMODE);
         let state = pg_sys::CreateExecutorState();

@@ -1,7 +1,8 @@
-//! Locks keys that have no row, such as that of a rollup's missing parent, until the transaction ends. An advisory lock for each key would fill PostgreSQL's lock table, whose size is fixed.
+//! Locks keys that have no row, such as that of a rollup's missing parent, until the transaction
+//! ends. An advisory lock for each key would fill PostgreSQL's lock table, whose size is fixed.
 //!
-//! A transaction inserts the key into `community_core.deferred_work` and deletes it at once. The table's unique index makes
-//! the next inserter of that key wait until the first has ended.
+//! A transaction inserts the key into `community_core.deferred_work` and deletes it at once. The
+//! table's unique index makes the next inserter of that key wait until the first has ended.
 //!
 //! The test is `the_missing_parents_of_two_rollups_are_locked_in_one_order`.
 
@@ -13,11 +14,13 @@ use pgrx::pg_sys::{self, Datum, Oid, SubTransactionId};
 use rustc_hash::FxHashMap;
 use std::cell::RefCell;
 
-/// The size at which the cache of locked keys is cleared. It is also the number of advisory locks that a table's keys share if the unique index is missing, as before ALTER EXTENSION … UPDATE.
+/// The size at which the cache of locked keys is cleared. It is also the number of advisory locks
+/// that a table's keys share if the unique index is missing, as before ALTER EXTENSION … UPDATE.
 const MOST_KEYS: usize = 1024;
 
 backend_state! {
-    /// Caches recently locked keys, so that they are not inserted again. Each repeated insertion would have to visit the index entries of all earlier ones.
+    /// Caches recently locked keys, so that they are not inserted again. Each repeated insertion
+    /// would have to visit the index entries of all earlier ones.
     static LOCKED: RefCell<FxHashMap<(Oid, i64), SubTransactionId>> = {
         rollback::subscribe(&Forget(forget));
         RefCell::default()
@@ -71,10 +74,11 @@ pub fn acquire(table: Oid, mut keys: Vec<i64>) {
 
 fn insert_and_delete(store: Oid, index: Oid, table: Oid, keys: &[i64]) {
     let mode = pg_sys::RowExclusiveLock as pg_sys::LOCKMODE;
-    // SAFETY: both relations are open and locked. The index has the table's first two columns, an oid and a bigint, and the
-    // arrays have an entry for each column of the table. _bt_doinsert waits for the transaction that has inserted an equal
-    // key, and then finds that row dead. The new command makes the rows visible to heap_delete. After an ERROR the abort
-    // closes the relations.
+    // SAFETY: both relations are open and locked. The index has the table's first two columns, an
+    // oid and a bigint, and the arrays have an entry for each column of the table. _bt_doinsert
+    // waits for the transaction that has inserted an equal key, and then finds that row dead. The
+    // new command makes the rows visible to heap_delete. After an ERROR the abort closes the
+    // relations.
     unsafe {
         let (store, index) = (
             pg_sys::table_open(store, mode),

@@ -1,7 +1,8 @@
-//! Cancels a long read that blocks another session, as PostgreSQL cancels autovacuum. A single query can run for minutes, so a
-//! timer looks for waiting sessions.
+//! Cancels a long read that blocks another session, as PostgreSQL cancels autovacuum. A single
+//! query can run for minutes, so a timer looks for waiting sessions.
 //!
-//! This is needed until a session can ask PostgreSQL to cancel it when it blocks another. The test is `the_search_for_leftovers_cancels_itself_when_it_blocks_a_migration`.
+//! This is needed until a session can ask PostgreSQL to cancel it when it blocks another. The test
+//! is `the_search_for_leftovers_cancels_itself_when_it_blocks_a_migration`.
 
 use super::subtransaction::sql_error_code;
 use super::timer::Timer;
@@ -22,8 +23,9 @@ struct HeldLock {
 static TIMER: Timer = Timer::new(cancel_if_blocking);
 static HELD: AtomicPtr<Vec<HeldLock>> = AtomicPtr::new(std::ptr::null_mut());
 
-/// Runs `work`, whose tables the caller has locked. Cancels it and returns `None` once another session has waited
-/// `deadlock_timeout` for one of the transaction's locks, or for an index of a locked table.
+/// Runs `work`, whose tables the caller has locked. Cancels it and returns `None` once another
+/// session has waited `deadlock_timeout` for one of the transaction's locks, or for an index of a
+/// locked table.
 pub fn unless_blocking<T>(work: impl FnOnce() -> T) -> Option<T> {
     let mut held = held_locks();
     let before = HELD.swap(&raw mut held, Ordering::SeqCst);
@@ -39,8 +41,8 @@ pub fn unless_blocking<T>(work: impl FnOnce() -> T) -> Option<T> {
 
 fn held_locks() -> Vec<HeldLock> {
     let mut held = Vec::new();
-    // SAFETY: GetLockStatusData returns a copy of the lock table with `nelements` elements. A conflict table has an element for
-    // each mode from 1 to `numLockModes`.
+    // SAFETY: GetLockStatusData returns a copy of the lock table with `nelements` elements. A
+    // conflict table has an element for each mode from 1 to `numLockModes`.
     unsafe {
         let all = *pg_sys::GetLockStatusData();
         let all = std::slice::from_raw_parts(all.locks, all.nelements as usize);
@@ -71,10 +73,13 @@ fn is_same(one: &LOCKTAG, other: &LOCKTAG) -> bool {
         && one.locktag_field3 == other.locktag_field3
 }
 
-/// Cancels the work if another session has waited `deadlock_timeout` for one of our locks. This runs in a signal handler, so it reads the lock table without locking it. An outdated value can only cause or delay a cancellation.
+/// Cancels the work if another session has waited `deadlock_timeout` for one of our locks. This
+/// runs in a signal handler, so it reads the lock table without locking it. An outdated value can
+/// only cause or delay a cancellation.
 extern "C" fn cancel_if_blocking() {
-    // SAFETY: `HELD` is valid while the timer runs. `allProcs` has `allProcCount` elements, and `waitLock` is NULL or points
-    // into the shared lock table. PostgreSQL never frees shared memory, and all bit patterns of these fields are valid.
+    // SAFETY: `HELD` is valid while the timer runs. `allProcs` has `allProcCount` elements, and
+    // `waitLock` is NULL or points into the shared lock table. PostgreSQL never frees shared
+    // memory, and all bit patterns of these fields are valid.
     unsafe {
         let held = &*HELD.load(Ordering::SeqCst);
         let latest_start = transaction::clock() - 1000 * i64::from(pg_sys::DeadlockTimeout);

@@ -1,6 +1,8 @@
 //! The lock that admits one `maintain()` to a database at a time.
 //!
-//! It outlasts commits, and PostgreSQL releases it when a transaction aborts, as it does for the locks of VACUUM. A session-level advisory lock would survive a cancelled call, and block the calls of all other sessions.
+//! It outlasts commits, and PostgreSQL releases it when a transaction aborts, as it does for the
+//! locks of VACUUM. A session-level advisory lock would survive a cancelled call, and block the
+//! calls of all other sessions.
 
 use pgrx::pg_sys::{self, LockAcquireResult};
 

@@ -1,8 +1,9 @@
-//! Reports which subtransactions were rolled back, and runs work right before the transaction commits.
+//! Reports which subtransactions were rolled back, and runs work right before the transaction
+//! commits.
 //!
-//! A commit has two phases. First [`deferred`] runs the work that can fire the application's triggers, such as applying
-//! [`row_buffer`]. Then the pre-commit callback runs the work registered with [`before_commit`], which performs final checks
-//! and adds audit entries to their hash chains.
+//! A commit has two phases. First [`deferred`] runs the work that can fire the application's
+//! triggers, such as applying [`row_buffer`]. Then the pre-commit callback runs the work registered
+//! with [`before_commit`], which performs final checks and adds audit entries to their hash chains.
 
 pub mod advisory_lock;
 pub mod batch;
@@ -64,7 +65,8 @@ pub fn id() -> Option<TransactionId> {
     (id != pg_sys::InvalidTransactionId).then_some(id)
 }
 
-/// Checks whether an id belongs to the running transaction, or to a subtransaction that it has not rolled back.
+/// Checks whether an id belongs to the running transaction, or to a subtransaction that it has not
+/// rolled back.
 pub fn is_own(id: TransactionId) -> bool {
     // SAFETY: reads the state of the transaction; any id is acceptable.
     unsafe { pg_sys::TransactionIdIsCurrentTransactionId(id) }
@@ -108,8 +110,8 @@ fn is_ending() -> bool {
     IS_ENDING.get()
 }
 
-/// Runs `work` right before the running transaction commits or is prepared, after every deferred trigger. `work` must not
-/// fire a trigger of the application: [`deferred::at_commit`] is for that.
+/// Runs `work` right before the running transaction commits or is prepared, after every deferred
+/// trigger. `work` must not fire a trigger of the application: [`deferred::at_commit`] is for that.
 pub fn before_commit(work: fn()) {
     WAITING.with_borrow_mut(|waiting| waiting.push_back(work));
 }
@@ -123,8 +125,9 @@ fn first_before_commit(work: fn()) {
 fn run_waiting() {
     let _snapshot = Snapshot::PerQuery.enter();
     while let Some(work) = WAITING.with_borrow_mut(VecDeque::pop_front) {
-        // SAFETY: the transaction still runs, so it can take a snapshot, and its memory outlives the call. Memory that
-        // was current before may belong to a procedure that commits many times.
+        // SAFETY: the transaction still runs, so it can take a snapshot, and its memory outlives
+        // the call. Memory that was current before may belong to a procedure that commits many
+        // times.
         unsafe {
             pg_sys::PushActiveSnapshot(pg_sys::GetTransactionSnapshot());
             PgMemoryContexts::TopTransactionContext.switch_to(|_| work());

@@ -1,7 +1,8 @@
-//! Tracks the statements that are writing a table. A statement is *open* from its BEFORE STATEMENT trigger to its AFTER STATEMENT trigger. Each feature tracks its own, under the name `engine`.
+//! Tracks the statements that are writing a table. A statement is *open* from its BEFORE STATEMENT
+//! trigger to its AFTER STATEMENT trigger. Each feature tracks its own, under the name `engine`.
 //!
-//! Several are open at once in an upsert, a MERGE, a cascade, or while a trigger writes its own table. Their AFTER
-//! triggers then fire in another order than the rows were written in.
+//! Several are open at once in an upsert, a MERGE, a cascade, or while a trigger writes its own
+//! table. Their AFTER triggers then fire in another order than the rows were written in.
 
 use crate::pg::catalog::triggers::own_function;
 use crate::pg::transaction::rollback::{self, Forget};
@@ -13,7 +14,8 @@ struct Open {
     engine: &'static str,
     /// The table, or the partitioned table above it.
     table: Oid,
-    /// The trigger's own table and operation. `None` marks no statement, but a feature that is applying the table's changes in [`during`].
+    /// The trigger's own table and operation. `None` marks no statement, but a feature that is
+    /// applying the table's changes in [`during`].
     statement: Option<(Oid, u32)>,
     by: SubTransactionId,
     /// The command id of the query that contains the statement.
@@ -42,7 +44,8 @@ fn push(engine: &'static str, table: Oid, statement: Option<(Oid, u32)>) {
     OPEN.with_borrow_mut(|all| all.push(open));
 }
 
-/// Returns the command id of the query whose trigger is running. Queries that the trigger starts have greater ids.
+/// Returns the command id of the query whose trigger is running. Queries that the trigger starts
+/// have greater ids.
 pub fn command() -> CommandId {
     // SAFETY: the active snapshot is read only if there is one.
     unsafe {
@@ -77,7 +80,8 @@ pub fn is_start(trigger: &PgTrigger) -> bool {
     trigger.trigger_data().tg_event & mask == pg_sys::TRIGGER_EVENT_BEFORE
 }
 
-/// Returns the functions of the enabled AFTER STATEMENT triggers for the trigger's operation, in the order of firing.
+/// Returns the functions of the enabled AFTER STATEMENT triggers for the trigger's operation, in
+/// the order of firing.
 fn after_triggers<'a>(trigger: &'a PgTrigger) -> impl Iterator<Item = Oid> + 'a {
     let wanted = match statement_of(trigger).1 {
         pg_sys::TRIGGER_EVENT_INSERT => pg_sys::TRIGGER_TYPE_INSERT,
@@ -86,8 +90,9 @@ fn after_triggers<'a>(trigger: &'a PgTrigger) -> impl Iterator<Item = Oid> + 'a 
         _ => 0,
     };
 
-    // SAFETY: the relation is open while its trigger runs, and its descriptor lists as many triggers as it says. The callers
-    // take no lock while they iterate, so no invalidation replaces the descriptor.
+    // SAFETY: the relation is open while its trigger runs, and its descriptor lists as many
+    // triggers as it says. The callers take no lock while they iterate, so no invalidation replaces
+    // the descriptor.
     let all = unsafe {
         let all = (*trigger.trigger_data().tg_relation).trigdesc.as_ref();
         all.map(|all| std::slice::from_raw_parts(all.triggers, all.numtriggers as usize))
@@ -106,14 +111,16 @@ fn after_triggers<'a>(trigger: &'a PgTrigger) -> impl Iterator<Item = Oid> + 'a 
         .map(|one| one.tgfoid)
 }
 
-/// Marks the statement of a BEFORE trigger as open, unless no enabled AFTER trigger with the same function would end it.
+/// Marks the statement of a BEFORE trigger as open, unless no enabled AFTER trigger with the same
+/// function would end it.
 pub fn start(engine: &'static str, table: Oid, trigger: &PgTrigger) {
     if after_triggers(trigger).any(|function| function == trigger.trigger().tgfoid) {
         push(engine, table, Some(statement_of(trigger)));
     }
 }
 
-/// Checks whether an AFTER STATEMENT trigger of the application fires later than `trigger`. If `trigger` is a row trigger, all of them do.
+/// Checks whether an AFTER STATEMENT trigger of the application fires later than `trigger`. If
+/// `trigger` is a row trigger, all of them do.
 pub fn has_later_trigger(trigger: &PgTrigger) -> bool {
     let own = trigger.trigger().tgfoid;
     let is_per_row = trigger.trigger_data().tg_event & pg_sys::TRIGGER_EVENT_ROW != 0;
@@ -141,19 +148,22 @@ pub fn is_open(engine: &str, table: Oid) -> bool {
     any(engine, table, |_| true)
 }
 
-/// Checks whether the query of the running trigger has another open statement on any table, as in a cascade or a WITH.
+/// Checks whether the query of the running trigger has another open statement on any table, as in a
+/// cascade or a WITH.
 pub fn query_goes_on(engine: &str) -> bool {
     let is_own =
         |one: &Open| one.statement.is_some() && one.engine == engine && one.command >= command();
     OPEN.with_borrow(|all| all.iter().any(is_own))
 }
 
-/// Checks whether the feature is applying the table's changes while no statement is writing it. That is so in a trigger of `posts` that a rollup's UPDATE fires, if `table` is `likes`.
+/// Checks whether the feature is applying the table's changes while no statement is writing it.
+/// That is so in a trigger of `posts` that a rollup's UPDATE fires, if `table` is `likes`.
 pub fn is_only_applying(engine: &str, table: Oid) -> bool {
     is_open(engine, table) && !any(engine, table, |one| one.statement.is_some())
 }
 
-/// Checks whether a statement other than an INSERT is open on the table, or the feature is applying its changes.
+/// Checks whether a statement other than an INSERT is open on the table, or the feature is applying
+/// its changes.
 pub fn may_remove_rows(engine: &str, table: Oid) -> bool {
     any(engine, table, |one| {
         !matches!(one.statement, Some((_, pg_sys::TRIGGER_EVENT_INSERT)))

@@ -1,5 +1,5 @@
-//! Locks tables before a reader relies on its snapshot. A rewrite, such as that of `ALTER … TYPE`, stores every row anew,
-//! so an older snapshot sees an empty table.
+//! Locks tables before a reader relies on its snapshot. A rewrite, such as that of `ALTER … TYPE`,
+//! stores every row anew, so an older snapshot sees an empty table.
 
 use super::table_lock;
 use crate::error;
@@ -7,7 +7,8 @@ use crate::pg::catalog::lookup::{self, RelationName};
 use crate::pg::query::{self, Snapshot, snapshot};
 use pgrx::pg_sys::{self, Oid};
 
-/// Reads the `relfilenode` of the tables $1, which a rewrite changes. `OFFSET 0` makes the planner look up each table by index.
+/// Reads the `relfilenode` of the tables $1, which a rewrite changes. `OFFSET 0` makes the planner
+/// look up each table by index.
 const FILES: &str = "
 SELECT c.* FROM unnest($1) AS t (oid), LATERAL (SELECT oid, relfilenode FROM pg_class WHERE oid = t.oid OFFSET 0) c";
 
@@ -24,7 +25,8 @@ pub fn relations_of_view(view: Oid) -> Vec<Oid> {
     Snapshot::Latest.run(|| query::values(UNDER_VIEW, &[view.into()]))
 }
 
-/// Locks the tables and their partitions for reading. Returns one that was rewritten after the active snapshot.
+/// Locks the tables and their partitions for reading. Returns one that was rewritten after the
+/// active snapshot.
 fn lock(tables: &[Oid]) -> Option<Oid> {
     let share = |tables: &[Oid]| {
         let mode = pg_sys::AccessShareLock as pg_sys::LOCKMODE;
@@ -60,8 +62,8 @@ fn raise(table: Oid) -> ! {
     ))
 }
 
-/// Locks the tables, then runs `work`, which only reads, under a snapshot that shows their rows. Raises 40001 if that takes
-/// a later snapshot than the isolation level allows.
+/// Locks the tables, then runs `work`, which only reads, under a snapshot that shows their rows.
+/// Raises 40001 if that takes a later snapshot than the isolation level allows.
 pub fn lock_and_read<T>(tables: &[Oid], work: impl FnOnce() -> T) -> T {
     match lock(tables) {
         None => work(),
@@ -70,8 +72,9 @@ pub fn lock_and_read<T>(tables: &[Oid], work: impl FnOnce() -> T) -> T {
     }
 }
 
-/// As [`lock_and_read`], but all queries of `work` share one snapshot, which also shows the writes of the
-/// calling statement. Otherwise a row that moves between two tables could appear twice or never.
+/// As [`lock_and_read`], but all queries of `work` share one snapshot, which also shows the writes
+/// of the calling statement. Otherwise a row that moves between two tables could appear twice or
+/// never.
 pub fn lock_and_read_consistently<T>(tables: &[Oid], work: impl FnOnce() -> T) -> T {
     let mode = if snapshot::has_written() {
         // The new snapshot must be younger than a migration that these locks wait for.
@@ -83,8 +86,8 @@ pub fn lock_and_read_consistently<T>(tables: &[Oid], work: impl FnOnce() -> T) -
     mode.run(|| lock_and_read(tables, work))
 }
 
-/// Locks the tables, and raises 40001 unless the active snapshot shows their rows. It is for a caller that cannot change
-/// its snapshot.
+/// Locks the tables, and raises 40001 unless the active snapshot shows their rows. It is for a
+/// caller that cannot change its snapshot.
 pub fn require_not_rewritten(tables: &[Oid]) {
     if let Some(table) = lock(tables) {
         raise(table);

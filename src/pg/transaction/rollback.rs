@@ -7,16 +7,19 @@ use std::ffi::c_void;
 /// Drops the state of the given subtransaction and of all later ones. It must not call PostgreSQL.
 pub struct Forget(pub fn(SubTransactionId));
 
-/// Returns the number of the running subtransaction. Later ones have greater numbers, and it takes no transaction id.
+/// Returns the number of the running subtransaction. Later ones have greater numbers, and it takes
+/// no transaction id.
 pub fn subtransaction() -> SubTransactionId {
     // SAFETY: reads the state of the transaction.
     unsafe { pg_sys::GetCurrentSubTransactionId() }
 }
 
-/// Calls `forget` at each rollback of a subtransaction from now on, and with 0 at each end of a transaction.
+/// Calls `forget` at each rollback of a subtransaction from now on, and with 0 at each end of a
+/// transaction.
 pub fn subscribe(forget: &'static Forget) {
     let argument = std::ptr::from_ref(forget).cast_mut().cast();
-    // SAFETY: the callbacks and their argument live as long as the library, which is never unloaded.
+    // SAFETY: the callbacks and their argument live as long as the library, which is never
+    // unloaded.
     unsafe {
         pg_sys::RegisterXactCallback(Some(transaction_event), argument);
         pg_sys::RegisterSubXactCallback(Some(subtransaction_event), argument);

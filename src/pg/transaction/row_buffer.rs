@@ -1,6 +1,9 @@
-//! Buffers the rows that statements wrote until a feature applies them together: when the last running statement on their table ends, or at the commit. For example, a rollup buffers changed rows of `likes`, and applies them to the counters of `posts`, which is their *target*.
+//! Buffers the rows that statements wrote until a feature applies them together: when the last
+//! running statement on their table ends, or at the commit. For example, a rollup buffers changed
+//! rows of `likes`, and applies them to the counters of `posts`, which is their *target*.
 //!
-//! A rollback to a savepoint drops the rows that were buffered since. Earlier rows that were applied since become pending again. Beyond `work_mem`, rows are stored in a temporary file.
+//! A rollback to a savepoint drops the rows that were buffered since. Earlier rows that were
+//! applied since become pending again. Beyond `work_mem`, rows are stored in a temporary file.
 
 use crate::error;
 use crate::pg::catalog::{self, lookup};
@@ -13,7 +16,8 @@ use pgrx::PgTrigger;
 use pgrx::pg_sys::{Oid, SubTransactionId};
 use std::cell::RefCell;
 
-/// Identifies one buffer of a feature by its address. For example, immediate rollups and those with `at_commit` each have a static of this type.
+/// Identifies one buffer of a feature by its address. For example, immediate rollups and those with
+/// `at_commit` each have a static of this type.
 pub struct RowBuffer {
     /// The feature's name in [`super::open_statements`].
     pub engine: &'static str,
@@ -41,7 +45,9 @@ struct HeldQueue {
     key: BufferKey,
     part: Part,
     chunks: Vec<Chunk>,
-    /// A stack of subtransactions, each with the number of leading `chunks` that were applied by then. Applied chunks of an outer subtransaction are kept, so that a rollback can make them pending again by popping this stack.
+    /// A stack of subtransactions, each with the number of leading `chunks` that were applied by
+    /// then. Applied chunks of an outer subtransaction are kept, so that a rollback can make them
+    /// pending again by popping this stack.
     applied: Vec<(SubTransactionId, usize)>,
     bytes_in_memory: usize,
 }
@@ -64,7 +70,8 @@ struct Held {
     spool: Option<Spool>,
 }
 
-/// Limits the rounds of applying rows. Each round can buffer further rows, as when a total moves up one level in a tree of comments, so cyclic data would loop forever.
+/// Limits the rounds of applying rows. Each round can buffer further rows, as when a total moves up
+/// one level in a tree of comments, so cyclic data would loop forever.
 const MOST_ROUNDS: usize = 10_000;
 
 backend_state! {
@@ -104,7 +111,8 @@ pub fn require_progress(round: usize, table: Oid) {
 }
 
 impl RowBuffer {
-    /// Buffers `columns` of the rows that a statement wrote to the table or to one of its partitions.
+    /// Buffers `columns` of the rows that a statement wrote to the table or to one of its
+    /// partitions.
     pub fn add_rows(&'static self, key: BufferKey, changes: &RowChanges, columns: &[String]) {
         for (part, rows) in [(Part::Old, &changes.old), (Part::New, &changes.new)] {
             let Some(rows) = rows else { continue };
@@ -128,7 +136,9 @@ impl RowBuffer {
         });
     }
 
-    /// Schedules the buffered rows to be applied at the commit, if they are still pending then. Where [`deferred::is_possible`] is false, this does nothing and the feature must apply them itself.
+    /// Schedules the buffered rows to be applied at the commit, if they are still pending then.
+    /// Where [`deferred::is_possible`] is false, this does nothing and the feature must apply them
+    /// itself.
     pub fn apply_at_commit(&self) {
         if self.has(|_| true) && deferred::is_possible() {
             deferred::at_commit(Stage::BufferedRows, drain_all);
@@ -149,7 +159,8 @@ impl RowBuffer {
         self.has(|queue| queue.key == key && queue.part == Part::Target)
     }
 
-    /// Marks the buffered rows of `table` as applied, without applying them. Buffered rows of its targets remain pending.
+    /// Marks the buffered rows of `table` as applied, without applying them. Buffered rows of its
+    /// targets remain pending.
     pub fn discard(&self, table: Oid) {
         HELD.with_borrow_mut(|held| {
             for queue in &mut held.queues {
@@ -228,7 +239,8 @@ fn drain_all() {
     }
 }
 
-/// Frees the buffers in the pre-commit callback. Raises an error if rows are still pending, because it is too late to apply them.
+/// Frees the buffers in the pre-commit callback. Raises an error if rows are still pending, because
+/// it is too late to apply them.
 fn close() {
     let held = HELD.take();
     if let Some(queue) = held.queues.iter().find(|queue| queue.is_waiting()) {
@@ -324,7 +336,8 @@ impl HeldQueue {
 
     fn mark_applied(&mut self) {
         let (current, applied) = (rollback::subtransaction(), self.applied());
-        // Free the chunks of this subtransaction, which its rollback would drop anyway. Those of outer subtransactions must stay, because a rollback makes them pending again.
+        // Free the chunks of this subtransaction, which its rollback would drop anyway. Those of
+        // outer subtransactions must stay, because a rollback makes them pending again.
         while self.chunks.len() > applied
             && self.chunks.pop_if(|chunk| chunk.by >= current).is_some()
         {}
@@ -337,7 +350,8 @@ impl HeldQueue {
 }
 
 impl Chunk {
-    /// Raises an error if a buffered column was dropped or has changed its type. Features apply their rows before DDL, so this happens only if the event triggers are disabled.
+    /// Raises an error if a buffered column was dropped or has changed its type. Features apply
+    /// their rows before DDL, so this happens only if the event triggers are disabled.
     fn require_same_types(&self, rows: &RowSet) {
         let columns = rows.table.tuple_desc();
         let is_same = |(number, type_oid): &(i16, Oid)| {

@@ -1,11 +1,13 @@
-//! Reads from a row's header whether the running transaction has locked it. SQL can only find out by trying to lock it.
+//! Reads from a row's header whether the running transaction has locked it. SQL can only find out
+//! by trying to lock it.
 
 use super::is_own;
 use crate::pg::catalog;
 use pgrx::pg_sys::{self, ItemPointerData, Oid, TransactionId};
 
-/// Checks whether the transaction has written this row, or has locked it in a mode that keeps an UPDATE waiting. Returns
-/// true if the table is no heap. `place` is the `ctid` of a row that the transaction has just read.
+/// Checks whether the transaction has written this row, or has locked it in a mode that keeps an
+/// UPDATE waiting. Returns true if the table is no heap. `place` is the `ctid` of a row that the
+/// transaction has just read.
 pub fn may_be_held(table: Oid, place: ItemPointerData) -> bool {
     let table = catalog::open_relation(table, pg_sys::AccessShareLock as pg_sys::LOCKMODE);
     let mut row = pg_sys::HeapTupleData {
@@ -13,8 +15,8 @@ pub fn may_be_held(table: Oid, place: ItemPointerData) -> bool {
         ..Default::default()
     };
 
-    // SAFETY: heap_fetch checks the place, and returns true with the row's page pinned. The page's lock keeps the fields of
-    // the header consistent while they are copied.
+    // SAFETY: heap_fetch checks the place, and returns true with the row's page pinned. The page's
+    // lock keeps the fields of the header consistent while they are copied.
     let (writers, flags) = unsafe {
         if table.rd_tableam != pg_sys::GetHeapamTableAmRoutine() {
             return true;
@@ -35,7 +37,9 @@ pub fn may_be_held(table: Oid, place: ItemPointerData) -> bool {
     is_own(writers.t_xmin) || is_locker(writers.t_xmax, flags)
 }
 
-/// Checks whether this transaction is in `xmax` with a lock that blocks an UPDATE. FOR SHARE counts, and has the flag HEAP_XMAX_EXCL_LOCK. A foreign key's FOR KEY SHARE lacks it, and does not count.
+/// Checks whether this transaction is in `xmax` with a lock that blocks an UPDATE. FOR SHARE
+/// counts, and has the flag HEAP_XMAX_EXCL_LOCK. A foreign key's FOR KEY SHARE lacks it, and does
+/// not count.
 fn is_locker(xmax: TransactionId, flags: u32) -> bool {
     let has = |flag| flags & flag != 0;
     let is_lock_only = has(pg_sys::HEAP_XMAX_LOCK_ONLY);
@@ -46,8 +50,8 @@ fn is_locker(xmax: TransactionId, flags: u32) -> bool {
         return is_own(xmax);
     }
     let mut members = std::ptr::null_mut();
-    // SAFETY: the function returns the length of `members`, or -1. A multixact from before a pg_upgrade has no flag of a
-    // lock mode, and so does not come here.
+    // SAFETY: the function returns the length of `members`, or -1. A multixact from before a
+    // pg_upgrade has no flag of a lock mode, and so does not come here.
     unsafe {
         let count = pg_sys::GetMultiXactIdMembers(xmax, &mut members, false, is_lock_only);
         (0..count).map(|i| *members.add(i as usize)).any(|member| {

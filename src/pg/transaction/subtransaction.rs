@@ -40,8 +40,8 @@ impl Surroundings {
     }
 }
 
-/// Runs `work`. An ERROR undoes its changes and is returned. A cancel or `statement_timeout` is about the whole
-/// statement, and is raised.
+/// Runs `work`. An ERROR undoes its changes and is returned. A cancel or `statement_timeout` is
+/// about the whole statement, and is raised.
 pub fn attempt<T>(work: impl FnOnce() -> T) -> Result<T, CaughtError> {
     run(true, work).map_err(|error| match sql_error_code(&error) {
         PgSqlErrorCode::ERRCODE_QUERY_CANCELED => error.rethrow(),
@@ -49,7 +49,8 @@ pub fn attempt<T>(work: impl FnOnce() -> T) -> Result<T, CaughtError> {
     })
 }
 
-/// Runs `work`. An ERROR undoes its changes, and its message is returned. A cancellation, a lock timeout or a deadlock says nothing about `work`, and is raised.
+/// Runs `work`. An ERROR undoes its changes, and its message is returned. A cancellation, a lock
+/// timeout or a deadlock says nothing about `work`, and is raised.
 pub fn attempt_unless_locked<T>(work: impl FnOnce() -> T) -> Result<T, String> {
     use PgSqlErrorCode::{ERRCODE_LOCK_NOT_AVAILABLE, ERRCODE_T_R_DEADLOCK_DETECTED};
     attempt(work).map_err(|failure| match sql_error_code(&failure) {

@@ -8,17 +8,21 @@ use pgrx::PgSqlErrorCode;
 use pgrx::pg_sys::{self, LOCKMODE, Oid};
 use std::time::{Duration, Instant};
 
-/// The number of rounds in which [`lock_all`] waits for a relation only while it holds no other. After that it also waits while holding locks, because the relations may never all be free at once.
+/// The number of rounds in which [`lock_all`] waits for a relation only while it holds no other.
+/// After that it also waits while holding locks, because the relations may never all be free at
+/// once.
 const POLITE_ROUNDS: usize = 3;
 
-/// How much longer than `deadlock_timeout` one wait may last. PostgreSQL detects a deadlock, and cancels autovacuum, only for a session that has waited that timeout.
+/// How much longer than `deadlock_timeout` one wait may last. PostgreSQL detects a deadlock, and
+/// cancels autovacuum, only for a session that has waited that timeout.
 const BEYOND_DEADLOCK_TIMEOUT: Duration = Duration::from_millis(200);
 
 /// Locks the relations until the transaction ends. `lock_timeout` bounds the whole wait.
 ///
-/// Other sessions lock a child first when they insert and a parent first when they delete, so no order suits both. Therefore
-/// this waits for one relation only while it holds none. If that fails repeatedly, it keeps its locks while it waits for the
-/// others, but releases them before a session that it blocks would look for a deadlock.
+/// Other sessions lock a child first when they insert and a parent first when they delete, so no
+/// order suits both. Therefore this waits for one relation only while it holds none. If that fails
+/// repeatedly, it keeps its locks while it waits for the others, but releases them before a session
+/// that it blocks would look for a deadlock.
 pub fn lock_all(relations: &[(Oid, LOCKMODE)]) {
     let deadline = lock_deadline();
     let (mut next, mut round) = (0, 0);
@@ -45,8 +49,9 @@ pub fn lock_all(relations: &[(Oid, LOCKMODE)]) {
     }
 }
 
-/// Runs `work`, whose waits for locks hold up other sessions. If one wait lasts a little longer than `deadlock_timeout`, this
-/// rolls the work back, lets those sessions pass, and tries again. `lock_timeout` bounds all rounds together.
+/// Runs `work`, whose waits for locks hold up other sessions. If one wait lasts a little longer
+/// than `deadlock_timeout`, this rolls the work back, lets those sessions pass, and tries again.
+/// `lock_timeout` bounds all rounds together.
 pub fn letting_others_pass(work: impl Fn()) {
     let deadline = lock_deadline();
     let left = || {

@@ -1,6 +1,9 @@
-//! Timers whose signal handlers can cancel a subtransaction, as `statement_timeout` cancels a statement.
+//! Timers whose signal handlers can cancel a subtransaction, as `statement_timeout` cancels a
+//! statement.
 //!
-//! `statement_timeout` itself would cancel all of `maintain()`, and not one task. This is needed until a subtransaction can have a timeout. The test is `a_task_that_never_ends_is_cut_off_and_named_and_starves_no_other`.
+//! `statement_timeout` itself would cancel all of `maintain()`, and not one task. This is needed
+//! until a subtransaction can have a timeout. The test is
+//! `a_task_that_never_ends_is_cut_off_and_named_and_starves_no_other`.
 
 use crate::pg::transaction::subtransaction;
 use pgrx::pg_sys::ffi::pg_guard_ffi_boundary;
@@ -46,7 +49,9 @@ impl Timer {
         }
     }
 
-    /// Runs `work` in a subtransaction and returns its error, including a cancellation by [`Timer::cancel`]. Other cancellations are raised. The handler runs at the time `first`, and then every `interval` milliseconds unless that is 0.
+    /// Runs `work` in a subtransaction and returns its error, including a cancellation by
+    /// [`Timer::cancel`]. Other cancellations are raised. The handler runs at the time `first`, and
+    /// then every `interval` milliseconds unless that is 0.
     pub fn attempt<T>(
         &self,
         first: pg_sys::TimestampTz,
@@ -62,7 +67,8 @@ impl Timer {
             stop();
             result
         });
-        // After an ERROR in `work`, the timer is still running. Stopping it this late is safe, because the rollback does not process cancel requests.
+        // After an ERROR in `work`, the timer is still running. Stopping it this late is safe,
+        // because the rollback does not process cancel requests.
         stop();
 
         result.map_err(|error| match subtransaction::sql_error_code(&error) {
@@ -86,7 +92,8 @@ impl Timer {
     }
 
     fn stop(&self, id: c_int) {
-        // SAFETY: the timer is registered. If it fired after the work's last check, its request is withdrawn.
+        // SAFETY: the timer is registered. If it fired after the work's last check, its request is
+        // withdrawn.
         unsafe {
             disable_timeout(id, false);
             if self.has_cancelled.load(Ordering::SeqCst) {

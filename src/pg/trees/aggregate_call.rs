@@ -1,4 +1,5 @@
-//! Takes apart a call such as `last(author ORDER BY created_at)`, whether or not a function of that name exists.
+//! Takes apart a call such as `last(author ORDER BY created_at)`, whether or not a function of that
+//! name exists.
 
 use crate::pg::catalog::lookup::text;
 use crate::pg::catalog::qualified_name;
@@ -8,7 +9,8 @@ use pgrx::pg_sys::{self, Node, NodeTag};
 use pgrx::{PgList, PgRelation, is_a};
 use std::ffi::CString;
 
-/// A parsed aggregate call. Its expressions refer to the table as `t`, and mean the same under every search path.
+/// A parsed aggregate call. Its expressions refer to the table as `t`, and mean the same under
+/// every search path.
 pub struct AggregateCall {
     pub function: String,
     /// `None` stands for `*`.
@@ -23,13 +25,14 @@ pub struct SortKey {
     pub has_nulls_first: bool,
 }
 
-/// Resolves the call under the current search path. Returns `None` for other expressions, for several arguments, and for
-/// FILTER, OVER, WITHIN GROUP and USING.
+/// Resolves the call under the current search path. Returns `None` for other expressions, for
+/// several arguments, and for FILTER, OVER, WITHIN GROUP and USING.
 pub fn parse(sql: &str, table: &PgRelation) -> Option<AggregateCall> {
     let query = format!("SELECT ({sql}\n) FROM {} AS t", qualified_name(table));
     let query = CString::new(query).ok()?;
-    // SAFETY: PostgreSQL's own parse trees, in which the tag of a node tells its struct. `count` takes an argument of any
-    // type, so the analyzed query has an Aggref where the raw one has the call.
+    // SAFETY: PostgreSQL's own parse trees, in which the tag of a node tells its struct. `count`
+    // takes an argument of any type, so the analyzed query has an Aggref where the raw one has the
+    // call.
     unsafe {
         let statements =
             pg_sys::raw_parser(query.as_ptr(), pg_sys::RawParseMode::RAW_PARSE_DEFAULT);

@@ -1,4 +1,5 @@
-//! Finds out whether a view reads the clock. PostgreSQL records no dependency on its own functions, so this walks the query.
+//! Finds out whether a view reads the clock. PostgreSQL records no dependency on its own functions,
+//! so this walks the query.
 
 use crate::pg::catalog;
 use pgrx::pg_guard;
@@ -16,7 +17,8 @@ const FUNCTIONS: [u32; 7] = [
     pg_sys::F_TRANSACTION_TIMESTAMP,
 ];
 
-/// Checks whether the view's own query reads the clock, ignoring the views that it reads. An output column named `exempt` that is just the clock, such as `now() AS observed_at`, does not count.
+/// Checks whether the view's own query reads the clock, ignoring the views that it reads. An output
+/// column named `exempt` that is just the clock, such as `now() AS observed_at`, does not count.
 pub fn is_read_by(view: Oid, mut exempt: &CStr) -> bool {
     let view = catalog::try_open(view, pg_sys::AccessShareLock as _);
     // SAFETY: the view stays open and locked, and the walk changes nothing in its query.

@@ -18,7 +18,8 @@ struct OriginSearch {
     found: BTreeSet<ColumnOrigin>,
 }
 
-/// Follows a column through joins, subqueries, WITH queries and other views. Conditions do not count.
+/// Follows a column through joins, subqueries, WITH queries and other views. Conditions do not
+/// count.
 pub fn of(relation: Oid, column: i16) -> BTreeSet<ColumnOrigin> {
     let mut search = OriginSearch::default();
     search.relation(relation, column);
@@ -34,7 +35,8 @@ impl OriginSearch {
             self.found.insert((oid.to_u32(), column));
         } else if !self.views.contains(&oid) {
             self.views.push(oid);
-            // SAFETY: the relation is a view. It stays open and locked, and the search changes nothing in its query.
+            // SAFETY: the relation is a view. It stays open and locked, and the search changes
+            // nothing in its query.
             unsafe { self.output(pg_sys::get_view_query(relation.as_ptr()), column, 0) };
             self.views.pop();
         }
@@ -117,7 +119,8 @@ unsafe extern "C-unwind" fn walker(node: *mut Node, context: *mut c_void) -> boo
 }
 
 unsafe fn visit(node: *mut Node, context: *mut c_void) -> bool {
-    // SAFETY: the context is an `OriginSearch`, and the node is NULL or an expression of its innermost query.
+    // SAFETY: the context is an `OriginSearch`, and the node is NULL or an expression of its
+    // innermost query.
     unsafe {
         pg_sys::check_stack_depth();
         match node.as_ref().map(|node| node.type_) {

@@ -5,7 +5,8 @@ use crate::pg::utf8;
 use pgrx::PgList;
 use pgrx::pg_sys::{self, CoercionForm, Node, NodeTag};
 
-/// Checks whether a stored tree, such as `pg_attrdef.adbin`, is a literal, or is made of literals, arrays and casts.
+/// Checks whether a stored tree, such as `pg_attrdef.adbin`, is a literal, or is made of literals,
+/// arrays and casts.
 pub fn is_constant(tree: &str) -> bool {
     // SAFETY: the catalog holds the trees of analyzed expressions.
     unsafe { is_constant_node(pg_sys::stringToNode(utf8::to_server(tree)).cast()) }
@@ -14,7 +15,8 @@ pub fn is_constant(tree: &str) -> bool {
 /// # Safety
 /// `node` is an analyzed expression.
 unsafe fn is_constant_node(node: *mut Node) -> bool {
-    // SAFETY: the tag of a node tells its struct, and the arguments of an expression are expressions.
+    // SAFETY: the tag of a node tells its struct, and the arguments of an expression are
+    // expressions.
     unsafe {
         pg_sys::check_stack_depth();
         let all = |list| {
@@ -37,7 +39,8 @@ unsafe fn is_constant_node(node: *mut Node) -> bool {
             NodeTag::T_RelabelType => (*node.cast::<pg_sys::RelabelType>()).arg,
             NodeTag::T_ArrayCoerceExpr => (*node.cast::<pg_sys::ArrayCoerceExpr>()).arg,
             NodeTag::T_CoerceToDomain => (*node.cast::<pg_sys::CoerceToDomain>()).arg,
-            // An explicit cast of a text, such as `'now'::text::date`, can give another value each time.
+            // An explicit cast of a text, such as `'now'::text::date`, can give another value each
+            // time.
             NodeTag::T_CoerceViaIO => match &*node.cast::<pg_sys::CoerceViaIO>() {
                 cast if cast.coerceformat == CoercionForm::COERCE_IMPLICIT_CAST => cast.arg,
                 _ => return false,

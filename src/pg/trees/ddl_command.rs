@@ -19,7 +19,8 @@ pub enum DdlTarget {
 
 #[derive(Default, PartialEq)]
 pub enum DdlAction {
-    /// An ALTER TABLE that adds columns or a primary key, changes defaults or NOT NULL, or runs DROP IDENTITY, DROP EXPRESSION or SET UNLOGGED.
+    /// An ALTER TABLE that adds columns or a primary key, changes defaults or NOT NULL, or runs
+    /// DROP IDENTITY, DROP EXPRESSION or SET UNLOGGED.
     Adjust,
     #[default]
     Alter,
@@ -59,7 +60,8 @@ pub struct DdlEvent(*mut Node);
 impl DdlEvent {
     /// Returns `None` outside an event trigger, and during `pg_upgrade`.
     pub fn of(call: &pg_sys::FunctionCallInfo) -> Option<DdlEvent> {
-        // SAFETY: PostgreSQL passes a valid call, whose context is NULL or a node. The tag of a node tells its struct.
+        // SAFETY: PostgreSQL passes a valid call, whose context is NULL or a node. The tag of a
+        // node tells its struct.
         unsafe {
             let context = (**call).context;
             (is_a(context, NodeTag::T_EventTriggerData) && !pg_sys::IsBinaryUpgrade)
@@ -80,7 +82,8 @@ impl DdlEvent {
         )
     }
 
-    /// Checks whether the statement can change what a later write to a table does: any ALTER TABLE, and DROP TRIGGER.
+    /// Checks whether the statement can change what a later write to a table does: any ALTER TABLE,
+    /// and DROP TRIGGER.
     pub fn may_change_writes(&self) -> bool {
         // SAFETY: the tag of a node tells its struct, and the tree lives as long as the statement.
         unsafe {
@@ -115,13 +118,14 @@ impl DdlEvent {
         self.0
     }
 
-    /// Returns the address of the parse tree, which is the same in all event triggers of a statement.
+    /// Returns the address of the parse tree, which is the same in all event triggers of a
+    /// statement.
     pub fn id(&self) -> usize {
         self.0 as usize
     }
 
-    /// Resolves the statement's names under the caller's search path, without locks. Returns `None` for statements that
-    /// cannot affect a feature.
+    /// Resolves the statement's names under the caller's search path, without locks. Returns `None`
+    /// for statements that cannot affect a feature.
     pub fn command(&self) -> Option<DdlCommand> {
         let node = self.0;
         // SAFETY: the tag of a node tells its struct, and the tree lives as long as the statement.
@@ -165,7 +169,8 @@ impl DdlEvent {
                     )
                 }
                 NodeTag::T_CreateStmt => command(DdlAction::CreateTable, parents(node)),
-                // A CREATE TABLE inside CREATE SCHEMA fires no event trigger of its own, so read it here.
+                // A CREATE TABLE inside CREATE SCHEMA fires no event trigger of its own, so read it
+                // here.
                 NodeTag::T_CreateSchemaStmt => {
                     let parts = items((*node.cast::<pg_sys::CreateSchemaStmt>()).schemaElts);
                     command(DdlAction::CreateTable, parts.flat_map(|part| parents(part)))

@@ -11,9 +11,11 @@ use std::ffi::{CStr, CString, c_void};
 
 #[derive(Clone)]
 pub struct Expression {
-    /// SQL that means the same in every session, if `with_settings` runs it. Columns are those of `t`.
+    /// SQL that means the same in every session, if `with_settings` runs it. Columns are those of
+    /// `t`.
     pub sql: String,
-    /// The aggregate's name if the whole expression is a call of a built-in aggregate without DISTINCT, such as `sum` for `sum(price)`.
+    /// The aggregate's name if the whole expression is a call of a built-in aggregate without
+    /// DISTINCT, such as `sum` for `sum(price)`.
     pub aggregate: Option<String>,
     pub type_oid: pg_sys::Oid,
     pub type_mod: i32,
@@ -21,7 +23,8 @@ pub struct Expression {
     pub columns: Vec<i16>,
     /// The value changes only if one of the columns does.
     pub is_immutable: bool,
-    /// The enum casts and text constants through which renaming an enum label can affect the result.
+    /// The enum casts and text constants through which renaming an enum label can affect the
+    /// result.
     pub labels: Labels,
     /// The parse tree, which refers to objects by OID and therefore survives their renaming.
     tree: CString,
@@ -34,13 +37,15 @@ impl Expression {
             .unwrap_or_else(|| error::raise(error::not_an_expression(&qualified_name(table), sql)))
     }
 
-    /// Returns `None` if the text has further expressions, such as the ORDER BY of a window function.
+    /// Returns `None` if the text has further expressions, such as the ORDER BY of a window
+    /// function.
     pub fn resolve_single(sql: &str, table: &PgRelation) -> Option<Expression> {
         // On a line of its own, the parenthesis cannot be part of a comment in `sql`.
         let text = format!("SELECT ({sql}\n) FROM {} AS t", qualified_name(table));
         let text = CString::new(text).unwrap_or_default();
-        // SAFETY: PostgreSQL's own parse trees. The text is parsed into a list of statements, of which there must be one, and
-        // that is analyzed into a query. The query's target list is a list of TargetEntry, its only relation has number 1.
+        // SAFETY: PostgreSQL's own parse trees. The text is parsed into a list of statements, of
+        // which there must be one, and that is analyzed into a query. The query's target list is a
+        // list of TargetEntry, its only relation has number 1.
         unsafe {
             let mode = pg_sys::RawParseMode::RAW_PARSE_DEFAULT;
             let statements = pg_sys::raw_parser(text.as_ptr(), mode);
@@ -82,7 +87,8 @@ impl Expression {
         }
     }
 
-    /// Resolves a condition that a user passed. A syntax error reports the name `argument`, instead of a position in our own query.
+    /// Resolves a condition that a user passed. A syntax error reports the name `argument`, instead
+    /// of a position in our own query.
     pub fn of_condition(argument: &str, sql: &str, table: &PgRelation) -> Expression {
         attempt(|| Expression::resolve(sql, table)).unwrap_or_else(|failure| {
             if sql_error_code(&failure) != PgSqlErrorCode::ERRCODE_SYNTAX_ERROR {
@@ -92,11 +98,13 @@ impl Expression {
         })
     }
 
-    /// Checks for a subquery, an aggregate, a set-returning function, or a function that may read a table. Unlike
-    /// `is_immutable`, this accepts PostgreSQL's own stable functions, such as `now()`.
+    /// Checks for a subquery, an aggregate, a set-returning function, or a function that may read a
+    /// table. Unlike `is_immutable`, this accepts PostgreSQL's own stable functions, such as
+    /// `now()`.
     pub fn may_read_other_rows(&self) -> bool {
-        // SAFETY: nodeToString wrote the tree of an analyzed expression. expression_tree_walker visits only the children of
-        // its node, so it gets a list with that tree. The walker needs no context.
+        // SAFETY: nodeToString wrote the tree of an analyzed expression. expression_tree_walker
+        // visits only the children of its node, so it gets a list with that tree. The walker needs
+        // no context.
         unsafe {
             let node = pg_sys::stringToNode(self.tree.as_ptr());
             let list = pg_sys::lappend(std::ptr::null_mut(), node).cast();
@@ -106,7 +114,8 @@ impl Expression {
         }
     }
 
-    /// Writes the expression with the names that its objects have now. Raises an error for most dropped objects.
+    /// Writes the expression with the names that its objects have now. Raises an error for most
+    /// dropped objects.
     pub fn with_present_names(&self, table: pg_sys::Oid) -> String {
         // SAFETY: nodeToString wrote the tree of an analyzed expression.
         unsafe { deparse(pg_sys::stringToNode(self.tree.as_ptr()).cast(), table, true) }
@@ -127,9 +136,9 @@ impl Expression {
 
 /// Rewrites a stored expression so that a longer search path does not change its meaning.
 ///
-/// IS DISTINCT FROM, NULLIF and `CASE x WHEN` have no syntax for the schema of their `=`. They compare
-/// a citext column as text under our usual path, but would ignore case once `public` is in the path.
-/// A rollup's UPDATE would then disagree with its recount. Explicit casts prevent that.
+/// IS DISTINCT FROM, NULLIF and `CASE x WHEN` have no syntax for the schema of their `=`. They
+/// compare a citext column as text under our usual path, but would ignore case once `public` is in
+/// the path. A rollup's UPDATE would then disagree with its recount. Explicit casts prevent that.
 pub fn with_explicit_casts(sql: &str, table: &PgRelation) -> String {
     if !["DISTINCT FROM", "NULLIF", "CASE"]
         .iter()
@@ -146,7 +155,8 @@ pub fn with_explicit_casts(sql: &str, table: &PgRelation) -> String {
     }
 }
 
-/// Marks the implicit cast of `y` in `CASE x WHEN y` as explicit, so that it is printed. PostgreSQL already prints the implicit casts of other operands.
+/// Marks the implicit cast of `y` in `CASE x WHEN y` as explicit, so that it is printed. PostgreSQL
+/// already prints the implicit casts of other operands.
 #[pg_guard]
 unsafe extern "C-unwind" fn show_casts_after_when(
     node: *mut pg_sys::Node,
@@ -175,7 +185,8 @@ unsafe extern "C-unwind" fn show_casts_after_when(
 #[pg_guard]
 unsafe extern "C-unwind" fn leaves_row(node: *mut pg_sys::Node, context: *mut c_void) -> bool {
     use pg_sys::NodeTag::{T_Aggref, T_SubLink, T_WindowFunc};
-    // SAFETY: PostgreSQL passes NULL or a node of an analyzed expression. check_functions_in_node accepts any such node.
+    // SAFETY: PostgreSQL passes NULL or a node of an analyzed expression. check_functions_in_node
+    // accepts any such node.
     unsafe {
         !node.is_null()
             && (matches!((*node).type_, T_SubLink | T_Aggref | T_WindowFunc)
@@ -186,7 +197,8 @@ unsafe extern "C-unwind" fn leaves_row(node: *mut pg_sys::Node, context: *mut c_
 
 #[pg_guard]
 unsafe extern "C-unwind" fn may_read_tables(function: pg_sys::Oid, _context: *mut c_void) -> bool {
-    // SAFETY: a lookup in the catalog's cache, which raises an ordinary ERROR for an unknown function.
+    // SAFETY: a lookup in the catalog's cache, which raises an ordinary ERROR for an unknown
+    // function.
     !lookup::is_builtin(function) && unsafe { pg_sys::func_volatile(function) } as u8 != b'i'
 }
 
@@ -217,7 +229,8 @@ pub(in crate::pg) unsafe fn deparse(
 /// # Safety
 /// `node` is an analyzed expression.
 unsafe fn aggregate(node: *mut pg_sys::Node) -> Option<String> {
-    // SAFETY: the tag of a node tells its struct. get_func_name returns a NUL-terminated string for a function that exists.
+    // SAFETY: the tag of a node tells its struct. get_func_name returns a NUL-terminated string for
+    // a function that exists.
     unsafe {
         if (*node).type_ != pg_sys::NodeTag::T_Aggref {
             return None;

@@ -1,6 +1,9 @@
-//! Reads what PostgreSQL has parsed: statements for the event triggers, and the expressions that users write.
+//! Reads what PostgreSQL has parsed: statements for the event triggers, and the expressions that
+//! users write.
 //!
-//! [`ddl_command`] and [`trigger_command`] read DDL, and [`parser`] splits scripts into statements. [`expression`] and [`aggregate_call`] resolve a user's SQL. [`tree`] and [`constant`] inspect stored expressions, and [`view_inputs`], [`column_origin`] and [`clock`] the queries of views.
+//! [`ddl_command`] and [`trigger_command`] read DDL, and [`parser`] splits scripts into statements.
+//! [`expression`] and [`aggregate_call`] resolve a user's SQL. [`tree`] and [`constant`] inspect
+//! stored expressions, and [`view_inputs`], [`column_origin`] and [`clock`] the queries of views.
 
 pub mod aggregate_call;
 pub mod clock;

@@ -1,4 +1,5 @@
-//! Lets an expression over a table name that table, as in `comments.deleted_at IS NULL`, although its alias is `t`.
+//! Lets an expression over a table name that table, as in `comments.deleted_at IS NULL`, although
+//! its alias is `t`.
 
 use crate::error;
 use crate::pg::catalog::lookup::{RelationName, text};
@@ -45,7 +46,8 @@ unsafe extern "C-unwind" fn resolve(
 }
 
 unsafe fn column(state: *mut ParseState, reference: &ColumnRef) -> Option<*mut Node> {
-    // SAFETY: the fields are String nodes or a star. The namespace lists items, each with its range table entry.
+    // SAFETY: the fields are String nodes or a star. The namespace lists items, each with its range
+    // table entry.
     unsafe {
         let (mut outermost, mut levels) = (state, 0);
         while !(*outermost).parentParseState.is_null() {

@@ -45,7 +45,8 @@ unsafe fn read(tree: &str) -> *mut Node {
 /// # Safety
 /// `node` is an analyzed expression.
 unsafe fn term(node: *mut Node) -> ExpressionTerm {
-    // SAFETY: the tag of a node tells its struct, and the functions and operators of a stored tree exist.
+    // SAFETY: the tag of a node tells its struct, and the functions and operators of a stored tree
+    // exist.
     unsafe {
         pg_sys::check_stack_depth();
         let terms = |list| {
@@ -70,7 +71,8 @@ unsafe fn term(node: *mut Node) -> ExpressionTerm {
                 function if function.funcformat == pg_sys::CoercionForm::COERCE_EXPLICIT_CALL => {
                     call(pg_sys::get_func_name(function.funcid), function.args)
                 }
-                // Look through a cast only if it casts a number. A cast of a column can change its value.
+                // Look through a cast only if it casts a number. A cast of a column can change its
+                // value.
                 cast => match terms(cast.args).into_iter().next() {
                     Some(number @ ExpressionTerm::Number(_)) => number,
                     _ => ExpressionTerm::Other,
@@ -129,8 +131,8 @@ fn constant(constant: &pg_sys::Const) -> ExpressionTerm {
 /// # Safety
 /// `node` is an analyzed expression over one relation, whose number is 1.
 pub(in crate::pg) unsafe fn columns(node: *mut Node) -> Vec<i16> {
-    // SAFETY: as the caller says. Before planning, the list holds Var nodes only. Unlike `pull_varattnos`, this function
-    // accepts a subquery.
+    // SAFETY: as the caller says. Before planning, the list holds Var nodes only. Unlike
+    // `pull_varattnos`, this function accepts a subquery.
     let numbers = unsafe {
         let found = PgList::<pg_sys::Var>::from_pg(pg_sys::pull_vars_of_level(node, 0));
         found
@@ -150,8 +152,8 @@ pub struct Labels {
     pub texts: Vec<String>,
 }
 
-/// Collects the labels of an expression. Changes each cast of an enum so that PostgreSQL takes it for immutable: only
-/// renaming a label changes its result, and the event triggers see that.
+/// Collects the labels of an expression. Changes each cast of an enum so that PostgreSQL takes it
+/// for immutable: only renaming a label changes its result, and the event triggers see that.
 ///
 /// # Safety
 /// `node` is an analyzed expression that is neither printed nor run afterwards.

@@ -23,7 +23,8 @@ impl TriggerCommand {
     /// Resolves the table's name under the caller's search path, without a lock.
     pub fn of(event: &DdlEvent) -> Option<TriggerCommand> {
         let node = event.tree();
-        // SAFETY: the tag of a node tells its struct. DROP TRIGGER has one list of names, whose last is the trigger's.
+        // SAFETY: the tag of a node tells its struct. DROP TRIGGER has one list of names, whose
+        // last is the trigger's.
         unsafe {
             let (table, lock, switches) = match (*node).type_ {
                 NodeTag::T_AlterTableStmt => {

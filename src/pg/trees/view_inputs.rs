@@ -1,6 +1,8 @@
-//! Finds the columns on which the rows of a view depend, also through other views. Acquires no lock on any of them.
+//! Finds the columns on which the rows of a view depend, also through other views. Acquires no lock
+//! on any of them.
 //!
-//! `pg_depend` cannot tell: it lacks references to whole rows, and has the unused columns of a `SELECT *`.
+//! `pg_depend` cannot tell: it lacks references to whole rows, and has the unused columns of a
+//! `SELECT *`.
 
 use crate::pg::catalog::defaults;
 use crate::pg::catalog::{Column, columns, lookup, scan};
@@ -30,7 +32,8 @@ pub struct FilteredView {
     pub rows: ViewInputs,
     pub filter: ViewInputs,
     pub filter_relation: Oid,
-    /// The columns of `filter_relation`, in the order in which the EXISTS subquery's WHERE clause references them.
+    /// The columns of `filter_relation`, in the order in which the EXISTS subquery's WHERE clause
+    /// references them.
     pub filter_columns: Vec<i16>,
 }
 
@@ -42,7 +45,8 @@ impl ViewInputs {
         all
     }
 
-    /// Returns the names of the table's columns that are read, directly or through a parent table, or `None` if neither is read. Includes the columns from which a virtual column is computed.
+    /// Returns the names of the table's columns that are read, directly or through a parent table,
+    /// or `None` if neither is read. Includes the columns from which a virtual column is computed.
     pub fn columns_of(&self, table: Oid) -> Option<BTreeSet<String>> {
         let own = self.columns.get(&table).map(|numbers| {
             let is_read =
@@ -70,8 +74,8 @@ impl FilteredView {
     /// Returns `None` for a view of another form.
     pub fn read(view: Oid) -> Option<FilteredView> {
         let query = copy_of_query(view)?;
-        // SAFETY: the tag of a node tells its struct, and each analyzed SELECT has a join tree. The query is our own copy,
-        // which is only walked afterwards, and the walk accepts a NULL node.
+        // SAFETY: the tag of a node tells its struct, and each analyzed SELECT has a join tree. The
+        // query is our own copy, which is only walked afterwards, and the walk accepts a NULL node.
         unsafe {
             let condition = (*(*query).jointree).quals;
             is_a(condition, NodeTag::T_BoolExpr).then_some(())?;
@@ -112,27 +116,32 @@ fn copy_of_query(view: Oid) -> Option<*mut Query> {
     let text =
         CString::new(Snapshot::Latest.run(|| query::value::<Vec<u8>>(VIEW_QUERY, &[view.into()]))?)
             .ok()?;
-    // SAFETY: PostgreSQL wrote the action of the rule as a list of analyzed queries. Reading copies all strings.
+    // SAFETY: PostgreSQL wrote the action of the rule as a list of analyzed queries. Reading copies
+    // all strings.
     unsafe { PgList::<Query>::from_pg(pg_sys::stringToNode(text.as_ptr()).cast()).head() }
 }
 
 #[derive(Default)]
 struct InputSearch {
-    /// A stack with an element for each nested query, the innermost last. Each maps a range table index to the columns that are used from it.
+    /// A stack with an element for each nested query, the innermost last. Each maps a range table
+    /// index to the columns that are used from it.
     used: Vec<HashMap<usize, BTreeSet<i16>>>,
-    /// The views that are being searched. On PostgreSQL 15, each view has itself in its range table.
+    /// The views that are being searched. On PostgreSQL 15, each view has itself in its range
+    /// table.
     views: Vec<Oid>,
     found: ViewInputs,
 }
 
 impl InputSearch {
     /// # Safety
-    /// `query` is a part of a result of [`copy_of_query`]. The search empties its columns that are not `wanted`.
+    /// `query` is a part of a result of [`copy_of_query`]. The search empties its columns that are
+    /// not `wanted`.
     unsafe fn query(&mut self, query: *mut Query, wanted: &BTreeSet<i16>) {
         let level = self.used.len();
         self.used.push(HashMap::new());
-        // SAFETY: the lists of an analyzed query hold nodes of these types, and the kind of a range table entry says which
-        // of its fields are set. The walker gets the context that it expects.
+        // SAFETY: the lists of an analyzed query hold nodes of these types, and the kind of a range
+        // table entry says which of its fields are set. The walker gets the context that it
+        // expects.
         unsafe {
             pg_sys::check_stack_depth();
             let needs_all = wanted.contains(&WHOLE_ROW) || (*query).hasTargetSRFs;
@@ -150,7 +159,8 @@ impl InputSearch {
             pg_sys::query_tree_walker(query, Some(walker), context, flags as i32);
 
             let entries = PgList::<pg_sys::RangeTblEntry>::from_pg((*query).rtable);
-            // Go backwards, so that all uses of an entry are known when it is reached. Joins and lateral subqueries reference only earlier entries.
+            // Go backwards, so that all uses of an entry are known when it is reached. Joins and
+            // lateral subqueries reference only earlier entries.
             for (place, entry) in Vec::from_iter(entries.iter_ptr())
                 .into_iter()
                 .enumerate()
@@ -163,7 +173,8 @@ impl InputSearch {
                 match (*entry).rtekind {
                     RTEKind::RTE_RELATION => self.relation((*entry).relid, used),
                     RTEKind::RTE_SUBQUERY => self.query((*entry).subquery, &used),
-                    // Only a whole-row reference to a join needs expanding. Any other reference to it is a column merged by USING, which the join's condition already reads.
+                    // Only a whole-row reference to a join needs expanding. Any other reference to
+                    // it is a column merged by USING, which the join's condition already reads.
                     RTEKind::RTE_JOIN if used.contains(&WHOLE_ROW) => {
                         let (all, context) = ((*entry).joinaliasvars, std::ptr::from_mut(self));
                         pg_sys::expression_tree_walker(all.cast(), Some(walker), context.cast());
@@ -191,7 +202,8 @@ impl InputSearch {
         self.found.columns.entry(relation).or_default().extend(used);
     }
 
-    /// Marks a column as used. A system column such as `xmin` counts as the whole row, because it can change with any column.
+    /// Marks a column as used. A system column such as `xmin` counts as the whole row, because it
+    /// can change with any column.
     fn variable(&mut self, var: &pg_sys::Var) {
         if let Some(used) = self.used.iter_mut().nth_back(var.varlevelsup as usize) {
             let of_entry = used.entry(var.varno as usize).or_default();
@@ -200,7 +212,8 @@ impl InputSearch {
     }
 
     fn call(&mut self, function: Oid) {
-        // SAFETY: a lookup in the catalog's cache, which raises an ordinary ERROR for an unknown function.
+        // SAFETY: a lookup in the catalog's cache, which raises an ordinary ERROR for an unknown
+        // function.
         let is_immutable = || unsafe { pg_sys::func_volatile(function) as u8 == b'i' };
         self.found.is_opaque |= !lookup::is_builtin(function) && !is_immutable();
     }
@@ -209,8 +222,8 @@ impl InputSearch {
 /// Only PostgreSQL may call this: the guard turns an error into a jump past all callers in Rust.
 #[pg_guard]
 unsafe extern "C-unwind" fn walker(node: *mut Node, context: *mut c_void) -> bool {
-    // SAFETY: the context is an `InputSearch`, and the node is NULL or a part of its innermost query. PostgreSQL's walker
-    // of expressions does not enter a `Query`.
+    // SAFETY: the context is an `InputSearch`, and the node is NULL or a part of its innermost
+    // query. PostgreSQL's walker of expressions does not enter a `Query`.
     unsafe {
         let search = &mut *context.cast::<InputSearch>();
         match node.as_ref().map(|node| node.type_) {

@@ -1,9 +1,12 @@
-//! Skips the calls that destructors make to PostgreSQL while the thread unwinds. The abort releases all of this.
+//! Skips the calls that destructors make to PostgreSQL while the thread unwinds. The abort releases
+//! all of this.
 //!
-//! An ERROR can leave another resource owner or SPI connection current, as a wait for a sequence does. Closing a relation
-//! then raises a second ERROR, and a panic in a destructor aborts the backend.
+//! An ERROR can leave another resource owner or SPI connection current, as a wait for a sequence
+//! does. Closing a relation then raises a second ERROR, and a panic in a destructor aborts the
+//! backend.
 //!
-//! This is needed until pgrx skips these calls itself. The test is `a_cancelled_wait_of_an_engine_ends_its_statement_only`.
+//! This is needed until pgrx skips these calls itself. The test is
+//! `a_cancelled_wait_of_an_engine_ends_its_statement_only`.
 
 use pgrx::pg_sys::{self, LOCKMODE, Portal, Relation, TupleDesc};
 use std::ffi::{c_int, c_void};
@@ -22,7 +25,8 @@ macro_rules! skipped_while_unwinding {
                 if std::thread::panicking() {
                     return $($skipped)?;
                 }
-                // SAFETY: the caller meant to call this function. An ERROR may jump over this frame, which owns nothing.
+                // SAFETY: the caller meant to call this function. An ERROR may jump over this
+                // frame, which owns nothing.
                 unsafe { real($($argument),*) }
             }
         };

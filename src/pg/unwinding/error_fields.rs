@@ -1,10 +1,11 @@
-//! Keeps all fields of an ERROR that passes through pgrx: a SQLSTATE of the application's own, the names of constraint,
-//! table and column, and the context.
+//! Keeps all fields of an ERROR that passes through pgrx: a SQLSTATE of the application's own, the
+//! names of constraint, table and column, and the context.
 //!
-//! pgrx keeps the name of the C function that raised the error. So the fields travel packed into that name, and stay with
-//! their error when a subtransaction catches it and raises it later.
+//! pgrx keeps the name of the C function that raised the error. So the fields travel packed into
+//! that name, and stay with their error when a subtransaction catches it and raises it later.
 //!
-//! pgrx 0.19 keeps the fields, but needs Rust 1.96. With it, this file can be removed once [`row_detail`] is called elsewhere. The test is `an_error_passes_through_each_engine_unchanged`.
+//! pgrx 0.19 keeps the fields, but needs Rust 1.96. With it, this file can be removed once
+//! [`row_detail`] is called elsewhere. The test is `an_error_passes_through_each_engine_unchanged`.
 
 use super::row_detail;
 use percent_encoding::{AsciiSet, CONTROLS, percent_decode, percent_encode};
@@ -27,13 +28,16 @@ unsafe extern "C-unwind" {
     fn err_generic_string(field: c_int, text: *const c_char) -> c_int;
 }
 
-/// Begins a packed name, and each field in it. A field is the letter that it has in PostgreSQL's protocol, and its text.
+/// Begins a packed name, and each field in it. A field is the letter that it has in PostgreSQL's
+/// protocol, and its text.
 const SEPARATOR: u8 = b'|';
 /// pgrx would replace bytes that are not UTF-8. Percent-encoding leaves none.
 const ESCAPED: &AsciiSet = &CONTROLS.add(b'%').add(SEPARATOR);
 
 fn pack(error: &mut ErrorData) -> CString {
-    // Remove a detail such as "Failing row contains …" that was printed with the owner's privileges, or pgrx would send it to the client. `unpack` restores it if the client may read the table.
+    // Remove a detail such as "Failing row contains …" that was printed with the owner's
+    // privileges, or pgrx would send it to the client. `unpack` restores it if the client may read
+    // the table.
     let row = if row_detail::is_printed_as_owner(error) {
         std::mem::take(&mut error.detail)
     } else {
@@ -53,7 +57,8 @@ fn pack(error: &mut ErrorData) -> CString {
         ('c', error.column_name),
         ('d', error.datatype_name),
         ('n', error.constraint_name),
-        // Our own letter for a detail that shows a row. It must follow the schema and the table, which `unpack` needs to decide whether the client may see it.
+        // Our own letter for a detail that shows a row. It must follow the schema and the table,
+        // which `unpack` needs to decide whether the client may see it.
         ('r', row),
     ];
 
@@ -79,8 +84,9 @@ unsafe fn unpack(packed: &[u8]) -> *const c_char {
     for (letter, text) in fields.filter_map(<[u8]>::split_first) {
         let value = CString::new(Vec::from_iter(percent_decode(text))).unwrap_or_default();
         let text = value.as_ptr();
-        // SAFETY: each function copies the text. `err_generic_string` knows the five letters that are left. The catalog can
-        // be read: a constraint fails with no buffer locked, since PostgreSQL reads the catalog itself to print the row.
+        // SAFETY: each function copies the text. `err_generic_string` knows the five letters that
+        // are left. The catalog can be read: a constraint fails with no buffer locked, since
+        // PostgreSQL reads the catalog itself to print the row.
         unsafe {
             match letter {
                 b'C' => errcode(value.to_string_lossy().parse().unwrap_or_default()),
@@ -124,12 +130,14 @@ unsafe extern "C-unwind" fn copy_error_data() -> *mut ErrorData {
 /// pgrx calls this to raise an error or to send a message.
 #[unsafe(export_name = "__wrap_errfinish")]
 unsafe extern "C-unwind" fn finish(file: *const c_char, line: c_int, mut function: *const c_char) {
-    // SAFETY: the name is NULL or NUL-terminated. Only an ERROR has a packed one, and each handler of an ERROR restores
-    // `error_context_stack`. The ERROR jumps over this frame, which owns nothing.
+    // SAFETY: the name is NULL or NUL-terminated. Only an ERROR has a packed one, and each handler
+    // of an ERROR restores `error_context_stack`. The ERROR jumps over this frame, which owns
+    // nothing.
     unsafe {
         if !function.is_null() && *function.cast::<u8>() == SEPARATOR {
             function = unpack(CStr::from_ptr(function).to_bytes());
-            // Skip the context callbacks. The restored CONTEXT is complete, and they would repeat lines.
+            // Skip the context callbacks. The restored CONTEXT is complete, and they would repeat
+            // lines.
             pg_sys::error_context_stack = null_mut();
         }
         __real_errfinish(file, line, function);

@@ -1,4 +1,6 @@
-//! Frees plans and memory contexts that outlive transactions, and that no abort would free. Calling PostgreSQL is unsafe while an ERROR unwinds the thread, so they are then queued for a later call.
+//! Frees plans and memory contexts that outlive transactions, and that no abort would free. Calling
+//! PostgreSQL is unsafe while an ERROR unwinds the thread, so they are then queued for a later
+//! call.
 
 use pgrx::pg_sys;
 use std::cell::RefCell;
@@ -13,13 +15,15 @@ backend_state! {
 }
 
 /// # Safety
-/// The plan is kept, or the memory is a child of `TopMemoryContext`. Nothing uses or frees it from now on.
+/// The plan is kept, or the memory is a child of `TopMemoryContext`. Nothing uses or frees it from
+/// now on.
 pub unsafe fn free(garbage: Garbage) {
     WAITING.with_borrow_mut(|waiting| waiting.push(garbage));
     collect();
 }
 
-/// Frees what is waiting. Code that allocates such memory calls this first, so that a series of errors piles nothing up.
+/// Frees what is waiting. Code that allocates such memory calls this first, so that a series of
+/// errors piles nothing up.
 pub fn collect() {
     if std::thread::panicking() {
         return;

@@ -1,9 +1,10 @@
 //! Hides the row in an error's DETAIL from a client that may not read it.
 //!
-//! PostgreSQL prints the failing row or key of a violated constraint according to the privileges of the current role. In a feature's
-//! statement, that role is the table's owner.
+//! PostgreSQL prints the failing row or key of a violated constraint according to the privileges of
+//! the current role. In a feature's statement, that role is the table's owner.
 //!
-//! This is needed until PostgreSQL decides by the session's role. The test is `a_violated_constraint_shows_an_engines_row_only_to_its_readers`.
+//! This is needed until PostgreSQL decides by the session's role. The test is
+//! `a_violated_constraint_shows_an_engines_row_only_to_its_readers`.
 
 use crate::pg::catalog::{self, lookup};
 use crate::pg::unguarded;
@@ -16,8 +17,9 @@ use std::ffi::CStr;
 /// The bits of an error code that hold its class.
 const CLASS: i32 = 0xfff;
 
-/// Checks whether PostgreSQL has printed a row into an error under [`crate::pg::role_switch`]. The error was just caught, so
-/// the role is still that of its statement. The detail of a RAISE is the application's own choice.
+/// Checks whether PostgreSQL has printed a row into an error under [`crate::pg::role_switch`]. The
+/// error was just caught, so the role is still that of its statement. The detail of a RAISE is the
+/// application's own choice.
 pub fn is_printed_as_owner(error: &ErrorData) -> bool {
     let is_violation = error.sqlerrcode & CLASS == ERRCODE_INTEGRITY_CONSTRAINT_VIOLATION as i32
         && !error.table_name.is_null()
@@ -30,7 +32,8 @@ pub fn is_printed_as_owner(error: &ErrorData) -> bool {
         }
 }
 
-/// Checks whether the session's role may read all rows of a table. Only a superuser passes if the table is unknown.
+/// Checks whether the session's role may read all rows of a table. Only a superuser passes if the
+/// table is unknown.
 pub fn may_client_read(schema: &CStr, table: &CStr) -> bool {
     // SAFETY: reads a variable that is set before the session's first statement.
     let client = unsafe { unguarded::GetOuterUserId() };
@@ -38,19 +41,22 @@ pub fn may_client_read(schema: &CStr, table: &CStr) -> bool {
         // SAFETY: any OID is acceptable.
         return unsafe { pg_sys::superuser_arg(client) };
     };
-    // SAFETY: reads backend state. The search for ancestors takes a snapshot, which parallel mode forbids.
+    // SAFETY: reads backend state. The search for ancestors takes a snapshot, which parallel mode
+    // forbids.
     if unsafe { pg_sys::IsInParallelMode() } {
         return reads_all_rows(client, table);
     }
-    // Check the ancestors too. The error reports the partition, but privileges are usually granted on the partitioned table.
+    // Check the ancestors too. The error reports the partition, but privileges are usually granted
+    // on the partitioned table.
     let mut tables = [table].into_iter().chain(lookup::ancestors(table));
     tables.any(|table| reads_all_rows(client, table))
 }
 
 fn reads_all_rows(role: Oid, table: Oid) -> bool {
     let (mut user, mut flags) = (pg_sys::InvalidOid, 0);
-    // SAFETY: both checks only read the catalog. check_enable_rls would ignore forced policies under the flag, which a foreign
-    // key's action around the feature can have set. After an ERROR the abort restores the flags.
+    // SAFETY: both checks only read the catalog. check_enable_rls would ignore forced policies
+    // under the flag, which a foreign key's action around the feature can have set. After an ERROR
+    // the abort restores the flags.
     unsafe {
         unguarded::GetUserIdAndSecContext(&mut user, &mut flags);
         unguarded::SetUserIdAndSecContext(user, flags & !(pg_sys::SECURITY_NOFORCE_RLS as i32));
