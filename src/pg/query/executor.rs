@@ -121,8 +121,9 @@ impl Connection {
     }
 }
 
-/// As [`crate::pg::query::execute`], but the statement sees every commit so far. Under REPEATABLE
-/// READ it would otherwise miss the rows that were committed while its caller waited for a lock.
+/// Runs a statement that writes or locks, under a snapshot that shows every commit so far. Under
+/// REPEATABLE READ it would otherwise miss the rows that were committed while its caller waited for
+/// a lock.
 pub fn execute_on_latest(sql: &str, arguments: &[DatumWithOid]) -> usize {
     let _path = context::apply(&[SAFE_SEARCH_PATH]);
     connect(|connection| connection.execute_unpinned_on_latest(sql, arguments))

@@ -1,7 +1,8 @@
 //! Runs SQL. Code outside `src/pg/` has no other way to do so.
 //!
 //! ```ignore
-//! let owner = query::value::<Oid>("SELECT relowner FROM pg_class WHERE oid = $1", &[table.into()]);
+//! let sql = "SELECT relowner FROM pg_class WHERE oid = $1";
+//! let owner = query::value::<Oid>(sql, &[table.into()]);
 //! query::execute(&format!("DELETE FROM {table}"), &[]);
 //! ```
 //!

@@ -105,8 +105,9 @@ impl MeasuredColumn {
         count.unwrap_or_default() as usize
     }
 
-    /// Checks the depth of a document, and the digits of all its numbers: `1e100000` is stored in a
-    /// few bytes.
+    /// Checks that a `jsonb` has at most `levels` levels of nesting, and that its numbers print as
+    /// at most `digits` characters in total. Its size would not show that: `1e100000` is stored in
+    /// a few bytes.
     pub fn is_document_within(self, row: &TriggerTuple, levels: usize, digits: usize) -> bool {
         let Some(document) = self.value(row, TypeFamily::Jsonb) else {
             return true;

@@ -8,7 +8,8 @@ pub enum LockTarget {
     /// One hash bucket of the keys that have no row in this table. [`super::key_lock`] falls back
     /// to it until ALTER EXTENSION UPDATE has created the index that it normally uses.
     Orphans(pg_sys::Oid, u32),
-    /// A key of this table, by its hash. Keeps two sessions from inserting that key at once.
+    /// One row of this table, by the hash of its key, or a whole sequence. Sessions queue for this
+    /// lock before they write it.
     Row(pg_sys::Oid, u32),
     /// Lets one transaction at a time write the `pg_depend` row of an internal table, such as
     /// `<log>_seal`.

@@ -72,9 +72,9 @@ pub fn lock_and_read<T>(tables: &[Oid], work: impl FnOnce() -> T) -> T {
     }
 }
 
-/// As [`lock_and_read`], but all queries of `work` share one snapshot, which also shows the writes
-/// of the calling statement. Otherwise a row that moves between two tables could appear twice or
-/// never.
+/// Locks the tables and runs `work`, which only reads. All its queries share one snapshot, which
+/// also shows the writes of the calling statement. Otherwise a row that moves between two tables
+/// could appear twice or never.
 pub fn lock_and_read_consistently<T>(tables: &[Oid], work: impl FnOnce() -> T) -> T {
     let mode = if snapshot::has_written() {
         // The new snapshot must be younger than a migration that these locks wait for.
