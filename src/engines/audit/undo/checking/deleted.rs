@@ -8,14 +8,11 @@
 //! unreliable.
 
 use super::live_rows;
-use crate::engines::audit::reading::key::KeyReader;
 use crate::engines::audit::recording::operation::Operation;
 use crate::engines::audit::undo::planning::write::UndoWrite;
 use crate::engines::audit::undo::reading::entries::{self, LoggedTransaction};
 use crate::engines::audit::undo::reading::later_entries::LaterEntries;
 use crate::engines::audit::undo::reading::packed_row::PackedRow;
-use crate::pg::catalog;
-use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::pg_sys::Oid;
 use std::collections::{HashMap, HashSet};
 
@@ -87,8 +84,8 @@ fn deleted_keys(later: &LaterEntries, missing: HashSet<String>) -> HashSet<Strin
     let mut pending = missing;
     while !pending.is_empty() {
         let keys = std::mem::take(&mut pending);
-        let ids = record_ids(target.table.oid, &keys);
-        entries::each_of_rows(later.layout, table, &ids, Some(later.first), &mut |entry| {
+        let since = Some(later.first);
+        entries::each_of_rows(later.layout, table, &keys, since, &mut |entry| {
             let moment = entry.moment.unwrap_or(later.first);
             let images = table.change_with_current_names([entry.old, entry.new], moment);
             let [old, new] = images.map(|image| target.key_of(&image.unwrap_or_default()));
@@ -118,15 +115,6 @@ fn deleted_keys(later: &LaterEntries, missing: HashSet<String>) -> HashSet<Strin
         live.push(target.key_text(new_keys[index]))
     });
     &with_former_keys(deleted, &former_keys) - &with_former_keys(live, &former_keys)
-}
-
-/// Converts keys from their JSON spelling to that of the log's column `record_id`, which differs
-/// for types such as `timestamptz`. If that fails, as for an array key, they are returned
-/// unchanged. The DELETE is then not found, and the row remains a conflict.
-fn record_ids(table: Oid, keys: &HashSet<String>) -> HashSet<String> {
-    let reader = KeyReader::of(&catalog::open(table));
-    let read = || keys.iter().flat_map(|key| reader.read(key).ids).collect();
-    attempt_unless_locked(read).unwrap_or_else(|_| keys.clone())
 }
 
 /// Returns the keys, and every key from which a chain of key changes leads to one of them.

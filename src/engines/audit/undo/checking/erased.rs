@@ -230,10 +230,11 @@ fn read_deleted_rows(
     if let Some(index) = index
         && !deleted.is_empty()
     {
-        for entry in entries::deletions(layout, deleted.keys().cloned().collect()) {
+        let ids = entries::record_ids(table, &deleted.keys().cloned().collect());
+        for entry in entries::deletions(layout, ids.keys().cloned().collect()) {
             if table_index_of_entry(tables, &entry.origin) == Some(index)
                 && !tables[index].timeline().has_former_key(entry.moment)
-                && let Some(one) = entry.key.and_then(|id| deleted.get_mut(&id))
+                && let Some(one) = entry.key.and_then(|id| deleted.get_mut(ids.get(&id)?))
             {
                 one.is_lost = entry.old.is_none();
                 let moment = tables[index].timeline().date(&layout.log, entry.moment);

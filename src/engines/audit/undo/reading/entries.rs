@@ -8,6 +8,7 @@
 use super::packed_row::PackedRow;
 use crate::engines::audit::log::{KeyType, OpenLog};
 use crate::engines::audit::reading::entry::{EntryOrigin, LogEntry, timestamp};
+use crate::engines::audit::reading::key::KeyReader;
 use crate::engines::audit::reading::layout::{EntryLayout, IS, NEW, OLD, of_log};
 use crate::engines::audit::reading::scope::ListedTable;
 use crate::engines::audit::recording::operation::Operation;
@@ -18,9 +19,11 @@ use crate::pg::catalog;
 use crate::pg::context::with_standard_sql;
 use crate::pg::limited::{MB, require_free_memory};
 use crate::pg::query::{self, Unpinned};
+use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use crate::pg::utf8::Utf8;
 use crate::text::template;
 use pgrx::datum::DatumWithOid;
+use pgrx::pg_sys::Oid;
 use std::collections::{HashMap, HashSet};
 
 pub type UndoEntry = LogEntry<PackedRow>;
@@ -249,6 +252,24 @@ fn require_memory(layout: &EntryLayout, entry: &str) {
     require_free_memory(bytes as usize);
 }
 
+/// Maps each text that the log's column `record_id` may have for one of the primary `keys` to that
+/// key. `keys` are spelled as in an image, which differs for types such as `timestamptz`. If they
+/// cannot be converted, as for an array key, each maps only to itself.
+pub fn record_ids(table: Oid, keys: &HashSet<String>) -> HashMap<String, String> {
+    let convert = || {
+        let reader = KeyReader::of(&catalog::open(table));
+        let mut ids = HashMap::new();
+        for key in keys {
+            ids.extend(reader.read(key).ids.into_iter().map(|id| (id, key.clone())));
+        }
+        ids
+    };
+
+    let mut ids = attempt_unless_locked(convert).unwrap_or_default();
+    ids.extend(keys.iter().map(|key| (key.clone(), key.clone())));
+    ids
+}
+
 /// Returns the DELETE entries whose row key is in `ids`, oldest first. They can be of any table.
 pub fn deletions(layout: &EntryLayout, ids: Vec<String>) -> Vec<UndoEntry> {
     let as_owner = layout.log.owner_switch();
@@ -290,9 +311,9 @@ pub fn each_of_rows(
     };
 
     let sql = layout.sql(&OF_ROWS.replace("<had_key>", had_key)) + &layout.is_named(&table.aliases);
-    let keys: Vec<_> = keys.iter().cloned().collect();
+    let ids: Vec<_> = record_ids(table.oid, keys).into_keys().collect();
     layout.log.owner_switch().run(|| {
-        query::for_each(&sql, &[keys.into(), timestamp(since).into()], |row| {
+        query::for_each(&sql, &[ids.into(), timestamp(since).into()], |row| {
             let entry = LogEntry::read(layout, row, PackedRow::parse);
             if entry.origin.among(&table.aliases).is_some() {
                 take(entry);

@@ -1,0 +1,23 @@
+-- modules: none
+-- The log spells a timestamptz key differently in record_id and in the JSON of a row. An undo must
+-- still find the later changes and the erasure of such a row.
+CREATE TABLE shifts (at timestamptz PRIMARY KEY, lead_id int, lead_name text, room text);
+CREATE TABLE tasks (id int PRIMARY KEY, shift timestamptz REFERENCES shifts);
+INSERT INTO shifts VALUES ('2030-01-01 08:00Z', 1, 'Ada', 'A'), ('2030-01-02 08:00Z', 1, 'Ada', 'A');
+INSERT INTO tasks VALUES (1, '2030-01-01 08:00Z'), (2, '2030-01-02 08:00Z');
+SELECT community_core.audit_tables();
+
+SET community_core.audit_context = 'edit';
+UPDATE shifts SET lead_id = 2, room = 'B' WHERE at = '2030-01-01 08:00Z';
+SET community_core.audit_context = 'clear';
+DELETE FROM tasks;
+RESET community_core.audit_context;
+UPDATE shifts SET lead_name = 'Bob' WHERE at = '2030-01-01 08:00Z';
+DELETE FROM shifts WHERE at = '2030-01-02 08:00Z';
+SELECT community_core.erase_audit_record('shifts', '2030-01-02 08:00Z');
+
+SELECT community_core.undo_changes('shifts', context => 'edit', keep_later => '{shifts.lead_id, shifts.lead_name}');
+SELECT test.equal((SELECT (lead_id, lead_name, room)::text FROM shifts), '(2,Bob,A)', 'both kept columns stay');
+
+SELECT community_core.undo_changes('tasks', context => 'clear');
+SELECT test.equal(ARRAY(SELECT id FROM tasks), '{1}', 'the task of the erased shift is excluded');
