@@ -401,7 +401,7 @@ pub fn forget(engines: &[&'static Engine], target: &Table) -> i64 {
 
 /// Stores a rule for each feature that has triggers but no row in `community_state.rule`, as after
 /// an upgrade from an earlier release or the restore of a schema-only dump.
-pub fn remember_existing(engines: &[&'static Engine]) {
+pub fn store_missing_rules(engines: &[&'static Engine]) {
     let known: HashSet<RuleKey> = stored_rules::all()
         .into_iter()
         .map(|rule| rule.key)

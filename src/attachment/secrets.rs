@@ -93,7 +93,7 @@ pub fn table_looks_secret(table: &Table) -> bool {
 /// Returns the suspects to list as accepted in a trigger argument: all of them, or none on a
 /// module's table, whose trigger arguments must stay as the module defines them.
 pub fn to_accept(table: &Table, mut suspects: Vec<String>) -> Vec<String> {
-    if !suspects.is_empty() && module_tables::has(&table.name) {
+    if !suspects.is_empty() && module_tables::contains(&table.name) {
         suspects.clear();
     }
     suspects

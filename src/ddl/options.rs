@@ -42,7 +42,7 @@ fn set_option(relation: Option<Regclass>, name: Option<&str>, value: Option<&str
 
     // Do not lock the table first for `module_access`. The installer applies that option, and
     // acquires all its locks together.
-    if name == MODULE_ACCESS.name && adopted::takes_access(relation.oid()) {
+    if name == MODULE_ACCESS.name && adopted::accepts_module_access(relation.oid()) {
         return adopted::set_access(relation.oid(), value);
     }
     letting_others_pass(|| lock_and_set(&relation, name, value));
@@ -62,7 +62,7 @@ fn lock_and_set(relation: &Regclass, name: &str, value: Option<&str>) {
         let is_of_logs = log::options::OPTIONS
             .iter()
             .any(|option| option.name == name);
-        let log = log::find::of_recorded(relation.oid());
+        let log = log::find::log_name_of(relation.oid());
         let relation = qualified_name(&relation.open());
         let known: Vec<_> = options.iter().map(|option| option.name).collect();
 

@@ -82,7 +82,7 @@ static NEW_RULES: DailyCheck = DailyCheck {
         Table::named(&name).into_iter().collect()
     },
     run: |table| {
-        lost_rules::remember_existing(&all());
+        lost_rules::store_missing_rules(&all());
         NEW_RULES.store_finding(table, &());
     },
 };
@@ -101,8 +101,8 @@ pub fn follow_renames(renamed: Vec<[Table; 2]>) {
 }
 
 /// Returns true if a relation with this name and these columns looks like one that a feature
-/// creates, such as a retention log. It creates nothing.
-pub fn create(name: &str, columns: &[String]) -> bool {
+/// creates, such as a retention log.
+pub fn looks_like_feature_relation(name: &str, columns: &[String]) -> bool {
     let mut patterns = all().into_iter().flat_map(|engine| engine.creates);
     patterns.any(|pattern| pattern.fits(name, columns))
 }

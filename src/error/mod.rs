@@ -124,7 +124,7 @@ errors! {
     endless_changes(table: &str) ERRCODE_STATEMENT_TOO_COMPLEX,
         "the changes to {table} keep causing further changes to it",
         "Remove the cycle from its rows or from its triggers.";
-    altered_with_held_rows(table: &str) ERRCODE_OBJECT_IN_USE,
+    altered_with_buffered_rows(table: &str) ERRCODE_OBJECT_IN_USE,
         "a column of {table} was altered while changes to its rows waited for the commit",
         "Write the rows and alter the table in separate transactions.";
     written_too_late(table: &str) ERRCODE_INVALID_TRANSACTION_TERMINATION,

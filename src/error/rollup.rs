@@ -46,10 +46,10 @@ errors! {
     several_keys(found: usize, child: &str, parent: &str, choices: &str) ERRCODE_INVALID_FOREIGN_KEY,
         "{child} has {found} matching foreign keys to {parent}, not one",
         "Choose one with {choices}.";
-    figure_missing(column: &str, parent: &str, definition: &str) ERRCODE_UNDEFINED_COLUMN,
+    column_not_added(column: &str, parent: &str, definition: &str) ERRCODE_UNDEFINED_COLUMN,
         "column \"{column}\" of table {parent} does not exist, and a rollup does not add its column",
         "ALTER TABLE {parent} ADD COLUMN {definition}";
-    figure_misspelled(column: &str, parent: &str, stored: &str) ERRCODE_UNDEFINED_COLUMN,
+    column_misspelled(column: &str, parent: &str, stored: &str) ERRCODE_UNDEFINED_COLUMN,
         "column \"{column}\" of table {parent} does not exist",
         "Pass {stored} as the argument \"column\", with its capitals and without double quotes.";
     rounded_average(rollup: &str, parent: &str, quoted: &str) ERRCODE_WARNING,
@@ -79,7 +79,7 @@ errors! {
     blocking_foreign_key(constraint: &str, rollup: &str, table: &str) ERRCODE_WARNING,
         "foreign key {constraint} on the rollup {rollup} can refuse a delete from {table}, or delete the parent with it",
         "Give the foreign key ON DELETE SET NULL.";
-    unique_figure(index: &str, rollup: &str) ERRCODE_WARNING,
+    unique_column(index: &str, rollup: &str) ERRCODE_WARNING,
         "unique index {index} has the rollup {rollup}, so each change locks the parent FOR UPDATE and can deadlock with a new child",
         "Replace it by an index that is not unique.";
     whole_row_save(parent: &str, index: &str, child: &str, constraint: &str) ERRCODE_WARNING,

@@ -55,7 +55,7 @@ fn module_table(table: Oid) -> Option<RelationName> {
 
 /// Checks whether `module_access` can be set on the table. That includes a module's table without
 /// added columns, because a migration may set the option before it adds one.
-pub fn takes_access(table: Oid) -> bool {
+pub fn accepts_module_access(table: Oid) -> bool {
     module_table(table).is_some()
 }
 

@@ -266,7 +266,7 @@ fn migrate_modules() -> TableIterator<
     // Plan each schema in a subtransaction, so that an error in one does not stop the others.
     let upgrades = as_state_owner(|| {
         state::create();
-        state::follow_modules();
+        state::update_access();
         migration::require_updated_extension();
         let plan = |schema: String| {
             let upgrade = attempt_unless_locked(|| Upgrade::plan(&schema));
@@ -297,7 +297,7 @@ fn migrate_modules() -> TableIterator<
         if is_before_0_5_0 {
             compat::migrate_to_0_5_0();
         }
-        lost_rules::remember_existing(&engines::all());
+        lost_rules::store_missing_rules(&engines::all());
         TableIterator::new(rows)
     })
 }

@@ -102,7 +102,7 @@ pub fn record(module: &Module, schema: &str, parts: usize, adopted: &[String]) {
             module.fingerprint(parts).into(),
         ],
     );
-    state::follow_modules();
+    state::update_access();
 }
 
 /// Checks whether the schema was last installed or upgraded by this version of the extension, from

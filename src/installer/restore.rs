@@ -85,7 +85,9 @@ fn revoke_if_ours(object: RestoredObject) {
         // A dump creates its schemas before the extension, so no event trigger has seen this
         // schema. Revoke its default privileges now.
         revoke_default_privileges(SCHEMA, object.namespace);
-    } else if !engines::create(name, &object.columns) && !recognition::defines(schema, name) {
+    } else if !engines::looks_like_feature_relation(name, &object.columns)
+        && !recognition::defines(schema, name)
+    {
         return UNRECOGNIZED.with_borrow_mut(|all| all.push(object));
     }
     revoke_default_privileges(&object.kind, object.oid);

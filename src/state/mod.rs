@@ -96,7 +96,7 @@ pub fn take_over() {
 
 /// Lets `pg_database_owner` read the schema if `community_state.module` is empty. Otherwise revokes
 /// that access and enables row-level security. Must run within `as_state_owner`.
-pub fn follow_modules() {
+pub fn update_access() {
     if has_table("module") {
         let statements = query::values::<String>(include_str!("open.sql"), &[]);
         statements.iter().for_each(|one| query::execute_ddl(one));

@@ -25,7 +25,7 @@ fn module(table: &RelationName, may_be_removed: bool) -> Option<String> {
 
 /// Checks whether the table belongs to a module, even one that `remove_module()` has removed while
 /// keeping its tables.
-pub fn has(table: &RelationName) -> bool {
+pub fn contains(table: &RelationName) -> bool {
     module(table, true).is_some()
 }
 

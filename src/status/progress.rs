@@ -43,7 +43,7 @@ pub fn exists() -> bool {
 /// tasks are not listed.
 pub fn list(tasks: Vec<String>, is_complete: bool) -> HashMap<String, Tries> {
     crate::state::create_progress();
-    crate::state::follow_modules();
+    crate::state::update_access();
     write(
         "WITH gone AS (DELETE FROM community_state.maintenance_progress WHERE $2 AND task <> ALL ($1)
                        -- Another owner's validation goes on at its place.

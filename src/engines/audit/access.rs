@@ -75,7 +75,7 @@ pub fn auditable(log: Option<Regclass>, work: &str) -> Vec<Oid> {
 /// Detects an audited table that was passed instead of its log. The ownership check is skipped for
 /// it, so that an auditor gets the error that reports the log's name, not a permission error.
 fn is_audited_table_but_no_log(table: Oid) -> bool {
-    Log::look_up(table).is_err() && find::of_recorded(table).is_some()
+    Log::look_up(table).is_err() && find::log_name_of(table).is_some()
 }
 
 fn owner_name(log: Oid) -> String {

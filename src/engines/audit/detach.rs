@@ -30,7 +30,7 @@ pub fn stop_recording(table: Oid) {
         error::raise(error::audit::not_recorded(&table_name(table)))
     };
     setup::note_stop(&catalog::open(table), &found, Some(found.privacy()));
-    gap::quietly(|| store::remove(table, &found));
+    gap::without_notes(|| store::remove(table, &found));
 }
 
 /// Turns a log back into an ordinary table, or raises an error if audited tables still write to it.

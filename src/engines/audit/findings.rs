@@ -70,7 +70,7 @@ pub fn recordings() -> Vec<Finding> {
         for table in
             tables.filter(|one| !store::has::<Recording>(one.oid) && !one.has_parent_table())
         {
-            let privacy = match names::last_switch(&notes, &table).map(|note| &note.event) {
+            let privacy = match names::last_start_or_stop(&notes, &table).map(|note| &note.event) {
                 Some(NoteEvent::RecordingStarted { .. }) => None,
                 Some(NoteEvent::Gap { privacy, .. }) => privacy.as_ref(),
                 _ => continue,

@@ -133,7 +133,7 @@ fn unfit_side_table(
         let columns = description
             .of_kind(ObjectKind::Column)
             .filter(|(key, _)| key.relation == *name);
-        engines::create(
+        engines::looks_like_feature_relation(
             name,
             &columns.map(|(key, _)| key.name.clone()).collect::<Vec<_>>(),
         )

@@ -272,6 +272,6 @@ pub fn install_chosen(words: &[String]) {
         for (module, part) in chosen {
             install(module, module.name, part);
         }
-        as_state_owner(state::follow_modules);
+        as_state_owner(state::update_access);
     }
 }

@@ -196,7 +196,7 @@ pub fn upgrade() {
 
     as_state_owner(state::create);
     let mut upgrades = as_state_owner(|| {
-        state::follow_modules();
+        state::update_access();
         registry::schemas()
             .iter()
             .map(|schema| Upgrade::plan(schema))
@@ -219,7 +219,7 @@ pub fn upgrade() {
         if had_wider_defaults {
             engines::person::compat::warn_of_narrower_defaults();
         }
-        lost_rules::remember_existing(&engines::all());
+        lost_rules::store_missing_rules(&engines::all());
     });
 
     let late_locks = indexes.iter().flat_map(|of_module| &of_module.locks);

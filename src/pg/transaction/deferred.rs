@@ -5,7 +5,7 @@
 //! While work waits, an event of the constraint trigger on `community_core.deferred_work` is
 //! queued. An event on the application's table would forbid ALTER TABLE. The event has no row, so
 //! the table stays empty and writers need no privilege on it. Each firing first queues the next
-//! event, unless [`only_held_rows_are_due`].
+//! event, unless [`only_buffered_rows_are_due`].
 //!
 //! - If the next event fires at once, SET CONSTRAINTS caused the firing. The trigger is deferred
 //!   again, and the work waits.
@@ -205,7 +205,7 @@ fn run_deferred_work(call: pg_sys::FunctionCallInfo) {
         AFTER_QUERY.get().into_iter().for_each(|work| work());
     } else if FIRED_AT_ONCE.get().is_some() {
         FIRED_AT_ONCE.set(Some(true));
-    } else if only_held_rows_are_due() {
+    } else if only_buffered_rows_are_due() {
         run_next();
     } else if let Some(table) = table().filter(|_| is_requested()) {
         pgrx::check_for_interrupts!();
@@ -222,7 +222,7 @@ fn run_deferred_work(call: pg_sys::FunctionCallInfo) {
 /// and that only buffered rows are waiting. It is harmless to apply them early, should a deferred
 /// trigger run SET CONSTRAINTS. Subtransactions are excluded, because a rollback could restore the
 /// rows without their request.
-fn only_held_rows_are_due() -> bool {
+fn only_buffered_rows_are_due() -> bool {
     const TOP: SubTransactionId = 1;
     REQUESTS.with_borrow(|all| matches!(&all[..], [one] if one.stage == Stage::BufferedRows))
         && rollback::subtransaction() == TOP
@@ -238,11 +238,11 @@ fn only_held_rows_are_due() -> bool {
 )]
 fn suspend_deferred_work() {
     let _snapshot = Snapshot::PerQuery.enter();
-    let held_rows = REQUESTS.with_borrow(|all| {
+    let buffered_rows = REQUESTS.with_borrow(|all| {
         let request = all.iter().find(|one| one.stage == Stage::BufferedRows);
         request.map(|one| one.work)
     });
-    held_rows.into_iter().for_each(run);
+    buffered_rows.into_iter().for_each(run);
     if table().is_some() {
         FIRED_AT_ONCE.set(Some(false));
         set_deferred(false);

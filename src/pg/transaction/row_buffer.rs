@@ -40,7 +40,7 @@ enum Part {
     Target,
 }
 
-struct HeldQueue {
+struct RowQueue {
     purpose: &'static RowBuffer,
     key: BufferKey,
     part: Part,
@@ -65,8 +65,8 @@ enum ChunkBytes {
 }
 
 #[derive(Default)]
-struct Held {
-    queues: Vec<HeldQueue>,
+struct Buffers {
+    queues: Vec<RowQueue>,
     spool: Option<Spool>,
 }
 
@@ -75,21 +75,21 @@ struct Held {
 const MOST_ROUNDS: usize = 10_000;
 
 backend_state! {
-    static HELD: RefCell<Held> = {
+    static BUFFERS: RefCell<Buffers> = {
         rollback::subscribe(&Forget(forget));
         RefCell::default()
     };
 }
 
 fn forget(first: SubTransactionId) {
-    HELD.with(|held| {
-        let Ok(mut held) = held.try_borrow_mut() else {
+    BUFFERS.with(|buffers| {
+        let Ok(mut buffers) = buffers.try_borrow_mut() else {
             return;
         };
         if first == 0 {
-            *held = Held::default();
+            *buffers = Buffers::default();
         }
-        for queue in &mut held.queues {
+        for queue in &mut buffers.queues {
             while queue.applied.pop_if(|(by, _)| *by >= first).is_some() {}
             while queue.chunks.pop_if(|chunk| chunk.by >= first).is_some() {}
         }
@@ -98,7 +98,7 @@ fn forget(first: SubTransactionId) {
 
 /// Checks whether the transaction has buffered no row so far.
 pub fn is_unused() -> bool {
-    HELD.with_borrow(|held| held.queues.is_empty())
+    BUFFERS.with_borrow(|buffers| buffers.queues.is_empty())
 }
 
 /// Raises 54001 if applying rows has caused further rows too often.
@@ -162,8 +162,8 @@ impl RowBuffer {
     /// Marks the buffered rows of `table` as applied, without applying them. Buffered rows of its
     /// targets remain pending.
     pub fn discard(&self, table: Oid) {
-        HELD.with_borrow_mut(|held| {
-            for queue in &mut held.queues {
+        BUFFERS.with_borrow_mut(|buffers| {
+            for queue in &mut buffers.queues {
                 if queue.waits_for(self) && queue.key.table == table && queue.part != Part::Target {
                     queue.mark_applied();
                 }
@@ -171,9 +171,10 @@ impl RowBuffer {
         });
     }
 
-    fn has(&self, is_it: impl Fn(&HeldQueue) -> bool) -> bool {
-        HELD.with_borrow(|held| {
-            held.queues
+    fn has(&self, is_it: impl Fn(&RowQueue) -> bool) -> bool {
+        BUFFERS.with_borrow(|buffers| {
+            buffers
+                .queues
                 .iter()
                 .any(|queue| queue.waits_for(self) && is_it(queue))
         })
@@ -181,8 +182,8 @@ impl RowBuffer {
 
     /// Returns the keys that have rows, possibly more than once.
     pub fn pending_keys(&self) -> Vec<BufferKey> {
-        HELD.with_borrow(|held| {
-            let own = held.queues.iter().filter(|queue| queue.waits_for(self));
+        BUFFERS.with_borrow(|buffers| {
+            let own = buffers.queues.iter().filter(|queue| queue.waits_for(self));
             own.map(|queue| queue.key).collect()
         })
     }
@@ -190,8 +191,8 @@ impl RowBuffer {
     /// Returns the pending rows, and marks them as applied.
     pub fn take(&self, key: BufferKey) -> RowChanges {
         let mut changes = RowChanges::default();
-        HELD.with_borrow_mut(|Held { queues, spool }| {
-            let is_own = |queue: &&mut HeldQueue| queue.key == key && queue.waits_for(self);
+        BUFFERS.with_borrow_mut(|Buffers { queues, spool }| {
+            let is_own = |queue: &&mut RowQueue| queue.key == key && queue.waits_for(self);
             for queue in queues.iter_mut().filter(is_own) {
                 let rows = queue.take(spool.as_ref());
                 match queue.part {
@@ -208,17 +209,17 @@ impl RowBuffer {
         &'static self,
         key: BufferKey,
         part: Part,
-        work: impl FnOnce(&mut HeldQueue, &mut Option<Spool>),
+        work: impl FnOnce(&mut RowQueue, &mut Option<Spool>),
     ) {
-        HELD.with_borrow_mut(|Held { queues, spool }| {
+        BUFFERS.with_borrow_mut(|Buffers { queues, spool }| {
             if queues.is_empty() {
                 transaction::before_commit(close);
             }
-            let is_it = |one: &HeldQueue| {
+            let is_it = |one: &RowQueue| {
                 one.key == key && one.part == part && std::ptr::eq(one.purpose, self)
             };
             let place = queues.iter().position(is_it).unwrap_or_else(|| {
-                queues.push(HeldQueue::new(self, key, part));
+                queues.push(RowQueue::new(self, key, part));
                 queues.len() - 1
             });
             work(&mut queues[place], spool);
@@ -228,13 +229,16 @@ impl RowBuffer {
 
 /// Applies all rows at the commit.
 fn drain_all() {
-    let next = |held: &Held| {
-        let waiting = held.queues.iter().filter(|queue| queue.is_waiting());
+    let next = |buffers: &Buffers| {
+        let waiting = buffers.queues.iter().filter(|queue| queue.is_waiting());
         waiting
             .map(|queue| queue.purpose)
             .min_by_key(|one| one.engine)
     };
-    while let Some(purpose) = HELD.with_borrow(next).filter(|_| !transaction::is_ending()) {
+    while let Some(purpose) = BUFFERS
+        .with_borrow(next)
+        .filter(|_| !transaction::is_ending())
+    {
         (purpose.drain)();
     }
 }
@@ -242,19 +246,19 @@ fn drain_all() {
 /// Frees the buffers in the pre-commit callback. Raises an error if rows are still pending, because
 /// it is too late to apply them.
 fn close() {
-    let held = HELD.take();
-    if let Some(queue) = held.queues.iter().find(|queue| queue.is_waiting()) {
+    let buffers = BUFFERS.take();
+    if let Some(queue) = buffers.queues.iter().find(|queue| queue.is_waiting()) {
         let name = lookup::RelationName::of(queue.key.table).unwrap_or_default();
         error::raise(error::written_too_late(&name.to_string()));
     }
-    if let Some(spool) = held.spool {
+    if let Some(spool) = buffers.spool {
         spool.close();
     }
 }
 
-impl HeldQueue {
-    fn new(purpose: &'static RowBuffer, key: BufferKey, part: Part) -> HeldQueue {
-        HeldQueue {
+impl RowQueue {
+    fn new(purpose: &'static RowBuffer, key: BufferKey, part: Part) -> RowQueue {
+        RowQueue {
             purpose,
             key,
             part,
@@ -359,7 +363,7 @@ impl Chunk {
             column.is_some_and(|column| column.atttypid == *type_oid)
         };
         if !self.columns.iter().all(is_same) {
-            error::raise(error::altered_with_held_rows(&catalog::qualified_name(
+            error::raise(error::altered_with_buffered_rows(&catalog::qualified_name(
                 &rows.table,
             )));
         }

@@ -31,7 +31,7 @@ pub fn erase_record(table: Oid, key: &str, log: Option<Oid>) -> (i64, i64) {
     }
     if let Some(reader) = readers
         .iter()
-        .find(|reader| postponed::must_wait(&reader.log))
+        .find(|reader| postponed::defers_erasures(&reader.log))
     {
         postponed::refuse(&reader.log);
     }
@@ -44,7 +44,7 @@ pub fn erase_record(table: Oid, key: &str, log: Option<Oid>) -> (i64, i64) {
 pub fn erase_records(readers: &[Rc<HistoryReader>], keys: &[String]) -> (i64, i64) {
     let mut sum = (0, 0);
     for reader in readers {
-        if reader.is_present {
+        if reader.is_current_log {
             catalog::require_own_table(reader.log.table);
         } else if !access::owns(reader.log.table) {
             access::warn_of_erasure(reader.log.table);
@@ -59,7 +59,7 @@ pub fn erase_records(readers: &[Rc<HistoryReader>], keys: &[String]) -> (i64, i6
         let logged = LoggedTable::of(reader.clone());
         let earlier = earlier_entries(&logged, reader.table, &records);
 
-        if postponed::must_wait(&reader.log) {
+        if postponed::defers_erasures(&reader.log) {
             records.iter().for_each(postpone);
             for (key, entries) in &earlier {
                 postponed::add(&reader.log, &personal::record(key), Some(entries));
@@ -80,7 +80,7 @@ pub fn erase_records(readers: &[Rc<HistoryReader>], keys: &[String]) -> (i64, i6
 /// Returns a reader for the table's current log, and one for each log in which it was audited
 /// earlier.
 pub fn all_readers(table: Oid) -> Vec<Rc<HistoryReader>> {
-    let present = recording::present_log(table);
+    let present = recording::current_log(table);
     let mut readers = Vec::new();
     if present.is_some() {
         readers.push(HistoryReader::of(table, None));

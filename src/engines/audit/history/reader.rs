@@ -48,7 +48,7 @@ pub struct HistoryReader {
     pub layout: EntryLayout,
     pub recording: Recording,
     /// The table is currently audited in `log`. False for a log that it used earlier.
-    pub is_present: bool,
+    pub is_current_log: bool,
     pub timeline: Timeline,
     /// The number of the log's last note when `timeline` was built, to detect that it is outdated.
     last_note: i64,
@@ -94,7 +94,7 @@ impl HistoryReader {
         // Locking the table processes pending invalidation messages, which evict an outdated
         // reader.
         drop(catalog::open(table));
-        if log.is_some() && log != recording::present_log(table) {
+        if log.is_some() && log != recording::current_log(table) {
             return HistoryReader::new(table, log, &[]).into();
         }
 
@@ -114,7 +114,7 @@ impl HistoryReader {
     /// log.
     pub fn new(table: Oid, log: Option<Oid>, former: &[TableAlias]) -> HistoryReader {
         let relation = catalog::open(table);
-        let present = recording::present_log(table);
+        let present = recording::current_log(table);
         let Some(log) = log.or(present).map(Log::open) else {
             error::raise(error::audit::not_recorded(&table_name(table)))
         };
@@ -122,16 +122,16 @@ impl HistoryReader {
         let last_note = note::last(&log);
         let timeline = Timeline::read(&log, &tables, former);
 
-        let is_present = present == Some(log.table);
+        let is_current_log = present == Some(log.table);
         let recording = match store::read::<Recording>(table) {
-            Some(recording) if is_present => recording,
+            Some(recording) if is_current_log => recording,
             _ => {
                 let mut mapping = timeline
                     .left
                     .clone()
                     .flatten()
-                    .unwrap_or_else(|| mapping::usual(&relation, &log, &[]));
-                mapping.retain(|column, _| log.place(column).is_some());
+                    .unwrap_or_else(|| mapping::by_column_names(&relation, &log, &[]));
+                mapping.retain(|column, _| log.column_index(column).is_some());
                 Recording {
                     log: log.relation.clone(),
                     mapping,
@@ -168,7 +168,7 @@ impl HistoryReader {
             layout: EntryLayout::new(log.clone(), vec![recording.mapping.clone()]),
             log,
             recording,
-            is_present,
+            is_current_log,
             timeline,
             key,
             key_names,
@@ -210,7 +210,7 @@ impl HistoryReader {
     /// Checks for a log that the extension created, in which every change of a primary key has set
     /// `old_record_id`. Entries without that value need no search for the key in their images.
     fn stores_old_keys(&self) -> bool {
-        self.has(Source::OldKey) && stamps::is_ready_made(&self.log)
+        self.has(Source::OldKey) && stamps::is_default_log(&self.log)
     }
 
     /// Returns the names that the audited columns had in a column version.
@@ -268,7 +268,7 @@ impl HistoryReader {
                 "id" | "old_id" => "NULL".to_owned(),
                 "bulk_ids"
                     if self.log.type_of(BULK_IDS) == Some("text[]")
-                        && layout.is_clock(BULK_IDS) =>
+                        && layout.dates_the_entry(BULK_IDS) =>
                 {
                     format!("l.{BULK_IDS}::pg_catalog.text[]")
                 }
@@ -288,7 +288,7 @@ impl HistoryReader {
                 "key_before" => self.key_of("r.before"),
                 "key_after" => self.key_of("r.after"),
                 "images" => images?.to_owned(),
-                _ => layout.hole(placeholder)?,
+                _ => layout.placeholder(placeholder)?,
             })
         })
     }

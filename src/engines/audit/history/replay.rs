@@ -190,7 +190,7 @@ impl<'a> Replay<'a> {
         let mut breaks = self.reader.timeline.breaks.iter();
         from.zip(to).is_some_and(|(from, to)| {
             breaks.any(|one| {
-                matches!(one.kind, ChangeKind::Gap | ChangeKind::Cut)
+                matches!(one.kind, ChangeKind::Gap | ChangeKind::Pruned)
                     && (one.converted.is_empty() || !self.skips_conversions)
                     && from < one.at
                     && one.at < to

@@ -86,7 +86,7 @@ fn rebuild(
     if !replay.has(&names) && (knows_names || !was_whole) {
         replay.fill_from_later(later, since, || live_row(audited_row));
     }
-    if knows_names && columns_since.is_some() && reader.is_present && replay.has(&names) {
+    if knows_names && columns_since.is_some() && reader.is_current_log && replay.has(&names) {
         replay.values.retain(|name, _| names.contains(name));
     }
 
@@ -149,7 +149,7 @@ fn warn_of_breaks(audited_row: &AuditedRow, changes: &[LogEntry], earlier: usize
 fn live_row(audited_row: &AuditedRow) -> Option<Image> {
     let reader = &audited_row.reader;
     let may_see = |table| table::access_error(table).is_none();
-    let is_usable = reader.is_present
+    let is_usable = reader.is_current_log
         && may_see(reader.table)
         && may_see(reader.log.table)
         && recording::is_on(reader.table);

@@ -269,8 +269,8 @@ fn unknown_past_reason(reader: &HistoryReader, at: TimestampWithTimeZone) -> Opt
     if let Some(later) = breaks
         .iter()
         .filter(|one| match one.kind {
-            ChangeKind::Start | ChangeKind::Cut => one.at > at.into_inner(),
-            ChangeKind::Gap | ChangeKind::Border => one.at > settled,
+            ChangeKind::Start | ChangeKind::Pruned => one.at > at.into_inner(),
+            ChangeKind::Gap | ChangeKind::IncompleteTable => one.at > settled,
         })
         .max_by_key(|one| one.at)
     {
@@ -307,7 +307,7 @@ fn unknown_past_reason(reader: &HistoryReader, at: TimestampWithTimeZone) -> Opt
     let has_started = at.into_inner() >= transaction::start()
         || breaks
             .iter()
-            .any(|one| matches!(one.kind, ChangeKind::Start | ChangeKind::Cut))
+            .any(|one| matches!(one.kind, ChangeKind::Start | ChangeKind::Pruned))
         || has_earlier_chain(reader, at)
         || has_earlier();
     (!has_started).then(|| "the first entry of its recording is later".to_owned())

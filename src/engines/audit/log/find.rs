@@ -56,7 +56,7 @@ pub fn all() -> Vec<Oid> {
 }
 
 /// Returns the qualified name of the log that an audited table writes to.
-pub fn of_recorded(table: Oid) -> Option<String> {
+pub fn log_name_of(table: Oid) -> Option<String> {
     let recording = store::read::<Recording>(table)?;
     Some(
         Table::of(table)?

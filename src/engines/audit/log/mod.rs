@@ -208,7 +208,7 @@ impl Log {
     /// Returns the cached log. Raises 55000 if `table` is not a log.
     pub fn open(table: Oid) -> OpenLog {
         Log::look_up(table).unwrap_or_else(|name| {
-            error::raise(match find::of_recorded(table) {
+            error::raise(match find::log_name_of(table) {
                 Some(log) => error::audit::table_for_log(&name, &catalog::quote_literal(&log)),
                 None => error::audit::not_a_log(&name),
             })
@@ -363,7 +363,7 @@ impl Log {
 
     /// Returns the name under which a column's type is hashed, such as `integer` for a `bigint`.
     pub fn type_of(&self, name: &str) -> Option<&str> {
-        Some(&self.columns[self.place(name)?].type_name)
+        Some(&self.columns[self.column_index(name)?].type_name)
     }
 
     /// Returns the hash that `chain` had after its first `sequence` seals, or `None` if that seal
@@ -385,12 +385,12 @@ impl Log {
     }
 
     /// Returns the index of a column in `self.columns`.
-    pub fn place(&self, name: &str) -> Option<usize> {
+    pub fn column_index(&self, name: &str) -> Option<usize> {
         self.columns.iter().position(|column| column.name == name)
     }
 
     pub fn kind(&self, name: &str) -> Option<ValueFormat> {
-        Some(self.columns[self.place(name)?].kind)
+        Some(self.columns[self.column_index(name)?].kind)
     }
 
     pub fn column_types(&self) -> BTreeMap<String, String> {
@@ -447,7 +447,7 @@ impl Log {
             .spec
             .times
             .iter()
-            .filter(|name| self.place(name).is_some());
+            .filter(|name| self.column_index(name).is_some());
         times.fold("false".to_owned(), |sql, name| {
             format!("{sql} OR s.written_at <> l.{}", quote_ident(name))
         })
@@ -502,7 +502,7 @@ impl<'a> LogRow<'a> {
     pub fn of(log: &Log, values: ColumnBytes<'a>) -> LogRow<'a> {
         let text = |name: &String| {
             let id = log
-                .place(name)
+                .column_index(name)
                 .and_then(|index| log.columns[index].id(values[index].as_deref()));
             id.unwrap_or_default()
         };

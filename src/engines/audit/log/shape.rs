@@ -80,7 +80,7 @@ impl LogShape {
                     continue;
                 }
                 match log
-                    .place(&name)
+                    .column_index(&name)
                     .filter(|index| log.columns[*index].type_name == type_name)
                 {
                     Some(index) => self.fills[index] = fills.remove(&name),
@@ -102,7 +102,7 @@ impl LogShape {
     ) {
         for (name, chains) in fills {
             if let Some(Some(Fill::Each(hashes))) =
-                log.place(&name).map(|index| &mut self.fills[index])
+                log.column_index(&name).map(|index| &mut self.fills[index])
             {
                 hashes.retain(|chain, _| !chains.contains_key(chain));
                 hashes.extend(

@@ -178,13 +178,13 @@ impl LoggedTable {
     /// Checks whether erasures are postponed: the log is under a legal hold, and has
     /// `on_hold = wait`.
     pub fn defers_erasure(&self) -> bool {
-        postponed::must_wait(&self.layout.log)
+        postponed::defers_erasures(&self.layout.log)
     }
 
     /// Checks whether an erasure should process this log. Warns and returns false if the table no
     /// longer writes to it, and the current user does not own it.
     pub fn is_in_reach(&self) -> bool {
-        let is_in_reach = self.reader().is_some_and(|reader| reader.is_present)
+        let is_in_reach = self.reader().is_some_and(|reader| reader.is_current_log)
             || access::owns(self.layout.log.table);
         if !is_in_reach {
             access::warn_of_erasure(self.layout.log.table);
@@ -237,7 +237,7 @@ impl LoggedTable {
     /// the log does not store keys.
     pub fn logged_key(&self) -> Option<String> {
         self.layout.find(&[Source::Key])?;
-        self.layout.hole("key")
+        self.layout.placeholder("key")
     }
 
     /// Returns the places where entries can store a column: each pair of an image column and a name

@@ -7,12 +7,12 @@
 //! [`logged_table`] describes the entries of one table in one log, even after the table was
 //! dropped. To erase a user's orders, [`search`] finds the keys of entries with that `user_id`, and
 //! [`entries`] reads and erases them by key. [`live`] looks keys up in the table, and [`earlier`]
-//! traces rows to their previous primary keys. [`gone`] scans a log for deleted rows, and
+//! traces rows to their previous primary keys. [`deleted_keys`] scans a log for deleted rows, and
 //! [`stopped`] finds the logs of a table that is no longer audited.
 
+pub mod deleted_keys;
 pub mod earlier;
 pub mod entries;
-pub mod gone;
 pub mod live;
 pub mod logged_table;
 pub mod search;

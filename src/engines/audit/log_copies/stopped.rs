@@ -40,7 +40,7 @@ fn in_log(table: &Table, log: Oid) -> Option<StoppedRecording> {
 
     let log = Log::look_up(log).ok()?;
     let notes = notes::of(&log);
-    let note = names::last_switch(&notes, table)?;
+    let note = names::last_start_or_stop(&notes, table)?;
     let NoteEvent::RecordingStopped {
         mapping,
         changes_only,

@@ -56,10 +56,14 @@ impl EntryLayout {
     pub fn new(log: OpenLog, mut mappings: Vec<Mapping>) -> EntryLayout {
         let is_recorded = !mappings.is_empty();
         if !is_recorded {
-            mappings.push(mapping::usual(&catalog::open(log.table), &log, &[]));
+            mappings.push(mapping::by_column_names(
+                &catalog::open(log.table),
+                &log,
+                &[],
+            ));
         }
         for mapping in &mut mappings {
-            mapping.retain(|column, _| log.place(column).is_some());
+            mapping.retain(|column, _| log.column_index(column).is_some());
         }
         let mut layout = EntryLayout {
             log,
@@ -151,7 +155,7 @@ impl EntryLayout {
     /// Checks that every mapping leaves a log column unfilled, or fills it with a call such as
     /// `now()`. A timestamp copied from the audited row fails this, since it does not date the
     /// entry.
-    pub fn is_clock(&self, column: &str) -> bool {
+    pub fn dates_the_entry(&self, column: &str) -> bool {
         self.mappings.iter().all(|one| match one.get(column) {
             Some(Source::Default(text)) => mapping::CALLS.contains(&text.as_str()),
             other => other.is_none(),
@@ -161,14 +165,14 @@ impl EntryLayout {
     /// Checks whether the log has a usable `happened_at` column, with the time at which each entry
     /// was written rather than the start of its transaction.
     pub fn has_exact_times(&self) -> bool {
-        self.log.has_exact_times() && self.is_clock(HAPPENED_AT)
+        self.log.has_exact_times() && self.dates_the_entry(HAPPENED_AT)
     }
 
     /// Returns the log column that dates entries: preferably one that the log's trigger sets to
     /// `now()`, or else the first timestamp column that is not copied from the audited row.
     pub fn time_column(&self) -> Option<&String> {
         let columns = self.log.columns.iter();
-        let times = columns.filter(|column| column.is_time() && self.is_clock(&column.name));
+        let times = columns.filter(|column| column.is_time() && self.dates_the_entry(&column.name));
         let first =
             times.min_by_key(|column| (!self.log.spec.times.contains(&column.name), column.number));
         first.map(|column| &column.name)
@@ -197,13 +201,13 @@ impl EntryLayout {
 
     /// Replaces the placeholders in a statement, such as `<log>` and `<actor>`, with SQL.
     pub fn sql(&self, statement: &str) -> String {
-        template::fill(statement, |hole| self.hole(hole))
+        template::fill(statement, |placeholder| self.placeholder(placeholder))
     }
 
-    /// Returns the SQL for the placeholder named `hole`, such as `actor`, or `None` if it is
+    /// Returns the SQL for a placeholder, such as `actor`, or `None` if it is
     /// unknown. Callers that define further placeholders use this as their fallback.
-    pub fn hole(&self, hole: &str) -> Option<String> {
-        Some(match hole {
+    pub fn placeholder(&self, placeholder: &str) -> Option<String> {
+        Some(match placeholder {
             "is" => IS.to_owned(),
             "log" => self.log.name(),
             "facts" => self.sql(FACTS),

@@ -109,7 +109,7 @@ pub fn aliases(notes: &[Note], known: Vec<TableAlias>) -> Vec<TableAlias> {
 
 /// Returns the latest note that auditing of the table was started or stopped, or that an audit
 /// trigger was switched off. Notes about an earlier table of the same name are ignored.
-pub fn last_switch<'n>(notes: &'n [Note], table: &Table) -> Option<&'n Note> {
+pub fn last_start_or_stop<'n>(notes: &'n [Note], table: &Table) -> Option<&'n Note> {
     let mut trail = NameTrail::new(vec![TableAlias::present(table)]);
     for note in notes.iter().rev() {
         if trail.step_back(note) {

@@ -120,7 +120,7 @@ impl LogScope {
     fn new(target: Oid) -> LogScope {
         let log = Log::look_up(target)
             .ok()
-            .or_else(|| recording::present_log(target).map(Log::open));
+            .or_else(|| recording::current_log(target).map(Log::open));
         let log = log.unwrap_or_else(|| error::raise(errors::not_recorded(&table_name(target))));
         let is_whole_log = log.table == target;
         let last_note = note::last(&log);

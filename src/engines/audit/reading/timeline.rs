@@ -34,9 +34,9 @@ pub enum ChangeKind {
     Gap,
     /// Older entries are correct for their own rows, but do not suffice to reconstruct the whole
     /// table, for example because a partition with rows was attached.
-    Border,
+    IncompleteTable,
     /// The log's oldest entries were pruned.
-    Cut,
+    Pruned,
 }
 
 /// An event, such as disabling the audit triggers, that makes `audit_table_at` refuse earlier
@@ -146,7 +146,10 @@ impl Timeline {
     /// Returns the pruning of the log with the latest cutoff. Any entry before that time may have
     /// been deleted.
     pub fn last_cut(&self) -> Option<&HistoryBreak> {
-        let cuts = self.breaks.iter().filter(|one| one.kind == ChangeKind::Cut);
+        let cuts = self
+            .breaks
+            .iter()
+            .filter(|one| one.kind == ChangeKind::Pruned);
         cuts.max_by_key(|cut| cut.at)
     }
 
@@ -336,7 +339,7 @@ impl Timeline {
                     match cause {
                         GapCause::ColumnsChanged if is_followed => continue,
                         GapCause::ColumnsChanged | GapCause::PartitionAttached => {
-                            (at, ChangeKind::Border, detail.clone())
+                            (at, ChangeKind::IncompleteTable, detail.clone())
                         }
                         GapCause::MappingChanged => {
                             timeline.partial_until.get_or_insert(at);
@@ -351,7 +354,7 @@ impl Timeline {
                 }
                 NoteEvent::Cut { before, .. } => (
                     *before,
-                    ChangeKind::Cut,
+                    ChangeKind::Pruned,
                     "the cut part of the log ends".to_owned(),
                 ),
                 _ => continue,

@@ -47,7 +47,7 @@ pub struct TableDescription {
 pub fn with_change_notes(table: Oid, work: impl FnOnce()) {
     let read = || store::read::<Recording>(table);
     let before = read().map(|recording| TableDescription::of(table, &recording));
-    gap::quietly(work);
+    gap::without_notes(work);
     if let (Some(before), Some(recording)) = (before, read()) {
         TableDescription::of(table, &recording).write_notes(table, &recording, &before, &[]);
     }

@@ -35,9 +35,9 @@ impl EarlierRecordings {
 
     /// Returns the latest note in any log that the table's recording was started, stopped or
     /// disabled.
-    pub fn last_switch(&self, table: &Table) -> Option<&NoteEvent> {
+    pub fn last_start_or_stop(&self, table: &Table) -> Option<&NoteEvent> {
         let logs = self.logs.iter();
-        let switches = logs.filter_map(|notes| names::last_switch(notes, table));
+        let switches = logs.filter_map(|notes| names::last_start_or_stop(notes, table));
         Some(&switches.max_by_key(|note| note.at)?.event)
     }
 
@@ -46,7 +46,7 @@ impl EarlierRecordings {
     /// table whose column names it all has, and gets their exclusions too.
     pub fn inherited(&self, table: &Table) -> Privacy {
         let mut all = under_name(self.logs.iter().map(Vec::as_slice), table);
-        if let Some((_, own)) = self.last_switch(table).and_then(NoteEvent::privacy) {
+        if let Some((_, own)) = self.last_start_or_stop(table).and_then(NoteEvent::privacy) {
             all.add(own);
             return all;
         }
@@ -72,7 +72,12 @@ impl EarlierRecordings {
         let originals = recorded.chain(noted).filter_map(|table| {
             let exclude = match store::read::<Recording>(table.oid) {
                 Some(recording) => recording.exclude,
-                None => self.last_switch(&table)?.privacy()?.1.exclude.clone(),
+                None => self
+                    .last_start_or_stop(&table)?
+                    .privacy()?
+                    .1
+                    .exclude
+                    .clone(),
             };
             (!exclude.is_empty()).then(|| (columns::all(table.oid), exclude))
         });

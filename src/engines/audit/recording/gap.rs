@@ -28,7 +28,7 @@ backend_state! {
 
 /// Runs `work` without writing notes on gaps, so that it can replace or drop audit triggers without
 /// recording that they were switched off.
-pub fn quietly(work: impl FnOnce()) {
+pub fn without_notes(work: impl FnOnce()) {
     let _restore = scopeguard::guard(IS_QUIET.replace(true), |before| IS_QUIET.set(before));
     work()
 }
@@ -84,7 +84,7 @@ pub fn write_note(table: &Table, recording: &Recording, event: NoteEvent, detail
         } | NoteEvent::DefaultTruncated { .. }
     );
     let note = |log: &Log| {
-        if seal::is_in_use(log) || !unsealed::wanted(log.table).is_empty() {
+        if seal::is_in_use(log) || !unsealed::needed_lanes(log.table).is_empty() {
             if !may_write_note(log, table.owner, &identity(table), recording) {
                 error::raise(error::attachment::may_not_write(
                     &table.name.to_string(),
@@ -151,7 +151,7 @@ fn has_entry(log: &Log, name: &TableIdentity, recording: &Recording) -> bool {
     let recordings = others.iter().map(|(_, other)| other).chain([recording]);
     let fields = recordings
         .flat_map(|one| &one.mapping)
-        .filter(|(column, _)| log.place(column).is_some());
+        .filter(|(column, _)| log.column_index(column).is_some());
     let tests: BTreeSet<_> = fields
         .filter_map(|(column, source)| match source {
             Source::Table => Some(format!("concat({}) = $1", quote_ident(column))),

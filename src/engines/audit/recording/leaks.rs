@@ -132,7 +132,7 @@ fn logged_names(notes: &[Note], table: &Table, column: &str) -> (Vec<String>, Op
 
 /// Returns the notes of a table's log, or an empty list if the log is missing or damaged.
 fn notes_of(table: &Table) -> Rc<[Note]> {
-    let read = || Some(notes::of(&Log::open(super::present_log(table.oid)?)));
+    let read = || Some(notes::of(&Log::open(super::current_log(table.oid)?)));
     attempt_unless_locked(|| Snapshot::Latest.run(read))
         .ok()
         .flatten()

@@ -154,7 +154,7 @@ pub fn parse(mapping: Option<Value>) -> Option<Mapping> {
 
 /// Returns the default mapping, which recognizes log columns by name: `old_data` gets the old row,
 /// `record_id` its key, and so on. Columns with unknown names get no source.
-pub fn usual(table: &PgRelation, log: &Log, exclude: &[String]) -> Mapping {
+pub fn by_column_names(table: &PgRelation, log: &Log, exclude: &[String]) -> Mapping {
     let source = |field: InsertColumn| {
         let name = &field.name;
         let is_recorded = catalog::has_column(table, name)

@@ -73,7 +73,7 @@ pub fn log_of(table: &PgRelation, recording: &Recording) -> Option<Oid> {
 
 /// Returns the log that a table's triggers write to, or `None` if it is unaudited or the log was
 /// dropped.
-pub fn present_log(table: Oid) -> Option<Oid> {
+pub fn current_log(table: Oid) -> Option<Oid> {
     log_of(&catalog::open(table), &store::read(table)?)
 }
 

@@ -59,7 +59,7 @@ pub fn attach(table: Oid, request: RecordingRequest, is_rollup: &leaks::RollupTe
 
     catalog::require_own_table(table);
     let mut locks = SetupLocks::default().block_writers([table]);
-    if log.is_none() && super::present_log(table).is_none() {
+    if log.is_none() && super::current_log(table).is_none() {
         locks = locks.block_writers(create::accounts_without_trigger());
     }
     locks.acquire();
@@ -113,7 +113,7 @@ pub fn attach(table: Oid, request: RecordingRequest, is_rollup: &leaks::RollupTe
     let mut recording = Recording {
         schema: (log.schema != relation.namespace()).then(|| log.schema.clone()),
         log: log.relation.clone(),
-        mapping: mapping.unwrap_or_else(|| mapping::usual(&relation, &log, &exclude)),
+        mapping: mapping.unwrap_or_else(|| mapping::by_column_names(&relation, &log, &exclude)),
         exclude,
         absent,
         leaked: carried.leaked,
@@ -139,7 +139,7 @@ pub fn attach(table: Oid, request: RecordingRequest, is_rollup: &leaks::RollupTe
     // If the log stays the same, keep the mapping's `default.<text>` sources. They may replace
     // defaults that a migration dropped from NOT NULL log columns.
     for (column, source) in kept.clone() {
-        if matches!(source, Source::Default(_)) && log.place(&column).is_some() {
+        if matches!(source, Source::Default(_)) && log.column_index(&column).is_some() {
             recording.mapping.entry(column).or_insert(source);
         }
     }
@@ -176,7 +176,7 @@ pub fn attach(table: Oid, request: RecordingRequest, is_rollup: &leaks::RollupTe
     if is_continued {
         description::with_change_notes(table, write)
     } else {
-        gap::quietly(write)
+        gap::without_notes(write)
     }
     leaks::warn_of_late_exclusions(&Table::existing(table), before, is_rollup);
 }
@@ -272,8 +272,8 @@ fn default_log(table: &PgRelation) -> Oid {
 pub fn create_default_log(schema: &str, owner: Oid) -> Oid {
     let name = quote_qualified(schema, DEFAULT_LOG);
     query::execute_ddl(&template::fill(
-        include_str!("ready_made_log.sql"),
-        |hole| (hole == "log").then(|| name.clone()),
+        include_str!("default_log.sql"),
+        |placeholder| (placeholder == "log").then(|| name.clone()),
     ));
     create::revoke_all(&name);
 

@@ -127,7 +127,7 @@ fn carry_out(table: &Table, step: &TableStep, planner: &Planner) {
             let unstarted = Recording {
                 schema: Some(log.schema.clone()),
                 log: log.relation.clone(),
-                mapping: mapping::usual(&relation, &log, &[]),
+                mapping: mapping::by_column_names(&relation, &log, &[]),
                 ..Recording::default()
             };
             // Record in the log that the table is skipped. If a migration dropped its audit
@@ -209,7 +209,7 @@ fn limits(table: &Table, recording: &Recording, planner: &Planner) -> Vec<String
     }
 
     let linked = constraints::linked_tables(table.oid).into_iter();
-    let mut logs: BTreeSet<_> = linked.filter_map(find::of_recorded).collect();
+    let mut logs: BTreeSet<_> = linked.filter_map(find::log_name_of).collect();
     logs.remove(
         &table
             .name_in_schema(&recording.schema, &recording.log)

@@ -45,7 +45,7 @@ pub fn findings(recordings: &[OwnRecording], engines: &[&Engine]) -> Vec<Finding
                 None | Some(SkipReason::NoKey)
             ) && !secrets::table_looks_secret(&table)
                 && shared_log::is_writable_for(log, &table)
-                && earlier_recordings.last_switch(&table).is_none()
+                && earlier_recordings.last_start_or_stop(&table).is_none()
                 && stored_rules::definitions::<Recording>(&table.name).is_empty()
             {
                 tables.push(table);

@@ -52,7 +52,7 @@ impl TableStep {
     pub fn needs_log(&self, table: &Table) -> bool {
         match self {
             TableStep::Start(_) | TableStep::NoteStop => true,
-            TableStep::Renew(_) => recording::present_log(table.oid).is_none(),
+            TableStep::Renew(_) => recording::current_log(table.oid).is_none(),
             TableStep::Leave(_) | TableStep::Stop => false,
         }
     }
@@ -155,7 +155,7 @@ impl<'a> Planner<'a> {
     fn for_unrecorded(&self, one: &Selected) -> TableStep {
         let table = &one.table;
         let is_named = one.named_in == Some(NamedIn::Tables);
-        let last = self.earlier_recordings().last_switch(table);
+        let last = self.earlier_recordings().last_start_or_stop(table);
         if !is_named && matches!(last, Some(NoteEvent::RecordingStopped { .. })) {
             return TableStep::Leave(Some(SkipReason::Stopped));
         }

@@ -44,7 +44,8 @@ pub fn in_use(schema: &str) -> Vec<Oid> {
         &[Recording::engine()],
         &lookup::members_of(schema, "pg_class"),
     );
-    recordings.retain(|one| one.table.is_owned_by_caller() && !module_tables::has(&one.table.name));
+    recordings
+        .retain(|one| one.table.is_owned_by_caller() && !module_tables::contains(&one.table.name));
     let mut logs: Vec<_> = recordings
         .iter()
         .filter_map(|one| {

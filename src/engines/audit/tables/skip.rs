@@ -74,7 +74,7 @@ impl SkipReason {
             || table.name.schema == "community_state"
         {
             SkipReason::Extension
-        } else if module_tables::has(&table.name) {
+        } else if module_tables::contains(&table.name) {
             SkipReason::Module
         } else if store::has::<AuditLog>(table.oid)
             || shapes.any(|shape| shape.fits(name, &columns))

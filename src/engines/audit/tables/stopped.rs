@@ -50,7 +50,7 @@ pub fn follow_renames(mut renamed: Vec<[Table; 2]>) {
         let notes =
             attempt_unless_locked(|| Snapshot::Latest.run(|| note::all(&log))).unwrap_or_default();
         for [former, now] in &renamed {
-            let last = names::last_switch(&notes, former).map(|note| &note.event);
+            let last = names::last_start_or_stop(&notes, former).map(|note| &note.event);
             if matches!(last, Some(NoteEvent::RecordingStopped { .. }))
                 && shared_log::is_writable_for(log.table, now)
             {

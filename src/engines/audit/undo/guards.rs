@@ -14,7 +14,7 @@ use pgrx::pg_sys::Oid;
 /// Returns the audit log and the audit configuration of a table. Any role may call an undo, so this
 /// first raises an error if the caller may not select any column of the log.
 pub fn open_log(table: Oid) -> (OpenLog, Recording) {
-    let log = recording::present_log(table);
+    let log = recording::current_log(table);
     if let Some(log) = log.filter(|log| !has_privilege(*log, "SELECT")) {
         error::raise(error::audit::unreadable_table(&table_name(log)));
     }

@@ -8,7 +8,7 @@
 
 use super::leads::{Lead, LinkGraph};
 use crate::attachment::table::Table;
-use crate::engines::audit::log_copies::gone::{self, LogScan};
+use crate::engines::audit::log_copies::deleted_keys::{self, LogScan};
 use crate::engines::audit::log_copies::postponed;
 use crate::engines::person::erasure::logged_rows::LoggedRows;
 use crate::engines::person::erasure::row_history::RowStatus;
@@ -104,7 +104,7 @@ pub fn each_batch(
         }
     };
 
-    scan.each_portion(|index, keys| {
+    scan.each_batch(|index, keys| {
         for keys in keys.chunks(BATCH_SIZE) {
             in_scratch_memory(|| report(index, searches[index].classify(graph, keys)));
         }
@@ -180,7 +180,7 @@ impl TableSearch<'_> {
         }
 
         if !self.unpaired.is_empty() {
-            gone::each_live_portion(&self.rows.table, |keys| {
+            deleted_keys::each_live_batch(&self.rows.table, |keys| {
                 for keys in keys.chunks(BATCH_SIZE) {
                     in_scratch_memory(|| self.rows.read(keys));
                     for (_, entry) in self.rows.continued(keys) {

@@ -30,7 +30,7 @@ fn find(related: Option<Oid>) -> Vec<(Table, ErrorReport)> {
             && related.is_none_or(|table| link.table.oid == table || link.people.contains(&table))
             && catalog::has_privileges_of(catalog::current_user(), link.table.owner)
             && is_unerasable_by_default(link.table.oid)
-            && !module_tables::has(&link.table.name)
+            && !module_tables::contains(&link.table.name)
     });
     links.dedup_by_key(|link| link.table.oid);
 

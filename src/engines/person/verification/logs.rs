@@ -357,7 +357,8 @@ impl LogSearch<'_> {
             .iter()
             .enumerate()
             .map(|(index, (_, logged))| format!("WHEN {} THEN {index} ", logged.is_own));
-        let [schema, table] = ["<schema>", "<table>"].map(|hole| any.layout.sql(hole));
+        let [schema, table] =
+            ["<schema>", "<table>"].map(|placeholder| any.layout.sql(placeholder));
         let number = self
             .id
             .parse::<i64>()

@@ -85,7 +85,7 @@ pub fn warn_of_constraints(rollup: &Rollup, parent: Oid) {
     }
 
     for index in query::values::<String>(UNIQUE_INDEXES, &arguments) {
-        errors::unique_figure(&index, &title).report(PgLogLevel::WARNING);
+        errors::unique_column(&index, &title).report(PgLogLevel::WARNING);
     }
 }
 

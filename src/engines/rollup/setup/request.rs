@@ -101,7 +101,7 @@ impl Request {
         let [_, parent] = self.table_names();
         let bare = self.column.trim_matches('"');
         if let Some(meant) = all.iter().find(|one| one.name.eq_ignore_ascii_case(bare)) {
-            error::raise(errors::figure_misspelled(
+            error::raise(errors::column_misspelled(
                 &self.column,
                 &parent,
                 &quote_literal(&meant.name),
@@ -123,7 +123,7 @@ impl Request {
             }
         };
         let definition = format!("{} {column_type}", quote_ident(bare));
-        error::raise(errors::figure_missing(&self.column, &parent, &definition));
+        error::raise(errors::column_not_added(&self.column, &parent, &definition));
     }
 
     /// Returns the pairs of child and parent columns. Omitted columns come from the one foreign key

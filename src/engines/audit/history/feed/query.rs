@@ -29,7 +29,7 @@ const LEADS_INDEX: &str = "
 SELECT true FROM pg_index WHERE indrelid = $1 AND indkey[0] = $2 AND indisvalid AND indpred IS NULL
    AND pg_index_column_has_property(indexrelid, 1, 'orderable')";
 
-/// Checks whether log $1 has a usable index on `hashtext` of column $2, as `ready_made_log.sql`
+/// Checks whether log $1 has a usable index on `hashtext` of column $2, as `default_log.sql`
 /// creates it. It is unusable under row-level security, because `hashtext` is not leakproof.
 const HAS_HASH_INDEX: &str = "
 SELECT true FROM pg_index WHERE indrelid = $1 AND indkey[0] = 0 AND indisvalid

@@ -70,7 +70,7 @@ fn postpone_if_on_hold(table: Oid, person: &str) -> bool {
     let waiting = || {
         Log::look_up(table)
             .ok()
-            .filter(|log| !log.spec.erasable.is_empty() && postponed::must_wait(log))
+            .filter(|log| !log.spec.erasable.is_empty() && postponed::defers_erasures(log))
     };
     let Ok(Some(log)) = attempt_unless_locked(waiting) else {
         return false;

@@ -181,7 +181,7 @@ fn begin() {
 /// Immediately seals the items that this transaction has buffered for the log.
 pub fn seal_buffered(log: &Log) {
     begin();
-    with_locked_heads(log, unsealed::wanted(log.table), |heads| {
+    with_locked_heads(log, unsealed::needed_lanes(log.table), |heads| {
         for item in unsealed::batches(log.table).flatten() {
             heads.append(&item, Some(transaction::start()));
         }

@@ -52,7 +52,7 @@ fn find(log: &Log) -> Vec<(StoredColumn, Stamp)> {
     };
     let mut stamps: Vec<_> = log.spec.times.iter().map(start).collect();
 
-    if is_ready_made(log) {
+    if is_default_log(log) {
         if !log.spec.times.iter().any(|name| name == HAPPENED_AT) {
             let clock = typed(HAPPENED_AT, pg_sys::TIMESTAMPTZOID);
             stamps.extend(clock.map(|column| (column, Stamp::Clock)));
@@ -63,7 +63,7 @@ fn find(log: &Log) -> Vec<(StoredColumn, Stamp)> {
 }
 
 /// Recognizes a default log by its columns and configuration, even if it was renamed.
-pub fn is_ready_made(log: &Log) -> bool {
+pub fn is_default_log(log: &Log) -> bool {
     let has_place = |(number, name): (i16, &str)| {
         let mut columns = log.columns.iter();
         columns.any(|column| column.number == number && column.name == name)

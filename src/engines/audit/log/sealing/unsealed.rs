@@ -258,7 +258,7 @@ pub fn batches_with_owners(log: Oid, subjects: &[&str]) -> impl Iterator<Item = 
 }
 
 /// Returns the chains and lanes that must be locked to seal the log's buffered items.
-pub fn wanted(log: Oid) -> LanesByChain {
+pub fn needed_lanes(log: Oid) -> LanesByChain {
     read(|buffer| {
         let mut chains = match buffer.chains.get(&log) {
             Some(chains) if buffer.sealed_length(log) < buffer.spilled.len() * BATCH_SIZE => {

@@ -47,7 +47,7 @@ pub fn create(table: Oid, chain_by: Option<Vec<String>>, erasable: Option<Vec<St
     let name = catalog::qualified_name(&relation);
 
     let before = Log::look_up(table).ok();
-    if let Some(log) = find::of_recorded(table)
+    if let Some(log) = find::log_name_of(table)
         && before.is_none()
     {
         error::audit::recorded_log(&name, &catalog::quote_literal(&name), &log)

@@ -355,11 +355,11 @@ fn sql(layout: &EntryLayout, statement: &str) -> String {
         tests.extend(layout.time_column().map(|name| is_shared(of_log(name))));
     }
 
-    template::fill(statement, |hole| match hole {
+    template::fill(statement, |placeholder| match placeholder {
         "is_named" => Some(is_named.clone()),
         "is_of_transaction" => Some(tests.join(" AND ")),
         "order" if layout.log.key_type() == KeyType::Integer => Some(layout.log.key()),
         "order" => Some(layout.sql("greatest(<happened_at>, <time>), l.ctid")),
-        _ => layout.hole(hole),
+        _ => layout.placeholder(placeholder),
     })
 }

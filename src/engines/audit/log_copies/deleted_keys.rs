@@ -58,7 +58,7 @@ impl LogScan<'_> {
 
     /// Calls `visit` with a table's index in `self.0` and a batch of keys whose entries may contain
     /// a deleted row's values: the log suggests a deletion, or the table no longer has the key.
-    pub fn each_portion(&self, mut visit: impl FnMut(usize, &[String])) {
+    pub fn each_batch(&self, mut visit: impl FnMut(usize, &[String])) {
         let Some((_, first)) = self.0.first() else {
             return;
         };
@@ -165,7 +165,7 @@ impl LogScan<'_> {
 
 /// Passes the primary keys of a table's current rows to `visit`, in batches. Does nothing for a
 /// table without a key.
-pub fn each_live_portion(table: &Table, mut visit: impl FnMut(&[String])) {
+pub fn each_live_batch(table: &Table, mut visit: impl FnMut(&[String])) {
     let columns = key_columns(table.oid);
     if columns.is_empty() {
         return;
