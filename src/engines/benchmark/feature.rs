@@ -198,7 +198,8 @@ impl FeatureHooks for Benchmark {
 
         let mut all = find(CONSENTING, "consent to");
         // If the source filters on the consent table, as with `revoked_at IS NULL`, clearing that
-        // column restores a consent. So also list the people in the source, for an undo to compare.
+        // column restores a consent. So also list the people in the source. An undo from the audit
+        // log compares this list before and after its writes, and fails if somebody was added.
         if !consent.is_view() && consent.source_inputs.columns_of(table.oid).is_some() {
             all.extend(find(COUNTING, "consent again to"));
         }

@@ -141,9 +141,10 @@ impl TableBenchmark {
         name
     }
 
-    /// Creates the view `<name>_consents`, in which a NULL consent is a refusal. Otherwise, if the
-    /// id's unique index were dropped, one row's consent would publish another row's value. The
-    /// view omits the value's column, so a change of that column's type does not affect it.
+    /// Creates the view `<name>_consents`, in which a NULL consent is a refusal. If the id's unique
+    /// index were dropped, a person could have one row with true and one with NULL, and the second
+    /// row's value must not be published. The view omits the value's column, so that it does not
+    /// prevent a change of that column's type.
     fn create_consent_view(&self, name: &BenchmarkName) -> Oid {
         let id_type = |column: &Column| (column.type_oid, column.type_mod, column.collation);
         if let Some(view) = name.oid(CONSENTS)

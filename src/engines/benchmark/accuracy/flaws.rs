@@ -23,16 +23,18 @@ use std::iter::zip;
 const THREEFOLD: &str =
     "bucket <> released AND abs(bucket - released) >= 2 * least(abs(bucket), abs(released))";
 
-/// Lists by label the block and the difference for each person whose current and published values
-/// differ at least threefold. Skips the blocks that a withdrawal already hides.
+/// Finds the people whose current and published values differ at least threefold, and returns their
+/// blocks and differences, in one row per label. Skips the blocks that readers no longer see
+/// because a member has withdrawn.
 const LARGE_CHANGES: &str = "
 WITH withdrawn AS (TABLE <withdrawn>), <hidden>
 SELECT (SELECT label FROM <blocks> WHERE block = person.block), array_agg(block), array_agg(bucket - released)
 FROM <people> AS person WHERE <threefold> AND block NOT IN (TABLE hidden) GROUP BY 1";
 
-/// Checks for each series, such as a survey question, whether at least $1 people were outside their
-/// 30-day cooldown at the last refresh. Members of blocks do not count while any withdrawal is
-/// pending, because the next refresh may start their cooldown.
+/// Tells whether a benchmark without statistics has enough people for some. For each series, such
+/// as a survey question, it checks that at least $1 were outside the 30-day cooldown after a
+/// suppression, as of the last refresh. Members of blocks do not count while any withdrawal is
+/// pending, because the next refresh may suppress their block.
 const HAS_AVAILABLE_PEOPLE: &str = "
 SELECT count(*) >= $1 FROM <people>
 WHERE rests_until <= (SELECT refreshed_at FROM <benchmark>)
@@ -121,13 +123,13 @@ fn distorting_blocks(
     found
 }
 
-/// Checks whether the values of a total differ by less than a rounding step in their standard
-/// deviation, as birth years do that are all rounded to 2000. Unpublished totals count too, because
-/// a group is hidden if all its rounded values are equal.
+/// Checks whether the standard deviation of all values of a series, such as a survey question, is
+/// less than one rounding step, as for birth years that are all rounded to 2000. Unpublished series
+/// count too, because equal rounded values may be the reason why they are hidden.
 fn is_too_coarse(benchmark: &PublishedBenchmark, truths: &Truths) -> bool {
     let step = |values: &Histogram| benchmark.rules.step.unwrap_or(values.two_digit_step());
-    // The `truths` of a large benchmark are already rounded, so they can only show that the spread
-    // is wide enough. Read the exact values only if they do not.
+    // In a large benchmark, `truths` may have rounded values. If their standard deviation exceeds
+    // two steps, the rounding is fine enough. Read the exact values only otherwise.
     let exact = LazyCell::new(|| truth::exact_totals(benchmark));
     truths.iter().any(|(label, truth)| {
         let rounded = &truth.in_range;

@@ -83,8 +83,8 @@ pub struct WrongTotal {
 
 pub type WrongTotals = BTreeMap<LabelTexts, WrongTotal>;
 pub type Published = BTreeMap<LabelTexts, GroupStatistics>;
-/// Each total with its verdict. `None` means that it is correct, although `status()` would report
-/// it.
+/// The totals that `status()` would misjudge, each with its verdict. `None` means that the total is
+/// correct, although `status()` would report it.
 type Verdicts = Vec<(LabelTexts, Option<WrongTotal>)>;
 
 pub fn published(benchmark: &PublishedBenchmark) -> Published {

@@ -18,10 +18,11 @@ hit AS (
         SELECT block FROM <people> AS person
         WHERE person.subject = withdrawn.subject AND block IS NOT NULL AND released <> ALL (kept) OFFSET 0) AS person)";
 
-/// Joins each withdrawal with the blocks that it hides, if the person can have a block in each of
-/// several series, such as survey questions. `present` has the person's dimensions per series after
-/// the write, and after a deletion also the remaining rounded values. A block that contradicts it
-/// is hidden. Without consent, `present` is NULL, which hides all the person's blocks.
+/// Joins each withdrawal with the blocks that it hides, for a benchmark with series, such as survey
+/// questions. `present` has the person's dimensions per series after the write, and after a
+/// deletion also the remaining rounded values. So an Oslo block is hidden if `present` says Bergen,
+/// or if these values lack the published one. Without consent, `present` is NULL, which hides all
+/// the person's blocks.
 const HIT_IN_SERIES: &str = "
 hit AS (
     SELECT withdrawn.*, block FROM (SELECT DISTINCT * FROM withdrawn) AS withdrawn CROSS JOIN LATERAL (
@@ -31,10 +32,11 @@ hit AS (
             WHERE label[place] IS NOT NULL AND label[place] IS DISTINCT FROM present -> series -> 'dimensions' ->> (place - 1)))
         OFFSET 0) AS person)";
 
-/// Also hides the other blocks of a joint renewal that was concurrent with a withdrawal. Readers
-/// may have seen the withdrawn block's old sum disappear, and could then isolate the changes of the
-/// others. These stay visible only if they have k changes of their own, and the benchmark has a
-/// range (`step`). Without a range, one of their changes could dominate.
+/// Also hides the other blocks of a joint renewal that was concurrent with a withdrawal. Suppose
+/// that a member of block A withdraws while A and B are renewed. Readers may see A's old sum
+/// disappear, and then see B's changes alone. So B stays visible only if it has k changes of its
+/// own, and the benchmark has a range (`step`). Without a range, one huge change could make up
+/// nearly all of the difference.
 const JOINTLY_RENEWED: &str = "
 UNION
 SELECT unnest(renewed) FROM <benchmark> JOIN <groups> ON renewed_at = refreshed_at,

@@ -232,8 +232,9 @@ impl Reporter {
     }
 
     /// Handles a changed row of the consent table, given as its person and `enabled`. A removed yes
-    /// or a new no hides the block without checking the person's other rows. That query would cost
-    /// three times as much, and two transactions that each delete one yes would both see the other.
+    /// or a new no hides the block, even if the person has a second yes. Looking for that would
+    /// cost three times as much. Also, two transactions that each delete one yes would still see
+    /// the other's, so neither would hide the block.
     fn report_answer(&self, old: Option<(&PersonId, bool)>, new: Option<(&PersonId, bool)>) {
         if old == new {
             return;

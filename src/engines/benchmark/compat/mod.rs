@@ -53,7 +53,7 @@ pub const UPDATE_DATES_WITHOUT_REVIEW: &str = "
 UPDATE <groups> SET released_at = oldest FROM (SELECT label, min(released_at) AS oldest FROM <blocks> GROUP BY label) AS block
 WHERE label = dimensions AND released_at IS NULL";
 
-/// An empty substitute for the query of the labels whose blocks are due for their daily review.
-/// Tables of release 0.2.0 lack the columns to record a review, so none takes place.
+/// An empty substitute for the query of the labels whose older blocks are due for their daily check
+/// for changed values. Tables of release 0.2.0 lack `reviewed_at`, so they get no such check.
 pub const NONE_DUE: &str =
     "SELECT '{}'::text[] COLLATE \"C\" AS label, now() AS reviewed_at WHERE false";

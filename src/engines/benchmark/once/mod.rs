@@ -3,9 +3,9 @@
 //!
 //! [`source`] reads the answers into memory. For each series, such as a survey question,
 //! [`partition`] then decides on one group after another: the total first, then groups of fewer
-//! dimensions before those of more, and larger groups before smaller ones. A group is published
-//! with all of its people, or hidden. The time grows with people × 2^dimensions, whatever the
-//! number of groups.
+//! dimensions before those of more, and among those of the same dimensions, the larger first. A
+//! group is published with all of its people, or hidden. The time grows with people × 2^dimensions,
+//! whatever the number of groups.
 
 mod partition;
 mod source;

@@ -26,8 +26,8 @@ pub struct Blocks<'a> {
     /// The minimum block size. It is at least 3, because two people could each derive the other's
     /// value.
     pub k: i64,
-    /// The benchmark has a `minimum` and a `maximum`, which disables the rule against dominant
-    /// values.
+    /// The benchmark has a `minimum` and a `maximum`, so a block may be published even if one or
+    /// two values make up nearly all of its sum.
     pub is_bounded: bool,
     shows_unanimous: bool,
     /// The usual answer of each series that has one. It is computed on first use, because most

@@ -31,14 +31,16 @@ pub const MOST_DIMENSIONS: usize = 4;
 /// A label or a combination. Each dimension's value is encoded as a number, and 0 means any value.
 pub type Label = [u32; MOST_DIMENSIONS];
 
-/// A group is large if it has this many times k people. Without series (such as survey rounds),
-/// only a large total gets blocks of depth 0. A regrouping may always reduce a group's published
-/// people to this size.
+/// A group is large if it has this many times k people, so 50 with k = 5. Without series (such as
+/// survey rounds), leftover people get blocks of depth 0 only if the total is large. A regrouping
+/// may suppress over half of the published people of the total, or of a group of one dimension,
+/// only if those who stay published still make a large group.
 const LARGE_GROUP_FACTOR: i64 = 10;
 
-/// Returns how many people a benchmark needs before it forms blocks of depth 0, which count only in
-/// the total. A small community saves its people for the groups that they will fill as it grows. A
-/// series, such as a closed survey round, may never grow, so k people are enough there.
+/// Returns how many people a benchmark needs before leftover people get blocks of depth 0, which
+/// count only in the total. A small community saves its people for the groups that they will fill
+/// as it grows. A series, such as a closed survey round, may never grow, so k people are enough
+/// there.
 pub fn least_for_total(k: i64, has_series: bool) -> i64 {
     if has_series {
         k
@@ -288,9 +290,9 @@ impl Census {
             }
         }
 
-        // Add leftover people to the smallest chosen label that matches them. A pass for first
-        // blocks adds only the people of a failed assignment, because omitting people for their
-        // values would bias the group's statistics.
+        // Add each leftover person to the matching label that got the fewest people in this pass. A
+        // pass that gives groups their first block adds only the people of a failed assignment.
+        // They were rejected for their values, so omitting them would bias the group's statistics.
         let joins = |person: &Waiting| deserves_no_more(person) && (takes_all || !person.is_fresh);
         for (index, person) in waiting().filter(|(index, one)| !is_taken[*index] && joins(one)) {
             let labels = groups_at(person.combination, level);

@@ -25,8 +25,8 @@ struct Refresh<'a> {
     name: &'a BenchmarkName,
     blocks: Blocks<'a>,
     dimensions: usize,
-    /// The triggers have queued everybody who changed, so the refresh need not read the whole
-    /// source.
+    /// The refresh relies on the triggers' queue instead of reading the whole source, unless `full`
+    /// or a queued NULL overrides that.
     is_incremental: bool,
     /// The setting `community_core.min_k` exceeds the benchmark's own k, so existing blocks may be
     /// too small and must be checked.
@@ -127,8 +127,9 @@ impl Refresh<'_> {
         }
 
         let mut doubled = self.doubled_since(&before);
-        // A doubled series is about to be regrouped, which needs all its people. If a table without
-        // our triggers has added them, the queue had only some, so read the whole source first.
+        // A series whose number of people has doubled is regrouped at once, which needs all its
+        // people. The queue may lack some if the source reads a table without our triggers, so read
+        // the whole source first.
         if is_partial && !doubled.is_empty() && unwatched::has_unwatched_input(name) {
             outside = self.apply_whole_source(&Reports::default());
             doubled = self.doubled_since(&before);
@@ -260,9 +261,9 @@ impl Refresh<'_> {
         let is_full = reports.changed.is_none();
         let changed = || id_type.array(people);
 
-        // Cast integer ids in a full refresh, because a source without `watch` may have no index.
-        // PostgreSQL would then compare each `integer` id with every element of the `bigint[]` of
-        // changed people, since it hashes the array only if the types are equal.
+        // Cast integer ids in a full refresh, whose source may have no index on them. PostgreSQL
+        // hashes the array in `subject = ANY ($1)` only if the types are equal. It would otherwise
+        // compare each row's `integer` id with every element of the `bigint[]` of changed people.
         let needs_cast = is_full && id_type == IdType::Integer;
         let source_id = if needs_cast {
             "subject::bigint"

@@ -72,9 +72,9 @@ SELECT block FROM <blocks> WHERE block = $1 AND NOT EXISTS (
         SELECT sum(count) FROM <groups> CROSS JOIN unnest(counts) AS count
         WHERE dimensions[:<series>] = label[:<series>] AND (place = 0 OR dimensions[place] = label[place])))";
 
-/// Finds the due labels in which at least $1 people, and 5 % of all, have no block because their
-/// values were unfit, and nobody is in a cooldown. Returns the series, these people's buckets, and
-/// the published bucket and the block of each member of the label's settled blocks.
+/// Finds the due labels in which at least $1 people, and 5 % of the label's people, have no block
+/// because their values were unfit, and nobody is in a cooldown. Returns the series, these people's
+/// buckets, and the published bucket and the block of each member of the label's settled blocks.
 ///
 /// It reads the buckets of the failed attempt (`tried`) instead of the current ones, so that one
 /// person's later change cannot affect the outcome.
@@ -93,10 +93,11 @@ SELECT label[<series>], waiting.buckets, member.* FROM waiting CROSS JOIN LATERA
 const CLEAR_FAILURE: &str = "
 UPDATE <groups> SET has_failed_deal = false WHERE dimensions = (SELECT label FROM <blocks> WHERE block = $1[1])";
 
-/// Finds the blocks that still publish an undone import, if one of the blocks $1 has a returned
-/// member. A member has returned if the current bucket is one that the block published before its
-/// latest release. In one label, $2 members must have returned in the same direction by more than a
-/// factor of two, and the returns must amount to more than a quarter of the published sum.
+/// Finds the blocks that still publish a mistaken import, such as salaries in cents, after its
+/// undo. These are the blocks renewed in the last 30 days with a *returned* member, whose bucket is
+/// again one that was published earlier (`former`). In their label, $2 members must have returned
+/// in the same direction by more than a factor of two, and the returns must exceed a quarter of the
+/// published sum. Finds nothing unless one of the blocks $1 has a returned member.
 ///
 /// Each condition is needed. In simulations, judging single blocks missed partial imports, omitting
 /// the thresholds excluded up to half of the people, and counting zeros excluded up to 29 % of
@@ -123,12 +124,13 @@ struct Outdated {
     values: Vec<BucketedValue>,
     /// The current bucket minus the published one, for each member for whom they differ.
     differences: Vec<f64>,
-    /// The number of members whose current bucket the block did not publish for them in the last 30
-    /// days. Only they count towards the k changes of a renewal.
+    /// The number of members whose current bucket differs from the published one. Unless the block
+    /// is settled, it must also differ from those published earlier (`former`). Only they count
+    /// towards the k changes of a renewal.
     changed: i64,
-    /// The number of whole 90-day periods since the block was last published, if one has ended
-    /// since the label's previous review, or else 0. Outdated blocks are suppressed for age only
-    /// then.
+    /// 1 at the first review after the block's published values became 90 days old, 2 at the first
+    /// after 180 days, and so on. It is 0 at all other times, and the block is then not suppressed
+    /// for its age.
     periods: i32,
 }
 
@@ -201,8 +203,8 @@ pub fn renew(blocks: &Blocks, touched: Vec<i32>) {
     blocks.renew(renewed);
     blocks.change(RECORD_JOINT_RENEWAL, &joint);
 
-    // Suppress the blocks that are still outdated after 90 days. The last block of the total, or of
-    // a dimension's value such as Oslo, gets another 90 days.
+    // Suppress the blocks that have two or more changed members, and were not renewed for 90 days.
+    // The last block of the total, or of a dimension's value such as Oslo, gets another 90 days.
     let (first_time, again): (Vec<&Outdated>, Vec<_>) =
         aged.into_iter().partition(|one| one.periods == 1);
     blocks.suppress(again.iter().map(|one| one.block).collect());
@@ -214,9 +216,8 @@ pub fn renew(blocks: &Blocks, touched: Vec<i32>) {
 /// Suppresses the blocks that publish a mistaken bulk change, such as amounts in cents, after its
 /// undo.
 ///
-/// These blocks cannot be renewed for 30 days, because their new sum could differ from the one
-/// before the mistake in a single person. Republishing the earlier release would break the
-/// guarantee too.
+/// These blocks cannot be renewed for 30 days. If one member's value has really changed meanwhile,
+/// the new sum minus the one before the mistake would reveal that change.
 pub fn suppress_undone(blocks: &Blocks, touched: Vec<i32>) {
     if !touched.is_empty() {
         let arguments = [touched.into(), blocks.k.into()];

@@ -12,9 +12,9 @@ use crate::engines::benchmark::compat::{Layout, UPDATE_DATES_WITHOUT_REVIEW};
 use crate::engines::benchmark::name::BenchmarkName;
 
 /// Locks the benchmark for a refresh, or returns no row if another session has locked it. Returns
-/// the number of dimensions, and whether: the triggers report all changes, `min_k` exceeds the
-/// benchmark's k, everybody is in a cooldown, the monthly regrouping is due, and this is the day's
-/// first refresh.
+/// the number of dimensions, and whether: it has a `watch` and was refreshed before, `min_k`
+/// exceeds the benchmark's k, everybody is in a cooldown, the monthly regrouping is due, and this
+/// is the day's first refresh.
 pub const LOCK: &str = "
 SELECT cardinality(dimensions), is_watched AND refreshed_at IS NOT NULL, <k> > k,
        EXISTS (SELECT FROM <memory> WHERE person = <everybody>), refreshed_at + <deal_in> <= now(),
@@ -123,7 +123,8 @@ ON CONFLICT (dimensions) DO UPDATE SET (buckets, counts, total, released_at)
 
 /// Deletes the blocks $1, and starts their members' cooldown. If all members of a block had one
 /// bucket, they are marked by an empty `former`, so that `benchmark_coverage()` can conceal their
-/// cooldown from readers.
+/// cooldown from readers. A cooldown in a group that never had statistics would reveal that its
+/// values are equal.
 pub const SUPPRESS: &str = "
 WITH retired AS (DELETE FROM <blocks> WHERE block = ANY ($1) RETURNING label, members, buckets[1] = ALL (buckets) AS is_unanimous)
 UPDATE <people> SET (block, released, former, rests_until)
@@ -160,8 +161,9 @@ UPDATE <blocks> SET (buckets, total, released_at)
     = (SELECT array_agg(bucket), sum(value)::numeric, now() FROM <people> WHERE subject = ANY (members) <in_series>)
 WHERE block = ANY ($1)";
 
-/// Sets `deal_in`, the time until the next monthly regrouping: 30 days if this refresh regrouped
-/// ($1), or else the remaining time. Must run before [`FINISH`] overwrites `refreshed_at`.
+/// Sets `deal_in`, the time until the next monthly regrouping: 30 days if this refresh did the
+/// scheduled one ($1), or else the remaining time. Must run before [`FINISH`] overwrites
+/// `refreshed_at`.
 pub const SCHEDULE: &str = "
 UPDATE <benchmark> SET deal_in = CASE WHEN $1 THEN <cooldown> ELSE deal_in - (now() - refreshed_at) END WHERE one";
 
@@ -177,7 +179,7 @@ UPDATE <benchmark> SET refreshed_at = now() WHERE one";
 /// changed.
 ///
 /// Also advances `reviewed_at`, which schedules the daily check for outdated blocks, by whole days.
-/// A new label gets its time of day from its hash.
+/// A new label gets its time of day from its hash, which spreads the checks over the day.
 const UPDATE_DATES: &str = "
 UPDATE <groups> SET reviewed_at = date_bin('1 day', greatest(now(), reviewed_at),
                                            coalesce(reviewed_at, now() - abs(hashtext(dimensions::text) % 86400) * interval '1 s')),

@@ -232,7 +232,7 @@ impl WaitingPeople {
 
 impl Dictionary {
     /// Splits a stored label, such as `["q1","Oslo",null]`, into its series and its encoded values.
-    /// It is read as JSON because that text, unlike a `text[]`, arrives as UTF-8 in any database.
+    /// It is read as JSON text, which `Record::text` converts to UTF-8 from any database encoding.
     fn parse(&mut self, json: Option<String>) -> (Series, Label) {
         let values = serde_json::from_str::<Vec<Option<String>>>(&json.unwrap_or_default());
         let mut values = values.unwrap_or_default().into_iter();

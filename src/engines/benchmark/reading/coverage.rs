@@ -19,8 +19,9 @@ use std::collections::BTreeMap;
 /// The last column has the values of failed assignments. A block with a pending withdrawal counts
 /// as suppressed now.
 ///
-/// Members of a block with only one value count as unpublished only if $1 is true. Their cooldown
-/// would show readers that a group without statistics had blocks, and so that its values are equal.
+/// The members of a suppressed block whose rounded values were all equal count as unpublished only
+/// if $1 is true, as it is for the owner. A cooldown in a group that never had statistics would
+/// tell a reader that it had enough people, and so that it was hidden for its equal values.
 const PEOPLE: &str = "
 WITH withdrawn AS (TABLE <withdrawn>), <hidden>
 SELECT dimensions, people, NULL::date AS day, 0::bigint, NULL::float8[] FROM <groups> WHERE people > 0
@@ -59,8 +60,8 @@ struct CoveredGroup {
 }
 
 /// Lists the groups, each with the reason if it is unpublished. Only the owner gets the numbers of
-/// people, and the groups that are neither published nor in a cooldown. Such a row could tell a
-/// reader that the group has k people, and so that their values are equal.
+/// people, and the groups that are neither published nor in a cooldown. A reader could otherwise
+/// tell a group that is too small from one that is hidden because all its values are equal.
 pub fn coverage(name: &str) -> Vec<Coverage> {
     let caller = catalog::current_user();
     as_reader(name, |benchmark| {

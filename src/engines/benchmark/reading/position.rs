@@ -71,8 +71,8 @@ fn half(group: &GroupStatistics, value: f64) -> &'static str {
 
 /// Returns the caller's quarter or half in each of their published groups. It compares with
 /// published statistics, so trying out values reveals no other person's. If a quarter of a group,
-/// and more than k people, have crossed a published quartile, these people are only told their
-/// half.
+/// and more than k people, have moved beyond a published quartile, as after a general raise, that
+/// quartile is outdated, and these people are told only their half.
 pub fn position(name: &str) -> Vec<(JsonB, &'static str)> {
     as_reader(name, |benchmark| {
         let read = |row: &Record| Standing::read(row, benchmark.rules.step);

@@ -148,8 +148,9 @@ impl PublishedBenchmark {
     /// which its label counts.
     fn groups(&self, sums: &str) -> BTreeMap<LabelTexts, Sum> {
         // A member sees no group from which their own uncommitted transaction has withdrawn
-        // somebody. The owner and `service_role` can read the values anyway, so they count as
-        // members only if the request has the claim `sub`.
+        // somebody, or they could learn the block's sum from the difference and roll back. The
+        // owner and `service_role` can read the values anyway, so they count as members only if the
+        // request has the claim `sub`.
         let is_member =
             !owner_rights::is_service(catalog::current_user()) || IdType::Text.caller().is_some();
 

@@ -106,8 +106,9 @@ pub fn ambiguous_people(name: &BenchmarkName) -> i64 {
     name.rows(count, &[], |row| row.value(1)).pop().unwrap_or(0)
 }
 
-/// Warns if the consent view reads people's ids in a table that `watch` omits. Also warns if
-/// another benchmark with triggers on one of `tables` publishes the same column.
+/// Warns if the consent view reads people's ids in a table that `watch` omits, where no trigger
+/// would see a withdrawal. Also warns if another benchmark with triggers on one of `tables`
+/// publishes the same column, because the difference between the two can reveal a person's value.
 pub fn warn_at_creation(name: &BenchmarkName, tables: impl Iterator<Item = pg_sys::Oid>) {
     if let Some(report) = name
         .consent()

@@ -153,7 +153,8 @@ pub fn create(definition: &BenchmarkDefinition) {
 
     if is_view {
         // The benchmark's tables record who was published, and must survive dropping the consent
-        // view. So do not bind them to it, and remove their dependency on an earlier consent table.
+        // view. So record no dependency on that view, and remove the one on an earlier consent
+        // table.
         name.tables().for_each(side_table::release);
     } else if name.schema == consent.namespace() {
         for own_table in name.tables() {

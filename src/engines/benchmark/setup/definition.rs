@@ -27,8 +27,8 @@ pub struct BenchmarkDefinition<'a> {
     pub category: &'a str,
     pub k: i32,
     pub consent: Option<pg_sys::Oid>,
-    /// Maps each table that gets triggers to its column with the person's id, such as `users` to
-    /// `id`.
+    /// Maps each table that gets triggers, besides the consent table, to its column with the
+    /// person's id, such as `users` to `id`. With `None`, every refresh reads the whole source.
     pub watch: Option<BTreeMap<String, String>>,
     pub minimum: Option<f64>,
     pub maximum: Option<f64>,
