@@ -78,8 +78,9 @@ impl FeatureSpec for AuditLog {
             );
         }
 
-        // Report a side table that lacks its protective trigger. The check of a migration skips
-        // this, because `verify_audit` detects a replaced side table.
+        // Report a side table without `audit_protect`, the trigger that rejects changes to it. This
+        // is skipped when a migration is checked (`wants_warnings` is false), because
+        // `verify_audit` detects a replaced side table anyway.
         if check.wants_warnings {
             for side in &sides {
                 check.expect_trigger(side, PROTECT);

@@ -79,8 +79,9 @@ pub struct Log {
     /// Whether new digests also cover the column types. False only while the installed extension
     /// version is too old to have `seal_audit_shape()`, which records column changes.
     pub is_typed: bool,
-    /// The erasable columns of entries that the application inserts itself. The triggers of an
-    /// audited table pass their own list instead.
+    /// The columns with personal values, from the argument `erasable` of `create_audit_log()`. They
+    /// apply to entries that the application inserts itself. The triggers that log a table's
+    /// changes compute a list for that table instead.
     pub erasable: ErasableColumns,
     /// For each of `columns`, the SQL expression for its hashed bytes, such as
     /// `pg_catalog.uuid_send(l.id)`.

@@ -121,7 +121,8 @@ pub enum NoteEvent {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         columns: Option<ColumnChange>,
         /// The columns whose values a type change converted. Empty if one belongs to the primary
-        /// key, or if the gap has another cause too. Missing in notes of release 0.6.0.
+        /// key, or if the table's mapping to log columns or its inheritance changed too. Missing in
+        /// notes of release 0.6.0.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         converted: Vec<String>,
         /// Settings such as the excluded columns, saved when a trigger is disabled or dropped, or
@@ -189,7 +190,7 @@ impl NoteEvent {
     }
 
     /// Returns the table and its saved settings, such as excluded columns, if this note reports
-    /// that a recording was stopped or lost a trigger.
+    /// that a recording was stopped, a trigger was disabled or dropped, or the table was dropped.
     pub fn privacy(&self) -> Option<(&TableIdentity, &Privacy)> {
         match self {
             NoteEvent::RecordingStopped { table, privacy, .. }
@@ -218,8 +219,8 @@ pub struct ColumnChange {
 pub struct Terms {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub keep: Option<String>,
-    /// The retention period as a fixed duration, with 30 days to a month, so that verifiers need no
-    /// calendar arithmetic.
+    /// The retention period as a fixed duration, with 30 days to a month and 365.25 to a year, so
+    /// that verifiers need no calendar arithmetic.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub keep_microseconds: Option<i64>,
     #[serde(default, skip_serializing_if = "Option::is_none")]

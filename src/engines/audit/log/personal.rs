@@ -8,8 +8,9 @@
 //!
 //! The log's list `erasable` determines the owners. With `{user_id, ip, admin_id, reason}`, the
 //! person in `user_id` owns `user_id` and `ip`, and the person in `admin_id` owns the other two.
-//! Each uuid column starts a new owner, as does a text or integer column at the start of the list.
-//! A row of an audited table can own values too, so that `erase_audit_record()` can erase them.
+//! Each uuid column starts a new owner, as does a JSON key such as `new_data.user_id`, or a text or
+//! integer column at the start of the list. A row of an audited table can own values too, so that
+//! `erase_audit_record()` can erase them.
 
 use super::hash::{Hash, ListHasher, hash_of};
 use crate::pg::claims::uuid;
@@ -225,8 +226,8 @@ fn personal_secrets(
 ) -> Vec<Secret> {
     let mut secrets: Vec<Secret> = Vec::new();
     let mut owner = None;
-    // The JSON column that last supplied `owner`. If `data.buyer` and `data.seller` are both
-    // listed, the first key that has a uuid determines the owner.
+    // The JSON column from which `owner` was last read. With `{data.buyer, data.seller, data}`, the
+    // buyer owns the whole of `data`. The seller does only if `buyer` has no uuid.
     let mut owner_document: Option<&str> = None;
     let mut has_repeated_column = false;
 

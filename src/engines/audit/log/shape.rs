@@ -115,8 +115,9 @@ impl LogShape {
     }
 
     /// Finds columns that were added without a note, under release 0.2.0 or while the event
-    /// triggers were disabled. Their value in the oldest entries is accepted as the fill if it
-    /// equals the default in the catalog.
+    /// triggers were disabled. Their value in the oldest entries is used as the fill if it equals
+    /// the default in the catalog. The missing note is then still reported in `faults`, unless the
+    /// column may date from release 0.2.0.
     fn read_oldest_entries(&mut self, log: &Log) {
         let mut lacking_in_typed = 0;
         query::for_each(

@@ -10,8 +10,9 @@
 //!
 //! A seal's column `personal` has the owners and salts of the entry's personal values. A seal with
 //! `erasure` has no entry, and stores the record of an erasure or metadata instead. `written_at` is
-//! NULL for entries that were sealed afterwards. Pruning deletes a chain's oldest entries, and
-//! packs up to 40 of their seals into the row of the first.
+//! the start of the writing transaction, or NULL for existing rows that `create_audit_log()` or
+//! `seal_audit()` sealed. Pruning deletes a chain's oldest entries, and packs up to 40 of their
+//! seals into the row of the first.
 //!
 //! Ranges are passed as three parallel arrays: the chains $1, and the sequence numbers after which
 //! ($2) and up to which ($3) to read.

@@ -220,8 +220,9 @@ fn pruned_since(lines: &[CheckpointLine], notes: &[Note]) -> Vec<PrunedRange> {
     }
     let of_chain = |chain: &str| by_chain.get(chain).into_iter().flatten();
 
-    // Counts the notes that existed when `line` was written. Several checkpoints may be
-    // concatenated, so use the `~notes` line with the same date, `keep` and `hold`.
+    // Counts the notes that existed when `line` was written, so a pruning whose note has a higher
+    // number happened later. Several checkpoints may be concatenated, so use the `~notes` line with
+    // the same date, `keep` and `hold`.
     let known = |line: &CheckpointLine| {
         let sizes = of_chain(note::CHAIN)
             .filter(|notes| (&notes.date, &notes.terms) == (&line.date, &line.terms));

@@ -257,8 +257,8 @@ fn verify_chains(
 
         for (index, link) in pack::unpack(&chain.name, row).enumerate() {
             let sequence = link.sequence;
-            // After pruning, one row can contain several seals. Its columns `entry`, `personal` and
-            // `erasure` belong only to the first.
+            // When expired entries are deleted, up to 40 of their seals are packed into one row.
+            // Its columns `entry`, `personal` and `erasure` belong only to the first seal.
             let own = if index == 0 { Some(row) } else { None };
             if !wanted.contains(&sequence) || chain.accept_start(sequence, link.hash) {
                 continue;

@@ -31,8 +31,8 @@ const BATCH: i64 = 10_000;
 /// Returns the time before which entries have expired. `keep` is given as an interval ($1) and as
 /// the microseconds that verifiers use ($2). Months vary in length, so the earlier result applies.
 ///
-/// The second column is that time rounded down to a hundredth of `keep`, or to a day if that is
-/// less, so that frequent runs write few notes.
+/// The second column is that time rounded down, so that frequent runs write few notes. The unit is
+/// a hundredth of `keep`, but at most a day.
 const CUTOFF: &str = "
 SELECT latest, date_bin(least(interval '1 day', greatest(span / 100, interval '1 microsecond')), latest, timestamptz 'epoch')
 FROM make_interval(secs => $2 / 1e6) AS span, least(now() - $1::interval, now() - span) AS latest";

@@ -20,8 +20,8 @@ pub fn split(name: &str) -> (&str, u8) {
     parse(name).unwrap_or((name, 1))
 }
 
-/// Returns the names of all possible lanes of `chain`. Always includes `chain` itself, which may be
-/// the name of another chain's lane.
+/// Returns the names of all 64 possible lanes of `chain`. Always includes `chain` itself, so that a
+/// user who passes `~lane 2 of orders` as a chain name selects that lane of `orders`.
 pub fn with_lanes(chain: &str) -> Vec<String> {
     let mut names: Vec<_> = (1..=MAX_LANES).map(|lane| name(chain, lane)).collect();
     if names[0] != chain {

@@ -132,9 +132,9 @@ pub fn create(table: Oid, chain_by: Option<Vec<String>>, erasable: Option<Vec<St
         options::replace_lost_on_hold(&log);
     }
     seal_shape::seal(&log, BTreeMap::new());
-    // Write the options `keep` and `hold` to a note if `drop_audit_log()` has reset them, or if no
-    // note has them yet. Otherwise the notes stay in force, because the options may have been lost
-    // with the triggers.
+    // Write the options `keep` (retention period) and `hold` (legal hold) to a note if
+    // `drop_audit_log()` has reset them, or if no note has them yet. In other cases they may have
+    // been lost with the triggers, and a new note would lift the hold by accident.
     if dropped.is_some() || options::sealed(table).is_empty() {
         options::seal_terms(&log);
     }
@@ -155,8 +155,9 @@ pub fn side_tables_of(table: Oid) -> Vec<Oid> {
     }
 }
 
-/// Returns `auth.users` if creating an erasable log would add a trigger to it. Callers lock it with
-/// their own tables, because a sign-up writes it first, and then a table such as `profiles`.
+/// Returns `auth.users` if it still needs the trigger that erases deleted accounts from logs, and
+/// the current user may create that. Callers lock it together with their own tables. Locking it
+/// later could deadlock with a sign-up, which writes `auth.users` and then `profiles`.
 pub fn accounts_without_trigger() -> Option<Oid> {
     let accounts = catalog::find("auth", "users")?;
     query::is_true(MAY_CREATE_ACCOUNT_TRIGGER, &[]).then_some(accounts)
@@ -210,7 +211,8 @@ WHERE c.oid = $1 AND coalesce(d.refobjid = c.oid, s.relnamespace = c.relnamespac
   AND NOT EXISTS (SELECT FROM @triggers@ t WHERE table_id = s.oid AND trigger_name = 'audit_protect') ORDER BY 2 DESC";
 
 /// Creates the trigger on `auth.users` that erases a deleted account from all logs, unless it
-/// exists. Only warns if the current user lacks the TRIGGER privilege.
+/// exists or there is no uuid column `auth.users.id`. Only warns if the current user lacks the
+/// TRIGGER privilege.
 fn create_account_trigger(name: &str) {
     let id = catalog::find("auth", "users").and_then(|users| catalog::columns::named(users, "id"));
     if id.is_none_or(|id| id.type_oid != pg_sys::UUIDOID) {
@@ -236,7 +238,8 @@ WHERE n.nspname = 'auth' AND c.relname = 'users' AND c.relkind = 'r'
   AND NOT EXISTS (SELECT FROM @triggers@ t WHERE table_id = c.oid AND trigger_name = 'audit_erase_person')";
 
 /// Resolves the argument `chain_by` or `erasable`: returns `given`, or else the existing log's list
-/// `before`. Raises an error if both are set and `fits` rejects the change.
+/// `before`. Raises an error if both are set and `fits` rejects the change: `chain_by` must stay
+/// the same, and `erasable` must keep all its columns.
 fn resolve_column_list(
     name: &str,
     argument: &str,

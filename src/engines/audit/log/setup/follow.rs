@@ -43,8 +43,8 @@ struct LogDescription {
     /// The columns that every INSERT must supply, because they are NOT NULL without a default.
     required: Vec<String>,
     not_null: Vec<String>,
-    /// The defaults that recordings can write themselves if DDL drops them, by column. Each is the
-    /// SQL of a constant, or a quoted call such as `'now()'`.
+    /// The SQL of each default that is a constant or a supported call (quoted, as in `'now()'`), by
+    /// column. If DDL drops one from a NOT NULL column, the recordings supply that value.
     defaults: BTreeMap<String, String>,
 }
 

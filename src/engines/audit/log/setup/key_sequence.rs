@@ -45,8 +45,8 @@ fn advance_if(log: &Log, is_unused: bool) {
 
     log.owner_switch().run(|| {
         for sequence in sequences.filter(may_lag) {
-            // Without the lock, a second session could set the sequence back after the first has
-            // used it.
+            // Without the lock, two sessions could both decide to set the sequence to 100. The
+            // slower one would set it back after the other has already generated key 101.
             let turn = LockTarget::Row(sequence, 0);
             advisory_lock::acquire(turn, pg_sys::ExclusiveLock);
             Snapshot::Latest.run(|| query::values::<i64>(&log.sql(ADVANCE), &[sequence.into()]));
