@@ -128,8 +128,9 @@ impl TableDescription {
             fills: self.fills(table, before),
         });
 
-        // List the converted columns only if nothing else invalidates the older entries, and none
-        // is in the key. Readers then still trust the older values of all other columns.
+        // List the columns whose values a type change converted, so that history still trusts the
+        // older values of all other columns. If one is in the key, or the mapping or inheritance
+        // changed too, leave the list empty, which marks whole rows as unreliable.
         let converted: Vec<_> = self.conversions(before, rewritten).into_keys().collect();
         let is_key = |number| {
             self.key

@@ -430,7 +430,8 @@ impl EntrySql {
     }
 }
 
-/// Returns SQL for a key as text, or for its hash if the condition holds.
+/// Returns SQL for a row's key as text, or for `sha256:<hex digits>` if the SQL condition `is_long`
+/// finds the key too long for the log's column or index.
 pub fn hashed_if(is_long: &str, key: &str) -> String {
     format!(
         "CASE WHEN {is_long}

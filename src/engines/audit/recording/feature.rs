@@ -66,8 +66,8 @@ impl FeatureSpec for Recording {
         let returned = self.absent.iter().filter(|name| names.has_known(name));
         self.exclude.extend(returned.cloned());
         names.marked_columns(&mut self.exclude);
-        // Suppress the notice that a new column with a dropped column's name must be excluded
-        // again. It will be excluded automatically.
+        // Dropping the excluded column `pin` would cause a notice that a new `pin` must be excluded
+        // again. Suppress it, because `absent` does that automatically.
         names.uses.dropped.clear();
         self.absent = all
             .into_iter()
@@ -140,8 +140,9 @@ impl FeatureHooks for Recording {
         let mut excluded = [&self.exclude[..], &self.absent].concat();
         excluded.retain(|name| table.column(name).is_some());
 
-        // Suggest `audit_tables` if it created the recording. `audit_changes` would not restore
-        // `covers_schema`, which makes `status()` report the schema's unaudited tables.
+        // Suggest `audit_tables` if it has audited the whole schema, and the recording still has
+        // its defaults. `audit_changes` would not restore `covers_schema`, which makes `status()`
+        // report the schema's unaudited tables.
         if self.covers_schema && self.erasable && self.changes_only {
             let name = &table.name.relation;
             let excluded: Vec<_> = excluded

@@ -79,7 +79,9 @@ pub fn save_partition_bounds(table: Oid, command: &DdlCommand) {
         return;
     }
 
-    // In `ALTER TABLE orders DETACH PARTITION orders_2024`, the first target is not removed.
+    // Skip the first target of an ALTER TABLE. In
+    // `ALTER TABLE orders DETACH PARTITION orders_2024`, that is `orders`, which is not being
+    // removed.
     let stays = usize::from(command.action == DdlAction::Alter);
     let is_named = |(partition, name): &(Oid, RelationName)| {
         command
@@ -226,8 +228,9 @@ fn write_name_notes(
                 event,
                 "a partition left the table",
             ),
-            // Write a rename even if the log's entries are not hashed yet. Without the note,
-            // history and erasure would not find the entries under the table's previous name.
+            // Write a rename directly, because `gap::write_note` skips a log that has entries but
+            // empty hash chains. Without the note, history and erasure would not find those entries
+            // under the table's previous name.
             _ => {
                 if let Some(Ok(log)) = super::log_of(relation, found).map(Log::look_up)
                     && (log.has_entries() || seal::is_in_use(&log))

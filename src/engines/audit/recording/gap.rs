@@ -62,8 +62,9 @@ pub fn write(table: &Table, recording: &Recording, cause: GapCause, detail: &str
 /// entries to seal at this commit, so that a dump can still be restored into it.
 ///
 /// A failure aborts the command, because history would be wrong without the note. It only causes a
-/// warning if the log is damaged or half restored, or the note is about changed column names, a
-/// dropped table or a truncated default partition. A lock error always aborts.
+/// warning if the log's definition is unreadable or `<log>_seal` or `<log>_head` is missing, or if
+/// the note only reports a changed list of columns, a dropped table or a truncated default
+/// partition. A lock error always aborts.
 pub fn write_note(table: &Table, recording: &Recording, event: NoteEvent, detail: &str) {
     if IS_QUIET.get() {
         return;
@@ -171,7 +172,8 @@ fn has_entry(log: &Log, name: &TableIdentity, recording: &Recording) -> bool {
 }
 
 /// Checks whether the log may have a TRUNCATE entry for a table, under its current or a previous
-/// name. If the log does not store the operation or the table name, that test counts as passed.
+/// name. If the log has no column for the operation, any entry without a row's key counts as a
+/// TRUNCATE. If it has none for the table name, the entries of all tables count.
 pub fn may_have_truncation(log: &Log, table: &TableIdentity, recording: &Recording) -> bool {
     let [id, operation, name] = [Source::Key, Source::Operation, Source::Table].map(|source| {
         recording

@@ -74,8 +74,9 @@ fn search(layout: &EntryLayout, table: &Table, column: Option<&str>) -> bool {
     let (columns, added) = column
         .map(|name| logged_names(&notes, table, name))
         .unwrap_or_default();
-    // Entries from before the column was added are irrelevant. But the search reads the highest
-    // ids, which are the newest entries only if ids are integers. Otherwise, set no time limit.
+    // Ignore entries from before the column was added, but only if the log's ids are integers. The
+    // search reads the 10,000 highest ids. With uuids, finding an old entry among them would not
+    // prove that all newer entries were read.
     let since = if log.key_type() == KeyType::Integer {
         added.map(note::moment)
     } else {

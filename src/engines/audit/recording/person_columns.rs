@@ -12,8 +12,8 @@ use std::collections::BTreeMap;
 
 #[derive(Default)]
 pub struct PersonColumns {
-    /// The columns whose person owns the row, such as `author_id` with ON DELETE CASCADE. The whole
-    /// logged row is erased with that person. Sorted by name.
+    /// The columns whose person owns the row, such as `author_id` with ON DELETE CASCADE, sorted by
+    /// name. The whole logged row is erased with the person in the first one that is not NULL.
     pub owners: Vec<String>,
     /// The columns that only mention a person, such as `reviewer_id` with ON DELETE SET NULL. Only
     /// the id is erased. Sorted by name.

@@ -50,7 +50,8 @@ pub fn ambiguous(table: &Table, recording: &Recording) -> Vec<String> {
 }
 
 /// Checks whether the owner has agreed to log a column: by calling `audit_changes` without
-/// excluding it, or by listing it in the log's option `accepted`.
+/// excluding it while it was a suspect, by ending its exclusion, or by listing it in the log's
+/// option `accepted`.
 pub fn is_accepted(table: &Table, recording: &Recording, column: &String) -> bool {
     let log = table
         .name_in_schema(&recording.schema, &recording.log)

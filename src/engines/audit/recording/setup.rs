@@ -73,7 +73,8 @@ pub fn attach(table: Oid, request: RecordingRequest, is_rollup: &leaks::RollupTe
 
     let mut carried = before.as_ref().map(Recording::privacy).unwrap_or_default();
     // `leaked` makes `status()` warn that excluded values reached the log. The owner dismisses that
-    // by calling `audit_changes` again, unless the call merely inherits existing exclusions.
+    // by calling `audit_changes` again. If the table has excluded columns, that call must pass
+    // `log` or `exclude`.
     if log.is_some() || !exclude.is_empty() || carried.exclude.is_empty() {
         carried.leaked.clear();
     }
@@ -207,8 +208,8 @@ fn note_start(table: &PgRelation, log: &Log) {
             },
         );
     }
-    // Discard cached readers of the log. If it stores no table names, they have assumed that all
-    // its rows are about one table, and must check that again.
+    // Make functions such as `audit_history()` reload what they have cached about the log. If it
+    // stores no table names, they must check again that only one table writes to it.
     invalidation::invalidate_table(log.table);
 }
 
@@ -256,7 +257,8 @@ pub fn plan_inserts(table: &PgRelation, log: &Log, recording: &Recording) -> Res
 }
 
 /// Returns `audit_log` in the table's schema if it exists. Otherwise finds or creates that log in
-/// `community_core.side_schema`, or beside the table if that setting is empty.
+/// `community_core.side_schema`, or beside the table if that setting is empty. If it is set, an
+/// ordinary table named `audit_log` in the table's schema is ignored.
 fn default_log(table: &PgRelation) -> Oid {
     let is_wanted = |log: &Oid| settings::side_schema().is_none() || Log::look_up(*log).is_ok();
     if let Some(log) = catalog::find(table.namespace(), DEFAULT_LOG).filter(is_wanted) {
