@@ -194,9 +194,9 @@ impl<'a> Planner<'a> {
     }
 
     /// Returns the columns to exclude: those that `recording` already excludes, those in the
-    /// argument `exclude`, rollups such as `like_count`, and likely secrets. The last two kinds
-    /// stay audited if they are in the key, have their own log column, or were accepted by the
-    /// owner.
+    /// argument `exclude`, rollups such as `like_count`, likely secrets, and known copies of
+    /// excluded columns (`leaked`). The last three kinds stay audited if they are in the key, have
+    /// their own log column, or were accepted by the owner.
     fn exclusions(&self, one: &Selected, recording: &Recording) -> Vec<String> {
         let table = &one.table;
         let key = table.primary_key();

@@ -1,5 +1,5 @@
-//! Proposes a primary key for a table, which needs one before its changes can be erased from an
-//! audit log or undone.
+//! Proposes a primary key for a table, which needs one before its rows can be erased from an audit
+//! log, or its INSERTs and UPDATEs undone.
 
 use crate::attachment::secrets;
 use crate::attachment::table::Table;

@@ -32,8 +32,8 @@ pub fn follow_renames(mut renamed: Vec<[Table; 2]>) {
     });
     let logs: BTreeSet<_> = logs.map(|log| log.to_u32()).collect();
 
-    // Skip a log that lacks `<log>_seal` or `<log>_head`, or if only its own three tables were
-    // renamed. It may be halfway through a move to another schema.
+    // Skip a log that may be halfway through a move to another schema: its hash chain table
+    // `<log>_seal` or `<log>_head` is missing, or the statement renamed only the log or those two.
     let is_whole = |log: &Log| {
         log.tables().len() == 3
             && !renamed
