@@ -72,8 +72,9 @@ pub fn auditable(log: Option<Regclass>, work: &str) -> Vec<Oid> {
     }
 }
 
-/// Detects an audited table that was passed instead of its log. The ownership check is skipped for
-/// it, so that an auditor gets the error that reports the log's name, not a permission error.
+/// Detects a mistake such as `verify_audit('orders')`, where `orders` only writes to a log. The
+/// caller then skips the ownership check, so that an auditor gets an error with the log's name
+/// instead of a permission error.
 fn is_audited_table_but_no_log(table: Oid) -> bool {
     Log::look_up(table).is_err() && find::log_name_of(table).is_some()
 }

@@ -23,9 +23,9 @@
 //!
 //! `recording` writes an entry when an audited table changes. `log` seals, verifies, exports and
 //! erases entries. `history` reconstructs earlier versions of a row, and `undo` reverts changes.
-//! `log_copies` erases logged values for retention policies and personal data erasure. These three
-//! share the reader in `reading`. `tables` implements `audit_tables`, and `exposure` detects logged
-//! passwords and roles that can read other tenants' entries.
+//! `log_copies` erases logged values for retention policies and personal data erasure. The last
+//! three share the reader in `reading`. `tables` implements `audit_tables`, and `exposure` detects
+//! logged passwords and roles that can read other tenants' entries.
 //!
 //! # The steps of one write
 //!

@@ -51,8 +51,8 @@ pub struct Recording {
     pub mapping: Mapping,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub exclude: Vec<String>,
-    /// Excluded names whose columns were dropped or renamed. A new column of such a name is
-    /// excluded.
+    /// Names that are excluded from the log, although their columns were dropped or renamed. If the
+    /// excluded `pin` is dropped, a column `pin` that is added later is excluded too.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub absent: Vec<String>,
     /// Logged columns that are not reported as possible passwords or tokens: they already looked
@@ -66,8 +66,9 @@ pub struct Recording {
     /// rows cannot be erased from the log.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_permanent: bool,
-    /// Whether the option `record` is `changes`. The images of an UPDATE then contain only the
-    /// primary key and the changed columns, unless the key itself changes.
+    /// Whether the option `record` is `changes`. Unless an UPDATE changes the primary key, its
+    /// images then contain only that key, the changed columns, and any that reference the account
+    /// which owns the row.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub changes_only: bool,
     /// The columns of a dropped primary key, by which entries identify rows until a new key is

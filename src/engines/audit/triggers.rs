@@ -96,8 +96,8 @@ fn audit_erase_person<'a>(trigger: &'a PgTrigger<'a>) -> AuditTriggerResult<'a> 
     Ok(None)
 }
 
-/// Calls `account_deleted()`, which finds the account's rows through the personal data map, so that
-/// their logged values are erased too. Does nothing if ALTER EXTENSION UPDATE has not yet created
+/// Calls `account_deleted()`, which queues the erasure of the logged values of the account's rows
+/// in other tables, such as its orders. Does nothing if ALTER EXTENSION UPDATE has not yet created
 /// that function.
 fn erase_rows_of(account: Uuid) {
     let may_call = "SELECT has_function_privilege($1, to_regproc('community_core.account_deleted'), 'EXECUTE')";
