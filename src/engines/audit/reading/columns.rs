@@ -59,7 +59,7 @@ impl ColumnHistory {
     }
 
     /// Returns the name that a column of version `from` has in version `to`, or `None` if it is not
-    /// among that version's audited columns.
+    /// audited in that version or in one between them.
     pub fn name(&self, name: String, from: usize, to: usize) -> Option<String> {
         let mut changes = self.0[from.min(to)..from.max(to)].iter();
         if from < to {
@@ -73,8 +73,8 @@ impl ColumnHistory {
         }
     }
 
-    /// Checks whether the column that is now called `present` was among the audited columns at
-    /// `moment`, under any name.
+    /// Checks whether the column that is now called `present` has been among the audited columns
+    /// ever since `moment`, under any name.
     pub fn existed(&self, present: &str, moment: i64) -> bool {
         self.name(present.to_owned(), self.present(), self.version(moment))
             .is_some()

@@ -58,8 +58,8 @@ impl EntryOrigin {
 pub struct LogEntry<I = Image> {
     pub id: String,
     pub origin: Rc<EntryOrigin>,
-    /// When the entry was written, in microseconds: the later of `happened_at` and `origin.time`,
-    /// which is usually the start of the transaction.
+    /// When the entry was written, in microseconds. It is the later of the log's column
+    /// `happened_at` (the exact time) and `origin.time` (usually the start of the transaction).
     pub moment: Option<i64>,
     pub operation: Operation,
     pub key: Option<String>,
@@ -70,7 +70,8 @@ pub struct LogEntry<I = Image> {
     /// A row with this key existed before the change. False for an INSERT, and under the new key of
     /// an UPDATE that changed the key.
     pub existed: bool,
-    /// A row with this key exists after the change. False for a DELETE.
+    /// A row with this key exists after the change. False for a DELETE. History and erasure also
+    /// clear it under the old key of an UPDATE that changed the key, and history for a TRUNCATE.
     pub exists: bool,
 }
 

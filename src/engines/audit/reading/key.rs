@@ -2,7 +2,7 @@
 //! that they can be searched for.
 //!
 //! For example, `audit_history('orders', '007')` must search for `record_id = '7'`. A composite key
-//! is a JSON array, such as `[7, "a"]`. An image is the whole logged row as JSON.
+//! is a JSON array, such as `[7, "a"]`. An image is a row's logged values as JSON.
 
 use super::image;
 use crate::engines::audit::log::ENTRY_SETTINGS;

@@ -90,8 +90,8 @@ impl EntryLayout {
         default.is_some_and(|sql| STARTS.contains(&&*sql)) && !triggers::may_fill_new_rows(&[table])
     }
 
-    /// Returns the distinct log columns that hold a value, at most one per mapping. `sources` are
-    /// alternatives in order of preference, such as `old` and then `old.changed`.
+    /// Returns the log column that each mapping fills from one of `sources`, without duplicates.
+    /// Earlier sources are preferred, such as `old` (the whole old row) over `old.changed`.
     pub fn names(&self, sources: &[Source]) -> Vec<&String> {
         let mappings = self.mappings.iter();
         let names = mappings.filter_map(|one| spec::column_of(one, sources));
@@ -152,9 +152,9 @@ impl EntryLayout {
         }
     }
 
-    /// Checks that every mapping leaves a log column unfilled, or fills it with a call such as
-    /// `now()`. A timestamp copied from the audited row fails this, since it does not date the
-    /// entry.
+    /// Checks whether a log column can tell when the entry was written: every mapping leaves it to
+    /// its default, or fills it with a call such as `now()`. False if it copies a value of the
+    /// audited row, such as `orders.created_at`.
     pub fn dates_the_entry(&self, column: &str) -> bool {
         self.mappings.iter().all(|one| match one.get(column) {
             Some(Source::Default(text)) => mapping::CALLS.contains(&text.as_str()),

@@ -153,7 +153,7 @@ impl LogScope {
         }
     }
 
-    /// Returns the table of an entry, or `None` if it was dropped or is outside this scope. In a
+    /// Returns the table of an entry, or `None` if its table name matches none in this scope. In a
     /// log that stores no table names, an entry is attributed only if the scope has a single table.
     pub fn table_of(&self, origin: &EntryOrigin) -> Option<&ListedTable> {
         let is_alone = || self.tables.len() == 1 && self.layout.names(&[Source::Table]).is_empty();

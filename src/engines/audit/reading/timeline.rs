@@ -1,5 +1,5 @@
 //! Builds the timeline of an audited table from the notes of its audit log. Entries are the log's
-//! rows, one per changed row. Notes are its metadata on other events, such as migrations.
+//! rows, which record row changes. Notes are its metadata on other events, such as migrations.
 //!
 //! Suppose that auditing of `orders` began in January, its triggers were disabled in March, and its
 //! primary key changed from `id` to `uuid` in May.
@@ -101,8 +101,8 @@ pub struct Timeline {
     pub removals: Vec<Removal>,
     /// For each note of the log, latest first: when it was written, and when its transaction began.
     pub notes: Vec<(i64, Option<i64>)>,
-    /// `Some` if auditing of the table in this log was ever stopped. It holds the source of each
-    /// log column at the last stop, if the note recorded that.
+    /// `Some` if auditing of the table in this log was ever stopped. The inner value says what each
+    /// log column held until the last stop, such as the old row, or is `None` if the note omits it.
     pub left: Option<Option<Mapping>>,
 }
 
@@ -243,8 +243,9 @@ impl Timeline {
 
             let (at, kind, what) = match &note.event {
                 NoteEvent::TableRenamed { former, .. } => {
-                    // If another table gave up a name that ours has had since, its entries count as
-                    // our history. Its rows are not in our table, so treat them as removed.
+                    // Another table `orders` may have been renamed before ours took that name. Its
+                    // older entries then count as our history, but our table lacks its rows, so
+                    // treat them as removed.
                     if !changes_own_names {
                         remove(former, None);
                     }
