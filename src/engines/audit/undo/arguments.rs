@@ -30,9 +30,10 @@ pub enum UndoSelection<'a> {
 /// row.
 #[derive(Clone, Copy, PartialEq)]
 pub enum MissingParents {
-    /// `undo_transaction` passes on the foreign key's own error, which may be deferred.
+    /// `undo_transaction` writes a reference to a deleted row, and lets the foreign key raise its
+    /// own error, which may be deferred.
     LeaveToConstraint,
-    /// `undo_changes` reports a conflict, with the `keep_later` that avoids the reference.
+    /// `undo_changes` reports a conflict if `keep_later` can avoid the reference to a deleted row.
     Report,
 }
 

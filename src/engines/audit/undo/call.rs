@@ -35,7 +35,8 @@ pub struct UndoneRow {
     pub kept: Vec<String>,
 }
 
-/// Returns the result rows of the SQL function, in the order in which the writes ran.
+/// Returns the result rows of the SQL function. For each transaction, the rows that `keep_later`
+/// left untouched come first, and then the others in the order in which they were written.
 pub fn undo(request: &UndoRequest, engines: &[&'static Engine]) -> Vec<UndoneRow> {
     let (layout, entry_ids, context) = match request.selection {
         UndoSelection::Entry(entry) => {
@@ -93,7 +94,7 @@ pub fn undo(request: &UndoRequest, engines: &[&'static Engine]) -> Vec<UndoneRow
 }
 
 /// Returns the log's columns for an undo by context. Raises an error unless all audited tables
-/// store the context in the same column, because the undo could then miss transactions.
+/// store the context in the same column, because the undo could otherwise miss transactions.
 fn layout_with_context(target: Oid) -> EntryLayout {
     let (log, recording) = guards::open_log(guards::table_of_log(target));
     let column = recording.column_of(&[Source::Context]);
@@ -176,7 +177,8 @@ impl UndoCall<'_> {
             self.deleted.mark(&later, own);
         }
 
-        // Apply `keep_later` before excluding erased rows, since it can remove a reference to one.
+        // Apply the argument `keep_later` before excluding rows that reference erased people. If it
+        // specifies `posts.editor_id`, a post can be restored without its erased editor.
         if writer.targets.iter().any(|one| !one.keep_later.is_empty()) {
             for orphan in orphans::find(writer, &writer.writes, log) {
                 let write = &mut writer.writes[orphan.write];

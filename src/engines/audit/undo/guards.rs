@@ -12,7 +12,7 @@ use crate::state::module_tables;
 use pgrx::pg_sys::Oid;
 
 /// Returns the audit log and the audit configuration of a table. Any role may call an undo, so this
-/// first raises an error if the caller may not select any column of the log.
+/// first raises an error unless the caller may select at least one column of the log.
 pub fn open_log(table: Oid) -> (OpenLog, Recording) {
     let log = recording::current_log(table);
     if let Some(log) = log.filter(|log| !has_privilege(*log, "SELECT")) {

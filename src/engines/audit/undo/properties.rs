@@ -47,8 +47,9 @@ fn changes_only(entry: [Option<PackedRow>; 2]) -> [Option<PackedRow>; 2] {
     }
 }
 
-/// Returns two maps by write: the numbers of the step and of the command within it that ran the
-/// write, and the number of the step that gave its row temporary values (`Park`), if one did.
+/// Returns two maps with a write's index as the key. The first has the positions of the statement
+/// that ran it, and of the command within that statement. The second has the position of the
+/// statement that gave its row temporary values for a swap (`Park`), if one did.
 fn places(
     steps: impl Iterator<Item = UndoStep>,
 ) -> (BTreeMap<usize, (usize, usize)>, BTreeMap<usize, usize>) {

@@ -150,8 +150,9 @@ fn read_overrides(target: &UndoTarget, text: &str) -> PackedRow {
 }
 
 /// Returns the version's values that can be written, except overridden ones. Raises an error if a
-/// needed value was erased, or predates a conversion of its column's type. For a value that was
-/// logged inexactly, such as a hash, a live row keeps its own, and a deleted row is refused.
+/// needed value was erased, its column was replaced, or, for a live row, its type was changed. For
+/// a value that was logged inexactly, such as a hash, a live row keeps its own, and a deleted row
+/// is refused.
 fn known_values(
     target: &UndoTarget,
     key: &PackedRow,

@@ -75,8 +75,9 @@ impl<'a> Undo<'a> {
             .as_ref()
             .is_some_and(|name| already_undone::is_undone(log.table, name));
 
-        // One query can call the undo for each of a million entries of one transaction. If the
-        // entry has the table's current name, return without looking up the previous names.
+        // Return early if the transaction is already undone, since one query can pass each of its
+        // million entries. An entry with another table name than the caller's needs the slower
+        // check against that table's previous names.
         if is_undone && origin?.table == RelationName::of(table).map(|name| name.relation) {
             return None;
         }
@@ -235,9 +236,10 @@ impl<'a> Undo<'a> {
             }
 
             if writer.derived_tables.contains(&table.oid) {
-                // This table stores the matches of a mutual choice, which never retracts a match,
-                // so drop the DELETEs. Restore a deleted match if the caller may insert it.
-                // Otherwise the trigger on the choices recreates it, but with a new key and time.
+                // A trigger fills this table, as two mutual likes in `swipes` add a row to
+                // `matches`. Matches are never retracted, so drop the DELETEs. Restore a deleted
+                // match if the caller may insert it. Otherwise the trigger recreates it from the
+                // restored swipes, but with a new key and time.
                 let may_write = may_insert(&target);
                 writes.retain(|write| match write.operation {
                     Operation::Insert => may_write,

@@ -155,7 +155,8 @@ fn has_other_subscripts(target: &UndoTarget, column: &str) -> bool {
 }
 
 /// Warns about each audit log other than `own` that the undone transaction also wrote to, unless
-/// the current transaction has undone those changes too.
+/// the current transaction has undone those changes too. Both logs must store the transaction's
+/// start time for this to be detected.
 pub fn of_other_logs(
     sent: &SentWarnings,
     attachments: &[Attachment],
@@ -188,10 +189,10 @@ pub fn of_other_logs(
     }
 }
 
-/// Warns about each table that references restored rows, directly or through cascades, unless
-/// `is_shown` says that the log covers it. The undone DELETE may have changed its rows too. A
-/// foreign key without ON DELETE counts as a cascade, because Django and Rails delete the children
-/// themselves.
+/// Warns about the child tables that an undone DELETE may have changed without audit entries, as
+/// when `posts` are restored but their unaudited `comments` are not. `is_shown` accepts the tables
+/// that need no warning. Grandchildren are included even under NO ACTION or RESTRICT, because
+/// Django and Rails delete the children themselves.
 pub fn of_cascades(
     sent: &SentWarnings,
     keys: &[TargetForeignKey],

@@ -54,15 +54,15 @@ impl DeletedRows {
                 write.is_deleted_since = deleted.contains(&key.1);
             } else if is_known {
                 write.is_deleted_since = true;
-                // The undo of a newer transaction left this row deleted. Any row that was locked
-                // under its key is a different one, so discard its values.
+                // This call has already undone a newer transaction, and left this row deleted. A
+                // row that has its key now is a different one, so discard the values read from it.
                 write.live = PackedRow::default();
             }
         }
 
-        // Store the deleted rows under their reverted keys, for the next older transaction. This
-        // needs a second pass, because one row's reverted key can be another row's key before the
-        // undo.
+        // Remember each row that stays deleted under the key that it had before this transaction,
+        // since the next transaction to undo is older. This needs its own loop: if two rows swapped
+        // keys, the key stored for one would be mistaken for that of the other.
         for write in writes {
             if write.is_deleted_since {
                 self.0.insert(row(write.row()));

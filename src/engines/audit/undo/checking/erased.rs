@@ -70,7 +70,8 @@ pub fn exclude_writes(
 }
 
 /// Takes the `keys` of rows with erased entries, and returns the deleted ones as lost. Raises an
-/// error if one still exists, unless ON DELETE SET NULL has cleared its reference to the person.
+/// error if one still exists, unless it has NULL in a foreign key to people with ON DELETE SET NULL
+/// or SET DEFAULT, like a post that was kept when its author was deleted.
 fn require_deleted(writer: &UndoWriter, index: usize, keys: &[PackedRow]) -> Vec<DeletedRow> {
     let target = &writer.targets[index];
     let keys: Vec<_> = keys.iter().filter(|key| !key.is_empty()).collect();

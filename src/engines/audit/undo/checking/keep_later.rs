@@ -61,8 +61,9 @@ impl KeptRows {
             }
         }
 
-        // The `undecided` writes revert only some `keep_later` columns, and have no logged values
-        // to compare the others with. Search the audit log for later changes of those others.
+        // An `undecided` write reverts only some `keep_later` columns, say `last_topic_title`. It
+        // has no logged `last_topic_id` to compare with the row, so search the audit log for later
+        // changes of that column.
         if !undecided.is_empty() {
             let keys = undecided
                 .iter()
@@ -94,7 +95,8 @@ impl KeptRows {
 }
 
 /// Checks whether column `name` has changed since the undone transaction, or whether its logged old
-/// or new value is the pseudonym of an erased person.
+/// or new value is the pseudonym of an erased person. A column that a migration has given another
+/// type or replaced is checked only for pseudonyms.
 fn differs(target: &UndoTarget, write: &UndoWrite, name: &str) -> bool {
     write.wanted.get(name).is_some_and(has_pseudonym)
         || write.expected.get(name).is_some_and(|value| {

@@ -501,8 +501,9 @@ pub fn read_back(target: &UndoTarget, writes: &[UndoWrite], conflicts: &mut Conf
             .all(|name| row.get(name) == write.live.get(name));
         for (name, value) in write.wanted.iter() {
             let column = &target.columns[name];
-            // In an undo, compare bookkeeping values as text, which saves the query of `has_value`.
-            // Only the overrides of `restore_row` can spell an equal value differently.
+            // In an undo, compare bookkeeping values as text, which saves a query per row.
+            // `restore_row` needs that query, because its caller may pass an equal value in another
+            // spelling, such as a timestamp in another time zone.
             let is_exact =
                 column.bookkeeping.is_some() && matches!(target.purpose, WritePurpose::Undo);
             let differs = row.get(name) != Some(value)

@@ -32,8 +32,9 @@ pub struct Orphan {
     parent: Oid,
 }
 
-/// Returns the orphans among `writes`, which are either `writer.writes` or the writes that were
-/// excluded because of an erased person. A parent that either list restores counts as existing.
+/// Returns the orphans among `writes`, the planned row changes. These are either `writer.writes`,
+/// or those that the undo omits because they concern an erased person. A deleted parent row counts
+/// as existing if `writes` or `writer.writes` restores it.
 pub fn find(writer: &UndoWriter, writes: &[UndoWrite], log: Oid) -> Vec<Orphan> {
     let awaits_erasure = LazyCell::new(|| awaits_erasure(log));
     let mut orphans = Vec::new();

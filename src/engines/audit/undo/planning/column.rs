@@ -10,8 +10,8 @@ use pgrx::pg_sys::{self, Oid};
 use serde_json::Value;
 
 pub struct TargetColumn {
-    /// The column's type, or the base type of its domain. `modifier` and `type_name` describe it
-    /// too.
+    /// The column's type, or the base type if that is a domain. The fields `modifier` and
+    /// `type_name` also refer to the base type.
     pub base_type: Oid,
     pub modifier: i32,
     pub type_name: String,

@@ -31,8 +31,8 @@ struct RowTally {
     images: Vec<(PackedRow, i32)>,
     was_deleted: bool,
     has_own_change: bool,
-    /// The row's latest values, once its deferrable primary key has changed. While two rows swap
-    /// keys, these values distinguish it from the other row that still has its new key.
+    /// The row's latest values, once its deferrable primary key has changed. If rows 1 and 2 swap
+    /// keys, both briefly have key 2, and these values tell which of them the next entry is about.
     moved: Option<PackedRow>,
 }
 

@@ -33,7 +33,8 @@ pub struct UndoWrite {
     pub was_deleted: bool,
     /// The row was deleted after the undone transaction.
     pub is_deleted_since: bool,
-    /// The row's current values, read when it is locked. Empty until then, and if there is no row.
+    /// The row's current values in the columns that the undo compares or needs for ordering, read
+    /// when the row is locked. Empty until then, and if there is no row.
     pub live: PackedRow,
     /// Timestamp or `version` columns that have changed since the undone transaction. They block
     /// the undo unless a trigger turns out to set them.
@@ -141,9 +142,9 @@ pub fn by_table(writes: &[UndoWrite]) -> impl Iterator<Item = (usize, &[UndoWrit
         .map(|own| (own[0].table, own))
 }
 
-/// Completes a deleted row for reinsertion. A column that was added since gets its value in
-/// `fills`, which the other rows got then. An unaudited NOT NULL string without a default, such as
-/// a password, gets a random value.
+/// Completes a deleted row for reinsertion. `fills` has the values that existing rows got in
+/// columns added since, such as 0 for `ADD stock int DEFAULT 0`. An unaudited NOT NULL string
+/// without a default, such as a password, gets a random value.
 pub fn with_missing_values(
     target: &UndoTarget,
     mut row: PackedRow,

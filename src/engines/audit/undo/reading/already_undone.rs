@@ -11,8 +11,8 @@ use std::collections::HashMap;
 
 #[derive(Default)]
 struct UndoneTransactions {
-    /// The start time of the transaction that filled `by`. A later transaction clears the map
-    /// before adding to it.
+    /// The start time of the transaction that ran the undos in the map `by`. The backend's next
+    /// transaction that runs an undo has another start time, and so clears the map first.
     start: i64,
     /// Maps an audit log and an undone transaction to the subtransaction that ran the undo, so that
     /// an undo no longer counts after ROLLBACK TO SAVEPOINT.

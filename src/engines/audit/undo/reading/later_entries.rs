@@ -22,9 +22,10 @@ pub struct LaterEntries<'a> {
 }
 
 impl LaterEntries<'_> {
-    /// Allows an INSERT to be undone after a conversion. Removes a converted column from the
-    /// `expected` values of each row to delete, unless another transaction changed it, so that it
-    /// causes no conflict. `keys` are the row keys in the undone transaction's audit entries.
+    /// Allows an INSERT to be undone after a column such as `price` was converted. The logged price
+    /// cannot be compared with the current one, so it is removed from `expected`, the values that a
+    /// row to delete must have. If the log shows a later edit of the price, it stays and causes a
+    /// conflict. `keys` are the row keys in the undone transaction's audit entries.
     pub fn exempt_unchanged(&self, writes: &mut [UndoWrite], keys: Vec<String>) {
         let target = self.target;
         let mut deletes = HashMap::new();

@@ -30,9 +30,9 @@ impl ListedTable {
     }
 
     /// Returns a reason to refuse the undo if the transaction that began at `start` dropped a
-    /// column or excluded it from auditing. It may have moved the values elsewhere, and the undo
-    /// would destroy that only copy. If `start` is unknown, any migration counts that was running
-    /// at `first`, the time of the transaction's first entry, which may be rounded to milliseconds.
+    /// column or excluded it from auditing. It may have copied `name` to `full_name` before, and
+    /// the undo would destroy that only copy. If `start` is unknown, checks every migration that
+    /// was running at `first`, the time of its first entry, which may be rounded to milliseconds.
     pub fn column_dropped_by(&self, start: Option<i64>, first: i64) -> Option<String> {
         let migrations = self.timeline().columns.0.iter();
         migrations

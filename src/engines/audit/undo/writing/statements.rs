@@ -27,8 +27,8 @@ pub struct UndoCommand<'a> {
 }
 
 /// Runs the writes in an order that satisfies the dependencies in `edges`, and returns their
-/// indexes in that order. For each operation, the `targets` whose indexes are in `late` come last
-/// if possible.
+/// indexes in that order. `late` has the indexes of the `targets` to write last within each
+/// operation, such as `swipes`, whose trigger would recreate `matches` before they are restored.
 pub fn apply(
     targets: &[UndoTarget],
     writes: &[UndoWrite],

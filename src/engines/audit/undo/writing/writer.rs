@@ -54,8 +54,9 @@ pub struct UndoWriter {
     pub sent: SentWarnings,
 }
 
-/// Runs `work` with the settings under which values were logged, such as `IntervalStyle`. Its own
-/// changes are audited with `context`, unless the session has set `community_core.audit_context`.
+/// Runs `work` with the log's output settings, such as `IntervalStyle`, but with the session's time
+/// zone and date style. Its changes are audited with `context`, such as "undo of entry 7", unless
+/// the session has set `community_core.audit_context`.
 pub fn in_context<T>(context: &str, work: impl FnOnce() -> T) -> T {
     let has_context = "SELECT current_setting('community_core.audit_context') <> ''";
     let mut settings = TEXT_SETTINGS.to_vec();
@@ -147,9 +148,9 @@ impl UndoWriter {
         }
 
         for key in self.keys.iter().filter(|key| key.parent_target.is_some()) {
-            // A foreign key that a rollup maintains, such as `last_post_id` = `max(id)`, does not
-            // block deleting the post, because the rollup selects another. Under ON DELETE CASCADE
-            // it does.
+            // A foreign key that a rollup maintains, such as `topics.last_post_id` = `max(id)`,
+            // does not block deleting the post, because the rollup selects another. With ON DELETE
+            // CASCADE it still blocks, since the topic would be deleted too.
             let is_rollup_column = |name: &String| {
                 self.derived
                     .contains(&DerivedData::Column(key.constraint.table, name.clone()))
