@@ -1,5 +1,5 @@
-//! Orders one transaction's changes to one row, if the audit log stores only the changed columns.
-//! Contains no calls to PostgreSQL.
+//! Orders one transaction's changes to one row, even if the audit log stores only the changed
+//! columns. Contains no calls to PostgreSQL.
 //!
 //! A nested statement is logged before the statement around it, so the log's ids do not give the
 //! order. It is derived from the values instead: a change of `products.price` from 30 to 25 must

@@ -40,7 +40,8 @@ pub fn erase_record(table: Oid, key: &str, log: Option<Oid>) -> (i64, i64) {
 
 /// Erases the rows with these `keys` from each reader's log. Returns the numbers of erased entries
 /// and of entries that still have values. If a log defers erasures for a legal hold, they are
-/// queued until the hold is lifted, and not counted.
+/// queued until the hold is lifted, and not counted. An earlier log that the current user does not
+/// own is skipped with a warning.
 pub fn erase_records(readers: &[Rc<HistoryReader>], keys: &[String]) -> (i64, i64) {
     let mut sum = (0, 0);
     for reader in readers {

@@ -96,8 +96,8 @@ impl Instant {
             .count()
     }
 
-    /// Checks whether `start` is that of the current transaction, and not after this instant. Its
-    /// writes count from its start, so that `at => now()` includes them.
+    /// Checks whether `start` is the start time of the current transaction, and not after the
+    /// requested time. The caller's own writes count from then, so `at => now()` includes them.
     fn has_own(&self, start: Option<i64>) -> bool {
         start.is_some_and(|start| start == transaction::start() && start <= self.microseconds())
     }

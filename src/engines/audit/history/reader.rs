@@ -64,8 +64,8 @@ pub struct HistoryReader {
     /// Each list of names that the primary key's columns have had, the current one first. After a
     /// rename, that could be `[["id"], ["product_id"]]`.
     pub key_names: Vec<Vec<String>>,
-    /// The fast query for a row whose primary key never changed. `None` unless the log stores
-    /// `old_record_id` for every key change, from which the query can tell that.
+    /// The fast query for a row whose primary key never changed. It detects key changes by
+    /// `old_record_id`, so it is `None` unless the log is known to fill that column for each one.
     pub unmoved: Option<Statement>,
     pub keyed: Statement,
     pub any_unkeyed: Statement,
@@ -342,8 +342,8 @@ impl HistoryReader {
     }
 
     /// Converts a result row of the [`statements`] to a change. Returns `None` if it belongs to
-    /// another table that once had this name, or is neither about the wanted row nor a TRUNCATE of
-    /// the table or of a current partition.
+    /// another table, such as one with this name in another schema, or is neither about the wanted
+    /// row nor a TRUNCATE of the table or of a current partition.
     pub fn change(&self, row: &Record) -> Option<LogEntry<StoredJsonb>> {
         let images = IMAGE_COLUMNS.map(|column| {
             let image = row.jsonb(column).filter(StoredJsonb::has_members)?;

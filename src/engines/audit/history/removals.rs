@@ -18,8 +18,8 @@ use pgrx::pg_sys;
 use std::collections::HashMap;
 use std::rc::Rc;
 
-/// The table or the bounds whose rows were removed, and the number of column migrations that the
-/// bounds reflect. That number determines which column names they use.
+/// The table or the bounds whose rows were removed, and how many of the table's column migrations
+/// preceded those bounds. If `day` was renamed to `created_on` later, the bounds still say `day`.
 type Area = (RemovalExtent, usize);
 
 pub struct Removals {
@@ -84,8 +84,9 @@ impl Removals {
 fn bounds_query(reader: &HistoryReader, (extent, version): &Area) -> Statement {
     let bounds = match extent {
         RemovalExtent::Table(partition) => bounds::of(*partition, reader.table),
-        // Bounds run as SQL with the privileges of the table's owner, and the log's owner can forge
-        // them. If that would gain it privileges, do not run them, and assume that they match.
+        // Stored bounds run as SQL with the privileges of the table's owner, and the log's owner
+        // can forge them. Unless it has those privileges anyway, do not run the bounds, and assume
+        // that the row was within them.
         RemovalExtent::Bounds(_) if !catalog::has_privileges_of(reader.log.owner, reader.owner) => {
             "true".to_owned()
         }

@@ -58,9 +58,9 @@ impl<'a> Replay<'a> {
             let Some(before) = index.checked_sub(1).map(|index| &changes[index]) else {
                 return true;
             };
-            // Start at this change if the previous ones are unnecessary or unreliable. One in the
-            // pruned period is unreliable: the log's parallel hash chains are pruned separately, so
-            // the row's next change may have been removed from another chain.
+            // Start at this change if the previous ones are unnecessary or unreliable. A change
+            // from before the pruning cutoff is unreliable: parts of the log (hash chains) are
+            // pruned separately, so it may have survived while the row's next change did not.
             self.is_whole_image(change, &change.new)
                 || image_after(before).is_none()
                 || before.moment.is_some() && before.moment < cut
@@ -80,8 +80,8 @@ impl<'a> Replay<'a> {
     }
 
     /// Fills the unknown columns from the old images of the `later` changes, and then from the live
-    /// row. Stops at a gap after `since`, the time of the last applied change, or else of the first
-    /// later one.
+    /// row. Stops at the first gap after `since`, the time of the last applied change. With `None`,
+    /// gaps before the first of the `later` changes are ignored.
     pub fn fill_from_later(
         &mut self,
         later: &[LogEntry],

@@ -2,9 +2,8 @@
 //!
 //! An *entry* is a row of the audit log, and its *images* are the changed row as JSON before and
 //! after the change. If images contain only the changed columns, they are replayed from the row's
-//! INSERT, which requires that no change in between is missing. Otherwise the unknown columns are
-//! computed backwards from the DELETE entry or from the current row. If neither method works, the
-//! call fails (55000).
+//! INSERT. If that or a change in between is missing, the unknown columns are computed backwards
+//! from the DELETE entry or from the current row. If neither method works, the call fails (55000).
 
 use super::audited_row::AuditedRow;
 use super::instant::Instant;
@@ -54,8 +53,8 @@ fn rebuild(
     let mut replay = Replay::new(reader, version);
     let names = reader.names(version);
 
-    // If the log is configured with the source `new.changed` instead of `new`, an incomplete row is
-    // a valid result, and raises no error.
+    // A log column can be mapped to `new.changed` (only the changed columns) instead of `new` (the
+    // row). An incomplete row is then a valid result, and raises no error.
     let promises_whole = reader.has(Source::New);
     let since = match earlier.last() {
         Some(_) if !replay.apply(earlier, promises_whole) => return None,

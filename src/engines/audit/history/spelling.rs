@@ -22,8 +22,9 @@ pub fn as_in_table(audited_row: AuditedRow) -> AuditedRow {
         .unwrap_or(audited_row)
 }
 
-/// If the key has no entries as spelled, scans the whole log and returns one row for each equal
-/// spelling. A composite key, or one whose type has only one spelling, is returned unchanged.
+/// If the key `ADA` has no entries, scans the whole log and returns each equal key that has some,
+/// such as `Ada` and `ada`. A composite key, or one whose type has only one spelling, is returned
+/// unchanged.
 pub fn as_in_log(audited_row: AuditedRow) -> Vec<AuditedRow> {
     let reader = &audited_row.reader;
     let log = &reader.log;

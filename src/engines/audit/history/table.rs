@@ -313,8 +313,9 @@ fn unknown_past_reason(reader: &HistoryReader, at: TimestampWithTimeZone) -> Opt
     (!has_started).then(|| "the first entry of its recording is later".to_owned())
 }
 
-/// Checks whether the table had an entry by `at`, with an index lookup of the start of its hash
-/// chains. Returns false unless the log keeps separate chains for each table name.
+/// Checks quickly whether the table had an entry by `at`, by looking up the first link of each hash
+/// chain that protects its entries. Returns false unless the log has separate chains for each table
+/// name. The caller then searches the entries themselves.
 fn has_earlier_chain(reader: &HistoryReader, at: TimestampWithTimeZone) -> bool {
     let column = reader.recording.column_of(&[Source::Table]);
     let aliases = reader.timeline.aliases.iter();
@@ -351,9 +352,9 @@ pub fn differences(table: Oid) -> impl Iterator<Item = (String, String, Vec<Stri
             };
 
             changes.retain(|change| !reader.timeline.has_former_key(change.moment));
-            // Skip a row whose last entry lies in the pruned period. The log's parallel hash chains
-            // are pruned separately, so a newer entry of the row may have been removed from
-            // another.
+            // Skip a row whose last entry is older than the cutoff up to which the log was pruned.
+            // Parts of the log (hash chains) are pruned separately, so a newer entry of the row may
+            // be gone, and the difference would be a false alarm.
             let latest = changes
                 .last()
                 .filter(|last| last.moment.is_none() || last.moment >= cut)?;

@@ -48,7 +48,8 @@ pub struct RowVersion {
 
 /// Returns the row before or after `entry`, as `side` selects. A DELETE always yields the row
 /// before it. `live` is the current row. Raises an error if the version was erased, or precedes a
-/// gap. If triggers were only disabled for a while, a deleted row gets a warning instead.
+/// gap. Only warns if triggers were merely disabled for a while, `entry` is a DELETE, and the row
+/// is still missing.
 pub fn at_entry(
     audited_row: &AuditedRow,
     entry: &str,

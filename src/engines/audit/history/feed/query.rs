@@ -1,6 +1,6 @@
 //! Builds and runs the queries of `audit_feed`, which pages through the rows (*entries*) of an
-//! audit log, newest first. An entry has the changed row's primary key in `record_id`, unless it is
-//! a *bulk entry* for many rows. Its *context* is a string such as a request id.
+//! audit log, newest first. Most entries have the changed row's primary key in `record_id`, but a
+//! *bulk entry* for many rows does not. An entry's *context* is a string such as a request id.
 //!
 //! The queries for the entries run with the caller's privileges. They qualify every name, because
 //! they use the caller's search path, which the log's policies may need. Their plans are not
@@ -39,8 +39,8 @@ SELECT true FROM pg_index WHERE indrelid = $1 AND indkey[0] = 0 AND indisvalid
 /// the expression of a partial index, and would sort all entries of a context for each page.
 const IN_INDEX_ORDER: &[Setting] = &[(c"enable_sort", "off")];
 
-/// The longest context in the partial index on `(context, id)`, which older logs have and
-/// `status()` offers.
+/// The length limit in the WHERE clause of the partial index on `(context, id)`. Older logs have
+/// that index, and `status()` can suggest creating it.
 const INDEXED_CONTEXT_BYTES: usize = 1000;
 
 /// The select list for a batch of entries. It omits the old and new values of bulk entries, which
