@@ -22,8 +22,8 @@ use std::collections::{BTreeMap, BTreeSet};
 const BATCH_SIZE: u32 = 100_000;
 
 /// Groups the entries by table and key, and checks whether a row with that key may have been
-/// deleted, even if the key is in use again: an entry such as a DELETE may be a row's last, or an
-/// INSERT follows an older entry.
+/// deleted, even if the key is in use again. That is so if an entry is flagged `may_be_last`, as a
+/// DELETE is, or if an INSERT (`is_first`) follows an older entry with the same key.
 const BY_KEY: &str = "
 SELECT index, key COLLATE \"C\", bool_or(may_be_last) OR max(moment) FILTER (WHERE is_first) > min(moment)
 FROM entry WHERE index IS NOT NULL GROUP BY 1, 2";

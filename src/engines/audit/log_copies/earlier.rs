@@ -53,8 +53,9 @@ impl FollowedRow {
     }
 }
 
-/// For one key value, maps a key period to the entries from all earlier periods, oldest first, of
-/// the row that had the value. If several rows had it in turn, the first one counts.
+/// The entries that one key's row had under previous primary keys. For a `uuid` of key period 1, it
+/// maps 1 to the row's entries from period 0, oldest first. If several rows had that key in turn
+/// within a period, these are the entries of the first.
 pub type EarlierEntries = BTreeMap<usize, Vec<LogEntry>>;
 
 /// Returns for each of `keys` the entries that its row had under previous primary keys. A key is

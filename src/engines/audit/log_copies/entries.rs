@@ -57,15 +57,15 @@ pub struct KeyColumn {
     /// Before this time, the column referenced a different table, so older logged values are
     /// ignored.
     pub since: i64,
-    /// A different column has had this name, and referenced a different table. A logged value then
-    /// counts only if the recorded renames lead to it, and not merely because its name matches.
+    /// Another column has had the same name, say `owner_id`, and referenced a different table. A
+    /// logged `owner_id` then counts only if the recorded migrations show that it is this column.
     is_name_ambiguous: bool,
 }
 
 impl KeyColumn {
     /// Determines since when `column` has referenced its parent table. `others` are the same
-    /// table's columns that reference other parents, each with the time at which it stopped doing
-    /// so.
+    /// table's columns that reference or referenced other parents, each dated at the end of that
+    /// reference. If `author_id` referenced `users` until May and then `authors`, `since` is May.
     pub fn new(column: DatedColumn, others: &[DatedColumn], logs: &[LoggedTable]) -> KeyColumn {
         let mut since = i64::MIN;
         let mut is_name_ambiguous = false;
@@ -169,7 +169,8 @@ pub fn read(logged: &LoggedTable, keys: &[String]) -> HashMap<String, Vec<LogEnt
 }
 
 /// Returns the current values of `columns`, as `->>` prints them, for each of `keys` that still has
-/// a row in the table. The value is unknown for a column whose foreign key has ended.
+/// a row in the table. The value is `None` for a column that no longer references its parent table,
+/// for example because a migration dropped it.
 pub fn live_rows(
     table: &Table,
     keys: &[String],

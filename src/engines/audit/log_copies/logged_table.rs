@@ -122,9 +122,9 @@ impl LoggedTable {
         Some(LoggedTable::new(layout, known_by, NOW))
     }
 
-    /// Describes a log's columns when the table of its entries is unknown, so `is_own` is `false`.
-    /// Uses the columns that the last stopped recording filled, or else conventional names such as
-    /// `old_data`.
+    /// Describes only a log's columns, for searching entries whose table is unknown. Uses the
+    /// columns that the last stopped recording filled, or else conventional names such as
+    /// `old_data`. Returns `None` if `log` is not an audit log.
     pub fn of_unknown_table(log: Oid) -> Option<LoggedTable> {
         let log = Log::look_up(log).ok()?;
         let stopped = notes::former_mappings(&notes::of(&log)).last();
@@ -400,8 +400,9 @@ impl LoggedTable {
             .collect()
     }
 
-    /// Returns SQL that is true if entry `l` can be erased by its row's key. Its hash record in
-    /// `<log>_seal` lists that key if it was written with `erasable => true`.
+    /// Returns SQL that is true if entry `l` can be erased by its row's key, or `None` if the log
+    /// stores no keys. The table `<log>_seal`, which has each entry's hash, lists that key if the
+    /// entry was written with `erasable => true`.
     pub fn is_erasable(&self) -> Option<String> {
         Some(format!(
             "EXISTS (SELECT FROM {} s WHERE s.personal IS NOT NULL AND s.entry = {} \

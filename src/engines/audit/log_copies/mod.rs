@@ -176,15 +176,16 @@ impl AuditedTable {
             .get_or_init(|| erase::all_readers(self.table.oid))
     }
 
-    /// Returns the first of a log's erasable columns, if it has any. By convention, that column
-    /// identifies the user who made the change, as `actor_id` does.
+    /// Returns the first of the log's own columns that were declared erasable, if there is one. By
+    /// convention, that column identifies the user who made the change, as `actor_id` does.
     pub fn actor_columns(log: &Table) -> Vec<String> {
         let spec = store::read::<AuditLog>(log.oid);
         Vec::from_iter(spec.and_then(|spec| spec.erasable.into_iter().next()))
     }
 
-    /// Erases the logged values of the rows with these keys, in all of the table's logs. A log
-    /// under a legal hold may postpone this. Warns of entries that were not written as erasable.
+    /// Erases the logged values of the rows with these keys, in the table's current log and in its
+    /// earlier logs that the current user owns. A log under a legal hold may postpone this. Warns
+    /// of entries that were not written as erasable.
     pub fn erase(&self, keys: &[String]) {
         if !keys.is_empty() {
             let (_, kept) = erase::erase_records(self.readers(), keys);

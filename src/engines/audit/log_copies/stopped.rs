@@ -23,8 +23,8 @@ pub struct StoppedRecording {
     pub began: i64,
 }
 
-/// Returns the table's stopped recordings that had `erasable => true`, at most one per log. Only
-/// logs whose owner's privileges the table's owner has are searched. Empty for an audited table.
+/// Returns the table's stopped recordings that had `erasable => true`, at most one per log. Skips a
+/// log unless the table's owner has the privileges of the log's owner. Empty for an audited table.
 pub fn recordings(table: &Table) -> Vec<StoppedRecording> {
     if store::has::<Recording>(table.oid) {
         return Vec::new();
