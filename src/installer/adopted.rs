@@ -72,8 +72,8 @@ pub fn access(table: Oid) -> Option<Access> {
 }
 
 /// Stores `module_access`, or resets it if `value` is `None`. An adopted table then gets or loses
-/// the module's policies and grants. This runs as an upgrade of the schema, because a repair would
-/// also undo the owner's other changes.
+/// the module's policies and grants. This runs as an upgrade of the schema, because running
+/// `install_module()` again would also undo the owner's changes, such as a dropped policy.
 pub fn set_access(table: Oid, value: Option<&str>) {
     let invalid =
         |value| error::attachment::invalid_option(MODULE_ACCESS.name, value, MODULE_ACCESS.accepts);
@@ -139,7 +139,9 @@ pub fn set_access(table: Oid, value: Option<&str>) {
     });
 }
 
-/// The results of the health checks `module_access`, `open_addresses` and `trigger_path`.
+/// The results of three health checks: columns or rows that a module exposes (`module_access`),
+/// e-mail addresses that strangers can read (`open_addresses`), and the application's triggers that
+/// fail under the search path of a module's functions (`trigger_path`).
 #[derive(Default)]
 pub struct AdoptionFindings {
     pub access: Vec<Finding>,

@@ -9,8 +9,9 @@ use crate::pg::query;
 use crate::{engines, error, state};
 use pgrx::PgLogLevel;
 
-/// Functions and views that the modules no longer have. The restore of an older dump must still
-/// recognize them as a module's, to revoke their default privileges.
+/// Functions and views that a module had in an earlier release, and no longer has. (Another module
+/// may still use the name.) The restore of an older dump must recognize them as the module's, to
+/// revoke their default privileges.
 pub const REMOVED_NAMES: [&str; 12] = [
     "erase_from_texts",
     "forget_guest",
@@ -32,9 +33,9 @@ pub fn is_before_0_5_0() -> bool {
     state::has_table("module") && !state::has_table("erasure")
 }
 
-/// Marks the existing columns of audited and exported tables as accepted, so that those which look
-/// like a password or token are not reported as new. Also warns of columns whose default export or
-/// erasure changed in 0.5.0.
+/// Since 0.5.0, a new column of an audited or exported table is reported if it looks like a
+/// password or token. This marks the existing columns as accepted, so that they are not reported.
+/// It also warns of personal data whose default export or erasure changed in 0.5.0.
 pub fn migrate_to_0_5_0() {
     secrets::accept_existing(&engines::all());
     engines::person::compat::warn_of_new_defaults();
@@ -56,8 +57,8 @@ pub fn is_older_than(schema: &str, release: &str) -> bool {
 /// Expires tenancy's open invitations to a role such as `superadmin`, which any organization's
 /// admin could send before 0.9.0. Call it before the registry records the new release.
 ///
-/// A file in `migrations/` would make every upgrade of tenancy block requests, and one in
-/// `catch_up/` would leave the invitations valid until it runs.
+/// This is not an SQL file in `sql/tenancy/migrations/`, whose tables are locked against all
+/// requests, nor in `catch_up/`, which would leave the invitations valid after the upgrade.
 pub fn expire_invitations_to_other_roles(module: &str, schema: &str) {
     const TABLE: &str = "organization_invitations";
     if module != "tenancy"

@@ -350,8 +350,9 @@ fn install_chosen_modules() {
 fn upgrade_modules() {
     let _snapshot = Snapshot::PerQuery.enter();
 
-    // An update across several releases runs several scripts, and each ends with this call. Upgrade
-    // the modules only in the last one, when all functions that they need exist.
+    // An ALTER EXTENSION UPDATE across several releases runs several scripts, and each calls
+    // `upgrade_modules()`. Upgrade the modules only in the last one, when all functions that they
+    // need exist.
     let is_last =
         !crate::pg::context::is_extension_script() || migration::outdated_extension().is_none();
     with_ordinary_objects(|| {

@@ -30,9 +30,9 @@ pub fn exists() -> bool {
     is_true("SELECT to_regclass('community_state.module') IS NOT NULL")
 }
 
-/// Checks whether CREATE EXTENSION must install no module, because a dump will create the tables. A
-/// restore creates schemas, then extensions, then tables, so at that moment only the schema
-/// `community_state` shows this.
+/// Checks whether the schema `community_state` exists, in which case CREATE EXTENSION installs no
+/// module. A restore creates schemas, then extensions, then tables, so only that schema shows that
+/// a dump is about to create the modules' tables. It also remains after DROP EXTENSION.
 pub fn is_restoring() -> bool {
     is_true("SELECT to_regnamespace('community_state') IS NOT NULL")
 }

@@ -107,9 +107,9 @@ impl AdoptionState {
         state
     }
 
-    /// Treats the grants that are withheld only since 0.9.0 as the owner's, so that the upgrade
-    /// does not revoke them. An application may rely on `join_space` although `space_members` is
-    /// closed.
+    /// Releases before 0.9.0 granted functions such as `join_space` even if their table,
+    /// `space_members`, was closed. An application may rely on that, so this treats these grants as
+    /// made by the owner, and the upgrade does not revoke them.
     fn leave_grants_to_owner(
         &mut self,
         schema: &str,
@@ -188,8 +188,8 @@ impl AdoptionState {
     }
 
     /// Reports if strangers could read the e-mail addresses that tenancy copies into `profiles`.
-    /// That stops an adoption or a new SELECT grant, and is only a warning if they were readable
-    /// before.
+    /// That is an error if this call adopts the table or adds a SELECT grant for an app role, and
+    /// otherwise a warning.
     fn open_addresses(
         &self,
         module: &Module,
@@ -427,7 +427,8 @@ pub fn complete_table(table: &str, expected: &SchemaDescription, repairs: &[Fact
 }
 
 /// Checks whether the constraint is the foreign key of a column that the module declares with
-/// `declare_personal_data(…, holds => 'parent')`. The key must exist before that call runs.
+/// `declare_personal_data(…, holds => 'parent')`, such as `post_versions.post_id`. That call uses
+/// the key to find the parent table, so the key must be added first.
 fn is_personal_data_parent_key(
     table: &str,
     constraint: &str,

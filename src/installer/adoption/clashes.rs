@@ -118,9 +118,9 @@ pub fn all(
     expected.facts.iter().filter_map(obstacle).collect()
 }
 
-/// Reports an existing table that has the name of a feature's internal table, such as
-/// `audit_logs_seal`, but not its columns and primary key. A feature reuses a table that it left
-/// behind, but adds nothing to any other table.
+/// Reports an existing table that has the name of an internal table, such as `audit_logs_seal` of
+/// the audit log `audit_logs`, but not its columns and primary key. `create_audit_log()` and
+/// similar calls reuse an existing internal table, but do not add what it lacks.
 fn unfit_side_table(
     table: &FactKey,
     expected: &SchemaDescription,

@@ -149,8 +149,9 @@ impl NewAdoption<'_> {
             )
         });
 
-        // Do not warn of a trigger that the installation drops. During `plan_module()` it is still
-        // in the catalog, but not in `found`.
+        // Do not warn of an application's trigger that the module replaces, such as
+        // `audit_customers`. During `plan_module()` it is still in the catalog, but `found` already
+        // describes the schema without it.
         warnings
             .filter(|warning| self.found.get(&warning.key).is_some())
             .collect()

@@ -173,9 +173,9 @@ pub fn in_rows(
     new.iter().filter_map(obstacle).collect()
 }
 
-/// Checks whether the rule is tenancy's CHECK on `profiles.role`, to which the installation adds
-/// the values in use, so that they are no obstacle. If the table has no `organization_id`, its
-/// roles apply to the whole site, and an unknown one remains an obstacle.
+/// Checks whether the rule is tenancy's CHECK on `profiles.role`, and the installation will extend
+/// it with the roles in use, such as `editor`. They are then no obstacle. Returns false if
+/// `profiles` has no `organization_id`, because its roles then apply to the whole site.
 fn is_widened(rule: &FactKey, found: &SchemaDescription) -> bool {
     let organization = FactKey::of(ObjectKind::Column, "profiles", "organization_id");
     rule.name == "profiles_role_check" && found.get(&organization).is_some()

@@ -68,8 +68,9 @@ fn findings(module: &'static Module, schema: &str, wanted: Option<usize>) -> Vec
                 .any(|other| other.key == one.key && matches!(other.effect, InstallEffect::Stop(_)))
     });
 
-    // In a repair, rows of the module's own tables may violate a constraint that is to be added
-    // again. So far, only the tables that are new to the module have been checked.
+    // If the module is already installed, its rows may violate a constraint that the owner dropped
+    // and that would be added again. `adoption.findings` has only checked the rows of the
+    // application's tables that the module would use for the first time.
     if installed.is_some() {
         let new_rules: Vec<_> = differences
             .iter()

@@ -15,8 +15,9 @@ use crate::pg::query;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::prelude::*;
 
-/// The policies that `superseded.sql` can return: the start of each one's stored name, and its
-/// table.
+/// The policies that `superseded.sql` can return, each with its table. They are matched by prefix,
+/// because the stored name includes the schema, as in
+/// `POLICY linkups_select_member ON app.linkups`.
 const POLICIES: [(&str, &str); 3] = [
     ("POLICY linkups_select_member ON ", "linkups"),
     (r#"POLICY "Users can view profiles in org" ON "#, "profiles"),

@@ -24,7 +24,7 @@ pub const OPTION: &str = "module_access";
 #[derive(Clone, Copy, PartialEq)]
 pub enum Access {
     /// Closed by default: the option is not set, and the table had the application's own columns at
-    /// its adoption.
+    /// its adoption, or when the option was last reset.
     Withheld,
     /// Open by default: the option is not set, and the table had only the module's columns, or a
     /// release before 0.6.0 adopted it.
@@ -205,8 +205,9 @@ pub fn exposure(usage: TableUsage, before: &SchemaDescription) -> Option<String>
     (!details.is_empty()).then(|| details.join("; ") + admin_warning(usage))
 }
 
-/// Returns a clause for messages about tenancy's `profiles`, and nothing for other tables. Anybody
-/// can get `role = 'admin'` in the open table, which the application may use for its site's admins.
+/// Returns a warning to append to messages about tenancy's `profiles`, and `""` for other tables.
+/// While that table is open, anybody gets `role = 'admin'` by creating an organization, and the
+/// application may mistake that for an admin of its whole site.
 pub fn admin_warning(usage: TableUsage) -> &'static str {
     if usage.table == "profiles" && usage.is_of_module("tenancy") {
         "; while the table is open, anybody can get the role admin in it by creating an organization, and can then assign the roles admin, member and viewer"

@@ -53,8 +53,9 @@ impl NewAdoption<'_> {
         findings
     }
 
-    /// Reports the foreign keys of a future audit log whose CASCADE or SET action would change its
-    /// rows. Excludes those that the module's SQL (`topics`) mentions, because it drops them.
+    /// If an existing table becomes an append-only audit log, reports its foreign keys with an
+    /// action such as ON DELETE SET NULL, which would change its rows. Excludes keys whose names
+    /// appear in the module's SQL (`topics`), because that SQL drops them.
     pub fn keys_that_write_logs(&self, topics: &str) -> Vec<InstallFinding> {
         let is_log = |table: &String| {
             self.expected
@@ -110,9 +111,9 @@ impl NewAdoption<'_> {
         Some(format!("{shape}, and the module needs an ordinary table"))
     }
 
-    /// Reports a primary key that differs from the module's. It may stay if it has the same
-    /// constraint name, unless a foreign key of the module would then lack a unique key to
-    /// reference.
+    /// Reports a primary key that differs from the module's, such as `(user_id)` instead of `(id)`.
+    /// One with the module's constraint name is accepted, because no second key is then added,
+    /// unless a foreign key of the module references `(id)` and that column is not unique.
     fn other_primary_key(&self, name: &str, new: &[Difference]) -> Option<String> {
         let is_primary = |(key, text): &&(FactKey, String)| {
             key.relation == name && text.starts_with("PRIMARY KEY")

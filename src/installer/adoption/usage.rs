@@ -32,8 +32,8 @@ const COPYING: [(&str, &str); 3] = [
 ];
 
 /// The forum's functions that show a table's rows, each with that table. They assume the module's
-/// policies, and most read with the owner's privileges, so they are withheld while the table is
-/// closed.
+/// policies, and most call a SECURITY DEFINER helper that bypasses the application's own. So they
+/// are withheld while the table is closed.
 const READING: [(&str, &str); 7] = [
     ("download_resource", "community_resources"),
     ("feed", "community_posts"),
@@ -44,8 +44,8 @@ const READING: [(&str, &str); 7] = [
     ("unread_posts", "community_posts"),
 ];
 
-/// Functions that write a table from which an application may derive privileges. App roles do not
-/// get them while the table is closed.
+/// Functions that write a table which the application may use for authorization, as `join_space`
+/// writes `space_members`. App roles do not get EXECUTE on them while the table is closed.
 struct Writers {
     module: &'static str,
     table: &'static str,
@@ -155,8 +155,9 @@ impl<'a> TableUsage<'a> {
         })
     }
 
-    /// Returns the EXECUTE grants on the functions of `writers`, and the policies and grants
-    /// through which app roles reach all columns, including the application's.
+    /// Returns the openings: the app roles' policies and grants on the table, their policies on the
+    /// logs that copy its rows, and EXECUTE on the functions that expose its rows or that `writers`
+    /// lists.
     fn openings_with(self, writers: Option<&Writers>) -> Vec<&'a FactKey> {
         let logs = self.logs();
         let functions = self

@@ -42,7 +42,8 @@ const DROPPED_FIRST: [ObjectKind; 5] = [
     ObjectKind::Grant,
 ];
 /// Obsolete objects of these kinds are dropped after the module's statements have replaced what
-/// used them. Obsolete tables and columns contain data and stay, except generated columns.
+/// used them. `Default` stands only for a generated column, which is dropped whole. Other obsolete
+/// defaults, columns and tables stay.
 const DROPPED_LAST: [ObjectKind; 4] = [
     ObjectKind::Default,
     ObjectKind::NotNull,
@@ -94,8 +95,9 @@ impl ModuleChange {
         findings.retain(|finding| scope.reports_on(&finding.key));
         let is_current = scope.is_upgrade && registry::is_of_this_release(module, schema, parts);
         if is_current {
-            // Setting `module_access` on one table runs as an upgrade within the same release. Do
-            // not repeat the warnings about the access to every adopted table then.
+            // `set_option(…, 'module_access', …)` on one table runs as an upgrade within the same
+            // release. Do not then repeat the warnings about what clients can reach in each adopted
+            // table.
             findings.retain(|finding| finding.key.kind != ObjectKind::Access);
         }
 
@@ -243,8 +245,9 @@ impl ModuleChange {
     }
 }
 
-/// Returns the objects that `remove_module` has recorded as kept, and whose part is still not
-/// installed. Excludes the stored retention triggers that `defaults::apply` has just restored.
+/// Returns the objects that `remove_module` left behind and that this installation does not use
+/// again, such as the tables of `commerce` if only `content` is installed. Excludes the saved
+/// retention triggers of installed tables, which `defaults::apply` has just created again.
 fn still_kept(goal: Goal) -> SchemaDescription {
     let mut kept = objects(goal.schema, ObjectOrigin::Kept).without(goal.expected);
     kept.facts.retain(|(key, _)| {

@@ -31,8 +31,9 @@ use crate::{error, state};
 /// Triggers on `auth.users` are named after the schema, such as `<schema>_delete_user_of_account`,
 /// and must fit PostgreSQL's limit of 63 bytes.
 const LONGEST_SCHEMA: usize = 40;
-/// The space forces quotes. When this name is replaced by the real schema's, its uses as an
-/// identifier can therefore be distinguished from its uses as plain text.
+/// The schema of a trial installation. The space makes PostgreSQL quote the name wherever it is an
+/// identifier. When it is replaced by the real schema's name, these uses can therefore be
+/// distinguished from those as plain text, as in a trigger's name.
 const SCRATCH: &str = "community_core scratch";
 
 /// Installs `module` in `schema`, up to and including `part` if one is given. Later parts that are
@@ -176,7 +177,8 @@ pub fn expected_definition(
 }
 
 /// Returns the definition in `community_state`, if it was recorded by this release and this major
-/// version of PostgreSQL, and the schema still matches it. That saves a trial installation.
+/// version of PostgreSQL, and the schema still matches it. That saves a trial installation. Returns
+/// `None` if the module defines policies or grants for clients on an adopted table.
 pub fn recorded_if_intact(
     module: &'static Module,
     schema: &str,

@@ -31,9 +31,9 @@ impl Comments {
         }
     }
 
-    /// Returns the recorded comments that need not be set again. Excludes the functions in
-    /// `repairs`, because one that is created with other arguments is a new object without a
-    /// comment.
+    /// Returns the recorded texts of the objects that still have a comment, which need not be set
+    /// again. Excludes the functions in `repairs`, which are about to be created or replaced: with
+    /// other arguments, a function is a new object without a comment.
     pub fn unchanged(&self, repairs: &[FactKey]) -> Unchanged<'_> {
         let found = self.found.index();
         let mut all = HashMap::<_, Vec<_>>::new();

@@ -57,7 +57,8 @@ impl<'a> Grant<'a> {
     }
 }
 
-/// Excludes `service_role`, which is the application's own server and always has full access.
+/// Checks whether the role applies to the application's users. Excludes `service_role`, which is
+/// the application's own server.
 fn is_app_role(role: &str) -> bool {
     ["PUBLIC", "anon", "authenticated"].contains(&role)
 }

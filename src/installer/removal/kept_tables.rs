@@ -13,9 +13,10 @@ use crate::installer::topics::definition::IDENTITY_SCHEMA;
 use crate::pg::catalog::{self, quote_ident};
 use rustc_hash::FxHashSet;
 
-/// Drops the defaults, CHECK constraints and indexes in `ours` that call the extension, a function
-/// of the removed module (`own`), or an `auth.uid()` that the extension installed. A default
-/// `uuid_v7()` becomes `gen_random_uuid()` instead. A later installation restores them all.
+/// Drops the defaults, CHECK constraints and indexes that the module has created (`ours`) if they
+/// call the extension, one of the removed functions (in `own`), or an `auth.uid()` that the
+/// extension installed. A default `uuid_v7()` becomes `gen_random_uuid()` instead. A later
+/// installation restores them all.
 pub fn drop_calls(own: &SchemaDescription, ours: &[&(FactKey, String)]) {
     let functions = FxHashSet::from_iter(
         own.of_kind(ObjectKind::Function)
@@ -52,8 +53,8 @@ pub fn drop_calls(own: &SchemaDescription, ours: &[&(FactKey, String)]) {
     }
 }
 
-/// Drops the trigger that stores the values of `set_option()` from each table in `own` that has no
-/// feature, such as a rollup or auditing, left.
+/// Drops the trigger that stores the values of `set_option()` from each table of the removed module
+/// (`own`), unless the table still has a feature such as a rollup or auditing.
 pub fn drop_options(schema: &str, own: &SchemaDescription) {
     let private = format!("{schema}_private");
     let find = |(key, _): &(FactKey, String)| {

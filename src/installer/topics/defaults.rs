@@ -35,8 +35,9 @@ pub fn apply(module: &Module, schema: &str, before: &SchemaDescription) {
     }
 }
 
-/// Returns the current triggers of the defaults on the tables in `own`. Excludes tables that
-/// existed before the module, where a trigger of that name is the application's.
+/// Returns the defaults' triggers as they are now, so that `remove_module` can store them. `own`
+/// lists the objects being removed. Excludes tables that existed before the module, where a trigger
+/// of that name is the application's.
 pub fn existing_triggers(
     module: &Module,
     schema: &str,

@@ -49,7 +49,8 @@ pub const ACCESS_AND_TRIGGERS: &[ObjectKind] = &[
 
 pub struct Existing<'a> {
     pub expected: &'a SchemaDescription,
-    /// The objects of `expected` that are missing or different, and that `scope` allows to change.
+    /// The module's objects that are missing or different. An upgrade excludes those that it leaves
+    /// alone, such as a policy that the owner dropped.
     pub repairs: &'a [FactKey],
     pub scope: &'a ChangeScope,
 }
@@ -86,8 +87,9 @@ impl Existing<'_> {
             }
             StatementKind::ChangeTable(table) => {
                 // Skip an ALTER TABLE or CREATE INDEX on an existing table if the upgrade must
-                // avoid scans, or must keep the owner's changes to the table's structure. A later
-                // comparison still adds each missing constraint or index that is allowed.
+                // avoid scans, or must keep the owner's changes to the table's structure. The
+                // constraints and indexes among the repairs are then added one by one, after the
+                // module's statements.
                 let is_structure = |key: &FactKey| !ACCESS_AND_TRIGGERS.contains(&key.kind);
                 let is_safe = !self.scope.avoids_scans
                     && !self.keeps(|key| key.relation == *table && is_structure(key));
@@ -130,8 +132,9 @@ impl Existing<'_> {
             StatementKind::Other if !code.starts_with("UPDATE ") && !code.starts_with("DO ") => {
                 false
             }
-            // UPDATE, DO and the remaining SELECTs backfill, prepare or publish tables. An upgrade
-            // that avoids scans runs them only if they mention a table that it creates.
+            // UPDATE, DO and the remaining SELECTs fill or prepare tables, or add them to a
+            // publication. An upgrade that avoids scans runs them only if they mention a table that
+            // it creates.
             StatementKind::Call | StatementKind::Other => {
                 self.scope.avoids_scans && !self.creates_table_of(code)
             }

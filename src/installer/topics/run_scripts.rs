@@ -1,6 +1,7 @@
 //! Runs the statements of a module's SQL files in a schema. Then adds what every table of a module
 //! has: row-level security and, outside `<schema>_private`, full access for `service_role`, the
-//! grants that its policies need and a trigger for `updated_at`. These are the *table rules*.
+//! grants that its policies need and a trigger for `updated_at` if it has that column. These are
+//! the *table rules*.
 
 use super::existing::{ACCESS_AND_TRIGGERS, Existing, code};
 use super::placeholders::{self, SchemaNames, search_path};
@@ -36,8 +37,8 @@ impl ScriptRun<'_> {
         let settings = [
             (c"search_path", path.as_str()),
             (c"client_min_messages", "warning"),
-            // PL/pgSQL would cache each function that it checks until the connection ends. A test
-            // checks the bodies instead.
+            // Checking a body compiles it, and PL/pgSQL would keep each compiled function in memory
+            // until the connection ends. A test checks the bodies instead.
             (c"check_function_bodies", "off"),
             (c"standard_conforming_strings", "on"),
             (c"default_tablespace", ""),

@@ -1,5 +1,6 @@
-//! Spreads the caller's `lock_timeout` over all waits of an upgrade. The work between the waits
-//! does not count.
+//! Shares the caller's `lock_timeout` among the planned table locks of an upgrade: with 5 s, a wait
+//! of 3 s leaves 2 s. The work between the waits does not count. A lock that this work acquires may
+//! wait for the remaining time, which it does not reduce.
 
 use crate::pg::context::with_settings;
 use crate::pg::query;

@@ -207,8 +207,8 @@ impl OwnChanges {
         }
     }
 
-    /// Warns of each object that both the owner and the release have changed, and says whose
-    /// version the schema now has.
+    /// Warns of each object that both the owner and the release have changed, or that the owner
+    /// dropped and the upgrade has created again. Says whose version the schema now has.
     pub fn warn(&self, module: &str, schema: &str) {
         for key in &self.contested {
             let warning = if self.kept.contains(key) {

@@ -116,8 +116,9 @@ impl ChangeScope {
         facts
     }
 
-    /// Checks whether a conflict or warning about the object is reported. An upgrade ignores those
-    /// about the owner's preserved changes, and about a missing function such as `auth.jwt()`.
+    /// Returns false if a conflict or warning about the object must be ignored. An upgrade is not
+    /// stopped by a change of the owner that it preserves, such as another column type, nor by a
+    /// missing function in `auth`, such as `auth.jwt()`.
     pub fn reports_on(&self, object: &FactKey) -> bool {
         !(self.own.kept.contains(object) || self.is_upgrade && object.name.starts_with("auth."))
     }

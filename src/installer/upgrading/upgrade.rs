@@ -1,5 +1,5 @@
 //! Upgrades the installed modules to this release. All modules are planned and their tables locked
-//! before the first is changed. Only the locks for some new indexes ([`LastIndexes`]) come later.
+//! before the first is changed. The locks for some new indexes ([`LastIndexes`]) come later.
 //!
 //! A plan results from comparing a schema with the module's new definition. A *migration step* is
 //! SQL for a change that no comparison can find, such as a rename. Modules have such steps, and so
@@ -115,9 +115,9 @@ impl Upgrade {
     pub fn run(self) {
         let module_run = migration::start_run(self.module, &self.schema, self.parts);
 
-        // An event trigger would read the personal data map twice for each ALTER TABLE, to notice
-        // dropped columns, while our locks block requests. Disable that, since a release keeps all
-        // columns of the previous one.
+        // To notice dropped columns, event triggers would list all columns with personal data
+        // before and after an ALTER TABLE, while our locks block requests. Disable that, since an
+        // upgrade drops no column other than a generated one.
         engines::person::map::migrations::unwatched(|| self.apply());
         if let Some(module_run) = module_run {
             module_run.end(RunOutcome::Finished);
@@ -166,8 +166,9 @@ pub fn engine_locks(is_before_0_5_0: bool) -> Vec<(Oid, LOCKMODE)> {
 }
 
 /// Moves the new indexes from the plans to the end of the upgrade, so that writers are blocked only
-/// briefly. Does nothing if there are migration steps, or if `locks` would block requests on any
-/// other table. A request might then be waiting for the upgrade, and the late locks could deadlock.
+/// briefly. Does nothing if a module has migration steps, or if `locks` would block requests on a
+/// table without such an index. A request might then be waiting for the upgrade, and the late locks
+/// could deadlock.
 fn postpone_indexes(upgrades: &mut [Upgrade], locks: &[(Oid, LOCKMODE)]) -> Vec<LastIndexes> {
     let indexes: Vec<_> = upgrades
         .iter()
