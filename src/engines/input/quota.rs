@@ -1,5 +1,5 @@
-//! Enforces a daily quota, by counting the rows that a member inserts in the table `quota_usage` of
-//! the same schema. Deleting rows does not lower the count. The lock on the member's row in
+//! Enforces a daily quota on the rows that a member inserts. The count is stored in `quota_usage`,
+//! in the table's schema. Deleting rows does not lower the count. The lock on the member's row in
 //! `quota_usage` keeps the count exact among concurrent transactions.
 
 use super::{quota_settings, spec};

@@ -1,5 +1,5 @@
-//! Finds a user's name and picture in `auth.users.raw_user_meta_data`. A feed calls both functions
-//! for each row.
+//! Finds a user's name and picture in `auth.users.raw_user_meta_data`. The forum's views can call
+//! `signup_name` and `signup_picture` for each row, so both must be fast.
 
 use super::rule::ValueRule;
 use crate::pg::limited::KB;
