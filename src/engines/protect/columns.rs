@@ -37,8 +37,9 @@ struct ProtectedTable {
     /// Columns that clients must change through a function, each with the call that the error's
     /// hint suggests, such as `publish_post(id)`.
     functions: Vec<(ProtectedColumn, String)>,
-    /// The primary key, if it has one column. Even if no list has it, a client's UPDATE silently
-    /// keeps its old value, so an upsert by email address cannot change a row's `id`.
+    /// The primary key, if it has one column. A client's UPDATE silently keeps its old value,
+    /// unless its list makes the change fail. So an upsert by email address cannot change a row's
+    /// `id`, even if no list has that column.
     key: Option<ProtectedColumn>,
     /// The memory context of the columns' default expressions. Declared last, so that it is dropped
     /// after the fields that point into it.

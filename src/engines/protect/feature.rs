@@ -56,9 +56,9 @@ impl FeatureSpec for Protection {
         }
     }
 
-    /// Warns of a protected NOT NULL column without a default, because clients can only insert its
-    /// default (unless it is listed in `immutable`). Nothing is rejected: any type can be
-    /// protected, and PostgreSQL itself protects a generated column.
+    /// Warns of a protected NOT NULL column without a default, unless it is listed in `immutable`.
+    /// Clients can only insert the default, so their INSERTs would fail. Never raises an error: any
+    /// type can be protected, and PostgreSQL itself protects a generated column.
     fn find_problems(&self, check: &mut ProblemCollector) -> Option<()> {
         if !check.wants_warnings {
             return Some(());
