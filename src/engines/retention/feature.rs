@@ -74,8 +74,9 @@ impl FeatureSpec for Retention {
             None => self.check_updates(check)?,
         }
 
-        // Warn of application triggers that may not find their tables under a batch's search path.
-        // `create_retention_policy` does so itself, after it has restored its caller's search path.
+        // Warn of application triggers whose unqualified names may not resolve under the search
+        // path with which the policy deletes or updates rows. `create_retention_policy` checks that
+        // later, because it compares with its caller's search path, which is not in effect here.
         if !check.is_creating {
             check.writes_under(|| trigger_path(table, self));
         }
@@ -130,9 +131,10 @@ impl FeatureHooks for Retention {
         Some(self.name.clone())
     }
 
-    /// Called when DROP … CASCADE removes an object that the policy uses. The policy is removed
-    /// too, unless its `retention_log` was dropped, as schema tools do with unknown tables. It is
-    /// then suspended and reported by `status()`, so that expired rows do not accumulate unnoticed.
+    /// Called when DROP TABLE or DROP SCHEMA with CASCADE, or DROP OWNED, removes an object that
+    /// the policy uses. The policy is removed too, unless its `retention_log` was dropped, as
+    /// schema tools do with unknown tables. It is then suspended and reported by `status()`, so
+    /// that expired rows do not accumulate unnoticed.
     fn on_cascade(&self, table: &Table) -> CascadeAction {
         match table.name_in_schema(&self.log_schema, &self.log).find() {
             None => CascadeAction::Suspend,
