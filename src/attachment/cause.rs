@@ -33,8 +33,8 @@ pub enum Cause {
     MissingTrigger(TriggerName),
     /// The partition has none of the feature's triggers.
     PartitionWithoutTriggers(RelationName),
-    /// A trigger function of the application has no `SET search_path`, and may fail under the path
-    /// with which the feature writes its table.
+    /// A feature's write, such as a rollup's UPDATE of `posts`, fires a trigger function of the
+    /// application. That function has no `SET search_path`, and may not find its tables.
     Unpinned(PathWarning),
     /// A defect of the application's table or view, such as a missing unique key. `remedy` is the
     /// SQL statement that corrects it.

@@ -25,8 +25,8 @@ pub fn require_valid<K: FeatureSpec>(table: Oid, spec: &K) {
     });
 }
 
-/// Raises the first error that `find` collects, or else emits its warnings. This is for the checks
-/// that a create call makes before it has built the trigger argument.
+/// Raises the first error that `find` collects, or else emits its warnings. A create call uses this
+/// for checks that it runs separately from [`require_valid`].
 pub fn require_that(table: Oid, find: impl FnOnce(&mut ProblemCollector)) {
     let table = Table::existing(table);
     let mut check = new_collector(&table, None, true);
@@ -149,8 +149,8 @@ fn collect_trigger_problems(check: &mut ProblemCollector, part: &Attachment) {
     };
 
     let mut wanted = part.spec.triggers();
-    // A dump of an earlier release has no `<function>_move` trigger. So require it only if the
-    // table or one of its partitions has it.
+    // A dump of an earlier release has no `<function>_move` trigger, which detects rows that MERGE
+    // moves between partitions. So require it only if the table or a partition has it.
     wanted.retain(|one| {
         !one.is_for_moves
             || part

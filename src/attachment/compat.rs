@@ -16,8 +16,8 @@ SELECT format('ALTER TABLE ONLY %s %s TRIGGER %I', table_id::regclass,
               CASE state WHEN 'disabled' THEN 'DISABLE' ELSE 'ENABLE ' || state END, $2)
 FROM @triggers@ t WHERE oid = $1 AND state <> 'enabled'";
 
-/// Checks whether the database is recent enough that a missing trigger with `is_optional` is a
-/// problem. The releases without those triggers also lack `community_state.catch_up`.
+/// Checks whether the database is recent enough that a missing `<function>_start` trigger is a
+/// problem. The releases without that trigger also lack `community_state.catch_up`.
 pub fn expects_later_triggers() -> bool {
     catalog::find_named(c"community_state", c"catch_up").is_some()
 }

@@ -1,7 +1,8 @@
-//! Checks that read a table's rows, for example to find two mutual yeses without a match. Bulk
-//! loads and restores bypass triggers, so `maintain()` runs each check in its first call and then
-//! daily. The result (the *finding*) is stored in `community_state.daily_check`, from where
-//! `status()` reports it without reading the table.
+//! Checks that read a table's rows, for example to find two users who chose each other but have no
+//! match. Bulk loads and restores bypass triggers, so `maintain()` runs each check in its first
+//! call and then daily. The result (the *finding*) is stored in `community_state.daily_check`, from
+//! where `status()` reports it without reading the table. Other daily work, such as analyzing audit
+//! logs, is scheduled in the same way.
 
 use super::table::Table;
 use crate::pg::query::{self, Snapshot, Uncached};

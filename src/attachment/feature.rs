@@ -64,7 +64,8 @@ pub struct Engine {
     pub cost_of_detaching: Option<&'static str>,
     pub options: &'static [OptionDefinition],
     /// Returns the names and values of the options that the feature also keeps in table rows, such
-    /// as `keep` and `hold` of an audit log. They override the values in the options trigger.
+    /// as an audit log's retention period (`keep`). They override the copies that `set_option()`
+    /// stores in the trigger `community_core_options`.
     pub options_in_data: fn(Oid) -> Vec<(&'static str, Option<String>)>,
     /// The tables and views that the create call makes.
     pub creates: &'static [RelationPattern],
@@ -134,9 +135,9 @@ pub trait FeatureHooks: TriggerArgument {
         String::new()
     }
 
-    /// Returns the columns to which a part gives a property, such as being immutable. Dropped
-    /// columns are included if the feature has its own health check for their return, so that
-    /// `rule_lost` does not report them too.
+    /// Returns the columns to which a part gives a property, such as being immutable. Column
+    /// protection and value rules also return dropped columns. They have their own warnings for a
+    /// new column with such a name, so the health check `rule_lost` must not report it too.
     fn marked_columns(&self) -> Vec<&String> {
         Vec::new()
     }
@@ -178,8 +179,8 @@ pub trait FeatureHooks: TriggerArgument {
     /// adds the name of the partitioned table.
     fn adapt_to_partition(&mut self, _table: &Table, _partition: &RelationName) {}
 
-    /// Checks whether the argument itself says that it is a partition's copy. Only rollups record
-    /// this.
+    /// Checks whether the argument says that its triggers were copied from a partitioned table to a
+    /// partition. Only rollups record this, in the key `partition_of`.
     fn is_of_partition(&self) -> bool {
         false
     }
@@ -214,8 +215,9 @@ pub trait FeatureHooks: TriggerArgument {
         false
     }
 
-    /// Checks whether a row must be hidden from the person in `column`, as a choice is from the
-    /// chosen person. Hints then do not offer to include the row in that person's data export.
+    /// Checks whether a row must be hidden from the person in `column`: in a mutual choice, Bob
+    /// must not learn that Ada chose him. Hints then do not offer to include the row in his data
+    /// export.
     fn hides_rows_from(&self, _column: &str) -> bool {
         false
     }
@@ -336,8 +338,8 @@ pub enum DerivedData {
     SideTable(Oid),
 }
 
-/// How DDL has changed a feature's input without firing its triggers. The greatest value wins if
-/// there are several changes.
+/// How DDL has changed a feature's input without firing its triggers. Several changes are combined
+/// with `max`, so `Types` and `Values` together count as `Values`.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum UnseenChange {
     Nothing,

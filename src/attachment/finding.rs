@@ -53,8 +53,9 @@ pub struct Finding {
     pub explanation: Option<String>,
     /// If set, replaces "The runbook explains each \[check\]." in the summary of `doctor()`.
     pub closing: Option<&'static str>,
-    /// `doctor()` prints these findings instead of this one. The list is empty if the parts of
-    /// another finding already cover this one.
+    /// If set, `doctor()` prints these findings instead of this one. To print three unaudited
+    /// tables as one section, the first table's finding lists that section, and the others list
+    /// nothing.
     pub parts: Option<Vec<Finding>>,
     /// The problems that `detail` describes, such as a disabled trigger. `status/remedy.rs`
     /// compares them to give two findings about the same problem the same fixes.

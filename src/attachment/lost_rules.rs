@@ -163,9 +163,9 @@ fn existing_tables(name: &String, others: &[String]) -> Vec<Table> {
     relations.filter(|one| lookup::is_table(one.oid)).collect()
 }
 
-/// Returns a loss for each table that has one of the rule's table names but lacks the feature, or
-/// else for a partner that lacks it. Returns `None` if there is neither, or while no table has a
-/// name of the rule's table or none has a name of its partner.
+/// Returns a loss for each table, such as a new `likes`, that has a current or previous name of the
+/// rule's table but lacks the feature. If there is none, returns one for a new `posts` that lacks
+/// it. Returns `None` if nothing is lost, or if `likes` or `posts` exists under none of its names.
 fn lost_on_tables(
     engine: &Engine,
     rule: &StoredRule,

@@ -61,8 +61,8 @@ pub fn stored(relation: Oid, name: &str) -> Option<String> {
     read(relation).remove(name)
 }
 
-/// Checks whether this is the only option that is set. Resetting it drops the trigger that stores
-/// it.
+/// Checks whether `name` is the only option that is set on the relation. Resetting it then drops
+/// the trigger `community_core_options`, which needs an ACCESS EXCLUSIVE lock.
 pub fn is_last(relation: Oid, name: &str) -> bool {
     read(relation).keys().eq([name])
 }

@@ -213,8 +213,8 @@ impl ProblemCollector<'_> {
         self.writes_under(|| TriggerPath::derive(owner, &[(table.oid, write)]));
     }
 
-    /// Warns of the application's triggers on a log that may fail because logs are always written
-    /// with `search_path = pg_catalog, pg_temp`.
+    /// Warns of the application's triggers on an audit log that may fail because its entries are
+    /// written with `search_path = pg_catalog, pg_temp`.
     pub fn writes_log(&mut self, table: &Table, write: TableWrite) {
         if self.wants_warnings {
             let found = if self.is_creating {

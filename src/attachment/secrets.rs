@@ -99,8 +99,8 @@ pub fn to_accept(table: &Table, mut suspects: Vec<String>) -> Vec<String> {
     suspects
 }
 
-/// Accepts the current suspects of all tables whose owner's privileges the current user has. This
-/// is for the upgrade from a release before 0.5.0, which stored no such lists.
+/// Accepts the suspects that [`NameLists::First`] finds, in all tables whose owner's privileges the
+/// current user has. This is for the upgrade from a release before 0.5.0, which accepted none.
 pub fn accept_existing(engines: &[&'static Engine]) {
     with_secrets_accepted(engines)
         .iter()
@@ -130,8 +130,8 @@ fn with_secrets_accepted(engines: &[&'static Engine]) -> Vec<store::Attachment> 
     all
 }
 
-/// Updates the names in `accepted` after a migration. A dropped column is removed, without the
-/// notice that `names.uses.dropped` would cause at the commit.
+/// Updates the names in `accepted` after a migration. A dropped column is removed silently:
+/// `names.uses.dropped` is restored, because the commit emits a notice for each column in it.
 pub fn follow(names: &mut NameResolver, accepted: &mut Vec<String>) {
     let dropped = names.uses.dropped.clone();
     accepted.retain(|name| names.has_known(name));

@@ -115,8 +115,8 @@ pub fn schema_for(table: &Table) -> String {
 }
 
 /// Returns the schema for a default log named `log`: `community_core.side_schema`, or else the
-/// table's schema. Warns if another table of the table's schema already uses a log of that name in
-/// a third schema.
+/// table's schema. Warns if the setting was probably forgotten or changed, as when `public.posts`
+/// would get `public.audit_log` while `public.users` uses `side.audit_log`.
 pub fn schema_for_log<K: FeatureSpec>(table: &Table, log: &str) -> String {
     let schema = schema_for(table);
 

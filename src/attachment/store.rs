@@ -153,8 +153,9 @@ fn write_triggers(engine: &'static Engine, table: Oid, spec: &dyn FeatureSpec) {
     }
 }
 
-/// Stores each part of `spec` in `community_state.rule`, and deletes the rows of the replaced
-/// attachment's other parts. This reads the old triggers, so it must run before they change.
+/// Stores each part of `spec` in `community_state.rule`, and deletes the rows of parts that `spec`
+/// no longer has, such as a dropped rollup. It finds those in the old triggers, so it must run
+/// before they change.
 fn update_stored_rules(engine: &'static Engine, table: &Table, spec: &dyn FeatureSpec) {
     if !stored_rules::covers(table) {
         return;
@@ -307,7 +308,7 @@ impl Attachment {
     }
 
     /// Reads the attachment from the catalog again. Returns `None` if all its triggers were
-    /// dropped.
+    /// dropped, if their argument cannot be parsed, or if they are a partition's copies.
     pub fn reload(&self) -> Option<Attachment> {
         let is_known = |now: &Trigger| self.triggers.iter().any(|then| then.oid == now.oid);
         on(&[self.engine], &[self.table.oid])

@@ -61,8 +61,9 @@ impl TriggerDefinition {
     }
 
     /// Returns the statement triggers through which a feature sees all written rows, as `old_rows`
-    /// and `new_rows`. They are named `<function>_insert` and so on. The function must begin with
-    /// [`crate::pg::rows::moved_rows::watch`].
+    /// and `new_rows`. They are named `<function>_insert` and so on. `<function>_move` only detects
+    /// rows that MERGE moves between partitions, so `function` must call
+    /// [`crate::pg::rows::moved_rows::watch`], and skip its work if that returns true.
     pub fn for_all_writes(function: &'static str) -> Vec<TriggerDefinition> {
         let after = |event: &str, events| {
             TriggerDefinition::per_statement(&format!("{function}_{event}"), events, function)
