@@ -198,8 +198,8 @@ pub fn end_create_view(event: &DdlEvent) {
 }
 
 /// Applies the remaining unseen changes, and lets features adapt to replaced columns. This can fire
-/// the application's triggers, so it runs from a deferred trigger and not in the pre-commit
-/// callback.
+/// the application's triggers, so it runs from a deferred trigger. The pre-commit callback would be
+/// too late, because PostgreSQL has fired the deferred triggers by then.
 fn correct_data_at_commit() {
     with_migration(|migration| {
         if migration.has_unseen_changes() || migration.all().any(Watch::has_replaced_columns) {
@@ -282,9 +282,9 @@ impl MigrationState {
 /// the statement's own lock is acquired first, so that the result includes a feature that another
 /// session is just creating.
 ///
-/// RENAME, SET SCHEMA and ATTACH PARTITION also lock, in the same step, the tables with affected
-/// triggers. Renaming `posts` rewrites the rollup triggers of `likes`. Locking `likes` only then
-/// would deadlock with a writer of `likes` that is waiting for `posts`.
+/// RENAME and SET SCHEMA also lock, in the same step, the user's tables with affected triggers.
+/// ATTACH PARTITION does so for rollups. Renaming `posts` rewrites the rollup triggers of `likes`.
+/// Locking `likes` only then would deadlock with a writer of `likes` that is waiting for `posts`.
 fn locked_scope(command: &DdlCommand) -> DdlScope {
     let is_owned_by_caller = |table| {
         lookup::is_table(table)

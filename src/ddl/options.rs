@@ -40,8 +40,8 @@ fn set_option(relation: Option<Regclass>, name: Option<&str>, value: Option<&str
     let name = required(name, "name");
     catalog::require_owner(&relation.open());
 
-    // Do not lock the table first for `module_access`. The installer applies that option, and
-    // acquires all its locks together.
+    // `module_access` changes a module's grants on a table of the application. Do not lock the
+    // table first: the installer applies that option, and acquires all its locks together.
     if name == MODULE_ACCESS.name && adopted::accepts_module_access(relation.oid()) {
         return adopted::set_access(relation.oid(), value);
     }
@@ -81,8 +81,9 @@ fn lock_and_set(relation: &Regclass, name: &str, value: Option<&str>) {
         })
     };
 
-    // An audit log's own rows have the authoritative `keep` and `hold`. Copy them to the stored
-    // options first, so that `set` compares the new value with the one in effect.
+    // An audit log stores its retention period (`keep`) and legal hold (`hold`) in table rows,
+    // which override the options in the trigger argument. Copy them to that argument first, so that
+    // `set` compares the new value with the one in effect.
     for (name, value) in options_in_data(relation.oid()) {
         store_without_hook(relation.oid(), name, value);
     }

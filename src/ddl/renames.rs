@@ -54,7 +54,7 @@ pub fn end(event: &DdlEvent) {
 
     // A benchmark keeps reading a renamed source, so record the previous name in case another
     // relation takes it. Skip that if several relations were renamed: their whole schema was
-    // renamed then, together with its benchmarks.
+    // renamed then, which is assumed to contain their benchmarks too.
     if let ([[former, now]], []) | ([], [[former, now]]) = (&renamed[..], &views[..]) {
         stored_rule_updates::record_renamed_source(former, now);
     }

@@ -29,8 +29,8 @@ pub fn follow(before: &Attachment, command: &DdlCommand) {
         let marked = part.spec.marked_columns();
         for column in former.spec.marked_columns() {
             // Record the name of a column that had a property, such as being immutable, and was
-            // renamed or dropped. During a column swap, the old column can lose the property but
-            // still exist. Its name is not recorded, or it would be reported.
+            // renamed or dropped. In a swap, `old_id` can lose the property to a new `user_id` but
+            // still exist. Do not record `old_id` then, or `rule_lost` would report that column.
             if !marked.contains(&column) && part.table.column(column).is_none() {
                 former
                     .rule_key()

@@ -57,8 +57,8 @@ pub struct Watch {
     detached: Vec<Attachment>,
 }
 
-/// The number of stored names that do not resolve, and the number of all problems. Comparison
-/// begins with the first, because an unresolved name prevents the search for other problems.
+/// How broken an attachment is: (stored names that do not resolve, all problems). (1, 1) is worse
+/// than (0, 3), because an unresolved name prevents the search for other problems.
 type Damage = (usize, usize);
 
 /// Returns the attachment's problems for which `counts` is true: their totals, and each message
@@ -198,8 +198,8 @@ impl Watch {
 
     fn follow_cascade(&mut self, now: Attachment, uses: UsedObjects) {
         match dropped_tables::after_cascade(now.clone()) {
-            // `last` is deliberately not updated. `resume` then sees that the triggers have
-            // changed, and restarts from the remaining parts.
+            // CASCADE has removed these parts. Leave `self.last` outdated, so that `resume` sees
+            // changed triggers before the next statement, and tracks only the remaining parts.
             Some(parts) => self.detached.extend(parts),
             None => {
                 // The attachment stays although CASCADE has broken it. That must not fail the
