@@ -10,8 +10,9 @@ pub const UNDO_LATER_CHANGES: &str =
 pub const REMOVE_UNAUDITED_ROWS: &str =
     "first delete or change the referencing rows of the table that is not audited";
 
-/// Returns the hint for an undo that failed with conflicts. It suggests calling `undo_changes` with
-/// `keep_later` and `skip`, which must already be quoted as SQL literals, or else `alternative`.
+/// Returns the hint for an undo that conflicts with later changes. It suggests calling
+/// `undo_changes` with the columns (`keep_later`) and tables (`skip`) to leave as they are, or else
+/// `alternative`. Pass both lists as SQL array literals.
 pub fn conflict_hint(keep_later: &str, skip: &str, alternative: &str) -> String {
     format!(
         "If these columns and tables may remain as they are, call community_core.undo_changes with keep_later => {keep_later}, \
