@@ -15,8 +15,8 @@ extension_sql_file!("../../sql/extension/realtime.sql", name = "realtime");
 extension_sql_file!(
     "../../sql/extension/refusals.sql",
     name = "refusals",
-    // Require the other SQL block instead of a function that both use. pgrx would otherwise emit
-    // the two blocks in either order, and the extension's script would differ between builds.
+    // Emit `refusals.sql` after `identity.sql`. If both only required the same function, pgrx could
+    // emit them in either order, and the extension's script would differ between builds.
     requires = ["identity_comments"]
 );
 

@@ -2,7 +2,7 @@
 //!
 //! A subquery would run for each row, and its estimated cost triggers JIT compilation. A list of
 //! all permitted parents would grow with the site. [`memoized`] checks only the parents of the rows
-//! that the query reads, each once.
+//! that the query reads, and caches up to 100,000 results.
 
 use crate::pg::query::Snapshot;
 use pgrx::Uuid;

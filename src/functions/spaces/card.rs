@@ -68,8 +68,9 @@ fn is_card_number(digits: &str) -> bool {
     is_issued && passes_luhn(&digits.bytes().map(|digit| digit - b'0').collect::<Vec<_>>())
 }
 
-/// Returns true if the digits begin with a date, like `261225`, `25122026` or `12252026`. They are
-/// then not reported as a card number. Requires at least eight digits.
+/// Returns true if the digits begin with a date: `261225` (years 2023 to 2033), or `25122026` or
+/// `12252026` (2020 to 2049). An ungrouped number is then not reported as a card number. Requires
+/// at least eight digits.
 fn begins_with_date(digits: &str) -> bool {
     let pair = |index: usize| digits[index..index + 2].parse::<u8>().unwrap_or_default();
     matches!(
