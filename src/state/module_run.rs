@@ -29,8 +29,8 @@ SELECT sum(pg_stat_get_xact_tuples_inserted(d.objid) + pg_stat_get_xact_tuples_u
 FROM pg_namespace n JOIN pg_depend d ON (d.refclassid, d.refobjid, d.classid) = ('pg_namespace'::regclass, n.oid, 'pg_class'::regclass)
 WHERE n.nspname IN ($1, $1 || '_private')";
 
-/// Updates the unfinished row for schema $1 and kind $2, or inserts a new one. Keeps the 99 latest
-/// earlier rows.
+/// Updates the unfinished row for schema $1 and kind $2, such as `catch_up`, or inserts a new one.
+/// Deletes all but the latest 99 finished rows of that schema and kind, so at most 100 remain.
 const RECORD: &str = "
 WITH earlier AS (SELECT started_at, finished_at FROM community_state.module_run WHERE (schema, kind) = ($1, $2)),
      outdated AS (DELETE FROM community_state.module_run WHERE (schema, kind) = ($1, $2)
@@ -101,8 +101,8 @@ pub fn has_migration_failed(schema: &str) -> bool {
     query::is_true(latest, &[schema.into()])
 }
 
-/// Records the error of a catch-up batch. Batches always work on the first schema, by name, with
-/// rows in `community_state.catch_up`, so the error is attributed to that schema.
+/// Records the error of a catch-up batch. Batches work on the first schema, by name, that has an
+/// installed module and rows in `community_state.catch_up`, so the error is attributed to it.
 pub fn fail_catch_up(error: &str) {
     let first = "SELECT min(schema) FROM community_state.catch_up JOIN community_state.module USING (schema) WHERE removed_at IS NULL";
     for schema in query::values::<String>(first, &[]) {
