@@ -8,9 +8,9 @@ use crate::attachment::guard;
 use crate::pg::context::with_settings;
 use crate::pg::query;
 
-/// Reports the missing or disabled objects of each module. The fix, `install_module()`, also
-/// restores revoked grants. If there are any, it is offered as a choice for the owner, and not as a
-/// repair that is safe to run unchanged.
+/// Reports the missing or disabled objects of each module. The fix, `install_module()`, would also
+/// restore grants that the owner has revoked. If a grant was revoked, the fix is therefore offered
+/// as a choice for the owner, and not as a repair that is safe to run unchanged.
 pub fn missing_objects() -> Vec<Finding> {
     let mut findings = sql_check::once(include_str!("queries/rules.sql"));
     for finding in &mut findings {

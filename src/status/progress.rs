@@ -38,9 +38,9 @@ pub fn exists() -> bool {
 
 /// Inserts a progress row for each new task, and returns the attempts of all stored tasks.
 ///
-/// If `tasks` `is_complete`, the rows of other tasks are deleted. A position that
-/// `validate_rollups()` stored is kept for a day, because its table may belong to an owner whose
-/// tasks are not listed.
+/// `is_complete` says that no error kept a task out of `tasks`. The rows of other tasks are then
+/// deleted. A position that `validate_rollups()` stored is kept for a day, because its table may
+/// belong to an owner whose tasks are not listed.
 pub fn list(tasks: Vec<String>, is_complete: bool) -> HashMap<String, Tries> {
     crate::state::create_progress();
     crate::state::update_access();

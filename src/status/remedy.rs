@@ -88,7 +88,7 @@ fn row_with_best_fixes<'a>(row: &StatusRow, rows: &'a [StatusRow]) -> Option<&'a
     let is_only_off = |finding: &Finding| finding.causes.iter().all(Cause::is_disabled_trigger);
 
     // If all causes are triggers of a module, prefer the check `rules`, whose `install_module()`
-    // restores them.
+    // restores them, unless that call would also restore revoked grants.
     let of_module = of("rules").find(|StatusRow { finding: rules, .. }| {
         let mut triggers = own.causes.iter().map(Cause::trigger);
         matches!(rules.fixes[..], [Fix::Repair(_)])
@@ -111,9 +111,9 @@ fn row_with_best_fixes<'a>(row: &StatusRow, rows: &'a [StatusRow]) -> Option<&'a
         _ => None,
     };
 
-    // Enabling a trigger does not help a feature that has also lost its log. So `trigger_off` gets
-    // the fixes of a check that reports more damage. The general check `attachment` gets those of
-    // the feature's own check.
+    // If an audited table has a disabled trigger and its log was dropped, enabling the trigger does
+    // not help. So `trigger_off` gets the fixes of the row that reports both. The general check
+    // `attachment` gets those of the feature's own check, such as `counter_problem`.
     let of_damage = || {
         let mut related = ABOUT_ATTACHMENTS.into_iter().flat_map(of).filter(shares);
         related.find(|StatusRow { check, finding, .. }| {

@@ -41,7 +41,8 @@ struct VerificationCursor<Place> {
 /// Checks about `limit` new rows and `limit` others at most, and stores the position. Returns
 /// `None` for a table of up to [`SLICE`] rows, which the caller must verify in one query.
 pub fn step<W: Walk>(task: &str, walk: &W, limit: i64) -> Option<TaskOutcome> {
-    // The size of the table and its slices must come from one snapshot.
+    // Use one snapshot for all queries of this step, so that a concurrent commit cannot add or
+    // remove rows between finding a slice's end and verifying the slice.
     let _snapshot = Snapshot::Active.enter();
     let rows = walk.rows();
     if rows <= SLICE {
