@@ -1,5 +1,6 @@
-//! Builds the excerpt for a search result: the passage of up to 30 words with the most matches, in
-//! its original spelling and with the matches highlighted.
+//! Builds the excerpt for a search result: a passage of up to 30 words, in its original spelling
+//! and with the matches highlighted. It is taken where the first 20,000 characters have the most
+//! matches.
 
 use super::query::{self, Stemmer};
 use super::terms::{first_characters, readings};

@@ -76,8 +76,8 @@ fn is_metadata(words: &[&str]) -> bool {
 /// to `resettoken`, which can no longer be split into words.
 const ENDINGS: [&str; 5] = ["token", "tokenhash", "secret", "secretkey", "privatekey"];
 
-/// A looser test for text and bytea columns. It accepts joined words such as `resettoken`, and
-/// `pin_hash` if `others`, the table's column names, include `pin_salt`.
+/// Recognizes secrets that [`looks_secret`] misses, for text and bytea columns: joined words such
+/// as `resettoken`, and `pin_hash` if `others`, the table's column names, include `pin_salt`.
 pub fn looks_like_secret_text(column: &str, others: &[&str]) -> bool {
     let own = words(column);
     let own: Vec<_> = own.iter().map(String::as_str).collect();

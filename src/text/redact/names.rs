@@ -48,8 +48,9 @@ impl PersonName {
         PersonName::new(&name[span(bare)])
     }
 
-    /// Finds all occurrences of the name. A one-word name must match in case and accents, unless
-    /// `any_case` is set: `Rust` is a name, but `rust` is not.
+    /// Finds the occurrences of the name, except in `Don't` or inside a longer Korean word. A
+    /// one-word name must match in case and accents, unless `any_case` is set: `Rust` is a name,
+    /// but `rust` is not.
     pub fn find(&self, text: &str, tokens: &[Token], any_case: bool) -> Vec<Range<usize>> {
         let mut found: Vec<_> = (0..tokens.len())
             .filter_map(|start| self.run_from(tokens, start))
