@@ -1,8 +1,8 @@
 //! The `community_core.*` settings, except those of quotas. They are registered when the library is
 //! loaded.
 //!
-//! SQL code must read them through the functions here, not with `current_setting()`. Until a
-//! session loads the library, any role can SET a placeholder with the name of a superuser's
+//! The code in `sql/` must read them through the functions here, not with `current_setting()`.
+//! Until a session loads the library, any role can SET a placeholder with the name of a superuser's
 //! setting.
 
 use crate::error;

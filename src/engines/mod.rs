@@ -1,9 +1,9 @@
 //! The features that can be configured on a table. Each has a folder, whose `mod.rs` explains what
 //! the feature guarantees and defines its SQL functions.
 //!
-//! The event triggers, the installer and `status()` reach all features through the lists in this
-//! file. It also defines the SQL functions that need several features, such as `audit_tables()`,
-//! because most features may not import one another.
+//! The event triggers, the installer and `status()` iterate over the features with the lists in
+//! this file. It also defines the SQL functions that need several features, such as
+//! `audit_tables()`, because most features may not import one another.
 
 pub mod audit;
 pub mod benchmark;
@@ -14,8 +14,8 @@ pub mod protect;
 pub mod retention;
 pub mod rollup;
 
-// The event triggers call these around DDL statements. They let the personal data map record a
-// column such as `orders.user_id` when it is dropped, for later erasures from the audit log.
+// The event triggers call these around DDL statements. If `orders.user_id` is dropped, they record
+// that it referenced a person, so that erasing the person still finds the earlier audit entries.
 pub use person::map::migrations::{after_statement, before_statement};
 
 use crate::attachment::daily::DailyCheck;
