@@ -1,5 +1,5 @@
 //! Warns during an upgrade about each column of the personal data map whose rows are now exported,
-//! or erased from the audit logs, differently than in the previous release.
+//! or erased from the audit logs, differently than in release 0.4.0 or 0.5.0.
 
 use crate::pg::catalog::constraints::KeyAction;
 
@@ -61,7 +61,8 @@ pub fn warn_of_new_defaults() {
 
 /// Describes how the export or erasure through a column has changed since release 0.4.0, and
 /// returns the `declare_personal_data` call that restores the old behaviour. `None` means no
-/// change.
+/// change. `can_be_erased` is true if the column leads to a table of `declare_people`, or its table
+/// is audited with `erasable => true`.
 fn change(link: &Link, can_be_erased: bool) -> Option<(&'static str, String)> {
     const MORE: &str = "an erasure now takes the entries of its deleted rows";
     if !link.is_default() {

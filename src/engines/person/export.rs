@@ -1,5 +1,6 @@
 //! Implements `export_person` (for `auth.users`) and `export_person_of` (for a table of
-//! `declare_people`), which return a person's rows as JSON. Each table is read as its owner.
+//! `declare_people`), which return a person's rows as JSON. Each mapped table is read as its owner,
+//! and the account in `auth.users` as the owner of `community_state.module`.
 //!
 //! A *link* is a column of the personal data map that references a person, directly
 //! (`orders.user_id`) or through parent rows (`items.order_id`).
@@ -42,8 +43,8 @@ pub fn export(person: Option<Uuid>) -> Vec<(String, String)> {
     }
 
     let mut links = map::links();
-    // Accounts have uuids, so skip columns such as an integer `member_id`, which can only identify
-    // the people of another table.
+    // The ids in `auth.users` are uuids, so skip columns such as an integer `member_id`, which can
+    // only identify the people of another table.
     let has_people = !defaults::declared().is_empty();
     let is_number = |link: &Link| {
         link.entry.holds == Holds::Person
@@ -162,7 +163,8 @@ fn schemas_with(kind: &str, relation: &str, name: &str) -> Vec<String> {
     query::values(SCHEMAS_WITH, &[kind.into(), relation.into(), name.into()])
 }
 
-/// Returns `person` and the other ids that a module's `auth_user_map` has for the same user.
+/// Returns `person` and the other ids that a module's `auth_user_map` has for the same user. In
+/// `linkup`, a person's id in `users` can differ from their id in `auth.users`.
 fn ids_of(person: Uuid) -> Vec<Uuid> {
     let mut ids = vec![person];
     let schemas = schemas_with("table", "auth_user_map", "");

@@ -164,7 +164,8 @@ impl Entry {
         }
 
         let mut offers = vec![("to keep it out of the export", &excluding)];
-        // Do not offer to export a secret column after `declare_parent`, which always excludes it.
+        // Repeating `declare_personal_data` unchanged accepts the export of a column such as
+        // `api_token`. Do not offer that for `declare_parent`, which always excludes such columns.
         if self.parent.is_none() {
             offers.push(("if the person may read it", self));
         }

@@ -1,9 +1,9 @@
 //! Exports a person's rows, and erases their values from the audit logs when the person is deleted.
 //!
 //! Both use the personal data `map`, which lists the columns that link rows to people. Foreign keys
-//! to a declared table of people, and those of a module's tables, are mapped automatically. A
-//! declaration is stored in the argument of a trigger that does nothing, so it is dumped, renamed
-//! and dropped with its table.
+//! to a declared table of people, and those from a module's tables to its users, are mapped
+//! automatically. A declaration is stored in the argument of a trigger that does nothing, so it is
+//! dumped, renamed and dropped with its table.
 //!
 //! `export` follows the map through the tables, and `erasure` follows it through the logs.
 //! `verification` searches both for what remains of one person, and `leftovers` finds entries that

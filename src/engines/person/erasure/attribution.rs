@@ -59,9 +59,9 @@ pub struct Attribution<'a> {
     /// A cache per link of which parent row had each referenced value at which time. For example,
     /// two teams may have had the slug `acme` in turn.
     periods: Vec<OnceCell<HashMap<LinkValue, Vec<ValuePeriod>>>>,
-    /// For a repeated or deferred erasure: when each parent key, such as a team's slug, was stored
-    /// in `community_state.erasure`. A row that took the slug afterwards is a different parent.
-    /// Keyed by the link's index and the value.
+    /// If `maintain()` repeats or resumes an erasure: the time at which the person was deleted or
+    /// erased, for each of their stored parent keys, such as their team's slug. A team that took
+    /// the slug afterwards is a different parent. Keyed by the link's index and the value.
     stored_at: HashMap<(usize, &'a LinkValue), i64>,
 }
 

@@ -2,8 +2,8 @@
 //!
 //! A *link* is a column of the personal data map. For user 42, the link `orders.user_id` finds log
 //! entries about order 7, even if that order was deleted. The child link `items.order_id` is then
-//! searched for 7. The logs are scanned once for each level of parents that only the logs still
-//! have.
+//! searched for 7. The logs are scanned once, and again for each level of parents that only the
+//! logs still have.
 //!
 //! A *history* is the sequence of one row's entries under one primary key value. A value that was
 //! deleted and inserted again has several.
@@ -224,9 +224,9 @@ impl<'a> Discovery<'a> {
                 let should_erase = match (scope, history.status) {
                     (ErasureScope::Nothing, _) => false,
                     // This history ends where a migration replaced the table's primary key. Skip it
-                    // if the row continues under the new key, whose history then decides. A
-                    // repeated erasure always skips it, because it does not look up the person's
-                    // live rows.
+                    // if the row continues under the new key, whose history then decides. When
+                    // `maintain()` repeats an erasure, always skip it: that search does not look up
+                    // the person's live rows, so it could mistake one for a deleted row.
                     (_, RowStatus::Unpaired) => {
                         let first = history.versions[0].entry.as_ref();
                         self.reason.since().is_none()

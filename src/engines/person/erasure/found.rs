@@ -19,8 +19,8 @@ pub enum KeyOrigin {
     PrimaryKey(Vec<usize>),
     UniqueKey(Vec<String>),
     /// The primary keys of live rows whose log entries were erased, and which no longer reference
-    /// the person, as after SET NULL. If one is deleted later, nothing else ties that entry to the
-    /// person.
+    /// the person, as after SET NULL. Deleting such a row later logs its values again, and only the
+    /// stored key shows that this new entry is the person's.
     Outliving,
     /// The primary keys of rows whose log entries were erased only in part, for example because
     /// some belong to a previous owner. `verify_erasure` reports the remaining entries.

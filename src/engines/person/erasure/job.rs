@@ -181,7 +181,8 @@ impl<'a> Job<'a> {
     }
 
     /// Returns the keys of the person's live rows that child tables reference, such as order ids.
-    /// Skips rows that only mention the person, as in `approved_by`, and hence their children.
+    /// Skips rows that may be somebody else's, and hence their children: those found through
+    /// `approved_by`, or through a foreign key to people that erases only deleted rows.
     pub fn in_tables(&self, person: &Person) -> FoundKeys {
         let links = self.discovery.links;
         let mut values = search::start(links, person);

@@ -109,8 +109,8 @@ impl LoggedRows {
         key.map_or(i64::MIN, |key| key.since)
     }
 
-    /// Checks whether a link was valid at `moment`: its column no longer referenced a previous
-    /// parent table, and no migration had removed the link yet.
+    /// Checks whether a link was valid at `moment`. If the foreign key of `author_id` moved from
+    /// `users` to `authors`, the link to `users` is valid until then, and the other from then on.
     pub fn applies(&self, link: &Link, moment: i64) -> bool {
         (self.since(link)..=link.until()).contains(&moment)
     }
@@ -381,9 +381,9 @@ impl LoggedRows {
         })
     }
 
-    /// Splits one key's entries into histories at each INSERT, DELETE, key change or reload, and
-    /// appends the `live` row. If the last history has neither a logged end nor a live row, its
-    /// status is `open`.
+    /// Splits one key's entries into histories at each INSERT, DELETE, key change or reload after
+    /// TRUNCATE, and appends the `live` row. The argument `open` is the status to give the last
+    /// history if it has neither a logged end nor a live row.
     fn split(
         &self,
         entries: Vec<(usize, LogEntry)>,

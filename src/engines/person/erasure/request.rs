@@ -110,8 +110,9 @@ fn follow_table_name(erasure: &PendingErasure) {
             break;
         }
 
-        // If `community_state.rule` still lists the `declare_people` call, a migration has lost it.
-        // Keep the erasure until the call is repeated, but at most 30 days if the table is missing.
+        // A migration that drops `users` also drops its `declare_people` trigger, but the call
+        // stays in `community_state.rule`. Keep the erasure until the call is repeated, but at most
+        // 30 days if the table is missing.
         let is_recent = erasure.erased_at.into_inner() > transaction::start() - THIRTY_DAYS;
         if (table.is_some() || is_recent) && !stored_rules::definitions::<People>(&name).is_empty()
         {

@@ -14,7 +14,8 @@ pub struct HistoryVersion {
     /// row.
     pub entry: Option<(usize, String)>,
     /// The key under which the entry was logged, if a migration has since replaced the table's
-    /// primary key. For example, the old integer id of a row that now has a uuid.
+    /// primary key. For example, the old integer id of a row that now has a uuid. `None` for an
+    /// entry that ends its history, such as a DELETE.
     pub earlier_key: Option<String>,
     pub moment: i64,
     pub is_erased: bool,

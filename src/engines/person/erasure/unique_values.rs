@@ -63,8 +63,8 @@ pub fn periods(
 /// Returns the period that contains `moment`, or else the last one before it, because a cascaded
 /// DELETE is logged after the period of its parent has ended.
 ///
-/// `stored_at` is the time when the person was erased, at which the value was still theirs. A
-/// period that ends later and has no logged start is assumed to begin then.
+/// `stored_at` is the time when Ann was erased, at which `acme` was still hers. If Bob's team has
+/// the slug later, and no entry shows since when, its period is assumed to begin at `stored_at`.
 pub fn period_at(
     periods: &[ValuePeriod],
     moment: i64,

@@ -99,7 +99,7 @@ pub fn with_link_graph<T>(work: impl FnOnce(&LinkGraph) -> T) -> T {
         }
 
         // The link on `users.id` itself ends when auditing of `users` stops. Read these end times
-        // first, because `resume_links` overwrites some of them.
+        // first, because `resume_links` resets them for the links that it treats as current again.
         let mut audit_stopped_at = FxHashMap::default();
         for (link, person_key) in links.iter().zip(&people) {
             if link.column == *person_key
@@ -157,7 +157,7 @@ impl LinkGraph<'_> {
             .filter(|(_, link)| link.table.name == rows.table.name)
     }
 
-    /// Returns the logged rows of the table that a link references.
+    /// Returns the logged rows of the table that a link references, or `None` if it has no log.
     fn referenced_rows(&self, link_index: usize) -> Option<&LoggedRows> {
         self.discovery.referenced_rows(
             &self.discovery.links[link_index],
@@ -280,8 +280,8 @@ impl LinkGraph<'_> {
             return deleted;
         };
 
-        // If the primary key was ever replaced, `follow_one` also needs the histories of live
-        // parents. Prefetch them in one batch.
+        // If a migration replaced the parent's primary key, `follow_one` checks in the log whether
+        // the live order 7 is the old order 7. Prefetch these entries in one batch.
         if parent_rows.has_new_key_since(i64::MIN) {
             parent_rows.read(&texts);
         }

@@ -6,9 +6,9 @@
 //! it lists the deleted rows of a log, and `leads` follows their foreign keys to a person.
 //! `sources` selects the logs and foreign keys for that.
 //!
-//! `maintain()` only counts leftovers, because people are also missing while their table is
-//! reloaded. This file reports the counts, and implements `settle_leftovers`, which alone locks
-//! rows.
+//! `maintain()` only counts leftovers, because everybody would seem deleted while `users` is being
+//! reloaded. This file reports the counts, and implements `settle_leftovers`, which erases or
+//! accepts the entries.
 
 mod leads;
 mod search;

@@ -28,9 +28,10 @@ pub fn logs_of(table: &Table) -> Vec<LoggedTable> {
     logs
 }
 
-/// Treats a removed link as current if its column still exists and has been audited ever since.
-/// After the foreign key of `orders.user_id` is dropped, erasures ignore new entries of `orders`
-/// and `items`. The columns still lead to users, so the search can report these entries.
+/// Treats a removed link as current if its column still exists, has been audited ever since, and
+/// has been neither mapped again nor redirected to another table. After the foreign key of
+/// `orders.user_id` is dropped, erasures ignore new entries of `orders` and `items`. The columns
+/// still lead to users, so the search can report these entries.
 pub fn resume_links(links: &mut [Link]) {
     let keys = ForeignKeys::read();
     let present: Vec<_> = links

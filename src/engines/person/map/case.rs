@@ -29,8 +29,9 @@ pub enum ErasureScope {
 pub enum Declaration {
     Exported,
     Unexported,
-    /// Nothing is erased through the column: it was declared with `stays => true`, or does not lead
-    /// to a person, as with `holds => 'nobody'`.
+    /// Nothing is erased through the column: it was declared with `stays => true`,
+    /// `holds => 'nobody'` or `holds => 'owned'`. The last erases the referenced rows through a
+    /// separate link instead.
     Kept,
 }
 
@@ -129,8 +130,8 @@ mod claims_of_cases {
     use super::LinkCase::*;
     use super::*;
 
-    /// Returns the decisions under CASCADE, NO ACTION with NOT NULL, NO ACTION without it, and SET
-    /// NULL.
+    /// Returns the column's erasure scope for four kinds of foreign key: ON DELETE CASCADE, NO
+    /// ACTION with NOT NULL, NO ACTION on a nullable column, and SET NULL.
     fn taken(case: LinkCase, column: &str) -> [ErasureScope; 4] {
         let keys = [
             (Cascade, false),

@@ -170,8 +170,9 @@ impl FormerLink {
         }
 
         match (&self.parent, &link.parent) {
-            // One of the two links leads to `auth.users`. Its uuids identify the same person in
-            // every table, such as `profiles`, so the parents do not count as different.
+            // A foreign key may have moved between `auth.users` and a table of people such as
+            // `profiles`. A uuid identifies the same person in both, so the logged values keep
+            // their meaning, and the parents do not count as different.
             (None, None) if self.people.is_none() || people.is_none() => false,
             (None, None) => !link
                 .people
@@ -275,9 +276,10 @@ pub struct StoredLink {
 }
 
 impl StoredLink {
-    /// Checks whether `link` need not be stored for the log entries up to `moment`. That is so if
-    /// this row is about the same column, ended no earlier, and either still erases for the same
-    /// table of `people` or shows that the column had a different parent then.
+    /// Checks whether this stored link already covers the log entries written at `moment`, so that
+    /// the newly mapped `link` need not be stored for them. That is so if it is about the same
+    /// column, ended no earlier, and either still erases for the same table of `people` or shows
+    /// that the column had a different parent then.
     pub fn describes(&self, link: &Link, people: Option<Oid>, moment: i64) -> bool {
         let former = &self.link;
         self.ended_at >= moment
@@ -311,9 +313,9 @@ pub fn of_people(people: Option<Oid>) -> Vec<Link> {
 }
 
 fn resolve(stored: &[StoredLink], people: Option<Oid>) -> Vec<Link> {
-    // Former links may only use the audit logs of the role that owns the people. On Supabase, the
-    // owner of `auth.users` owns no log, so also try the owner of `former_link`. That is safe,
-    // because a forged link could only reach that role's own logs.
+    // Former links may only use the audit logs of the role that owns the table of people. On
+    // Supabase, the owner of `auth.users` owns no log, so also try the owner of `former_link`. That
+    // is safe, because a forged link could only reach that role's own logs.
     let tables = match people {
         Some(_) => vec![people],
         None => vec![

@@ -59,7 +59,7 @@ pub struct Link {
     /// The ON DELETE action of the column's foreign key. `None` without one, and for an ended link.
     pub action: Option<KeyAction>,
     /// The referenced table and columns, such as `orders (id)` for `items.order_id`. `None` if the
-    /// column contains the person's id itself.
+    /// column contains something else, such as a person's id, or has lost its foreign key.
     pub parent: Option<Parent>,
     /// The tables of `declare_people` that the link leads to, directly or through parents.
     pub people: Vec<Oid>,

@@ -119,7 +119,8 @@ pub fn after_statement(event: &DdlEvent) {
                 let stays = now.iter().any(|new| {
                     new.column == link.column && parent(new) == parent(&link) && new.leads_to(people)
                     // A declared column stays on the map when its foreign key is dropped. Store its
-                    // link anyway, because the next foreign key may reference another table.
+                    // link anyway: if `author_id` later references `authors` instead of `users`,
+                    // its older logged values must still be read as ids of users.
                     && (new.action.is_some() || link.action.is_none())
                 });
 
@@ -224,8 +225,8 @@ fn audited_links() -> Vec<AuditedLink> {
     } else {
         AuditedTable::tables()
     };
-    // Reading the map is slow. If `auth.users` is the only table of people (`[None]`), skip it
-    // unless some table is audited with `erasable => true`.
+    // Reading the map is slow. Skip it unless there is a table of people or `auth.users`, and some
+    // table is audited with `erasable => true`.
     let has_use = |table: &Oid| all_people != [None] || AuditedTable::erasable(*table).is_some();
     if !audited.iter().any(has_use) {
         return Vec::new();

@@ -22,8 +22,8 @@ use crate::pg::rows::row::TriggerTuple;
 use pgrx::pg_sys::Oid;
 use pgrx::{PgLogLevel, PgTrigger};
 
-/// Marks `table` as a table of people, and returns the links that lead to it. Raises an error
-/// unless it has a single-column primary key.
+/// Marks `table` as a table of people, and returns the links that lead to it, except those of owned
+/// rows (`holds => 'owned'`). Raises an error unless it has a single-column primary key.
 pub fn declare(table: Oid, engines: &[&'static Engine]) -> Vec<Link> {
     let name = qualified_name(&map::open_own(table));
     let Ok([key]) = <[String; 1]>::try_from(Table::existing(table).primary_key()) else {

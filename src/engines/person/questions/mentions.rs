@@ -23,8 +23,8 @@ use std::collections::{BTreeMap, HashSet};
 /// `last_poster_email`.
 const COPIED: &str = "name username nickname fullname firstname lastname surname displayname slug login handle email phone avatar";
 
-/// Checks whether the link references the table of people itself, by the id or another unique
-/// column.
+/// Checks whether the link contains a person's id, or its parent is the table of people itself, as
+/// for a foreign key to `users.name`.
 pub fn is_direct(link: &Link) -> bool {
     let parent = link.parent.as_ref();
     link.entry.holds == Holds::Person
@@ -41,9 +41,9 @@ fn only_mentions(link: &Link) -> bool {
             .is_some_and(|column| !column.not_null)
 }
 
-/// Returns the mapped tables whose rows can belong to a person. A link only mentions a person if it
-/// is nullable, does not cascade and is declared with `exported => false`. Tables with only such
-/// links are omitted, and so are their undeclared children.
+/// Returns the mapped tables whose rows can belong to a person. A link that is nullable, does not
+/// cascade and is declared with `exported => false` is a mere mention. Tables with only such links
+/// are omitted, and so are their undeclared children.
 pub fn personal_tables(links: &[Link]) -> HashSet<Oid> {
     let is_root = |link: &&Link| {
         if is_direct(link) {
@@ -106,7 +106,8 @@ pub struct CopiedColumns {
 }
 
 impl CopiedColumns {
-    /// Finds columns such as `last_poster_name` beside `last_poster_id`.
+    /// Finds audited columns such as `last_poster_name` beside `last_poster_id`. Returns `None` if
+    /// there are none, or if the link cascades, because the row is then deleted with the person.
     pub fn beside(link: &Link) -> Option<CopiedColumns> {
         if link.action == Some(KeyAction::Cascade) {
             return None;

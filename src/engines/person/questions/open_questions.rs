@@ -281,8 +281,9 @@ impl MapSurvey<'_> {
             let text = format!("no erasure reaches the recording of {}", table.name);
             match self.calls_for_unreached(table, &alike) {
                 Some(calls) => {
-                    // `calls` always contains `holds => 'nobody'`. If that is the only answer,
-                    // `doctor()` can offer it for all such tables in one statement.
+                    // The suggested `calls` for a table that no erasure covers always include
+                    // `holds => 'nobody'`. If that is the only one, `doctor()` can offer it for all
+                    // such tables in one statement.
                     let form = (calls.len() == 1).then_some(&form::NOBODYS_TABLE);
                     questions.push(Question::choice(text, calls).in_form(
                         form,
@@ -402,8 +403,8 @@ impl MapSurvey<'_> {
     }
 
     /// Asks about a table that is declared with `holds => 'nobody'`, but has a foreign key to
-    /// people. This applies only to declarations without `known_keys`, as from release 0.5.0, which
-    /// do not show whether the foreign key was added later.
+    /// people. This applies only to declarations that did not store the table's foreign keys
+    /// (`known_keys`), such as those of release 0.5.0. The key may have been added after them.
     fn ignored_despite_key(&self, link: &Link) -> Option<Question> {
         let is_unsure = link.ignores_table()
             && link.entry.known_keys.is_none()

@@ -1,5 +1,6 @@
-//! Implements `verify_erasure`, which searches everything that the caller may read for a person's
-//! id and for given strings (`texts`), such as their email address.
+//! Implements `verify_erasure`, which searches the tables that the caller may read for a person's
+//! id, in links and similarly named columns, and for given strings (`texts`), such as their email
+//! address, in every column that can contain text.
 //!
 //! This file searches the live tables, and `logs` the audit logs. `deleted_together` finds tables
 //! that the map may lack.
