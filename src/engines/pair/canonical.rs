@@ -50,8 +50,9 @@ pub fn create(table: pg_sys::Oid, pair: &CanonicalPair) {
         }
         store::write(table.oid, pair);
 
-        // Swap the existing reversed rows. We never update the table otherwise, so warn about the
-        // search path of its UPDATE triggers only if there are such rows.
+        // Swap the existing reversed rows, such as (2, 1). That UPDATE fires the application's
+        // triggers, and `warnings` reports problems with their search path. Show them only if there
+        // are such rows, because we never update the table otherwise.
         let is_reversed = format!("{high} {less} {low}");
         let any_reversed = format!("SELECT true FROM {name} WHERE {is_reversed} LIMIT 1");
         if Snapshot::Latest.run(|| query::is_true(&any_reversed, &[])) {
@@ -78,7 +79,8 @@ pub fn create(table: pg_sys::Oid, pair: &CanonicalPair) {
     });
 }
 
-/// Blocks readers only if [`create`] will run ALTER TABLE, to add NOT NULL or the CHECK.
+/// Locks the table against writers. Also blocks readers if [`create`] will run ALTER TABLE, to add
+/// NOT NULL or the CHECK.
 fn lock_for_create(table: &Table, pair: &CanonicalPair) {
     let CanonicalPair { low, high } = pair;
     let mut locks = SetupLocks::default().for_write(table.oid, pair);
@@ -92,8 +94,8 @@ fn lock_for_create(table: &Table, pair: &CanonicalPair) {
 }
 
 /// Returns true if deleting a person may set the column to NULL, so that it must stay nullable. Its
-/// foreign key then has SET NULL or SET DEFAULT, or has no action and is deferrable or not
-/// validated. Django uses a deferrable key, and sets the NULL itself.
+/// foreign key then has SET NULL or SET DEFAULT, or has NO ACTION or RESTRICT and is deferrable or
+/// not validated. Django uses a deferrable key, and sets the NULL itself.
 fn may_be_set_null(table: &Table, column: &String) -> bool {
     constraints::foreign_keys(table.oid).iter().any(|key| {
         key.column_names().contains(column)

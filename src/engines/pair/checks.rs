@@ -15,8 +15,9 @@ use crate::pg::query::{self, Snapshot};
 use pgrx::pg_sys::BOOLOID;
 use std::collections::BTreeSet;
 
-/// Finds a unique or exclusion index of table $1 that includes both columns $2, or has only one of
-/// them and no other. It can be partial, deferrable or on expressions.
+/// Finds a unique or exclusion index that keeps table $1 from storing a pair twice. It includes
+/// both id columns $2, as `(event, a, b)` does, or has only one of them and no other, as `(a)`
+/// does. It can be partial, deferrable or on expressions.
 const HAS_KEY: &str = "
 SELECT true FROM pg_index, LATERAL (SELECT (indkey::int2[])[:indnkeyatts - 1] || ARRAY(
     SELECT refobjsubid::int2 FROM pg_depend WHERE (classid, objid) = ('pg_class'::regclass, indexrelid) AND indexprs IS NOT NULL)) AS key (columns)
@@ -80,8 +81,9 @@ fn warn_of_blocked_set_null(check: &mut ProblemCollector, column: &TableColumn) 
     }
 }
 
-/// Checks the choices table, and that its owner has the privileges of the matches table's owner.
-/// This can run before the matches table's id columns are known.
+/// Checks the choices table, and that its owner has the privileges of the matches table's owner. It
+/// does not read `spec.low` or `spec.high`, so `create_mutual_choice` can call it before it has
+/// found those columns. Returns `None` if a table or column is missing.
 pub fn choices(check: &mut ProblemCollector, spec: &MutualChoice) -> Option<()> {
     let choices = check.table;
     let matches = Table::named(&choices.name_in_schema(&spec.schema, &spec.matches))?;

@@ -199,9 +199,10 @@ pub fn rebuild(table: pg_sys::Oid, matching: Matching) -> bool {
     true
 }
 
-/// For `Matching::New`, inserts matches for the pairs whose two yeses the side table `former` has
-/// not recorded, and returns `Matching::Nothing`. In other modes, or if `former` cannot be read,
-/// returns `matching` for the rebuild to carry out.
+/// Creates missing matches while the old side table `former` still shows which pairs were matched
+/// before, so that a deleted match does not return. Returns what is left for the rebuild:
+/// `Matching::Nothing` on success. Does nothing and returns `matching` if that is not
+/// `Matching::New`, or if `former` is missing or unreadable.
 fn match_before_rebuild(
     names: &ChoiceNames,
     former: Option<&SideTable>,
@@ -241,9 +242,9 @@ fn write_matches(names: &ChoiceNames, sql: &str) {
     });
 }
 
-/// Returns the keys of choices that say yes, as text such as `(1,7,3)`, so that an undo from the
-/// audit log can detect that it has restored a yes. `rows` narrows the search by listing the values
-/// of interest for each key column.
+/// Returns the keys of choices that say yes: `(1,7,3)` if user 7 says yes to user 3 in event 1. An
+/// undo from the audit log compares them before and after its writes, and fails if it has restored
+/// a yes. `rows` narrows the search to each key column's values in the rows that the undo writes.
 pub fn yes_keys(table: &Table, choice: &MutualChoice, rows: ColumnTexts) -> Vec<String> {
     let key = choice
         .choice_key()

@@ -38,7 +38,8 @@ struct Chooser {
 
 impl SingleChoice {
     /// `side` is the side table's name, and `key` its comma-separated key columns. `insert_matches`
-    /// turns a query such as `VALUES ($1, $2)` into an INSERT on the matches table.
+    /// turns a query such as `VALUES ($1, $2)` into an INSERT on the matches table. Returns `None`
+    /// if the types of chooser and target cannot be compared.
     pub fn new(
         columns: Vec<Column>,
         side_id: Option<Oid>,
@@ -83,8 +84,8 @@ impl SingleChoice {
     /// Returns `None` and writes nothing if the row's key or choice is NULL, or if the chooser is
     /// the target. The caller then runs the general statement.
     pub fn apply(&self, row: &RowSet, matches: Option<Oid>) -> Option<()> {
-        // Skip setting a safe search path if the key has only built-in types, because their
-        // operators look up no names.
+        // Skip setting a safe search path if the side table can be written without an executor. The
+        // key then has only built-in types, whose operators look up no names.
         let settings = if self.direct.is_some() {
             &[]
         } else {
