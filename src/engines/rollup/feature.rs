@@ -272,8 +272,9 @@ impl FeatureHooks for Children {
             .for_each(levels::flush);
     }
 
-    /// Recounts the parent rows in attached partitions. Detaching a partition needs no work,
-    /// because it does not affect the remaining parent rows.
+    /// Recounts the parent rows in attached partitions, or returns false to request a recount of
+    /// the whole table. Detaching a partition needs no work, because it does not affect the
+    /// remaining parent rows.
     fn follow_partition_rows(&self, table: &Table, added: &[Oid], _removed: &[Oid]) -> bool {
         added.is_empty() || partition_rows::of_parent(table, added)
     }

@@ -55,8 +55,8 @@
 //!   on its parent ([`write::queue`]), unless its transaction has already locked that row.
 //! - Without a foreign key, a child row can be inserted before its parent. So [`write::orphans`]
 //!   locks the keys of missing and new parents.
-//! - Under REPEATABLE READ, child rows are read again with the latest snapshot, and a difference
-//!   raises 40001.
+//! - Under REPEATABLE READ, a value that was recomputed from the child table is checked against the
+//!   latest snapshot, and a difference raises 40001. Adding to a count or sum needs no such check.
 //! - Creating or dropping a rollup locks both tables against writers ([`setup::attach`]).
 
 mod feature;

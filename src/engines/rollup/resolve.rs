@@ -247,9 +247,10 @@ fn resolve_rollup(
             equals,
             types: Some((value_type.0, value_type.0)),
         };
-        // `count(DISTINCT x)` searches a parent's children for one value. With few parents and few
-        // values, the planner would answer `x = v` by scanning the table for the first match. So
-        // use a range with ORDER BY, if an index on the key and `x` supports it.
+        // `count(DISTINCT x)` searches a parent's children for one value `v`. If the tables have
+        // few parents and few values, the planner expects an early match for `x = v`, and scans the
+        // child table. `x >= v AND x <= v ORDER BY x` steers it to the index on the key and `x`, so
+        // use that form if there is such an index.
         let order = indexes::varying([Sort::ascending(value.clone())], rollup, child);
         let is_indexed = !order.is_empty() && fit(&order).is_some_and(|fit| fit.allows_range);
         Method::Distinct(match same.range() {
@@ -323,7 +324,7 @@ fn comparison(key: &KeyColumns) -> Comparison {
 }
 
 /// Returns the sort keys of `min`, `max`, `first` or `last`. For `first` and `last`, the child's
-/// primary key breaks ties, or the value's text if there is no such key.
+/// primary key breaks ties, or the value's text if that key is missing or deferrable.
 fn order(rollup: &Rollup, value: &str, child: &PgRelation) -> Vec<Sort> {
     match rollup.kind {
         RollupKind::Min | RollupKind::Max => vec![Sort::ascending(value.to_owned())],

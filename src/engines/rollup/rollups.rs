@@ -73,9 +73,10 @@ fn create_rollup(
     );
 }
 
-/// Rejects a child table that is itself a partition, or has a partition with another owner, because
-/// some statements could not maintain the rollup. For compatibility, `create_counter`, `create_sum`
-/// and `create_average` only warn.
+/// Rejects a child table that is itself a partition, because a write through its partitioned table
+/// would not fire its statement triggers. Also rejects a child whose partition has another owner,
+/// because that partition's triggers would update the parent as that role. For compatibility,
+/// `create_counter`, `create_sum` and `create_average` only warn.
 fn refuse_partial_child(child: &Table) {
     let name = child.name.to_string();
     if child.has_parent_table() && !child.inherits() {

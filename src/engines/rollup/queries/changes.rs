@@ -136,9 +136,10 @@ impl Delta<'_> {
         )
     }
 
-    /// Returns a query that has a row if NaN or an infinity enters or leaves a sum. That cannot be
-    /// subtracted, so the UPDATE rereads the child rows. Returns `None` if no `numeric` sum is
-    /// updated incrementally.
+    /// Returns a query that has a row if NaN or an infinity enters or leaves a sum. The UPDATE then
+    /// recomputes the sum from the child rows, so under REPEATABLE READ the caller must check for
+    /// child rows that its snapshot misses. Returns `None` if no `numeric` sum is updated
+    /// incrementally.
     pub fn any_not_finite(self) -> Option<String> {
         let rollups = self.0.rollups.iter().enumerate();
         let sums = rollups.filter(|(_, rollup)| rollup.method == Method::Add { is_numeric: true });

@@ -126,8 +126,8 @@ impl Group {
             .planned_under(self.planner_settings())
     }
 
-    /// Runs an UPDATE of the parent table under the search path that the application's triggers on
-    /// it need. Returns the number of updated rows.
+    /// Runs an UPDATE of the parent table under a search path on which the application's triggers
+    /// can find their tables by unqualified names. Returns the number of updated rows.
     pub fn update_parents(
         &self,
         connection: &Connection,
@@ -349,8 +349,8 @@ impl Group {
     }
 
     /// Returns an UPDATE that corrects the parents that satisfy `condition` and whose `ctid` is in
-    /// the array `$1`. Both sides of its join repeat that restriction. Otherwise the planner would
-    /// overestimate `w` and read the whole parent table.
+    /// the array `$1`. That restriction appears both inside `w` and in the UPDATE's own WHERE.
+    /// Otherwise the planner would overestimate `w`, and join it to the whole parent table.
     pub fn correct_at(&self, condition: &str) -> String {
         let condition = format!("{condition} AND p.ctid = ANY ($1::tid[])");
         let correct = self.store(&self.compared(&self.parents_where(&condition)));

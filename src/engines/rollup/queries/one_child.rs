@@ -22,15 +22,17 @@ pub struct OneChild<'a> {
 }
 
 impl<'a> OneChild<'a> {
-    /// `columns` are the child columns for `$1`, `$2` and so on. Returns `None` for unsupported
-    /// rollups, such as `avg`. Supported are incremental counts and sums alone, or counts and
-    /// integer sums together with an indexed `min`, `max`, `first` or `last`.
+    /// `columns` are the child columns for `$1`, `$2` and so on. `is_new` is true for an inserted
+    /// row, and false for a deleted one. Returns `None` for unsupported rollups, such as `avg`.
+    /// Supported are incremental counts and sums alone, or counts and integer sums together with an
+    /// indexed `min`, `max`, `first` or `last`.
     pub fn of(group: &'a Group, columns: &[Column], is_new: bool) -> Option<OneChild<'a>> {
         let fits = |one: &RollupSql| {
             one.kind.selects_one_row() || one.method == Method::Add { is_numeric: false }
         };
-        // `reread` searches for the other child rows by this row's key instead of the parent's. So
-        // the operator between parent and child keys must also be the one between two child keys.
+        // To find the post's other comments, `OneChild::reread` substitutes this row's `post_id`
+        // for `p.id` in `p.id = t.post_id`. That `=` must therefore also be the operator that
+        // compares two child keys.
         let is_alike = group
             .keys
             .iter()
@@ -160,8 +162,9 @@ impl<'a> OneChild<'a> {
 
             for rollup in extreme.positions.iter().map(|i| &group.rollups[*i]) {
                 // If WHERE already requires the row to win, SET need not test that again, unless
-                // there is a filter. A custom plan evaluates a value such as `$2::int` during
-                // planning, which could fail for a filtered-out row without the guarding CASE.
+                // there is a filter. Take `max(answer::int)` with a filter that excludes the answer
+                // `'n/a'`. A custom plan evaluates `$2::int` during planning, which would fail for
+                // that row unless a CASE with the filter guards it.
                 let wins = if must_win && rollup.filter.is_none() {
                     "true"
                 } else {

@@ -13,8 +13,8 @@ pub enum Method {
     /// Computes an average from the parent's sum and count. Both are indexes into `Group::rollups`.
     Divide { sum: usize, count: usize },
     /// For `count(DISTINCT …)`: adds 1 for each value that is new to the parent, and subtracts 1
-    /// for each that no child has any more. The string is SQL that finds the children with the
-    /// value `x.v`.
+    /// for each that no child has any more. The string is SQL such as `x.v = (t.user_id)`, which
+    /// finds the children that have the added or removed value `x.v`.
     Distinct(String),
     /// Recomputes the value from the parent's child rows.
     Reread,
@@ -76,7 +76,8 @@ impl RollupSql {
     /// Returns aggregates to compute over a statement's old rows and over its new rows. The rollup
     /// can change only if one of them differs between the two. For a count or a sum, that
     /// difference is the amount to add. `has_both_sides` means that old and new rows both exist, as
-    /// in an UPDATE.
+    /// in an UPDATE. An average that divides a stored sum by a stored count has no aggregates of
+    /// its own, and changes with those two.
     pub fn amounts(&self, has_both_sides: bool) -> Vec<String> {
         if self.compares_rows() {
             let row = format!("ROW({})::text COLLATE \"C\"", self.inputs.join(", "));

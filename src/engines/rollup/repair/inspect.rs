@@ -151,9 +151,9 @@ pub fn each_counted_if(
     );
 }
 
-/// Returns true if a module upgrade has queued a recount of `parent` in `community_state.catch_up`.
-/// Returns false if that table is missing, as before 0.4.0, or if the current user lacks its
-/// owner's privileges. That misses nothing for a module's owner, who can read the table.
+/// Returns true if a module upgrade has queued a recount of `parent` in `community_state.catch_up`,
+/// so that wrong values are expected. Returns false if that table is missing, as before 0.4.0, or
+/// if the current user lacks its owner's privileges.
 fn awaits_recount(parent: &str) -> bool {
     let is_readable = |table| {
         lookup::owner(table)

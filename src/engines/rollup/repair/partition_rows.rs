@@ -91,8 +91,9 @@ pub fn of_child(child: &Table, spec: &Rollups, moved: &[Oid], is_added: bool) ->
 
 /// Recounts the parents in an attached partition. Returns false if all parents need a recount.
 pub fn of_parent(parent: &Table, added: &[Oid]) -> bool {
-    // Request a full recount if this table is also a child table. Its attached rows must be added
-    // to their own parents before a recount changes them.
+    // Request a full recount if this table is also a child table, as when `people` sums
+    // `posts.like_count`. Correcting an attached post now would add the difference to a sum that
+    // may not include that post yet.
     if store::has::<Rollups>(parent.oid) {
         return false;
     }

@@ -29,8 +29,8 @@ pub fn all(parents: i32) -> Vec<Drift> {
 }
 
 /// Samples the current user's rollups for `status()`, and lets `judge` turn each result into
-/// findings. Skips a rollup if its large child table lacks an index, or if even one parent has too
-/// many children. `maintain()` verifies those.
+/// findings. Skips a rollup if its large child table lacks an index, or if the average parent has
+/// too many children to recount. `maintain()` verifies those.
 pub fn check(parents: i32, judge: impl Fn(Drift) -> Vec<Finding>) -> Vec<Finding> {
     let of_child = |child| {
         let mut drifts = Vec::new();

@@ -27,8 +27,8 @@ FROM pg_index WHERE indrelid = $1 AND indisvalid";
 
 struct Index {
     /// The index's columns, without those that the rollup's filter sets to a constant, and without
-    /// leading ones that the filter reads. With the filter `kind = 'a'`, `(kind, post_id)` becomes
-    /// `(post_id)`.
+    /// leading ones that the filter reads. With the filter `kind = 'a'` or `kind IN ('a', 'b')`,
+    /// `(kind, post_id)` becomes `(post_id)`. Columns of the rollup's key are never removed.
     columns: Vec<Sort>,
     /// True if the index certainly returns the rollup's rows in the order of `columns`. False if,
     /// for example, it has another collation, or the filter is not known to imply its predicate.

@@ -1,9 +1,9 @@
 //! The statement triggers on a child table such as `likes`. They decide when its changed rows are
 //! applied to the rollups of parent tables such as `posts`.
 //!
-//! A statement is open between its BEFORE STATEMENT and AFTER STATEMENT triggers. Rows are applied
-//! when the last open statement on the child table ends, together with those of its cascades, or at
-//! the commit for `at_commit` rollups. Until then they stay in a [`row_buffer`].
+//! A statement is open between its BEFORE STATEMENT and AFTER STATEMENT triggers. Rows are normally
+//! applied when the last open statement on the child table ends, together with those of its
+//! cascades, or at the commit for `at_commit` rollups. Until then they stay in a [`row_buffer`].
 
 use super::levels::{self, AT_COMMIT, AT_ONCE, ApplyScope, ChildRows, ENGINE, buffer_for};
 use super::target::ParentTarget;
@@ -63,9 +63,10 @@ fn after_statement(plan: &ChildPlan, trigger: &PgTrigger) {
         return batches.iter().for_each(ChildRows::buffer);
     }
 
-    // If the query has other open statements, as in a cascade, leave our rows to the last one, so
-    // that each parent table is updated once. Do not wait if a statement trigger of the application
-    // fires after ours, because it may read the rollup values.
+    // One query can have several open statements, as when deleting a user cascades to `likes` and
+    // `comments`. Buffer our rows until the last one ends, so that `posts` is updated once. Do not
+    // wait if a statement trigger of the application fires after ours, because it may read the
+    // rollup values.
     if open_statements::query_goes_on(ENGINE)
         && !levels::is_running()
         && deferred::is_possible()

@@ -48,13 +48,16 @@ pub static AT_COMMIT: RowBuffer = RowBuffer {
     drain: || apply(ApplyScope::Everything, Vec::new()),
 };
 
-/// Selects the buffered changes that [`apply`] processes. [`is_due`] has the exact rules.
+/// Selects the buffered changes that [`apply`] processes: those that are due when a statement ends,
+/// all of one child table, or all of every table.
 #[derive(Clone, Copy, PartialEq)]
 pub enum ApplyScope {
-    /// A statement on this child table has ended, or one of its parent rows needs a recount.
-    /// Changes that can wait for the commit, or for an unfinished statement, stay buffered.
+    /// The changes of ordinary rollups, except for child tables that a statement is still writing.
+    /// The `Oid` is the child table whose statement has ended, or whose parent row needs a recount.
+    /// Its `at_commit` changes are included only if they cannot be deferred.
     Due(Oid),
-    /// All changes of this child table, and those that they cause, even for `at_commit` rollups.
+    /// All changes of this child table, even for `at_commit` rollups. Also includes those that they
+    /// cause further up the chain, unless a statement is still writing that table.
     Child(Oid),
     /// All changes of all tables. Used at commit.
     Everything,
@@ -203,9 +206,9 @@ pub fn apply_due() {
     }
 }
 
-/// Applies the changes of all `at_commit` rollups now, before a statement changes what their
-/// UPDATEs would do. Flushing only selected child tables would not be enough, because triggers on
-/// their parents can write to any table.
+/// Applies the changes of all `at_commit` rollups now, before an ALTER TABLE or DROP TRIGGER
+/// changes what their UPDATEs would do, as by disabling a trigger on `posts`. Flushing only the
+/// altered table's rollups would not be enough, because a parent's triggers can write to any table.
 pub fn flush_all() {
     // Do nothing in a security-restricted operation. The UPDATEs could queue deferred triggers on
     // unrelated tables, which PostgreSQL forbids there.
@@ -238,7 +241,8 @@ pub fn prevent_double_counting(child: Oid) {
     }
 }
 
-/// Schedules the changes that are still buffered to be applied at commit. Does not block.
+/// Schedules the changes that are still buffered to be applied at commit. Does nothing where work
+/// cannot be deferred, as in a security-restricted operation.
 pub fn apply_remaining_at_commit() {
     AT_ONCE.apply_at_commit();
     AT_COMMIT.apply_at_commit();
@@ -408,9 +412,10 @@ impl ChildRows<'_> {
             changes,
         } = *self;
 
-        // Adding the difference is wrong if a recount has already included these rows. It is also
-        // wrong if the order of changes matters but is unknown, because the child table lacks our
-        // BEFORE STATEMENT trigger. In both cases `ParentTarget::apply` recounts instead.
+        // Adding the difference is wrong if a recount has already included these rows. And without
+        // our BEFORE STATEMENT trigger, a nested DELETE of a row can arrive before its INSERT,
+        // which would corrupt a rollup such as `count(DISTINCT x)`. In both cases
+        // `ParentTarget::apply` recounts instead.
         let can_add = !was_recounted(plan.child, self.at_commit())
             && (plan.has_start_trigger || !target.needs_order());
         as_rollup_write(|| target.apply(connection, changes, can_add));

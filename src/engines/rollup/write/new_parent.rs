@@ -57,8 +57,9 @@ struct ChildRollups {
     key: Vec<StoredColumn>,
     key_names: Vec<String>,
     columns: Vec<RollupColumn>,
-    /// The transaction and command that last requested a recount. A second request from them shows
-    /// that the statement writes several parent rows.
+    /// The subtransaction and command id of the statement that last requested a recount. If the
+    /// next request has the same ids, that statement writes several parent rows, and the remaining
+    /// ones can be recounted together.
     last_query: Cell<Option<(pg_sys::TransactionId, pg_sys::CommandId)>>,
 }
 
@@ -275,8 +276,8 @@ impl ChildRollups {
             || can_wait() && deferred::after_query(trigger, levels::apply_due)
     }
 
-    /// Returns true if a foreign key action has changed an `at_commit` rollup column, which then
-    /// needs a recount.
+    /// Returns true if a foreign key action has changed a protected `at_commit` rollup column while
+    /// a DELETE or UPDATE of child rows may be unapplied. The row then needs a recount.
     ///
     /// Deleting comment 5 sets `last_comment_id` to NULL immediately. If the transaction inserts
     /// that comment again, the two buffered changes cancel out, and would leave the NULL in place.

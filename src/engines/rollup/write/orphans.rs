@@ -9,8 +9,9 @@ use crate::pg::query::{Connection, Statement};
 use crate::pg::transaction::key_lock;
 use pgrx::pg_sys::Oid;
 
-/// Runs the queries `hashes`, and locks all key hashes that they return, in ascending order.
-/// Returns each query's row count. `rows` is the number of changed rows, for choosing a plan.
+/// Runs the queries `hashes`, which yield the hashed keys of missing or new parent rows, and locks
+/// those in ascending order until the transaction ends. Returns each query's row count. `rows` is
+/// the number of changed rows, for choosing a plan.
 pub fn lock(connection: &Connection, parent: Oid, hashes: &[&Statement], rows: i64) -> Vec<usize> {
     let mut keys = Vec::new();
     let read = |one: &&Statement| {

@@ -20,8 +20,9 @@ backend_state! {
     static LAST_LOCK_HOLDER: Cell<Option<TransactionId>> = const { Cell::new(None) };
 }
 
-/// Returns true for an INSERT under READ COMMITTED. A DELETE holds no foreign key lock on the
-/// parent, so PostgreSQL's own tuple lock already queues it. Under REPEATABLE READ, a writer that
+/// Returns true for an INSERT under READ COMMITTED. Its foreign key check has locked the parent FOR
+/// KEY SHARE, and PostgreSQL lets such a session bypass the tuple lock that orders a row's waiters.
+/// A DELETE holds no such lock, so it already waits in order. Under REPEATABLE READ, a writer that
 /// has waited nearly always fails anyway.
 pub fn should_queue(is_insert: bool) -> bool {
     is_insert && !snapshot::is_repeatable_read()
@@ -74,8 +75,8 @@ impl<'a> ParentQueue<'a> {
     }
 
     /// Waits for the advisory lock and runs `update`, which returns whether it updated the parent.
-    /// If it did, the transaction keeps the lock as long as the row lock, unless it already keeps a
-    /// queue's lock.
+    /// If it did, the lock is kept until the transaction ends, so that the next session waits in
+    /// the queue and not for the row. A transaction keeps only its first such lock.
     pub fn run_in_turn(&self, update: impl FnOnce() -> bool) -> bool {
         advisory_lock::acquire(self.lock, ExclusiveLock);
         let is_updated = update();
