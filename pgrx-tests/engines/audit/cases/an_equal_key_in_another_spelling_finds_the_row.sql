@@ -29,3 +29,10 @@ INSERT INTO people VALUES ('BOB', 'Bern');
 SELECT test.equal(erased, 2, 'erased entries of the earlier row') FROM erase_audit_record('people', 'Bob');
 SELECT test.equal(audit_row_at('people', 'bob', now()) ->> 'city', 'Bern');
 SELECT test.equal(min(v::text), NULL) FROM verify_audit() v;
+
+-- A TRUNCATE of the table is not an entry of the caller's spelling.
+TRUNCATE people;
+INSERT INTO people VALUES ('Cy', 'Riga');
+SELECT test.equal(audit_row_at('people', 'cy', now()) ->> 'city', 'Riga');
+DELETE FROM people;
+SELECT test.equal(erased, 2, 'entries erased after a TRUNCATE') FROM erase_audit_record('people', 'cy');

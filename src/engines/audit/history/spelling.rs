@@ -3,6 +3,7 @@
 
 use super::audited_row::AuditedRow;
 use crate::engines::audit::log::{ENTRY_SETTINGS, table_name};
+use crate::engines::audit::recording::operation::Operation;
 use crate::engines::audit::source::Source;
 use crate::pg::catalog::operators;
 use crate::pg::catalog::{self, Column, quote_ident, quote_literal};
@@ -18,7 +19,7 @@ use pgrx::pg_sys::{self, Oid};
 pub fn as_in_table(audited_row: AuditedRow) -> AuditedRow {
     let other = key_in_table(&audited_row).map(|key| respelled(&audited_row, &key));
     other
-        .filter(|other| other.key.ids != audited_row.key.ids && audited_row.changes().is_empty())
+        .filter(|other| other.key.ids != audited_row.key.ids && !has_entries(&audited_row))
         .unwrap_or(audited_row)
 }
 
@@ -37,7 +38,7 @@ pub fn as_in_log(audited_row: AuditedRow) -> Vec<AuditedRow> {
     ) else {
         return vec![audited_row];
     };
-    if !audited_row.changes().is_empty() {
+    if has_entries(&audited_row) {
         return vec![audited_row];
     }
 
@@ -62,6 +63,14 @@ pub fn as_in_log(audited_row: AuditedRow) -> Vec<AuditedRow> {
     keys.iter()
         .map(|key| respelled(&audited_row, key))
         .collect()
+}
+
+/// Ignores the table's TRUNCATE entries, which are part of the history of every key.
+fn has_entries(audited_row: &AuditedRow) -> bool {
+    let changes = audited_row.unparsed_changes();
+    changes
+        .iter()
+        .any(|one| one.operation != Operation::Truncate)
 }
 
 fn respelled(audited_row: &AuditedRow, key: &str) -> AuditedRow {
