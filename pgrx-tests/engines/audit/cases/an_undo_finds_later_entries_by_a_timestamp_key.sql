@@ -21,3 +21,13 @@ SELECT test.equal((SELECT (lead_id, lead_name, room)::text FROM shifts), '(2,Bob
 
 SELECT community_core.undo_changes('tasks', context => 'clear');
 SELECT test.equal(ARRAY(SELECT id FROM tasks), '{1}', 'the task of the erased shift is excluded');
+
+-- In this log, the entry of an UPDATE has the key only in record_id.
+CREATE TABLE rates (at timestamptz PRIMARY KEY, price int);
+CREATE TABLE diffs (id serial PRIMARY KEY, what text, record_id text, tx xid8, old jsonb, new jsonb, created_at timestamptz DEFAULT now());
+SELECT community_core.create_audit_log('diffs'), community_core.audit_changes('rates', 'diffs',
+    '{"what": "operation", "record_id": "key", "tx": "transaction", "old": "old.changed", "new": "new.changed"}');
+INSERT INTO rates VALUES ('2030-01-01 08:00Z', 1);
+ALTER TABLE rates ALTER price TYPE numeric USING price * 100;
+UPDATE rates SET price = 150;
+SELECT test.fails($$SELECT community_core.undo_transaction('rates', '1')$$, '55000', 'price');

@@ -294,7 +294,8 @@ pub fn each_without_key(
 
 /// Calls `take` for each entry of `table` from `since` on that may concern one of the primary
 /// `keys`. That includes every row of a bulk entry, and every UPDATE if the log has no column for a
-/// row's previous key, so `take` must check the key itself.
+/// row's previous key, so `take` must check the key itself. An entry about one of `keys` gets that
+/// key's spelling, which can differ from the log's, as for a `timestamptz`.
 pub fn each_of_rows(
     layout: &EntryLayout,
     table: &ListedTable,
@@ -311,11 +312,15 @@ pub fn each_of_rows(
     };
 
     let sql = layout.sql(&OF_ROWS.replace("<had_key>", had_key)) + &layout.is_named(&table.aliases);
-    let ids: Vec<_> = record_ids(table.oid, keys).into_keys().collect();
+    let keys_by_id = record_ids(table.oid, keys);
+    let ids: Vec<_> = keys_by_id.keys().cloned().collect();
     layout.log.owner_switch().run(|| {
         query::for_each(&sql, &[ids.into(), timestamp(since).into()], |row| {
-            let entry = LogEntry::read(layout, row, PackedRow::parse);
+            let mut entry = LogEntry::read(layout, row, PackedRow::parse);
             if entry.origin.among(&table.aliases).is_some() {
+                entry.key = entry
+                    .key
+                    .map(|id| keys_by_id.get(&id).cloned().unwrap_or(id));
                 take(entry);
             }
         })

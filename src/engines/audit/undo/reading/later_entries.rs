@@ -25,8 +25,8 @@ impl LaterEntries<'_> {
     /// Allows an INSERT to be undone after a column such as `price` was converted. The logged price
     /// cannot be compared with the current one, so it is removed from `expected`, the values that a
     /// row to delete must have. If the log shows a later edit of the price, it stays and causes a
-    /// conflict. `keys` are the row keys in the undone transaction's audit entries.
-    pub fn exempt_unchanged(&self, writes: &mut [UndoWrite], keys: Vec<String>) {
+    /// conflict. `ids` are the row keys as the undone transaction's audit entries spell them.
+    pub fn exempt_unchanged(&self, writes: &mut [UndoWrite], ids: Vec<String>) {
         let target = self.target;
         let mut deletes = HashMap::new();
         for write in writes
@@ -39,7 +39,11 @@ impl LaterEntries<'_> {
             return;
         }
 
-        let keys = deletes.keys().cloned().chain(keys).collect();
+        // Add the log's spelling of a key only if it cannot be derived, as for an array key.
+        let mut keys: HashSet<_> = deletes.keys().cloned().collect();
+        let derived = entries::record_ids(self.table.oid, &keys);
+        keys.extend(ids.into_iter().filter(|id| !derived.contains_key(id)));
+
         let since = self.layout.has_exact_times().then_some(self.first);
         let changed = self.changed_values(keys, since, &|name| target.is_converted(name));
         for (key, write) in deletes {
