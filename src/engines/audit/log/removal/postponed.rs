@@ -81,12 +81,17 @@ pub fn carry_out() {
             })
         };
         let mut next = state::as_owner_of(TABLE, read).unwrap_or_default();
+
+        // The database owner could insert any subject into `postponed_erasure`. So in a log that
+        // the current user does not own, erase only account uuids. Other subjects stay queued until
+        // that user is granted the role of the log's owner.
+        let log = Log::look_up(table);
+        if log.is_ok() && !access::owns(table) {
+            next.retain(|(subject, _)| claims::uuid(subject).is_some());
+        }
+
         let done: Vec<_> = next.iter().map(|(subject, _)| subject.clone()).collect();
-        if let Ok(log) = Log::look_up(table) {
-            // The database owner could insert any subject into `postponed_erasure`. So in a log
-            // that the current user does not own, erase only account uuids, and discard other
-            // subjects.
-            next.retain(|(subject, _)| access::owns(table) || claims::uuid(subject).is_some());
+        if let Ok(log) = log {
             erase_all(&log, next);
         }
         state::as_owner_of(TABLE, || {
