@@ -216,6 +216,14 @@ fn check(definition: &BenchmarkDefinition) {
         refuse("band", &definition.band, "1 or more");
     }
     check_range(definition.minimum, definition.maximum);
+    for (argument, limit) in [
+        ("minimum", definition.minimum),
+        ("maximum", definition.maximum),
+    ] {
+        if let Some(limit) = limit.filter(|limit| limit.is_infinite()) {
+            refuse(argument, &limit, "a finite number");
+        }
+    }
 }
 
 pub fn check_grouping(dimensions: &[String], k: i32) {
@@ -276,7 +284,20 @@ fn tables_with_consent_table(
     id_type: IdType,
 ) -> Vec<Watched> {
     let mut tables = watched(definition, consent, id_type);
-    tables.retain(|table| table.oid != consent.oid() || table.subject != subject);
+
+    // A table has one set of triggers for each benchmark. With another id column, those of the
+    // consent table would not report the person who withdraws.
+    for listed in tables.extract_if(.., |table| table.oid == consent.oid()) {
+        if listed.subject != subject {
+            let wanted = format!("{subject} as the id column of the consent table");
+            refuse(
+                "watch",
+                &format!("{}.{}", consent.name(), listed.subject),
+                &wanted,
+            );
+        }
+    }
+
     tables.insert(0, Watched::new(consent, subject, Holds::Consent));
     tables
 }
