@@ -243,6 +243,7 @@ fn run_if_possible(statement: &str, ignore_missing: bool) {
             | PgSqlErrorCode::ERRCODE_DUPLICATE_COLUMN
             | PgSqlErrorCode::ERRCODE_DUPLICATE_FUNCTION => {}
             PgSqlErrorCode::ERRCODE_UNDEFINED_TABLE
+            | PgSqlErrorCode::ERRCODE_UNDEFINED_COLUMN
             | PgSqlErrorCode::ERRCODE_UNDEFINED_OBJECT
             | PgSqlErrorCode::ERRCODE_UNDEFINED_FUNCTION
                 if ignore_missing => {}
