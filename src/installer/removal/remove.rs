@@ -60,9 +60,11 @@ pub fn remove(schema: &str, drop_data: bool, part: Option<&str>) {
         let kept = objects(schema, ObjectOrigin::Kept);
         let mut own = made.clone();
         own.facts.extend(kept.clone().facts);
+        let mut stays = SchemaDescription::default();
         if staying > 0 {
             migration::require_updated_extension();
-            own = own.without(&trial_definition(module, schema, staying));
+            stays = trial_definition(module, schema, staying);
+            own = own.without(&stays);
             if !kept.facts.is_empty() {
                 // If `commerce` was removed without its data, removing `content` must not drop the
                 // tables of `commerce`. Limit `own` to what the part itself defines.
@@ -80,7 +82,7 @@ pub fn remove(schema: &str, drop_data: bool, part: Option<&str>) {
 
         let set_aside = defaults::existing_triggers(module, schema, &own);
         own.facts.extend(set_aside.clone());
-        drop_objects(schema, &own, drop_data);
+        drop_objects(schema, &own, &stays, drop_data);
         let left = describe(schema);
         superseded::restore_all(schema);
 
@@ -107,7 +109,11 @@ pub fn remove(schema: &str, drop_data: bool, part: Option<&str>) {
         record_objects(schema, ObjectOrigin::Module, &made.without(&own));
         if staying == 0 {
             registry::set_removed(schema);
-            record_objects(schema, ObjectOrigin::Before, &SchemaDescription::default());
+            // Forget the adopted tables, but remember whether the application created the schema.
+            // A later call with `drop_data` must not drop `public`, for example.
+            let mut before = objects(schema, ObjectOrigin::Before);
+            before.facts.retain(|(key, _)| *key == FactKey::schema());
+            record_objects(schema, ObjectOrigin::Before, &before);
         } else if !installed.is_removed {
             // The removed part may have replaced functions of an earlier part. Repair the remaining
             // parts, so that these functions get their earlier definitions back.
@@ -119,7 +125,8 @@ pub fn remove(schema: &str, drop_data: bool, part: Option<&str>) {
 
 /// Drops the triggers, policies, views and functions in `own`, and with `drop_data` also its tables
 /// and enum types. An adopted table loses what the module added, and keeps what it had before.
-fn drop_objects(schema: &str, own: &SchemaDescription, drop_data: bool) {
+/// `stays` is the definition of the parts that remain installed.
+fn drop_objects(schema: &str, own: &SchemaDescription, stays: &SchemaDescription, drop_data: bool) {
     let found = describe(schema);
     let before = objects(schema, ObjectOrigin::Before);
     let there = found.index();
@@ -210,8 +217,15 @@ fn drop_objects(schema: &str, own: &SchemaDescription, drop_data: bool) {
         for statement in query::values::<String>(UNUSED_TRIGGER, &[]) {
             drop_unless_needed(&statement);
         }
+
+        // A table that a remaining part defines keeps its row-level security, and so still needs
+        // the policies that preserve the application's access.
+        let in_use: Vec<_> = stays
+            .of_kind(ObjectKind::Table)
+            .map(|(key, _)| key.relation.as_str())
+            .collect();
         for policy in adopt::KEPT_ACCESS {
-            for table in &adopted {
+            for table in adopted.iter().filter(|table| !in_use.contains(table)) {
                 run(
                     &format!("DROP POLICY IF EXISTS {policy} ON {}", quote_ident(table)),
                     &[],
