@@ -16,8 +16,8 @@ pub struct FixStatement {
 
 #[derive(Clone, PartialEq)]
 pub enum Fix {
-    /// Executed when the hint is run unchanged. It must not erase or reveal data, or disable a
-    /// feature.
+    /// Executed when the hint is run unchanged. It must not disable a feature, reveal data to
+    /// clients, or erase data other than what a retention policy has expired.
     Repair(FixStatement),
     /// Printed in a comment, because the owner must decide whether to run it.
     Choice(FixStatement),
