@@ -57,7 +57,7 @@ impl FromDatum for Texts {
         is_null: bool,
         type_oid: pg_sys::Oid,
     ) -> Option<Texts> {
-        // SAFETY: as the caller promises.
+        // SAFETY: the caller guarantees that the datum is a text[].
         let texts: Vec<Option<String>> =
             unsafe { FromDatum::from_polymorphic_datum(datum, is_null, type_oid) }?;
         let whole = texts.into_iter().collect::<Option<Vec<_>>>();
@@ -91,13 +91,13 @@ macro_rules! argument {
         // SAFETY: the argument's SQL type is what `from_polymorphic_datum` reads.
         unsafe impl<'fcx> ArgAbi<'fcx> for $type {
             unsafe fn unbox_arg_unchecked(arg: Arg<'_, 'fcx>) -> $type {
-                // SAFETY: as the trait promises.
+                // SAFETY: `ArgAbi` requires the caller to pass an argument of the SQL type `$sql`.
                 unsafe { arg.unbox_arg_using_from_datum() }
                     .unwrap_or_else(|| error::raise(error::null_argument($sql)))
             }
         }
 
-        // SAFETY: as above.
+        // SAFETY: `$sql` is the SQL type that `$type::from_polymorphic_datum` reads.
         unsafe impl SqlTranslatable for $type {
             const TYPE_IDENT: &'static str =
                 concat!("community_core::argument::", stringify!($type));
@@ -121,7 +121,7 @@ pub struct Appended<T, const PLACE: usize>(pub Option<T>);
 // SAFETY: reads the argument only if the call has it, and then it has the SQL type of T.
 unsafe impl<'fcx, T: FromDatum, const PLACE: usize> ArgAbi<'fcx> for Appended<T, PLACE> {
     unsafe fn unbox_arg_unchecked(arg: Arg<'_, 'fcx>) -> Self {
-        // SAFETY: as above.
+        // SAFETY: the argument is read only if `nargs` includes it, and then has the SQL type of T.
         unsafe {
             let call = pg_sys::FunctionCallInfo::unbox_arg_unchecked(arg);
             Appended(

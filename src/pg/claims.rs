@@ -6,7 +6,8 @@ use serde_json::{Map, Value};
 use std::cell::RefCell;
 use std::ffi::CStr;
 
-/// Longer claims count as malformed. Parsed, they would take many times their size.
+/// Longer claims are treated as if the setting were missing. Parsed, they would take many times
+/// their size.
 const MOST_BYTES: usize = 1024 * 1024;
 
 /// Returns the id of the signed-in user: the claim `sub`, if it is a uuid.
@@ -48,7 +49,8 @@ pub fn claims() -> Option<Map<String, Value>> {
     parse(claims_text()?)
 }
 
-/// Returns the setting. Use the text before anything can change it.
+/// Returns the text of the setting, or `None` if it is missing, too long or not UTF-8. The text is
+/// not copied, so it is valid only until the setting changes.
 fn claims_text<'a>() -> Option<&'a str> {
     // SAFETY: GetConfigOption returns NULL for a setting that does not exist, or a NUL-terminated
     // string that stays valid until the setting changes. The callers change no setting while they

@@ -10,7 +10,7 @@ pub type Setting<'a> = (&'a CStr, &'a str);
 /// A nest level of the settings, which ends when this is dropped.
 pub(super) struct SettingsLevel {
     number: i32,
-    /// A SET within the level outlasts it.
+    /// If true, a SET that runs within the level outlasts it. If false, it is reverted.
     keeps_changes: bool,
 }
 
@@ -91,7 +91,7 @@ pub(super) fn apply(settings: &[Setting]) -> Option<SettingsLevel> {
     level
 }
 
-/// Changes a setting until the innermost level ends.
+/// Changes a setting until the innermost [`SettingsLevel`] is dropped.
 fn set(name: &CStr, value: &CStr, rights: pg_sys::GucContext::Type) {
     let (source, action) = (
         pg_sys::GucSource::PGC_S_SESSION,
@@ -160,7 +160,7 @@ fn is_known_to_be(name: &CStr, value: &str) -> bool {
 /// Checks whether the setting has this value already, which costs less than to set it.
 fn is_set_to(name: &CStr, value: &CStr) -> bool {
     // SAFETY: GetConfigOption returns NULL for a setting that does not exist, or a NUL-terminated
-    // string that stays valid until the setting changes.
+    // string that stays valid until its next call or a change of the setting.
     unsafe {
         let current = pg_sys::GetConfigOption(name.as_ptr(), true, false);
         !current.is_null() && CStr::from_ptr(current) == value
@@ -192,14 +192,15 @@ pub(in crate::pg) unsafe fn with_variable<V: Copy, T>(
     value: V,
     work: impl FnOnce() -> T,
 ) -> T {
-    // SAFETY: as the caller says.
+    // SAFETY: the caller guarantees that `variable` is static, and that no hook depends on it.
     let before = unsafe { variable.replace(value) };
     // SAFETY: the variable gets back the value that it had.
     scopeguard::defer!(unsafe { *variable = before });
     work()
 }
 
-/// The search path for code that runs as an owner: it finds PostgreSQL's own objects only.
+/// The search path for code that runs as an owner. It finds only PostgreSQL's own objects, and
+/// after them the session's temporary tables and types.
 pub const SAFE_SEARCH_PATH: (&CStr, &str) = (c"search_path", "pg_catalog, pg_temp");
 
 /// Runs `work` so that CREATE makes ordinary objects and not members of the extension, also in a

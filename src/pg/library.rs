@@ -31,8 +31,8 @@ SELECT pid::text FROM pg_stat_activity
 WHERE datname = current_database() AND backend_type = 'client backend' AND pid <> pg_backend_pid()
   AND backend_start < (SELECT coalesce(change, creation) + interval '1 second' FROM pg_stat_file($1, true))";
 
-/// Returns the process IDs of this database's sessions that may have loaded an earlier library.
-/// Only a superuser can read the time of the file and the start of every session.
+/// Returns the process IDs of this database's sessions that may have loaded an earlier library. It
+/// acts as a superuser, to read the library file's time and the start of every session.
 ///
 /// A log's owner must not enable compact seals, a newer format of the log's hash records, while
 /// such a session is open. The times are needed until PostgreSQL reports other sessions' libraries.

@@ -27,7 +27,7 @@ pub type Short = Text<{ 64 * KB }>;
 pub type Long = Text<{ 4 * MB }>;
 
 /// A prefix of a `text` that includes its first `CHARACTERS` characters. The remainder is never
-/// read, so no text is too long.
+/// decompressed or copied to Rust, so no text is too long.
 pub struct Start<const CHARACTERS: usize>(String);
 
 /// The elements of a `text[]` of at most 4 MB and 10,000 elements, without the NULLs.
@@ -39,7 +39,7 @@ pub struct NameList(pub Vec<String>);
 /// # Safety
 /// `datum` is of a type with variable length.
 unsafe fn size(datum: pg_sys::Datum) -> usize {
-    // SAFETY: as the caller promises.
+    // SAFETY: the caller guarantees that the datum has a variable length.
     unsafe { pg_sys::toast_raw_datum_size(datum) - pg_sys::VARHDRSZ }
 }
 
@@ -136,12 +136,12 @@ macro_rules! argument {
         // SAFETY: the argument's SQL type is what `from_polymorphic_datum` reads.
         unsafe impl<'fcx $(, const $limit: usize)?> ArgAbi<'fcx> for $type$(<$limit>)? {
             unsafe fn unbox_arg_unchecked(arg: Arg<'_, 'fcx>) -> Self {
-                // SAFETY: as the trait promises.
+                // SAFETY: `ArgAbi` requires the caller to pass an argument of the SQL type `$sql`.
                 error::required(unsafe { arg.unbox_arg_using_from_datum() }, $sql)
             }
         }
 
-        // SAFETY: as above.
+        // SAFETY: `$sql` is the SQL type that `$type::from_polymorphic_datum` reads.
         unsafe impl$(<const $limit: usize>)? SqlTranslatable for $type$(<$limit>)? {
             const TYPE_IDENT: &'static str = concat!("community_core::limited::", stringify!($type));
             const TYPE_ORIGIN: TypeOrigin = TypeOrigin::External;
@@ -195,8 +195,8 @@ impl MemoryGrowth {
 /// Runs one iteration of a long loop, and frees what it has allocated in PostgreSQL's memory, such
 /// as the arguments of queries. `work` must keep no datum.
 pub fn in_scratch_memory(work: impl FnOnce()) {
-    // SAFETY: only `work` uses the context. After an ERROR it is deleted with its parent, and the
-    // abort leaves it.
+    // SAFETY: only `work` uses the context. After an ERROR, the abort switches to another context,
+    // and this one is deleted with its parent.
     unsafe {
         let scratch = pg_sys::AllocSetContextCreateInternal(
             pg_sys::CurrentMemoryContext,

@@ -17,7 +17,8 @@ struct Memo {
     last: Option<(Uuid, Option<bool>)>,
 }
 
-/// Returns `condition(key)`. `call` is the running call of the SQL function that asks.
+/// Calls the SQL function `condition` with `key`, and returns `None` for NULL. The results are
+/// cached in the `FmgrInfo` of `call`, so each call site in a query has its own cache.
 pub fn evaluate(call: pg_sys::FunctionCallInfo, condition: pg_sys::Oid, key: Uuid) -> Option<bool> {
     // SAFETY: the executor passes a call with its `flinfo`. Only this function sets its `fn_extra`,
     // to a `Memo` that is dropped with `fn_mcxt`. A query that the condition runs has call sites of
@@ -120,7 +121,7 @@ fn may_call(function: pg_sys::Oid) -> bool {
 /// Checks whether an existing function maps one uuid to one boolean, and is not volatile.
 fn is_condition(function: pg_sys::Oid) -> bool {
     let (mut types, mut count) = (std::ptr::null_mut(), 0);
-    // SAFETY: lookups in the catalog. `types` has `count` elements after the first.
+    // SAFETY: lookups in the catalog. get_func_signature points `types` to `count` elements.
     unsafe {
         pg_sys::get_func_signature(function, &mut types, &mut count) == pg_sys::BOOLOID
             && count == 1

@@ -1,5 +1,5 @@
-//! Acts as the role that owns the modules. A superuser's call runs as this role, so no code of the
-//! owner gets a superuser's privileges.
+//! Acts as the role that owns the modules, which are the ready-made schemas such as the forum. A
+//! superuser's call runs as this role, so no code of the owner gets a superuser's privileges.
 
 use crate::error;
 use crate::pg::catalog;

@@ -53,8 +53,8 @@ pub(crate) use refusing_trigger;
 /// `call` comes from PostgreSQL's function manager, and the calling Rust frames have nothing to
 /// drop.
 pub unsafe fn run(call: pg_sys::FunctionCallInfo, judge: Judge) -> pg_sys::Datum {
-    // SAFETY: as the caller promises. All Rust values are dropped when the guard returns, before
-    // the error jumps.
+    // SAFETY: `call` is valid, and the calling frames have nothing to drop. This frame's values are
+    // dropped when the guard returns, before the error jumps.
     unsafe {
         let outcome = pgrx_extern_c_guard(|| {
             let _snapshot = Snapshot::PerQuery.enter();

@@ -1,5 +1,5 @@
-//! Marks the statements of a retention policy, so that triggers do not copy the values that they
-//! remove.
+//! Marks the statements with which a retention policy removes expired values, so that audit
+//! triggers do not copy those values to the log.
 
 use pgrx::pg_sys::Oid;
 use std::cell::Cell;

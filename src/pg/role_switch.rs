@@ -6,7 +6,7 @@ use crate::pg::context::{self, SAFE_SEARCH_PATH, Setting, SettingsLevel};
 use crate::pg::unguarded;
 use pgrx::pg_sys::{self, Oid};
 
-/// Settings under which names resolve in PostgreSQL's own schema only.
+/// The settings for code that runs as an owner: `search_path = pg_catalog, pg_temp`.
 pub const SAFE_PATH: &[Setting] = &[SAFE_SEARCH_PATH];
 
 #[derive(Clone, Copy)]

@@ -89,14 +89,14 @@ macro_rules! result_type {
                 ) -> pgrx::datum::Datum<'fcx> {
                     let datum: fn($type) -> Option<pg_sys::Datum> = $datum;
                     match datum(self) {
-                        // SAFETY: as above.
+                        // SAFETY: `$datum` returns a datum of the declared type `$sql`.
                         Some(datum) => unsafe { call.return_raw_datum(datum) },
                         None => call.return_null(),
                     }
                 }
             }
 
-            // SAFETY: as above.
+            // SAFETY: `box_into` returns a datum of the SQL type `$sql`, which is declared here.
             unsafe impl SqlTranslatable for $type {
                 const TYPE_IDENT: &'static str =
                     concat!("community_core::result::", stringify!($type));

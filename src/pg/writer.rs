@@ -6,15 +6,17 @@ use crate::pg::{catalog, owner_rights};
 use pgrx::{IntoDatum, pg_sys};
 use std::ffi::CStr;
 
-/// Checks whether `owner` or `service_role` is restoring a dump. Every dump turns off
-/// `check_function_bodies` and `row_security`.
+/// Checks whether `owner` or `service_role` is restoring a dump. A dump turns off
+/// `check_function_bodies` and `row_security`. One made with `--enable-row-security` is not
+/// recognized.
 pub fn is_restore(owner: pg_sys::Oid) -> bool {
     // SAFETY: reads two settings of this backend.
     let has_settings = unsafe { !pg_sys::check_function_bodies && !pg_sys::row_security };
     has_settings && owner_rights::is_service(owner)
 }
 
-/// Checks whether the statement runs in another trigger, with the owner's privileges.
+/// Checks whether another trigger runs the statement that fired this one, and the current user has
+/// the privileges of `owner`.
 pub fn is_owners_trigger(owner: pg_sys::Oid) -> bool {
     // SAFETY: the function has no arguments and returns an integer.
     let depth = unsafe { pgrx::direct_function_call::<i32>(pg_sys::pg_trigger_depth, &[]) };
@@ -29,7 +31,7 @@ pub fn login() -> ServerText {
 
 /// Returns the role of SET ROLE, or else `session_user`.
 pub fn role() -> ServerText {
-    // SAFETY: as above.
+    // SAFETY: reads a variable that is set before the session's first statement.
     name_of(unsafe { unguarded::GetOuterUserId() })
 }
 

@@ -106,8 +106,8 @@ pub fn drop_trigger(trigger: Oid) {
 
 /// Changes the owner of a relation, without checking the caller's privileges.
 pub fn set_owner(relation: Oid, owner: Oid) {
-    // SAFETY: opens the relation itself; one that was dropped meanwhile is an ordinary ERROR.
-    // `true` says that the relation is part of another one, as indexes are.
+    // SAFETY: ATExecChangeOwner opens the relation, and raises an ordinary ERROR if it is gone.
+    // Passing `true` for `recursing` skips the privilege checks, as it does for a table's indexes.
     unsafe {
         pg_sys::ATExecChangeOwner(
             relation,

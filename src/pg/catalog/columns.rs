@@ -103,7 +103,8 @@ const INDEXES: CatalogIndex = CatalogIndex {
     column: 2,
 };
 
-/// Returns the numbers of the columns that an index stores, possibly more than once.
+/// Returns the numbers of the columns that the table's indexes store, possibly more than once. An
+/// index expression gives 0.
 pub fn indexed(table: Oid) -> Vec<i16> {
     let mut numbers = Vec::new();
     // SAFETY: a row of pg_index begins with the fields of this struct. The last of them holds

@@ -215,7 +215,7 @@ pub fn cascade_targets(table: Oid) -> Vec<Oid> {
 }
 
 /// Returns the tables at the other end of the foreign keys from and to a table, possibly more than
-/// once.
+/// once. It reads the keys' triggers, so it misses a key that is NOT ENFORCED.
 pub fn linked_tables(table: Oid) -> Vec<Oid> {
     // SAFETY: this column of pg_trigger has the type oid.
     let mut all = rows(TRIGGERS, Some(table), |row| unsafe {

@@ -17,7 +17,8 @@ FROM pg_attribute WHERE attrelid = $1 AND attname = $2 AND atthasmissing";
 
 /// Reads as JSON the value that ADD COLUMN gave all existing rows in column $2 of table $1, if the
 /// catalog has it. A partitioned table has no `attmissingval`, so $3 lists the table with its
-/// partitions. A `json` value that contains `\u` is skipped, because jsonb rejects some escapes.
+/// partitions. A `json` value that contains `\u` is skipped, because jsonb rejects some escapes. So
+/// are values of some user-defined types, such as composite types.
 const ADDED_JSON: &str = r"
 SELECT CASE WHEN atthasmissing THEN (array_to_json(attmissingval) -> 0)::jsonb::text
             WHEN NOT atthasdef AND attidentity = '' AND t.typdefault IS NULL THEN 'null' END

@@ -1,5 +1,6 @@
-//! Forwards PostgreSQL's catalog invalidation messages to this crate's caches. A backend receives
-//! them before it gets a lock on a changed table, so a cache is current while its table is locked.
+//! Forwards PostgreSQL's catalog invalidation messages to this crate's caches. A backend processes
+//! them right after it acquires a new lock on a table, so the caches then reflect all DDL that was
+//! committed before.
 
 use pgrx::{pg_guard, pg_sys};
 use rustc_hash::FxHashSet;

@@ -146,7 +146,7 @@ pub fn column_names(relation: Oid, numbers: &[i16]) -> Vec<String> {
 /// # Safety
 /// `text` is NULL or NUL-terminated.
 pub(in crate::pg) unsafe fn text(text: *const c_char) -> Option<String> {
-    // SAFETY: as the caller says.
+    // SAFETY: the caller guarantees that `text` is NUL-terminated unless it is NULL.
     (!text.is_null()).then(|| {
         unsafe { CStr::from_ptr(text) }
             .to_string_lossy()
@@ -191,7 +191,8 @@ SELECT objid FROM (SELECT classid, objid FROM pg_depend WHERE refclassid = 'pg_n
                    AND refobjid = (SELECT oid FROM pg_namespace WHERE nspname = $1::name) OFFSET 0) d
 WHERE classid = (SELECT $2::regclass)";
 
-/// Returns the objects of a schema that lie in a catalog, such as `pg_class`.
+/// Returns the OIDs of a schema's objects in one system catalog. For example, `pg_proc` gives the
+/// schema's functions.
 pub fn members_of(schema: &str, catalog: &str) -> Vec<Oid> {
     Snapshot::Latest.run(|| query::values(MEMBERS, &[schema.into(), catalog.into()]))
 }

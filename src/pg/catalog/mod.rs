@@ -100,7 +100,7 @@ pub fn open_table(oid: pg_sys::Oid, lock: pg_sys::LOCKMODE) -> PgRelation {
     relation
 }
 
-/// Checks whether `role` owns the relation, is a member of its owner, or is a superuser.
+/// Checks whether `role` owns the relation, inherits its owner's privileges, or is a superuser.
 pub fn is_owner(relation: &PgRelation, role: pg_sys::Oid) -> bool {
     let owner = owner(relation);
     // SAFETY: has_privs_of_role reads the role catalog; any two OIDs are acceptable.
@@ -151,7 +151,8 @@ pub fn base_type(type_oid: pg_sys::Oid) -> pg_sys::Oid {
 
 /// Returns a type as SQL writes it, such as `numeric(5,2)`.
 pub fn type_name(type_oid: pg_sys::Oid, type_mod: i32) -> String {
-    // SAFETY: format_type_extended returns a palloc'ed NUL-terminated string for any OID.
+    // SAFETY: format_type_extended returns a palloc'ed NUL-terminated string, or raises an ordinary
+    // ERROR for an unknown type.
     unsafe {
         let name = pg_sys::format_type_extended(
             type_oid,

@@ -6,17 +6,17 @@ use pgrx::pg_sys;
 use std::ffi::{CStr, CString};
 use std::ptr;
 
-/// `<` between two types, as SQL that no search path changes.
+/// Returns `<` between two types as SQL, with its schema unless that is `pg_catalog`.
 pub fn less(left: pg_sys::Oid, right: pg_sys::Oid) -> Option<String> {
     operator(left, right, pg_sys::BTLessStrategyNumber)
 }
 
-/// `=` between two types, as SQL that no search path changes.
+/// Returns `=` between two types as SQL, with its schema unless that is `pg_catalog`.
 pub fn equal(left: pg_sys::Oid, right: pg_sys::Oid) -> Option<String> {
     operator(left, right, pg_sys::BTEqualStrategyNumber)
 }
 
-/// `<=` and `>=` between two types, as SQL that no search path changes.
+/// Returns `<=` and `>=` between two types as SQL, with their schema unless that is `pg_catalog`.
 pub fn bounds(left: pg_sys::Oid, right: pg_sys::Oid) -> Option<(String, String)> {
     let at_most = operator(left, right, pg_sys::BTLessEqualStrategyNumber);
     at_most.zip(operator(left, right, pg_sys::BTGreaterEqualStrategyNumber))

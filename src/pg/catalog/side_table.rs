@@ -102,8 +102,9 @@ pub fn find(table: pg_sys::Oid, name: &str) -> Option<SideTable> {
     find_in_side_schema(&beside, lookup::owner(table)?).filter(|side| side.oid != table)
 }
 
-/// Returns a side table in another schema than its table's. It is never bound: dropping that schema
-/// with CASCADE would then drop the table too.
+/// Finds an unbound side table by its qualified name, if `owner` owns it. A side table in another
+/// schema than its table's is never bound: dropping that schema with CASCADE would then drop the
+/// table too.
 pub fn find_in_side_schema(name: &RelationName, owner: pg_sys::Oid) -> Option<SideTable> {
     let oid = name.find_table()?;
     (lookup::owner(oid) == Some(owner)).then(|| SideTable {

@@ -103,8 +103,9 @@ impl TriggerPath {
     }
 }
 
-/// Runs an unpinned INSERT or UPDATE of `table` under its cached path. The caller has switched to
-/// the owner and to `pg_catalog, pg_temp`, which remains the path if no trigger needs another.
+/// Runs `statement`, an INSERT or UPDATE of `table` that sets no search path itself, under the
+/// cached path for the table's triggers. The caller has switched to the owner and to
+/// `pg_catalog, pg_temp`, which remains the path if no trigger needs another.
 ///
 /// A DELETE needs [`TriggerPath::derive`], because the cache does not watch the tables to which it
 /// cascades.

@@ -1,6 +1,6 @@
-//! Reads `pg_trigger`. [`super::alter`] writes it. No file outside this folder queries that
-//! catalog: Rust calls these functions, and a constant query names `@triggers@`, whose columns are
-//! in `triggers.sql`.
+//! Reads `pg_trigger`. [`super::alter`] writes it. No other folder of `src/` queries that catalog:
+//! Rust calls these functions, and a constant query names `@triggers@`, whose columns are in
+//! `triggers.sql`.
 
 use super::lookup::{self, text};
 use super::scan::{self, CatalogIndex};
@@ -225,7 +225,8 @@ fn is_pathless_function(function: Oid) -> bool {
     }
 }
 
-/// Checks cheaply whether one of the tables can have a trigger of the extension.
+/// Checks whether one of the tables has a trigger with exactly one argument, as the features'
+/// triggers have. This is cheap because it does not look up the trigger's function.
 pub fn may_be_on(tables: &[Oid]) -> bool {
     let has_one = |table: &Oid| collect(&[*table], |row| Some(row.fixed.tgnargs)).contains(&1);
     tables.iter().any(has_one)
@@ -239,7 +240,8 @@ SELECT DISTINCT t.tgrelid FROM pg_proc f,
      LATERAL (SELECT tgrelid FROM pg_trigger WHERE oid = d.objid OFFSET 0) t
 WHERE f.proname = ANY ($1::name[]) AND f.pronamespace = (SELECT to_regnamespace('community_core'))";
 
-/// Returns all tables that can have a trigger of the extension.
+/// Returns the tables that may have a feature's trigger: those with any one-argument trigger,
+/// except other sessions' temporary tables.
 pub fn tables() -> Vec<Oid> {
     reachable(Snapshot::Latest.run(|| {
         query::values(

@@ -1,8 +1,9 @@
 //! Finds the application's triggers whose functions have no search path of their own, and warns
 //! about those that may fail when we write their table.
 //!
-//! Logs and the modules' functions write under `pg_catalog, pg_temp`; [`find`] and [`find_all`]
-//! serve them. Rollups, pairs and retention policies write under the path of `trigger_path.rs`.
+//! Audit logs and the SQL functions of modules, such as the forum, write under
+//! `pg_catalog, pg_temp`; [`find`] and [`find_all`] check the triggers for that path. Rollups,
+//! pairs and retention policies write under the longer path that `trigger_path.rs` derives.
 
 use super::{lookup, quote_ident, scan, triggers};
 use crate::pg::query::{self, Record};

@@ -30,7 +30,7 @@ impl<T> CachedState<T> {
     /// transaction.
     pub unsafe fn put(&self, memory: MemoryContext, state: T) {
         self.clear();
-        // SAFETY: as the caller says.
+        // SAFETY: the caller guarantees that nothing else uses or frees `memory`.
         unsafe { unguarded::MemoryContextSetParent(memory, pg_sys::TopMemoryContext) };
         self.0.set(Some((memory, state)));
     }

@@ -20,8 +20,8 @@ use std::hash::BuildHasher;
 use std::ptr::null_mut;
 use std::rc::Rc;
 
-/// The limit of a GIN index's pending list. The default of 4 MB stays in the index for good, each
-/// search reads all of it, and one commit has to merge it.
+/// The `gin_pending_list_limit` for our inserts. With the default of 4 MB, the index would keep
+/// that space for good, each search would read the whole list, and one commit would merge it.
 const PENDING_KB: i32 = 64;
 
 /// Locks the table for writing, and checks that a write would run no code of its owner.
@@ -133,12 +133,13 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
             }
         }
 
-        // SAFETY: as above.
+        // SAFETY: this is called only for columns that the application has added. If there are any,
+        // `found` holds the old row with all its values deformed.
         let kept = |column: usize, _: &str| unsafe {
             (!*(*found).tts_isnull.add(column)).then(|| *(*found).tts_values.add(column))
         };
-        // SAFETY: only the place of the old row is read. The row is locked, so no recheck needs the
-        // empty `EPQState`.
+        // SAFETY: ExecSimpleRelationUpdate reads only the `ctid` from the slot `found`. The row is
+        // locked, so no recheck needs the empty `EPQState`.
         self.write(row, kept, || unsafe {
             (*found).tts_tid = place.0;
             let mut recheck = pg_sys::EPQState::default();
@@ -358,7 +359,7 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
         let (relation, found) = (self.table.relation, self.table.executor.found);
         let mut place = self.last_place(key).get()?;
         let mut dirty = dirty_snapshot();
-        // SAFETY: the page exists, and the fetch checks that the place holds a visible row. The
+        // SAFETY: the page exists, and the fetch checks that the `ctid` holds a visible row. The
         // slot of a heap pins its page. Pruning moves the row within that page, so nothing reads
         // the slot until the lock fills it again.
         unsafe {

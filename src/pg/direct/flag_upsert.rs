@@ -21,8 +21,9 @@ pub enum PairFlag {
 }
 
 /// Sets the flag in the row with this key, which is inserted if it is missing, and returns the
-/// other flag. Returns `None` and changes no row if the upsert must run as SQL. The caller has run
-/// that SQL since the table or its privileges last changed.
+/// other flag. Returns `None` and changes no row if the upsert must run as SQL. Only the INSERT
+/// privilege is checked here, so the caller must have run an upsert in SQL since the table or its
+/// privileges last changed.
 pub fn set_flag(table: Oid, key: &[&DatumWithOid], flag: PairFlag) -> Option<bool> {
     let described = open_table::lock(table, &[]);
     let types = key.iter().map(|value| value.oid());

@@ -220,8 +220,9 @@ impl OpenTable {
     /// Checks whether the table has this page. The size that was measured last saves a system call.
     pub fn has_page(&self, page: pg_sys::BlockNumber) -> bool {
         let fork = pg_sys::ForkNumber::MAIN_FORKNUM;
-        // SAFETY: the relation is open and locked. Each truncation has reset that size by then,
-        // through CacheInvalidateSmgr.
+        // SAFETY: the relation is open and locked. `smgr_cached_nblocks` cannot be too large,
+        // because a truncation resets it through CacheInvalidateSmgr, at the latest when we acquire
+        // the lock.
         unsafe {
             let known = (*self.relation)
                 .rd_smgr
@@ -239,8 +240,8 @@ impl OpenTable {
     /// The slot holds a row of the table.
     pub unsafe fn open_partial_indexes(&self, row: *mut pg_sys::TupleTableSlot) {
         let Executor { state, target, .. } = self.executor;
-        // SAFETY: the target has a place for each index. Only a plain table has closed ones, and
-        // nothing changes its row later.
+        // SAFETY: the arrays of `target` have an element for each index. Only a plain table has
+        // closed indexes, and it has no trigger that could change the row after this test.
         unsafe {
             let context = (*state).es_per_tuple_exprcontext;
             (*context).ecxt_scantuple = row;
@@ -386,8 +387,9 @@ impl Executor {
     /// The table is open for writing, and this index is closed.
     unsafe fn open_index(&self, i: usize) {
         let (oid, before) = &self.indexes[i];
-        // SAFETY: the arrays of the target have a place for each index. What GIN caches points to
-        // the two addresses.
+        // SAFETY: the arrays of `target` have an element for each index. GIN's `ii_AmCache` points
+        // to the index's relcache entry and tuple descriptor, so it is discarded if either has
+        // moved.
         unsafe {
             let index = pg_sys::index_open(*oid, WRITING);
             *(*self.target).ri_IndexRelationDescs.add(i) = index;

@@ -160,9 +160,9 @@ fn fires(trigger: &pg_sys::Trigger) -> bool {
         || has(pg_sys::TRIGGER_TYPE_UPDATE) && has(pg_sys::TRIGGER_TYPE_ROW)
 }
 
-/// Checks whether an index is a plain B-tree or GIN index. The state that other access methods keep
-/// between rows is more than memory, so it cannot be cached. An index that is being built
-/// concurrently is not plain until it is valid.
+/// Checks whether an index is a plain B-tree or GIN index. Only for these access methods do we know
+/// that their state between rows (`ii_AmCache`) can be kept for a later transaction. An index that
+/// is being built concurrently is not plain until it is valid.
 unsafe fn is_plain_index(index: Oid) -> bool {
     let lock = pg_sys::RowExclusiveLock as pg_sys::LOCKMODE;
     // SAFETY: the index is open while it is read.

@@ -88,7 +88,8 @@ impl Plan {
 
     fn invalidate(&self) {
         for plan in self.generic_plans() {
-            // SAFETY: an invalidation message does the same, also to a plan that is running.
+            // SAFETY: PostgreSQL's invalidation callbacks clear `is_valid` too, even in a running
+            // plan.
             unsafe { (*plan).is_valid = false };
         }
     }

@@ -136,7 +136,8 @@ pub(in crate::pg) unsafe fn output(value: pg_sys::Datum, type_oid: pg_sys::Oid) 
     }
 }
 
-/// Passes each row of SPI's buffer to `read`, which is expected to keep a copy.
+/// Passes each row of SPI's buffer to `read`. Assumes that `read` keeps a copy of each, and raises
+/// 53200 before those copies would exhaust the memory.
 pub(super) fn read_stored(table: &pg_sys::SPITupleTable, read: &mut dyn FnMut(&Record)) {
     let descriptor = table.tupdesc;
     // SAFETY: a table of SPI has a descriptor.
@@ -173,7 +174,7 @@ pub(super) fn stored_columns(table: &pg_sys::SPITupleTable) -> Vec<(String, pg_s
 /// # Safety
 /// `descriptor` is valid.
 unsafe fn column_types(descriptor: pg_sys::TupleDesc) -> Vec<pg_sys::Oid> {
-    // SAFETY: as the caller says. This wrapper does not free the descriptor.
+    // SAFETY: the caller passes a valid descriptor, and this wrapper does not free it.
     let columns = unsafe { PgTupleDesc::from_pg_unchecked(descriptor) };
     columns.iter().map(|column| column.atttypid).collect()
 }

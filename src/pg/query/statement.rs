@@ -36,8 +36,9 @@ impl Statement {
         Statement::new(sql.to_owned(), &types)
     }
 
-    /// Lets the statement run with the current search path. Either the caller sets a safe path, or
-    /// the SQL qualifies every name and operator, which saves a frequent statement that cost.
+    /// Lets the statement run with the current search path, which saves the cost of setting
+    /// `pg_catalog, pg_temp` for each run. Either the caller sets a safe path, or the SQL qualifies
+    /// every name and operator.
     pub fn unpinned(mut self) -> Statement {
         self.is_pinned = false;
         self

@@ -145,8 +145,8 @@ impl ChangedRow<'_> {
         replace: impl Fn(usize) -> Option<StoredJsonb>,
     ) -> (DatumWithOid<'_>, usize) {
         // SAFETY: names and values lie in the table's description, the row or the current memory
-        // context, and so outlive the call that copies them into the result. That has the bytes of
-        // a jsonb.
+        // context, and so outlive the call that copies them into the result. `jsonb_format::object`
+        // returns a valid jsonb.
         unsafe {
             let slot = self.slots[side as usize];
             let descriptor = PgTupleDesc::from_pg_unchecked((*slot).tts_tupleDescriptor);

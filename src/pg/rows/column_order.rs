@@ -11,9 +11,9 @@ use std::cmp::Ordering;
 pub struct ColumnOrder {
     /// The columns for the smaller and for the larger value, each with its type modifier.
     columns: [(StoredColumn, i32); 2],
-    /// The function of `high < low`.
+    /// The function of the operator for `second column < first column`.
     is_reversed: Oid,
-    /// The function of `low < high`.
+    /// The function of the operator for `first column < second column`.
     is_ordered: Oid,
     collation: Oid,
 }
@@ -27,7 +27,7 @@ impl ColumnOrder {
             columns: [low, high].map(|column| (stored_column(column), column.type_mod)),
             // SAFETY: a lookup of an operator that exists.
             is_reversed: unsafe { pg_sys::get_opcode(less) },
-            // SAFETY: as above.
+            // SAFETY: a lookup of an operator that exists.
             is_ordered: unsafe { pg_sys::get_opcode(ordered) },
             collation: low.collation,
         })

@@ -14,7 +14,8 @@ use std::ffi::CStr;
 pub struct JsonbArgument(*mut pg_sys::Jsonb);
 
 impl JsonbArgument {
-    /// Returns the document as text. Raises 22001 if that has more than `limit` bytes.
+    /// Returns the document as text. Raises 22001 if the text or the stored document has more than
+    /// `limit` bytes.
     pub fn text(&self, limit: usize) -> String {
         // SAFETY: the document is a detoasted varlena. Its size is checked first, because printing
         // copies it.
@@ -110,12 +111,12 @@ impl FromDatum for JsonbArgument {
 // SAFETY: the argument's SQL type is jsonb, which `from_polymorphic_datum` reads.
 unsafe impl<'fcx> ArgAbi<'fcx> for JsonbArgument {
     unsafe fn unbox_arg_unchecked(arg: Arg<'_, 'fcx>) -> Self {
-        // SAFETY: as the trait promises.
+        // SAFETY: `ArgAbi` requires the caller to pass an argument of the declared type, jsonb.
         error::required(unsafe { arg.unbox_arg_using_from_datum() }, "jsonb")
     }
 }
 
-// SAFETY: as above.
+// SAFETY: jsonb is the SQL type that `from_polymorphic_datum` reads.
 unsafe impl SqlTranslatable for JsonbArgument {
     const TYPE_IDENT: &'static str = "community_core::JsonbArgument";
     const TYPE_ORIGIN: TypeOrigin = TypeOrigin::External;

@@ -1,5 +1,5 @@
-//! A `jsonb` result that PostgreSQL parses from its text. Unlike pgrx's `JsonB`, it can be nested
-//! to any depth.
+//! A `jsonb` value that PostgreSQL parses from its text. pgrx's `JsonB` would need `serde_json` to
+//! parse that text, which refuses deeply nested documents.
 
 use pgrx::callconv::{BoxRet, FcInfo};
 use pgrx::datum::Datum;
@@ -30,12 +30,12 @@ impl IntoDatum for JsonbText {
 // SAFETY: the datum is a jsonb, as the function's declaration says.
 unsafe impl BoxRet for JsonbText {
     unsafe fn box_into<'fcx>(self, call: &mut FcInfo<'fcx>) -> Datum<'fcx> {
-        // SAFETY: as above. jsonb_in never returns NULL.
+        // SAFETY: the SQL function is declared to return jsonb, and jsonb_in never returns NULL.
         unsafe { call.return_raw_datum(self.into_datum().unwrap_or(pg_sys::Datum::null())) }
     }
 }
 
-// SAFETY: as above.
+// SAFETY: `box_into` returns a jsonb, which is the SQL type declared here.
 unsafe impl SqlTranslatable for JsonbText {
     const TYPE_IDENT: &'static str = "community_core::JsonbText";
     const TYPE_ORIGIN: TypeOrigin = TypeOrigin::External;

@@ -36,10 +36,11 @@ impl Cacheable for Actions {
     }
 }
 
-/// Checks in a BEFORE UPDATE trigger whether keeping the old value of a column would undo an
-/// action.
+/// Checks in a BEFORE UPDATE trigger whether keeping the old value of a column would undo a foreign
+/// key's action, such as SET NULL on `author_id` after the author was deleted.
 pub fn must_change(table: &PgRelation, old: &TriggerTuple, column: i16) -> bool {
-    // SAFETY: reads a flag of this backend. Each action sets it, and no statement of a client does.
+    // SAFETY: reads a flag of this backend. Foreign keys and our `RoleSwitch` set it for their
+    // queries, so a client's own UPDATE returns here.
     if !unsafe { pg_sys::InNoForceRLSOperation() } {
         return false;
     }

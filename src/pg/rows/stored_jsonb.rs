@@ -69,12 +69,12 @@ impl IntoDatum for StoredJsonb {
 // SAFETY: the datum has the bytes of a jsonb, as the function's declaration says.
 unsafe impl BoxRet for StoredJsonb {
     unsafe fn box_into<'fcx>(self, call: &mut FcInfo<'fcx>) -> Datum<'fcx> {
-        // SAFETY: as above.
+        // SAFETY: the bytes get a varlena header, as for a bytea, which makes them a jsonb again.
         unsafe { self.0.box_into(call) }
     }
 }
 
-// SAFETY: as above.
+// SAFETY: `box_into` returns a jsonb, which is the SQL type declared here.
 unsafe impl SqlTranslatable for StoredJsonb {
     const TYPE_IDENT: &'static str = "community_core::StoredJsonb";
     const TYPE_ORIGIN: TypeOrigin = TypeOrigin::External;

@@ -44,7 +44,7 @@ pub fn has_unpaired_row(trigger: &PgTrigger) -> bool {
 /// # Safety
 /// The slot holds a row.
 pub(in crate::pg) unsafe fn read_values(slot: *mut pg_sys::TupleTableSlot) {
-    // SAFETY: as the caller says.
+    // SAFETY: the caller guarantees that the slot holds a row.
     unsafe {
         let count = (*(*slot).tts_tupleDescriptor).natts;
         if i32::from((*slot).tts_nvalid) < count {

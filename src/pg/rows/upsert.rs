@@ -36,7 +36,8 @@ pub fn run_trigger(
         std::ptr::null_mut()
     };
     // SAFETY: `ExecCallTriggerFunc` passes an `flinfo` of the result relation. Its `fn_extra`
-    // starts as NULL and belongs to the called function. Nothing dereferences the mark.
+    // starts as NULL and belongs to the called function. `mark` only records whether this call is a
+    // BEFORE INSERT, and is never dereferenced.
     let previous = unsafe { std::mem::replace(&mut (*(*call).flinfo).fn_extra, mark) };
     let kind = if event.fired_by_update() && !previous.is_null() {
         WriteKind::Upsert

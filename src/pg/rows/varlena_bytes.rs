@@ -10,7 +10,7 @@ use pgrx::varlena;
 /// The value has a variable length. The result points into it, or into the current memory context.
 pub(in crate::pg) unsafe fn of<'a>(value: Datum) -> &'a [u8] {
     let mut value: *mut pg_sys::varlena = value.cast_mut_ptr();
-    // SAFETY: as the caller says.
+    // SAFETY: the caller guarantees that the value has a variable length.
     unsafe {
         if varlena::varatt_is_1b_e(value) || varlena::varatt_is_4b_c(value) {
             value = pg_sys::pg_detoast_datum_packed(value);

@@ -1,12 +1,14 @@
-//! Advisory locks of this extension. They last until the transaction ends. Their kind, `objsubid`
-//! in `pg_locks`, is not 1 or 2, so they never collide with locks that SQL functions take.
+//! Advisory locks of this extension. They last until [`release`] or the end of the transaction.
+//! Their kind, `objsubid` in `pg_locks`, is not 1 or 2, so they never collide with locks that SQL
+//! functions take.
 
 use pgrx::pg_sys;
 
 #[derive(Clone, Copy)]
 pub enum LockTarget {
-    /// One hash bucket of the keys that have no row in this table. [`super::key_lock`] falls back
-    /// to it until ALTER EXTENSION UPDATE has created the index that it normally uses.
+    /// One hash bucket of the keys that have no row in this table, such as the id of a missing post
+    /// that a like references. [`super::key_lock`] falls back to it until ALTER EXTENSION UPDATE
+    /// has created the index that it normally uses.
     Orphans(pg_sys::Oid, u32),
     /// One row of this table, by the hash of its key, or a whole sequence. Sessions queue for this
     /// lock before they write it.

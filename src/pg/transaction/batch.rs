@@ -12,14 +12,15 @@ use pgrx::pg_sys::{self, LOCKMODE, Oid, TimestampTz};
 use std::cell::Cell;
 use std::time::{Duration, Instant};
 
-/// The first try waits this many milliseconds for a lock, and each further one twice as long.
+/// The first try waits this many milliseconds for a lock, and each further one twice as long, up to
+/// `LONGEST_WAIT`.
 const SHORTEST_WAIT: u32 = 10;
 const LONGEST_WAIT: u32 = 500;
 /// The lock timeout, in milliseconds, for a caller that cannot commit and therefore cannot retry.
 const ONLY_WAIT: u32 = 100;
 const PATIENCE: Duration = Duration::from_secs(60);
 
-/// The tries that have failed since the last batch.
+/// The state of the retries since the last successful batch of the same CALL.
 #[derive(Clone, Copy)]
 struct Failures {
     call: TimestampTz,

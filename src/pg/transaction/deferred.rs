@@ -28,7 +28,8 @@ use std::cell::{Cell, RefCell};
 use std::ffi::CStr;
 use std::ptr::null_mut;
 
-/// The kinds of work, in the order in which they run. Each has one function.
+/// The kinds of work, in the order in which they run. Repeated requests for a stage are merged, so
+/// they must all pass the same function.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Stage {
     BufferedRows,
@@ -151,8 +152,8 @@ pub fn is_possible() -> bool {
     !is_restricted() && !transaction::is_ending() && table().is_some()
 }
 
-/// Checks whether the commit has passed the deferred trigger, and with it the last moment for the
-/// application's code.
+/// Checks whether the pre-commit callback has begun, in which the application's triggers must not
+/// fire. Returns false if `deferred_work` is missing, because the work must then run there.
 pub fn is_over() -> bool {
     transaction::is_ending() && table().is_some()
 }
@@ -173,8 +174,9 @@ pub fn finishing<T>(stage: Stage, statements: impl FnOnce() -> T) -> T {
     result
 }
 
-/// Checks whether [`finishing`] is running the work of `stage` early, in a security-restricted
-/// context. The work must then skip the items that earlier statements queued for the commit.
+/// Checks whether [`finishing`] is running its statements or their work for `stage`, in a
+/// security-restricted context. That work runs early, and must skip the items that earlier
+/// statements queued for the commit.
 pub fn is_finishing(stage: Stage) -> bool {
     FINISHING.get().is_some_and(|(own, _)| own == stage)
 }
@@ -330,7 +332,7 @@ fn set_deferred(deferred: bool) {
 /// Queues an INSERT event in a query of its own, as logical replication does. It runs no code of
 /// the application, so a restricted context may queue it too.
 fn queue(table: Oid) {
-    // SAFETY: AfterTriggerSaveEvent reads only the slot's place. That is invalid, so
+    // SAFETY: AfterTriggerSaveEvent reads only the slot's `ctid`. That is invalid, so
     // AfterTriggerExecute fetches no row, and `run_deferred_work` reads none. After an ERROR the
     // abort restores the security context and the query depth.
     with_own_trigger(table, &|state, target| unsafe {

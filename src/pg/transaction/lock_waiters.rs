@@ -16,7 +16,7 @@ const INDEXES: &str = "SELECT indexrelid FROM pg_index WHERE indrelid = $1";
 
 struct HeldLock {
     tag: LOCKTAG,
-    /// The lock modes that have to wait for it.
+    /// The lock modes that conflict with the modes in which this session holds the lock.
     conflicts: LOCKMASK,
 }
 

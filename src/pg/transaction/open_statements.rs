@@ -137,7 +137,8 @@ pub fn end(engine: &str, table: Oid, trigger: &PgTrigger) {
     remove(engine, table, Some(statement_of(trigger)));
 }
 
-/// Runs `work` as an open statement on each of the tables.
+/// Runs `work`, in which a feature applies the changes of `tables`. They count as open meanwhile,
+/// although no statement needs to be writing them.
 pub fn during(engine: &'static str, tables: &[Oid], work: impl FnOnce()) {
     tables.iter().for_each(|table| push(engine, *table, None));
     work();

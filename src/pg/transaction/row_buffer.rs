@@ -101,7 +101,8 @@ pub fn is_unused() -> bool {
     BUFFERS.with_borrow(|buffers| buffers.queues.is_empty())
 }
 
-/// Raises 54001 if applying rows has caused further rows too often.
+/// Raises 54001 when `round` reaches [`MOST_ROUNDS`]. Applying rows can buffer further rows, so
+/// cyclic data would otherwise loop forever.
 pub fn require_progress(round: usize, table: Oid) {
     pgrx::check_for_interrupts!();
     if round == MOST_ROUNDS {
@@ -355,7 +356,8 @@ impl RowQueue {
 
 impl Chunk {
     /// Raises an error if a buffered column was dropped or has changed its type. Features apply
-    /// their rows before DDL, so this happens only if the event triggers are disabled.
+    /// their rows before DDL, so this happens only if the event triggers or
+    /// `community_core.follow_ddl` are disabled.
     fn require_same_types(&self, rows: &RowSet) {
         let columns = rows.table.tuple_desc();
         let is_same = |(number, type_oid): &(i16, Oid)| {

@@ -145,7 +145,7 @@ pub fn try_with_lock<T>(
     // SAFETY: the lock manager accepts any OID.
     let result = unsafe { pg_sys::ConditionalLockRelationOid(relation, mode) }.then(work)?;
     if result.is_none() {
-        // SAFETY: the lock was taken above.
+        // SAFETY: ConditionalLockRelationOid has acquired this lock.
         unsafe { pg_sys::UnlockRelationOid(relation, mode) };
     }
     result

@@ -9,8 +9,8 @@ use pgrx::pg_sys::{self, Node, NodeTag};
 use pgrx::{PgList, PgRelation, is_a};
 use std::ffi::CString;
 
-/// A parsed aggregate call. Its expressions refer to the table as `t`, and mean the same under
-/// every search path.
+/// A parsed aggregate call. Its expressions refer to the table as `t`, and are printed for
+/// `search_path = pg_catalog, pg_temp`.
 pub struct AggregateCall {
     pub function: String,
     /// `None` stands for `*`.
@@ -25,14 +25,15 @@ pub struct SortKey {
     pub has_nulls_first: bool,
 }
 
-/// Resolves the call under the current search path. Returns `None` for other expressions, for
-/// several arguments, and for FILTER, OVER, WITHIN GROUP and USING.
+/// Resolves the call under the current search path. Returns `None` for other expressions, for a
+/// qualified function name, for no or several arguments, and for FILTER, OVER, WITHIN GROUP,
+/// VARIADIC and USING.
 pub fn parse(sql: &str, table: &PgRelation) -> Option<AggregateCall> {
     let query = format!("SELECT ({sql}\n) FROM {} AS t", qualified_name(table));
     let query = CString::new(query).ok()?;
-    // SAFETY: PostgreSQL's own parse trees, in which the tag of a node tells its struct. `count`
-    // takes an argument of any type, so the analyzed query has an Aggref where the raw one has the
-    // call.
+    // SAFETY: PostgreSQL's own parse trees, in which the tag of a node tells its struct. The call
+    // is renamed to `count`, which takes an argument of any type, so the analyzed query has an
+    // Aggref where the raw one has the call.
     unsafe {
         let statements =
             pg_sys::raw_parser(query.as_ptr(), pg_sys::RawParseMode::RAW_PARSE_DEFAULT);
@@ -94,7 +95,7 @@ pub fn parse(sql: &str, table: &PgRelation) -> Option<AggregateCall> {
 /// # Safety
 /// `list` is a list of pointers to T, or NULL.
 unsafe fn only<T>(list: *mut pg_sys::List) -> Option<*mut T> {
-    // SAFETY: as the caller says.
+    // SAFETY: the caller guarantees that `list` is NULL or a list of pointers to T.
     let list = unsafe { PgList::<T>::from_pg(list) };
     list.head().filter(|_| list.len() == 1)
 }
@@ -102,6 +103,6 @@ unsafe fn only<T>(list: *mut pg_sys::List) -> Option<*mut T> {
 /// # Safety
 /// `node` is a node or NULL, and `tag` is that of T.
 unsafe fn of_kind<T>(node: *mut Node, tag: NodeTag) -> Option<*mut T> {
-    // SAFETY: as the caller says.
+    // SAFETY: the caller passes a node or NULL, and `is_a` accepts both.
     unsafe { is_a(node, tag) }.then_some(node.cast())
 }

@@ -18,8 +18,8 @@ struct OriginSearch {
     found: BTreeSet<ColumnOrigin>,
 }
 
-/// Follows a column through joins, subqueries, WITH queries and other views. Conditions do not
-/// count.
+/// Follows a column through joins, subqueries, WITH queries and other views. Columns that only a
+/// WHERE or JOIN condition reads do not count.
 pub fn of(relation: Oid, column: i16) -> BTreeSet<ColumnOrigin> {
     let mut search = OriginSearch::default();
     search.relation(relation, column);
@@ -105,7 +105,7 @@ impl OriginSearch {
     /// `node` is an expression of the search's query at `level`.
     unsafe fn expression(&mut self, node: *mut Node, level: usize) {
         let inner = self.queries.split_off(level + 1);
-        // SAFETY: that query is the innermost one during the call.
+        // SAFETY: `node` belongs to the query at `level`, which is now the last of `queries`.
         unsafe { visit(node, std::ptr::from_mut(self).cast()) };
         self.queries.extend(inner);
     }

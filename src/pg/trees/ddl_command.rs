@@ -42,7 +42,8 @@ pub enum DdlAction {
 pub struct DdlCommand {
     pub action: DdlAction,
     pub targets: Vec<DdlTarget>,
-    /// The lock that PostgreSQL takes before all others, on the first target.
+    /// For ALTER TABLE, the lock that PostgreSQL acquires first, on the first target. ACCESS
+    /// EXCLUSIVE for any RENAME or SET SCHEMA of an object, and otherwise `None`.
     pub lock: Option<pg_sys::LOCKMODE>,
     /// Columns that get another type or generation expression.
     pub retyped: Vec<String>,
@@ -82,8 +83,8 @@ impl DdlEvent {
         )
     }
 
-    /// Checks whether the statement can change what a later write to a table does: any ALTER TABLE,
-    /// and DROP TRIGGER.
+    /// Checks whether the statement can change what a later write to a table does: DROP TRIGGER,
+    /// and ALTER TABLE other than RENAME and SET SCHEMA.
     pub fn may_change_writes(&self) -> bool {
         // SAFETY: the tag of a node tells its struct, and the tree lives as long as the statement.
         unsafe {
@@ -125,7 +126,8 @@ impl DdlEvent {
     }
 
     /// Resolves the statement's names under the caller's search path, without locks. Returns `None`
-    /// for statements that cannot affect a feature.
+    /// for statements that cannot affect a feature, and for those that only drop, disable or enable
+    /// triggers, which [`super::trigger_command`] reads.
     pub fn command(&self) -> Option<DdlCommand> {
         let node = self.0;
         // SAFETY: the tag of a node tells its struct, and the tree lives as long as the statement.
@@ -340,7 +342,7 @@ unsafe fn object(kind: Object::Type, name: *mut Node) -> Option<DdlTarget> {
     if name.is_null() {
         return None;
     }
-    // SAFETY: as the caller says.
+    // SAFETY: the caller guarantees that `name` is the node that the grammar builds for `kind`.
     unsafe {
         match kind {
             Object::OBJECT_TABLE
@@ -371,7 +373,7 @@ unsafe fn object(kind: Object::Type, name: *mut Node) -> Option<DdlTarget> {
 /// `name` is valid or NULL.
 unsafe fn relation(name: *mut pg_sys::RangeVar) -> Option<DdlTarget> {
     let missing_ok = pg_sys::RVROption::RVR_MISSING_OK;
-    // SAFETY: as the caller says.
+    // SAFETY: the caller guarantees that `name` is valid or NULL.
     let oid = unsafe {
         pg_sys::RangeVarGetRelidExtended(name.as_ref()?, 0, missing_ok, None, null_mut())
     };
@@ -393,6 +395,6 @@ unsafe fn last_name(names: *mut pg_sys::List) -> Option<String> {
 /// # Safety
 /// `list` is a list of pointers to T, or NULL.
 unsafe fn items<T>(list: *mut pg_sys::List) -> std::vec::IntoIter<*mut T> {
-    // SAFETY: as the caller says.
+    // SAFETY: the caller guarantees that `list` is NULL or a list of pointers to T.
     Vec::from_iter(unsafe { PgList::<T>::from_pg(list) }.iter_ptr()).into_iter()
 }

@@ -11,8 +11,8 @@ use std::ffi::{CStr, CString, c_void};
 
 #[derive(Clone)]
 pub struct Expression {
-    /// SQL that means the same in every session, if `with_settings` runs it. Columns are those of
-    /// `t`.
+    /// SQL that means the same in every session, if it runs in `with_settings` with
+    /// `search_path = pg_catalog, pg_temp`. Columns are qualified with `t`.
     pub sql: String,
     /// The aggregate's name if the whole expression is a call of a built-in aggregate without
     /// DISTINCT, such as `sum` for `sum(price)`.
@@ -37,8 +37,8 @@ impl Expression {
             .unwrap_or_else(|| error::raise(error::not_an_expression(&qualified_name(table), sql)))
     }
 
-    /// Returns `None` if the text has further expressions, such as the ORDER BY of a window
-    /// function.
+    /// Resolves an expression under the current search path. Returns `None` if selecting it gives
+    /// several statements or target entries, as the ORDER BY in `rank() OVER (ORDER BY id)` does.
     pub fn resolve_single(sql: &str, table: &PgRelation) -> Option<Expression> {
         // On a line of its own, the parenthesis cannot be part of a comment in `sql`.
         let text = format!("SELECT ({sql}\n) FROM {} AS t", qualified_name(table));
@@ -98,9 +98,9 @@ impl Expression {
         })
     }
 
-    /// Checks for a subquery, an aggregate, a set-returning function, or a function that may read a
-    /// table. Unlike `is_immutable`, this accepts PostgreSQL's own stable functions, such as
-    /// `now()`.
+    /// Checks for a subquery, an aggregate, a window, set-returning or volatile function, or a
+    /// function that may read a table. Unlike `is_immutable`, this accepts PostgreSQL's own stable
+    /// functions, such as `now()`.
     pub fn may_read_other_rows(&self) -> bool {
         // SAFETY: nodeToString wrote the tree of an analyzed expression. expression_tree_walker
         // visits only the children of its node, so it gets a list with that tree. The walker needs
@@ -217,7 +217,7 @@ pub(in crate::pg) unsafe fn deparse(
     table: pg_sys::Oid,
     has_alias: bool,
 ) -> String {
-    // SAFETY: as the caller says. The result is NUL-terminated.
+    // SAFETY: the caller passes an analyzed expression over `table`. The result is NUL-terminated.
     with_settings(&PORTABLE, || unsafe {
         let context = pg_sys::deparse_context_for(c"t".as_ptr(), table);
         CStr::from_ptr(pg_sys::deparse_expression(node, context, has_alias, false))

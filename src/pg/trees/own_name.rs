@@ -13,7 +13,7 @@ use std::ptr::null_mut;
 /// # Safety
 /// `statement` is the raw parse tree of `sql`.
 pub(super) unsafe fn analyze(statement: *mut pg_sys::RawStmt, sql: &CStr) -> *mut pg_sys::Query {
-    // SAFETY: as the caller says. The hook takes no argument.
+    // SAFETY: the caller passes the raw parse tree of `sql`. `set_up` ignores its NULL argument.
     unsafe {
         pg_sys::parse_analyze_withcb(
             statement,

@@ -69,7 +69,7 @@ pub fn split(text: &str) -> Vec<ParsedStatement> {
 /// `node` is a statement of a raw parse tree.
 unsafe fn kind(node: *mut pg_sys::Node) -> StatementKind {
     // SAFETY: the tag of a node tells its struct, and the parser fills the names that its grammar
-    // demands; a name it may leave out is checked for NULL in `text`.
+    // demands; a name it may leave out is checked for NULL in `name`.
     unsafe {
         match (*node).type_ {
             pg_sys::NodeTag::T_CreateStmt => {
@@ -147,6 +147,6 @@ unsafe fn string_value(node: *mut pg_sys::Node) -> String {
     if node.is_null() {
         return String::new();
     }
-    // SAFETY: a function's name is a list of String nodes, so strVal reads its text.
+    // SAFETY: the node is not NULL, so the caller guarantees that it is a String node.
     unsafe { name((*node.cast::<pg_sys::String>()).sval) }
 }

@@ -131,8 +131,8 @@ fn constant(constant: &pg_sys::Const) -> ExpressionTerm {
 /// # Safety
 /// `node` is an analyzed expression over one relation, whose number is 1.
 pub(in crate::pg) unsafe fn columns(node: *mut Node) -> Vec<i16> {
-    // SAFETY: as the caller says. Before planning, the list holds Var nodes only. Unlike
-    // `pull_varattnos`, this function accepts a subquery.
+    // SAFETY: the caller passes an analyzed expression. Before planning, the list holds Var nodes
+    // only. Unlike `pull_varattnos`, this function accepts a subquery.
     let numbers = unsafe {
         let found = PgList::<pg_sys::Var>::from_pg(pg_sys::pull_vars_of_level(node, 0));
         found

@@ -71,7 +71,7 @@ fn with_its_inputs(table: Oid, column: Column) -> Vec<String> {
 }
 
 impl FilteredView {
-    /// Returns `None` for a view of another form.
+    /// Returns `None` unless the view's WHERE clause ends in `AND EXISTS (SELECT FROM …)`.
     pub fn read(view: Oid) -> Option<FilteredView> {
         let query = copy_of_query(view)?;
         // SAFETY: the tag of a node tells its struct, and each analyzed SELECT has a join tree. The

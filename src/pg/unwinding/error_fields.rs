@@ -1,5 +1,6 @@
-//! Keeps all fields of an ERROR that passes through pgrx: a SQLSTATE of the application's own, the
-//! names of constraint, table and column, and the context.
+//! Keeps the fields that an ERROR would lose in pgrx: a SQLSTATE of the application's own, the
+//! names of constraint, table and column, and the context. The error's position and internal query
+//! are still lost.
 //!
 //! pgrx keeps the name of the C function that raised the error. So the fields travel packed into
 //! that name, and stay with their error when a subtransaction catches it and raises it later.

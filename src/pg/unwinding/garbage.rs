@@ -22,14 +22,14 @@ pub unsafe fn free(garbage: Garbage) {
     collect();
 }
 
-/// Frees what is waiting. Code that allocates such memory calls this first, so that a series of
-/// errors piles nothing up.
+/// Frees the queued plans and memory contexts, unless the thread is unwinding. `Plan::prepare` and
+/// `OwnMemory::new` call this first, so that a series of errors piles nothing up.
 pub fn collect() {
     if std::thread::panicking() {
         return;
     }
     while let Some(garbage) = WAITING.with_borrow_mut(Vec::pop) {
-        // SAFETY: as the caller of `free` has promised.
+        // SAFETY: the caller of `free` has guaranteed that nothing else uses or frees this item.
         unsafe {
             match garbage {
                 Garbage::Plan(plan) => _ = pg_sys::SPI_freeplan(plan),

@@ -55,8 +55,8 @@ pub fn may_client_read(schema: &CStr, table: &CStr) -> bool {
 fn reads_all_rows(role: Oid, table: Oid) -> bool {
     let (mut user, mut flags) = (pg_sys::InvalidOid, 0);
     // SAFETY: both checks only read the catalog. check_enable_rls would ignore forced policies
-    // under the flag, which a foreign key's action around the feature can have set. After an ERROR
-    // the abort restores the flags.
+    // under SECURITY_NOFORCE_RLS, which a foreign key's action around the feature can have set.
+    // After an ERROR the abort restores the flags.
     unsafe {
         unguarded::GetUserIdAndSecContext(&mut user, &mut flags);
         unguarded::SetUserIdAndSecContext(user, flags & !(pg_sys::SECURITY_NOFORCE_RLS as i32));
