@@ -9,6 +9,7 @@ use super::arguments::{MissingParents, UndoArguments, UndoRequest, UndoSelection
 use super::checking::conflicts::Conflicts;
 use super::checking::deleted::DeletedRows;
 use super::checking::erased::RowCount;
+use super::checking::interim_references::InterimReferences;
 use super::checking::keep_later::KeptRows;
 use super::checking::{erased, orphans};
 use super::guards;
@@ -62,6 +63,7 @@ pub fn undo(request: &UndoRequest, engines: &[&'static Engine]) -> Vec<UndoneRow
         remaining: entry_ids.len(),
         kept: KeptRows::default(),
         deleted: DeletedRows::default(),
+        interim: InterimReferences::default(),
         erased: RowCount::default(),
         referring: RowCount::default(),
         avoidable: Conflicts::default(),
@@ -85,6 +87,7 @@ pub fn undo(request: &UndoRequest, engines: &[&'static Engine]) -> Vec<UndoneRow
         }
     }
 
+    call.interim.require_replaced(&call.arguments);
     if call.erased.total + call.referring.total > 0 {
         let report = errors::left_out(call.erased.total, call.referring.total);
         let report = call.avoidable.describe(report, &call.arguments);
@@ -121,6 +124,7 @@ struct UndoCall<'a> {
     remaining: usize,
     kept: KeptRows,
     deleted: DeletedRows,
+    interim: InterimReferences,
     /// The rows that were excluded because their own entries were erased.
     erased: RowCount,
     /// The rows that were excluded because they reference an erased row, such as replies to an
@@ -207,6 +211,13 @@ impl UndoCall<'_> {
         self.rows
             .extend(deleted.iter().map(|write| result_row(writer, write)));
         self.count_erased(writer, &erased, &referring);
+
+        self.interim.expect_nulls(writer);
+        if self.remaining > 0
+            && let UndoSelection::Context(context) = self.request.selection
+        {
+            self.interim.clear(undo, writer, context);
+        }
 
         writer.check(conflicts);
         if !conflicts.is_empty() || self.request.missing_parents == MissingParents::Report {

@@ -6,7 +6,8 @@
 //! 2. [`keep_later`] removes the columns that keep their later values, and then [`erased`] excludes
 //!    the rows of erased people.
 //! 3. [`live_rows`] finds other later changes, and [`orphans`] finds references to deleted rows.
-//!    [`conflicts`] reports them all in one error.
+//!    [`interim_references`] avoids those that the request's older transactions replace anyway.
+//!    [`conflicts`] reports all others in one error.
 //! 4. After the writes, [`consent`] verifies that no consent was restored, and [`live_rows`] reads
 //!    the rows back. In a table without a primary key, [`keyless`] counts them instead.
 
@@ -14,6 +15,7 @@ pub mod conflicts;
 pub mod consent;
 pub mod deleted;
 pub mod erased;
+pub mod interim_references;
 pub mod keep_later;
 pub mod keyless;
 pub mod live_rows;

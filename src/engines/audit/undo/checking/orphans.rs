@@ -29,7 +29,21 @@ pub struct Orphan {
     /// The columns of the foreign key that an UPDATE can leave unchanged, or that an INSERT can set
     /// to NULL.
     pub columns: Vec<String>,
-    parent: Oid,
+    pub parent: Oid,
+}
+
+impl Orphan {
+    pub fn add_conflict(&self, target: &UndoTarget, write: &UndoWrite, conflicts: &mut Conflicts) {
+        let columns = self.columns.join(", ");
+        let parent = table_name(self.parent);
+        conflicts.add(
+            errors::missing_parent,
+            target,
+            write.row(),
+            &format!("foreign key ({columns}) would reference a deleted row of {parent}"),
+            Resolution::KeepLater(self.columns.clone()),
+        );
+    }
 }
 
 /// Returns the orphans among `writes`, the planned row changes. These are either `writer.writes`,
@@ -101,15 +115,7 @@ pub fn add_conflicts(
 ) {
     for orphan in find(writer, writes, log) {
         let write = &writes[orphan.write];
-        let columns = orphan.columns.join(", ");
-        let parent = table_name(orphan.parent);
-        conflicts.add(
-            errors::missing_parent,
-            &writer.targets[write.table],
-            write.row(),
-            &format!("foreign key ({columns}) would reference a deleted row of {parent}"),
-            Resolution::KeepLater(orphan.columns),
-        );
+        orphan.add_conflict(&writer.targets[write.table], write, conflicts);
     }
 }
 

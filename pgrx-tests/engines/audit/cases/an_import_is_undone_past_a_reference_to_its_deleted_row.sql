@@ -1,0 +1,46 @@
+-- modules: none
+-- An import in autocommit mode inserts four posts, and points the forum at the latest one after
+-- each. It must be undone whichever of the first three posts were deleted since.
+\ir ../undoing.sql
+CREATE TABLE posts (id int PRIMARY KEY);
+CREATE TABLE forums (id int PRIMARY KEY, last_post_id int REFERENCES posts);
+INSERT INTO posts VALUES (0);
+INSERT INTO forums VALUES (1, 0), (2, NULL);
+SELECT audit_tables();
+SET community_core.audit_context = 'import';
+SELECT format('INSERT INTO posts VALUES (%s)', n), format('UPDATE forums SET last_post_id = %s', n)
+FROM generate_series(1, 4) AS n \gexec
+RESET community_core.audit_context;
+
+DO $$
+BEGIN
+    FOR deleted IN 1 .. 7 LOOP
+        DELETE FROM posts WHERE id BETWEEN 1 AND 3 AND deleted >> (id - 1) & 1 = 1;
+        PERFORM test.equal(split_part(conflicts($call$SELECT undo_changes('posts', context => 'import')$call$), 'undo_changes: ', 2),
+                           '{"keep_later":["posts"],"skip":[]}');
+        PERFORM undo_changes('posts', context => 'import', keep_later => '{posts}');
+        PERFORM test.equal(ARRAY(SELECT id FROM posts), '{0}');
+        PERFORM test.equal(ARRAY(SELECT last_post_id FROM forums ORDER BY id), '{0,NULL}');
+        ROLLBACK;
+    END LOOP;
+END $$;
+
+-- Another request wrote the reference, so undoing this one would end with it. NULL must not remain.
+SET community_core.audit_context = 'mixed';
+INSERT INTO posts VALUES (5);
+RESET community_core.audit_context;
+UPDATE forums SET last_post_id = 5;
+SET community_core.audit_context = 'mixed';
+UPDATE forums SET last_post_id = 4;
+RESET community_core.audit_context;
+DELETE FROM posts WHERE id = 5;
+SELECT test.fails($$SELECT undo_changes('posts', context => 'mixed', keep_later => '{posts}')$$, '23503', 'last_post_id');
+
+-- The forum was pointed at an imported post later. The guide says to clear that column first.
+UPDATE forums SET last_post_id = 3;
+DELETE FROM posts WHERE id = 4;
+\set call 'SELECT undo_changes(''posts'', context => ''import'', keep_later => ''{posts, forums.last_post_id}'')'
+SELECT test.holds(conflicts(:'call') ~ 'it has gained rows');
+UPDATE forums SET last_post_id = NULL;
+:call;
+SELECT test.equal(ARRAY(SELECT id FROM posts), '{0}');

@@ -1,0 +1,110 @@
+//! Lets the undo of a request pass through a state that references a deleted row.
+//!
+//! An import in autocommit mode inserts posts 1, 2 and 3, and sets `forums.last_post_id` after
+//! each. Somebody then deletes post 2. Undoing the newest transaction would set the column back to
+//! 2, which the foreign key forbids, although undoing the older ones replaces that value anyway.
+//! So the undo writes NULL instead, and expects NULL when it reaches the transaction that wrote 2.
+
+use super::conflicts::Conflicts;
+use super::orphans::{self, Orphan};
+use crate::engines::audit::reading::key;
+use crate::engines::audit::recording::operation::Operation;
+use crate::engines::audit::undo::arguments::UndoArguments;
+use crate::engines::audit::undo::planning::write::UndoWrite;
+use crate::engines::audit::undo::reading::{entries, packed_row::PackedRow};
+use crate::engines::audit::undo::transaction::Undo;
+use crate::engines::audit::undo::writing::writer::UndoWriter;
+use pgrx::pg_sys::Oid;
+use std::collections::{HashMap, HashSet};
+
+/// A foreign key column that is NULL in place of its logged value.
+struct ClearedColumn {
+    name: String,
+    logged: String,
+    /// Reports the reference to the deleted row, in case no older transaction replaces it.
+    conflict: Conflicts,
+}
+
+/// The cleared columns, by the table and primary key of their row.
+#[derive(Default)]
+pub struct InterimReferences(HashMap<(Oid, PackedRow), Vec<ClearedColumn>>);
+
+impl InterimReferences {
+    /// Makes each planned UPDATE write NULL instead of a reference to a row that the request
+    /// `context` inserted, and that was deleted since.
+    pub fn clear(&mut self, undo: &Undo, writer: &mut UndoWriter, context: &str) {
+        for orphan in orphans::find(writer, &writer.writes, undo.layout.log.table) {
+            let write = &writer.writes[orphan.write];
+            let target = &writer.targets[write.table];
+            let [name] = &orphan.columns[..] else {
+                continue;
+            };
+            let can_clear =
+                write.operation == Operation::Update && target.columns[name].is_nullable;
+            if !can_clear || !is_parent_inserted_by(context, undo, write, &orphan) {
+                continue;
+            }
+
+            let mut cleared = ClearedColumn {
+                name: name.clone(),
+                logged: write.wanted.get(name).unwrap_or("null").to_owned(),
+                conflict: Conflicts::default(),
+            };
+            orphan.add_conflict(target, write, &mut cleared.conflict);
+            let row = (target.table.oid, target.key_of(&write.wanted));
+            self.0.entry(row).or_default().push(cleared);
+            writer.writes[orphan.write].wanted.set(name, "null");
+        }
+    }
+
+    /// Makes the planned writes of an older transaction expect NULL where [`Self::clear`] has
+    /// replaced the value that this transaction wrote. The NULL would otherwise be a conflict.
+    pub fn expect_nulls(&mut self, writer: &mut UndoWriter) {
+        if self.0.is_empty() {
+            return;
+        }
+        for write in &mut writer.writes {
+            let target = &writer.targets[write.table];
+            let row = (target.table.oid, target.key_of(&write.expected));
+            let Some(columns) = self.0.get_mut(&row) else {
+                continue;
+            };
+
+            let expected = write.expected.clone();
+            for column in columns.extract_if(.., |one| expected.get(&one.name) == Some(&one.logged))
+            {
+                write.expected.set(&column.name, "null");
+            }
+        }
+    }
+
+    /// Raises a conflict if a column is still NULL in place of its logged value when the call ends.
+    /// That happens if another request wrote the value.
+    pub fn require_replaced(self, arguments: &UndoArguments) {
+        if let Some(mut column) = self.0.into_values().flatten().next() {
+            column.conflict.raise_any(Some(arguments));
+        }
+    }
+}
+
+fn is_parent_inserted_by(context: &str, undo: &Undo, write: &UndoWrite, orphan: &Orphan) -> bool {
+    let parent = undo.tables.iter().find(|one| one.includes(orphan.parent));
+    let (Some(parent), Some(value)) = (parent, write.wanted.get(&orphan.columns[0])) else {
+        return false;
+    };
+
+    let key = key::text_of(&[value]);
+    let mut is_inserted = false;
+    entries::each_of_rows(
+        undo.layout,
+        parent,
+        &HashSet::from([key.clone()]),
+        None,
+        &mut |entry| {
+            is_inserted |= entry.operation == Operation::Insert
+                && entry.key.as_ref() == Some(&key)
+                && entry.origin.context.as_deref() == Some(context);
+        },
+    );
+    is_inserted
+}
