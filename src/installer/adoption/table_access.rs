@@ -173,7 +173,8 @@ pub fn both_choices(usage: TableUsage) -> String {
 }
 
 /// Describes what app roles can reach in a table that is open by default: the application's own
-/// columns, and rows that its row-level security used to hide. Returns `None` if there is neither.
+/// columns, rows that its row-level security used to hide, and site-wide roles in tenancy's
+/// `profiles`. Returns `None` if there is none of these.
 pub fn exposure(usage: TableUsage, before: &SchemaDescription) -> Option<String> {
     let openings = usage.openings();
     if openings.is_empty() {
@@ -199,6 +200,18 @@ pub fn exposure(usage: TableUsage, before: &SchemaDescription) -> Option<String>
             "table {} had row security, and the module opens it to app roles beyond your own policies, through {}",
             quote_qualified(usage.schema, usage.table),
             Vec::from_iter(ways).join(", ")
+        ));
+    }
+
+    let had_column = |name| {
+        before
+            .get(&FactKey::of(ObjectKind::Column, usage.table, name))
+            .is_some()
+    };
+    if !admin_warning(usage).is_empty() && had_column("role") && !had_column("organization_id") {
+        details.push(format!(
+            "table {} had a role but no organization_id, so its roles may apply to your whole site",
+            quote_qualified(usage.schema, usage.table)
         ));
     }
 
