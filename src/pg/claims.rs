@@ -91,7 +91,7 @@ fn fits(value: &Value) -> bool {
             text.len() < 1_000
                 && exponent
                     .parse::<i32>()
-                    .is_ok_and(|power| power.abs() < 1_000)
+                    .is_ok_and(|power| power.unsigned_abs() < 1_000)
         }
         Value::Array(values) => values.iter().all(fits),
         Value::Object(values) => values
