@@ -149,9 +149,12 @@ pub fn with_explicit_casts(sql: &str, table: &PgRelation) -> String {
     let expression = with_settings(&[SAFE_SEARCH_PATH], || Expression::resolve(sql, table));
     // SAFETY: nodeToString wrote the tree of an analyzed expression. The walker needs no context.
     unsafe {
-        let node = pg_sys::stringToNode(expression.tree.as_ptr()).cast();
-        show_casts_after_when(node, std::ptr::null_mut());
-        deparse(node, table.oid(), true)
+        let node = pg_sys::stringToNode(expression.tree.as_ptr());
+        // Wrap the root in a list, so that PostgreSQL calls the walker for it. If Rust called a
+        // `#[pg_guard]` function directly, an error in it would skip the callers' destructors.
+        let list = pg_sys::lappend(std::ptr::null_mut(), node).cast();
+        pg_sys::expression_tree_walker(list, Some(show_casts_after_when), std::ptr::null_mut());
+        deparse(node.cast(), table.oid(), true)
     }
 }
 
