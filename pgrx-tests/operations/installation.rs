@@ -95,6 +95,10 @@ fn people_come_and_go_where_the_schema_auth_is_supabases() {
 #[test]
 fn a_dump_is_restored_by_another_owner_who_is_no_superuser() {
     let original = lived_in();
+    original
+        .connect()
+        .batch_execute("CREATE EXTENSION ltree; CREATE TABLE public.paths (path ltree)")
+        .expect("a table that needs another extension");
     let cluster = original.cluster;
     let copy = Database::bare(cluster);
     let owner = format!("{}_owner", copy.name);
