@@ -4,7 +4,7 @@ import re
 from django.db import transaction
 from django_community_core import acting
 
-from .models import Label, Note, Place
+from .models import Draft, Label, Note, Place
 from .support import SET_UP, Committed, run
 from .test_admin import NOTES, headings
 
@@ -68,6 +68,26 @@ class Conflicts(Committed):
         self.assertContains(preview, "If you skip public.tests_place")
         self.confirm(preview)
         self.assertEqual(self.values(), ("Old", 1, "Wrong"))
+
+    def test_a_parent_of_a_row_that_an_unaudited_table_blocks_is_no_later_change(self):
+        run("SELECT community_core.stop_audit_changes('tests_draft')")
+        self.addCleanup(run, SET_UP)
+        with acting(self.bob) as self.context:
+            Draft.objects.create(label=Label.objects.create(note=Note.objects.create()))
+        preview = self.preview()
+        self.assertContains(preview, "public.tests_note, row")
+        self.assertNotContains(preview, "Later changes")
+
+    def test_the_preview_of_a_named_context_says_that_it_undoes_one_transaction(self):
+        self.assertContains(self.preview(), "Undo this request?")
+        with acting(self.bob, "nightly job"):
+            self.note.update(text="Later")
+        recent = self.client.get(f"{NOTES}/log/recent/")
+        form = {name: values[0] for name, values in hidden_fields(recent).items()}
+        form["entry"] = re.search(r'name="entry" value="(\d+)"', recent.content.decode())[1]
+        preview = self.client.post(f"{NOTES}/log/undo/", form)
+        self.assertContains(preview, "Undo this transaction?")
+        self.assertContains(preview, 'value="Confirm"')
 
     def test_no_button_is_offered_if_everything_conflicts(self):
         self.note.update(text="Later", document=3)

@@ -1,6 +1,7 @@
 """Reads from an error of undo_changes what blocks it, and which arguments would undo the rest."""
 
 import json
+import re
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -13,6 +14,8 @@ UNAUDITED_CHILD = ", and that table is not audited"
 UNAUDITED = (UNAUDITED_CHILD, ": the log no longer records it")
 # Begins a line that describes an effect of `skip`, and no conflict.
 CAUTION = "If you skip "
+# Finds the child table in a line about a row that cannot be deleted.
+CHILD = re.compile(r": it has gained rows of (.+) that refer to it$")
 
 
 @dataclass
@@ -36,13 +39,21 @@ class Conflicts:
         return bool(kept or skipped)
 
     def later_changes(self) -> list[str]:
-        return [line for line in self.descriptions if not line.endswith(UNAUDITED) and not line.startswith(CAUTION)]
+        others = self.unaudited() + self.cautions()
+        return [line for line in self.descriptions if line not in others]
 
     def cautions(self) -> list[str]:
         return [line for line in self.descriptions if line.startswith(CAUTION)]
 
     def unaudited(self) -> list[str]:
-        return [line for line in self.descriptions if line.endswith(UNAUDITED)]
+        """Includes the parents of blocked rows: if an unaudited row blocks a post, that post blocks its topic."""
+        lines: list[str] = []
+        for line in self.descriptions:
+            child = CHILD.search(line)
+            has_blocked_child = child is not None and any(earlier.startswith(f"{child[1]}, row") for earlier in lines)
+            if line.endswith(UNAUDITED) or has_blocked_child:
+                lines.append(line)
+        return lines
 
     def has_unaudited_child(self) -> bool:
         return any(line.endswith(UNAUDITED_CHILD) for line in self.descriptions)

@@ -17,7 +17,7 @@ from ..database import has_extension, is_postgres
 from .actions import MOST_LINES, group_by_request
 from .conflicts import Conflicts, reason_of
 from .edits import latest_admin_edits
-from .feed import log_name, read_feed
+from .feed import log_name, read_feed, request_id
 from .filters import PersonAndModelFilter, PersonFilter
 from .names import actor_of, label_of, live_row, name_of_row
 from .references import name_referenced_rows
@@ -80,7 +80,8 @@ class HistoryMixin(admin.ModelAdmin):  # type: ignore[type-arg]  # It is generic
         recent = reverse(f"admin:{self._log_url_name('recent')}", current_app=self.admin_site.name)
         if request.method != "POST":
             return redirect(recent)
-        title = "Restore this version?" if "key" in request.POST else "Undo this request?"
+        undone = "request" if request_id(request.POST.get("context")) else "transaction"
+        title = "Restore this version?" if "key" in request.POST else f"Undo this {undone}?"
         using = self._log_database()
         if "confirmed" not in request.POST:
             return self._show_preview(request, title)
