@@ -106,13 +106,13 @@ errors! {
     unpublished_change(name: &str, search: &str) ERRCODE_WARNING,
         "benchmark {name} still publishes an old value of one person, which alone distorts a group's average",
         "Find the person whose old value is published with: {search}; if the new value is correct, set it to NULL in all of the person's rows, \
-         call refresh_benchmark, and restore it. This starts a cooldown for the person's block. \
+         call refresh_benchmark, and restore it. This starts a cooldown for the person's block, so wait instead if the query lists most blocks. \
          A reader who kept the old average can then estimate the old value, so never do this automatically.";
     nothing_published(name: &str) ERRCODE_WARNING,
         "benchmark {name} publishes nothing, although enough consenting people with a value are outside any cooldown",
         "Read the reason with SELECT * FROM community_core.benchmark_coverage({name}). \
-         If a value dominates, correct or cap it; then wait until k people have joined or changed, or drop and create the benchmark if it has published nothing for a month. \
-         For equal values, set the option unanimous to show, which reveals them. Otherwise lower the option min_coverage, or use fewer dimensions." quoting name;
+         If a value dominates, correct or cap it. After any correction, wait until k people have joined or changed, or drop and create the benchmark if it has published nothing for a month. \
+         If the values are still equal, set the option unanimous to show, which reveals them. Otherwise lower the option min_coverage, or use fewer dimensions." quoting name;
     coarse_rounding(name: &str) ERRCODE_WARNING,
         "benchmark {name} rounds its statistics to a step that exceeds the standard deviation of the values",
         "For a finer rounding, pass a range (minimum and maximum) that is close to the values. This starts a cooldown for people who are already published.";
