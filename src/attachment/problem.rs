@@ -206,8 +206,9 @@ impl ProblemCollector<'_> {
         }
     }
 
-    /// Warns of the application's triggers that have no `SET search_path`, and may therefore fail
-    /// when the feature performs `write` on `table`.
+    /// Warns of the application's triggers that `write` on `table` fires, if they have no
+    /// `SET search_path` and may need a schema outside the path that [`TriggerPath::derive`]
+    /// chooses for them. Deferred triggers are skipped.
     pub fn warn_of_unpinned_triggers(&mut self, table: &Table, write: TableWrite) {
         let owner = self.table.owner;
         self.writes_under(|| TriggerPath::derive(owner, &[(table.oid, write)]));

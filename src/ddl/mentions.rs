@@ -112,8 +112,8 @@ impl TermIndex {
 
     /// Returns the tables whose arguments may reference `relation` without its schema, such as
     /// `audit_log`. Every tenant's schema may have a relation of that name. So a table counts only
-    /// if it is in the relation's schema, if its argument mentions that schema, or if `relation` is
-    /// one of its internal tables.
+    /// if it is in the relation's schema, if its argument has that schema as a separate string, as
+    /// in `"schema": "tenant1"`, or if `relation` is one of its internal tables.
     fn with_unqualified_name(&self, relation: Oid, name: &RelationName) -> Vec<&(Oid, bool)> {
         // A benchmark stores only `pay` for its relations `pay_source`, `pay_blocks` and so on. So
         // also search for the name without its last suffix.

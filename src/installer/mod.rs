@@ -263,7 +263,8 @@ fn migrate_modules() -> TableIterator<
     let mut budget = lock_budget::LockBudget::of_caller();
     let is_before_0_5_0 = compat::is_before_0_5_0();
 
-    // Plan each schema in a subtransaction, so that an error in one does not stop the others.
+    // Plan each schema in a subtransaction, so that an error in one does not stop the others. A
+    // lock timeout, deadlock or cancellation still ends the whole call.
     let upgrades = as_state_owner(|| {
         state::create();
         state::update_access();

@@ -149,7 +149,8 @@ fn notify_postgrest() {
     run("NOTIFY pgrst, 'reload schema'", &[]);
 }
 
-/// Selects one of a schema's lists in `community_state.module_object`, by the column `origin`.
+/// Why an object is listed in `community_state.module_object` (the column `origin`): for example,
+/// because the module defines it, or because the schema had it before the installation.
 #[derive(Clone, Copy)]
 pub enum ObjectOrigin {
     /// The objects that the module defines. `verify_module()` compares the schema with them.

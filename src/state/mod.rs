@@ -32,6 +32,7 @@ SELECT n.oid || ARRAY(
 FROM pg_namespace n WHERE n.nspname = 'community_state' AND pg_get_userbyid(n.nspowner) <> current_user";
 
 /// The tables that later releases added to those of `registry.sql`, with their definitions.
+/// `maintenance_progress` is created separately, by `create_progress`.
 const ADDED_TABLES: &[(&str, &str)] = &[
     ("catch_up", include_str!("catch_up.sql")),
     ("erasure", include_str!("erasure.sql")),

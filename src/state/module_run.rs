@@ -22,8 +22,8 @@ pub enum RunOutcome<'a> {
 }
 
 /// Sums this backend's pending counts of rows written in schema $1 and its private schema. They can
-/// include earlier transactions, but PostgreSQL resets them only between transactions, so the
-/// difference of two readings within one is exact.
+/// include earlier transactions, so subtract two readings within one transaction. The difference
+/// can be too low if a table was dropped in between.
 const WRITTEN_ROWS: &str = "
 SELECT sum(pg_stat_get_xact_tuples_inserted(d.objid) + pg_stat_get_xact_tuples_updated(d.objid) + pg_stat_get_xact_tuples_deleted(d.objid))::bigint
 FROM pg_namespace n JOIN pg_depend d ON (d.refclassid, d.refobjid, d.classid) = ('pg_namespace'::regclass, n.oid, 'pg_class'::regclass)

@@ -112,7 +112,8 @@ pub fn may_hold_tokens(table: &str) -> bool {
 }
 
 /// A table whose name ends with one of these words, such as `user_sessions`, is assumed to store
-/// secrets that sign a user in.
+/// secrets that sign a user in. By default, `audit_tables` skips the whole table, and personal data
+/// exports omit its rows.
 const SECRET_TABLES: &str = "session token credential authenticator confirmation";
 
 /// Returns true for table names such as `sessions` or `AccessToken`. It tests the end of the last

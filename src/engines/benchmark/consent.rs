@@ -79,8 +79,8 @@ impl ConsentRelation {
 }
 
 /// Refuses a consent view that reads another owner's relation, where row-level security could hide
-/// a refusal. Also reports a view that `anon` or `authenticated` can use with its owner's
-/// privileges.
+/// a refusal. If `anon` or `authenticated` can use the view with its owner's privileges,
+/// `create_benchmark()` fails too, and `status()` reports it, but migrations are not rejected.
 pub fn check_view(check: &mut ProblemCollector, view: &Table) {
     let name = view.name.to_string();
     for read in rewrite::relations_of_view(view.oid)

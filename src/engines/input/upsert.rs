@@ -86,7 +86,8 @@ impl StoredValue {
 
     /// Returns true if `new` conflicts with a stored row that has the same value in the validated
     /// column. It reads with the current user's privileges, so it reveals nothing about hidden
-    /// rows.
+    /// rows. Columns in an index expression must be identical: `lower(email)` does not ignore case
+    /// here.
     pub fn is_repeated_by(&self, new: &TriggerTuple) -> bool {
         catalog::may_select(self.table) && self.queries.iter().any(|query| query.finds(new))
     }

@@ -15,9 +15,9 @@ use crate::pg::query::{self, Snapshot};
 use pgrx::pg_sys::BOOLOID;
 use std::collections::BTreeSet;
 
-/// Finds a unique or exclusion index that keeps table $1 from storing a pair twice. It includes
-/// both id columns $2, as `(event, a, b)` does, or has only one of them and no other, as `(a)`
-/// does. It can be partial, deferrable or on expressions.
+/// Finds a unique or exclusion index that keeps table $1 from storing a pair twice. Either it uses
+/// both id columns $2, as `(event, a, b)` does, possibly in expressions. Or its key is just one of
+/// them, as in `(a)` but not `(lower(a))`. It can be partial or deferrable.
 const HAS_KEY: &str = "
 SELECT true FROM pg_index, LATERAL (SELECT (indkey::int2[])[:indnkeyatts - 1] || ARRAY(
     SELECT refobjsubid::int2 FROM pg_depend WHERE (classid, objid) = ('pg_class'::regclass, indexrelid) AND indexprs IS NOT NULL)) AS key (columns)

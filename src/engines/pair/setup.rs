@@ -62,13 +62,15 @@ pub fn require_one_table(choices: &PgRelation) {
     }
 }
 
-/// Returns the operator `a < b` for two columns of a table, if their types compare.
+/// Returns the less-than operator for the types of columns `a` and `b` as SQL, such as `<`. Returns
+/// `None` if a column is missing or the types cannot be compared.
 pub fn less(table: &Table, a: &str, b: &str) -> Option<String> {
     operators::less(table.column(a)?.base_type, table.column(b)?.base_type)
 }
 
 /// Returns true if the table's constraints guarantee `a < b`. It asks the planner, which then
-/// proves that `WHERE NOT (a < b)` returns no rows.
+/// proves that `WHERE NOT (a < b)` returns no rows. A partitioned table without partitions has no
+/// rows either, so it counts as ordered whatever its constraints are.
 pub fn is_ordered(table: &Table, a: &str, b: &str) -> bool {
     let Some(less) = less(table, a, b) else {
         return false;

@@ -16,7 +16,8 @@ const VISIBLE: &str = concat!(
 
 /// `EXCEPTION WHEN integrity_constraint_violation THEN @raise_without_row@;` raises the error
 /// again, without the row or key in its detail. This cannot be a function, because only the handler
-/// itself can read the error's fields.
+/// itself can read the error's fields. The detail stays if `is_service()` is true, or if the error
+/// has a hint or names no table.
 const RAISE_WITHOUT_ROW: &str = "DECLARE
         failed_schema text; failed_table text; failed_column text; failed_constraint text; failed_detail text; failed_hint text;
     BEGIN

@@ -40,7 +40,7 @@ pub fn acquire(of: LockTarget, mode: u32) {
     unsafe { pg_sys::LockAcquire(&tag(of), mode as i32, false, false) };
 }
 
-/// Acquires the lock unless another session has it.
+/// Acquires the lock, or returns false if that would require waiting.
 pub fn try_acquire(of: LockTarget, mode: u32) -> bool {
     // SAFETY: the tag is complete, and the lock manager copies it.
     let result = unsafe { pg_sys::LockAcquire(&tag(of), mode as i32, false, true) };

@@ -38,8 +38,9 @@ struct VerificationCursor<Place> {
     has_passed: bool,
 }
 
-/// Checks about `limit` new rows and `limit` others at most, and stores the position. Returns
-/// `None` for a table of up to [`SLICE`] rows, which the caller must verify in one query.
+/// Checks at most about `limit` new rows and `limit` others, and stores the position. Returns
+/// `None` if the log, or the largest of a parent table and its children, has up to about [`SLICE`]
+/// rows. The caller must then verify it in one query.
 pub fn step<W: Walk>(task: &str, walk: &W, limit: i64) -> Option<TaskOutcome> {
     // Use one snapshot for all queries of this step, so that a concurrent commit cannot add or
     // remove rows between finding a slice's end and verifying the slice.

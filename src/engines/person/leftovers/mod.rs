@@ -232,7 +232,7 @@ fn settle_in(
         });
     } else if !chosen.is_empty() {
         // Once the entries of `orders` are erased, nothing shows that their `items` belonged to a
-        // deleted person. So first store the remaining departed entries in `leftover_entry`.
+        // deleted person. So first store this log's remaining departed entries in `leftover_entry`.
         each_saved(spool, &other_departed, |batch| {
             write_marks(MARK, &log, &batch, settlement)
         });

@@ -257,8 +257,8 @@ fn follow_columns(log: &Log, before: &[PersonalColumn], may_differ: bool) {
     }
 }
 
-/// Reads the fill of a column that was just added. Entries can have different values only if the
-/// table was rewritten, as for `DEFAULT random()`. The result is then an empty [`Fill::Each`],
+/// Reads the fill of a column that was just added, or `None` if no entry has a value. If the values
+/// differ, which takes a table rewrite as for `DEFAULT random()`, returns an empty [`Fill::Each`],
 /// whose hashes are computed later.
 fn fill(log: &Log, index: usize, is_rewritten: bool) -> Option<Fill> {
     let name = log.name();
