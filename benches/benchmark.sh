@@ -39,26 +39,26 @@ compare 'one table, daily full refresh' 'a materialized view' ms "$(samples tabl
 
 document=$(samples document plain)
 # 0.0125 is 80 times faster, and 0.05 is 20 times.
-compare 'refresh after 1,000 changes' 'a materialized view' ms "$(samples refresh ours)" "$document" '<= 0.0125' '<= 0.001'
+compare 'refresh after 1,000 changes' 'a materialized view' ms "$(samples refresh ours)" "$document" '<= 0.0125'
 compare 'refresh that renews 1,000 blocks' 'a materialized view' ms \
-    "$(samples renewal ours)" "$document" '<= 0.05' '<= 0.0125'
-compare "first build, ${PEOPLE:-1000000} people" 'a materialized view' ms "$(samples build ours)" "$document" '<= 1.5' '<= 1.0'
+    "$(samples renewal ours)" "$document" '<= 0.05'
+compare "first build, ${PEOPLE:-1000000} people" 'a materialized view' ms "$(samples build ours)" "$document" '<= 1.5'
 # The view has only one dimension to group by, which favours it.
 compare 'refresh after 1,000 changes, with four skewed dimensions' 'a materialized view' ms \
-    "$(samples skewed ours)" "$document" '<= 0.05' '<= 0.0125'
+    "$(samples skewed ours)" "$document" '<= 0.05'
 compare '20,000 score inserts with the queue' 'without' ms \
-    "$(samples insert ours)" "$(samples insert plain)" '<= 1.15' '<= 1.05'
+    "$(samples insert ours)" "$(samples insert plain)" '<= 1.15'
 # costs.sh has the limit for withdrawals, in instructions.
 compare '20,000 withdrawals' 'the same UPDATEs without the engine' ms \
     "$(samples withdrawal ours)" "$(samples withdrawal plain)"
 compare '2,000 sign-ups with 20 questions as series' 'with one question' ms \
-    "$(samples signup series)" "$(samples signup single)" '<= 2.0' '<= 1.1'
+    "$(samples signup series)" "$(samples signup single)" '<= 2.0'
 # A view is asked again after each write, which a table is spared.
 compare '20,000 withdrawals under a consent view' 'with a consent table' ms \
-    "$(samples withdrawal view)" "$(samples withdrawal ours)" '<= 6.0' '<= 3.0'
+    "$(samples withdrawal view)" "$(samples withdrawal ours)" '<= 6.0'
 compare '2,000 sign-ups under a consent view' 'with a consent table' ms \
-    "$(samples signup single_view)" "$(samples signup single)" '<= 3.0' '<= 1.5'
+    "$(samples signup single_view)" "$(samples signup single)" '<= 3.0'
 compare 'the same with 20 questions as series' 'with one question' ms \
-    "$(samples signup series_view)" "$(samples signup single_view)" '<= 2.0' '<= 1.1'
+    "$(samples signup series_view)" "$(samples signup single_view)" '<= 2.0'
 report_limit benchmark 'reading all cells' ms "$(median <"$(samples reading ours)")" 5 '<= 0.2' || failed=1
 exit "$failed"

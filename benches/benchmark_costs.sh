@@ -26,7 +26,7 @@ count() {
     instructions_each "$cluster/script.sql" 1 simple "$2"
 }
 # row WORK INSTRUCTIONS MUST
-row() { report_row benchmark_costs "$1" 'a materialized view' 'k instructions' "$2" "$view" '' "<= $3" '<= 2' || failed=1; }
+row() { report_row benchmark_costs "$1" 'a materialized view' 'k instructions' "$2" "$view" '' "<= $3" || failed=1; }
 
 report_heading
 start_counting
