@@ -1,5 +1,5 @@
-//! Validates an attachment. Create calls such as `create_rollup()`, the commit of a migration,
-//! `attachments()` and `status()` all use this code, so they agree on what is broken.
+//! Validates an attachment. The commit of a migration, `attachments()`, `status()` and most create
+//! calls, such as `create_rollup()`, share this code.
 //!
 //! An attachment is one feature configured on one table, such as a rollup, stored as the JSON
 //! argument of its triggers. All rollups of a child table share one attachment, and each is a
@@ -55,8 +55,9 @@ pub fn is_resolved(table: Oid, spec: &dyn FeatureSpec) -> bool {
     names.errors.is_empty()
 }
 
-/// Returns the problems that one part would have if `without_index` were dropped. Skips the slow
-/// searches for warnings, and does not check whether the part's own triggers exist and are enabled.
+/// Returns the problems that one part would have if `without_index` were dropped. Skips slow
+/// searches for problems that reject no migration, and does not check whether the part's own
+/// triggers exist and are enabled.
 pub fn problems_without_warnings(part: &Attachment, without_index: Option<Oid>) -> Vec<Problem> {
     let mut check = new_collector(&part.table, without_index, false);
     collect_problems(&mut check, part.engine, &*part.spec, false);

@@ -103,7 +103,8 @@ pub trait FeatureSpec: FeatureHooks {
     where
         Self: Sized;
 
-    /// Returns the triggers that the table needs. A missing or disabled one is a problem.
+    /// Returns the triggers that the table needs. A disabled one is a problem, and so is a missing
+    /// one, with exceptions for those marked [`TriggerDefinition::is_optional`].
     fn triggers(&self) -> Vec<TriggerDefinition>;
 
     /// Passes each stored table name, column name and expression to `names`, which updates it if an
@@ -185,8 +186,8 @@ pub trait FeatureHooks: TriggerArgument {
         false
     }
 
-    /// Returns the names of the side tables in the table's schema. SET SCHEMA and OWNER TO on the
-    /// table are applied to them too.
+    /// Returns the names of the side tables to which SET SCHEMA and OWNER TO on the table are
+    /// applied too. They are in the table's schema.
     fn side_tables(&self) -> &[String] {
         &[]
     }
@@ -198,7 +199,8 @@ pub trait FeatureHooks: TriggerArgument {
     }
 
     /// Returns the data that the feature computes, such as a rollup's column. An undo does not
-    /// restore it from the audit log.
+    /// restore such columns or side tables from the audit log, but it can restore
+    /// [`DerivedData::Rows`].
     fn derived_data(&self, _table: &Table) -> Vec<DerivedData> {
         Vec::new()
     }
@@ -232,15 +234,16 @@ pub trait FeatureHooks: TriggerArgument {
     /// Runs after CREATE OR REPLACE VIEW of a view that the attachment uses, and may refuse it.
     fn check_replaced_view(&self, _table: &Table, _view: Oid) {}
 
-    /// Runs as the table's owner before a DDL statement that affects the table.
+    /// Runs as the table's owner before DDL on the table that the event triggers track, such as ADD
+    /// COLUMN but not CREATE INDEX.
     fn before_ddl(&self, _table: &Table) {}
 
     /// Runs right after [`FeatureHooks::before_ddl`], for a feature that needs the parsed
     /// statement.
     fn before_command(&self, _table: &Table, _command: &DdlCommand) {}
 
-    /// Runs as the table's owner after DDL on the table or a side table, once the names in all
-    /// affected trigger arguments have been updated.
+    /// Runs as the table's owner after DDL that the event triggers track on the table or a side
+    /// table, once the names in all affected trigger arguments have been updated.
     fn after_ddl(&self, _table: &Table) {}
 
     /// Lists the table's columns with names like `password` as accepted in the argument, so that
@@ -251,16 +254,17 @@ pub trait FeatureHooks: TriggerArgument {
     /// partition.
     fn before_trigger_switch(&self, _table: &Table, _triggers: &[&str], _is_on: bool) {}
 
-    /// Runs after each DDL statement that can affect the attachment. Returns whether computed data
-    /// is outdated for a reason specific to the feature, such as a renamed enum label in a rollup's
+    /// Runs after a DDL statement that can affect the attachment, unless it dropped the attachment
+    /// or, with CASCADE, a table that the attachment needs. Returns whether computed data is
+    /// outdated for a reason specific to the feature, such as a renamed enum label in a rollup's
     /// filter.
     fn follow_ddl(&self, _step: &DdlChange) -> UnseenChange {
         UnseenChange::Nothing
     }
 
-    /// Runs after partitions with rows were attached, detached or dropped. Returns true if the
-    /// feature has adjusted its computed data for those rows. Otherwise
-    /// [`FeatureHooks::apply_unseen_change`] is called later to recompute it.
+    /// Runs after partitions with rows were attached, detached or dropped, unless a recomputation
+    /// is already pending. Returns true if the feature has adjusted its computed data for those
+    /// rows. Otherwise [`FeatureHooks::apply_unseen_change`] is called later to recompute it.
     fn follow_partition_rows(&self, _table: &Table, _added: &[Oid], _removed: &[Oid]) -> bool {
         false
     }
@@ -286,9 +290,10 @@ pub trait FeatureHooks: TriggerArgument {
     ) {
     }
 
-    /// Runs at the commit if the transaction has replaced a column with a new one of the same name.
-    /// Before the commit, the new column may not be filled yet. `former` has the table and number
-    /// of each column that was used before. An `Err` rejects the migration with that reason.
+    /// Runs at the commit if the transaction has replaced a column that the feature requires with a
+    /// new one of the same name. Before the commit, the new column may not be filled yet. `former`
+    /// has the table and number of each column that was used before. An `Err` rejects the migration
+    /// with that reason.
     fn accept_replaced_columns(
         &self,
         _table: &Table,

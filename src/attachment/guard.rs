@@ -35,7 +35,8 @@ pub fn each<T, F: IntoIterator<Item = Finding>>(
 }
 
 /// Returns the findings of `check`, or one finding "not checked" if it fails. The subtransaction is
-/// always rolled back, which releases the check's locks.
+/// always rolled back, which releases the check's locks. A cancellation or `statement_timeout` is
+/// raised.
 pub fn run(check: impl FnOnce() -> Vec<Finding>) -> Vec<Finding> {
     // Use one snapshot, so that the check's queries agree with each other while other sessions
     // commit.

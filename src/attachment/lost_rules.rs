@@ -400,7 +400,8 @@ pub fn forget(engines: &[&'static Engine], target: &Table) -> i64 {
 }
 
 /// Stores a rule for each feature that has triggers but no row in `community_state.rule`, as after
-/// an upgrade from an earlier release or the restore of a schema-only dump.
+/// an upgrade from an earlier release or the restore of a schema-only dump. Skips temporary tables
+/// and those of modules.
 pub fn store_missing_rules(engines: &[&'static Engine]) {
     let known: HashSet<RuleKey> = stored_rules::all()
         .into_iter()

@@ -5,7 +5,7 @@
 //! An attachment is defined only by its triggers. Their single [`argument`] is a JSON string, whose
 //! type implements [`feature::FeatureSpec`]. Through that trait a feature describes itself once:
 //! the triggers that it needs, the [`names`] of its tables and columns, and the [`problem`]s that
-//! keep it from working. A create call acquires its [`locks`], has [`check`] validate the
+//! keep it from working. A typical create call acquires its [`locks`], has [`check`] validate the
 //! description, and has the [`store`] create the triggers. Migrations and `status()` repeat that
 //! validation.
 //!

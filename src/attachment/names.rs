@@ -209,17 +209,17 @@ impl<'a> NameResolver<'a> {
         current
     }
 
-    /// Checks whether a column of the attachment's table has this name, or has had it in this
-    /// transaction.
+    /// Checks whether a column of the attachment's table has this name, or the [`NameHistory`] has
+    /// it from an earlier lookup.
     pub fn has_known(&self, name: &str) -> bool {
         let table = self.now.oid;
         lookup::column_number(table, name).is_some()
             || self.history.columns.contains_key(&(table, name.to_owned()))
     }
 
-    /// Returns the current names of the remaining columns that have had `name` in this transaction,
-    /// with its most recent holder last. If no column has had it, records an error and returns
-    /// `name`.
+    /// Returns the current names of the remaining columns to which `name` resolves or has resolved
+    /// in the [`NameHistory`], with its most recent holder last. If it has never resolved, records
+    /// an error and returns `name`.
     fn current_column_names(&mut self, table: Oid, name: &str) -> Vec<String> {
         let key = (table, name.to_owned());
         let numbers = self.history.columns.entry(key).or_default();

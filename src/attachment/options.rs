@@ -1,4 +1,4 @@
-//! Stores the options that `set_option()` sets on a relation, such as `lanes` of an audit log.
+//! Stores the features' options that `set_option()` sets, such as `lanes` of an audit log.
 //!
 //! They are the JSON argument of a separate trigger, `community_core_options`, which does nothing
 //! when it fires. So they survive when a feature's triggers are created again, a dump includes

@@ -48,7 +48,7 @@ pub fn write_on(attachment: &Attachment, partition: Oid) {
 }
 
 /// Gives a new partition the owner and the statement triggers of its table, if the feature needs
-/// them.
+/// them. The owner changes only if the current user has the privileges of the partition's owner.
 pub fn set_up_new(attachment: &Attachment, partition: Oid) {
     transfer_to_table_owner(attachment, partition);
     if attachment.engine.is_copied_to_partitions {
@@ -86,7 +86,7 @@ pub fn transfer_to_table_owner(attachment: &Attachment, partition: Oid) {
 }
 
 /// Checks whether a table has no rows. Returns false if it was dropped or cannot be read, because
-/// it may have had some.
+/// it may have had some. A lock timeout, deadlock or cancellation is raised.
 pub fn is_empty(partition: Oid) -> bool {
     Table::of(partition).is_some_and(|table| {
         let any = format!("SELECT true FROM {} LIMIT 1", table.name);

@@ -18,13 +18,15 @@ use pgrx::pg_sys::panic::ErrorReport;
 use std::collections::BTreeSet;
 
 pub enum ProblemLevel {
-    /// The create call raises this error, and a migration that causes the problem is rejected.
+    /// The create call raises this error, and a migration that causes the problem is rejected,
+    /// unless only a search with [`ProblemCollector::wants_warnings`] finds it.
     Refuses(Box<ErrorReport>),
     /// A migration that causes the problem is rejected. The create call only warns, because an
     /// earlier release accepted it.
     RefusesMigration,
     /// Something is missing or disabled, such as a trigger or CHECK. Bulk loads and restores cause
-    /// that temporarily, so it is reported without rejecting them. The create call ignores it.
+    /// that temporarily, so it can reject a migration only if that replaces a referenced table,
+    /// such as a rollup's parent. The create call ignores it.
     MissingOrDisabled,
     /// The create call warns, and migrations succeed.
     Warns,
@@ -50,7 +52,8 @@ pub struct ProblemCollector<'a> {
     pub table: &'a Table,
     /// An index that DROP INDEX CONCURRENTLY is about to drop. It does not count as a unique key.
     pub without_index: Option<Oid>,
-    /// If false, the slow searches for mere warnings are skipped. A migration does not need them.
+    /// If false, slow searches for problems that reject no migration are skipped, such as the one
+    /// for a missing CHECK. `status()` may still report those problems as errors.
     pub wants_warnings: bool,
     /// True in a create call, which also warns of risks that `status()` omits, such as an
     /// application's trigger that only might depend on the search path.
@@ -230,13 +233,14 @@ impl ProblemCollector<'_> {
     }
 }
 
-/// Checks whether an INSERT can put a value of this type into the column.
+/// Checks whether an INSERT can put a value of this type into the column. Any two array types pass.
 pub fn accepts_type(column: &TableColumn, type_oid: Oid) -> bool {
     let types = [base_type(type_oid).into(), column.base_type.into()];
     Snapshot::Latest.run(|| query::is_true(HAS_ASSIGNMENT_CAST, &types))
 }
 
-/// Checks whether the types of the two columns have an equality operator that an index can use.
+/// Checks whether the types of the two columns have an equality operator that a B-tree index can
+/// use.
 pub fn are_comparable(a: &TableColumn, b: &TableColumn) -> bool {
     operators::equal(a.base_type, b.base_type).is_some()
 }

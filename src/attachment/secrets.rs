@@ -46,8 +46,9 @@ fn named_like_secrets(columns: &[columns::Column], lists: NameLists) -> Vec<Stri
     secrets.map(|column| column.name.clone()).collect()
 }
 
-/// Returns the columns outside `excluded` that are named like secrets, or that copy a secret or an
-/// excluded column.
+/// Returns the columns outside `excluded` that are named like secrets, are generated from a secret
+/// or an excluded column, or are named like a copy of an excluded one. Booleans, dates and times
+/// never count.
 pub fn suspects(table: Oid, excluded: &[String]) -> Vec<String> {
     suspects_by(NameLists::All, table, excluded)
 }

@@ -35,8 +35,8 @@ struct Spec {
     side_schema: Option<String>,
 }
 
-/// Returns the side tables of all tables whose owner's privileges the current user has, ordered by
-/// the main table's name.
+/// Returns the side tables listed in the trigger arguments of all tables whose owner's privileges
+/// the current user has, ordered by the main table's name.
 pub fn all() -> Vec<ListedSideTable> {
     let mut all = Vec::<ListedSideTable>::new();
     let mut triggers = trigger::on(&trigger::tables());

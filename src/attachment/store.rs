@@ -18,7 +18,7 @@ use crate::pg::transaction::rewrite;
 use pgrx::pg_sys::Oid;
 use std::any::Any;
 
-/// The triggers of one table that belong to the same feature and have the same argument.
+/// The triggers of one table that belong to the same feature and have the same argument and label.
 #[derive(Clone)]
 pub struct Attachment {
     pub table: Table,
@@ -127,9 +127,10 @@ pub fn all<K: FeatureSpec>() -> Vec<Attachment> {
     on(&[K::engine()], &tables)
 }
 
-/// Creates the triggers of `spec` on a table and its partitions, with the current user's
-/// privileges. They replace the feature's earlier triggers. If a table can have several attachments
-/// of the feature, such as retention policies, only the one with the same label is replaced.
+/// Creates the triggers of `spec` on a table, and any copies that its partitions need, with the
+/// current user's privileges. They replace the feature's earlier triggers. If a table can have
+/// several attachments of the feature, such as retention policies, only the one with the same label
+/// is replaced.
 pub fn write<K: FeatureSpec>(table: Oid, spec: &K) {
     write_triggers(K::engine(), table, spec);
 }
@@ -326,8 +327,9 @@ impl Attachment {
         self.spec.detachable_parts().into_iter().map(part).collect()
     }
 
-    /// Returns the tables and columns that the argument references. Expressions are listed but not
-    /// parsed, so their columns are omitted and no lock is acquired.
+    /// Returns the tables that the argument references, and the columns that it requires. A column
+    /// that only has a property, such as being immutable, does not count. Expressions are listed
+    /// but not parsed, so their columns are omitted and no lock is acquired.
     pub fn used_objects(&self) -> UsedObjects {
         let history = &mut NameHistory::default();
         let mut names = NameResolver::listing(&self.table, history);
