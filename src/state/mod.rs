@@ -4,7 +4,7 @@
 //! restore.
 //!
 //! The schema belongs to the role that owned the database when it was created. A copy of a template
-//! can have another owner. While no module is installed, the schema is *open*: any owner of the
+//! can have another owner. Until a module is installed, the schema is *open*: any owner of the
 //! database may read it, as `pg_dump` must, and the next installation or maintenance call transfers
 //! ownership. Once a module is installed, ownership changes only when a superuser calls
 //! `migrate_modules`. It is never transferred to a superuser, because the former owner's triggers
@@ -73,8 +73,8 @@ pub fn create() {
     create_progress();
 }
 
-/// Creates `maintenance_progress` if it is missing. `maintain()` calls this itself, because it
-/// needs the table even before ALTER EXTENSION UPDATE.
+/// Creates `maintenance_progress` if it is missing. `maintain()` calls this itself, because a
+/// restored dump of an older release can lack the table.
 pub fn create_progress() {
     if !has_table("maintenance_progress") {
         query::execute_ddl(include_str!("progress.sql"));

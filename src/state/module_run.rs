@@ -1,6 +1,7 @@
-//! Records each installation, migration and catch-up of a module in `community_state.module_run`,
-//! with its start, end, row count and error. A catch-up is the backfill that follows an upgrade, in
-//! batches of one transaction each. All functions must run as the owner of `community_state`.
+//! Records the installations, migrations and catch-ups of a module in `community_state.module_run`,
+//! with their start, end and row count, and any error that `migrate_modules()` or `maintain()` has
+//! caught. A catch-up is the backfill that follows an upgrade, in batches of one transaction each.
+//! All functions must run as the owner of `community_state`.
 
 use crate::pg::catalog;
 use crate::pg::query::{self, Uncached};

@@ -66,8 +66,8 @@ pub fn advice(table: &str) -> String {
     )
 }
 
-/// Raises 55000 if a state table lacks its primary key, or `pg_restore` is connected. Must run as
-/// the owner of `community_state`.
+/// Raises 55000 if a state table lacks its primary key, or [`RESTORING`] finds a `pg_restore`
+/// session. Must run as the owner of `community_state`.
 pub fn refuse_if_running() {
     if let Some(name) = table_without_key() {
         error::raise(errors::restore_is_incomplete(name, &add_keys_sql()));

@@ -111,9 +111,10 @@ pub fn lost_rules(run: &Inspection) -> Vec<Finding> {
     })
 }
 
-/// Reports the tables whose triggers DROP EXTENSION … CASCADE removed, except the logs that
+/// Reports the application's tables that still have a side table or a counter column but none of
+/// the extension's triggers, as after DROP EXTENSION … CASCADE. Omits the logs that
 /// `drop_audit_log()` has ended. The query runs as the owner of `community_state`, which it reads.
-/// The logs are inspected as the caller, because that owner may be unable to read them.
+/// Each log is read as its own owner.
 pub fn lost_triggers() -> Vec<Finding> {
     if !crate::state::has_table("module_object") || !is_state_owner() {
         return Vec::new();

@@ -1,9 +1,9 @@
 //! Health checks and recurring maintenance.
 //!
-//! [`checks`] lists every health check, and [`check`] runs that list: each check as the owner of
-//! the objects that it reads, and with only a brief wait for locks. A check returns a *finding* for
-//! each object, and [`remedy`] gives the findings about one problem the same fixes. `status()`
-//! returns them as rows, `metrics()` as Prometheus text, and `doctor()` as a readable [`report`].
+//! [`checks`] lists every health check, and [`check`] runs that list: each check as the roles that
+//! it declares, and with only a brief wait for locks. A check returns *findings*, each about one
+//! object, and [`remedy`] gives the findings about one problem the same fixes. `status()` returns
+//! them as rows, `metrics()` as Prometheus text, and `doctor()` as a readable [`report`].
 //!
 //! `maintain()` calls the functions in [`maintenance`]. They drive a [`run`], which executes each
 //! [`task`] in one or more transactions and stores its [`progress`]. The tasks include the

@@ -8,9 +8,10 @@ use crate::attachment::guard;
 use crate::pg::context::with_settings;
 use crate::pg::query;
 
-/// Reports the missing or disabled objects of each module. The fix, `install_module()`, would also
-/// restore grants that the owner has revoked. If a grant was revoked, the fix is therefore offered
-/// as a choice for the owner, and not as a repair that is safe to run unchanged.
+/// Reports the missing or disabled objects of each module, such as tables and triggers, but not
+/// indexes or constraints. The fix, `install_module()`, would also restore grants that the owner
+/// has revoked. If a grant was revoked, the fix is therefore offered as a choice for the owner, and
+/// not as a repair that is safe to run unchanged.
 pub fn missing_objects() -> Vec<Finding> {
     let mut findings = sql_check::once(include_str!("queries/rules.sql"));
     for finding in &mut findings {

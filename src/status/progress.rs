@@ -39,8 +39,8 @@ pub fn exists() -> bool {
 /// Inserts a progress row for each new task, and returns the attempts of all stored tasks.
 ///
 /// `is_complete` says that no error kept a task out of `tasks`. The rows of other tasks are then
-/// deleted. A position that `validate_rollups()` stored is kept for a day, because its table may
-/// belong to an owner whose tasks are not listed.
+/// deleted. A row that only `validate_rollups()` has used is kept until it is a day old, because
+/// its table may belong to an owner whose tasks are not listed.
 pub fn list(tasks: Vec<String>, is_complete: bool) -> HashMap<String, Tries> {
     crate::state::create_progress();
     crate::state::update_access();

@@ -25,7 +25,7 @@ use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 
 /// A step's `lock_timeout`. It is reduced to a quarter of the run's remaining time if that is less,
-/// but not below 20 ms.
+/// but not below 20 ms. Backfills set their own timeout, in `run_unless_blocked`.
 const LONGEST_WAIT: Duration = Duration::from_secs(2);
 /// A task's batch size doubles only if its last step took less than a quarter of this time.
 const LONGEST_STEP: Duration = Duration::from_secs(10);

@@ -1,5 +1,5 @@
 //! The health checks `retention_due` and `counter_drift`, which read the application's rows. They
-//! read no large table in full, and check each table separately.
+//! use samples and row limits to read less of a large table, and check each table separately.
 
 use super::sql_check;
 use crate::attachment::finding::Finding;

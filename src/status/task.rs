@@ -64,8 +64,9 @@ pub struct RunIdentity {
 
 const RETENTION_BATCH: i64 = 10_000;
 const AFTER_CATCH_UP: (i32, i32) = (1, 1000);
-/// The daily checks come after the erasures and retention policies of phase 3, so that they do not
-/// report data that the same call is about to erase.
+/// The daily checks are listed after the erasures and retention policies of phase 3, which may
+/// erase data that they would report. They can still run earlier, because `maintain()` first sorts
+/// the tasks by their last start.
 const DAILY_PHASE: (i32, i32) = (4, 0);
 const LAST_PHASE: (i32, i32) = (i32::MAX, 0);
 

@@ -24,7 +24,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use walk::Walk;
 
-/// The fewest rows that a run aims to check. A table of up to this size is verified without slices.
+/// The fewest rows that a run aims to check. Slices are used only if [`Walk::rows`] is larger.
 pub const SLICE: i64 = 5_000;
 const DAY_SECONDS: f64 = 86_400.0;
 

@@ -65,7 +65,8 @@ impl TableSize {
 pub struct Pages {
     parent: Table,
     size: TableSize,
-    /// The estimated row count of the largest table among the parent and its children.
+    /// The estimated row count of the largest table among the parent and its children with the same
+    /// owner.
     rows: i64,
 }
 
@@ -168,7 +169,7 @@ fn between(from: Tid, until: Option<Tid>) -> String {
     )
 }
 
-/// Keeps the planner from reading a whole table or index for a slice.
+/// Discourages the planner from reading a whole table or index for a slice.
 fn with_tid_scans<T>(work: impl FnOnce() -> T) -> T {
     let settings = [(c"enable_seqscan", "off"), (c"cpu_index_tuple_cost", "10")];
     with_settings(&settings, work)

@@ -25,6 +25,8 @@ pub trait Walk {
     /// The start of the next slice. The default is the start of the table.
     type Place: Serialize + DeserializeOwned + Default;
 
+    /// Returns the size of the work: the total length of a log's hash chains, or the estimated rows
+    /// of the largest among a parent table and its children. `limit` counts the same kind of rows.
     fn rows(&self) -> i64;
 
     /// Returns marks at the current end of the table, so that only rows added later count as new.
