@@ -43,6 +43,7 @@ struct MigrationState {
     /// The DDL statements that have started and not ended, by [`DdlEvent::id`]. They can be nested.
     running: HashMap<usize, (DdlCommand, DdlScope)>,
     /// The relations on which the transaction ran RENAME or SET SCHEMA, with their previous names.
+    /// Recording begins with the first statement that affects an attachment.
     former_names: Vec<(Oid, Option<RelationName>)>,
 }
 

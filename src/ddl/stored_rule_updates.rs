@@ -3,7 +3,7 @@
 //!
 //! That table has a copy of each feature's definition, with the previous names of its columns. If a
 //! later transaction adds a column with such a name, and the feature does not cover it, `status()`
-//! reports `rule_lost`.
+//! reports `rule_lost`. Features on temporary tables and on those of modules have no such copy.
 
 use super::scope::DdlScope;
 use crate::attachment::store::Attachment;
@@ -28,9 +28,10 @@ pub fn follow(before: &Attachment, command: &DdlCommand) {
         record_renamed_column(former, &part, command);
         let marked = part.spec.marked_columns();
         for column in former.spec.marked_columns() {
-            // Record the name of a column that had a property, such as being immutable, and was
-            // renamed or dropped. In a swap, `old_id` can lose the property to a new `user_id` but
-            // still exist. Do not record `old_id` then, or `rule_lost` would report that column.
+            // Record a name that `marked_columns` no longer returns, as after renaming a column
+            // with a property such as being immutable. In a swap, `old_id` can lose the property to
+            // a new `user_id` but still exist. Do not record `old_id` then, or `rule_lost` would
+            // report that column.
             if !marked.contains(&column) && part.table.column(column).is_none() {
                 former
                     .rule_key()

@@ -31,8 +31,8 @@ pub struct Watch {
     /// The attachment before the transaction's first DDL on it. Rejecting the migration rolls back
     /// to this state, so errors and hints use its names.
     first: Attachment,
-    /// How broken the attachment already was before the migration, which is rejected only if it
-    /// makes this worse.
+    /// The damage that [`Watch::new_problem`] accepts. Initially, this is how broken the attachment
+    /// already was before the migration.
     tolerated: Damage,
     /// The attachment whose stored names are resolved again after each statement. It is the one
     /// from before the migration, until a create call replaces the triggers.
@@ -213,7 +213,7 @@ impl Watch {
     }
 
     /// Applies a table's new owner or schema to the feature's internal tables, such as
-    /// `audit_log_seal`.
+    /// `audit_log_seal`. Those in a separate schema stay there.
     fn move_side_tables(&self, now: &Attachment) {
         let former = &self.last.table;
         let table = &now.table;
@@ -237,7 +237,7 @@ impl Watch {
     }
 
     /// Records in `unseen` whether the statement replaced, rewrote or retyped a column that the
-    /// feature uses.
+    /// trigger argument requires, such as a rollup's `post_id`.
     fn detect_changed_columns(&mut self, command: &DdlCommand, uses: &UsedObjects) {
         let is_used = |name: &String| match command.targets.first() {
             Some(DdlTarget::Relation(table)) => lookup::column_number(*table, name)
@@ -387,7 +387,7 @@ impl Watch {
         }
     }
 
-    /// Emits a notice for each dropped column that had a property, such as being immutable. A later
+    /// Emits a notice for dropped columns that lose a property, such as being immutable. A later
     /// migration may add a column of that name, which will not have the property.
     pub fn report_dropped_columns(&self) {
         let is_unchanged = |now: Attachment| now.triggers == self.last.triggers;
@@ -402,8 +402,8 @@ impl Watch {
         }
     }
 
-    /// Checks whether a stored column name, such as `post_id`, no longer resolves to its original
-    /// column.
+    /// Checks whether a required column, such as a rollup's `post_id`, was dropped or replaced. A
+    /// rename alone does not count.
     pub fn has_replaced_columns(&self) -> bool {
         self.uses.columns != self.base_uses.columns
     }

@@ -1,5 +1,6 @@
 //! SQL functions that return the caller of a request, from the setting `request.jwt.claims`. A
 //! malformed claim makes the request anonymous. It never raises an error or selects another user.
+//! `is_service` ignores the claims, and checks the caller's database role.
 
 use crate::pg::{catalog, claims, owner_rights};
 use pgrx::prelude::*;

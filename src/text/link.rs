@@ -14,8 +14,8 @@ const PICTURES: [&str; 6] = [
     "image/avif",
 ];
 
-/// Returns true for a script link, such as `javascript:…`, and for a `data:` link that is not a
-/// raster image. Relative links and other schemes, such as `slack:`, give false.
+/// Returns true for a script link, such as `javascript:…`, and for a `data:` link whose media type
+/// is not in [`PICTURES`]. Relative links and other schemes, such as `slack:`, give false.
 pub fn runs_code(link: &str) -> bool {
     let Some((scheme, rest)) = link
         .split_once(':')

@@ -41,8 +41,8 @@ const TRUNK_PREFIXES: &[(&str, &str, usize)] = &[
 ];
 
 /// Returns an international number as `+` and digits, a short code (up to 8 digits) as digits, and
-/// an SMS sender id such as `MyBank` trimmed. Returns `None` for more than 8 digits without a
-/// leading `+` or `00`, for `+14155550100 ext. 4`, and for `4.474E+11`.
+/// a text with letters, such as the SMS sender id `MyBank`, trimmed. Returns `None` for more than 8
+/// digits without letters or a leading `+` or `00`, for `+14155550100 ext. 4`, and for `4.474E+11`.
 pub fn clean(text: &str) -> Option<String> {
     let written = code(text);
     let written = without_scheme(&written, "tel:");

@@ -71,8 +71,9 @@ fn tokens(text: &str) -> String {
     tokens
 }
 
-/// Returns the space-separated tokens of a document. Stops where its distinct tokens would need
-/// more than `bytes` in a `tsvector`, so the remainder of a huge document is not searchable.
+/// Returns the space-separated tokens of a document. Stops after [`DOCUMENT_CHARACTERS`], or where
+/// its distinct tokens would need more than `bytes` in a `tsvector`, so the remainder of a huge
+/// document is not searchable.
 pub fn document(text: &str, bytes: usize) -> String {
     // The estimated bytes that a `tsvector` adds to each token, for padding, a count and a
     // position.

@@ -140,8 +140,8 @@ pub fn remove(table: pg_sys::Oid) -> bool {
 struct Pair {
     table: pg_sys::Oid,
     order: ColumnOrder,
-    /// True if a CHECK rejects a row such as (1, 1). The trigger then leaves the error to that
-    /// constraint, whose name clients may rely on.
+    /// True if a CHECK appears to reject a row such as (1, 1). The trigger then leaves the error to
+    /// that constraint, whose name clients may rely on.
     has_check: bool,
 }
 

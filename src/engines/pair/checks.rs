@@ -66,7 +66,7 @@ fn warn_of_missing_key(check: &mut ProblemCollector, low: &TableColumn, high: &T
     }
 }
 
-/// Reports a NOT NULL that makes ON DELETE SET NULL fail.
+/// Reports a NOT NULL that makes ON DELETE SET NULL fail, unless the column has a default.
 fn warn_of_blocked_set_null(check: &mut ProblemCollector, column: &TableColumn) {
     let mut keys = constraints::foreign_keys(check.table.oid).into_iter();
     if column.not_null

@@ -240,7 +240,7 @@ struct ChoiceStatements {
     delete: Statement,
     delete_empty_pairs: Statement,
     /// Finds new rows in which people say yes to themselves, so that we can reject them. `None` if
-    /// a CHECK on the matches table already does.
+    /// a CHECK on the matches table appears to do that already.
     self_choices: Option<Statement>,
     name: String,
 }

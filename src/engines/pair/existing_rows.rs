@@ -12,8 +12,8 @@ use crate::pg::query::{self, Snapshot};
 use pgrx::PgLogLevel;
 
 /// Raises an error for a row such as (1, 1), or for (1, 2) beside (2, 1) if swapping would violate
-/// a unique key. Otherwise warns of rows that will be swapped or become duplicates. Must run as the
-/// table's owner.
+/// a unique key on both id columns that is neither partial nor deferrable. Otherwise warns of rows
+/// that will be swapped or become duplicates. Must run as the table's owner.
 pub fn inspect(table: &Table, pair: &CanonicalPair, less: &str) {
     if is_ordered(table, &pair.low, &pair.high) {
         return;

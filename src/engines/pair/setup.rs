@@ -42,9 +42,9 @@ pub fn altering_tables<T>(
         })
 }
 
-/// Runs `work` under a search path on which the application's INSERT triggers on `matches` can find
-/// their tables by unqualified names. `None` keeps the current path: either `work` inserts no
-/// match, or the table is missing and the INSERT itself reports that.
+/// Runs `work` under the search path that [`trigger_path`] derives for the application's INSERT
+/// triggers on `matches`, which may use unqualified names. `None` keeps the current path: either
+/// `work` inserts no match, or the table is missing and the INSERT itself reports that.
 pub fn writing_matches<T>(matches: Option<pg_sys::Oid>, work: impl FnOnce() -> T) -> T {
     match matches {
         Some(table) => trigger_path::writing(table, TableWrite::Insert, work),

@@ -1,6 +1,6 @@
 //! Validates the JSON documents of the linkup module, by parsing them with serde.
 //!
-//! Objects may have unknown keys, and optional keys may be null. The flattened field `_object`
+//! Objects may have unknown keys, and `Option` fields may be null. The flattened field `_object`
 //! makes serde reject an array in place of an object.
 //!
 //! A fingerprint describes a user's personality by named factors, as in

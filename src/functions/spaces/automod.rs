@@ -1,7 +1,8 @@
 //! Parses and applies the automatic moderation rules of a space (a community in the spaces module).
 //!
 //! A rule has a type and a JSON config, such as `rate_limit` with `{"count": 5, "seconds": 60}`. A
-//! new post, answer or comment that breaks a rule is rejected or held for review.
+//! new post, answer or comment that breaks a rule is rejected or held for review, unless its author
+//! has a higher role in the space than `member`.
 
 use crate::text::json::{checked, parse};
 use crate::text::{fold, link, words};
@@ -31,9 +32,9 @@ impl Action {
 #[derive(Debug, PartialEq)]
 enum AutomodKind {
     /// Broken if the author has already written at least this many texts within the config's
-    /// `seconds`.
+    /// `seconds`. Only texts in this space and of the rule's content types count.
     RateLimit(u32),
-    /// Broken while the author has fewer than this many published texts.
+    /// Broken while the author has fewer than this many published texts in this space.
     FirstPost(u32),
     BannedDomain(Vec<Domain>),
     TrustScore(f64),

@@ -24,7 +24,7 @@ const LAYOUTS: [&[usize]; 12] = [
 
 /// Returns true if one group of digits, or several with only spaces and hyphens between them, form
 /// a card number. Groups are never split, so a card number inside 20 unbroken digits does not
-/// match.
+/// match. Neither do UUIDs, hashes, and ungrouped numbers that look like dates or timestamps.
 pub fn contains_card_number(text: &str) -> bool {
     let text = without_hashes(&without_uuids(&clean::code(text)));
     let is_separator = |c: char| c.is_whitespace() || c == '-';

@@ -84,7 +84,8 @@ pub fn encoded(tokens: &[Token], address: &[Token]) -> Vec<Range<usize>> {
 /// Returns the digit strings under which a phone number may appear. For `+44 7400 123456`, they
 /// include `447400123456`, `07400123456` and `00447400123456`. The country code's length is
 /// unknown, so 0 to 3 digits are tried. Returns `None` for other contacts, such as an email
-/// address.
+/// address. A numeric id of up to 15 digits counts as a phone number. With fewer than 7 digits, a
+/// number has no spellings, and is not redacted.
 pub fn spellings(number: &[Token]) -> Option<Vec<String>> {
     let digits = joined(number).replace(['+', '(', ')', '.', '/', '-'], "");
     if digits.len() > LONGEST_NUMBER || !digits.bytes().all(|byte| byte.is_ascii_digit()) {

@@ -1,5 +1,5 @@
 //! Removes a person's names, email addresses, phone numbers and ids from strings and JSON
-//! documents. Everything else is unchanged.
+//! documents.
 //!
 //! [`mod@tokens`] splits a text into words and symbols. [`names`] and [`contacts`] find runs of
 //! tokens that identify the person, and [`Redactor`] replaces each run with a mark: a text that the
@@ -23,8 +23,8 @@ const LONGEST_IDENTIFIER: usize = 254;
 /// person's known email addresses are replaced, or all of them.
 #[derive(Clone, Copy, PartialEq)]
 pub enum TextKind {
-    /// The person is the only author. Besides the given names and contacts, every email address and
-    /// international phone number is replaced.
+    /// The person is the only author. Besides the given names and contacts, whatever is recognized
+    /// as an email address or international phone number is replaced.
     Own,
     /// Other people may have written some of it, so only the given names and contacts are replaced.
     /// A one-word name must match in case and accents.

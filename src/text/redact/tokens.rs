@@ -61,8 +61,8 @@ pub fn tokens(text: &str) -> Vec<Token> {
     tokens
 }
 
-/// Removes case and accents, and converts dashes and Arabic, Persian and Devanagari digits to
-/// ASCII.
+/// Removes case and accents, and converts hyphens, en dashes, minus signs and Arabic, Persian and
+/// Devanagari digits to ASCII.
 fn comparable(text: &str) -> String {
     let plain = |character: char| match character {
         '\u{2010}'..='\u{2013}' | '\u{2212}' => '-',
