@@ -43,8 +43,8 @@ fn parse(value: &str) -> Option<Access> {
         .find(|access| value.eq_ignore_ascii_case(access.name()))
 }
 
-/// Returns the name of a table that a module has created or adopted. Returns `None` for other
-/// tables, and if the current user lacks the privileges of the modules' owner.
+/// Returns the name of a table that a module has created or adopted in its main schema. Returns
+/// `None` for other tables, and if the current user lacks the privileges of the modules' owner.
 fn module_table(table: Oid) -> Option<RelationName> {
     let name = RelationName::of(table)?;
     if !crate::state::has_table("module_run") || !is_state_owner() {
@@ -149,8 +149,8 @@ pub struct AdoptionFindings {
     pub triggers: Vec<Finding>,
 }
 
-/// Warns of columns that the application has added to a table which a module created, if app roles
-/// can read or write them and `module_access` is not `on`.
+/// Warns of columns that the application has added to a table which a module created, if the module
+/// exposes them to app roles and `module_access` is not `on`.
 fn added_columns() -> Vec<Finding> {
     let tables: Vec<(RelationName, Vec<String>)> =
         query::rows(include_str!("adoption/added_columns.sql"), &[], |row| {

@@ -34,14 +34,14 @@ pub fn is_before_0_5_0() -> bool {
 }
 
 /// Since 0.5.0, a new column of an audited or exported table is reported if it looks like a
-/// password or token. This marks the existing columns as accepted, so that they are not reported.
-/// It also warns of personal data whose default export or erasure changed in 0.5.0.
+/// password or token. This accepts the existing columns that the name lists of 0.6.0 match. It also
+/// warns of personal data whose default export or erasure changed in 0.5.0.
 pub fn migrate_to_0_5_0() {
     secrets::accept_existing(&engines::all());
     engines::person::compat::warn_of_new_defaults();
 }
 
-/// Checks whether the schema can be upgraded without scanning a large table. One from before 0.3.0
+/// Checks whether the schema's upgrade can postpone scans of large tables. One from before 0.3.0
 /// cannot, because that release's migration steps read whole tables.
 pub fn can_avoid_scans(schema: &str) -> bool {
     registry::installed(schema)
@@ -55,7 +55,8 @@ pub fn is_older_than(schema: &str, release: &str) -> bool {
 }
 
 /// Expires tenancy's open invitations to a role such as `superadmin`, which any organization's
-/// admin could send before 0.9.0. Call it before the registry records the new release.
+/// admin could send before 0.9.0. Those without `invited_by` stay valid. Call it before the
+/// registry records the new release.
 ///
 /// This is not an SQL file in `sql/tenancy/migrations/`, whose tables are locked against all
 /// requests, nor in `catch_up/`, which would leave the invitations valid after the upgrade.

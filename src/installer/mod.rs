@@ -37,10 +37,11 @@
 //!
 //! # Locks
 //!
-//! - A trial references a copy of `auth.users` ([`topics::auth_users_copy`]), so it blocks no
-//!   sign-in.
+//! - A trial references a copy of `auth.users` ([`topics::auth_users_copy`]), so as not to block
+//!   sign-ins. It still locks the real table if it has to create the trigger `audit_erase_person`.
 //! - An upgrade plans all modules and acquires their locks before it changes any
-//!   ([`upgrading::locks`]). Its waits share one `lock_timeout` ([`upgrading::lock_budget`]).
+//!   ([`upgrading::locks`]), except for [`upgrading::last_indexes`]. These waits share one
+//!   `lock_timeout` ([`upgrading::lock_budget`]).
 
 pub mod adopted;
 mod adoption;

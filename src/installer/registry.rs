@@ -162,6 +162,7 @@ pub enum ObjectOrigin {
     /// the objects that it replaced. Also stores each table's option `module_access`.
     Before,
     /// The texts of the module's COMMENT statements, to distinguish them from the application's.
+    /// For an object without such a statement, the application's comment may be listed.
     Comment,
 }
 

@@ -22,9 +22,9 @@ const STRANGER: &str = "ffffffff-ffff-0fff-ffff-fffffffffffe";
 /// a whole table.
 const SAMPLED_ROWS: usize = 1000;
 
-/// Returns a message if a guest or a new account can read `profiles.email` of other people, and
-/// `None` otherwise or for any other table. `grantee` is a role that is about to get SELECT on the
-/// whole table, and is checked as if it had that grant.
+/// Returns a message if a guest or a new account can read `profiles.email` in a sample of the rows,
+/// and `None` otherwise or for any other table. `grantee` is a role that is about to get SELECT on
+/// the whole table, and is checked as if it had that grant.
 pub fn leak(module: &Module, usage: TableUsage, grantee: Option<&str>) -> Option<String> {
     if (module.name, usage.table) != (MODULE, TABLE) {
         return None;

@@ -334,8 +334,9 @@ impl AdoptionState {
     }
 }
 
-/// Raises an error if the current role cannot create objects in `schema`, or if another role that
-/// is no superuser can. That role's functions and operators could run with our privileges.
+/// Raises an error if the current role cannot create objects in `schema` or `<schema>_private`, or
+/// if another role can, apart from superusers and `pg_database_owner`. That role's functions and
+/// operators could run with our privileges.
 pub fn require_own_schema(schema: &str) {
     let refused = query::values::<String>("SELECT format(CASE WHEN can_create THEN 'role %2$I can create objects in schema %1$I'
                             ELSE 'role %3$I cannot create objects in schema %1$I' END, n.nspname, r.rolname, current_user)

@@ -38,8 +38,9 @@ struct SchemaObject {
 }
 
 impl SchemaObject {
-    /// Checks whether this object occupies the name of the module's object `key`. An object of the
-    /// same kind, such as a table for a table, is no clash, because the module can use it.
+    /// Checks whether this object occupies the name of the module's object `key`. A table for a
+    /// table, or an index for an index on the same table, is no clash, because the module can use
+    /// it.
     fn is_in_place_of(&self, key: &FactKey, definition: &str, found: &SchemaDescription) -> bool {
         let what = self.what.as_str();
         let keys = ["PRIMARY KEY", "UNIQUE", "EXCLUDE"];
@@ -119,8 +120,9 @@ pub fn all(
 }
 
 /// Reports an existing table that has the name of an internal table, such as `audit_logs_seal` of
-/// the audit log `audit_logs`, but not its columns and primary key. `create_audit_log()` and
-/// similar calls reuse an existing internal table, but do not add what it lacks.
+/// the audit log `audit_logs`, but lacks its identifying columns or a primary key.
+/// `create_audit_log()` and similar calls reuse an existing internal table, but do not add what it
+/// lacks.
 fn unfit_side_table(
     table: &FactKey,
     expected: &SchemaDescription,

@@ -123,7 +123,8 @@ fn is_of_another_role(schema: &str, table: &FactKey) -> bool {
 }
 
 /// Reports the rules in `new` that existing rows violate. It only reads, and skips a rule that
-/// cannot be evaluated yet, such as a CHECK that calls a function of the module.
+/// cannot be evaluated yet, such as a CHECK that calls a function of the module, or a rule on a
+/// column that the installation rewrites.
 pub fn in_rows(
     schema: &str,
     expected: &SchemaDescription,

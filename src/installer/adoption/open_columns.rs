@@ -9,7 +9,8 @@ use crate::pg::catalog::{self, quote_qualified};
 use crate::pg::query;
 
 /// Returns a message that says which app roles can read or write the columns `own`, whose names are
-/// quoted. Returns `None` if they reach none of them.
+/// quoted. Returns `None` if they reach none of them, or if the module gives them no access to the
+/// table.
 pub fn describe(usage: TableUsage, own: &[String]) -> Option<String> {
     let openings = usage.basic_openings();
     if own.is_empty() || openings.is_empty() {

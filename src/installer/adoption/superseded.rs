@@ -92,8 +92,8 @@ pub fn announce(module: &str, dropped: &SchemaDescription, before: &SchemaDescri
     }
 }
 
-/// Gives a closed table its policies back, unless the application has written another read policy
-/// since.
+/// Gives a closed table its policies back, unless the application has written another permissive
+/// read policy for PUBLIC, `anon` or `authenticated` since.
 pub fn restore_on_closed_table(schema: &str, before: &SchemaDescription) {
     let facts: Vec<_> = before
         .of_kind(ObjectKind::Superseded)

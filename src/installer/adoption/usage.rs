@@ -23,8 +23,8 @@ const RECORDING: &str = "audit_record";
 /// log. The trigger's argument contains that table's name.
 const INSERTING: [&str; 3] = [RECORDING, "maintain_mutual_choice", "retention_policy"];
 
-/// The modules' trigger functions that copy every column of a row, each with the log table that
-/// receives the copies.
+/// The modules' trigger functions that copy a row's values, including the application's own
+/// columns, each with the log table that receives the copies.
 const COPYING: [(&str, &str); 3] = [
     ("log_admin_change", "admin_audit_log"),
     ("record_profile_change", "profile_events"),
@@ -156,8 +156,8 @@ impl<'a> TableUsage<'a> {
     }
 
     /// Returns the openings: the app roles' policies and grants on the table, their policies on the
-    /// logs that copy its rows, and EXECUTE on the functions that expose its rows or that `writers`
-    /// lists.
+    /// logs that copy its rows, and EXECUTE on the SECURITY DEFINER functions that return its row
+    /// type and on the functions that [`READING`] or `writers` lists.
     fn openings_with(self, writers: Option<&Writers>) -> Vec<&'a FactKey> {
         let logs = self.logs();
         let functions = self
@@ -218,9 +218,9 @@ impl<'a> TableUsage<'a> {
             .collect()
     }
 
-    /// Returns the functions and views that use this table with the caller's privileges, and the
-    /// other tables whose policies query it. While it is closed, they depend on the application's
-    /// own grants.
+    /// Returns the views and the app roles' functions that use this table with the caller's
+    /// privileges, and the other tables whose policies query it. While it is closed, they depend on
+    /// the application's own grants.
     pub fn dependents(self) -> BTreeSet<&'a str> {
         let grants = self.definition.of_kind(ObjectKind::FunctionGrant);
         let grants = grants.filter(|(key, _)| Grant::decode(&key.name).is_for_app_role());

@@ -73,7 +73,7 @@ pub struct ModuleChange {
     pub obsolete: Vec<(FactKey, String)>,
     /// The missing or different objects, which are to be created or replaced.
     pub repairs: Vec<FactKey>,
-    /// The statements of the module's SQL files, without those that have nothing to do.
+    /// The statements of the module's SQL files, without those that are known to be unnecessary.
     pub script: Script,
     comments: Comments,
     /// The definition to store in `community_state`. `None` if the stored one is the same.

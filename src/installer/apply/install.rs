@@ -166,7 +166,8 @@ pub fn install_parts(module: &'static Module, schema: &str, parts: usize) {
 }
 
 /// Returns the definition of the first `parts` parts. Runs a trial installation unless the schema
-/// still matches a complete recorded definition.
+/// still matches a complete definition, recorded by this release on this major version of
+/// PostgreSQL.
 pub fn expected_definition(
     module: &'static Module,
     schema: &str,

@@ -147,7 +147,8 @@ fn is_there_by_another_name(key: &FactKey, definition: &str, actual: &SchemaDesc
 }
 
 /// Returns the additions that can bypass the module's protections: a rewrite rule on one of its
-/// tables, which can redirect writes, and a grant on the schema `<schema>_private`.
+/// tables, which can redirect writes, and a grant on the schema `<schema>_private` to PUBLIC,
+/// `anon`, `authenticated` or `service_role`.
 fn extras(expected: &SchemaDescription, actual: &SchemaDescription) -> Vec<Difference> {
     let wanted = expected.index();
     let tables: HashSet<&str> = expected

@@ -10,7 +10,7 @@ use crate::attachment::trigger_text::TriggerText;
 use crate::engines::rollup::spec::{CHILD, Children, PARENT, Rollup, Rollups};
 
 /// Checks whether the trigger `found` equals `wanted`, apart from additional counters or child
-/// tables in its list.
+/// tables in its list. A parent's flag `protect` is not compared.
 pub fn extends(found: &str, wanted: &str) -> bool {
     let both = TriggerText::parse(found).zip(TriggerText::parse(wanted));
     let Some((found, wanted)) = both.filter(|(found, wanted)| found.head == wanted.head) else {

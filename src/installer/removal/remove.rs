@@ -1,10 +1,10 @@
 //! Removes a module or its last part, with or without the data. A module can have *parts*, each of
 //! which needs the preceding ones: `spaces`, `content` and `commerce` in the module `spaces`.
 //!
-//! Only the module's objects are dropped. Tables and views are dropped without CASCADE, so
-//! PostgreSQL raises an error that lists the application's objects which depend on them. An
-//! *adopted* table is one that the application had before the module was installed. It is never
-//! dropped, and only loses what the module added to it.
+//! The module's tables and views are dropped without CASCADE, so PostgreSQL raises an error if, for
+//! example, a view of the application depends on them. An *adopted* table is one that the
+//! application had before the module was installed. It is never dropped, and only loses what the
+//! module added to it.
 
 use super::kept_tables;
 use crate::installer::adoption::{adopt, dangers, superseded};
@@ -124,8 +124,9 @@ pub fn remove(schema: &str, drop_data: bool, part: Option<&str>) {
 }
 
 /// Drops the triggers, policies, views and functions in `own`, and with `drop_data` also its tables
-/// and enum types. An adopted table loses what the module added, and keeps what it had before.
-/// `stays` is the definition of the parts that remain installed.
+/// and enum types. A function or type stays if another object depends on it. An adopted table loses
+/// what the module added, but ordinary columns only with `drop_data`. `stays` is the definition of
+/// the parts that remain installed.
 fn drop_objects(schema: &str, own: &SchemaDescription, stays: &SchemaDescription, drop_data: bool) {
     let found = describe(schema);
     let before = objects(schema, ObjectOrigin::Before);

@@ -1,5 +1,5 @@
-//! Runs the statements of a module's SQL files in a schema. Then adds what every table of a module
-//! has: row-level security and, outside `<schema>_private`, full access for `service_role`, the
+//! Runs the statements of a module's SQL files in a schema. Then adds to the table of each CREATE
+//! TABLE: row-level security and, outside `<schema>_private`, full access for `service_role`, the
 //! grants that its policies need and a trigger for `updated_at` if it has that column. These are
 //! the *table rules*.
 

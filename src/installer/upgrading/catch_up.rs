@@ -53,7 +53,8 @@ pub fn pending(schema: &str) -> Vec<String> {
 }
 
 /// Runs one batch of the first step. Returns false if the queue is empty. A batch that was rolled
-/// back because it waited too long for a lock returns true, so that the caller tries again.
+/// back because it waited too long for a lock returns true, so that the caller tries again. That
+/// timeout is an error if the caller cannot commit, or after a minute of retries.
 pub fn run_batch() -> bool {
     run_unless_blocked("catch_up", first_batch).unwrap_or(true)
 }

@@ -1,5 +1,6 @@
-//! Builds the new indexes of small tables at the very end of an upgrade, if nothing else in it
-//! blocks the application. Writers then wait only for the indexes, and not for the whole upgrade.
+//! Builds new non-unique indexes of small tables at the very end of `upgrade_modules()`, if nothing
+//! else in it blocks the application. Writers then wait only for the indexes, and not for the whole
+//! upgrade.
 
 use super::locks::Locks;
 use crate::installer::apply::change::ModuleChange;

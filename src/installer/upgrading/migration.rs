@@ -31,7 +31,8 @@ use crate::state::module_run::{ModuleRun, RunKind, has_migration_failed};
 use crate::{error, sql_files};
 use pgrx::pg_sys::{LOCKMODE, Oid};
 
-/// Runs the features' steps on all tables whose owner's privileges the current user has.
+/// Runs the features' steps on all tables whose owner's privileges the current user has, if that
+/// owner has been granted the use of the extension.
 pub fn migrate_engines() {
     // Record each audit log's column names and types in its hash chain. A step would run as the
     // log's owner, who may lack EXECUTE on this newer function, so call it as the current user.

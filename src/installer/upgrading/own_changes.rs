@@ -4,9 +4,8 @@
 //! `community_state` has each object's definition as the previous release recorded it. An object
 //! that differs from it was changed by the owner, and is *kept*: if the owner dropped the policy
 //! `community_posts_insert_own`, it stays dropped. If the release changes the same object, a
-//! warning reports it. The release then replaces functions, views, constraints, columns and enum
-//! types, which its other code needs. Grants, policies, defaults and triggers remain the owner's
-//! choice.
+//! warning reports it. The release then replaces altered functions, views and constraints, which
+//! its other code needs. Grants, policies, defaults and triggers remain the owner's choice.
 //!
 //! A *create call*, such as `protect_columns()`, configures a feature on a table by creating
 //! triggers.

@@ -27,15 +27,15 @@ WHERE (relkind = 'p' OR relkind = 'r' AND pg_relation_size(oid) > 256 * 1024)";
 #[derive(Default)]
 pub struct ChangeScope {
     pub is_upgrade: bool,
-    /// True if large tables must not be scanned, which applies to every upgrade from 0.3.0 or
-    /// later.
+    /// True if scans of large tables are postponed where possible, as in every upgrade from 0.3.0
+    /// or later. A unique index or a NOT NULL is still added at once.
     pub avoids_scans: bool,
     pub own: OwnChanges,
     /// New indexes on large tables, which the upgrade skips and `status()` recommends.
     unbuilt: HashSet<FactKey>,
     /// New indexes on small tables, which are built only after all modules have been upgraded.
     pub built_last: Vec<FactKey>,
-    /// New or changed constraints of large tables, which `catch_up` validates.
+    /// New or changed CHECKs and foreign keys of large tables, which `catch_up` validates.
     unvalidated: Vec<FactKey>,
 }
 
@@ -48,8 +48,8 @@ impl ChangeScope {
         }
     }
 
-    /// Finds the indexes and constraints whose creation would scan a large table, and marks them to
-    /// be skipped or added as NOT VALID.
+    /// Finds the CHECKs, foreign keys and new non-unique indexes whose creation would scan a large
+    /// table, and marks them to be skipped or added as NOT VALID.
     pub fn postpone_scans(
         &mut self,
         schema: &str,

@@ -40,7 +40,7 @@ pub struct Upgrade {
 }
 
 impl Upgrade {
-    /// Plans the upgrade without acquiring a lock that blocks the application's reads or writes.
+    /// Plans the upgrade without keeping a lock that blocks the application's reads or writes.
     pub fn plan(schema: &str) -> Upgrade {
         registry::lock(schema);
         let module = registry::require(schema).module;
