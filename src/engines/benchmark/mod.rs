@@ -4,7 +4,8 @@
 //! People enter the statistics in blocks. A block's members never change. They are at least k
 //! people who were in no published statistic during the last 30 days. Every published count and
 //! average is a sum over whole blocks. So no linear combination of those that were readable within
-//! 30 days describes fewer than k people. `docs/details/benchmark-privacy.md` has the proof.
+//! 30 days describes fewer than k people. `docs/details/benchmark-privacy.md` has the proof. In a
+//! benchmark with [`series`], such as survey questions, this applies to each series separately.
 //!
 //! # The phases of a continuous benchmark
 //!
@@ -42,8 +43,8 @@
 //! - A refresh locks the one row of `<name>_benchmark`. A second refresh returns at once.
 //! - The application's writers only insert into `<name>_queue` and `<name>_withdrawn`, so they
 //!   never wait for a refresh.
-//! - `create_benchmark()` locks the application's tables and the view before the benchmark's
-//!   tables, as writers and readers do.
+//! - `create_benchmark()` locks the watched tables, the views and `<name>_benchmark` before it
+//!   changes any of them.
 
 use crate::error::required;
 use crate::pg::arguments::{Document, Regclass, Texts};
@@ -341,7 +342,7 @@ fn benchmark_accuracy(
 }
 
 /// The trigger on a benchmark's watched tables. Queues the person whose row changed for the next
-/// refresh, and hides the person's block after a withdrawal, a deletion or a change of group.
+/// refresh, and can hide the person's block after a withdrawal, a deletion or a change of group.
 #[pg_trigger]
 fn benchmark_changed<'a>(
     trigger: &'a PgTrigger<'a>,

@@ -30,7 +30,7 @@ pub struct Benchmark {
 }
 
 /// What a watched table stores about a person: the consent, a dimension such as the city, or
-/// neither (`Value`).
+/// neither (`Value`). A table behind a consent view is never `Consent`.
 #[derive(Clone, Copy, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Holds {

@@ -125,7 +125,8 @@ fn distorting_blocks(
 
 /// Checks whether the standard deviation of all values of a series, such as a survey question, is
 /// less than one rounding step, as for birth years that are all rounded to 2000. Unpublished series
-/// count too, because equal rounded values may be the reason why they are hidden.
+/// count too, because equal rounded values may be the reason why they are hidden. False for values
+/// that are fewer than k, are exactly equal, or span 100 steps.
 fn is_too_coarse(benchmark: &PublishedBenchmark, truths: &Truths) -> bool {
     let step = |values: &Histogram| benchmark.rules.step.unwrap_or(values.two_digit_step());
     // In a large benchmark, `truths` may have rounded values. If their standard deviation exceeds

@@ -5,7 +5,7 @@
 //! *total*, the average over all groups, has a stricter limit than a group, and [`totals`] also
 //! finds the cause of a wrong one. [`flaws`] finds the problems that these tolerances miss, such as
 //! coarse rounding. Warnings reach logs and monitoring, so they contain no value, group or number
-//! of people.
+//! of people, unless they quote an error of the source query.
 
 mod flaws;
 mod tolerance;
@@ -51,7 +51,8 @@ pub struct GroupAccuracy {
 #[derive(Default)]
 pub struct Accuracy {
     pub groups: Vec<GroupAccuracy>,
-    /// The main cause, such as outdated values, for each total that is wrong or missing.
+    /// The main cause, such as outdated values, for each total that is wrong, or is missing while k
+    /// values are outside the range.
     causes: Vec<ErrorCause>,
     flaws: Vec<Flaw>,
 }
@@ -65,8 +66,9 @@ impl Accuracy {
     }
 }
 
-/// Raises a WARNING for each cause of a wrong total and for each flaw, after a full refresh. The
-/// messages use the name `shown`, which differs from `name` for a dry run's temporary benchmark.
+/// Raises a WARNING for each cause of a wrong total and for each flaw, after the full refresh of
+/// `refresh_benchmark()` or `benchmark_table()`. The messages use the name `shown`, which differs
+/// from `name` for a dry run's temporary benchmark.
 pub fn warn(name: &BenchmarkName, shown: &BenchmarkName) {
     let Accuracy { causes, flaws, .. } = Accuracy::of(name, TruthSource::LastRefresh);
     for cause in causes.iter().collect::<BTreeSet<_>>() {

@@ -26,9 +26,9 @@ pub fn relative_error(average: f64, truth: &Truth, rules: Rules) -> f64 {
     error(&latest).min(error(&without_absurd(&latest, &truth.outside, rules)))
 }
 
-/// Checks whether a group's published average is off by more than five steps, or 15 % without a
-/// range, both with and without extreme outliers. The limit doubles below 100 people. Rounding,
-/// excluded people and outdated values usually explain smaller differences.
+/// Checks whether a group's published average is off by more than five steps. Without a range, it
+/// must be off by 15 %, both with and without extreme outliers. The limit doubles below 100 people.
+/// Rounding, excluded people and outdated values usually explain smaller differences.
 pub fn exceeds_group_tolerance(average: f64, values: &Histogram, rules: Rules) -> bool {
     let differs = |values: &Histogram| {
         let of_large_group = match rules.step {

@@ -170,7 +170,8 @@ pub fn apply_verdicts(name: &BenchmarkName, wrong: &mut WrongTotals) {
 }
 
 /// Computes and stores the verdicts at the end of a full refresh. An error, as from a source that
-/// fails for a row outside the range, becomes a warning and does not stop the refresh.
+/// fails for a row outside the range, becomes a warning and does not stop the refresh. A
+/// cancellation, lock timeout or deadlock does.
 pub fn store_verdicts(name: &BenchmarkName, outside: OutsideRange) {
     let found = attempt_unless_locked(|| {
         PublishedBenchmark::open(name, |benchmark| verdicts(benchmark, outside))

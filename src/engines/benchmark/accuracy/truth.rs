@@ -39,7 +39,7 @@ const EXACT_BY_SERIES: &str = "
 SELECT ARRAY[dimensions[<series>]], value, count(*) FROM <people> GROUP BY dimensions[<series>], 2";
 
 /// For a benchmark with more people, [`at_last_refresh`] uses the rounded values of the published
-/// histograms instead of reading all of `<name>_people`.
+/// histograms instead of reading all of `<name>_people`. A person counts once per series.
 const MOST_EXACT_PEOPLE: i64 = 20_000;
 
 /// The memory for one distinct value of a group, including the copies that a comparison makes.
@@ -111,7 +111,8 @@ pub fn at_last_refresh(benchmark: &PublishedBenchmark) -> Truths {
 }
 
 /// Reads the source, and adds to `truths` the people whose latest value is outside the range. Their
-/// earlier value within the range, if any, is marked as superseded.
+/// earlier value within the range, if any, is marked as superseded. Values beyond ±1e30 are
+/// ignored.
 pub fn with_outside(benchmark: &PublishedBenchmark, mut truths: Truths) -> Truths {
     let name = &benchmark.name;
     if benchmark.rules.step.is_none() {

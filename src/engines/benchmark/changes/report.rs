@@ -34,8 +34,8 @@ enum CachedTrigger {
 /// Queues or hides people in one benchmark when their rows in one watched table change.
 struct Reporter {
     benchmark: BenchmarkName,
-    /// The watched table, and the relations that the prepared statements use. A change to the
-    /// definition of one of them invalidates this cache entry.
+    /// The watched table, `<name>_withdrawn`, and `<name>_source` with the relations that it reads.
+    /// A change to the definition of one of them invalidates this cache entry.
     relations: Vec<pg_sys::Oid>,
     id_type: IdType,
     owner: pg_sys::Oid,

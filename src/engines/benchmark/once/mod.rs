@@ -214,7 +214,8 @@ impl Publication {
 }
 
 /// Checks whether the values of a series differ, but their standard deviation is less than the
-/// rounding step of the quantiles, as for birth years that are all rounded to 2000.
+/// rounding step of the quantiles, as for birth years that are all rounded to 2000. False if they
+/// are fewer than k, or span 100 steps.
 fn is_too_coarse(people: &[Respondent], rules: Rules) -> bool {
     limited::require_free_memory(WORKING_BYTES * people.len());
     let values = Histogram::new(people.iter().map(|person| (person.value, 1)).collect());

@@ -3,11 +3,11 @@
 //! the average of the other 3.
 //!
 //! Sizes decide first. A group is a *candidate* if every *cell*, the people who are in exactly the
-//! same candidates, keeps k people. Values decide second. A candidate is published if every
+//! same candidates, keeps k people. Values decide second. A candidate is published only if every
 //! *block*, the people who are in exactly the same published groups, stays *fit*: its rounded
 //! values (*buckets*) are not nearly all equal, and, without `minimum` and `maximum`, no one or two
 //! values dominate its sum. So swapping values within a cell changes nothing, not even which groups
-//! are hidden.
+//! are hidden. Equal buckets are fit if most of the series has them, or `unanimous` is `show`.
 //!
 //! A decision reads only the group's own members. The remainder of a cell or a block is computed by
 //! subtraction.

@@ -53,7 +53,8 @@ impl Blocks<'_> {
     }
 
     /// Checks whether a block with these values is safe to publish. It is not if nearly all share
-    /// an unusual bucket, or if the benchmark has no range and one or two values dominate the sum.
+    /// an unusual bucket while the option `unanimous` is `hide`, or if the benchmark has no range
+    /// and one or two values dominate the sum.
     pub fn is_fit(&self, series: &Series, values: &[BucketedValue]) -> bool {
         (self.is_bounded || distribution::is_balanced(values.iter().map(|value| value.exact)))
             && !self.are_too_equal(series, values)

@@ -155,8 +155,9 @@ impl Refresh<'_> {
         }
     }
 
-    /// Counts the people of each series, because a series that doubles is regrouped early. Returns
-    /// an empty map if this refresh regroups anyway, or if the tables are too old for regrouping.
+    /// Counts the people of each series, because a series that doubles within one refresh is
+    /// regrouped early. Returns an empty map if this refresh regroups anyway, or if the tables are
+    /// too old for regrouping.
     fn sizes(&self) -> BTreeMap<Series, i64> {
         if self.is_monthly || self.name.layout() < Layout::V0_4 {
             return BTreeMap::new();

@@ -1,11 +1,12 @@
-//! Keeps published values near the current ones: renews outdated blocks, and suppresses those that
+//! Keeps published values near the current ones: renews outdated blocks, and suppresses some that
 //! cannot be renewed.
 //!
 //! A *block* is a fixed set of at least k people who are published and suppressed together. A
 //! block's *label* is the dimension values that its members share, such as `{Oslo,NULL}` for Oslo
 //! and any job. A *bucket* is a rounded value. A block is *outdated* if a member's `bucket` in
 //! `<name>_people` differs from the published one, `released`. It is *unfit* if its sum would
-//! reveal values, because nearly all are equal or one or two dominate.
+//! reveal values, because nearly all are equal or one or two dominate. [`Blocks::is_fit`] has the
+//! exceptions.
 //!
 //! A *renewal* publishes a block's current values. It needs k changed members, since readers can
 //! subtract the old sum from the new one. Blocks last published over 30 days ago are *settled*, and
@@ -147,7 +148,7 @@ fn with_due(blocks: &Blocks, statement: &str) -> String {
 }
 
 /// Renews or suppresses the outdated blocks among `touched`, in which a member may have changed,
-/// and among the settled blocks of due labels.
+/// and among the settled blocks of due labels. Blocks with too few changes stay as they are.
 pub fn renew(blocks: &Blocks, touched: Vec<i32>) {
     let read = |row: &Record| Outdated {
         block: row.value(1),
@@ -239,7 +240,8 @@ fn may_renew(blocks: &Blocks, together: &[&Outdated]) -> bool {
 /// Helps people who have no block because their values are unfit, such as ten equal answers.
 /// Suppresses enough settled blocks of their label that all values together are fit, so that all
 /// can enter new blocks after the 30-day cooldown. The label's statistics would otherwise stay
-/// biased. This happens once per failed attempt to form blocks.
+/// biased. This happens at most once per failed attempt to form blocks, and only for the labels
+/// that [`UNFIT_WAITING`] finds.
 pub fn free_members_for_unfit(blocks: &Blocks) {
     let read = |row: &Record| {
         let numbers = row.value::<Vec<i32>>(4);

@@ -1,8 +1,9 @@
 //! Reads the whole source query of a benchmark into memory, and keeps each person's latest row.
 //! Unlike DISTINCT ON, this needs no sort.
 //!
-//! The first refresh of a benchmark without series fills it from this scan. A later full refresh
-//! compares the scan with `<name>_people`, and processes only the people who differ.
+//! The first refresh of a benchmark without series usually fills it from this scan. A later full
+//! refresh compares the scan with `<name>_people`, and processes only the people who differ, if
+//! they are at most a quarter.
 //!
 //! A *combination* is a person's values in all dimensions, such as `{Oslo,nurse}`. Each *series*,
 //! such as a survey question, has separate statistics. The *range* is the benchmark's optional

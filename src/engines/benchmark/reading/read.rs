@@ -4,9 +4,9 @@
 //! A *block* is a fixed set of at least k people who are published and suppressed together. A
 //! block's *label* is the dimension values that its members share, such as `{Oslo,NULL}` for Oslo
 //! and any job. `<name>_groups` has the sum of each label's blocks. A *group* is a row of the view:
-//! Oslo adds up `{Oslo,NULL}`, `{Oslo,nurse}` and so on. A block with a withdrawal in
-//! `<name>_withdrawn` is *hidden*, and is subtracted. Each *series*, such as a survey question, has
-//! separate statistics.
+//! Oslo adds up `{Oslo,NULL}`, `{Oslo,nurse}` and so on. A withdrawal in `<name>_withdrawn` can
+//! *hide* a block, which is then subtracted. Each *series*, such as a survey question, has separate
+//! statistics.
 
 use super::statistics::{Histogram, QUANTILES, Rules, round};
 use crate::engines::benchmark::changes::hidden;

@@ -47,7 +47,8 @@ pub fn unwatched_consents() -> Vec<Finding> {
 }
 
 /// Finds the benchmarks in which a person has both a consent and a refusal, or in which nobody
-/// consents although there are values to publish.
+/// consents although a table with the values has k rows. A module's benchmarks are exempt from the
+/// latter.
 pub fn consents() -> Vec<Finding> {
     guard::each(own(triggers::benchmarks()), |name| {
         name.owner_switch().run(|| of_consent(&name))
@@ -106,8 +107,8 @@ pub fn ambiguous_people(name: &BenchmarkName) -> i64 {
     name.rows(count, &[], |row| row.value(1)).pop().unwrap_or(0)
 }
 
-/// Warns if the consent view reads people's ids in a table that `watch` omits, where no trigger
-/// would see a withdrawal. Also warns if another benchmark with triggers on one of `tables`
+/// Warns if the consent view reads a recognizable id column of a table that `watch` omits, where no
+/// trigger would see a withdrawal. Also warns if another benchmark with triggers on one of `tables`
 /// publishes the same column, because the difference between the two can reveal a person's value.
 pub fn warn_at_creation(name: &BenchmarkName, tables: impl Iterator<Item = pg_sys::Oid>) {
     if let Some(report) = name

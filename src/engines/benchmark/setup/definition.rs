@@ -51,7 +51,7 @@ RETURNING format('ALTER dimensions SET DEFAULT %L, ALTER category SET DEFAULT %L
                   ALTER step SET DEFAULT %L, ALTER band SET DEFAULT %L, ALTER is_watched SET DEFAULT %L', $1, $2, $3, $4, $5, $6)";
 
 /// Converts the stored person ids to another type, such as from `text` to `uuid`. `<name>_memory`
-/// needs no conversion, because it has hashes of the ids as text.
+/// has hashes of the ids as text, which still match if the new type prints an id in the same way.
 const CONVERT_IDS: &str = "
 ALTER TABLE <people> ALTER subject TYPE <id> USING subject::text::<id>;
 ALTER TABLE <blocks> ALTER members TYPE <id>[] USING members::text[]::<id>[];

@@ -1,6 +1,7 @@
 //! Refuses a benchmark's consent view or source query if it calls a function that needs its
 //! caller's search path, for example to find `users` without a schema. The triggers read both under
-//! `pg_catalog, pg_temp`, so such a function would make the application's writes fail.
+//! `pg_catalog, pg_temp`, so such a function would make the application's writes fail. The check
+//! reads only one row of each, so it can miss the function, as when the tables are empty.
 
 use crate::engines::benchmark::name::{BenchmarkName, SOURCE};
 use crate::error;

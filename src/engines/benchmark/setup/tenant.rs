@@ -1,4 +1,5 @@
-//! Keeps one tenant from replacing, dropping or reading another tenant's benchmark.
+//! Keeps one tenant from replacing, dropping or reading another tenant's benchmark by mistake. Only
+//! unqualified benchmark names are checked.
 //!
 //! Suppose that the schemas `acme` and `globex` each have a table `users`, and share one
 //! `community_core.side_schema`. The unqualified name `pay` then means the same benchmark for both.

@@ -9,7 +9,8 @@ use crate::pg::trees::clock;
 use pgrx::pg_sys::Oid;
 
 /// Lists the view $1 and what it reads, also through other views. The second column is true for a
-/// view, false for a table, and NULL for a function that is not immutable.
+/// view, false for a table, and NULL for a function that is not immutable. Built-in functions, and
+/// those behind operators, are not listed.
 const INPUTS: &str = "
 WITH RECURSIVE used (class, object) AS (
     SELECT 'pg_class'::regclass::oid, $1

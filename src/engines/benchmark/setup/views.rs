@@ -209,7 +209,8 @@ fn nullable_type(type_oid: pg_sys::Oid) -> String {
 }
 
 /// Revokes the privileges of everybody but the owner, such as those from default privileges. Also
-/// enables row-level security on the tables, so that a later GRANT shows no rows.
+/// enables row-level security on the tables, so that a later GRANT shows no rows to a role without
+/// BYPASSRLS.
 pub fn keep_private(relations: Vec<pg_sys::Oid>) {
     let statements: Vec<String> = query::values("SELECT format('REVOKE ALL ON %s FROM %s', c.oid::regclass,
                        CASE acl.grantee WHEN 0 THEN 'PUBLIC' ELSE acl.grantee::regrole::text END)
