@@ -181,8 +181,8 @@ impl Entry {
 }
 
 impl FeatureHooks for Entry {
-    /// Returns all columns that the declaration mentions. Returns none if its key column was
-    /// dropped, because the declaration then has no effect.
+    /// Returns the columns that have a [`Role`] in the declaration. Returns none if its key column
+    /// was dropped, because the declaration then has no effect.
     fn marked_columns(&self) -> Vec<&String> {
         if self.key().is_empty() {
             return Vec::new();

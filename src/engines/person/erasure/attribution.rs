@@ -210,7 +210,8 @@ impl<'a> Attribution<'a> {
     }
 
     /// Returns who a link's value led to at `moment`. For an item's `order_id`, that is whoever was
-    /// in the order's `user_id` at that time.
+    /// in the order's `user_id` at that time, provided that the search found the order to be the
+    /// person's. Any other order gives `Other`.
     fn owner_at(&self, link_index: usize, value: LinkValue, moment: i64) -> RowOwner {
         let mut owner = RowOwner::Nobody;
         let mut seen = HashSet::new();
@@ -365,6 +366,7 @@ impl<'a> Attribution<'a> {
 
     /// For a link declared with `holds => 'owned'`, such as from orders to their addresses, returns
     /// the keys of the person's addresses that a live row of another person references too.
+    /// Searches only the tables in which this erasure follows a link.
     fn read_shared(&self, link_index: usize) -> HashSet<LinkValue> {
         let links = self.discovery.links;
         let owned = &links[link_index];

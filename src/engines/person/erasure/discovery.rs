@@ -31,12 +31,12 @@ use std::collections::{BTreeSet, HashMap};
 /// What started the search. It determines which entries are read, and whether errors are raised.
 #[derive(Clone, Copy, PartialEq)]
 pub enum Reason {
-    /// The person's row was deleted. If a log cannot be erased, the DELETE succeeds with a warning.
+    /// The person's row was deleted. A permanent error in a log only causes a warning.
     Deletion,
     /// `erase_person` was called. The person's row may still exist, and all errors are raised.
     Request,
-    /// `maintain()` repeats an erasure, to cover rows that were deleted after the person. It
-    /// searches only the entries written since this time.
+    /// `maintain()` repeats an erasure, to cover rows that were deleted after the person. It looks
+    /// for such rows in the entries written since this time.
     Repetition(TimestampWithTimeZone),
     Verification,
 }
@@ -82,7 +82,7 @@ impl Reason {
 /// the log writes them.
 #[derive(Clone, Default)]
 pub struct LinkRows {
-    /// The primary keys of all candidates: rows that lead to the person now, or did in any entry.
+    /// The primary keys of all candidates: the rows in `live`, and those that the log search found.
     /// This includes rows that were later transferred to somebody else.
     pub keys: BTreeSet<String>,
     /// The primary keys of the live rows that lead to the person now. An erasure may leave this

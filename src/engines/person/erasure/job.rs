@@ -64,7 +64,8 @@ pub fn links(people: Option<Oid>) -> Vec<Link> {
         HashSet::<Oid>::from_iter(links.iter().filter(has_entries).map(|link| link.table.oid));
 
     // An address that is erased with its order (`holds => 'owned'`) keeps its entries if another
-    // person's row references it too. So include all tables that reference it, even unaudited ones.
+    // person's row references it too. So keep the links of tables that reference it, even unaudited
+    // ones.
     for owned in links
         .iter()
         .filter(|link| link.is_owned())

@@ -184,7 +184,7 @@ pub fn read(person: Option<(Oid, &str)>) -> Vec<PendingErasure> {
             let mut keys: Vec<StoredKeys> = serde_json::from_str(&text).unwrap_or_default();
             let stamp = keys.iter_mut().rev().find_map(|keys| keys.stamp.take());
 
-            // An element of `tables` is NULL if that parent table was dropped before the erasure.
+            // An element of `tables` is NULL if that table was dropped before the erasure.
             // Its keys are then listed under the invalid OID.
             let tables = row.required::<Vec<Option<Oid>>>(5);
             for (table, keys) in tables.into_iter().map(Option::unwrap_or_default).zip(keys) {

@@ -60,9 +60,9 @@ pub fn erase_person(people: Oid, id: &str) -> Vec<(String, i64, i64)> {
         .collect()
 }
 
-/// Repeats all pending erasures, with one search per table of people. Erasures that a legal hold
-/// has deferred get a separate search, because they must read the whole log, and not only new
-/// entries.
+/// Repeats the pending erasures, with one search per table of people, unless one of its logs is
+/// under a legal hold. Erasures that a legal hold has deferred get a separate search, because they
+/// must read the whole log, and not only new entries.
 pub fn search_again() {
     let mut all = pending::read(None);
     let orphans: Vec<_> = all

@@ -1,6 +1,6 @@
-//! Finds *leftovers*: audit log entries with values of deleted rows, which no automatic erasure
-//! will remove. They are *departed* if the row belonged to a deleted person, such as a user removed
-//! by TRUNCATE, and *unknown* if the logs do not show its owner.
+//! Finds *leftovers*: erasable audit log entries with values of deleted rows, which no automatic
+//! erasure will remove. They are *departed* if the row belonged to a deleted person, such as a user
+//! removed by TRUNCATE, and *unknown* if the logs do not show its owner.
 //!
 //! An erasure starts at a person and finds their rows. The `search` works in the other direction:
 //! it lists the deleted rows of a log, and `leads` follows their foreign keys to a person.

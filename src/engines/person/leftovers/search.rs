@@ -1,6 +1,6 @@
-//! Lists the *leftovers* of one audit log: entries with values of deleted rows, whose owner is
-//! either a deleted (*departed*) person or unknown. The log and the tables are read under one
-//! snapshot, each as its owner.
+//! Lists the *leftovers* of one audit log: erasable entries with values of deleted rows, whose
+//! owner is either a deleted (*departed*) person or unknown. The log and the tables are read under
+//! one snapshot, each as its owner.
 //!
 //! Leftovers are counted and erased in batches. Memory still grows with the entries of rows whose
 //! primary key has changed, and with the number of entries that one transaction erases. If that
@@ -55,7 +55,7 @@ struct TableSearch<'a> {
     growth: MemoryGrowth,
 }
 
-/// Locks the tables of the personal data map and their logs for reading, and runs `work` under one
+/// Locks the tables that erasures search and their logs for reading, and runs `work` under one
 /// snapshot. Does not run `work` if none of these tables was audited in `log`.
 pub fn with_tables_locked(graph: &LinkGraph, log: &Table, work: impl FnOnce()) {
     let logs = graph.discovery.tables.values().flat_map(|rows| &rows.logs);

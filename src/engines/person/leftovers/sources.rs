@@ -12,7 +12,7 @@ use crate::engines::person::map::link::Link;
 use crate::pg::owner_rights::as_owner;
 
 /// Returns the logs of a table that is audited with `erasable => true`, each to be read as its
-/// owner. Returns none if the table has no primary key, because all its rows would seem to be
+/// owner. Returns none if the table has no [`key_columns`], because all its rows would seem to be
 /// deleted.
 pub fn logs_of(table: &Table) -> Vec<LoggedTable> {
     let Some(audited) = AuditedTable::erasable(table.oid) else {

@@ -59,8 +59,8 @@ pub enum LinkCase {
     /// One of a table's several keys to people, such as `sender_id` beside `recipient_id`. At most
     /// the entries of deleted rows are erased.
     OneOfSeveral,
-    /// A key to a row that is deleted with the person, such as `items.order_id`. Its table has no
-    /// key to people, other than keys like `updated_by`.
+    /// A key to a row that should not outlive the person, such as `items.order_id`. Its table has
+    /// no key to people, other than keys like `updated_by`.
     Child,
     /// An undeclared key in a table that belongs to a different role than the table of people.
     /// Erasures skip it until it is declared.

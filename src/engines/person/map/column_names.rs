@@ -96,7 +96,8 @@ pub fn names_a_doer(column: &str) -> bool {
     matches!(&words[..], [.., deed, by] if by == "by" && is_deed(deed))
 }
 
-/// Returns the name that Rails gives the model of a table: `AdminUser` for `admin_users`.
+/// Guesses the name that Rails gives the model of a table: `AdminUser` for `admin_users`. The guess
+/// is wrong for plurals such as `coaches`.
 pub fn model_of(table: &str) -> String {
     let capitalized = |word: String| {
         let mut letters = word.chars();

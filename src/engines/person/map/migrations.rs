@@ -1,6 +1,7 @@
 //! Detects DDL that removes a *link*, a column of the personal data map such as `orders.user_id`.
-//! The link is then stored in `community_state.former_link`, so that deleting a user still erases
-//! the old audit log entries of their orders.
+//! If its table is audited with `erasable => true`, the link is then stored in
+//! `community_state.former_link`, so that deleting a user still erases the old audit log entries of
+//! their orders.
 //!
 //! Most links are derived from foreign keys and have no trigger of their own. Dropping the key on
 //! `orders.user_id` also removes the link `items.order_id`. So the event triggers compare the whole
@@ -192,8 +193,9 @@ fn read_map_before(command: &DdlCommand) -> Option<MapBeforeDdl> {
     }
 }
 
-/// Stores newly mapped links whose tables were audited once, but no longer are. The links were
-/// unknown when auditing stopped, so erasures would otherwise miss those tables' old log entries.
+/// Stores newly mapped links whose tables were audited with `erasable => true`, but are no longer
+/// audited. The links were unknown when auditing stopped, so erasures would otherwise miss those
+/// tables' old log entries.
 pub fn store_stopped_links(links: &[Link]) {
     let stored = former::read();
     let all_people = defaults::all_people();

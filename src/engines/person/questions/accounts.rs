@@ -1,8 +1,8 @@
 //! Makes `status()` ask about undeclared foreign keys to `auth.users` (the *accounts*), such as
 //! `orders.user_id`. Once that column is declared, it asks about children such as `items.order_id`.
 //!
-//! Without `declare_people('auth.users')`, the erasure of an account from the audit logs finds its
-//! rows in an application's tables only through declared columns, which are called *links*.
+//! Without `declare_people('auth.users')`, the personal data map connects an application's tables
+//! to the accounts only through declared columns, which are called *links*.
 
 use super::wording::{
     IS_CHILD, OTHERWISE, Question, about, dismissal, exports_plainly, is_first_in_primary_key,

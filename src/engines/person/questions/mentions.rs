@@ -41,9 +41,9 @@ fn only_mentions(link: &Link) -> bool {
             .is_some_and(|column| !column.not_null)
 }
 
-/// Returns the mapped tables whose rows can belong to a person. A link that is nullable, does not
-/// cascade and is declared with `exported => false` is a mere mention. Tables with only such links
-/// are omitted, and so are their undeclared children.
+/// Returns the mapped tables whose rows can belong to a person. A key to people that is nullable,
+/// does not cascade and is declared with `exported => false` is a mere mention. Tables with only
+/// such links are omitted, and so are their undeclared children.
 pub fn personal_tables(links: &[Link]) -> HashSet<Oid> {
     let is_root = |link: &&Link| {
         if is_direct(link) {

@@ -115,8 +115,8 @@ pub fn look_alikes(people: &Declared, links: &[Link]) -> Vec<Link> {
     columns.into_iter().filter(fits).filter_map(link).collect()
 }
 
-/// Checks whether `status()` would report the column as looking like a person's id if it were not
-/// declared, as it does for a `user_id` without a foreign key.
+/// Checks whether [`look_alikes`] would take the column for a person's id if it were not declared,
+/// as it does a `user_id` without a foreign key.
 pub fn is_look_alike(column: &ColumnRef) -> bool {
     defaults::declared().iter().any(|people| {
         let mut links = map::links();
@@ -265,8 +265,8 @@ impl MapSurvey<'_> {
         );
 
         let audited = AuditedTable::tables();
-        // Find the audited tables that no link covers. A link such as `updated_by` does not count,
-        // because it does not show who owns the row.
+        // Find the tables audited with `erasable => true` that no link covers. A link such as
+        // `updated_by` does not count, because it does not show who owns the row.
         let reaching = self
             .links
             .iter()

@@ -15,8 +15,8 @@ use crate::pg::catalog::types::PgType;
 use crate::pg::catalog::{columns, quote_literal};
 use pgrx::pg_sys::Oid;
 
-/// Asks about each audited child table whose parent has no erasable audit log. Once an unaudited
-/// order is deleted, nothing shows whose items the log entries describe.
+/// Asks about child tables that have an erasable audit log while their parent has none. Once an
+/// unaudited order is deleted, nothing shows whose items the log entries describe.
 pub fn unaudited_parents(links: &[&Link], people: Oid) -> Vec<Question> {
     let audited = AuditedTable::tables();
     let mut erasing = links.to_vec();
@@ -32,7 +32,7 @@ pub fn unaudited_parents(links: &[&Link], people: Oid) -> Vec<Question> {
         };
         // The table of people needs no log, because its DELETE trigger sees the person's row. A
         // parent that was audited without specifying `erasable` is reported by `unerasable.rs`
-        // instead.
+        // instead, if it leads to a table of `declare_people`.
         if !audited.contains(&child.table.oid)
             || audited.contains(&key.table)
             || key.table == people
@@ -110,7 +110,7 @@ fn dismissal_of(link: &Link) -> Option<String> {
     })
 }
 
-/// Asks about tables that are no longer exported since a migration removed one of their links
+/// Asks about child tables that are no longer exported since a migration removed one of their links
 /// (`former`). For example, `items.user_id` was dropped, and the remaining `items.order_id` is not
 /// exported by default. Unexported direct keys to people have their own questions.
 pub fn lost_exports(links: &[&Link], former: &[Link]) -> Vec<Question> {

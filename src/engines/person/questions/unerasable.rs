@@ -1,5 +1,6 @@
-//! Warns about *unerasable* tables: those on the personal data map that were audited without
-//! specifying `erasable`, and whose log entries therefore keep a deleted person's values.
+//! Warns about *unerasable* tables: application tables that lead to a table of `declare_people`,
+//! and were passed to `audit_changes` without `erasable`. Their log entries keep a deleted person's
+//! values.
 
 use crate::attachment::finding::Finding;
 use crate::attachment::fix::Fix;

@@ -2,8 +2,8 @@
 //! whether a letter belongs to its `sender_id`. Each comes with the SQL calls that answer it. A
 //! *link* is a column that leads to a person, whose export and audit log erasure follow it.
 //!
-//! The hint of `status()` is valid SQL. Running it unchanged alters no export and no erasure,
-//! because every call that would do so is commented out.
+//! The hint of `status()` is valid SQL. Running it unchanged only confirms the defaults of the
+//! current map, because all other calls are commented out.
 
 use super::form::{self, Form};
 use super::mentions::CopiedColumns;
@@ -109,7 +109,7 @@ impl Question {
         question.direct(link, exports_plainly(link).then_some(decision))
     }
 
-    /// Returns the question about an undeclared foreign key to `auth.users`, which erasures ignore:
+    /// Returns the question about an undeclared foreign key to `auth.users`, which the map ignores:
     /// does the account own the row, is it only mentioned, or neither?
     pub(super) fn of_account_key(link: &Link, engines: &[&'static Engine]) -> Question {
         if link.case.is_actor() {

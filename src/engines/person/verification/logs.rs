@@ -192,8 +192,8 @@ impl LogSearch<'_> {
         }
     }
 
-    /// Counts all unerased entries of each row that has ever led to the person, including those
-    /// from the time of another owner.
+    /// Counts all unerased entries of each row that has referenced the person, or a parent row that
+    /// was last theirs, including those from the time of another owner.
     fn count_rows(&self, discovery: &Discovery, values: &ValuesByLink, tally: &mut EntryCounts) {
         let people = defaults::key_of(self.people.oid).unwrap_or_default();
         let attribution = Attribution::new(discovery, values, &people, &[]);

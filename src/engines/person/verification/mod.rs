@@ -1,6 +1,6 @@
 //! Implements `verify_erasure`, which searches the tables that the caller may read for a person's
 //! id, in links and similarly named columns, and for given strings (`texts`), such as their email
-//! address, in every column that can contain text.
+//! address, in columns of types such as `text` and `jsonb`.
 //!
 //! This file searches the live tables, and `logs` the audit logs. `deleted_together` finds tables
 //! that the map may lack.
@@ -255,7 +255,7 @@ fn pattern(texts: &[String]) -> Option<String> {
 }
 
 impl RemainsSearch {
-    /// Returns each column that can contain text, with an SQL condition on `alias` that is true if
+    /// Returns each column of a searched type, with an SQL condition on `alias` that is true if
     /// the column contains one of the searched strings.
     fn text_tests(&self, table: &Table, alias: &str) -> Vec<(String, String)> {
         let Some(pattern) = self.pattern.as_deref().map(quote_literal) else {
