@@ -1,6 +1,6 @@
 //! Rollups: columns of a parent table that store an aggregate of child rows, such as a count, sum
-//! or maximum. After every commit, the stored value equals a recount, which is the aggregate
-//! computed from scratch.
+//! or maximum. Triggers keep the stored value equal to a recount, which is the aggregate computed
+//! from scratch.
 //!
 //! The JSON argument of the child table's triggers defines its rollups ([`spec`]). [`rollups`] has
 //! the SQL functions for all aggregates, and this file has the older ones, such as
@@ -20,9 +20,9 @@
 //!    update each value: add the difference, divide a sum by a count, look up distinct values, or
 //!    reread the child rows.
 //! 3. **Collect.** The AFTER STATEMENT trigger passes the transition tables to
-//!    [`write::child_triggers`], which ignores an UPDATE that changes no column that a rollup
-//!    reads. It buffers other rows until the query's last statement ends, or with `at_commit` until
-//!    the commit.
+//!    [`write::child_triggers`], which normally ignores an UPDATE that changes no column that a
+//!    rollup reads. It buffers other rows until the query's last statement ends, or with
+//!    `at_commit` until the commit.
 //! 4. **Order.** [`write::levels`] updates the parent tables in a fixed order: `posts`, then
 //!    `people`.
 //! 5. **Apply.** [`write::target`] locks the affected parent rows, then runs one UPDATE for each
@@ -51,8 +51,8 @@
 //!
 //! - Parent rows are locked `FOR NO KEY UPDATE`, in key order. `FOR UPDATE` would deadlock with the
 //!   child's foreign key. Child rows are read only after that lock.
-//! - For counts and sums, a single-row INSERT under READ COMMITTED first waits for an advisory lock
-//!   on its parent ([`write::queue`]), unless its transaction has already locked that row.
+//! - For counts and sums, a single-row INSERT under READ COMMITTED may first wait for an advisory
+//!   lock on its parent ([`write::queue`]), unless its transaction has already locked that row.
 //! - Without a foreign key, a child row can be inserted before its parent. So [`write::orphans`]
 //!   locks the keys of missing and new parents.
 //! - Under REPEATABLE READ, a value that was recomputed from the child table is checked against the
@@ -298,7 +298,8 @@ fn verify_counters(
 }
 
 /// Counts the wrong rollup values in the rows of `parent` that satisfy an SQL `condition` on the
-/// alias `p`. `maintain()` uses it to verify a table one range of pages at a time.
+/// alias `p`. `maintain()` uses it to verify a table one range of pages at a time. Skips rollups
+/// that `validate_rollups` or an upgrade has still to count.
 pub fn count_differences(parent: pg_sys::Oid, condition: &str) -> usize {
     let mut count = 0;
     inspect::each_counted(Some(parent), |group| {

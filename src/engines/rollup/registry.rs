@@ -37,8 +37,8 @@ pub fn of_parent(parent: Oid) -> Vec<(Oid, Rollup)> {
 }
 
 /// Returns the tables that may be child tables of `parent`: those that its trigger lists, and those
-/// linked to it by a foreign key in either direction. The foreign keys find a renamed child whose
-/// listed name is outdated.
+/// linked to it by an enforced foreign key in either direction. The foreign keys find a renamed
+/// child whose listed name is outdated.
 pub fn children_of(parent: Oid) -> Vec<Oid> {
     let named = named_children(parent).into_iter();
     let mut children = constraints::linked_tables(parent);

@@ -350,8 +350,8 @@ fn order(rollup: &Rollup, value: &str, child: &PgRelation) -> Vec<Sort> {
     }
 }
 
-/// Returns `Method::Divide` for `avg(x)` if `all` also has an incrementally updated `sum(x)` and
-/// `count(x)` with the same filter. `count(*)` suffices if `x` is NOT NULL.
+/// Returns `Method::Divide` for a validated `avg(x)` if `all` also has an incrementally updated
+/// `sum(x)` and `count(x)` with the same filter. `count(*)` suffices if `x` is NOT NULL.
 fn average_by_division(
     average: &Rollup,
     all: &[&Rollup],

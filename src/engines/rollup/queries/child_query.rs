@@ -17,7 +17,7 @@ pub struct ChildQuery {
     pub sql: String,
     /// True if a key column is compared with `>=` and `<=` instead of `=`.
     pub has_range: bool,
-    /// True if an index of the child table begins with a key column, such as `post_id`. Always
+    /// True if the rollup can use an index to search by a key column, such as `post_id`. Always
     /// false for incremental counts and sums, whose indexes are not looked up.
     pub is_indexed: bool,
 }

@@ -7,7 +7,7 @@
 //! values (`s0`, …), its actual values (`a0`, …) and its identity (`i0`, …), normally the primary
 //! key. Key columns are `k0`, …. An argument `parents` is SQL such as `FROM posts AS p WHERE …`.
 //!
-//! The search path begins with `pg_catalog`, so only names in other schemas are qualified.
+//! The search path begins with `pg_catalog`, so names in that schema need not be qualified.
 
 use super::rollup_sql::{Method, RollupSql};
 use crate::engines::rollup::write::extreme::Extreme;
@@ -54,7 +54,7 @@ pub struct Group {
     pub child: String,
     pub at_commit: bool,
     /// True if a child row can exist before its parent, as with a missing or deferrable foreign
-    /// key.
+    /// key. Always true for a partitioned parent table.
     pub allows_orphans: bool,
     /// True unless a rollup that reads child rows on a write, such as `max`, lacks an index on the
     /// key. Without one, a subquery for each parent would scan the child table repeatedly.
@@ -65,7 +65,8 @@ pub struct Group {
     /// Caches whether every rollup can use an index of the child table that begins with the whole
     /// key.
     pub key_index: OnceCell<bool>,
-    /// The parent's primary key, or else the rollups' key. Parent rows are locked in this order.
+    /// The parent's primary key, or the rollups' key if that is missing or deferrable. Parent rows
+    /// are locked in this order.
     pub identity: Vec<ParentIdentityColumn>,
     pub keys: Vec<KeyColumns>,
     pub rollups: Vec<RollupSql>,
@@ -103,7 +104,7 @@ impl Group {
     ///
     /// If there are few parents, the planner expects each to have a large share of the child table,
     /// and would scan all of it even for a new parent. So sequential scans are disabled if an index
-    /// exists.
+    /// on the whole key is usable.
     pub fn planner_settings(&self) -> Vec<(&'static CStr, &'static str)> {
         let mut settings = Vec::new();
         if self.has_key_index() {
@@ -126,8 +127,8 @@ impl Group {
             .planned_under(self.planner_settings())
     }
 
-    /// Runs an UPDATE of the parent table under a search path on which the application's triggers
-    /// can find their tables by unqualified names. Returns the number of updated rows.
+    /// Runs an UPDATE of the parent table under the search path that [`trigger_path`] derives for
+    /// unqualified names in the application's triggers. Returns the number of updated rows.
     pub fn update_parents(
         &self,
         connection: &Connection,
@@ -265,7 +266,7 @@ impl Group {
 
     /// Returns the subquery `w` for a few parents, with an index lookup for each, because the
     /// planner could answer a join by reading all child rows. Falls back to the join if there is no
-    /// index.
+    /// usable index on the whole key.
     fn compared_each(&self, parents: &str) -> String {
         if !self.has_key_index() {
             return self.compared(parents);

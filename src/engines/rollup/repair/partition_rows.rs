@@ -1,5 +1,5 @@
 //! Corrects rollups after ATTACH or DETACH PARTITION, which fire no triggers. If `likes_2025` is
-//! attached to the child table `likes`, only its rows and their parent rows in `posts` are read.
+//! attached to the child table `likes`, only the `posts` that its rows reference are corrected.
 //! Where that is impossible, the caller recounts the whole parent table.
 
 use super::{inspect, recount};

@@ -19,7 +19,8 @@ use pgrx::pg_sys::{AccessShareLock, LOCKMODE, Oid};
 /// The parent table, the rollup column, the number of sampled rows, and how many of them are wrong.
 pub type Drift = (String, String, i64, i64);
 
-/// Samples about `parents` parent rows for each rollup on the current user's tables.
+/// Samples the parent rows of each validated rollup on the current user's tables. It aims at
+/// `parents` rows by the table's statistics, so a table without statistics may be checked in full.
 pub fn all(parents: i32) -> Vec<Drift> {
     let mut drifts = Vec::new();
     inspect::each_counted(None, |group| {
@@ -28,9 +29,9 @@ pub fn all(parents: i32) -> Vec<Drift> {
     drifts
 }
 
-/// Samples the current user's rollups for `status()`, and lets `judge` turn each result into
-/// findings. Skips a rollup if its large child table lacks an index, or if the average parent has
-/// too many children to recount. `maintain()` verifies those.
+/// Samples the current user's validated rollups for `status()`, and lets `judge` turn each result
+/// into findings. Skips a rollup if its large child table lacks an index, or if the average parent
+/// has too many children to recount. `maintain()` verifies those.
 pub fn check(parents: i32, judge: impl Fn(Drift) -> Vec<Finding>) -> Vec<Finding> {
     let of_child = |child| {
         let mut drifts = Vec::new();

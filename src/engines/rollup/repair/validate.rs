@@ -150,8 +150,9 @@ fn flush_above(table: &str, seen: &mut Vec<Oid>) {
     }
 }
 
-/// Returns a text that changes if the rollups or their triggers are replaced or disabled. The
-/// backfill then starts again, because the parents that it has checked may have become wrong.
+/// Returns a text that changes if the rollups or the triggers on `child` itself are replaced or
+/// disabled. The backfill then starts again, because the parents that it has checked may have
+/// become wrong.
 fn fingerprint(child: &Table, spec: &Rollups) -> String {
     let triggers = store::attachments::<Rollups>(child.oid)
         .into_iter()

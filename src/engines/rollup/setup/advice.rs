@@ -66,8 +66,8 @@ SELECT indexrelid::regclass::text
 FROM pg_index WHERE indrelid = $1 AND $2 = ANY ((indkey::int2[])[:indnkeyatts - 1]) AND indisunique ORDER BY 1";
 
 /// Warns of constraints on the rollup column that can harm writes to the child table. A unique
-/// index makes each change lock the parent FOR UPDATE, which can deadlock. A foreign key without ON
-/// DELETE SET NULL or SET DEFAULT, as on `last_comment_id`, rejects that comment's deletion or
+/// index can make each change lock the parent FOR UPDATE, which can deadlock. A foreign key without
+/// ON DELETE SET NULL or SET DEFAULT, as on `last_comment_id`, rejects that comment's deletion or
 /// deletes the post too.
 pub fn warn_of_constraints(rollup: &Rollup, parent: Oid) {
     let title = rollup.title();

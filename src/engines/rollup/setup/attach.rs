@@ -177,9 +177,9 @@ fn count_existing_rows(child: pg_sys::Oid, new: &Rollups) {
 }
 
 fn report_recounting(child: pg_sys::Oid, new: &[Rollup], mut all: Rollups) {
-    // An average need not reread its child rows if a sum and a count have the same parent, key and
-    // filter. So resolve the new rollups together with all that share those three. Skip any that a
-    // migration has broken, because resolving them would make this call fail.
+    // An average avoids rereading its child rows only if a sum and a count have the same parent,
+    // key and filter. So resolve the new rollups together with all that share those three. Skip any
+    // that a migration has broken, because resolving them would make this call fail.
     all.counters.retain(|one| {
         let is_beside = |new: &Rollup| {
             (&new.parent, &new.key, &new.filter) == (&one.parent, &one.key, &one.filter)

@@ -117,7 +117,8 @@ impl<'a> Indexes<'a> {
         }
     }
 
-    /// Returns true if a usable index begins with at least one column of the key.
+    /// Returns true if a usable index begins with at least one column of the key, ignoring leading
+    /// columns that the filter reads.
     pub fn has_key(&self) -> bool {
         let key = key(self.rollup);
         let mut first = self.usable.iter().filter_map(|index| index.columns.first());
@@ -256,7 +257,7 @@ fn plain_column(sql: &str) -> Option<&str> {
 }
 
 /// Removes the sort keys that cannot distinguish the children of one parent: constants, key columns
-/// and repetitions.
+/// and repetitions. A key column in parentheses, such as `(t.post_id)`, is not recognized.
 pub fn varying(
     order: impl IntoIterator<Item = Sort>,
     rollup: &Rollup,

@@ -68,8 +68,9 @@ impl Request {
         [self.child, self.parent].map(|table| qualified_name(&open(table)))
     }
 
-    /// Raises a specific error if the user seems to have swapped `parent` and `child`: the call
-    /// cannot work, and the only foreign keys between the tables lead from `parent` to `child`.
+    /// Raises a specific error if the user seems to have swapped `parent` and `child`, as when only
+    /// `child` has the column, and the only foreign keys between the tables lead from `parent` to
+    /// `child`.
     fn refuse_swapped_tables(&self) {
         let refers = |from, to| {
             constraints::foreign_keys(from)

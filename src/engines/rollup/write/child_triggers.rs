@@ -97,7 +97,8 @@ fn applies_within_a_parents_trigger(plan: &ChildPlan) -> bool {
 }
 
 /// Returns true if a DELETE or UPDATE of child rows may not have been applied yet, because it is
-/// still open or its rows are buffered.
+/// still open or its rows are buffered. Also returns true while any changes of `child` are being
+/// applied.
 pub fn may_subtract(child: Oid, at_commit: bool) -> bool {
     open_statements::may_remove_rows(ENGINE, child) || buffer_for(at_commit).has_old_rows(child)
 }

@@ -1,5 +1,5 @@
 //! Updates `min`, `max`, `first` and `last` for one inserted or deleted child row without reading
-//! the parent's other child rows.
+//! the parent's other child rows, where possible.
 //!
 //! Suppose that `topics` stores `max(posted_at)` and `last(author ORDER BY posted_at)` of its
 //! `posts`. A new post that is later than the stored maximum supplies both values. An earlier post
@@ -19,7 +19,7 @@ use pgrx::{PgRelation, pg_sys};
 pub struct Extreme {
     /// The indexes in `Group::rollups` of the rollups that this extreme decides, including itself.
     pub positions: Vec<usize>,
-    /// SQL that is true if an inserted row becomes the new minimum or maximum.
+    /// SQL that is true if an inserted row certainly becomes the new minimum or maximum.
     pub wins: String,
     /// SQL that is true if an inserted row certainly changes none of the rollups that this extreme
     /// decides.

@@ -4,9 +4,9 @@
 //! example because its likes were inserted first. Neither locks the child table unless it needs a
 //! recount.
 //!
-//! Of a statement's rows that need a recount, the first is recounted immediately, and the others
-//! together when the statement ends. If the application has an AFTER STATEMENT trigger on the
-//! parent table, they are recounted one by one instead, so that this trigger sees the correct
+//! Of a statement's rows that need a recount, the first is normally recounted immediately, and the
+//! others together when the statement ends. If the application has an AFTER STATEMENT trigger on
+//! the parent table, they are recounted one by one instead, so that this trigger sees the correct
 //! values. Rollups with `at_commit` are recounted at the commit.
 
 use super::child_triggers;
@@ -50,7 +50,8 @@ struct ChildRollups {
     parent: Oid,
     at_commit: bool,
     /// The parent table's unique indexes on the rollups' keys. `None` if a child row can exist
-    /// before its parent, as with a missing or deferrable foreign key.
+    /// before its parent, as with a missing or deferrable foreign key, or if the parent table is
+    /// partitioned.
     indexes: Option<Vec<Oid>>,
     /// The parent columns that the child rows reference, such as `id`. Changing one requires a
     /// recount.

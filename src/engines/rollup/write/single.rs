@@ -2,7 +2,8 @@
 //! the SQL of [`OneChild`], with the row's values as parameters. The caller falls back to the
 //! general statements if the parent row is missing, or if a sum is NaN or infinite.
 //!
-//! Concurrent inserts for one parent row wait in a [`ParentQueue`], which is an advisory lock.
+//! If there are only counts and sums, concurrent READ COMMITTED inserts for one parent row normally
+//! wait in a [`ParentQueue`], which is an advisory lock.
 
 use super::queue::{self, ParentQueue};
 use crate::engines::rollup::queries::changes::Delta;

@@ -140,7 +140,8 @@ impl ParentTarget {
     }
 
     /// Returns false if no row was written, or if an UPDATE changed no column that the rollups
-    /// read, as when a comment's text is edited.
+    /// read, as when a comment's text is edited. A compressed or out-of-line value counts as
+    /// changed.
     pub fn is_affected(&self, changes: &RowChanges) -> bool {
         let (Some(rows), Some(_)) = (&changes.old, &changes.new) else {
             return changes.count() > 0;
