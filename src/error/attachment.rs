@@ -1,4 +1,4 @@
-//! Errors that any feature can raise when it is configured on a table, and errors of `set_option`.
+//! Errors that features share when they are configured on a table, and errors of `set_option`.
 
 errors! {
     no_table(table: &str) ERRCODE_UNDEFINED_TABLE,

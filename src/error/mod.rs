@@ -1,5 +1,5 @@
-//! The errors that Rust code raises. Each has a SQLSTATE, a message with the object and the value,
-//! and a hint that says what to do. Each feature has its own file, and the shared errors are here.
+//! The errors that Rust code raises. Each has a SQLSTATE, a message, and a hint that says what to
+//! do. Each feature has its own file, and the shared errors are here.
 //!
 //! A function such as [`not_owner`] only builds a report. The caller passes it to [`raise`], or
 //! emits it as a warning or notice with `ErrorReport::report`.

@@ -4,8 +4,8 @@ use super::report;
 use pgrx::pg_sys::panic::ErrorReport;
 use pgrx::prelude::*;
 
-/// Builds one error that lists every reason why a module cannot be installed in an existing schema,
-/// so that the user can fix them all before the next attempt.
+/// Builds one error that lists the given reasons why a module cannot be installed in an existing
+/// schema, so that the user can fix them all before the next attempt.
 pub fn obstacles(code: PgSqlErrorCode, schema: &str, obstacles: &[&str]) -> ErrorReport {
     report(
         code,

@@ -21,7 +21,8 @@ pub fn conflict_hint(keep_later: &str, skip: &str, alternative: &str) -> String 
 }
 
 /// Returns a hint to SET DEFAULT on a NOT NULL column for which the audit log has no value. It is
-/// not used for passwords and tokens, which rows must not share. Pass both names as quoted for SQL.
+/// not used for columns that look like passwords or tokens, which rows must not share. Pass both
+/// names as quoted for SQL.
 pub fn default_hint(table: &str, column: &str) -> String {
     format!(
         "If one value suits all restored and new rows, run ALTER TABLE {table} ALTER {column} SET DEFAULT <value>, and try again. \

@@ -1,6 +1,7 @@
 //! Enforces a daily quota on the rows that a member inserts. The count is stored in `quota_usage`,
 //! in the table's schema. Deleting rows does not lower the count. The lock on the member's row in
-//! `quota_usage` keeps the count exact among concurrent transactions.
+//! `quota_usage` keeps the count exact among concurrent transactions. Rows that a trigger inserts
+//! with the privileges of the table's owner are not counted.
 
 use super::{quota_settings, spec};
 use crate::attachment::argument;

@@ -2,8 +2,8 @@
 //!
 //! Suppose that `contacts.phone` has an invalid value that is older than its rule, and a client
 //! saves the whole row with `INSERT … ON CONFLICT (id) DO UPDATE`. The BEFORE INSERT trigger has no
-//! old row to compare with. So it searches each unique index for a conflicting row with the same
-//! value in the validated column, `phone`.
+//! old row to compare with. So it searches unique indexes for a conflicting row with the same value
+//! in the validated column, `phone`.
 
 use crate::pg::catalog::lookup;
 use crate::pg::catalog::{self, quote_ident};
@@ -87,7 +87,7 @@ impl StoredValue {
     /// Returns true if `new` conflicts with a stored row that has the same value in the validated
     /// column. It reads with the current user's privileges, so it reveals nothing about hidden
     /// rows. Columns in an index expression must be identical: `lower(email)` does not ignore case
-    /// here.
+    /// here. Returns false without SELECT on the whole table.
     pub fn is_repeated_by(&self, new: &TriggerTuple) -> bool {
         catalog::may_select(self.table) && self.queries.iter().any(|query| query.finds(new))
     }

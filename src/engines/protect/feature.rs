@@ -13,7 +13,8 @@ use crate::pg::query::{self, Snapshot};
 const FUNCTION: &str = "protect_row";
 
 /// Returns a row if some role can insert into table $1 without having its owner's privileges.
-/// `service_role` and its members count only if $2 is true.
+/// `service_role` and its members count only if $2 is true. Under row-level security, any policy
+/// that covers INSERT is assumed to admit every role.
 const HAS_CLIENT: &str = "
 SELECT true FROM pg_class c, pg_roles r
 WHERE c.oid = $1 AND r.rolname !~ '^pg_' AND NOT pg_has_role(r.oid, c.relowner, 'USAGE')
@@ -56,9 +57,10 @@ impl FeatureSpec for Protection {
         }
     }
 
-    /// Warns of a protected NOT NULL column without a default, unless it is listed in `immutable`.
-    /// Clients can only insert the default, so their INSERTs would fail. Never raises an error: any
-    /// type can be protected, and PostgreSQL itself protects a generated column.
+    /// Warns of a protected NOT NULL column without a default, unless it is listed in `immutable`,
+    /// a BEFORE INSERT trigger may fill it, or no affected client may insert. Clients can only
+    /// insert the default, so their INSERTs would fail. Never raises an error: any type can be
+    /// protected, and PostgreSQL itself protects a generated column.
     fn find_problems(&self, check: &mut ProblemCollector) -> Option<()> {
         if !check.wants_warnings {
             return Some(());

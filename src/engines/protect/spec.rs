@@ -38,13 +38,13 @@ impl Protection {
     }
 
     /// Returns true if a client's INSERT cannot choose the column's value. That holds for every
-    /// list except `immutable`.
+    /// list except `immutable`. The exemptions of `service_role` are ignored.
     pub fn guards_insert(&self, column: &String) -> bool {
         self.columns().any(|own| own == column) && !self.immutable.contains(column)
     }
 
     /// Returns true if a client's UPDATE cannot change the column. That holds for every list except
-    /// `initial`.
+    /// `initial`. The exemptions of `service_role` are ignored.
     pub fn guards_update(&self, column: &String) -> bool {
         self.columns().any(|own| own == column) && !self.initial.contains(column)
     }

@@ -38,7 +38,7 @@ pub struct Batch<'a> {
     /// locked.
     lock_sql: String,
     /// Applies the action to the rows with the locators $1, and returns their count. Returns NULL
-    /// if a second run would change an updated row again, as with `name = md5(name)`.
+    /// if repeating the action would change an updated row again, as with `name = md5(name)`.
     action_sql: String,
 }
 
@@ -247,8 +247,9 @@ fn action_statement(table: &PgRelation, policy: &Policy) -> (String, Option<Stri
 
 /// Returns a CTE that upserts the totals of the deleted rows into the table `summary`.
 ///
-/// `count`, `sum`, `min` and `max` are merged with the stored totals, and all other expressions go
-/// into GROUP BY. So PostgreSQL rejects (42803) an aggregate such as `avg`, which cannot be merged.
+/// Plain calls of `count`, `sum`, `min` and `max` are merged with the stored totals, and all other
+/// expressions go into GROUP BY. So PostgreSQL rejects (42803) `avg(x)` and `count(DISTINCT x)`,
+/// which cannot be merged.
 fn summarize(table: &PgRelation, summary: &str, expressions: &BTreeMap<String, String>) -> String {
     let mut columns = Vec::new();
     let mut values = Vec::new();

@@ -70,7 +70,7 @@ pub fn of(
     })
 }
 
-/// Reports the large tables that have no index on the age column of a policy.
+/// Reports the current user's large tables that have no index on the age column of a policy.
 pub fn missing_indexes() -> Vec<Finding> {
     guard::each(policy::all(None), |policy| {
         let table = open(&policy);

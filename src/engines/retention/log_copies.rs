@@ -1,8 +1,9 @@
 //! Implements the option `erase_log`: when a retention policy deletes or updates rows of an audited
-//! table, their values are also erased from the audit log.
+//! table, their values are also erased from the audit log, if its entries are erasable.
 //!
-//! If deleting from `orders` cascades to `order_items`, the items' logged values are erased too.
-//! Rows are passed as locators: texts that begin with `tableoid|ctid`.
+//! If deleting from `orders` cascades to `order_items`, the items' logged values are erased too,
+//! provided that both tables have the same owner. Rows are passed as locators: texts that begin
+//! with `tableoid|ctid`.
 
 use super::policy::Policy;
 use super::spec::Retention;

@@ -1,5 +1,5 @@
-//! Retention policies, which delete, clear, anonymize or summarize expired rows, and record each
-//! batch in an audit log.
+//! Retention policies, which delete, clear, anonymize or summarize expired rows, and record their
+//! work in an audit log.
 //!
 //! A policy is a trigger on its table. The trigger does nothing when it fires. Its argument
 //! ([`spec`]) stores the policy, so the policy is dumped, renamed and dropped with the table.
