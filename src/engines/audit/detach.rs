@@ -1,6 +1,6 @@
 //! Implements `stop_audit_changes()` and `drop_audit_log()`, which remove the triggers of an
-//! audited table or of a log. Entries and their hash chains are retained, and a note records the
-//! call.
+//! audited table or of a log. Entries and their hash chains are retained, and a note normally
+//! records the call.
 //!
 //! Terms:
 //! - note: metadata in the log's hash chain `~notes`, such as a rename

@@ -31,8 +31,8 @@ pub(super) fn notes_of_own_logs() -> impl Iterator<Item = (OpenLog, Vec<Note>)> 
     })
 }
 
-/// Reports an error for each of the current user's logs whose triggers, side tables or columns were
-/// altered, such as by DISABLE TRIGGER. Does not verify the hash chains.
+/// Reports an error for each of the current user's logs whose protection is weakened, such as by
+/// DISABLE TRIGGER, or whose columns contradict its notes. Does not verify the hash chains.
 pub fn protection() -> Vec<Finding> {
     let mut findings = guard::each(access::owned(None), |log| {
         let (name, _, entries, problem) = verify::summary(log);

@@ -48,8 +48,9 @@
 //!
 //! A writer holds RowExclusiveLock on the log from step 1, and the row locks of its heads from step
 //! 4, until it ends. A note is sealed immediately, so a migration locks the head of `~notes` until
-//! it commits, and other migrations wait for it. Readers acquire AccessShareLock only, and check
-//! that their snapshot is younger than any rewrite (`pg/transaction/rewrite.rs`).
+//! it commits, and other writers of notes wait for it. Readers acquire AccessShareLock only.
+//! Verification and exports check that their snapshot is younger than any rewrite
+//! (`pg/transaction/rewrite.rs`).
 
 mod access;
 mod compat;

@@ -68,7 +68,7 @@ pub struct Recording {
     pub is_permanent: bool,
     /// Whether the option `record` is `changes`. Unless an UPDATE changes the primary key, its
     /// images then contain only that key, the changed columns, and any that reference the account
-    /// which owns the row.
+    /// which owns the row. Has no effect without a primary key whose columns are all audited.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub changes_only: bool,
     /// The columns of a dropped primary key, by which entries identify rows until a new key is
@@ -77,11 +77,11 @@ pub struct Recording {
     pub dropped_key: Vec<String>,
     /// Excluded columns whose values reached the log under another name, as when a migration copies
     /// `password` to `tmp` and renames that to `password`. `status()` reports them until
-    /// `audit_changes()` is called again.
+    /// `audit_changes()` is called again with `log` or `exclude`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub leaked: Vec<String>,
     /// Whether `audit_tables()` was called for the whole schema. If so, `status()` reports the
-    /// schema's tables that are not audited.
+    /// schema's unaudited tables, except skipped ones.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub covers_schema: bool,
 }
@@ -136,7 +136,7 @@ impl Recording {
     }
 
     /// Checks whether the values of a column of the table reach the log, in an image or in a column
-    /// of their own.
+    /// of their own. The caller must rule out virtual generated columns, which images omit.
     pub fn records(&self, column: &str) -> bool {
         self.copies(column) || self.mapping.values().any(Source::is_image) && !self.excludes(column)
     }

@@ -84,7 +84,8 @@ fn audit_protect<'a>(trigger: &'a PgTrigger<'a>) -> AuditTriggerResult<'a> {
     Ok(None)
 }
 
-/// AFTER DELETE on auth.users: erases the person from every log.
+/// AFTER DELETE on auth.users: erases the person from the logs that have erasable columns. A legal
+/// hold can postpone that.
 #[pg_trigger]
 fn audit_erase_person<'a>(trigger: &'a PgTrigger<'a>) -> AuditTriggerResult<'a> {
     let _snapshot = Snapshot::PerQuery.enter();

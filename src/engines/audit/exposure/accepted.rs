@@ -81,7 +81,7 @@ pub fn roles(log: Oid) -> Vec<String> {
 }
 
 /// Returns the accepted columns of `table`. A column that was renamed after it was listed is
-/// returned under its current name.
+/// returned under its current name, unless another column now has the listed name.
 pub fn columns(log: Oid, table: &Table) -> Vec<String> {
     let items = items(log);
     let all = items

@@ -1,4 +1,5 @@
 //! Reports roles that can bypass an audited table's row-level security by reading its audit log.
+//! Skips a log that has row-level security enabled, whatever its policies allow.
 
 use super::accepted;
 use crate::attachment::finding::Finding;

@@ -14,7 +14,7 @@ pub enum HashEncoding {
     /// column's base type.
     Integer(Oid),
     /// The value's text. Used if the type has no usable binary send function, or if its binary form
-    /// contains OIDs, which differ after a restore.
+    /// contains OIDs that can differ after a restore.
     Text,
     /// The output of the type's binary send function, given by its OID and its quoted name.
     Sent(Oid, String),

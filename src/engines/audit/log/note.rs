@@ -65,8 +65,8 @@ pub enum NoteEvent {
         /// of release 0.4.0.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         bounds: Option<String>,
-        /// Whether the partition had no rows. If so, the table lost nothing, and point-in-time
-        /// queries for earlier times still work.
+        /// Whether the partition had no rows, and the log no TRUNCATE of it. If so, the table lost
+        /// nothing, and point-in-time queries for earlier times still work.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         was_empty: bool,
     },
@@ -138,7 +138,7 @@ pub enum NoteEvent {
     Terms(Terms),
     /// The oldest entries of some chains were pruned.
     Cut {
-        /// All pruned entries were written at or before this time.
+        /// No pruned entry has a later transaction start or `happened_at` than this time.
         before: i64,
         entries: i64,
         /// For each chain, the sequence number up to which it is now pruned.
@@ -207,8 +207,8 @@ impl NoteEvent {
 pub struct ColumnChange {
     pub before: Vec<(i16, String)>,
     pub after: Vec<(i16, String)>,
-    /// For columns that the migration added with a default, the JSON text of the value that all
-    /// existing rows got, by column name.
+    /// For columns that the migration added, the JSON text of the value that all existing rows got,
+    /// by column name. Omits a column if the catalog does not show that value.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub fills: BTreeMap<String, String>,
 }

@@ -33,8 +33,9 @@ use pgrx::pg_sys::Oid;
 use pgrx::prelude::*;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Returns the faults of `logs`, optionally of one chain only. `is_chosen` means that the user
-/// specified a single log, so the checkpoint's lines about other logs are ignored.
+/// Returns the faults of `logs`, optionally skipping all chains but `chain` and `~notes`.
+/// `is_chosen` means that the user specified a single log, so the checkpoint's lines about other
+/// logs are ignored.
 pub fn verify(
     logs: &[Oid],
     is_chosen: bool,

@@ -14,7 +14,8 @@ use pgrx::pg_sys::Oid;
 use pgrx::prelude::*;
 
 /// Erases the person from each of `logs`. Returns the name of each log that was changed, with its
-/// number of affected entries.
+/// number of affected entries. A legal hold can postpone or reject the erasure, and a damaged log
+/// is skipped with a warning.
 pub fn erase_from(logs: Vec<Oid>, person: &str) -> Vec<(String, i64)> {
     let mut erased = Vec::new();
     for table in logs {

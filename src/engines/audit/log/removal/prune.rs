@@ -38,8 +38,8 @@ SELECT latest, date_bin(least(interval '1 day', greatest(span / 100, interval '1
 FROM make_interval(secs => $2 / 1e6) AS span, least(now() - $1::interval, now() - span) AS latest";
 
 /// Deletes one batch of the entries that were written before `before`, or by default of the expired
-/// ones. Returns their number, and whether the batch was full. Raises an error if they fail
-/// verification, since pruning would destroy the evidence.
+/// ones. Returns their number, and whether the batch was full. Raises an error if they or the log's
+/// protection fail verification, since pruning would destroy the evidence.
 pub fn prune_batch(table: Oid, before: Option<TimestampWithTimeZone>) -> (i64, bool) {
     if snapshot::is_repeatable_read() {
         error::raise(error::audit::cut_in_snapshot());

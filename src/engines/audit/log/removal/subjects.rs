@@ -17,8 +17,8 @@ SELECT s.chain, s.sequence, s.entry::text, k.subject FROM unnest($1) k (subject)
     SELECT chain, sequence, entry FROM <seal>
     WHERE personal IS NOT NULL AND jsonb_path_query_array(personal, '$[*].person') ? k.subject OFFSET 0) s";
 
-/// Finds the seals that list one of the subjects $1 in a single scan. Used if the GIN index is
-/// missing.
+/// Finds the seals that list one of the subjects $1 in a single scan. Used for several subjects if
+/// the GIN index is missing.
 const SCAN: &str = "
 SELECT s.chain, s.sequence, s.entry::text, k.subject
 FROM <seal> s, jsonb_array_elements_text(jsonb_path_query_array(s.personal, '$[*].person')) k (subject)

@@ -1,8 +1,8 @@
 //! Locks the heads of an audit log's hash chains, and appends seals to them. Writes both tables
 //! without SPI.
 //!
-//! A transaction locks its chains in name order, and the lanes of a chain in number order. So
-//! chains have no gaps and no forks, and writers of several chains do not deadlock.
+//! The locks prevent gaps and forks in a chain. To avoid deadlocks, each call of [`Heads::lock`]
+//! locks its chains in name order, and the lanes of a chain in number order.
 //!
 //! Terms:
 //! - seal: the row of `<log>_seal` that links an entry to its hash chain

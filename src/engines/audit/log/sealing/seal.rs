@@ -2,9 +2,10 @@
 //! of its chain, and a hash that covers the entry and the previous seal. An [`Item`] is an entry,
 //! note or erasure record that is hashed but not yet sealed.
 //!
-//! Sealing is the last work of a transaction, so its chains are locked only briefly. It runs in the
-//! pre-commit callback, where no user-defined code may run. If a side table has such code, as in a
-//! trigger, sealing is instead the last stage of the extension's deferred trigger.
+//! Sealing entries is normally the last work of a transaction, so its chains are locked only
+//! briefly. It runs in the pre-commit callback, where no user-defined code may run. If a side table
+//! has such code, as in a trigger, sealing is instead the last stage of the extension's deferred
+//! trigger.
 //!
 //! Terms:
 //! - side tables: `<log>_seal` and `<log>_head`, which store the hash chains

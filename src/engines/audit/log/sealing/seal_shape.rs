@@ -16,8 +16,8 @@ use crate::engines::audit::log::shape::LogShape;
 use crate::pg::query::Snapshot;
 use std::collections::BTreeMap;
 
-/// Writes a note if a column was added that no note lists yet. Also writes the first one for a log
-/// with entries of release 0.2.0, whose digests do not cover column types. Returns the log's
+/// Writes a note if entries predate a column that no note lists yet. Also writes the first one for
+/// a log with entries of release 0.2.0, whose digests do not cover column types. Returns the log's
 /// columns and fills. `added` has the fills of the columns that the current statement added, by
 /// index in `log.columns`.
 pub fn seal(log: &Log, added: BTreeMap<usize, Option<Fill>>) -> LogShape {

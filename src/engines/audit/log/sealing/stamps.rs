@@ -1,7 +1,7 @@
 //! Supplies the values that the extension writes into each new row of an audit log, whatever the
 //! INSERT says, so that they cannot be forged. Columns such as `created_at` get the start of the
 //! transaction. In a default log, which `audit_tables()` or `audit_changes()` created,
-//! `happened_at` also gets the current time, and `login` the role that connected.
+//! `happened_at` also gets the current time, and `login` the session user.
 
 use crate::engines::audit::log::{HAPPENED_AT, Log, Stamp};
 use crate::error;

@@ -1,5 +1,6 @@
 //! Implements an audit log's option `auditor`: a role that may verify and export the log without
-//! owning it. Setting the option grants the necessary functions, and resetting it revokes them.
+//! owning it. Setting the option grants the necessary functions, and resetting it revokes them,
+//! unless the role still audits or owns a log.
 
 use crate::attachment::options;
 use crate::engines::audit::log::find;

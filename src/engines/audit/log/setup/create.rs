@@ -1,5 +1,6 @@
 //! Implements `create_audit_log()`: creates a table's side tables and triggers, and seals its
-//! existing rows (entries). A second call repairs what is missing.
+//! existing rows (entries). A second call recreates missing side tables and triggers, but only
+//! warns about entries without a seal.
 //!
 //! Terms:
 //! - side tables: `<log>_seal` and `<log>_head`, which store the hash chains

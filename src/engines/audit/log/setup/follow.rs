@@ -1,6 +1,6 @@
-//! Handles DDL on an audit log by comparing its definition before and after the statement. An added
-//! column or a renamed log is recorded in a note. A change that would invalidate the hashes of
-//! existing rows (entries), such as dropping a column, is rejected.
+//! Handles DDL on an audit log by comparing its definition before and after the statement. A note
+//! records a renamed log, or a column that is added to a nonempty log. A change that would
+//! invalidate the hashes of existing rows (entries), such as dropping a column, is rejected.
 //!
 //! Terms:
 //! - note: metadata in the log's hash chain `~notes`, such as a rename
