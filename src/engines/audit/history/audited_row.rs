@@ -128,7 +128,8 @@ impl AuditedRow {
 
     /// After a migration replaced the primary key, an older entry with `record_id` 42 can be about
     /// another row than today's 42. Removes the entries from the time of one previous primary key
-    /// (`period`, 0 for the oldest), unless their images show 42 in today's key column too.
+    /// (`period`, 0 for the oldest), unless their images show 42 in today's key column too, and no
+    /// migration has since recomputed the key.
     fn remove_entries_of_other_row(&self, changes: &mut Vec<LogEntry<StoredJsonb>>, period: usize) {
         let HistoryReader { timeline, key, .. } = &*self.reader;
         let is_older = |change: &LogEntry<_>| {

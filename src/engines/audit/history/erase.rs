@@ -1,5 +1,6 @@
 //! Implements `erase_audit_record`, which removes the values of one row from its audit entries
-//! (rows of the log). It covers the table's current log, and the logs that the table used earlier.
+//! (rows of the log). It covers the table's current log, and the logs in which its auditing was
+//! stopped.
 
 use super::audited_row::AuditedRow;
 use super::reader::HistoryReader;
@@ -78,8 +79,8 @@ pub fn erase_records(readers: &[Rc<HistoryReader>], keys: &[String]) -> (i64, i6
     sum
 }
 
-/// Returns a reader for the table's current log, and one for each log in which it was audited
-/// earlier.
+/// Returns a reader for the table's current log, and one for each log in which its auditing was
+/// stopped. Dropping the audit triggers does not count as a stop.
 pub fn all_readers(table: Oid) -> Vec<Rc<HistoryReader>> {
     let present = recording::current_log(table);
     let mut readers = Vec::new();
@@ -127,7 +128,8 @@ fn own_entries(audited_row: &AuditedRow) -> BTreeSet<String> {
 }
 
 /// Returns the ids of the rows' entries from before a migration replaced the table's primary key,
-/// grouped by the key under which they were logged.
+/// grouped by the key under which they were logged. Omits those that cannot be traced, as when the
+/// migration recomputed the key.
 fn earlier_entries(
     logged: &LoggedTable,
     table: Oid,

@@ -2,7 +2,8 @@
 //!
 //! The log has no commit times, so the entries of a transaction take effect together, at the last
 //! of them. If a transfer updates `accounts` at 10:00 and 10:02, it is *open* at 10:01, and neither
-//! change counts yet. A *note* is metadata in the log, such as a record of a migration.
+//! change counts yet. Detecting that requires the log's column `happened_at`. A *note* is metadata
+//! in the log, such as a record of a migration.
 
 use super::reader::HistoryReader;
 use super::statements;

@@ -54,7 +54,8 @@ pub fn stored_changes(audited_row: &AuditedRow) -> Vec<LogEntry<StoredJsonb>> {
     origins.filter_map(|one| stored.remove(&one)).collect()
 }
 
-/// Sorts the changes, and drops each TRUNCATE that did not remove this row.
+/// Sorts the changes, and drops each TRUNCATE unless the preceding change shows that this row
+/// existed, and may have been in the truncated table or partition.
 fn in_order(audited_row: &AuditedRow, mut changes: Vec<LogEntry>) -> Vec<LogEntry> {
     order(&audited_row.reader, &mut changes, None);
     let reader = &audited_row.reader;

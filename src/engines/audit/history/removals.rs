@@ -38,8 +38,8 @@ impl Removals {
         }
     }
 
-    /// Checks whether a TRUNCATE or a partition's removal covered `row` after `latest`, the row's
-    /// last logged change.
+    /// Checks whether a TRUNCATE or a partition's removal may have covered `row` after `latest`,
+    /// the row's last logged change.
     pub fn was_removed(&mut self, latest: &LogEntry, row: &Image) -> bool {
         let reader = &self.reader;
         let columns = &reader.timeline.columns;

@@ -135,7 +135,7 @@ impl<'a> Replay<'a> {
     }
 
     /// Gives each unknown column that was added after `change` the value that existing rows got
-    /// then, such as 0 for `ADD COLUMN stock integer DEFAULT 0`.
+    /// then, such as 0 for `ADD COLUMN stock integer DEFAULT 0`, if the log has that value.
     pub fn add_columns_since(&mut self, change: &LogEntry) {
         let from = self.reader.version_of(change);
         self.fill(self.reader.timeline.columns.fills(from, self.version));

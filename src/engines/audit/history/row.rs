@@ -3,7 +3,8 @@
 //! An *entry* is a row of the audit log, and its *images* are the changed row as JSON before and
 //! after the change. If images contain only the changed columns, they are replayed from the row's
 //! INSERT. If that or a change in between is missing, the unknown columns are computed backwards
-//! from the DELETE entry or from the current row. If neither method works, the call fails (55000).
+//! from the DELETE entry or from the current row. If neither method works, the call can fail
+//! (55000).
 
 use super::audited_row::AuditedRow;
 use super::instant::Instant;
@@ -116,7 +117,8 @@ fn rebuild(
 }
 
 /// Warns if changes of the row around `time` may be missing, because they were not logged or have
-/// been pruned. `earlier` is the number of `changes` that had taken effect by then.
+/// been pruned. `earlier` is the number of `changes` that had taken effect by then. A row without
+/// entries only gets the warning on pruning.
 fn warn_of_breaks(audited_row: &AuditedRow, changes: &[LogEntry], earlier: usize, time: i64) {
     let reader = &audited_row.reader;
     let table = || table_name(reader.table);

@@ -1,5 +1,6 @@
 //! The queries that read an audited table's history. [`super::reader`] fills the placeholders in
-//! angle brackets.
+//! angle brackets. `<is_of_table>` is only a prefilter, so a table's entries here can include those
+//! of other tables, such as one with its name in another schema.
 //!
 //! An *entry* is a row of the audit log, and its *images* are the changed row as JSON before and
 //! after the change. It has the row's primary key in `record_id`, and in `old_record_id` the

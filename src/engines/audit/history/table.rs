@@ -191,8 +191,8 @@ fn open<T>(table: Oid, work: impl FnOnce(Rc<HistoryReader>) -> T) -> T {
     })
 }
 
-/// Returns the rows as of `at`, by reverting the later changes in memory. Omits rows whose logged
-/// values were erased, and warns about them at the end.
+/// Returns the rows as of `at`, by reverting the later changes in memory. Omits rows for which that
+/// needs erased values, and warns about them at the end.
 pub fn rows_at(table: Oid, at: TimestampWithTimeZone) -> impl Iterator<Item = Image> {
     let (instant, mut merge) = open(table, |reader| {
         reader.require_time();
@@ -262,7 +262,7 @@ fn lasting_columns(reader: &HistoryReader, version: usize) -> Vec<String> {
 }
 
 /// Returns the reason why the table cannot be rebuilt as of `at`, for example that auditing began
-/// later or was interrupted. Returns `None` if there is none.
+/// later or was interrupted. Later TRUNCATE entries are left for the caller to detect.
 fn unknown_past_reason(reader: &HistoryReader, at: TimestampWithTimeZone) -> Option<String> {
     let breaks = &reader.timeline.breaks;
     let settled = instant::notes_cutoff(reader, at);
@@ -329,7 +329,7 @@ fn has_earlier_chain(reader: &HistoryReader, at: TimestampWithTimeZone) -> bool 
 }
 
 /// Returns the key, the id of the latest entry and the differing columns of each row that does not
-/// match its logged values. Rows without entries are not reported.
+/// match its logged values. Rows without entries under the current primary key are not reported.
 pub fn differences(table: Oid) -> impl Iterator<Item = (String, String, Vec<String>)> {
     let merge = open(table, |reader| {
         reader.require_new_values();

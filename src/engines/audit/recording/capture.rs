@@ -36,7 +36,8 @@ use std::cell::{Cell, RefCell};
 use std::ffi::CStr;
 use std::rc::Rc;
 
-/// A statement with more transition rows (old plus new) writes bulk entries, if the log allows it.
+/// A statement with more transition rows (old plus new) writes bulk entries, subject to
+/// [`EntrySql::allows_bulk_entries`].
 const BULK_THRESHOLD: i64 = 100_000;
 /// The target size of a bulk entry's array of images. An entry covers 10,000 rows, or fewer if that
 /// many copies of the statement's largest image would exceed this size.
@@ -316,9 +317,9 @@ fn erasable(recording: &Recording, people: &PersonColumns, log: &Log) -> Erasabl
     erasable
 }
 
-/// Returns the log columns and `jsonb` keys (such as `new_data.user_id`) that hold personal data in
-/// this table's entries. If a row belongs to a person, its whole image is personal. Otherwise only
-/// the people's ids in it are.
+/// Returns the log's erasable columns and `jsonb` keys (such as `new_data.user_id`) that hold
+/// personal data in this table's entries. If a row belongs to a person, its whole image is
+/// personal. Otherwise only the people's ids in it are.
 fn personal(recording: &Recording, people: &PersonColumns, log: &Log) -> Vec<String> {
     let is_image = |column: &&String| {
         let source = recording.mapping.get(*column);

@@ -33,8 +33,8 @@ impl EarlierRecordings {
         }
     }
 
-    /// Returns the latest note in any log that the table's recording was started, stopped or
-    /// disabled.
+    /// Returns the latest note in the current user's logs that the table's recording was started,
+    /// stopped or disabled.
     pub fn last_start_or_stop(&self, table: &Table) -> Option<&NoteEvent> {
         let logs = self.logs.iter();
         let switches = logs.filter_map(|notes| names::last_start_or_stop(notes, table));

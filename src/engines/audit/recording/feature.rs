@@ -140,9 +140,9 @@ impl FeatureHooks for Recording {
         let mut excluded = [&self.exclude[..], &self.absent].concat();
         excluded.retain(|name| table.column(name).is_some());
 
-        // Suggest `audit_tables` if it has audited the whole schema, and the recording still has
-        // its defaults. `audit_changes` would not restore `covers_schema`, which makes `status()`
-        // report the schema's unaudited tables.
+        // Suggest `audit_tables` if it has audited the whole schema, and the recording is still
+        // erasable with `record = changes`. `audit_changes` would not restore `covers_schema`,
+        // which makes `status()` report the schema's unaudited tables.
         if self.covers_schema && self.erasable && self.changes_only {
             let name = &table.name.relation;
             let excluded: Vec<_> = excluded

@@ -2,8 +2,8 @@
 //! with the result of the statement.
 //!
 //! Changes that the audit log's entries (its rows) do not show, such as a renamed table or a
-//! detached partition, are written to the log as notes (metadata). A change after which the audit
-//! triggers would fail is rejected.
+//! detached partition, are written to the log as notes (metadata). A type change after which the
+//! audit triggers' INSERTs cannot be planned is rejected.
 
 use super::description::TableDescription;
 use super::{bounds, gap, key, leaks, mapping, setup};
@@ -204,7 +204,7 @@ fn write_name_notes(
                 partition: identity(name),
                 table: former.clone(),
                 bounds: before.bounds.get(partition).cloned(),
-                // Removing an empty partition normally leaves the table's history readable. But if
+                // Detaching an empty partition normally leaves the table's history readable. But if
                 // a TRUNCATE emptied it, treat it as non-empty: readers skip the TRUNCATE entries
                 // of removed partitions, so only this note tells them that rows vanished.
                 was_empty: is_empty(*partition)

@@ -117,7 +117,8 @@ SELECT true FROM pg_class c, pg_roles r WHERE c.oid = $1 AND (r.oid = $2 OR r.ro
 
 /// Checks whether a note about `table` may be written to `log`. A hand-written trigger can specify
 /// anyone's log, so `owner` or the session's role must own the log or have INSERT on it. No
-/// privilege is needed if the log already has a note or an entry about the table.
+/// privilege is needed if the log already has an entry of the table, or a note on its rename, a gap
+/// or the start of its auditing.
 pub fn may_write_note(log: &Log, owner: Oid, table: &TableIdentity, recording: &Recording) -> bool {
     let roles = [log.table.into(), owner.into(), note::role().into()];
     if Snapshot::Latest.run(|| query::is_true(MAY_WRITE, &roles)) {

@@ -12,7 +12,8 @@ use crate::pg::catalog::types::{self, PgType};
 use crate::pg::catalog::{self, Column, quote_ident, quote_literal};
 use pgrx::pg_sys::{self, Oid};
 
-/// Size limit in bytes. An entry stores only the hash and length of a larger value.
+/// Size limit in bytes. An entry stores only the hash and length of a larger value, unless its type
+/// is never hashed (see `ImageColumn::size`).
 pub const LARGE: usize = 1_000_000;
 
 /// An upper bound on the compression ratio of pglz and lz4. A value that is stored in fewer than

@@ -21,8 +21,9 @@ use pgrx::PgRelation;
 use pgrx::pg_sys::Oid;
 
 /// Updates `dropped_key` in `recording` and in the triggers after a DDL statement: sets it if the
-/// primary key was dropped, and clears it if one was added. `former` has the numbers and names of
-/// the key's columns before the statement.
+/// primary key was dropped, and clears it if one was added. If a key column was dropped, it is also
+/// cleared, unless the entries are erasable. `former` has the numbers and names of the key's
+/// columns before the statement.
 pub fn update_dropped_key(table: Oid, recording: &mut Recording, former: &[(i16, String)]) {
     let mut columns = recording.dropped_key.clone();
     if !former.is_empty() {
@@ -53,7 +54,7 @@ pub fn update_dropped_key(table: Oid, recording: &mut Recording, former: &[(i16,
     }
 }
 
-/// Warns that the history of existing rows restarts if the key has gained, lost or reordered
+/// Warns that the history of existing rows restarts if a new key has more, fewer or reordered
 /// columns. Replacing one column by another gives no warning, because the new one may be a copy,
 /// such as a bigint version of `id`, under which the history continues.
 pub fn warn_of_new_history(table: &PgRelation, former: &[(i16, String)], now: &[(i16, String)]) {
@@ -90,7 +91,8 @@ pub fn require_erasable(table: &PgRelation, recording: &Recording) {
     }
 }
 
-/// Returns a `status()` warning for each audited table that has lost its primary key.
+/// Returns a `status()` warning for each audited table that has lost its primary key, and has
+/// erasable entries or still logs the dropped key.
 pub fn findings(recordings: &[OwnRecording]) -> Vec<Finding> {
     let mut findings = Vec::new();
     for OwnRecording { table, spec, .. } in recordings {

@@ -156,7 +156,8 @@ pub fn rollup_test(engines: &[&'static Engine]) -> impl Fn(&Table, &str) -> bool
 }
 
 /// Warns if `audit_changes` or `audit_tables` has just excluded more columns of a table that may
-/// already have entries. `before` is the table's audit configuration before that call.
+/// already have entries. `before` is the table's audit configuration before that call. Rollups and
+/// modules' scripts cause no warning.
 pub fn warn_of_late_exclusions(table: &Table, before: Option<Recording>, is_rollup: &RollupTest) {
     let now = store::read::<Recording>(table.oid).unwrap_or_default();
     if now.exclude.is_empty() || module_script::is_running() {
@@ -176,7 +177,7 @@ pub fn warn_of_late_exclusions(table: &Table, before: Option<Recording>, is_roll
 
 /// Adds a column to [`Recording::leaked`] if it was audited before a DDL statement (`recorded`),
 /// and now has an excluded name: `new_pin` was renamed to `pin`, or its table to `users`. Key
-/// columns are exempt.
+/// columns are exempt, and so are excluded ones that are known to have no logged values.
 pub fn mark_renamed_copies(
     table: &Table,
     former_table: &note::TableIdentity,

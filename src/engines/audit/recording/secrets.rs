@@ -1,6 +1,6 @@
 //! Finds the suspects: audited columns that may be secrets, such as `password_hash` or a copy of an
 //! excluded column. `status()` reports each one until the owner either excludes it from the audit
-//! log, or accepts that it is logged.
+//! log, or accepts that it is logged. The tables of modules are not reported.
 
 use crate::attachment::fix::{Fix, select};
 use crate::attachment::literal::text_array;
@@ -62,6 +62,7 @@ pub fn is_accepted(table: &Table, recording: &Recording, column: &String) -> boo
 
 /// Returns the columns to store as accepted when the audit triggers are created or replaced: the
 /// suspects that are still logged, and the logged columns that `before` excluded or accepted.
+/// Returns none for a module's table.
 pub fn to_accept(table: &Table, recording: &Recording, before: Option<&Recording>) -> Vec<String> {
     let suspects = suspects(table.oid, recording, NameLists::All);
     let was_chosen = |name: &String| {

@@ -44,7 +44,8 @@ pub struct RecordingRequest {
     pub exclude: Vec<String>,
     pub erasable: Option<bool>,
     /// Set only by `audit_tables`: the exclusions and flags that it has planned, which may come
-    /// from a stopped recording. `None` carries over those of the table's current recording.
+    /// from a stopped recording. `None` stands for those of the table's current recording. Existing
+    /// columns are not excluded by this field, but by `exclude`.
     pub planned: Option<Privacy>,
 }
 
@@ -183,7 +184,7 @@ pub fn attach(table: Oid, request: RecordingRequest, is_rollup: &leaks::RollupTe
 }
 
 /// Warns after `audit_changes` of audited columns that look like secrets, and of a missing primary
-/// key. By default, `audit_tables` would have skipped those columns or that table.
+/// key. By default, `audit_tables` skips such tables and most such columns.
 pub fn warn_of_choices(table: &Table) {
     super::secrets::warn(table, looks_secret);
     if table.primary_key().is_empty() && !module_script::is_running() {

@@ -16,8 +16,9 @@ use crate::pg::query::Snapshot;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use std::collections::BTreeSet;
 
-/// Writes a note for each renamed table that a log of its old or new schema lists as skipped. Each
-/// element of `renamed` is one table, before and after the statement.
+/// Writes a note for each renamed table that a log of its old or new schema lists as skipped, if
+/// the table's owner may insert into that log. Each element of `renamed` is one table, before and
+/// after the statement.
 pub fn follow_renames(mut renamed: Vec<[Table; 2]>) {
     renamed.retain(|[_, now]| !store::has::<Recording>(now.oid));
     let schemas: BTreeSet<_> = renamed

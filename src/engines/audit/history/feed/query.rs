@@ -78,7 +78,8 @@ pub struct FeedQuery {
     /// `old_record_id`. Each gets its own scan in a UNION ALL, since an OR would lose the index
     /// order.
     branches: Vec<String>,
-    /// Excludes the entries before this time. It is the query parameter $1.
+    /// Excludes the entries whose `changed_at`, usually the start of their transaction, is before
+    /// this time. It is the query parameter $1.
     since: Option<TimestampWithTimeZone>,
     /// The values of the filters, which are the query parameters from $3 on. $1 is `since`, and $2
     /// is an entry's id.
