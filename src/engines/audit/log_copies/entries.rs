@@ -121,7 +121,8 @@ fn text(json: &str) -> Option<String> {
 }
 
 /// Returns the entries of each key, oldest first. An UPDATE that changes the key appears under both
-/// keys. Bulk entries, which cover many rows and have no key, are omitted.
+/// keys, if the log stores the previous one. Bulk entries, which cover many rows and have no key,
+/// are omitted.
 pub fn read(logged: &LoggedTable, keys: &[String]) -> HashMap<String, Vec<LogEntry>> {
     let mut found = HashMap::<String, Vec<LogEntry>>::new();
     let layout = &logged.layout;

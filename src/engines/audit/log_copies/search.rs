@@ -32,7 +32,8 @@ struct Scan {
 }
 
 /// Returns the keys of the matching rows for each search in `wanted`. `since` skips the entries of
-/// transactions that began earlier, if the log stores that time.
+/// transactions that began earlier, if the log's own trigger stores that time. Bulk entries, which
+/// cover many rows and have no key, are not searched.
 pub fn keys(wanted: &[EntrySearch], since: Option<TimestampWithTimeZone>) -> Vec<BTreeSet<String>> {
     let lists: BTreeSet<_> = wanted.iter().map(|one| &one.values).collect();
     let mut scans = HashMap::<(String, Oid), Scan>::new();

@@ -26,8 +26,8 @@ pub struct EntryOrigin {
     pub schema: Option<String>,
     pub table: Option<String>,
     pub time: Option<i64>,
-    /// The start of the entry's transaction. It equals `time` if the log's timestamp is `now()`,
-    /// and is `None` if it is another clock, such as `clock_timestamp()`.
+    /// The start of the entry's transaction. It equals `time` if the log's timestamp is known to be
+    /// exactly `now()`, and is otherwise `None`, as for `clock_timestamp()`.
     pub start: Option<i64>,
     pub transaction: Option<String>,
     pub actor: Option<String>,
@@ -63,12 +63,12 @@ pub struct LogEntry<I = Image> {
     pub moment: Option<i64>,
     pub operation: Operation,
     pub key: Option<String>,
-    /// The row's previous primary key, if this UPDATE changed it.
+    /// The row's previous primary key, if this UPDATE changed it and the layout has that column.
     pub former_key: Option<String>,
     pub old: Option<I>,
     pub new: Option<I>,
     /// A row with this key existed before the change. False for an INSERT, and under the new key of
-    /// an UPDATE that changed the key.
+    /// an UPDATE that has a `former_key`.
     pub existed: bool,
     /// A row with this key exists after the change. False for a DELETE. History and erasure also
     /// clear it under the old key of an UPDATE that changed the key, and history for a TRUNCATE.

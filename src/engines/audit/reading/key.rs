@@ -32,8 +32,9 @@ pub struct KeyReader {
     table: String,
     owner: Oid,
     pub columns: Vec<Column>,
-    /// One element per key column. It is `Some` if equal values can have different texts, as in
-    /// `citext` or `numeric` (1.5 and 1.50), and holds the COLLATE clause, which may be empty.
+    /// One element per key column. It is `Some` for `citext`, nondeterministic collations and
+    /// unconstrained `numeric`, where equal values can have different texts (1.5 and 1.50). It
+    /// holds the COLLATE clause, which may be empty.
     pub loose: Vec<Option<String>>,
     convert: Statement,
 }

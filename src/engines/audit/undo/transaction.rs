@@ -57,7 +57,7 @@ pub struct PlannedTable {
 }
 
 impl<'a> Undo<'a> {
-    /// Reads all entries of the transaction that wrote `entry`, and locks their tables. Returns
+    /// Reads the entries of the transaction that wrote `entry`, and locks their tables. Returns
     /// `None` if the current transaction has already undone it.
     pub fn read(
         layout: &'a EntryLayout,
@@ -238,8 +238,9 @@ impl<'a> Undo<'a> {
             if writer.derived_tables.contains(&table.oid) {
                 // A trigger fills this table, as two mutual likes in `swipes` add a row to
                 // `matches`. Matches are never retracted, so drop the DELETEs. Restore a deleted
-                // match if the caller may insert it. Otherwise the trigger recreates it from the
-                // restored swipes, but with a new key and time.
+                // match if the caller has the INSERT privilege and is not subject to row-level
+                // security. Otherwise the trigger recreates it from the restored swipes, but with a
+                // new key and time.
                 let may_write = may_insert(&target);
                 writes.retain(|write| match write.operation {
                     Operation::Insert => may_write,

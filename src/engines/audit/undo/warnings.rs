@@ -122,7 +122,8 @@ pub fn of_uncommitted(
 }
 
 /// Warns about each written column whose values may have lost a detail in the log's `jsonb`: the
-/// formatting of `json`, the difference between JSON null and SQL NULL, or array subscripts.
+/// formatting of `json`, the difference between JSON null and SQL NULL, or array subscripts. The
+/// last is reported only if a sampled row has subscripts that do not start at 1.
 pub fn of_values(sent: &SentWarnings, target: &UndoTarget, writes: &[UndoWrite]) {
     for (name, column) in target
         .columns

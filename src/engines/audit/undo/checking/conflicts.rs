@@ -1,4 +1,4 @@
-//! Collects the later changes that block an undo, so that one error reports them all.
+//! Collects the later changes that block the undo of a transaction, to report them in one error.
 //!
 //! The message is that of the first conflict. The DETAIL has a line for each table and reason. Its
 //! last line, documented in `docs/undo.md`, has the arguments of `undo_changes` that resolve the

@@ -194,9 +194,9 @@ fn needed_deleted_rows(
     deleted
 }
 
-/// Returns the rows with these `keys` that no longer exist, with the values of their last DELETE
-/// entry. A deleted person without such an entry counts as lost. Returns nothing for a table that
-/// is neither audited in this log nor a table of people.
+/// Returns the rows with these primary `keys` that no longer exist, with the values of their last
+/// DELETE entry. A deleted person without such an entry counts as lost. Returns nothing for a table
+/// that is neither audited in this log nor a table of people.
 fn read_deleted_rows(
     writer: &UndoWriter,
     layout: &EntryLayout,

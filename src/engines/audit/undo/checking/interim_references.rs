@@ -31,7 +31,8 @@ pub struct InterimReferences(HashMap<(Oid, PackedRow), Vec<ClearedColumn>>);
 
 impl InterimReferences {
     /// Makes each planned UPDATE write NULL instead of a reference to a row that the request
-    /// `context` inserted, and that was deleted since.
+    /// `context` inserted, and that was deleted since. The column must be nullable, and the INSERT
+    /// must be logged with its key, which a bulk entry (one log row for many rows) lacks.
     pub fn clear(&mut self, undo: &Undo, writer: &mut UndoWriter, context: &str) {
         for orphan in orphans::find(writer, &writer.writes, undo.layout.log.table) {
             let write = &writer.writes[orphan.write];

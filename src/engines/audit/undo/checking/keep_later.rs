@@ -2,7 +2,7 @@
 //! current values if they have changed since the undone transaction.
 //!
 //! The specified columns of a row belong together, like `last_topic_id` and `last_topic_title` in
-//! `boards`. So the undo reverts either all of them or none.
+//! `boards`. So the undo's UPDATE reverts either all of them or none.
 
 use super::orphans::Orphan;
 use crate::engines::audit::history::order::has_pseudonym;

@@ -96,8 +96,8 @@ pub fn only_touches_missing_row(target: &UndoTarget, write: &UndoWrite) -> bool 
             .all(|name| target.columns[name].is_bookkeeping_by_name())
 }
 
-/// Adds a conflict for each row that was changed or deleted after the undone transaction, or whose
-/// key is taken. A changed `updated_at` or `lock_version` is no conflict, and gets its next value.
+/// Adds a conflict for each row that is missing, differs from `UndoWrite::expected`, or whose key
+/// is taken. A differing `updated_at` or `lock_version` is no conflict, and gets its next value.
 pub fn find_changes(target: &UndoTarget, writes: &mut [UndoWrite], conflicts: &mut Conflicts) {
     let mut stamps = BookkeepingValues::default();
     for write in writes.iter_mut() {
@@ -430,8 +430,8 @@ pub fn find_new_children(
 }
 
 /// Verifies that the rows are as the undo wrote them, and raises an error if a trigger or a policy
-/// interfered. Bookkeeping and computed columns may differ, and so may an unaudited column, such as
-/// a password that a trigger hashes.
+/// interfered. Only written columns are compared. Bookkeeping and computed columns may differ, and
+/// so may an unaudited column, such as a password that a trigger hashes.
 pub fn read_back(target: &UndoTarget, writes: &[UndoWrite], conflicts: &mut Conflicts) {
     let mut columns = BTreeSet::from_iter(&target.key);
     columns.extend(writes.iter().flat_map(|write| write.columns.iter()));

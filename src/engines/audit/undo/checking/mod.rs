@@ -6,8 +6,8 @@
 //! 2. [`keep_later`] removes the columns that keep their later values, and then [`erased`] excludes
 //!    the rows of erased people.
 //! 3. [`live_rows`] finds other later changes, and [`orphans`] finds references to deleted rows.
-//!    [`interim_references`] avoids those that the request's older transactions replace anyway.
-//!    [`conflicts`] reports all others in one error.
+//!    [`interim_references`] avoids some that the request's older transactions replace anyway.
+//!    [`conflicts`] reports the conflicts in one error.
 //! 4. After the writes, [`consent`] verifies that no consent was restored, and [`live_rows`] reads
 //!    the rows back. In a table without a primary key, [`keyless`] counts them instead.
 

@@ -94,7 +94,7 @@ pub fn writes(
                 *row = write::with_missing_values(target, std::mem::take(row), &fills)
             }
             // The undo deletes this row. Expect the columns that were added since to have their
-            // initial values, so that an edit of one is a conflict instead of being lost.
+            // initial values, if known, so that an edit of one is a conflict instead of being lost.
             (None, Some(row)) => *row = row.with(&later_fills),
             _ => (),
         }

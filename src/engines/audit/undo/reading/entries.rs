@@ -192,7 +192,7 @@ fn is_change(entry: &UndoEntry) -> bool {
 
 /// Returns the id of the last entry of each of a context's transactions, newest first. Of two
 /// transactions that changed one row, the second had to wait for the commit of the first, so it has
-/// the later last entry.
+/// the later last entry, unless the log can be sorted only by the start times of transactions.
 pub fn of_context(layout: &EntryLayout, context: &str) -> Vec<String> {
     let arguments = [DatumWithOid::from(Utf8(context.to_owned()))];
     let query = format!("SELECT <facts>, NULL, NULL {OF_CONTEXT} ORDER BY <order>");
@@ -294,8 +294,8 @@ pub fn each_without_key(
 
 /// Calls `take` for each entry of `table` from `since` on that may concern one of the primary
 /// `keys`. That includes every row of a bulk entry, and every UPDATE if the log has no column for a
-/// row's previous key, so `take` must check the key itself. An entry about one of `keys` gets that
-/// key's spelling, which can differ from the log's, as for a `timestamptz`.
+/// row's previous key, so `take` must check the key itself. An entry logged under one of `keys`
+/// gets that key's spelling, which can differ from the log's, as for a `timestamptz`.
 pub fn each_of_rows(
     layout: &EntryLayout,
     table: &ListedTable,

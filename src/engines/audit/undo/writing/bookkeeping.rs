@@ -1,7 +1,7 @@
 //! Handles *bookkeeping* columns, such as `updated_at` and `lock_version`, which only store when or
 //! how often a row was saved.
 //!
-//! Computes their next values, so that caches and optimistic locks notice an undo. Also finds out
+//! Computes their next values, for example for a row that was saved again since. Also finds out
 //! whether a trigger sets another timestamp or a column `version`, which makes it bookkeeping too.
 
 use super::statements::{self, UndoCommand};
