@@ -6,7 +6,7 @@
 //! in the validated column, `phone`.
 
 use crate::pg::catalog::lookup;
-use crate::pg::catalog::{self, quote_ident};
+use crate::pg::catalog::{self, operators, quote_ident};
 use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
 use crate::pg::query::{self, Snapshot, Statement};
 use crate::pg::rows::row::{StoredColumn, TriggerTuple};
@@ -41,7 +41,10 @@ struct ConflictQuery {
     compared: Vec<StoredColumn>,
     /// For a partial index, the columns of its WHERE clause. Their new values are bound as the last
     /// parameters, and may be NULL.
-    in_predicate: Option<Vec<StoredColumn>>,
+    in_predicate: Vec<StoredColumn>,
+    /// The query has an index's WHERE clause or an extension's operator, such as `=` of `citext`.
+    /// Either can be in a schema that the current user cannot use.
+    may_lack_privilege: bool,
 }
 
 /// The searches for one validated column: one query for each usable unique index of the table.
@@ -113,9 +116,13 @@ impl ConflictQuery {
                 "pg_catalog.record_image_eq(ROW(t.{name}), ROW(${position}))"
             ));
         }
+        let mut may_lack_privilege = key.predicate.is_some();
         for name in &key.plain {
+            let type_oid = catalog::column(table, name).type_oid;
+            let equal = operators::qualified_equal(type_oid, type_oid);
+            may_lack_privilege |= equal != operators::BUILT_IN_EQUAL;
             let (name, position) = argument(name);
-            conditions.push(format!("t.{name} OPERATOR(pg_catalog.=) ${position}"));
+            conditions.push(format!("t.{name} {equal} ${position}"));
         }
         let compared = conditions.len();
 
@@ -139,7 +146,8 @@ impl ConflictQuery {
         let types: Vec<_> = columns.iter().map(|column| column.type_oid).collect();
         ConflictQuery {
             statement: Statement::new(sql, &types).unpinned(),
-            in_predicate: key.predicate.is_some().then(|| columns.split_off(compared)),
+            in_predicate: columns.split_off(compared),
+            may_lack_privilege,
             compared: columns,
         }
     }
@@ -151,17 +159,17 @@ impl ConflictQuery {
         let Some(mut arguments) = new.arguments(&self.compared) else {
             return false;
         };
-        let Some(in_predicate) = &self.in_predicate else {
+        if !self.may_lack_privilege {
             return has_row(&arguments);
-        };
+        }
 
-        for column in in_predicate {
+        for column in &self.in_predicate {
             let null = || vec![DatumWithOid::null_oid(column.type_oid)];
             arguments.extend(new.arguments(&[*column]).unwrap_or_else(null));
         }
         let _snapshot = Snapshot::Active.enter();
-        // The index's WHERE clause may call a function in a schema that the current user cannot
-        // use. Treat that error as "no row found", so that the value is validated.
+        // Treat an error, such as a missing privilege on a schema, as "no row found", so that the
+        // value is validated.
         attempt_unless_locked(|| with_settings(&[SAFE_SEARCH_PATH], || has_row(&arguments)))
             .unwrap_or(false)
     }

@@ -16,6 +16,14 @@ pub fn equal(left: pg_sys::Oid, right: pg_sys::Oid) -> Option<String> {
     operator(left, right, pg_sys::BTEqualStrategyNumber)
 }
 
+pub const BUILT_IN_EQUAL: &str = "OPERATOR(pg_catalog.=)";
+
+/// Returns the schema-qualified equality operator of two types, such as `OPERATOR(pg_catalog.=)`.
+pub fn qualified_equal(left: pg_sys::Oid, right: pg_sys::Oid) -> String {
+    let qualified = equal(left, right).filter(|operator| operator.starts_with("OPERATOR"));
+    qualified.unwrap_or_else(|| BUILT_IN_EQUAL.to_owned())
+}
+
 /// Returns `<=` and `>=` between two types as SQL, with their schema unless that is `pg_catalog`.
 pub fn bounds(left: pg_sys::Oid, right: pg_sys::Oid) -> Option<(String, String)> {
     let at_most = operator(left, right, pg_sys::BTLessEqualStrategyNumber);

@@ -16,14 +16,14 @@ use crate::engines::audit::recording::images::ImageColumn;
 use crate::engines::audit::recording::operation::Operation;
 use crate::engines::audit::spec::Recording;
 use crate::engines::audit::undo::planning::column::Bookkeeping;
-use crate::engines::audit::undo::planning::target::{UndoTarget, WritePurpose, equal};
+use crate::engines::audit::undo::planning::target::{UndoTarget, WritePurpose};
 use crate::engines::audit::undo::planning::write::{UndoWrite, by_table};
 use crate::engines::audit::undo::reading::packed_row::PackedRow;
 use crate::engines::audit::undo::writing::bookkeeping::{self, BookkeepingValues};
 use crate::engines::audit::undo::writing::constraints::TargetForeignKey;
 use crate::error::{self, undo as errors};
 use crate::pg::catalog::constraints::KeyAction;
-use crate::pg::catalog::{lookup, quote_ident, triggers};
+use crate::pg::catalog::{lookup, operators, quote_ident, triggers};
 use crate::pg::query;
 use crate::pg::role_switch::RoleSwitch;
 use crate::pg::transaction::subtransaction::{attempt, message, sql_error_code};
@@ -375,7 +375,7 @@ pub fn find_new_children(
             format!(
                 "r.{} {} k.{}",
                 quote_ident(own),
-                equal(own_type, referred_type),
+                operators::qualified_equal(own_type, referred_type),
                 quote_ident(referred)
             )
         });

@@ -225,7 +225,10 @@ impl UndoTarget {
         let test = |name: &String| {
             let type_oid = self.columns[name].base_type;
             let name = quote_ident(name);
-            format!("r.{name} {} k.{name}", equal(type_oid, type_oid))
+            format!(
+                "r.{name} {} k.{name}",
+                operators::qualified_equal(type_oid, type_oid)
+            )
         };
         self.key.iter().map(test).collect::<Vec<_>>().join(" AND ")
     }
@@ -379,13 +382,6 @@ impl UndoTarget {
     pub fn is_row_security_active(&self) -> bool {
         catalog::is_row_security_active(self.table.oid)
     }
-}
-
-/// Returns the schema-qualified equality operator of two types, such as `OPERATOR(pg_catalog.=)`.
-pub fn equal(left: Oid, right: Oid) -> String {
-    let qualified =
-        operators::equal(left, right).filter(|operator| operator.starts_with("OPERATOR"));
-    qualified.unwrap_or_else(|| "OPERATOR(pg_catalog.=)".to_owned())
 }
 
 /// Converts `{"a": "1"}` to `"a"=>"1"`. Images store an `hstore` as a JSON object, which the type's
