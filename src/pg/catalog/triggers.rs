@@ -182,9 +182,15 @@ pub fn names_on(table: Oid) -> Vec<String> {
 /// Checks whether one of the tables has a BEFORE INSERT row trigger of the application.
 pub fn may_fill_new_rows(tables: &[Oid]) -> bool {
     let kind = pg_sys::TRIGGER_TYPE_ROW | pg_sys::TRIGGER_TYPE_BEFORE | pg_sys::TRIGGER_TYPE_INSERT;
+    has_application_trigger(tables, kind)
+}
+
+/// Checks whether one of the tables has a trigger with all the `TRIGGER_TYPE_…` flags in `kind`,
+/// other than those of this extension and of foreign keys.
+pub fn has_application_trigger(tables: &[Oid], kind: u32) -> bool {
     let own = on(tables);
     let found = collect(tables, |row| {
-        (row.fixed.tgtype as u32 & kind == kind).then_some(row.fixed.oid)
+        (row.fixed.tgtype as u32 & kind == kind && !row.fixed.tgisinternal).then_some(row.fixed.oid)
     });
     found
         .iter()

@@ -25,6 +25,20 @@ BEGIN
     END LOOP;
 END $$;
 
+-- A trigger or a cascade could give the temporary NULL a lasting effect, so the conflict remains.
+\set call 'SELECT undo_changes(''posts'', context => ''import'', keep_later => ''{posts}'')'
+BEGIN;
+DELETE FROM posts WHERE id = 2;
+SAVEPOINT plain;
+CREATE FUNCTION react() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NEW; END';
+CREATE TRIGGER react BEFORE UPDATE ON forums FOR EACH ROW EXECUTE FUNCTION react();
+SELECT test.fails(:'call', '23503', 'would reference a deleted row');
+ROLLBACK TO plain;
+CREATE UNIQUE INDEX ON forums (id, last_post_id);
+CREATE TABLE teasers (forum_id int, post_id int, FOREIGN KEY (forum_id, post_id) REFERENCES forums (id, last_post_id) ON UPDATE CASCADE);
+SELECT test.fails(:'call', '23503', 'would reference a deleted row');
+ROLLBACK;
+
 -- Another request wrote the reference, so undoing this one would end with it. NULL must not remain.
 SET community_core.audit_context = 'mixed';
 INSERT INTO posts VALUES (5);

@@ -14,7 +14,8 @@ use crate::engines::audit::undo::planning::write::UndoWrite;
 use crate::engines::audit::undo::reading::{entries, packed_row::PackedRow};
 use crate::engines::audit::undo::transaction::Undo;
 use crate::engines::audit::undo::writing::writer::UndoWriter;
-use pgrx::pg_sys::Oid;
+use crate::pg::catalog::triggers;
+use pgrx::pg_sys::{Oid, TRIGGER_TYPE_UPDATE};
 use std::collections::{HashMap, HashSet};
 
 /// A foreign key column that is NULL in place of its logged value.
@@ -31,8 +32,8 @@ pub struct InterimReferences(HashMap<(Oid, PackedRow), Vec<ClearedColumn>>);
 
 impl InterimReferences {
     /// Makes each planned UPDATE write NULL instead of a reference to a row that the request
-    /// `context` inserted, and that was deleted since. The column must be nullable, and the INSERT
-    /// must be logged with its key, which a bulk entry (one log row for many rows) lacks.
+    /// `context` inserted, and that was deleted since, if [`can_clear`] allows it. The INSERT must
+    /// be logged with its key, which a bulk entry (one log row for many rows) lacks.
     pub fn clear(&mut self, undo: &Undo, writer: &mut UndoWriter, context: &str) {
         for orphan in orphans::find(writer, &writer.writes, undo.layout.log.table) {
             let write = &writer.writes[orphan.write];
@@ -40,9 +41,9 @@ impl InterimReferences {
             let [name] = &orphan.columns[..] else {
                 continue;
             };
-            let can_clear =
-                write.operation == Operation::Update && target.columns[name].is_nullable;
-            if !can_clear || !is_parent_inserted_by(context, undo, write, &orphan) {
+            if !can_clear(writer, write, name)
+                || !is_parent_inserted_by(context, undo, write, &orphan)
+            {
                 continue;
             }
 
@@ -86,6 +87,20 @@ impl InterimReferences {
             column.conflict.raise_any(Some(arguments));
         }
     }
+}
+
+/// Checks whether an UPDATE may set `column` to NULL for a while. An application's trigger or a
+/// foreign key to that column could give the NULL a lasting effect, such as archiving the forum.
+fn can_clear(writer: &UndoWriter, write: &UndoWrite, column: &String) -> bool {
+    let target = &writer.targets[write.table];
+    let is_referenced = writer
+        .keys
+        .iter()
+        .any(|key| key.parent_target == Some(write.table) && key.parent_columns.contains(column));
+    write.operation == Operation::Update
+        && target.columns[column].is_nullable
+        && !is_referenced
+        && !triggers::has_application_trigger(&target.relatives, TRIGGER_TYPE_UPDATE)
 }
 
 fn is_parent_inserted_by(context: &str, undo: &Undo, write: &UndoWrite, orphan: &Orphan) -> bool {
