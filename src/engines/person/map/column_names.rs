@@ -97,7 +97,7 @@ pub fn names_a_doer(column: &str) -> bool {
 }
 
 /// Guesses the name that Rails gives the model of a table: `AdminUser` for `admin_users`. The guess
-/// is wrong for plurals such as `coaches`.
+/// is wrong for irregular plurals such as `children`.
 pub fn model_of(table: &str) -> String {
     let capitalized = |word: String| {
         let mut letters = word.chars();
@@ -109,8 +109,19 @@ pub fn model_of(table: &str) -> String {
                 .chain(letters),
         )
     };
-    match String::from_iter(words(table).into_iter().map(capitalized)).as_str() {
-        "People" => "Person".to_owned(),
-        name => name.strip_suffix('s').unwrap_or(name).to_owned(),
+    let name: String = words(table).into_iter().map(capitalized).collect();
+
+    let endings = [
+        ("People", "Person"),
+        ("ies", "y"),
+        ("ches", "ch"),
+        ("sses", "ss"),
+        ("s", ""),
+    ];
+    for (plural, singular) in endings {
+        if let Some(stem) = name.strip_suffix(plural) {
+            return format!("{stem}{singular}");
+        }
     }
+    name
 }
