@@ -79,9 +79,9 @@ DECLARE
     since  timestamptz;
     fact   float8;
 BEGIN
-    -- ROW_COUNT spares each query the start of an aggregate.
+    -- PERFORM with ROW_COUNT is cheaper than count(*), which must initialize an aggregate node.
     IF rule_type = 'rate_limit' THEN
-        kinds := coalesce(config -> 'content', '["post", "answer", "comment"]');
+        kinds := coalesce(nullif(config -> 'content', 'null'), '["post", "answer", "comment"]');
         since := pg_catalog.now() - pg_catalog.make_interval(secs => (config ->> 'seconds')::float8);
         PERFORM FROM @schema@.posts p
         WHERE p.author_id = author AND p.space_id = place AND p.created_at > since AND kinds ? 'post'
