@@ -234,6 +234,25 @@ BEGIN
     END LOOP;
 END;
 $$;
+COMMENT ON FUNCTION redact(text, text[], text[], text, text) IS
+$$Replaces a person's names and contacts in a string, as whole words.
+
+Arguments:
+- content: The text. NULL gives NULL.
+- names: The person's names.
+- contacts: The person's addresses, phone numbers and ids. A number with fewer than 7 digits is ignored.
+- kind: `shared` replaces only the given names and contacts. `own` also replaces every address and international number.
+  `record` is `shared` with case-insensitive names. `evidence` is `shared`, but the text keeps its substance.
+- mark: The replacement.
+
+Errors:
+- 22001: `content` or a list has more than 4 MB, a list more than 10,000 elements, or `mark` more than 100 bytes.
+- 22004: `kind` or `mark` is NULL.
+- 22023: The kind is unknown.
+
+Example:
+SELECT community_core.redact('Ask Jo or Joe', '{Jo}');
+$$;
 COMMENT ON PROCEDURE delete_due_accounts(interval, bigint, jsonb) IS
 $$Deletes the accounts whose `deleted_at` is old enough, each in its own transaction.
 

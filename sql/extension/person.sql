@@ -189,7 +189,7 @@ $$Replaces a person's names and contacts in a string, as whole words.
 Arguments:
 - content: The text. NULL gives NULL.
 - names: The person's names.
-- contacts: The person's addresses, phone numbers and ids.
+- contacts: The person's addresses, phone numbers and ids. A number with fewer than 7 digits is ignored.
 - kind: `shared` replaces only the given names and contacts. `own` also replaces every address and international number.
   `record` is `shared` with case-insensitive names. `evidence` is `shared`, but the text keeps its substance.
 - mark: The replacement.

@@ -23,8 +23,8 @@ fn module(table: &RelationName, may_be_removed: bool) -> Option<String> {
     })?
 }
 
-/// Checks whether the table belongs to a module, even one that `remove_module()` has removed while
-/// keeping its tables.
+/// Checks whether the table belongs to a module. A table that `remove_module()` has kept does not,
+/// because it is then recorded with the origin `kept`.
 pub fn contains(table: &RelationName) -> bool {
     module(table, true).is_some()
 }
