@@ -18,7 +18,9 @@ use crate::pg::transaction::rewrite;
 use pgrx::pg_sys::Oid;
 use std::any::Any;
 
-/// The triggers of one table that belong to the same feature and have the same argument and label.
+/// The triggers of one table that belong to the same feature and have the same argument. If a table
+/// can have the feature several times, they also share a *label*, such as a retention policy's
+/// name.
 #[derive(Clone)]
 pub struct Attachment {
     pub table: Table,

@@ -32,8 +32,8 @@ pub fn task(parent: &str) -> String {
 }
 
 /// Runs the next batch for `parent`, or for any of the current user's parent tables if it is
-/// `None`. Continues from the position `after`, or from the stored one if that is empty. Returns
-/// `None` if no rollup needs a backfill.
+/// `None`. `after` is the `next` that the previous step returned, or empty to continue from the
+/// stored position. Returns `None` if no rollup needs a backfill.
 pub fn step(parent: Option<Oid>, after: &[String]) -> Option<ValidationStep> {
     let pending = PendingRollups::next(parent)?;
     let task = task(pending.parent());
