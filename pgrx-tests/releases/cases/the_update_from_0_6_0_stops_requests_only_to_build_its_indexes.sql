@@ -1,6 +1,8 @@
 -- release: 0.6.0
-\set modules tenancy
-\ir ../../support/fewer_modules.sql
+-- In these modules, only new indexes block requests, so the update builds them last. That does not
+-- hold for founders, whose views 0.9.0 replaces, or for linkup, which gets a trigger.
+SELECT test.short_or_long('tenancy', 'forum,second,spaces,tenancy') AS modules \gset
+\ir ../../support/only_modules.sql
 \ir ../../support/late_locks.sql
 BEGIN;
 ALTER EXTENSION community_core UPDATE;
