@@ -83,7 +83,7 @@ class Conflicts(Committed):
         with acting(self.bob, "nightly job"):
             self.note.update(text="Later")
         recent = self.client.get(f"{NOTES}/log/recent/")
-        form = {name: values[0] for name, values in hidden_fields(recent).items()}
+        form = {name: hidden_fields(recent)[name][0] for name in ("table", "context")}
         form["entry"] = re.search(r'name="entry" value="(\d+)"', recent.content.decode())[1]
         preview = self.client.post(f"{NOTES}/log/undo/", form)
         self.assertContains(preview, "Undo this transaction?")
