@@ -73,7 +73,7 @@ class Conflicts(Committed):
         run("SELECT community_core.stop_audit_changes('tests_draft')")
         self.addCleanup(run, SET_UP)
         with acting(self.bob) as self.context:
-            Draft.objects.create(label=Label.objects.create(note=Note.objects.create()))
+            Draft.objects.create(slug=self.context, label=Label.objects.create(note=Note.objects.create()))
         preview = self.preview()
         self.assertContains(preview, "public.tests_note, row")
         self.assertNotContains(preview, "Later changes")
