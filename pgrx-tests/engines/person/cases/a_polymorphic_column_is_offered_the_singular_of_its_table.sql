@@ -5,7 +5,7 @@ DO $$
 DECLARE
     names text[];
 BEGIN
-    FOREACH names SLICE 1 IN ARRAY '{{coaches,Coach}, {parties,Party}, {witnesses,Witness}, {nurses,Nurse}}'::text[] LOOP
+    FOREACH names SLICE 1 IN ARRAY '{{coaches,Coach}, {parties,Party}, {rookies,Rookie}, {witnesses,Witness}, {nurses,Nurse}}'::text[] LOOP
         EXECUTE format('CREATE TABLE %I (id int PRIMARY KEY)', names[1]);
         PERFORM community_core.declare_people(names[1]::regclass);
         PERFORM test.holds(string_agg(hint, ' ') ~ quote_literal(names[2]), string_agg(hint, ' '))
@@ -13,3 +13,19 @@ BEGIN
         ROLLBACK;
     END LOOP;
 END $$;
+
+-- Among several tables of people, a declared condition selects its table by either singular.
+CREATE TABLE parties (id int PRIMARY KEY);
+CREATE TABLE rookies (id int PRIMARY KEY);
+CREATE TABLE badges (LIKE notes INCLUDING ALL);
+SELECT community_core.declare_people('parties'), community_core.declare_people('rookies');
+SELECT community_core.declare_personal_data('notes', 'owner_id', condition => $$owner_type = 'Party'$$);
+SELECT community_core.declare_personal_data('badges', 'owner_id', condition => $$owner_type = 'Rookie'$$);
+INSERT INTO parties VALUES (7);
+INSERT INTO rookies VALUES (7);
+INSERT INTO notes VALUES (1, 7, 'Party');
+INSERT INTO badges VALUES (1, 7, 'Rookie');
+SELECT test.holds(exported = expected, exported)
+FROM (VALUES ('parties', 'notes parties'), ('rookies', 'badges rookies')) AS cases (people, expected),
+     LATERAL (SELECT string_agg(table_name::text::regclass::text, ' ' ORDER BY table_name::text) AS exported
+              FROM community_core.export_person_of(people::regclass, '7')) AS export;

@@ -96,9 +96,10 @@ pub fn names_a_doer(column: &str) -> bool {
     matches!(&words[..], [.., deed, by] if by == "by" && is_deed(deed))
 }
 
-/// Guesses the name that Rails gives the model of a table: `AdminUser` for `admin_users`. The guess
-/// is wrong for irregular plurals such as `children`.
-pub fn model_of(table: &str) -> String {
+/// Guesses the name of a table's Rails model: `AdminUser` for `admin_users`. Returns two names if
+/// the plural is ambiguous: `parties` comes from `Party`, but `rookies` from `Rookie`. The guess is
+/// wrong for irregular plurals such as `children`.
+pub fn models_of(table: &str) -> Vec<String> {
     let capitalized = |word: String| {
         let mut letters = word.chars();
         String::from_iter(
@@ -111,17 +112,17 @@ pub fn model_of(table: &str) -> String {
     };
     let name: String = words(table).into_iter().map(capitalized).collect();
 
-    let endings = [
-        ("People", "Person"),
-        ("ies", "y"),
-        ("ches", "ch"),
-        ("sses", "ss"),
-        ("s", ""),
+    let endings: [(&str, &[&str]); 5] = [
+        ("People", &["Person"]),
+        ("ies", &["y", "ie"]),
+        ("ches", &["ch"]),
+        ("sses", &["ss"]),
+        ("s", &[""]),
     ];
-    for (plural, singular) in endings {
+    for (plural, singulars) in endings {
         if let Some(stem) = name.strip_suffix(plural) {
-            return format!("{stem}{singular}");
+            return singulars.iter().map(|end| format!("{stem}{end}")).collect();
         }
     }
-    name
+    vec![name]
 }

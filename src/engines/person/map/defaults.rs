@@ -6,7 +6,7 @@
 //! declared explicitly. Defaults are never stored, so they reflect every migration.
 
 use super::case::{Declaration, LinkCase};
-use super::column_names::{model_of, only_acts, refers_to};
+use super::column_names::{models_of, only_acts, refers_to};
 use super::foreign_keys::{self, ColumnRef, ForeignKeys};
 use super::link::{Link, Withheld};
 use crate::attachment::secrets::table_looks_secret;
@@ -171,6 +171,11 @@ fn infer_people(link: &Link, all: &[Declared], holders: &[HashSet<ColumnRef>]) -
         > 1
     {
         let condition = link.entry.condition.as_deref().unwrap_or_default();
+        let is_in_condition = |people: &Declared| {
+            models_of(&people.table.name.relation)
+                .iter()
+                .any(|model| condition.contains(&format!("'{model}'")))
+        };
         let has_namesake = |people: &Declared| {
             let own = all
                 .iter()
@@ -181,7 +186,7 @@ fn infer_people(link: &Link, all: &[Declared], holders: &[HashSet<ColumnRef>]) -
         };
         let tests: [&dyn Fn(&Declared) -> bool; 3] = [
             &|people| refers_to(&link.column.name, &people.table.name.relation),
-            &|people| condition.contains(&format!("'{}'", model_of(&people.table.name.relation))),
+            &is_in_condition,
             &has_namesake,
         ];
         let named = tests.iter().find_map(|test| {

@@ -12,7 +12,7 @@ use crate::attachment::fix::{Fix, FixStatement, select};
 use crate::attachment::table::Table;
 use crate::attachment::{store, trigger};
 use crate::engines::person::map::case::{ErasureScope, LinkCase};
-use crate::engines::person::map::column_names::{is_type_of, model_of, only_acts};
+use crate::engines::person::map::column_names::{is_type_of, models_of, only_acts};
 use crate::engines::person::map::defaults::{self, Declared};
 use crate::engines::person::map::foreign_keys::ForeignKeys;
 use crate::engines::person::map::link::{Link, Withheld};
@@ -223,12 +223,11 @@ impl Question {
 
         let dismissal = (OTHERWISE, dismissal(&link.table, &link.column.name));
         if let Some(kind) = type_column(&link.table, &link.column.name) {
-            let model = model_of(&people.table.name.relation);
-            link.entry.condition = Some(format!(
-                "{} = {}",
-                quote_ident(&kind),
-                quote_literal(&model)
-            ));
+            let tests: Vec<_> = models_of(&people.table.name.relation)
+                .iter()
+                .map(|model| format!("{} = {}", quote_ident(&kind), quote_literal(model)))
+                .collect();
+            link.entry.condition = Some(tests.join(" OR "));
         }
         defaults::assign_people(std::slice::from_mut(&mut link), &defaults::declared(), keys);
 
