@@ -16,6 +16,7 @@ pub fn equal(left: pg_sys::Oid, right: pg_sys::Oid) -> Option<String> {
     operator(left, right, pg_sys::BTEqualStrategyNumber)
 }
 
+/// PostgreSQL's own `=`, for SQL that runs under the caller's search path.
 pub const BUILT_IN_EQUAL: &str = "OPERATOR(pg_catalog.=)";
 
 /// Returns the schema-qualified equality operator of two types, such as `OPERATOR(pg_catalog.=)`.

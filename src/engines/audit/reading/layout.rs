@@ -14,12 +14,12 @@ use crate::engines::audit::log::{HAPPENED_AT, KeyType, OpenLog, STARTS};
 use crate::engines::audit::recording::mapping;
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::{self, Mapping};
+use crate::pg::catalog::operators::BUILT_IN_EQUAL;
 use crate::pg::catalog::{self, columns, defaults, quote_ident, quote_literal, triggers};
 use crate::pg::claims;
 use crate::text::template;
 use std::collections::BTreeSet;
 
-pub const IS: &str = "OPERATOR(pg_catalog.=)";
 pub const OLD: [Source; 2] = [Source::Old, Source::OldChanged];
 pub const NEW: [Source; 2] = [Source::New, Source::NewChanged];
 
@@ -145,9 +145,13 @@ impl EntryLayout {
     pub fn is_among(&self, source: Source) -> String {
         let column = self.column(std::slice::from_ref(&source));
         match self.format_of(source.clone()) {
-            Some(ValueFormat::Uuid) => format!("{column} {IS} ANY ($1::pg_catalog.uuid[])"),
-            Some(ValueFormat::Integer) => format!("{column} {IS} ANY ($1::pg_catalog.int8[])"),
-            Some(_) => format!("{} {IS} ANY ($1)", self.key_text(source)),
+            Some(ValueFormat::Uuid) => {
+                format!("{column} {BUILT_IN_EQUAL} ANY ($1::pg_catalog.uuid[])")
+            }
+            Some(ValueFormat::Integer) => {
+                format!("{column} {BUILT_IN_EQUAL} ANY ($1::pg_catalog.int8[])")
+            }
+            Some(_) => format!("{} {BUILT_IN_EQUAL} ANY ($1)", self.key_text(source)),
             None => "false".to_owned(),
         }
     }
@@ -208,7 +212,7 @@ impl EntryLayout {
     /// unknown. Callers that define further placeholders use this as their fallback.
     pub fn placeholder(&self, placeholder: &str) -> Option<String> {
         Some(match placeholder {
-            "is" => IS.to_owned(),
+            "is" => BUILT_IN_EQUAL.to_owned(),
             "log" => self.log.name(),
             "facts" => self.sql(FACTS),
             "join_rows" => self.sql(JOIN_ROWS),
@@ -246,8 +250,11 @@ impl EntryLayout {
         match &Vec::from_iter(BTreeSet::from_iter(names))[..] {
             // Use `=` for a single name. With `= ANY`, a scan of an index such as
             // `(table_name, id)` would not return the entries in id order.
-            [name] => format!("{column} {IS} {name}"),
-            names => format!("{column} {IS} ANY (ARRAY[{}])", names.join(", ")),
+            [name] => format!("{column} {BUILT_IN_EQUAL} {name}"),
+            names => format!(
+                "{column} {BUILT_IN_EQUAL} ANY (ARRAY[{}])",
+                names.join(", ")
+            ),
         }
     }
 }

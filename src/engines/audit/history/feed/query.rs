@@ -12,10 +12,11 @@ use crate::engines::audit::log::KeyType;
 use crate::engines::audit::reading::entry::{LogEntry, OWN_COLUMNS, microseconds, timestamp};
 use crate::engines::audit::reading::image;
 use crate::engines::audit::reading::key;
-use crate::engines::audit::reading::layout::{EntryLayout, IS, of_log};
+use crate::engines::audit::reading::layout::{EntryLayout, of_log};
 use crate::engines::audit::reading::scope::LogScope;
 use crate::engines::audit::source::Source;
 use crate::error::{self, audit as errors};
+use crate::pg::catalog::operators::BUILT_IN_EQUAL;
 use crate::pg::catalog::{lookup, quote_ident, quote_literal};
 use crate::pg::claims;
 use crate::pg::context::{Setting, with_settings};
@@ -144,7 +145,7 @@ impl FeedQuery {
                 }
                 if source == Source::Context && self.has_hash_index(column) {
                     test += &format!(
-                        " AND pg_catalog.hashtext({}) {IS} pg_catalog.hashtext(${})",
+                        " AND pg_catalog.hashtext({}) {BUILT_IN_EQUAL} pg_catalog.hashtext(${})",
                         of_log(column),
                         self.texts.len() + 2
                     );
@@ -179,7 +180,8 @@ impl FeedQuery {
             let [id, id_type] =
                 ["<entry_id>", "<id_type>"].map(|placeholder| self.scope.layout.sql(placeholder));
             let list = format!("ARRAY[{}]::{id_type}[]", entries.join(", "));
-            self.branches.push(format!("{id} {IS} ANY ({list})"));
+            self.branches
+                .push(format!("{id} {BUILT_IN_EQUAL} ANY ({list})"));
             return;
         }
 
@@ -214,7 +216,7 @@ impl FeedQuery {
 
         self.texts.push(value.to_owned());
         format!(
-            "{}{cast} {IS} ${}::pg_catalog.{type_name}",
+            "{}{cast} {BUILT_IN_EQUAL} ${}::pg_catalog.{type_name}",
             of_log(column),
             self.texts.len() + 2
         )

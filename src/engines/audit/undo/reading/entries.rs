@@ -9,13 +9,14 @@ use super::packed_row::PackedRow;
 use crate::engines::audit::log::{KeyType, OpenLog};
 use crate::engines::audit::reading::entry::{EntryOrigin, LogEntry, timestamp};
 use crate::engines::audit::reading::key::KeyReader;
-use crate::engines::audit::reading::layout::{EntryLayout, IS, NEW, OLD, of_log};
+use crate::engines::audit::reading::layout::{EntryLayout, NEW, OLD, of_log};
 use crate::engines::audit::reading::scope::ListedTable;
 use crate::engines::audit::recording::operation::Operation;
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::Recording;
 use crate::error::{self, undo as errors};
 use crate::pg::catalog;
+use crate::pg::catalog::operators::BUILT_IN_EQUAL;
 use crate::pg::context::with_standard_sql;
 use crate::pg::limited::{MB, require_free_memory};
 use crate::pg::query::{self, Unpinned};
@@ -353,8 +354,9 @@ fn read(layout: &EntryLayout, statement: &str, arguments: &[DatumWithOid]) -> Ve
 fn sql(layout: &EntryLayout, statement: &str) -> String {
     let log = layout.log.name();
     let is_named = layout.sql("<entry_id> <is> $1::<id_type>");
-    let is_shared =
-        |column| format!("{column} {IS} (SELECT {column} FROM ONLY {log} l WHERE {is_named})");
+    let is_shared = |column| {
+        format!("{column} {BUILT_IN_EQUAL} (SELECT {column} FROM ONLY {log} l WHERE {is_named})")
+    };
     let mut tests = vec![is_shared(layout.sql("<transaction>"))];
     if layout.is_dated_by_start {
         tests.extend(layout.time_column().map(|name| is_shared(of_log(name))));
