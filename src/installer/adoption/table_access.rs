@@ -208,7 +208,7 @@ pub fn exposure(usage: TableUsage, before: &SchemaDescription) -> Option<String>
             .get(&FactKey::of(ObjectKind::Column, usage.table, name))
             .is_some()
     };
-    if !admin_warning(usage).is_empty() && had_column("role") && !had_column("organization_id") {
+    if is_tenancy_profiles(usage) && had_column("role") && !had_column("organization_id") {
         details.push(format!(
             "table {} had a role but no organization_id, so its roles may apply to your whole site",
             quote_qualified(usage.schema, usage.table)
@@ -218,11 +218,15 @@ pub fn exposure(usage: TableUsage, before: &SchemaDescription) -> Option<String>
     (!details.is_empty()).then(|| details.join("; ") + admin_warning(usage))
 }
 
+fn is_tenancy_profiles(usage: TableUsage) -> bool {
+    usage.table == "profiles" && usage.is_of_module("tenancy")
+}
+
 /// Returns a warning to append to messages about tenancy's `profiles`, and `""` for other tables.
 /// While that table is open, anybody gets `role = 'admin'` by creating an organization, and the
 /// application may mistake that for an admin of its whole site.
 pub fn admin_warning(usage: TableUsage) -> &'static str {
-    if usage.table == "profiles" && usage.is_of_module("tenancy") {
+    if is_tenancy_profiles(usage) {
         "; while the table is open, anybody can get the role admin in it by creating an organization, and can then assign the roles admin, member and viewer"
     } else {
         ""
