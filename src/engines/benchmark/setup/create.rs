@@ -216,6 +216,9 @@ fn check(definition: &BenchmarkDefinition) {
         refuse("band", &definition.band, "1 or more");
     }
     check_range(definition.minimum, definition.maximum);
+
+    // An infinite range has no rounding step. The stricter limit of 1e30 in `Grouping::check`
+    // applies only to `benchmark_table` and `benchmark_once`.
     for (argument, limit) in [
         ("minimum", definition.minimum),
         ("maximum", definition.maximum),
