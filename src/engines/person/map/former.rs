@@ -391,6 +391,16 @@ pub fn merge(
     links
 }
 
+/// Checks whether a former link of the same column as `link` still erases log entries.
+pub fn still_erases(link: &Link) -> bool {
+    read().iter().any(|StoredLink { link: former, .. }| {
+        !former.is_forgotten
+            && former.takes != ErasureScope::Nothing
+            && former.table.has(&link.table.name)
+            && former.columns.first() == Some(&link.column.name)
+    })
+}
+
 /// Stops erasures from following the former links of one column, or of the whole table if `column`
 /// is `None`. Returns whether there were any.
 pub fn forget(table: Oid, column: Option<&str>) -> bool {

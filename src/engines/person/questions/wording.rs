@@ -15,6 +15,7 @@ use crate::engines::person::map::case::{ErasureScope, LinkCase};
 use crate::engines::person::map::column_names::{is_type_of, models_of, only_acts};
 use crate::engines::person::map::defaults::{self, Declared};
 use crate::engines::person::map::foreign_keys::ForeignKeys;
+use crate::engines::person::map::former;
 use crate::engines::person::map::link::{Link, Withheld};
 use crate::engines::person::spec::{Holds, Role};
 use crate::pg::catalog::constraints::KeyAction;
@@ -212,7 +213,9 @@ impl Question {
         engines: &[&'static Engine],
     ) -> Question {
         let text = about(&link, "looks like a person's id");
-        if only_acts(&link.column.name) {
+        // If `approved_by` has lost its foreign key, erasures may still follow it in older log
+        // entries. `stays => true` would stop that, so the owner must decide instead.
+        if only_acts(&link.column.name) && !former::still_erases(&link) {
             let question = Question {
                 text,
                 confirming_call: Some(link.call_that_keeps()),
