@@ -36,7 +36,7 @@ pub fn unaudited_parents(links: &[&Link], people: Oid) -> Vec<Question> {
         if !audited.contains(&child.table.oid)
             || audited.contains(&key.table)
             || key.table == people
-            || is_unerasable_by_default(key.table)
+            || !parent.people.is_empty() && is_unerasable_by_default(key.table)
         {
             continue;
         }
