@@ -17,6 +17,7 @@ use super::row_history::{HistoryVersion, RowHistory, history_at};
 use super::unique_values::{self, ValuePeriod};
 use crate::attachment::argument;
 use crate::engines::audit::log_copies::logged_table::NOW;
+use crate::engines::person::map;
 use crate::engines::person::map::case::ErasureScope;
 use crate::engines::person::map::foreign_keys::{ColumnRef, ForeignKeys};
 use crate::engines::person::map::link::Link;
@@ -366,7 +367,8 @@ impl<'a> Attribution<'a> {
 
     /// For a link declared with `holds => 'owned'`, such as from orders to their addresses, returns
     /// the keys of the person's addresses that a live row of another person references too.
-    /// Searches only the tables in which this erasure follows a link.
+    /// Searches only the tables in which this erasure follows a link, and those through which
+    /// another table of people owns the addresses.
     fn read_shared(&self, link_index: usize) -> HashSet<LinkValue> {
         let links = self.discovery.links;
         let owned = &links[link_index];
@@ -384,7 +386,11 @@ impl<'a> Attribution<'a> {
             let own = links.iter().enumerate().filter(|(_, link)| {
                 link.table.oid == key.child.table && link.ended.is_none() && !link.is_acting()
             });
-            let Some((_, first)) = own.clone().next() else {
+            let mut to_people: Vec<_> = own.clone().map(|(_, link)| link.clone()).collect();
+            if to_people.is_empty() {
+                to_people = self.links_to_other_owners(&key.child);
+            }
+            let Some(first) = to_people.first() else {
                 continue;
             };
 
@@ -394,23 +400,42 @@ impl<'a> Attribution<'a> {
                 .columns()
                 .into_iter()
                 .map(|column| format!("t.{}::text", quote_ident(&column.name)));
-            let sql =
-                format!(
-                    "SELECT ARRAY[{}] FROM {} t WHERE {} AND ({}) AND ({}) IS NOT TRUE",
-                    Vec::from_iter(columns).join(", "),
-                    first.table.name,
-                    condition(&referring, link_index),
-                    search::any_of(own.clone().map(|(_, link)| format!(
-                        "t.{} IS NOT NULL",
-                        quote_ident(&link.column.name)
-                    ))),
-                    search::any_of(own.map(|(link_index, link)| condition(link, link_index))),
-                );
+            let sql = format!(
+                "SELECT ARRAY[{}] FROM {} t WHERE {} AND ({}) AND ({}) IS NOT TRUE",
+                Vec::from_iter(columns).join(", "),
+                first.table.name,
+                condition(&referring, link_index),
+                search::any_of(
+                    to_people
+                        .iter()
+                        .map(|link| format!("t.{} IS NOT NULL", quote_ident(&link.column.name)))
+                ),
+                search::any_of(own.map(|(link_index, link)| condition(link, link_index))),
+            );
             shared.extend(as_owner(first.table.owner, || {
                 query::values::<LinkValue>(&sql, &[])
             }));
         }
         shared
+    }
+
+    /// If `key`, such as `employees.address_id`, is declared with `holds => 'owned'`, returns the
+    /// links from its table to other tables of people. An undeclared key does not count, because
+    /// deleting the employee would not erase the address either, so its entries would stay forever.
+    fn links_to_other_owners(&self, key: &ColumnRef) -> Vec<Link> {
+        if map::declared(key.table, &key.name).is_none_or(|entry| entry.holds != Holds::Owned) {
+            return Vec::new();
+        }
+
+        let mut links = map::links();
+        links.retain(|link| {
+            link.table.oid == key.table
+                && !link.people.is_empty()
+                && !link.leads_to(Some(self.people.table))
+                && !link.is_acting()
+                && link.erasure_scope() != ErasureScope::Nothing
+        });
+        links
     }
 }
 
