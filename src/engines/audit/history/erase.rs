@@ -1,14 +1,14 @@
 //! Implements `erase_audit_record`, which removes the values of one row from its audit entries
-//! (rows of the log). It covers the table's current log, and the logs in which its auditing was
-//! stopped.
+//! (rows of the log). It covers the table's current log, and the logs that it used before.
 
 use super::audited_row::AuditedRow;
 use super::reader::HistoryReader;
 use super::{former_logs, spelling};
 use crate::attachment::table::Table;
+use crate::engines::audit::log::note::GapCause;
 use crate::engines::audit::log::removal::subjects::ErasureSubjects;
 use crate::engines::audit::log::removal::{erase::erase_subjects, postponed};
-use crate::engines::audit::log::sealing::seal;
+use crate::engines::audit::log::sealing::{seal, stamps};
 use crate::engines::audit::log::{Log, personal};
 use crate::engines::audit::log_copies::logged_table::LoggedTable;
 use crate::engines::audit::log_copies::{earlier, entries};
@@ -80,7 +80,8 @@ pub fn erase_records(readers: &[Rc<HistoryReader>], keys: &[String]) -> (i64, i6
 }
 
 /// Returns a reader for the table's current log, and one for each log in which its auditing was
-/// stopped. Dropping the audit triggers does not count as a stop.
+/// stopped. Dropping the audit triggers counts as a stop only in a log that the extension created.
+/// It does not save the column mapping, without which reading a custom log could fail the erasure.
 pub fn all_readers(table: Oid) -> Vec<Rc<HistoryReader>> {
     let present = recording::current_log(table);
     let mut readers = Vec::new();
@@ -97,9 +98,11 @@ pub fn all_readers(table: Oid) -> Vec<Rc<HistoryReader>> {
     // deadlock is raised, because that log may contain the values to erase.
     let has_left = |log: &Oid| {
         attempt_unless_locked(|| {
-            Timeline::read(&Log::open(*log), &tables, &names)
-                .left
-                .is_some()
+            let log = Log::open(*log);
+            let timeline = Timeline::read(&log, &tables, &names);
+            let mut breaks = timeline.breaks.iter();
+            let lost_triggers = breaks.any(|one| one.cause == Some(GapCause::TriggersOff));
+            timeline.left.is_some() || (lost_triggers && stamps::is_default_log(&log))
         })
         .unwrap_or(false)
     };

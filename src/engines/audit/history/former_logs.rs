@@ -1,4 +1,4 @@
-//! Caches, per backend, the audit logs in which some table has stopped being audited. An erasure
+//! Caches, per backend, the audit logs in which some table may no longer be audited. An erasure
 //! must search these too, since they still contain that table's values.
 //!
 //! A log records such a stop in its metadata (its *notes*). Without the cache, the erasure of each
@@ -6,7 +6,7 @@
 
 use crate::attachment::argument;
 use crate::engines::audit::log::find;
-use crate::engines::audit::log::note::{self, NoteEvent};
+use crate::engines::audit::log::note::{self, GapCause, NoteEvent};
 use crate::engines::audit::spec::AuditLog;
 use crate::pg::catalog::trigger_cache::{Cacheable, TriggerCache};
 use crate::pg::catalog::{lookup, side_table};
@@ -30,7 +30,8 @@ backend_state! {
     static KNOWN: &'static TriggerCache<FormerLogs> = TriggerCache::leak();
 }
 
-/// Returns the logs with a note that the auditing of a table was stopped.
+/// Returns the logs with a note that the auditing of a table was stopped, or that an audit trigger
+/// was dropped or disabled.
 pub fn all() -> Vec<Oid> {
     let read = || FormerLogs {
         left: find::all()
@@ -48,9 +49,11 @@ fn has_stopped_recording(log: &Oid) -> bool {
         let spec: AuditLog = argument::read("audit_append", "a log", &[find::argument_of(*log)?]);
         let seals = side_table::find(*log, &spec.side_tables[0])?;
         let notes = as_owner(lookup::owner(*log)?, || note::in_table(&seals.name));
-        notes
-            .into_iter()
-            .find(|note| matches!(note.event, NoteEvent::RecordingStopped { .. }))
+        notes.into_iter().find(|note| match note.event {
+            NoteEvent::RecordingStopped { .. } => true,
+            NoteEvent::Gap { cause, .. } => cause == GapCause::TriggersOff,
+            _ => false,
+        })
     };
     attempt_unless_locked(read).is_ok_and(|note| note.is_some())
 }
