@@ -7,6 +7,7 @@
 //! - side tables: `<log>_seal` and `<log>_head`, which store the hash chains
 
 use super::log::note::NoteEvent;
+use super::log::removal::postponed;
 use super::log::sealing::{seal, seal_shape};
 use super::log::setup::{auditor, create, protection};
 use super::log::{Log, statements, table_name};
@@ -48,6 +49,15 @@ pub fn drop_log(table: Oid) {
             &log.name(),
             &table_name(*recorded),
         ));
+    }
+
+    // Check the hold as well as the queue, because the deletions of declared people are deferred
+    // without a row in `postponed_erasure`.
+    if postponed::defers_erasures(&log) || postponed::due().contains(&table) {
+        pgrx::warning!(
+            "any erasures that a legal hold deferred in {} are discarded: delete the affected rows from that table once the hold has ended",
+            log.name()
+        );
     }
 
     log.attach_side_tables();
