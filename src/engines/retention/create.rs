@@ -137,7 +137,7 @@ fn log_schema(table: &Table, log: &str) -> Option<String> {
     (schema != table.name.schema).then_some(schema)
 }
 
-fn policy_name(given: Option<&str>, spec: &Retention) -> String {
+pub(super) fn policy_name(given: Option<&str>, spec: &Retention) -> String {
     // The trigger is named `retention_<policy>`, and PostgreSQL truncates names to 63 bytes.
     const LONGEST: usize = 63 - TRIGGER_PREFIX.len();
     match given {

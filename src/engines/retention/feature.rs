@@ -1,6 +1,7 @@
 //! Defines the trigger that stores a retention policy, and updates and checks the policy after a
 //! migration.
 
+use super::create::policy_name;
 use super::log_copies::ERASE_LOG;
 use super::policy::trigger_path;
 use super::spec::{LOG_COLUMNS, Retention, TRIGGER_PREFIX};
@@ -108,6 +109,10 @@ impl FeatureHooks for Retention {
             "null" => document(&self.columns.keys().collect::<Vec<_>>()),
             _ => document(&self.columns),
         };
+
+        // Passing a name would set `is_named`, which changes the calls that replace the policy. It
+        // is still needed if the age column was renamed, because the default name then differs.
+        let needs_name = self.is_named || self.name != policy_name(None, self);
         let arguments = [
             table.literal(),
             quote_literal(&self.age_column),
@@ -117,7 +122,7 @@ impl FeatureHooks for Retention {
             nullable(self.summary.as_ref()),
             nullable(self.condition.as_ref()),
             quote_literal(&self.log),
-            quote_literal(&self.name),
+            nullable(needs_name.then_some(&self.name)),
         ];
         Some(format!("create_retention_policy({})", arguments.join(", ")))
     }
