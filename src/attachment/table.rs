@@ -133,7 +133,7 @@ impl Table {
             return Vec::new();
         }
         let all = columns::all(self.oid).into_iter();
-        all.filter(|column| column.not_null && !column.fills_itself())
+        all.filter(|column| column.refuses_null() && !column.fills_itself())
             .map(|column| column.name)
             .collect()
     }
