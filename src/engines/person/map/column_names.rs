@@ -30,7 +30,8 @@ pub fn refers_to(column: &str, table: &str) -> bool {
     let [.., stem, last] = &column[..] else {
         return false;
     };
-    let plurals = [format!("{stem}s"), format!("{stem}es"), stem.clone()];
+    let mut plurals = vec![format!("{stem}s"), format!("{stem}es"), stem.clone()];
+    plurals.extend(stem.strip_suffix('y').map(|start| format!("{start}ies")));
     ["id", "uuid"].contains(&last.as_str())
         && (plurals.contains(&noun) || (stem.as_str(), noun.as_str()) == ("person", "people"))
 }
