@@ -104,8 +104,14 @@ pub fn person_of(people: Oid, id: &str) -> Person {
 pub fn export_of(people: Oid, id: &str) -> Vec<(String, String)> {
     let person = person_of(people, id);
     let table = Table::existing(people);
-    let mut links = map::links();
-    links.retain(|link| link.leads_to(Some(people)) && link.entry.exported);
+    let mut links = map::select_links(people, |people| {
+        let mut links = map::links();
+        links.retain(|link| link.leads_to(people) && link.entry.exported);
+        links
+    });
+    // `collect` needs the links of each table to be adjacent.
+    links.sort_by_cached_key(|link| link.table.name.to_string());
+
     if links
         .iter()
         .any(|link| link.table.name.schema != table.name.schema)

@@ -12,11 +12,9 @@ use crate::attachment::table::Table;
 use crate::attachment::{store, stored_rules};
 use crate::engines::audit::log_copies::logged_table::LoggedTable;
 use crate::engines::person::export;
-use crate::engines::person::map::defaults;
 use crate::engines::person::map::foreign_keys::ColumnRef;
-use crate::engines::person::map::link::Link;
 use crate::engines::person::map::search::{self, Person};
-use crate::engines::person::questions::accounts;
+use crate::engines::person::map::{self, defaults};
 use crate::engines::person::spec::People;
 use crate::error::{self, person as errors};
 use crate::pg::catalog::lookup::RelationName;
@@ -28,7 +26,7 @@ use pgrx::pg_sys::Oid;
 pub fn erase_person(people: Oid, id: &str) -> Vec<(String, i64, i64)> {
     let person = export::person_of(people, id);
     let key = defaults::key_of(people).unwrap_or_default();
-    let links = links_of(people);
+    let links = map::select_links(people, job::links);
     let mut job = Job::new(&links, key.clone(), Reason::Request);
     if let Some(log) = job.find_log(LoggedTable::is_on_hold) {
         error::raise(errors::held(&log));
@@ -86,25 +84,6 @@ pub fn search_again() {
 fn key_of(people: Oid) -> Option<ColumnRef> {
     let is_accounts = catalog::find("auth", "users") == Some(people);
     defaults::key_of(people).or_else(|| is_accounts.then(|| ColumnRef::new(people, "id")))
-}
-
-/// Returns the columns of the personal data map that a DELETE from `people` follows. After
-/// `declare_people('auth.users')`, a DELETE erases both as a table of people and as accounts. Only
-/// the latter covers a declared column that has no foreign key and is in another role's table.
-fn links_of(people: Oid) -> Vec<Link> {
-    let declared = store::has::<People>(people).then_some(people);
-    let mut links = job::links(declared);
-
-    if declared.is_some() && accounts::table().is_some_and(|table| table.oid == people) {
-        let identity = |link: &Link| {
-            let parent = link.parent.as_ref().map(|parent| parent.table);
-            (link.table.name.clone(), link.columns(), parent)
-        };
-        let known: Vec<_> = links.iter().map(identity).collect();
-        let of_accounts = job::links(None).into_iter();
-        links.extend(of_accounts.filter(|link| !known.contains(&identity(link))));
-    }
-    links
 }
 
 /// Handles a pending erasure whose table of people was dropped or is no longer declared. If a
@@ -175,7 +154,7 @@ fn search_table(stored: &[PendingErasure]) {
     } else {
         Reason::Deletion
     };
-    let links = links_of(people);
+    let links = map::select_links(people, job::links);
     let mut job = Job::new(&links, key, reason);
     job.erasures = &stored;
     if job.find_log(LoggedTable::is_on_hold).is_some() {

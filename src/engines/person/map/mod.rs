@@ -19,7 +19,7 @@ pub mod search;
 
 use self::foreign_keys::ForeignKeys;
 use self::link::Link;
-use super::spec::Entry;
+use super::spec::{Entry, Holds, People};
 use crate::attachment::locks::SetupLocks;
 use crate::attachment::table::Table;
 use crate::attachment::{argument, check, store, trigger};
@@ -82,6 +82,45 @@ pub fn links() -> Vec<Link> {
         links.sort_by_cached_key(|link| (link.table.name.to_string(), link.column.name.clone()));
         links
     })
+}
+
+/// Returns the links that `select` chooses for `people`, which is a table of `declare_people` or
+/// `auth.users`. As in [`Link::leads_to`], the argument `None` of `select` stands for the accounts.
+///
+/// After `declare_people('auth.users')`, that table is both, so this combines both selections. Only
+/// the accounts have the declared columns without a foreign key in another role's table, and the
+/// links that were removed before that call.
+pub fn select_links(
+    people: pg_sys::Oid,
+    select: impl Fn(Option<pg_sys::Oid>) -> Vec<Link>,
+) -> Vec<Link> {
+    if !store::has::<People>(people) {
+        return select(None);
+    }
+
+    let mut links = select(Some(people));
+    if accounts().is_some_and(|table| table.oid == people) {
+        let identity = |link: &Link| {
+            let parent = link.parent.as_ref().map(|parent| parent.table);
+            (link.table.name.clone(), link.columns(), parent)
+        };
+        let known: Vec<_> = links.iter().map(identity).collect();
+
+        // Omit email addresses and integer columns, in which an account's uuid cannot be found.
+        let is_searchable = |link: &Link| match link.entry.holds {
+            Holds::Person => link.ended.is_some() || search::holds_uuids(link),
+            holds => holds == Holds::Parent,
+        };
+        let of_accounts = select(None).into_iter().filter(is_searchable);
+        links.extend(of_accounts.filter(|link| !known.contains(&identity(link))));
+    }
+    links
+}
+
+/// Returns `auth.users`, if its ids are uuids.
+pub fn accounts() -> Option<Table> {
+    let table = Table::of(catalog::find("auth", "users")?)?;
+    (table.column("id")?.base_type == pg_sys::UUIDOID).then_some(table)
 }
 
 pub fn open_own(table: pg_sys::Oid) -> PgRelation {

@@ -18,14 +18,8 @@ use crate::engines::person::map::foreign_keys::{ColumnRef, ForeignKeys};
 use crate::engines::person::map::link::{Link, Withheld};
 use crate::engines::person::spec::Holds;
 use crate::pg::catalog::{self, constraints::KeyAction};
-use pgrx::pg_sys::{Oid, UUIDOID};
+use pgrx::pg_sys::Oid;
 use std::collections::HashSet;
-
-/// Returns `auth.users`, if its ids are uuids.
-pub fn table() -> Option<Table> {
-    let table = Table::of(catalog::find("auth", "users")?)?;
-    (table.column("id")?.base_type == UUIDOID).then_some(table)
-}
 
 /// Returns the questions about those `tables` that the current user owns, and that have an erasable
 /// audit log or are ancestors of a table that has one.

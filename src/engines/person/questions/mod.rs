@@ -7,7 +7,7 @@
 //! `doctor()`, `questionnaire` combines the questions of one `form` into a single statement.
 //! `unerasable` warns about mapped tables whose audit log entries cannot be erased.
 
-pub mod accounts;
+mod accounts;
 mod form;
 mod mentions;
 pub mod open_questions;

@@ -132,7 +132,7 @@ pub fn all(engines: &[&'static Engine]) -> Vec<OpenQuestions> {
     let mut declared = defaults::declared();
     declared
         .retain(|people| catalog::has_privileges_of(catalog::current_user(), people.table.owner));
-    let accounts = match accounts::table() {
+    let accounts = match map::accounts() {
         Some(table) if audits_application_table() => Some(table),
         _ => None,
     };

@@ -174,8 +174,10 @@ fn links_to_search(
     let alike = declared
         .map(|people| open_questions::look_alikes(&people, &links))
         .unwrap_or_default();
-    let links = former::merge(links, &former::read(), Some(people), |link| {
-        link.leads_to(Some(people)) && matches!(link.entry.holds, Holds::Person | Holds::Parent)
+    let links = map::select_links(people, |people| {
+        former::merge(links.clone(), &former::read(), people, |link| {
+            link.leads_to(people) && matches!(link.entry.holds, Holds::Person | Holds::Parent)
+        })
     });
 
     // Search links such as `orders.approved_by` (`others`) only for the person's id, and do not
