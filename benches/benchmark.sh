@@ -39,12 +39,12 @@ compare 'one table, daily full refresh' 'a materialized view' ms "$(samples tabl
 
 document=$(samples document plain)
 # 0.0125 is 80 times faster, and 0.05 is 20 times.
-compare 'refresh after 1,000 changes' 'a materialized view' ms "$(samples refresh ours)" "$document" '<= 0.0125'
-compare 'refresh that renews 1,000 blocks' 'a materialized view' ms \
+compare 'three tables, refresh after 1,000 changes' 'a materialized view' ms "$(samples refresh ours)" "$document" '<= 0.0125'
+compare 'three tables, refresh that renews 1,000 blocks' 'a materialized view' ms \
     "$(samples renewal ours)" "$document" '<= 0.05'
-compare "first build, ${PEOPLE:-1000000} people" 'a materialized view' ms "$(samples build ours)" "$document" '<= 1.5'
+compare "three tables, first build, ${PEOPLE:-1000000} people" 'a materialized view' ms "$(samples build ours)" "$document" '<= 1.5'
 # The view has only one dimension to group by, which favours it.
-compare 'refresh after 1,000 changes, with four skewed dimensions' 'a materialized view' ms \
+compare 'three tables, refresh after 1,000 changes, with four skewed dimensions' 'a materialized view' ms \
     "$(samples skewed ours)" "$document" '<= 0.05'
 compare '20,000 score inserts with the queue' 'without' ms \
     "$(samples insert ours)" "$(samples insert plain)" '<= 1.15'
