@@ -191,11 +191,16 @@ UPDATE choir.voices SET coach_id = 3;
 ALTER TABLE choir.voices DROP CONSTRAINT voices_coach_id_fkey;
 SELECT community_core.undeclare_personal_data('choir.voices', 'coach_id');
 
+-- The last run of the daily task analyze_log, which applies only to logs with planner statistics.
+ANALYZE choir_audit.audit_log;
+SELECT community_core.run_maintenance_task('analyze_log choir_audit.audit_log');
+
 DO $$
 BEGIN
     ASSERT EXISTS (SELECT FROM community_state.daily_check c WHERE c::text ~ 'OutsideRange'), 'no wrong total is stored';
     ASSERT EXISTS (SELECT FROM community_state.former_link WHERE link ? 'is_forgotten'), 'no forgotten link is stored';
     ASSERT EXISTS (SELECT FROM community_state.erasure WHERE keys @? '$[*].stamp'), 'no erasure has its time and table';
+    ASSERT EXISTS (SELECT FROM community_state.daily_check WHERE name = 'analyze_log'), 'no run of analyze_log is stored';
 END $$;
 
 CREATE TABLE public.kept_checkpoint AS SELECT community_core.audit_checkpoint() AS checkpoint;
