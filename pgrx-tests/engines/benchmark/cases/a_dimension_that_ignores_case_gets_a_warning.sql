@@ -18,7 +18,8 @@ SELECT format('ALTER TABLE users ADD town text GENERATED ALWAYS AS (%s) STORED',
 \set said `psql -qX -c "CALL publish('town')" 2>&1`
 SELECT test.equal(:'said', '', 'the hint ends the warning');
 
-SELECT EXISTS (SELECT FROM pg_collation WHERE collprovider = 'i') AS has_icu \gset
+-- From version 16, even a server without ICU lists the ICU collation "unicode", so look for one that initdb imports.
+SELECT EXISTS (SELECT FROM pg_collation WHERE collname = 'und-x-icu') AS has_icu \gset
 \if :has_icu
     CREATE COLLATION any_case (provider = icu, locale = 'und-u-ks-level2', deterministic = false);
     ALTER TABLE users ADD region varchar(20) COLLATE any_case;
