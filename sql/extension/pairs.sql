@@ -48,9 +48,18 @@ COMMENT ON FUNCTION create_mutual_choice(regclass, text[], text, text, text, reg
 $$Inserts a match exactly when two people have said yes to each other in the same scope.
 
 The transaction that stores the second yes inserts the match. Until then, a yes can be withdrawn. The extension never
-deletes a match. Choices that already exist are included. The state of each pair is stored in an internal table (the side
-table) that only the owner can read. Calling it again repairs the triggers, including after a rename, and does not
-recreate deleted matches.
+deletes a match. Choices that already exist are included. Each pair in which somebody says yes has a row in the internal
+table `<choices>_mutual` (the side table), which only the owner can read.
+
+Calling it again repairs the triggers, including after a rename. Like a migration that rewrites the choices, it also
+creates the matches that the side table has not recorded, for example after a bulk load that bypassed the triggers.
+Deleted matches do not return, unless the side table is lost or the ids have changed. The call never moves the side table.
+To move it to another schema, call `drop_mutual_choice` first.
+
+If the side table is in the same schema as the choices, PostgreSQL refuses to drop it separately. A dump does not preserve
+this protection, so after a restore `doctor()` reports the table until `maintain()` or `protect_side_tables()` has run.
+In a separate schema, only DROP with CASCADE can remove the side table. That raises a warning, and no matches are created
+until you repeat this call.
 
 A later choice fails with 23514 if a person chooses themself. Under REPEATABLE READ and SERIALIZABLE, it fails with
 40001 if the other person chose at the same time.
@@ -118,7 +127,7 @@ $$;
 COMMENT ON FUNCTION rebuild_mutual_choice(regclass, boolean) IS
 $$Rebuilds the internal side table of a mutual choice from the choices.
 
-The event triggers call it after a change of types.
+Call it if the side table is damaged. The event triggers call it after a change of types.
 
 Arguments:
 - choices: A table owned by the caller.

@@ -20,7 +20,7 @@ def changes_only_bookkeeping(change: Change) -> bool:
 
 
 def is_bookkeeping(field: "Field[Any, Any]") -> bool:
-    """Accepts `auto_now` fields, and the names under "Bookkeeping columns" in docs/undo.md."""
+    """Accepts `auto_now` fields, and the names under "Bookkeeping columns" in docs/details/undo.md."""
     if field.primary_key:
         return False
     words = [word.lower() for word in re.findall("[A-Z]*[a-z]+|[A-Z]+", field.column or "")]
