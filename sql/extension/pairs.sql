@@ -20,7 +20,8 @@ $$Stores each pair of a table in one order: a trigger turns (b, a) into (a, b), 
 
 It swaps the ids of existing rows where necessary, and warns that their direction is lost. It also warns about a missing
 unique key, about columns whose names refer to one side of the pair, and about ids that are named like those of Django's
-symmetrical many-to-many tables.
+symmetrical many-to-many tables. The call and `status()` warn if the foreign keys of the two columns lead to no common column,
+as with a buyer and a shop.
 
 It sets both columns NOT NULL, unless the column's
 foreign key is ON DELETE SET NULL or SET DEFAULT, or is deferrable without an action. If existing rows cause an error, its
@@ -60,6 +61,9 @@ If the side table is in the same schema as the choices, PostgreSQL refuses to dr
 this protection, so after a restore `doctor()` reports the table until `maintain()` or `protect_side_tables()` has run.
 In a separate schema, only DROP with CASCADE can remove the side table. That raises a warning, and no matches are created
 until you repeat this call.
+
+The call and `status()` warn if the foreign keys of `chooser` and `target` lead to no common column, because equal ids of two
+tables would make false matches.
 
 A later choice fails with 23514 if a person chooses themself. Under REPEATABLE READ and SERIALIZABLE, it fails with
 40001 if the other person chose at the same time.
