@@ -49,8 +49,8 @@ many stored values were replaced. Call the function again to repair or change th
 
 It warns about a missing index, another trigger that writes the column, and a trigger on the parent that needs a search
 path. It also warns if the column has a unique index, has a foreign key without ON DELETE SET NULL or SET DEFAULT, or is an
-integer column that stores an average. Finally, it warns if rollups form a cycle of tables, or if the parent's rollups
-differ in `at_commit`.
+integer column that stores an average. Finally, it warns if rollups form a cycle of tables, if the parent's rollups
+differ in `at_commit`, or if a literal such as `'now'` or `'today'` becomes a fixed time.
 
 Arguments:
 - parent: The table that stores the value.
@@ -58,11 +58,15 @@ Arguments:
   column's default if it is a constant, and NULL otherwise.
 - aggregate: `count(*)`, `count(x)`, `count(DISTINCT x)`, `sum(x)`, `avg(x)`, `min(x)`, `max(x)`, `first(x ORDER BY y)` or
   `last(x ORDER BY y)`. `x` and `y` are immutable expressions over the child's columns. `first` and `last` give the value
-  of that row, even if it is NULL, and the child's primary key breaks ties.
+  of that row, even if it is NULL, and the child's primary key breaks ties. Each aggregate can have `FILTER (WHERE …)`.
+  Except for `first` and `last`, it can be wrapped in `coalesce(…, constant)`, if the constant equals the value without child rows.
 - child: The table whose rows are aggregated.
 - child_key, parent_key: The columns by which a child refers to its parent. NULL means those of the one foreign key
-  between the tables. Without a foreign key, `parent_key` defaults to the primary key.
-- filter: A condition on the child's columns. Only matching rows are included. NULL includes all rows.
+  between the tables. Without a foreign key, `child_key` is required, and `parent_key` defaults to the primary key.
+  If that key is an identity or has a volatile default, as in `user_stats (id serial, user_id UNIQUE REFERENCES users)`, a
+  unique foreign key to the columns that `child_key` references is used instead.
+- filter: A condition on the child's columns. Only matching rows are included. NULL includes all rows. If the
+  aggregate has FILTER too, a row must match both conditions.
 - protect: Ignore any value that an INSERT or UPDATE assigns to the column, even from the owner. Foreign key actions
   still apply.
 - at_commit: Defer the parent's update until the transaction commits. Until then, the transaction sees the old value.
@@ -71,7 +75,7 @@ Arguments:
   recounts the parent rows that it affects, `status()` reports the rollup, and `verify_counters` skips it.
 
 Errors:
-- 0A000: The aggregate is not in the list, the child is a partition, or a table takes part in inheritance or has ON COMMIT
+- 0A000: The aggregate is not in the list, `coalesce` has another constant, the child is a partition, or a table takes part in inheritance or has ON COMMIT
   DELETE ROWS.
 - 22004: A required argument is NULL.
 - 22023: The column's default is not 0 for a count or a sum, or a NOT NULL column has no constant default.
@@ -80,7 +84,7 @@ Errors:
 - 42703: A column does not exist.
 - 42710: The column already aggregates other rows.
 - 42804: A column or a value has the wrong type.
-- 42830: The tables do not have exactly one foreign key, or the parent's key is not unique.
+- 42830: The tables do not have exactly one foreign key, or the parent's key is ambiguous or not unique.
 - 42P17: An expression is not immutable.
 
 Example:

@@ -70,6 +70,9 @@ errors! {
     invalid_condition(argument: &str, reason: &str) ERRCODE_SYNTAX_ERROR,
         "argument \"{argument}\" is not a condition: {reason}",
         "Write only what follows WHERE, as in {argument} => 'deleted_at IS NULL'.";
+    frozen_time(argument: &str, word: &str) ERRCODE_WARNING,
+        "the literal \"{word}\" in argument \"{argument}\" was replaced by a fixed time, which does not advance",
+        "Repeat the call with a column that a scheduled job updates, such as is_expired, or with an explicit date if you mean a fixed time.";
     undefined_column(table: &str, column: &str) ERRCODE_UNDEFINED_COLUMN,
         "column \"{column}\" of table {table} does not exist",
         "Pass the name as \\d {table} lists it, with its capitals and without double quotes.";

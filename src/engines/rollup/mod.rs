@@ -79,7 +79,7 @@ use crate::pg::rows::moved_rows;
 use crate::pg::trees::expression::Expression;
 use pgrx::prelude::*;
 use repair::{inspect, sample};
-use setup::{attach, request};
+use setup::{attach, key};
 use write::{child_triggers, new_parent};
 
 type TriggerResult<'a> = Result<Option<PgHeapTuple<'a, AllocatedByPostgres>>, PgTriggerError>;
@@ -158,7 +158,7 @@ fn create(
     let parent = required_table(parent, "parent");
     let Texts(child_key) = required(child_key, "child_key");
     let Texts(parent_key) = required(parent_key, "parent_key");
-    let key = request::pairs(child_key, parent_key);
+    let key = key::pairs(child_key, parent_key);
     let parent_name = attach::name_of(parent);
 
     for table in [child, parent] {

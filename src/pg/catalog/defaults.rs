@@ -11,6 +11,7 @@ const TREE: &str = "SELECT adbin::text FROM pg_attrdef WHERE (adrelid, adnum) = 
 const DEFAULT: &str =
     "SELECT pg_get_expr(adbin, 0) FROM pg_attrdef WHERE (adrelid, adnum) = ($1, $2)";
 const DOMAIN_DEFAULT: &str = "SELECT pg_get_expr(typdefaultbin, 0) FROM pg_type WHERE oid = $1";
+const DOMAIN_TREE: &str = "SELECT typdefaultbin::text FROM pg_type WHERE oid = $1";
 const ADDED_VALUE: &str = "
 SELECT format('(%L::text[])[1]::%s', attmissingval, format_type(atttypid, atttypmod))
 FROM pg_attribute WHERE attrelid = $1 AND attname = $2 AND atthasmissing";
@@ -49,6 +50,14 @@ pub fn effective(table: Oid, column: &Column) -> Option<String> {
     } else {
         Snapshot::Latest.run(|| query::value(DOMAIN_DEFAULT, &[column.type_oid.into()]))
     }
+}
+
+/// Checks whether the default of a column, or else that of its domain, calls a volatile function.
+pub fn is_volatile(table: Oid, column: &Column) -> bool {
+    let of_domain =
+        || Snapshot::Latest.run(|| query::value(DOMAIN_TREE, &[column.type_oid.into()]));
+    let default = read(TREE, table, column).or_else(of_domain);
+    default.is_some_and(|default| tree::is_volatile(&default))
 }
 
 /// Returns the column's expression as SQL of the column's type, if it is a constant.

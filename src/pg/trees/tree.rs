@@ -37,6 +37,12 @@ pub fn stored_columns(tree: &str) -> Vec<i16> {
     unsafe { columns(read(tree)) }
 }
 
+/// Checks whether a `pg_node_tree` of the catalog calls a volatile function, such as `nextval`.
+pub fn is_volatile(tree: &str) -> bool {
+    // SAFETY: PostgreSQL wrote the tree of an analyzed expression, which the function only walks.
+    unsafe { pg_sys::contain_volatile_functions(read(tree)) }
+}
+
 unsafe fn read(tree: &str) -> *mut Node {
     // SAFETY: the text is NUL-terminated.
     unsafe { pg_sys::stringToNode(utf8::to_server(tree)).cast() }

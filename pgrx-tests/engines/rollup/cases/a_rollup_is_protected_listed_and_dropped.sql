@@ -22,7 +22,7 @@ SELECT test.equal(tips::numeric, 0.01, 'a domain that rounds is recounted') FROM
 
 SELECT test.fails(format('SELECT community_core.create_rollup(''post'', %L, %L, ''comment'')', name, aggregate), state, pattern)
 FROM (VALUES ('title', 'string_agg(id::text, '','')', '0A000', 'count\(DISTINCT x\)'), ('title', 'last(id)', '0A000', ''),
-             ('title', 'max(id) + 1', '0A000', ''), ('title', 'max(id) FILTER (WHERE true)', '0A000', ''), ('title', 'sum(*)', '0A000', ''),
+             ('title', 'max(id) + 1', '0A000', ''), ('title', 'max(id) FILTER (WHERE true) OVER ()', '0A000', ''), ('title', 'sum(*)', '0A000', ''),
              ('title', 'max(id + random())', '42P17', ''), ('title', 'max(extra)', '42804', 'sorted'), ('last_at', 'max(id)', '42804', ''),
              ('made', 'max(date ''2026-01-01'' + id)', '22023', 'constant'), ('title', 'max(nothing)', '42703', ''))
      AS bad (name, aggregate, state, pattern);
