@@ -80,7 +80,7 @@ failed=0
 for release in "${releases[@]}"; do
     load_site "$release"
     count=$(deadlocks)
-    report_row upgrade "update from $release under the mixed load" 'one update' deadlocks "$count" 1 '' '<= 0' || failed=1
+    report_row upgrade "update from $release under the mixed load: deadlocked" 'the update itself' transactions "$count" 1 '' '<= 0' || failed=1
     psql -d site -v size=$((rows / 10)) -f pgrx-tests/requests/site/all.sql
     psql -d postgres -c 'CREATE DATABASE tenth TEMPLATE site STRATEGY FILE_COPY'
     psql -d site -v size="$rows" -f pgrx-tests/requests/site/all.sql
