@@ -37,17 +37,21 @@ struct ModuleSetting {
     name: &'static str,
     guc: &'static CStr,
     description: &'static CStr,
+    /// The sentence that says which modules read the setting.
+    scope: &'static CStr,
     value: GucSetting<i32>,
     minimum: i32,
 }
 
-/// Defines an array of settings. Each line is `"name" = default from minimum, "description";`.
+/// Defines an array of settings with a common prefix, for the modules named after `for`. Each line
+/// is `"name" = default from minimum, "description";`.
 macro_rules! settings {
-    ($list:ident $prefix:literal $($name:literal = $value:literal from $minimum:literal, $description:literal;)*) => {
+    ($list:ident $prefix:literal for $modules:literal $($name:literal = $value:literal from $minimum:literal, $description:literal;)*) => {
         static $list: [ModuleSetting; [$($name),*].len()] = [$(ModuleSetting {
             name: $name,
             guc: c_str(concat!("community_core.", $prefix, $name, "\0")),
             description: c_str(concat!($description, "\0")),
+            scope: c_str(concat!("Applies to every installation of ", $modules, ".\0")),
             value: GucSetting::<i32>::new($value),
             minimum: $minimum,
         }),*];
@@ -61,18 +65,22 @@ const fn c_str(text: &'static str) -> &'static CStr {
     }
 }
 
-// Also has the settings of the founders module, such as `checkin_days_back`. Neither module
-// prefixes its names, so both read them with `forum_setting()`.
-settings! { FORUM ""
+settings! { FORUM "" for "the module forum"
     "popular_downloads" = 100 from 1, "Number of downloads at which a resource is marked as popular.";
     "new_days" = 30 from 0, "Days for which a published resource is marked as new.";
     "downloads_per_email" = 10 from 0, "Maximum guest downloads per email address in 24 hours.";
     "downloads_per_address" = 30 from 0, "Maximum guest downloads per IP address in 24 hours.";
+}
+
+settings! { REQUESTS "" for "the modules forum and founders"
     "trusted_proxies" = 1 from 0, "Number of proxies in front of the API that append to X-Forwarded-For; 0 ignores that header.";
+}
+
+settings! { FOUNDERS "" for "the module founders"
     "checkin_days_back" = -1 from -1, "Days by which a member of founders may backdate a check-in; -1 means no limit.";
 }
 
-settings! { LINKUP "linkup_"
+settings! { LINKUP "linkup_" for "the module linkup"
     "minimum_age" = 18 from 13, "Minimum age, in years, for a user to be verified.";
     "otp_attempts" = 5 from 1, "Maximum attempts to enter a one-time code.";
     "sms_attempts" = 5 from 1, "Maximum attempts to send a text message.";
@@ -86,7 +94,7 @@ settings! { LINKUP "linkup_"
     "hard_hold_days" = 90 from 1, "Days that a hard hold lasts.";
 }
 
-settings! { SPACES "spaces_"
+settings! { SPACES "spaces_" for "the module spaces"
     "comment_depth" = 20 from 1, "Maximum nesting depth of comments.";
     "half_life_days" = 365 from 1, "Half-life of earned reputation, in days.";
     "accepted_answer_points" = 15 from 0, "Reputation for an answer that was accepted.";
@@ -103,6 +111,11 @@ settings! { SPACES "spaces_"
     "webhook_attempts" = 8 from 1, "Maximum attempts to deliver a webhook.";
     "webhook_lease" = 60 from 1, "Seconds until a worker's claim on a webhook delivery expires.";
     "webhook_backoff" = 30 from 1, "Seconds until a failed delivery is retried; doubled with each attempt.";
+}
+
+/// Returns the settings without a module's prefix, which all modules read with `forum_setting()`.
+fn unprefixed() -> impl Iterator<Item = &'static ModuleSetting> + Clone {
+    FORUM.iter().chain(&REQUESTS).chain(&FOUNDERS)
 }
 
 pub fn register() {
@@ -143,7 +156,7 @@ pub fn register() {
     GucRegistry::define_string_guc(
         c"community_core.side_schema",
         c"Schema for the tables that features create: default audit logs, benchmarks and the internal tables of mutual choices.",
-        c"Empty means the schema of the table. A missing schema is created; system and extension schemas are rejected. Features that are already configured and the modules ignore it.",
+        c"Empty means the schema of the table, except that audit_tables uses that name followed by _audit. A missing schema is created; system and extension schemas are rejected. Features that are already configured and the modules ignore it.",
         &SIDE_SCHEMA,
         GucContext::Userset,
         GucFlags::IS_NAME,
@@ -165,11 +178,11 @@ pub fn register() {
         GucFlags::default(),
     );
 
-    for setting in FORUM.iter().chain(&LINKUP).chain(&SPACES) {
+    for setting in unprefixed().chain(&LINKUP).chain(&SPACES) {
         GucRegistry::define_int_guc(
             setting.guc,
             setting.description,
-            c"Applies to every copy of its module.",
+            setting.scope,
             &setting.value,
             setting.minimum,
             1_000_000,
@@ -254,24 +267,27 @@ fn consent_gated(category: Short) -> bool {
 
 #[pg_extern(stable, parallel_safe, strict)]
 fn forum_setting(name: Short) -> i32 {
-    module_setting(&FORUM, &name)
+    module_setting(unprefixed(), &name)
 }
 
 #[pg_extern(stable, parallel_safe, strict)]
 fn linkup_setting(name: Short) -> i32 {
-    module_setting(&LINKUP, &name)
+    module_setting(LINKUP.iter(), &name)
 }
 
 #[pg_extern(stable, parallel_safe, strict)]
 fn spaces_setting(name: Short) -> i32 {
-    module_setting(&SPACES, &name)
+    module_setting(SPACES.iter(), &name)
 }
 
-fn module_setting(settings: &[ModuleSetting], name: &str) -> i32 {
-    match settings.iter().find(|setting| setting.name == name) {
+fn module_setting(
+    settings: impl Iterator<Item = &'static ModuleSetting> + Clone,
+    name: &str,
+) -> i32 {
+    match settings.clone().find(|setting| setting.name == name) {
         Some(setting) => setting.value.get(),
         None => {
-            let known: Vec<_> = settings.iter().map(|setting| setting.name).collect();
+            let known: Vec<_> = settings.map(|setting| setting.name).collect();
             error::raise(error::unknown_setting(name, &known.join(", ")))
         }
     }

@@ -24,7 +24,7 @@ BEGIN
         checked := checked + step.checked;
         corrected := corrected + step.corrected;
         IF place IS NULL THEN
-            RAISE NOTICE 'validated %: replaced % stored figures in % parents', step.rollups, corrected, checked;
+            RAISE NOTICE 'validated %: replaced % stored values in % parents', step.rollups, corrected, checked;
             checked := 0;
             corrected := 0;
         ELSIF step.checked > 0 AND cardinality(place) > 1 AND told < clock_timestamp() - interval '1 second' THEN

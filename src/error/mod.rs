@@ -81,10 +81,10 @@ errors! {
         "Call the function in FROM, which reads all rows at once.";
     retyped_own_column(table: &str, column: &str, wanted: &str) ERRCODE_DATATYPE_MISMATCH,
         "column \"{column}\" of table {table} must have type {wanted}",
-        "Undo the change of this table, which an engine maintains.";
+        "Revert the change to this table, which the extension maintains.";
     not_a_table(name: &str) ERRCODE_WRONG_OBJECT_TYPE,
         "{name} is not a table",
-        "Name an ordinary or partitioned table.";
+        "Specify an ordinary or partitioned table.";
     unknown_consent_gate(name: &str, known: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "community_core.consent_gates names \"{name}\", which is not a consent category",
         "The categories are {known}.";
@@ -93,10 +93,10 @@ errors! {
         "Run the transaction again.";
     undefined_relation(oid: u32) ERRCODE_UNDEFINED_TABLE,
         "there is no relation with OID {oid}",
-        "Name the table, for example 'public.posts'.";
+        "Specify an existing table, for example 'public.posts'.";
     null_element() ERRCODE_NULL_VALUE_NOT_ALLOWED,
         "an array of names contains NULL",
-        "Give a name for each element.";
+        "Remove the NULL from the array.";
     not_an_expression(table: &str, sql: &str) ERRCODE_SYNTAX_ERROR,
         "\"{sql}\" is not a single expression over the columns of {table}",
         "Write it as after WHERE or SELECT, for example 'deleted_at IS NULL'.";
@@ -105,7 +105,7 @@ errors! {
         "Grant EXECUTE on the function and USAGE on its schema.";
     not_a_condition(oid: u32) ERRCODE_INVALID_PARAMETER_VALUE,
         "the function with OID {oid} is not a condition on a uuid",
-        "Name a STABLE function that takes one uuid and returns boolean.";
+        "Specify a STABLE function that takes one uuid and returns boolean.";
     too_many_digits(limit: usize) ERRCODE_STRING_DATA_RIGHT_TRUNCATION,
         "the numbers in a jsonb argument have more than {limit} digits when they are written out",
         "Pass numbers with smaller exponents.";

@@ -9,7 +9,7 @@ errors! {
         "Pass an object from columns to functions, such as {{\"status\": \"publish_post(id)\"}}.";
     immutable(column: &str, table: &str) ERRCODE_INSUFFICIENT_PRIVILEGE,
         "column \"{column}\" of {table} cannot be changed",
-        "Send the value that the row has, or leave the column out.";
+        "Send the value that the row has, or omit the column.";
     has_function(column: &str, table: &str, function: &str) ERRCODE_INSUFFICIENT_PRIVILEGE,
         "column \"{column}\" of {table} cannot be changed directly",
         "Call {function}.";

@@ -12,25 +12,27 @@ static IS_ENFORCED: GucSetting<bool> = GucSetting::<bool>::new(true);
 
 struct QuotaSetting {
     setting: &'static CStr,
+    description: &'static CStr,
     limit: GucSetting<i32>,
 }
 
-const fn quota(setting: &'static CStr, limit: i32) -> QuotaSetting {
+const fn quota(setting: &'static CStr, limit: i32, description: &'static CStr) -> QuotaSetting {
     QuotaSetting {
         setting,
+        description,
         limit: GucSetting::<i32>::new(limit),
     }
 }
 
 static QUOTAS: [QuotaSetting; 8] = [
-    quota(c"community_core.quota_posts", 500),
-    quota(c"community_core.quota_replies", 2000),
-    quota(c"community_core.quota_messages", 2000),
-    quota(c"community_core.quota_reports", 200),
-    quota(c"community_core.quota_invitations", 500),
-    quota(c"community_core.quota_groups", 50),
-    quota(c"community_core.quota_listings", 500),
-    quota(c"community_core.quota_payments", 200),
+    quota(c"community_core.quota_posts", 500, c"Maximum posts that one member may add to a module in a day."),
+    quota(c"community_core.quota_replies", 2000, c"Maximum replies, answers and comments that one member may add to a module in a day."),
+    quota(c"community_core.quota_messages", 2000, c"Maximum messages that one member may add to a module in a day."),
+    quota(c"community_core.quota_reports", 200, c"Maximum reports that one member may add to a module in a day."),
+    quota(c"community_core.quota_invitations", 500, c"Maximum invitations, connection requests and conversations that one member may add to a module in a day."),
+    quota(c"community_core.quota_groups", 50, c"Maximum spaces or organizations that one member may add to a module in a day."),
+    quota(c"community_core.quota_listings", 500, c"Maximum listings, such as events, workshops and tags, that one member may add to a module in a day."),
+    quota(c"community_core.quota_payments", 200, c"Maximum bounties, donations and pledges that one member may add to a module in a day."),
 ];
 
 impl QuotaSetting {
@@ -55,7 +57,7 @@ pub fn register() {
     for quota in &QUOTAS {
         GucRegistry::define_int_guc(
             quota.setting,
-            c"Rows of this kind that one member may add to a module in a day.",
+            quota.description,
             c"Superusers only. -1 disables the quota.",
             &quota.limit,
             DISABLED,

@@ -57,10 +57,14 @@ pub fn inspect(table: &Table, pair: &CanonicalPair, less: &str) {
     let is_self = format!("NOT {is_reversed} AND NOT x.{low} {less} x.{high}");
     let find = |condition: &str| {
         let sql = format!(
-            "SELECT count(*) || ', such as ' || min(format('(%s, %s)', x.{low}, x.{high})) FROM {name} x WHERE {condition}"
+            "SELECT count(*), min(format('(%s, %s)', x.{low}, x.{high})) FROM {name} x WHERE {condition} HAVING count(*) > 0"
         );
         Snapshot::Latest
-            .run(|| query::values::<String>(&sql, &[]))
+            .run(|| {
+                query::rows(&sql, &[], |row| {
+                    (row.required::<i64>(1), row.required::<String>(2))
+                })
+            })
             .pop()
     };
     let twice = find(&format!("{is_reversed} AND {has_mirror}"));
@@ -68,12 +72,12 @@ pub fn inspect(table: &Table, pair: &CanonicalPair, less: &str) {
 
     let list = format!("SELECT * FROM {name} x WHERE {has_mirror};");
     let faults = [
-        twice
-            .as_ref()
-            .map(|found| format!("pairs in both directions ({found})")),
+        twice.as_ref().map(|(count, example)| {
+            format!("pairs in both directions ({count}, such as {example})")
+        }),
         selves
             .as_ref()
-            .map(|found| format!("pairs with themselves ({found})")),
+            .map(|(count, example)| format!("pairs with themselves ({count}, such as {example})")),
     ];
     let faults = faults
         .into_iter()
@@ -94,14 +98,15 @@ pub fn inspect(table: &Table, pair: &CanonicalPair, less: &str) {
         (None, None) => (),
     }
 
-    if let Some(found) = find(&is_reversed) {
+    if let Some((count, example)) = find(&is_reversed) {
+        let rows = format!("{count} {}", if count == 1 { "row" } else { "rows" });
         let mut others = other_columns(table, pair);
         let key = table.primary_key();
         others.retain(|column| !key.contains(column));
         let warning = if others.is_empty() {
-            errors::rows_turn(&name, &found)
+            errors::rows_swapped(&name, &rows, &example)
         } else {
-            errors::columns_stay(&name, &found, &listed(&others))
+            errors::columns_not_swapped(&name, &rows, &example, &listed(&others))
         };
         warning.report(PgLogLevel::WARNING);
     }

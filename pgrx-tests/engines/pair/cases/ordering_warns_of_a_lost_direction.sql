@@ -11,6 +11,6 @@ CREATE PROCEDURE attach() LANGUAGE sql AS $$
 $$;
 \set said `psql -qX -c 'CALL attach()' 2>&1`
 SELECT test.holds(:'said' ~ pattern, :'said')
-FROM unnest(ARRAY['such as \(7, 3\)\), and lose their direction', ': user1_note, note_2\n', ': "readByA"\n']) AS pattern;
+FROM unnest(ARRAY['1 row of table public.blocks, such as \(7, 3\), were swapped, so the direction is lost', ': user1_note, note_2\n', ': "readByA"\n']) AS pattern;
 \set said `psql -qX -c 'CALL attach()' 2>&1`
 SELECT test.equal(:'said', '', 'a repeated call is quiet');
