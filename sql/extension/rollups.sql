@@ -64,7 +64,7 @@ Arguments:
 - child_key, parent_key: The columns by which a child refers to its parent. NULL means those of the one foreign key
   between the tables. Without a foreign key, `child_key` is required, and `parent_key` defaults to the primary key.
   If that key is an identity or has a volatile default, as in `user_stats (id serial, user_id UNIQUE REFERENCES users)`, a
-  unique foreign key to the columns that `child_key` references is used instead.
+  unique foreign key to the columns that `child_key` references is used instead. The call warns if there is none.
 - filter: A condition on the child's columns. Only matching rows are included. NULL includes all rows. If the
   aggregate has FILTER too, a row must match both conditions.
 - protect: Ignore any value that an INSERT or UPDATE assigns to the column, even from the owner. Foreign key actions

@@ -22,6 +22,6 @@ SELECT test.equal(regexp_count(:'said', 'WARNING: +a and b of public.(chats|like
 CALL community_core.maintain();
 CREATE VIEW complaints AS SELECT * FROM community_core.status() WHERE level <> 'ok';
 SELECT hint FROM complaints \gexec
-SELECT test.equal(count(*), 2, 'an unchanged hint removes no feature') FROM complaints;
+SELECT test.equal(array_agg(level), '{warn,warn}', 'an unchanged hint removes no feature') FROM complaints;
 SELECT test.offered(hint, 1) FROM complaints \gexec
 SELECT test.equal(count(*), 0, 'complaints after the offered calls') FROM complaints;

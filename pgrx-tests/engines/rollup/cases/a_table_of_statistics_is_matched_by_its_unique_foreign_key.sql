@@ -36,3 +36,12 @@ SELECT test.fails($$SELECT chosen_key('id serial PRIMARY KEY, a int UNIQUE REFER
 CREATE TABLE stats (id serial PRIMARY KEY, user_id int UNIQUE REFERENCES users, n int);
 SELECT create_rollup('stats', 'n', 'count(*)', 'posts', '{author}', '{id}');
 SELECT test.fails($$SELECT create_rollup('stats', 'n', 'count(*)', 'posts', '{author}')$$, '42710', 'drop_rollup');
+
+-- Without the parent's foreign key, the call warns until parent_key is passed.
+ALTER TABLE stats DROP CONSTRAINT stats_user_id_fkey;
+CREATE INDEX ON posts (author);
+\set said `psql -qXAt -c "SELECT community_core.create_rollup('stats', 'n', 'count(*)', 'posts', '{author}')" 2>&1`
+SELECT test.holds(:'said' ~ 'WARNING.*may count for the wrong rows', :'said');
+SELECT drop_rollup('stats', 'n');
+\set said `psql -qXAt -c "SELECT community_core.create_rollup('stats', 'n', 'count(*)', 'posts', '{author}', '{user_id}')" 2>&1`
+SELECT test.equal(:'said', '');
