@@ -1,8 +1,8 @@
 # community_core: what a person types. Everything else is in scripts/.
-ifdef PG_CONFIG
-PG ?= $(shell $(PG_CONFIG) --version | sed -E 's/^PostgreSQL ([0-9]+).*/\1/')
-endif
-PG ?= 15
+# Before version 4.4, make does not pass the variables of its command line to $(shell).
+SHELL_ENV := PG_CONFIG='$(PG_CONFIG)'
+# The version is chosen once, when a target first needs it.
+PG ?= $(eval PG := $(or $(shell $(SHELL_ENV) scripts/pg-major),$(error cannot choose a PostgreSQL)))$(PG)
 PG_CONFIG ?= $(shell scripts/pg-config $(PG))
 TEST ?=
 DUMP ?=

@@ -7,9 +7,11 @@
 #                                                 COMMUNITY_CORE_INSTALLED names the pg_config of such a copy to use instead
 #   require_quiet_status OWNER DATABASE           runs maintain(), and fails if status() then has a row that is not ok
 #   stop_cluster                                  stops the server and removes the cluster and the copies; exits after a crash
-# As root the server runs as user postgres, as Postgres demands.
+# As root the server runs as user postgres, or as nobody if there is no such user, because Postgres refuses root.
 
 copies=()
+
+server_account() { id -un postgres 2>/dev/null || echo nobody; }
 
 private_postgres() {
     if [ -n "${COMMUNITY_CORE_INSTALLED:-}" ]; then
@@ -34,8 +36,10 @@ start_cluster() {
     chmod 755 "$cluster"
     server_user=()
     if [ "$(id -u)" = 0 ]; then
-        chown postgres "$cluster"
-        server_user=(setpriv --reuid postgres --regid "$(id -g postgres)" --clear-groups --)
+        local account
+        account=$(server_account)
+        chown "$account" "$cluster"
+        server_user=(setpriv --reuid "$account" --regid "$(id -g "$account")" --clear-groups --)
     fi
     "${server_user[@]}" "$bin/initdb" -D "$cluster/data" -U postgres --auth trust \
         --encoding UTF8 --locale C --no-sync >"$cluster/log" 2>&1 ||
