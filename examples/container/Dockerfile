@@ -5,20 +5,24 @@
 #   database     the demo: all modules and sample people
 #   app          the example application
 #
-# Tested by scripts/test-container: the RUN steps and create.sh, in a fresh Debian 12 with PostgreSQL 15.
+# Tested by scripts/test-container: the RUN steps, create.sh and README's quick start, in a fresh Debian 12 with PostgreSQL 15.
 # Not tested: the base images, compose.yaml, and PostgREST and nginx in front of it.
 ARG PG_MAJOR=17
+# The Debian release of the targets server and database: bookworm (12) or trixie (13). It must match the image that
+# created the data directory, or PostgreSQL reports a collation mismatch. Existing volumes rely on this default.
+ARG DEBIAN_RELEASE=bookworm
 
+# A library that is built with the older glibc runs on both releases.
 FROM postgres:${PG_MAJOR}-bookworm AS build
 ARG PG_MAJOR
 COPY --from=rust:1.95-bookworm /usr/local/cargo /usr/local/cargo
 COPY --from=rust:1.95-bookworm /usr/local/rustup /usr/local/rustup
 ENV CARGO_HOME=/usr/local/cargo RUSTUP_HOME=/usr/local/rustup PATH=/usr/local/cargo/bin:$PATH
 RUN apt-get update && apt-get install -y --no-install-recommends \
-    build-essential ca-certificates clang git libclang-dev pkg-config postgresql-server-dev-${PG_MAJOR} python3 sudo
+    build-essential ca-certificates clang libclang-dev pkg-config postgresql-server-dev-${PG_MAJOR} python3
 COPY . /community_core
 WORKDIR /community_core
-RUN PG_CONFIG=/usr/lib/postgresql/${PG_MAJOR}/bin/pg_config scripts/setup ${PG_MAJOR}
+RUN PG_CONFIG=/usr/lib/postgresql/${PG_MAJOR}/bin/pg_config scripts/setup ${PG_MAJOR} --build
 RUN SOURCE_DATE_EPOCH=0 scripts/package ${PG_MAJOR} /package
 RUN dpkg-deb -x /package/*.deb /unpacked && scripts/image-files /unpacked /image
 
@@ -31,7 +35,7 @@ COPY --from=build /package/ /
 FROM scratch AS extension
 COPY --from=build /image/ /
 
-FROM postgres:${PG_MAJOR}-bookworm AS server
+FROM postgres:${PG_MAJOR}-${DEBIAN_RELEASE} AS server
 COPY --from=build /package/ /package/
 RUN dpkg -i /package/*.deb && rm -r /package
 
