@@ -15,8 +15,22 @@ concurrency:
 
 jobs:
   checks:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 120
+    name: ${{ matrix.part }} (${{ matrix.arch }})
+    strategy:
+      fail-fast: false
+      # Each entry is a job that runs one part of .ci/run.
+      matrix:
+        include:
+          - { part: lint, arch: amd64 }
+          - { part: examples, arch: amd64 }
+          # Debian has PostgreSQL 15 for arm64, with the optional extensions of the tests.
+          - { part: test-15, arch: arm64 }
+          - { part: test-16, arch: amd64 }
+          - { part: test-17, arch: amd64 }
+          - { part: test-18, arch: amd64 }
+          - { part: stock-18, arch: amd64 }
+    runs-on: ${{ matrix.arch == 'arm64' && 'ubuntu-24.04-arm' || 'ubuntu-24.04' }}
+    timeout-minutes: 90
     # scripts/setup installs Debian's packages, and Debian 12 carries PostgreSQL 15.
     container:
       image: rust:1.95-bookworm
@@ -30,7 +44,7 @@ jobs:
       - uses: actions/setup-node@v4
         with:
           node-version: 22
-      # With micromamba, scripts/setup installs PostgreSQL 18 from conda-forge.
+      # With micromamba, scripts/setup installs PostgreSQL 16 to 18 from conda-forge.
       - uses: mamba-org/setup-micromamba@v2
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
@@ -44,8 +58,7 @@ jobs:
         with:
           path: |
             /usr/local/cargo/registry
-            /usr/local/lib/postgresql-18
             ~/.cache/community_core
             target
-          key: ci-${{ hashFiles('**/Cargo.lock', 'scripts/setup*') }}
-      - run: .ci/run
+          key: ci-${{ matrix.part }}-${{ matrix.arch }}-${{ hashFiles('**/Cargo.lock', 'scripts/setup*') }}
+      - run: .ci/run ${{ matrix.part }}
