@@ -8,6 +8,7 @@ const CHECKS: &str = "
 one    echo one >>target/ran
 two    echo two >>target/ran; eval \"${FAULT:-}\"; true
 three  echo three >>target/ran
+last   = three
 ";
 const COMMIT: &str = "git add . && git -c user.name=test -c user.email=test@example.org \
                       commit --quiet --no-gpg-sign --allow-empty --message next";
@@ -66,6 +67,13 @@ fn the_checks_of_a_release_go_on_where_they_stopped() {
     ] {
         assert_eq!(repository.run(command), expected, "{command}");
     }
+}
+
+#[test]
+fn a_check_with_two_names_runs_once() {
+    let repository = Repository::new();
+    assert_eq!(repository.run("scripts/check-release last"), "0 three");
+    assert_eq!(repository.run("scripts/check-release"), "0 one two");
 }
 
 #[test]
