@@ -36,6 +36,25 @@ fn installing_again_leaves_running_sessions_alone() {
     );
 }
 
+#[test]
+fn the_scripts_set_up_package_and_check_on_simulated_machines() {
+    let output = Command::new("python3")
+        .args(["-B", "-m", "unittest"])
+        .current_dir(concat!(env!("CHECKOUT"), "/pgrx-tests/scripts"))
+        .output()
+        .expect("run python3");
+    let report = String::from_utf8_lossy(&output.stderr);
+    assert!(output.status.success(), "{report}");
+}
+
+/// The release workflow runs this script against each image.
+#[test]
+fn the_quick_start_passes_as_it_is_run_in_an_image() {
+    let cluster = Cluster::shared();
+    let database = Database::bare(cluster);
+    cluster.script("test-quick-start", &database.name, &["psql"]);
+}
+
 /// `auth` as Supabase has it: `supabase_auth_admin` owns it, signs people up and deletes them.
 const SUPABASE: &str = include_str!("supabase_auth.sql");
 
