@@ -210,15 +210,22 @@ impl Cluster {
     }
 
     /// A program of the server's version, run as the server's user, with PGHOST set.
+    /// psql runs as the tests' user instead, because it reads files of the checkout, which may be
+    /// in a folder that the server's user cannot enter, such as `/root`.
     pub fn program(&self, name: &str) -> Command {
-        self.user_command(bin_directory().join(name))
+        let user = if name == "psql" { None } else { server_user() };
+        self.command_as(user, bin_directory().join(name))
     }
 
-    fn user_command(&self, program: impl AsRef<std::ffi::OsStr>) -> Command {
+    fn command_as(
+        &self,
+        user: Option<(u32, u32)>,
+        program: impl AsRef<std::ffi::OsStr>,
+    ) -> Command {
         let mut command = Command::new(program);
         let inherited = std::env::var("COMMUNITY_CORE_SQL").unwrap_or_default();
         let sql = format!("{}/sql:{inherited}", self.directory.display());
-        if let Some((uid, gid)) = server_user() {
+        if let Some((uid, gid)) = user {
             command.uid(uid).gid(gid);
         }
         command
@@ -252,7 +259,7 @@ impl Cluster {
     pub fn shell(&self, commands: &str) {
         let path = std::env::var("PATH").unwrap_or_default();
         let output = self
-            .user_command("sh")
+            .command_as(server_user(), "sh")
             .env("PATH", format!("{}:{path}", bin_directory().display()))
             .args(["-euc", commands])
             .output()
