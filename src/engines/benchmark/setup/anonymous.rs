@@ -6,7 +6,7 @@ use crate::engines::benchmark::person_id::IdType;
 use crate::pg::catalog;
 use crate::pg::query;
 use crate::settings;
-use pgrx::pg_sys::{BOOLOID, UUIDOID};
+use pgrx::pg_sys::{BOOLOID, Oid, UUIDOID};
 
 const MAY_READ: &str =
     "SELECT has_column_privilege($1, $2, 'SELECT') AND has_schema_privilege('auth', 'USAGE')";
@@ -22,6 +22,22 @@ WHERE <changed> AND EXISTS (SELECT FROM auth.users AS account WHERE account.id =
 /// Checks whether anonymous accounts are excluded: `community_core.allow_anonymous_sign_ins` is
 /// off, the ids are uuids, and the current user can read `id` and `is_anonymous` of `auth.users`.
 pub fn are_excluded(name: &BenchmarkName) -> bool {
+    !settings::allows_anonymous_sign_ins() && name.id_type() == IdType::Uuid && can_read_accounts()
+}
+
+/// Returns a condition for a stored view, which is true if the SQL expression `id` is an excluded
+/// account. The view reads the setting itself, so that a later change of it takes effect.
+pub fn condition(id: &str, type_oid: Oid) -> String {
+    if IdType::of(type_oid) != Some(IdType::Uuid) || !can_read_accounts() {
+        return "false".to_owned();
+    }
+    format!(
+        "{id} IN (SELECT id FROM auth.users WHERE is_anonymous
+                  AND NOT (SELECT current_setting('community_core.allow_anonymous_sign_ins')::boolean))"
+    )
+}
+
+fn can_read_accounts() -> bool {
     let are_marked = |users| {
         [("id", UUIDOID), ("is_anonymous", BOOLOID)]
             .into_iter()
@@ -30,9 +46,7 @@ pub fn are_excluded(name: &BenchmarkName) -> bool {
                     && query::is_true(MAY_READ, &[users.into(), name.into()])
             })
     };
-    !settings::allows_anonymous_sign_ins()
-        && name.id_type() == IdType::Uuid
-        && catalog::find("auth", "users").is_some_and(are_marked)
+    catalog::find("auth", "users").is_some_and(are_marked)
 }
 
 /// Adds a filter against anonymous accounts to the placeholder `<consenting>`, which stands for the

@@ -4,8 +4,9 @@
 //! unusable arguments. `tables.sql`, [`triggers`] and [`views`] create the objects, and
 //! [`definition`] stores the arguments.
 //!
-//! Later, [`checks`] and [`consent_checks`] report doubtful set-ups to `status()`. A refresh asks
-//! [`unwatched`] whether it can rely on the triggers, and [`anonymous`] which accounts to exclude.
+//! Later, [`checks`], [`consent_checks`] and [`overlap`] report doubtful set-ups to `status()`. A
+//! refresh asks [`unwatched`] whether it can rely on the triggers, and [`anonymous`] which accounts
+//! to exclude.
 
 pub mod anonymous;
 pub mod checks;
@@ -13,6 +14,7 @@ mod consent_checks;
 pub mod create;
 pub mod definition;
 pub mod measure;
+pub mod overlap;
 pub mod search_path;
 pub mod source;
 pub mod tenant;
