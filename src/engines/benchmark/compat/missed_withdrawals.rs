@@ -35,8 +35,11 @@ pub fn apply() {
                 .run(|| match attempt_unless_locked(|| hide(&name)) {
                     Ok(None | Some(0)) => (),
                     Ok(Some(people)) => {
-                        error::benchmark::missed_withdrawals(&name.view(), people)
-                            .report(PgLogLevel::WARNING);
+                        error::benchmark::missed_withdrawals(
+                            &name.view(),
+                            &error::benchmark::people(people),
+                        )
+                        .report(PgLogLevel::WARNING);
                     }
                     // A source query that fails must not stop the upgrade. Its withdrawals are
                     // unknown, so hide all statistics until the next refresh, and warn.

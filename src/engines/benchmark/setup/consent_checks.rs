@@ -42,7 +42,12 @@ pub fn contradictions(
     let relation = consent.relation.name.to_string();
     Some((
         people,
-        errors::yes_and_no(&name.view(), &relation, people, &latest_answers(consent)),
+        errors::yes_and_no(
+            &name.view(),
+            &relation,
+            &errors::people(people),
+            &latest_answers(consent),
+        ),
     ))
 }
 

@@ -106,7 +106,9 @@ impl BenchmarkDefinition<'_> {
         if self.invalidates_blocks(name) {
             cooldown::suppress_all_blocks(name);
             let name = name.view();
-            notice!("benchmark {name} has a new definition: its published people rest for 30 days");
+            notice!(
+                "benchmark {name} has a new definition: its published people are excluded for a 30-day cooldown"
+            );
         }
         if self.has_series != name.has_series() {
             series::switch(name);
