@@ -74,6 +74,8 @@ mod tests {
                     -- Indexes call search_vector as any role that writes a row. A benchmark's readers check SELECT on its view.
                     OR has_function_privilege('public', p.oid, 'EXECUTE') <> (p.proname IN (
                         'search_vector', 'benchmark', 'benchmark_coverage', 'benchmark_shares', 'json_changes',
+                        -- A bracket view calls this as its reader.
+                        'is_anonymous_guest',
                         -- These act with the caller's rights on log and table.
                         'audit_history', 'audit_feed', 'audit_row_at', 'audit_table_at', 'verify_recording', 'undo_transaction', 'restore_row',
                         'undo_changes')))",

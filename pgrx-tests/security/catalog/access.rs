@@ -121,6 +121,7 @@ pub mod tests {
                 "community_core.benchmark(text) 0 EXECUTE",
                 "community_core.benchmark_coverage(text) 0 EXECUTE",
                 "community_core.benchmark_shares(text) 0 EXECUTE",
+                "community_core.is_anonymous_guest() 0 EXECUTE",
                 "community_core.json_changes(jsonb,jsonb) 0 EXECUTE",
                 "community_core.restore_row(regclass,text,text,jsonb,boolean) 0 EXECUTE",
                 "community_core.search_vector(text,text,text,boolean) 0 EXECUTE",
