@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Counts the instructions of a benchmark's first build and of its daily full refresh, and the WAL records of that refresh.
 # The data is that of benchmark.sh in three tables, with 8,000 people of whom nobody changes.
+# It also counts what benchmark_table adds to the writes of README's table, with prepared statements and their commits.
 # usage: benches/benchmark_costs.sh        PG_CONFIG says which PostgreSQL
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -19,6 +20,12 @@ export PGDATABASE=postgres PGOPTIONS='-c client_min_messages=warning'
 sql() { "$bin/psql" -XAtq -v ON_ERROR_STOP=1 "$@"; }
 sql -o /dev/null -c "SET community_core.modules = 'none'" -c 'CREATE EXTENSION community_core' \
     -v people=$people -f benches/load/scores.sql -c 'SELECT make()'
+for table in bare published; do
+    sql -c "CREATE TABLE $table (user_id bigserial PRIMARY KEY, team text, score integer, shares boolean)" \
+        -c "INSERT INTO $table (team, score, shares) SELECT 'team ' || n % 160, 50 + n % 31, true FROM generate_series(1, $people) AS n"
+done
+sql -o /dev/null -c "SELECT community_core.benchmark_table('by_team', 'published', 'user_id', 'score', 'shares', '{team}')" \
+    -c 'VACUUM ANALYZE bare, published, by_team_people, by_team_blocks'
 
 # count STATEMENT UNCOUNTED_RUNS
 count() {
@@ -27,6 +34,15 @@ count() {
 }
 # row WORK INSTRUCTIONS MUST
 row() { report_row benchmark_costs "$1" 'a materialized view' 'k instructions' "$2" "$view" '' "<= $3" || failed=1; }
+# write WORK MUST RUNS STATEMENT: runs the statement on both tables. :turn counts the runs from 1.
+write() {
+    local table counts=()
+    for table in published bare; do
+        printf '%s\n' '\set turn :turn + 1' "${4/@table@/$table};" >"$cluster/script.sql"
+        counts+=("$(instructions_each "$cluster/script.sql" "$3")")
+    done
+    report_row benchmark_costs "$1" 'a bare write' 'k instructions' "${counts[@]}" '' "<= $2" || failed=1
+}
 
 report_heading
 start_counting
@@ -35,6 +51,13 @@ row 'first build' "$(count "SELECT community_core.refresh_benchmark('irs_by_stag
 sql -c 'VACUUM ANALYZE irs_by_stage_people, irs_by_stage_blocks, irs_by_stage_groups'
 full="SELECT community_core.refresh_benchmark('irs_by_stage', full => true)"
 row 'daily full refresh' "$(count "$full" 1)" 3.5
+
+update='UPDATE @table@ SET score = score + 1 WHERE user_id'
+write 'change one value' 3.5 200 "$update = :turn * 37"
+write 'change 1,000 values' 2.5 8 "$update BETWEEN :turn % 8 * 1000 + 1 AND :turn % 8 * 1000 + 1000"
+insert='INSERT INTO @table@ (team, score, shares)'
+write 'insert one person' 4.5 200 "$insert VALUES ('team 1', 60, true)"
+write 'insert 1,000 people' 2.5 8 "$insert SELECT 'team ' || n % 160, 50 + n % 31, true FROM generate_series(1, 1000) AS n"
 
 restart_cluster
 records=$(sql -c "EXPLAIN (ANALYZE, WAL, FORMAT YAML) $full" | awk -v people=$people '/WAL Records/ { print $3 / people }')
