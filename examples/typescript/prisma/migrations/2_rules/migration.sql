@@ -27,7 +27,6 @@ SELECT community_core.create_benchmark(name => 'side.pay',
     source => 'SELECT "userId" AS subject, amount AS value,
                       "updatedAt" AS observed_at, "jobTitle" FROM "Salary"',
     dimensions => '{jobTitle}', consent => 'side.consents',
-    minimum => 0, maximum => 200000,
     watch => jsonb_build_object('"User"', 'id', '"Salary"', 'userId'));
 GRANT SELECT ON side.pay TO app;
 
