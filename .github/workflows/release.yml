@@ -121,7 +121,7 @@ jobs:
       # community-core-server-17-v1.0.0-trixie-amd64.tar and its twin for arm64 become OWNER/REPOSITORY/server:17-v1.0.0-trixie.
       - name: Push each image for both architectures
         run: |
-          docker login "$REGISTRY" --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
+          docker login "${REGISTRY:?set the repository variable CONTAINER_REGISTRY}" --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
           for file in community-core-*-amd64.tar; do
             stem=${file%-amd64.tar}
             name=${stem#community-core-}
