@@ -9,9 +9,10 @@ CREATE PROCEDURE freeze_times() LANGUAGE sql SET search_path = public, community
     SELECT create_rollup('shops', 'n', $$sum(day - date 'tomorrow')$$, 'offers');
     SELECT create_counter('offers', 'shop_id', 'shops', 'n', filter => 'day > $$yesterday$$');
     SELECT create_retention_policy('offers', 'ends', '1 day', 'delete', condition => $$day < 'today'$$);
+    SELECT benchmark_table('shares', 'offers', 'id', 'today', $$ends > 'now'$$, dry_run => true);
 $body$;
 \set said `psql -qX -c 'CALL freeze_times()' 2>&1`
-SELECT test.equal(string_agg(found[1] || ' ' || found[2], ', '), 'now filter, today aggregate, tomorrow aggregate, yesterday filter, today condition', :'said')
+SELECT test.equal(string_agg(found[1] || ' ' || found[2], ', '), 'now filter, today aggregate, tomorrow aggregate, yesterday filter, today condition, now consent', :'said')
 FROM regexp_matches(:'said', 'WARNING: +the literal "(\w+)" in argument "(\w+)"', 'g') AS found;
 
 -- The hint suggests a column or an explicit date. Strings are not times.
