@@ -30,6 +30,7 @@ its migration gave to the other rows. The rows of a deleted and erased person ar
 
 A warning counts the excluded rows. Other warnings report columns that may not be restored exactly, unaudited tables that
 reference a restored row, secrets that remain unchanged in updated rows, and other logs with entries of the transaction.
+It also warns if it keeps matches that the transaction created, or reverts a person's own change to a column that their consent reads.
 
 Arguments:
 - target: An audited table. The caller needs SELECT on its log, and the privileges for each write on each table.
@@ -45,7 +46,8 @@ Errors:
 - 42501: The caller lacks a privilege, or row-level security hides an entry or a row of the transaction.
 - 54000: The undo would need more than 4 GB of memory.
 - 55000: A column to write has changed since, a primary key is in use, newer rows reference a row to delete, or a trigger
-  changed a written value. The undo would restore a consent to a benchmark, or a yes in a mutual choice. The entry was erased,
+  changed a written value. The undo would restore a consent to a benchmark, or a yes in a mutual choice, or would break
+  a tree. `undo_changes` accepts a confirmation for these. The entry was erased,
   or a required value was erased, pruned or stored as a hash, or its column was converted or replaced. The table was truncated
   or had unaudited changes since. The transaction dropped a column, changed a GENERATED ALWAYS key, inserted into a table of
   people, wrote a table of a module, or inserted or updated a row without a primary key. The log lacks `transaction_id`. A
@@ -60,11 +62,17 @@ SELECT * FROM community_core.undo_transaction('customers',
 $$;
 
 COMMENT ON FUNCTION undo_changes(regclass, text, text, text[], text[]) IS
-$$Undoes a transaction or a whole request, and can keep later values in the columns and tables that you specify.
+$$Undoes a transaction or a whole request, and can keep later values in the columns, rows and tables that you specify.
 
 It follows the rules of `undo_transaction`. The DETAIL of a conflict lists all conflicts of that transaction. Its last line is
 `Arguments for undo_changes: ` and a JSON object with the arrays `keep_later` and `skip` that resolve them. A total that keeps its
 later value does not reflect the undo, so recount it. Each warning appears once in a call.
+The error of a foreign key or a unique index gets that line too. If the constraint is deferred, a warning has it.
+
+Restored consents and yeses need a confirmation by the table's owner. A broken tree (a nested set or materialized paths) needs
+one by the caller. The hint has the call, and the DETAIL ends with `Confirmation for undo_changes: ` and the same JSON object.
+A consent cannot be confirmed if the person made the undone change, a column that it reads has changed since, or the pair's
+match has ended. Its row is then a conflict.
 
 Arguments:
 - target: An audited table. With `context`, it can be any table of the log, or the log itself.
@@ -76,10 +84,16 @@ Arguments:
   unless it has ON DELETE CASCADE or a legal hold defers erasures. A row that was edited since is never deleted.
   An item that is no column can be a table's name. Its rows that were updated or inserted, and whose later DELETE is in the log,
   then stay deleted, also for the older transactions of the context. This keeps no column of any other row.
+  `table.*` leaves each conflicting row of the table as it is, in all undone transactions: a row that is missing or was erased
+  from the log, whose key or unique value is taken, whose parent was deleted, or that is to be deleted but was edited or has
+  gained children. A changed column still needs `table.column`. If a row is not deleted or not restored, neither are its
+  children. A choice that stays keeps its match from returning.
 - skip: Tables whose entries are ignored, without quotes. They need not be audited any more, and may have been dropped.
+  An item that is no table can be a confirmation, such as `check of 11 consents` or `check of tree public.pages`. One that is
+  not needed is ignored.
 
 Returns: The columns of `undo_transaction`, and in `kept` the columns that did not get their logged values. `operation` is NULL
-if nothing was left to write in the row. If `kept` is empty too, the row stays deleted.
+if nothing was left to write in the row. If `kept` is empty too, the row stays deleted or as it is.
 A row appears once for each transaction that changed it.
 
 Errors:
@@ -88,11 +102,12 @@ Errors:
 - 22023: The call has both `entry` and `context`, or neither. The context is empty or unknown. `keep_later` contains a column of
   a primary key.
 - 23503: A row would reference a deleted row.
+- 23505: Another row has taken a unique value.
 - 42501: Row-level security hides some entries of the context.
-- 42703: An item of `keep_later` is neither a column nor a table.
+- 42703: An item of `keep_later` is not a column, a table or `table.*`.
 - 42P01: A table in `skip` is unknown.
-- 55000: The context shares a transaction with another context, or a table of the log records no context. The errors of
-  `undo_transaction` apply too.
+- 55000: A confirmation is missing or has the wrong count. The context shares a transaction with another context, or a table
+  of the log records no context. The errors of `undo_transaction` apply too.
 
 Example:
 SET community_core.audit_context = 'request 5f2c';
@@ -156,6 +171,7 @@ Errors:
 - 42703: `overrides` specifies an unknown column.
 - 55000: The version was erased, precedes unaudited changes, or lacks a required value. A trigger changed a written value. The
   call would restore a consent to a benchmark, or a yes in a mutual choice. The table belongs to a module.
+  The write would break a tree, and `overrides` has neither `lft` nor `path`.
 
 Example:
 SELECT community_core.restore_row('customers', '42',

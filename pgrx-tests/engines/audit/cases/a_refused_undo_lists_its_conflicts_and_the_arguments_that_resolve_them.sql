@@ -40,7 +40,7 @@ public.jobs, rows 50, 51, 52, 53, 54, 55, 56, 57, 58, 59 and more: column "state
 public.jobs, rows 61, 62: it was deleted since, or has another key
 mail.jobs, row 70: its key is taken
 public."Boards", row 90: column "last.post" has changed since
-Arguments for undo_changes: {"keep_later":["Boards.last.post","Boards.topics"],"skip":["history","jobs","mail.jobs"]}')
+Arguments for undo_changes: {"keep_later":["Boards.last.post","Boards.topics","jobs.*"],"skip":["history","mail.jobs"]}')
 FROM unnest(ARRAY[:'undo', format(:'call', '{}', '{}')]) statement;
 SELECT test.equal(conflicts(format(:'call', '{Boards.last.post, Boards.topics}', '{history, jobs}')), 'mail.jobs, row 70: its key is taken
 Arguments for undo_changes: {"keep_later":["Boards.last.post","Boards.topics"],"skip":["history","jobs","mail.jobs"]}');

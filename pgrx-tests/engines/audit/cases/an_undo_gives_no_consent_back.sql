@@ -16,7 +16,7 @@ BEGIN;
 UPDATE staff SET bio = 'rude' WHERE id = 1;
 UPDATE consents SET enabled = false, remark = 'rude' WHERE id = 1;
 COMMIT;
-SELECT test.fails(undo(), '55000', 'a person would consent.*restore_row');
+SELECT test.fails(undo(), '55000', 'a person would consent.*check of 1 consents');
 SELECT test.fails($$SELECT restore_row('consents', '1', '2', before => true)$$, '55000', 'a person would consent');
 SELECT test.equal(restore_row('staff', '1', '1', before => true) -> 'bio', 'null');
 SELECT test.equal(restore_row('consents', '1', '2', '{"enabled": false}', true) -> 'remark', 'null');

@@ -35,9 +35,10 @@ SELECT test.equal(offered('close'), '{"keep_later":["notes","tickets"],"skip":[]
 BEGIN;
 UPDATE tickets SET state = 'spam' WHERE id = 2;
 UPDATE notes SET body = 'edited' WHERE id = 20;
-SELECT test.equal(offered('close', '{tickets}'), '{"keep_later":["tickets","tickets.state"],"skip":["notes"]}',
-                  'a table keeps no column, and one that must be skipped is not also suggested for keep_later');
-SELECT test.equal(offered('close', '{notes, tickets}')::jsonb -> 'skip', '["notes"]', 'an edited row is not deleted');
+SELECT test.equal(offered('close', '{tickets}'), '{"keep_later":["notes.*","tickets","tickets.state"],"skip":[]}',
+                  'a table keeps no column, and one that needs table.* is not also suggested alone');
+SELECT test.equal(offered('close', '{notes, tickets}')::jsonb -> 'keep_later', '["notes", "notes.*", "tickets", "tickets.state"]',
+                  'an edited row is not deleted');
 ROLLBACK;
 SELECT test.equal(undone('close', '{notes, public.tickets}'), '1, 10, 2 UPDATE, 20 DELETE');
 

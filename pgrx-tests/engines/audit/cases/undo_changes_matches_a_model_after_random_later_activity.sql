@@ -37,8 +37,11 @@ CREATE FUNCTION may_live(key text, since int, live jsonb, changes moves[]) RETUR
 $$;
 
 -- Returns the state after the undo, or NULL for a refusal. `states` has the snapshots around the request's transactions.
-CREATE FUNCTION model(states jsonb[], live jsonb, keep_later text[], skip text[]) RETURNS jsonb LANGUAGE plpgsql AS $$
+-- Whenever `table.*` adds a key to `staying`, the model starts again.
+CREATE FUNCTION model(states jsonb[], live jsonb, keep_later text[], skip text[], staying text[] DEFAULT '{}') RETURNS jsonb LANGUAGE plpgsql AS $$
 DECLARE
+    initial jsonb := live;
+    keys text[];
     r record;
     field text;
     named text[];
@@ -50,7 +53,16 @@ BEGIN
              FROM generate_series(2, cardinality(states)) n LEFT JOIN moves ON snapshot = n, jsonb_object_keys(states[n - 1] || states[n]) key
              WHERE key = coalesce(new_key, key) ORDER BY n DESC LOOP
         CONTINUE WHEN r.before = r.after OR r.name = ANY (skip);
-        IF r.name = ANY (keep_later)
+        IF r.name || '.*' = ANY (keep_later) THEN
+            keys := array_remove(ARRAY[r.key, r.old_key], NULL);
+            CONTINUE WHEN keys <@ staying;
+            IF keys && staying OR (CASE WHEN r.old_key IS NOT NULL THEN live ? r.old_key OR NOT live ? r.key
+                                        WHEN r.before IS NULL OR r.after IS NULL THEN live -> r.key IS DISTINCT FROM r.after
+                                        ELSE NOT live ? r.key END) THEN
+                INSERT INTO outcomes VALUES ('stays');
+                RETURN model(states, initial, keep_later, skip, staying || keys);
+            END IF;
+        ELSIF r.name = ANY (keep_later)
            AND (CASE WHEN r.after IS NULL OR live ? r.key THEN r.key = ANY (deleted) ELSE NOT may_live(r.key, r.n, live, changes) END) THEN
             deleted := array_remove(deleted, r.key) || coalesce(r.old_key, r.key);
             CONTINUE;
@@ -90,7 +102,8 @@ END $$;
 -- After each refusal, the call is repeated with the arguments from its DETAIL.
 CREATE PROCEDURE undo_and_compare(request text, states jsonb[]) LANGUAGE plpgsql AS $$
 DECLARE
-    keep_later text[] := ARRAY(SELECT name FROM unnest('{boards.a, boards.b, jobs.a, jobs}'::text[]) name WHERE pick(3) > 0);
+    keep_later text[] := ARRAY(SELECT name FROM unnest('{boards.a, boards.b, jobs.a, jobs}'::text[]) name WHERE pick(3) > 0)
+                         || ARRAY(SELECT 'boards.*' WHERE pick(4) = 0);
     skip text[] := ARRAY(SELECT 'jobs' WHERE pick(3) = 0);
     wanted jsonb;
     offered jsonb;
@@ -152,4 +165,4 @@ RESET ROLE;
 SELECT set_option('boards', 'record', 'changes'), set_option('jobs', 'record', 'changes');
 SET ROLE authenticated;
 CALL play('changes ', test.short_or_long(30, 300));
-SELECT test.holds(array_agg(outcome) @> '{refused, INSERT, UPDATE, DELETE, UPDATE+kept, +kept, deleted}', 'each outcome occurs') FROM outcomes;
+SELECT test.holds(array_agg(outcome) @> '{refused, INSERT, UPDATE, DELETE, UPDATE+kept, +kept, deleted, stays}', 'each outcome occurs') FROM outcomes;

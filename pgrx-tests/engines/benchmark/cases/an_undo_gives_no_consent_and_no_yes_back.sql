@@ -30,6 +30,7 @@ INSERT INTO likes (who, whom) VALUES (1, 2), (1, 3);
 DELETE FROM likes WHERE id = 1;
 UPDATE likes SET note = 'rude' WHERE id = 2;
 SELECT test.holds(refusal('likes', '1') ~ 'say yes in public.likes'), test.equal(refusal('likes', '2'), 'none');
-SELECT test.fails(format(call, entry), '55000', 'restore_row cannot restore a consent either.*application must write it')
-FROM community_core.audit_feed('likes', operation => 'DELETE'),
-     unnest(ARRAY[$$SELECT community_core.undo_transaction('likes', %L)$$, $$SELECT community_core.restore_row('likes', '1', %L)$$]) call;
+SELECT test.fails(format($$SELECT community_core.undo_transaction('likes', %L)$$, entry), '55000', 'check of 1 consents'),
+       test.fails(format($$SELECT community_core.restore_row('likes', '1', %L)$$, entry), '55000',
+                  'restore_row cannot restore a consent either.*application must write it')
+FROM community_core.audit_feed('likes', operation => 'DELETE');

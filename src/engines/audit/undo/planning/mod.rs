@@ -5,6 +5,7 @@
 //! it.
 
 pub mod column;
+pub mod consent_source;
 pub mod net_change;
 pub mod plan;
 pub mod target;

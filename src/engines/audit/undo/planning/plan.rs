@@ -19,7 +19,7 @@ use crate::engines::audit::undo::writing::bookkeeping;
 use crate::error::{self, undo as errors};
 use pgrx::pg_sys;
 use serde_json::Value;
-use std::collections::{BTreeSet, HashSet};
+use std::collections::{BTreeSet, HashMap, HashSet};
 
 /// Removes all entries of each row that has an erased entry, and returns the primary keys of these
 /// rows. A key that was erased too is returned empty. Raises an error if `named`, the entry that
@@ -55,6 +55,18 @@ pub fn take_erased(
     entries
         .retain(|entry| !is_erased(entry) && entry.key.as_ref().is_none_or(|id| !ids.contains(id)));
     keys
+}
+
+/// Returns the operation of each row's first erased INSERT or DELETE entry, by primary key.
+pub fn erased_operations(
+    target: &UndoTarget,
+    entries: &[UndoEntry],
+) -> HashMap<PackedRow, Operation> {
+    let entries = entries.iter().rev();
+    entries
+        .filter(|one| !one.has_values() && one.operation != Operation::Update)
+        .filter_map(|one| Some((key_of_id(target, one.key.as_ref()?), one.operation)))
+        .collect()
 }
 
 /// Returns at most one write for each changed row. `index` is the table's index in
@@ -239,7 +251,7 @@ fn images(
 
 /// Converts the primary key that an entry stores as text, such as `42`, to an image like
 /// `{id: 42}`. A composite key is stored as a JSON array.
-fn key_of_id(target: &UndoTarget, id: &str) -> PackedRow {
+pub fn key_of_id(target: &UndoTarget, id: &str) -> PackedRow {
     let values = match &target.key[..] {
         [name] => {
             let numbers = [

@@ -31,14 +31,6 @@ pub fn is_undone(log: Oid, name: &LoggedTransaction) -> bool {
 
 pub fn record(log: Oid, name: LoggedTransaction) {
     let by = transaction::current_subtransaction();
-    // The log stores a 64-bit `xid8`, whose lower 32 bits are the `TransactionId`.
-    let id = name
-        .id
-        .parse::<u64>()
-        .map(|id| TransactionId::from(id as u32));
-    let is_running = name.start.is_none_or(|start| start == transaction::start())
-        && id.ok() == transaction::id();
-
     UNDONE.with_borrow_mut(|undone| {
         if undone.start != transaction::start() {
             undone.start = transaction::start();
@@ -47,7 +39,7 @@ pub fn record(log: Oid, name: LoggedTransaction) {
 
         // A transaction that undoes itself also reverts its earlier undos in this log, so forget
         // them. It is not marked as undone, because it may write more and undo that too.
-        if is_running {
+        if name.is_running() {
             undone.by.retain(|(other, _), _| *other != log);
         } else {
             undone.by.insert((log, name), by);

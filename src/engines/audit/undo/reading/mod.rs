@@ -4,6 +4,7 @@
 //! their old and new values as [`packed_row`]s. [`log_tables`] translates them to the current
 //! column names. [`later_entries`] searches for the changes of other transactions.
 
+pub mod activity;
 pub mod already_undone;
 pub mod entries;
 pub mod later_entries;
