@@ -3,6 +3,7 @@ import re
 
 from django.db import transaction
 from django_community_core import acting
+from django_community_core.database import query
 
 from .models import Draft, Label, Note, Place
 from .support import SET_UP, Committed, run
@@ -106,3 +107,47 @@ class Conflicts(Committed):
                 self.note.update(text="Other")
         self.assertContains(self.client.post(f"{NOTES}/log/undo/", {"context": self.context, "confirmed": "yes"}), "errornote")
         self.assertEqual(self.values(), ("Other", 2, "Shared"))
+
+    def test_the_offer_of_a_deferred_foreign_key_is_followed_and_the_rows_that_stay_are_listed(self):
+        orphan = Label.objects.create(note=self.note.get())
+        run("""CREATE TABLE pins (id int PRIMARY KEY, label_id int NOT NULL REFERENCES "Odd Label" INITIALLY DEFERRED);
+               SELECT community_core.audit_tables(tables => '{pins}')""")
+        self.addCleanup(run, "DROP TABLE pins")
+        run(f"INSERT INTO pins VALUES (1, {orphan.pk}), (2, {self.label.pk})")
+        with acting(self.bob) as self.context:
+            run("DELETE FROM pins")
+        orphan.delete()
+        preview = self.preview()
+        self.assertEqual(hidden_fields(preview)["keep_later"], ["pins.*"])
+        self.assertContains(preview, "<li>public.pins, row 1: it references a missing row")
+        self.assertRegex(preview.content.decode(), "stay as they are: <strong>[a-z.]*pins 1</strong>")
+        self.confirm(preview)
+        self.assertEqual(query("default", "SELECT id FROM pins"), [(2,)])
+
+    def test_each_confirmation_needs_its_own_ticked_box(self):
+        run("""CREATE TABLE pages (id int PRIMARY KEY, parent_id int, lft int, rght int);
+               CREATE TABLE likes (who text, whom text, yes boolean, PRIMARY KEY (who, whom));
+               CREATE TABLE matches (a text, b text, PRIMARY KEY (a, b), CHECK (a < b));
+               SELECT community_core.create_mutual_choice('likes', '{}', 'who', 'whom', 'yes', 'matches');
+               SELECT community_core.audit_tables(tables => '{pages, likes}')""")
+        self.addCleanup(run, "DROP TABLE pages, likes, matches CASCADE")
+        run("INSERT INTO pages VALUES (1, NULL, 1, 2); INSERT INTO likes VALUES ('cy', 'di', true)")
+        with acting(self.bob) as self.context:
+            run("DELETE FROM pages; DELETE FROM likes")
+        run("INSERT INTO pages VALUES (2, NULL, 1, 2)")
+        preview = self.preview()
+        boxes = re.findall(r'<input type="checkbox" name="skip" value="([^"]*)" required>', preview.content.decode())
+        self.assertEqual(boxes, ["check of 1 consents", "check of tree public.pages"])
+        self.assertContains(preview, "cannot show a withdrawal")
+        self.assertNotIn("skip", hidden_fields(preview))
+        for ticked, likes in ([], 0), (boxes[:1], 0), (boxes[1:], 0), (boxes, 1):
+            self.client.post(f"{NOTES}/log/undo/", {**hidden_fields(preview), "skip": ticked, "confirmed": "yes"})
+            self.assertEqual(query("default", "SELECT count(*) FROM likes"), [(likes,)])
+
+    def test_a_long_text_shows_only_the_surroundings_of_its_change(self):
+        self.note.update(text="a" * 500 + "old" + "z" * 500)
+        with acting(self.bob) as self.context:
+            self.note.update(text="a" * 500 + "z" * 500)
+        preview = self.preview()
+        self.assertContains(preview, f"<del>…{'a' * 40}{'z' * 40}…</del>")
+        self.assertContains(preview, f"<ins>…{'a' * 40}old{'z' * 40}…</ins>")

@@ -11,6 +11,9 @@ from django.db import DataError, ProgrammingError, transaction
 from ..database import query
 
 VERBS = {"INSERT": "added", "UPDATE": "changed", "DELETE": "deleted", "TRUNCATE": "emptied"}
+# Of a changed text that is longer than this, only the changed part and some characters around it are shown.
+LONG_TEXT = 200
+SURROUNDING_CHARACTERS = 40
 
 # The database turns each value into text. Python would round decimals, and cannot parse deeply nested JSON.
 FEED = """
@@ -26,6 +29,26 @@ class ColumnChange(NamedTuple):
     name: str
     old: str | None
     new: str | None
+
+    def trimmed(self) -> "ColumnChange":
+        """Replaces the common beginning and end of two long texts with an ellipsis."""
+        name, old, new = self
+        if old is None or new is None or max(len(old), len(new)) <= LONG_TEXT:
+            return self
+        same_start = common_length(old, new)
+        same_end = common_length(old[same_start:][::-1], new[same_start:][::-1])
+        start = max(same_start - SURROUNDING_CHARACTERS, 0)
+        end = max(same_end - SURROUNDING_CHARACTERS, 0)
+
+        def trim(text: str) -> str:
+            return ("…" if start else "") + text[start : len(text) - end] + ("…" if end else "")
+
+        return ColumnChange(name, trim(old), trim(new))
+
+
+def common_length(first: str, second: str) -> int:
+    shorter = min(len(first), len(second))
+    return next((index for index in range(shorter) if first[index] != second[index]), shorter)
 
 
 @dataclass
@@ -66,7 +89,7 @@ class Change:
     def shown_columns(self) -> list[ColumnChange]:
         """Omits the unchanged keys of a JSON object, and the id and the NULLs of an added or deleted row."""
         if self.operation == "UPDATE":
-            return [shown for column in self.columns() for shown in self.changed_keys(column) or [column]]
+            return [shown.trimmed() for column in self.columns() for shown in self.changed_keys(column) or [column]]
         return [column for column in self.columns() if column.name != "id" and column.old != column.new]
 
 
