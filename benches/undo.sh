@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Compares undoing one UPDATE with restore_row(), in a log that many tables share. A session's first
 # call, which finds empty caches, is measured separately from its later calls.
-# usage: benches/undo.sh        PG_CONFIG says which PostgreSQL; TABLES and ROUNDS scale it
+# Also measures the check of a large tree, against a table whose columns have other names.
+# usage: benches/undo.sh        PG_CONFIG says which PostgreSQL; TABLES, NODES and ROUNDS scale it
 set -euo pipefail
 cd "$(dirname "$0")/.."
 # shellcheck source=scripts/report.sh
@@ -9,7 +10,7 @@ cd "$(dirname "$0")/.."
 # shellcheck source=scripts/cluster.sh
 . scripts/cluster.sh
 bin=$("${PG_CONFIG:-pg_config}" --bindir)
-tables=${TABLES:-500} rounds=${ROUNDS:-5}
+tables=${TABLES:-500} rounds=${ROUNDS:-5} nodes=${NODES:-100000}
 trap stop_cluster EXIT
 start_cluster "$bin"
 export PGDATABASE=bench PGOPTIONS='-c client_min_messages=warning'
@@ -41,10 +42,38 @@ for _ in $(seq "$rounds"); do
     measure restore "restore_row('list_1', '1', '1', before => true)"
 done
 
+# Each tree has a root and its leaves. One leaf is deleted, and another root is added later.
+sql -o /dev/null -v nodes="$nodes" <<'SQL'
+CREATE TABLE bounds (id int PRIMARY KEY, parent_id int, tree_id int, lft int, rght int, level int);
+INSERT INTO bounds VALUES (1, NULL, 1, 1, 2 * :nodes, 0);
+INSERT INTO bounds SELECT n, 1, 1, 2 * n - 2, 2 * n - 1, 1 FROM generate_series(2, :nodes) n ORDER BY md5(n::text);
+CREATE TABLE paths (id int PRIMARY KEY, path text UNIQUE, depth int, numchild int);
+INSERT INTO paths VALUES (1, '00000001', 1, :nodes - 1);
+INSERT INTO paths SELECT n, '00000001' || lpad(n::text, 8, '0'), 2, 0 FROM generate_series(2, :nodes) n;
+CREATE TABLE plain (id int PRIMARY KEY, a int, b int, c int, d int, e int);
+INSERT INTO plain TABLE bounds;
+SELECT community_core.audit_tables();
+SELECT format('SET community_core.audit_context = %L; DELETE FROM %1$I WHERE id = 2', name) FROM unnest('{plain, bounds, paths}'::text[]) name \gexec
+UPDATE paths SET numchild = numchild - 1 WHERE id = 1;
+RESET community_core.audit_context;
+INSERT INTO bounds VALUES (0, NULL, 2, 1, 2, 0);
+INSERT INTO paths VALUES (0, '00000002', 1, 0);
+VACUUM ANALYZE bounds, paths, plain;
+SQL
+for table in plain bounds paths; do
+    for _ in $(seq 0 "$rounds"); do
+        printf '%s\n' 'BEGIN;' '\timing on' "SELECT community_core.undo_changes('$table', context => '$table');" '\timing off' 'ROLLBACK;'
+    done | sql | awk '/^Time/ && seen++ { print $2 }' >"$cluster/tree.$table"
+done
+
 failed=0
 report_heading
 for call in first later; do
     report_rounds undo "one row among $tables tables with a note each, a session's $call call" restore_row ms \
         "$cluster/$call.undo" "$cluster/$call.restore" '<= 3' || failed=1
+done
+for table in bounds paths; do
+    report_rounds undo "one node of a tree with $nodes $table" 'a table without a tree' ms \
+        "$cluster/tree.$table" "$cluster/tree.plain" || failed=1
 done
 exit "$failed"
