@@ -22,7 +22,7 @@ $$Undoes the changes that one transaction made to the tables of an audit log.
 It reverts the net change of each row, with the caller's privileges and under row-level security, and changes everything or
 nothing. Its writes are audited, so an undo can be undone. Their context is `undo of entry <entry>`, unless the session has
 set one. To preview an undo, roll it back. If later changes conflict with it, the error lists them, and `undo_changes` can
-undo the rest.
+undo the other changes.
 
 Rollups and generated columns are recomputed, and identity keys get their former values. Bookkeeping columns, such as
 `updated_at` and `lock_version`, never cause a conflict. In a restored row, a column that was added since gets the value that
