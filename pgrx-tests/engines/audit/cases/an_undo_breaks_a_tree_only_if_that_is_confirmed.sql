@@ -29,6 +29,11 @@ CALL mistake('job', $$INSERT INTO folders VALUES (1, '01', 1, 1), (2, '0101', 2,
 UPDATE folders SET name = 'later' WHERE id = 2;
 SELECT test.fails(undo('{folders.*}'), '55000', 'check of tree');
 
+-- One query undoes a request's transactions separately. The tree is broken between two of them.
+CALL mistake('job', 'DELETE FROM folders WHERE id = 2', 'UPDATE folders SET numchild = 0', $$INSERT INTO folders VALUES (5, '05', 1, 0)$$);
+SELECT test.equal(count(*), 3, 'undone changes')
+FROM audit_feed('folders', context => currval('requests')::text) change, undo_transaction('folders', change.entry);
+
 -- A random node returns to a tree with gaps. The model compares all pairs of nodes.
 CREATE VIEW is_sound AS
 SELECT bool_and(lft < rgt

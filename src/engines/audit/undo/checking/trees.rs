@@ -55,7 +55,9 @@ impl ChangedTrees {
                 &tree.columns,
                 None,
                 log.since,
-                &mut |_, source| has_changed |= source == ChangeSource::Other,
+                &mut |entry, source| {
+                    has_changed |= source == ChangeSource::Other && !log.is_cancelled(&entry)
+                },
             );
             if has_changed {
                 needed.push(Confirmation::of_tree(&tree.name));

@@ -8,6 +8,7 @@ use crate::pg::transaction;
 use pgrx::pg_sys::{Oid, TransactionId};
 use std::cell::RefCell;
 use std::collections::HashMap;
+use std::ops::RangeInclusive;
 
 #[derive(Default)]
 struct UndoneTransactions {
@@ -17,6 +18,8 @@ struct UndoneTransactions {
     /// Maps an audit log and an undone transaction to the subtransaction that ran the undo, so that
     /// an undo no longer counts after ROLLBACK TO SAVEPOINT.
     by: HashMap<(Oid, LoggedTransaction), TransactionId>,
+    /// When each undo ran, in that order, and the time of the transaction that it undid.
+    periods: Vec<(RangeInclusive<i64>, Option<i64>)>,
 }
 
 backend_state! {
@@ -29,13 +32,30 @@ pub fn is_undone(log: Oid, name: &LoggedTransaction) -> bool {
     by.is_some_and(transaction::is_own)
 }
 
-pub fn record(log: Oid, name: LoggedTransaction) {
+/// If the current transaction was running an undo at `moment`, returns the time of the transaction
+/// that it undid.
+pub fn time_undone_at(moment: i64) -> Option<i64> {
+    UNDONE.with_borrow(|UndoneTransactions { periods, .. }| {
+        let (period, time) =
+            periods.get(periods.partition_point(|(one, _)| *one.end() < moment))?;
+        if period.contains(&moment) {
+            *time
+        } else {
+            None
+        }
+    })
+}
+
+/// `time` is that of the undone transaction, and `began` is when its undo began.
+pub fn record(log: Oid, name: LoggedTransaction, time: Option<i64>, began: i64) {
     let by = transaction::current_subtransaction();
     UNDONE.with_borrow_mut(|undone| {
         if undone.start != transaction::start() {
             undone.start = transaction::start();
             undone.by.clear();
+            undone.periods.clear();
         }
+        undone.periods.push((began..=transaction::clock(), time));
 
         // A transaction that undoes itself also reverts its earlier undos in this log, so forget
         // them. It is not marked as undone, because it may write more and undo that too.
