@@ -67,3 +67,8 @@ INSERT INTO seats VALUES (3, 1), (12, 2);
 SELECT test.equal(offer, 'Arguments {"keep_later":["seats.*"],"skip":["seats"]}') FROM refusal(undo('{seats.*}'));
 ALTER TABLE seats RENAME "*" TO star;
 SELECT test.equal(staying(undo('{seats.*}')), '{seats 1}');
+
+CALL mistake('job', 'UPDATE seats SET star = 1');
+UPDATE seats SET id = 13 WHERE id = 12;
+SELECT test.equal(offer, 'Arguments {"keep_later":[],"skip":["seats"]}', 'a row with another key gets no offer to stay') FROM refusal(undo());
+SELECT test.equal(staying(undo('{seats.*}')), '{seats 12}');
