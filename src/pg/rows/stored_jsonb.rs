@@ -13,6 +13,10 @@ use pgrx::{IntoDatum, pg_sys, varlena};
 pub struct StoredJsonb(Vec<u8>);
 
 impl StoredJsonb {
+    pub fn size(&self) -> usize {
+        self.0.len()
+    }
+
     pub fn has_members(&self) -> bool {
         jsonb_format::member_count(&self.0) > 0
     }

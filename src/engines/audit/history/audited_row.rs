@@ -8,6 +8,7 @@ use super::reader::{HistoryReader, parsed};
 use crate::engines::audit::reading::entry::{KEY_COLUMNS, LogEntry};
 use crate::engines::audit::reading::key::RowKey;
 use crate::pg::context::preferring_indexes;
+use crate::pg::limited::MemoryGrowth;
 use crate::pg::query::{self, Record};
 use crate::pg::rows::jsonb_text::JsonbText;
 use crate::pg::rows::stored_jsonb::StoredJsonb;
@@ -103,9 +104,10 @@ impl AuditedRow {
         }
         let statement = reader.unmoved.as_ref()?;
         let mut changes = Some(Vec::new());
+        let mut growth = MemoryGrowth::default();
         query::for_each(statement, &[self.key.ids.clone().into()], |row| {
             match (KEY_COLUMNS.map(|column| row.bytes(column)), &mut changes) {
-                ([Some(_), None], Some(changes)) => changes.extend(reader.change(row)),
+                ([Some(_), None], Some(changes)) => changes.extend(self.load(row, &mut growth)),
                 _ => changes = None,
             }
         });
@@ -118,12 +120,21 @@ impl AuditedRow {
         let reader = &self.reader;
         let arguments = self.arguments();
         let mut changes = Vec::new();
-        let mut add = |row: &Record| changes.extend(reader.change(row));
+        let mut growth = MemoryGrowth::default();
+        let mut add = |row: &Record| changes.extend(self.load(row, &mut growth));
         query::for_each(&reader.keyed, &arguments, &mut add);
         if self.has_unkeyed_for(&arguments) {
             query::for_each(&reader.unkeyed, &arguments, &mut add);
         }
         changes
+    }
+
+    /// Converts a result row to an entry. Raises 53200 before a long history exhausts the memory.
+    fn load(&self, row: &Record, growth: &mut MemoryGrowth) -> Option<LogEntry<StoredJsonb>> {
+        let change = self.reader.change(row)?;
+        let images = change.old.iter().chain(&change.new);
+        growth.add(1024 + images.map(StoredJsonb::size).sum::<usize>());
+        Some(change)
     }
 
     /// After a migration replaced the primary key, an older entry with `record_id` 42 can be about

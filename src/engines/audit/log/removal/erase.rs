@@ -22,6 +22,7 @@ use crate::error;
 use crate::pg::catalog::{quote_ident, quote_literal};
 use crate::pg::context::{message_start, with_settings};
 use crate::pg::library;
+use crate::pg::limited::MemoryGrowth;
 use crate::pg::query::{self, snapshot};
 use crate::pg::transaction::{self};
 use pgrx::pg_sys::{Oid, TimestampTz};
@@ -38,6 +39,9 @@ const BY_INDEX: [(&CStr, &str); 3] = [
     (c"enable_hashjoin", "off"),
     (c"enable_mergejoin", "off"),
 ];
+
+/// The estimated memory for one entry in an erasure record, and in the copies of its JSON text.
+const BYTES_PER_ERASED_ENTRY: usize = 1024;
 
 /// An entry from which a subject is to be erased.
 struct ErasedEntry {
@@ -76,7 +80,9 @@ fn erase_sealed(log: &Log, subjects: &ErasureSubjects) -> i64 {
     chosen.dedup_by(|one, other| one.chain == other.chain && one.sequence == other.sequence);
 
     let mut records = BTreeMap::new();
+    let mut growth = MemoryGrowth::default();
     for batch in chosen.chunks(BATCH_SIZE) {
+        growth.add(batch.len() * BYTES_PER_ERASED_ENTRY);
         erase_batch(log, subjects, batch, &mut records);
     }
 

@@ -7,6 +7,7 @@
 
 use crate::engines::audit::log::Log;
 use crate::engines::audit::log::personal::Secret;
+use crate::pg::limited::MemoryGrowth;
 use crate::pg::query::{self, Snapshot};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -91,7 +92,9 @@ impl ErasureSubjects<'_> {
             names.len() == 1 || !query::values::<i64>(PREPARE_INDEX, &arguments).is_empty();
         let sql = log.sql(if probes { PROBE } else { SCAN });
         let mut found = BTreeSet::new();
+        let mut growth = MemoryGrowth::default();
         query::for_each(&sql, &[names.into()], |row| {
+            growth.add(256);
             found.insert(FoundSeal {
                 chain: row.required(1),
                 sequence: row.required(2),
