@@ -24,9 +24,11 @@ so the call warns if the table has any.
 
 Arguments:
 - tables: The tables to audit. NULL means all tables of the schema. If auditing of a table was stopped or its triggers were
-  disabled, it restarts only if you list the table here.
+  disabled, it restarts only if you list the table here. Listing a table also replaces its missing log, and starts to
+  fill a column such as `tenant_id` that was added to the log.
 - schema: The schema of the tables. NULL means the current one.
-- skip: Tables not to audit. If they are being audited, that stops. Later calls skip them too.
+- skip: Tables not to audit. If they are being audited, that stops. Later calls skip them too, also in a database
+  that is loaded from a schema dump. The first call stores that choice in a trigger on the table, and blocks its writers.
 - exclude: Additional columns to exclude from the log, each as `table.column`.
 - log: The log for newly audited tables. NULL means the one that your tables in the schema use. If there is none, the call creates
   `audit_log` in the schema that `community_core.side_schema` names, or else in `<schema>_audit`. That log has 16 `lanes`,
@@ -34,7 +36,8 @@ Arguments:
 
 Returns: One row for each table, ordered by name: the qualified `table_name`, whether it is `recorded`, its `log`, and its
 `excluded` columns. The `note` says why it was skipped, or what an undo or an erasure cannot do for it. It also reports a
-foreign key to a table that uses another log, and a name that suggests a cache or a `verification` table.
+foreign key to a table that uses another log, and a name that suggests a cache or a `verification` table. A table whose
+log is missing is not `recorded`. The note reports that, and each column of the log that listing the table would fill.
 
 Errors:
 - 22004: `skip` or `exclude` is NULL, or an array contains NULL.

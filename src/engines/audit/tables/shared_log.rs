@@ -8,6 +8,7 @@ use crate::engines::audit::log::options::{
     COMPACT_SEALS, ON_HOLD, OPTIONS, refusal_of_compact_seals,
 };
 use crate::engines::audit::log::{LANES, Log, table_name};
+use crate::engines::audit::recording;
 use crate::engines::audit::recording::setup::{self, DEFAULT_LOG};
 use crate::engines::audit::spec::Recording;
 use crate::error::{self, audit as errors};
@@ -103,6 +104,17 @@ pub fn create(tables: &[&Table]) -> Option<Oid> {
     ON_HOLD.set(log, Some("wait"));
     if refusal_of_compact_seals().is_none() {
         COMPACT_SEALS.set(log, Some("on"));
+    }
+
+    // If a dump omitted a log of this name, the triggers of its tables now write to the new one.
+    // Record that start, or `audit_table_at` would assume that the rows never changed before it.
+    for (table, _) in recording::tables_of(log) {
+        if recording::is_on(table)
+            && !lookup::is_partition(table)
+            && Table::of(table).is_some_and(|table| table.is_owned_by_caller())
+        {
+            setup::note_start(&catalog::open(table), &Log::open(log));
+        }
     }
     Some(log)
 }

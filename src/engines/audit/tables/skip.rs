@@ -55,11 +55,12 @@ pub enum SkipReason {
     Secret,
     Stopped,
     TriggersOff,
+    LostLog,
 }
 
 impl SkipReason {
     /// Returns the first reason to skip a table that follows from its definition, name or owner,
-    /// such as being unlogged. It never returns `Stopped` or `TriggersOff`, which the planner adds.
+    /// such as being unlogged. Only the planner adds `Stopped`, `TriggersOff` and `LostLog`.
     pub fn of(table: &Table, engines: &[&Engine]) -> Option<SkipReason> {
         let name = table.name.relation.as_str();
         let columns: Vec<_> = columns::all(table.oid)
@@ -116,6 +117,9 @@ impl SkipReason {
             SkipReason::Secret => "looks secret",
             SkipReason::Stopped => "was skipped or stopped; name it to record it",
             SkipReason::TriggersOff => "has missing or disabled triggers; name it to restore them",
+            SkipReason::LostLog => {
+                "has lost its log, so its writes fail; name it to start a new log"
+            }
         }
     }
 }

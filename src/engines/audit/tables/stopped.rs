@@ -1,12 +1,17 @@
-//! Keeps a table skipped by `audit_tables` when it is renamed.
+//! Keeps a table skipped by `audit_tables` when it is renamed, or loaded from a schema dump.
 //!
-//! After `skip => '{sessions}'` or `stop_audit_changes`, the table has no audit trigger. Only a
-//! note (metadata in the audit log) records its name. So a rename needs a note too, or the next
+//! After `skip => '{sessions}'` or `stop_audit_changes`, the table has no audit trigger. A note
+//! (metadata in the audit log) records its name. So a rename needs a note too, or the next
 //! `audit_tables` would audit the table as a new one.
+//!
+//! A schema dump has no notes, so `skip` also stores a *mark* in the table's trigger
+//! `community_core_options`. Storing it in the log's trigger would block the writers of all audited
+//! tables. `audit_changes` leaves the mark, because dropping a trigger would block the table's
+//! readers. It has no effect while the table has audit triggers.
 
 use super::shared_log;
-use crate::attachment::store;
 use crate::attachment::table::Table;
+use crate::attachment::{options, store};
 use crate::engines::audit::log::Log;
 use crate::engines::audit::log::note::{self, NoteEvent};
 use crate::engines::audit::log::sealing::seal;
@@ -14,7 +19,22 @@ use crate::engines::audit::reading::names::{self, TableAlias};
 use crate::engines::audit::spec::Recording;
 use crate::pg::query::Snapshot;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
+use pgrx::pg_sys::Oid;
 use std::collections::BTreeSet;
+
+const MARK: &str = "skipped";
+
+pub fn is_marked(table: Oid) -> bool {
+    options::stored(table, MARK).is_some()
+}
+
+pub fn mark(table: Oid) {
+    options::store_without_hook(table, MARK, Some("on".to_owned()));
+}
+
+pub fn unmark(table: Oid) {
+    options::store_without_hook(table, MARK, None);
+}
 
 /// Writes a note for each renamed table that a log of its old or new schema lists as skipped, if
 /// the table's owner may insert into that log. Each element of `renamed` is one table, before and

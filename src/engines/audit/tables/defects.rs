@@ -1,0 +1,91 @@
+//! Finds the defects of an audited table that `audit_tables` reports, and repairs only if its
+//! argument `tables` lists the table: a missing log, and a log column that stays NULL.
+//!
+//! A recording is a table's audit triggers. Its mapping gives the source of each log column.
+
+use crate::attachment::fix::{Fix, select};
+use crate::attachment::literal::text_array;
+use crate::attachment::store::Attachment;
+use crate::attachment::table::Table;
+use crate::engines::audit::log::{Log, OpenLog};
+use crate::engines::audit::recording::{self, mapping};
+use crate::engines::audit::source::Source;
+use crate::engines::audit::spec::{Mapping, Recording};
+use crate::pg::catalog::{self, lookup, quote_literal};
+use crate::state::module_tables;
+
+fn open_log(table: &Table, recording: &Recording) -> Option<OpenLog> {
+    let name = table.name_in_schema(&recording.schema, &recording.log);
+    Log::look_up(name.find()?).ok()
+}
+
+/// Checks whether the table's log is missing, as after a dump without the log's schema. That is
+/// also so if a new log has taken the name, and lacks a mapped column such as `tenant_id`.
+pub fn has_lost_log(table: &Table, recording: &Recording) -> bool {
+    let name = table.name_in_schema(&recording.schema, &recording.log);
+    name.find().is_none_or(|log| {
+        let mut columns = recording.mapping.keys();
+        columns.any(|column| lookup::column_number(log, column).is_none())
+    })
+}
+
+/// Returns the fix that `doctor()` offers if `part` is a recording that has lost its log.
+pub fn fix_for_lost_log(part: &Attachment) -> Option<Fix> {
+    let table = &part.table;
+    if !has_lost_log(table, part.typed()?) || module_tables::contains(&table.name) {
+        return None;
+    }
+
+    let call = select(&format!(
+        "audit_tables({}, {})",
+        text_array([&table.name.relation]),
+        quote_literal(&table.name.schema)
+    ));
+    // Dropping a log with CASCADE disables the triggers. The table's writes succeed then, so the
+    // owner has time to restore the log from a backup instead.
+    Some(if recording::is_on(table.oid) {
+        Fix::repair("to start a new log with the same exclusions", call)
+    } else {
+        Fix::choice(
+            "to audit it again, in a new log unless you restore the old one",
+            call,
+        )
+    })
+}
+
+/// Returns the log columns that stay NULL although a new recording would copy them from the row,
+/// such as a `tenant_id` that was added later. Omits those in `chain_by`, because filling one would
+/// move the table's entries to other hash chains.
+pub fn unfilled_columns(table: &Table, recording: &Recording, exclude: &[String]) -> Mapping {
+    let Some(log) = open_log(table, recording) else {
+        return Mapping::new();
+    };
+    let mut unfilled = mapping::by_column_names(&catalog::open(table.oid), &log, exclude);
+    unfilled.retain(|column, source| {
+        matches!(source, Source::Row(_))
+            && !recording.mapping.contains_key(column)
+            && !log.spec.chain_by.contains(column)
+            && catalog::columns::named(log.table, column).is_some_and(|one| !one.fills_itself())
+    });
+    unfilled
+}
+
+/// Returns the mapping that repairs a listed table, or `None` if it needs no new one.
+pub fn repaired_mapping(
+    table: &Table,
+    recording: &Recording,
+    exclude: &[String],
+) -> Option<Mapping> {
+    if has_lost_log(table, recording) {
+        let log = open_log(table, recording)?;
+        return Some(mapping::by_column_names(
+            &catalog::open(table.oid),
+            &log,
+            exclude,
+        ));
+    }
+
+    let mut repaired = recording.mapping.clone();
+    repaired.extend(unfilled_columns(table, recording, exclude));
+    (repaired != recording.mapping).then_some(repaired)
+}
