@@ -80,7 +80,8 @@ $$Erases a person's id, and the log columns that belong to it, from every audit 
 
 It does not erase the logged values of the rows that the person changed; use `erase_audit_record` for those. Other
 people's data is retained too. The erasure is recorded in the hash chain, so the log still passes
-verification. A log that cannot be written to, or that belongs to another role, raises a warning.
+verification. A log that cannot be written to, or that belongs to another role, raises a warning. If the call
+can therefore erase nothing, it fails, except in a trigger. It also covers the later entries of its transaction.
 
 Arguments:
 - person: The person's id. NULL erases nothing.
@@ -88,7 +89,8 @@ Arguments:
 Returns: Each log that had entries about the person, and their number.
 
 Errors:
-- 55000: A log is under a legal hold with `on_hold = wait`.
+- 42501: Logs with erasable columns exist, and the caller owns none of them.
+- 55000: A log is under a legal hold with `on_hold = wait`, or a log failed and nothing was erased.
 
 Example:
 SELECT * FROM community_core.erase_audit_subject('11111111-1111-4111-8111-111111111111');
@@ -205,8 +207,9 @@ Returns: Each log that had entries about the person, and their number.
 
 Errors:
 - 22004: `actor` is NULL.
-- 42501: The caller does not own the table.
-- 55000: The table is not an audit log, or a log is under a legal hold with `on_hold = wait`.
+- 42501: The caller does not own `log`. Or logs with erasable columns exist, and the caller owns none of them.
+- 55000: The table is not an audit log, a log is under a legal hold with `on_hold = wait`, or a log failed and nothing
+  was erased.
 
 Example:
 SELECT * FROM community_core.erase_audit_actor('7');

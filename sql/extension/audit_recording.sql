@@ -44,14 +44,15 @@ COMMENT ON FUNCTION audit_record() IS
 COMMENT ON FUNCTION stop_audit_changes(regclass) IS
 $$Stops auditing a table and its partitions, and records that fact in the log.
 
-Existing entries are retained.
+Existing entries are retained. The call also removes the trigger in which `audit_tables` has stored a `skip`. The table
+then stays skipped only in a database whose log has recorded that.
 
 Arguments:
-- target: An audited table owned by the caller.
+- target: An audited or skipped table owned by the caller.
 
 Errors:
 - 22004: A required argument is NULL.
-- 22023: The table is not audited.
+- 22023: The table is not audited, and has no stored `skip`.
 - 42501: The caller does not own the table.
 
 Example:
@@ -160,7 +161,9 @@ $$;
 COMMENT ON FUNCTION erase_audit_record(regclass, text, regclass) IS
 $$Erases the values of one row from its entries, and records the erasure in the hash chain.
 
-The key, time and actor are retained. Delete the row first, because the deletion writes an entry too.
+The key, time and actor are retained. The commit also erases the entries that the transaction writes about the row after
+the call, but not those of a new row with the same key. Delete or overwrite the row by then, because a later transaction
+would log its values again.
 
 Arguments:
 - target: An audited table with a primary key.
@@ -175,7 +178,8 @@ Errors:
 - 22004: A required argument is NULL.
 - 22023: The table is not audited, the key is invalid, or the log cannot erase records.
 - 42501: The caller does not own the log.
-- 55000: A log is under a legal hold with `on_hold = wait`.
+- 55000: A log is under a legal hold with `on_hold = wait`. The commit raises this if it has more to erase, and the
+  hold was placed after the call.
 
 Example:
 SELECT * FROM community_core.erase_audit_record('customers', '43');

@@ -124,6 +124,12 @@ errors! {
     log_left_out(log: &str, owner: &str, work: &str) ERRCODE_WARNING,
         "audit log {log} was left out of the {work}, because it belongs to role {owner}",
         "Run the call as {owner}.";
+    no_own_log(log: &str, owner: &str) ERRCODE_INSUFFICIENT_PRIVILEGE,
+        "must be owner of table {log}",
+        "Erase from this audit log as role {owner}, for example through a SECURITY DEFINER function that it owns.";
+    erasure_failed(log: &str, reason: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+        "could not erase the person from audit log {log}: {reason}",
+        "Repeat the call after you have repaired the log.";
     log_not_audited(log: &str, owner: &str, work: &str) ERRCODE_WARNING,
         "audit log {log} was left out of the {work}, because it belongs to role {owner}",
         "Ask {owner} to name your role in the log's option auditor.";

@@ -22,7 +22,7 @@ pub const OPTION: OptionDefinition = OptionDefinition {
     name: NAME,
     accepts: ACCEPTS,
     default: None,
-    description: "The columns that an audit log may contain although they look like secrets, and the roles that may read it without row-level security.",
+    description: "The columns that an audit log may contain although they look like secrets or unerasable personal data, and the roles that may read it without row-level security.",
     applies: |table| Log::look_up(table).is_ok(),
     parse: |text| {
         let items = attempt(|| split(text)).ok()?;

@@ -8,13 +8,15 @@
 //! dropped. To erase a user's orders, [`search`] finds the keys of entries with that `user_id`, and
 //! [`entries`] reads and erases them by key. [`live`] looks keys up in the table, and [`earlier`]
 //! traces rows to their previous primary keys. [`deleted_keys`] scans a log for deleted rows, and
-//! [`stopped`] finds the logs of a table that is no longer audited.
+//! [`stopped`] finds the logs of a table that is no longer audited. [`repetition`] stores the
+//! erasures that a transaction must repeat at its commit.
 
 pub mod deleted_keys;
 pub mod earlier;
 pub mod entries;
 pub mod live;
 pub mod logged_table;
+pub mod repetition;
 pub mod search;
 pub mod stopped;
 
@@ -169,6 +171,16 @@ impl AuditedTable {
     pub fn searchable(&self) -> Vec<LoggedTable> {
         attempt_unless_locked(|| self.in_each_log())
             .unwrap_or_else(|_| Vec::from_iter(LoggedTable::by_name(&self.table, &self.spec)))
+    }
+
+    /// Describes the table's entries in its current log, to be read as the log's owner. Returns
+    /// `None` if the log is missing or damaged, or the current user does not own it.
+    pub fn in_own_log(&self) -> Option<LoggedTable> {
+        let log = self.log().filter(Table::is_owned_by_caller)?;
+        let reader = attempt_unless_locked(|| HistoryReader::of(self.table.oid, None)).ok()?;
+        let mut logged = LoggedTable::of(reader);
+        logged.role = log.owner;
+        Some(logged)
     }
 
     fn readers(&self) -> &[Rc<HistoryReader>] {

@@ -91,6 +91,13 @@ pub const CHILD_OF_ACCOUNT: Form = Form {
     answer: Some("answer"),
 };
 
+pub const SUBTYPE: Form = Form {
+    heading: "Are these rows part of a user's row?",
+    explanation: "Each shares its primary key with an exported row, but is not exported itself.",
+    instruction: "replace NULL with true to export and erase them with that row, or else with false",
+    ..INDIRECT_OWNER
+};
+
 pub const NOBODYS_TABLE: Form = Form {
     heading: "Are these tables free of personal data?",
     explanation: "No erasure reaches them, unless you link them to a user with declare_personal_data or declare_parent.",

@@ -1,0 +1,192 @@
+//! Stores the calls of `erase_person` and `erase_audit_record`, to repeat them at the commit.
+//!
+//! An application blanks `users.name` and calls `erase_person`, but its ORM sends the UPDATE only
+//! at the commit. That UPDATE's entry (its row in the audit log) contains the name again. A row
+//! trigger that erases `OLD` has the same problem, because a statement's entries are written last.
+//!
+//! A *position* is an index into the transaction's buffer of entries in [`unsealed`]. It shows
+//! whether an entry was written before or after a call, whatever key and timestamps the log has.
+
+use super::entries;
+use super::logged_table::LoggedTable;
+use crate::attachment::store;
+use crate::attachment::table::Table;
+use crate::engines::audit::history::order;
+use crate::engines::audit::history::reader::HistoryReader;
+use crate::engines::audit::log::sealing::unsealed;
+use crate::engines::audit::log::{Log, personal};
+use crate::engines::audit::reading::entry::LogEntry;
+use crate::engines::audit::recording;
+use crate::engines::audit::spec::{Recording, key_columns};
+use crate::pg::catalog::{self, lookup};
+use crate::pg::limited::MemoryGrowth;
+use crate::pg::owner_rights::as_owner;
+use crate::pg::transaction;
+use pgrx::pg_sys::{Oid, TransactionId};
+use std::collections::{BTreeMap, HashSet};
+
+const BYTES_PER_CALL: usize = 512;
+
+/// What calls must have in common to be repeated together.
+#[derive(PartialEq)]
+pub struct ErasureTarget {
+    pub table: Oid,
+    /// The table's log at the time of the call. `None` unless the table was audited as erasable.
+    log: Option<Oid>,
+    role: Oid,
+    /// The attribute numbers of the primary key, which survive a rename.
+    key_numbers: Vec<i16>,
+    /// How often migrations had replaced or recomputed the primary key, according to the log.
+    former_keys: Option<usize>,
+}
+
+impl ErasureTarget {
+    pub fn of(table: Oid) -> ErasureTarget {
+        let log = match store::read::<Recording>(table) {
+            Some(spec) if spec.erasable => recording::log_of(&catalog::open(table), &spec),
+            _ => None,
+        };
+        let mut target = ErasureTarget {
+            table,
+            log,
+            role: catalog::current_user(),
+            key_numbers: key_numbers(table),
+            former_keys: None,
+        };
+        target.former_keys = target.count_former_keys();
+        target
+    }
+
+    /// Describes the table's entries in `log`, unless the transaction has dropped that log.
+    pub fn logged(&self) -> Option<LoggedTable> {
+        Log::look_up(self.log?).ok()?;
+        Some(LoggedTable::of(HistoryReader::of(self.table, self.log)))
+    }
+
+    fn count_former_keys(&self) -> Option<usize> {
+        Some(self.logged()?.timeline().former_keys.len())
+    }
+
+    /// Checks that the table still exists with the same primary key. After a migration has replaced
+    /// it, key 7 may identify another person's row.
+    fn has_same_key(&self) -> bool {
+        Table::of(self.table).is_some()
+            && key_numbers(self.table) == self.key_numbers
+            && self.count_former_keys() <= self.former_keys
+    }
+}
+
+fn key_numbers(table: Oid) -> Vec<i16> {
+    let names = key_columns(table).into_iter();
+    names
+        .filter_map(|name| lookup::column_number(table, &name))
+        .collect()
+}
+
+struct ErasureCall {
+    subtransaction: TransactionId,
+    target: ErasureTarget,
+    key: String,
+    position: usize,
+}
+
+/// The calls of one SQL function in one transaction, oldest first.
+#[derive(Default)]
+pub struct ErasureCalls {
+    transaction: Option<TransactionId>,
+    calls: Vec<ErasureCall>,
+    size: MemoryGrowth,
+}
+
+impl ErasureCalls {
+    pub fn add(&mut self, target: ErasureTarget, key: String) {
+        let subtransaction = transaction::current_subtransaction();
+        // Discard the calls that an aborted transaction has left behind.
+        if self.transaction != transaction::id() {
+            *self = ErasureCalls::default();
+            self.transaction = transaction::id();
+        }
+
+        self.size.add(BYTES_PER_CALL + key.len());
+        self.calls.push(ErasureCall {
+            subtransaction,
+            target,
+            key,
+            position: unsealed::end_of_entries(),
+        });
+    }
+
+    /// Runs `erase` once for each table and calling role, as that role. Omits the calls that were
+    /// rolled back, and those after which the transaction has written no entry.
+    pub fn repeat(self, erase: impl Fn(&ErasedRows)) {
+        let mut groups = Vec::<ErasedRows>::new();
+        let mut seen = HashSet::new();
+        // Only the last call for a key counts, because it has erased all entries before it.
+        for call in self.calls.into_iter().rev() {
+            if transaction::is_rolled_back(call.subtransaction)
+                || !seen.insert((call.target.table, call.key.clone()))
+                || call.position == unsealed::end_of_entries()
+            {
+                continue;
+            }
+            if let Some(group) = groups.iter_mut().find(|group| group.target == call.target) {
+                group.positions.insert(call.key, call.position);
+            } else {
+                groups.push(ErasedRows {
+                    target: call.target,
+                    positions: BTreeMap::from([(call.key, call.position)]),
+                });
+            }
+        }
+
+        for group in groups {
+            as_owner(group.target.role, || {
+                if group.target.has_same_key() {
+                    erase(&group);
+                }
+            });
+        }
+    }
+}
+
+/// The rows of one table whose erasure must be repeated.
+pub struct ErasedRows {
+    pub target: ErasureTarget,
+    /// The position of the last call for each primary key.
+    positions: BTreeMap<String, usize>,
+}
+
+impl ErasedRows {
+    pub fn keys(&self) -> Vec<String> {
+        self.positions.keys().cloned().collect()
+    }
+
+    /// Passes each key to `visit`, with the erasable entries that this transaction has written
+    /// about it since its call, oldest first. Keys without such entries may be omitted.
+    pub fn each_with_later_entries(&self, mut visit: impl FnMut(&String, Vec<LogEntry>)) {
+        let Some(mut logged) = self.target.logged() else {
+            return;
+        };
+        // The caller of `erase_person` needs no privilege on the log.
+        logged.role = logged.layout.log.owner;
+
+        let keys = self.keys();
+        let subjects: Vec<_> = keys.iter().map(|key| personal::record(key)).collect();
+        let written = unsealed::positions(logged.layout.log.table, &subjects);
+        if written.is_empty() {
+            return;
+        }
+
+        for batch in keys.chunks(unsealed::BATCH_SIZE) {
+            let mut by_key = entries::read(&logged, batch);
+            for key in batch {
+                let mut later = by_key.remove(key).unwrap_or_default();
+                later.retain(|entry| written.get(&entry.id) >= Some(&self.positions[key]));
+                later.sort_by_key(|entry| written[&entry.id]);
+                // If a trigger updates a new row, that UPDATE is logged before the row's INSERT.
+                order::link_columns(&mut later, None);
+                visit(key, later);
+            }
+        }
+    }
+}
