@@ -162,6 +162,18 @@ test("knex for another database is refused", () => {
   assert.throws(() => knexWithActors(knex({ client: "mysql" })), /the dialect is mysql/);
 });
 
+test("details are sent with their own actor only", async () => {
+  const sql = "SELECT current_setting('request.audit_details') AS details";
+  const details = { ip: "192.0.2.1", order: 5n, reason: "it's \0" };
+  for (const query of [() => pool.query(sql), () => withKnex.raw(sql)]) {
+    const read = async (): Promise<string> => (await query()).rows[0].details;
+    assert.deepEqual(JSON.parse(await actAs({ userId: 0, details }, read)), { ...details, order: "5" });
+    assert.equal(await read(), "");
+    assert.equal(await actAs({ details }, read), "");
+    assert.equal(await actAs({ userId: 7, details }, () => actAs({ userId: 8 }, read)), "");
+  }
+});
+
 test("setActor names the user of an open transaction, until it ends", async () => {
   const client = await pool.connect();
   await client.query("BEGIN");
