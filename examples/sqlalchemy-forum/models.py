@@ -1,6 +1,6 @@
 """The tables of docs/sqlalchemy.md."""
 
-from sqlalchemy import Connection, ForeignKey, event, text
+from sqlalchemy import Connection, ForeignKey, Table, event, text
 from sqlalchemy.orm import DeclarativeBase, Mapped, mapped_column
 
 
@@ -24,7 +24,11 @@ class Reply(Base):
 
 
 @event.listens_for(Base.metadata, "after_create")
-def add_features(_: object, connection: Connection, **options: object) -> None:
+def add_features(_: object, connection: Connection,
+                 tables: list[Table], **options: object) -> None:
+    is_new = any(table.name == "topics" for table in tables)
+    if not is_new or connection.dialect.name != "postgresql":
+        return
     connection.execute(text("""SELECT community_core.create_rollup(
         'topics', 'reply_count', 'count(*)', 'replies')"""))
     connection.execute(text("""SELECT community_core.audit_tables(

@@ -71,6 +71,25 @@ class Guide(unittest.TestCase):
         command.stamp(CONFIG, "head")
         self.assert_features_work()
 
+    def test_create_all_reverts_no_later_migration_and_works_on_sqlite(self):
+        Base.metadata.create_all(self.engine)
+        self.sql("SELECT community_core.drop_rollup('topics', 'reply_count')")
+        Base.metadata.create_all(self.engine)
+        self.assertEqual(self.sql("SELECT * FROM community_core.rollups()"), [])
+        Base.metadata.create_all(create_engine("sqlite://"))
+
+    def test_an_erasure_covers_the_writes_that_the_commit_flushes(self):
+        Base.metadata.create_all(self.engine)
+        self.sql("SELECT community_core.declare_people('topics')")
+        self.sql("INSERT INTO topics (id, title) VALUES (1, 'Ada'), (2, 'Bob'), (3, 'Cy')")
+        with Session(self.engine) as session, session.begin():
+            for topic in session.scalars(select(Topic)).all():
+                topic.title = "Anonymous"
+            session.execute(text("SELECT community_core.erase_person('topics', '1')"))
+            session.execute(text("SELECT community_core.erase_audit_record('topics', '2')"))
+        kept = self.sql("SELECT key FROM community_core.audit_feed('topics') WHERE changes IS NOT NULL")
+        self.assertEqual(kept, [("3",), ("3",)])
+
     def test_the_logger_in_alembic_ini_prints_warnings(self):
         with redirect_stderr(io.StringIO()) as printed:
             command.current(CONFIG)
