@@ -79,6 +79,30 @@ fn the_owner_can_maintain_each_restored_dump() {
 }
 
 #[test]
+fn an_anonymized_copy_has_no_original_value_and_is_still_audited() {
+    let cluster = server_with("none", APPLICATION);
+    run(
+        &mut cluster.connect("community", "app_owner"),
+        "ALTER TABLE users ADD name text; UPDATE users SET name = 'Quorn'",
+    );
+    assert_recipe_ends_with_clean_report(&cluster, "## Make an anonymized copy");
+    cluster.shell("pg_restore -f copy.sql anonymized.dump");
+    let dump = std::fs::read_to_string(cluster.directory.join("copy.sql")).expect("the dump");
+    assert!(dump.contains("User 1") && !dump.contains("Quorn"));
+
+    cluster.shell("createdb -T template0 -O app_owner copy; pg_restore -e -d copy anonymized.dump");
+    let mut owner = cluster.connect("copy", "app_owner");
+    run(&mut owner, "INSERT INTO users DEFAULT VALUES");
+    for (query, expected) in [
+        ("SELECT count(*) FROM public_audit.audit_log", "1"),
+        ("SELECT count(*) FROM community_core.verify_audit()", "0"),
+        ("SELECT count(*) FROM scores WHERE average < 55", "1"),
+    ] {
+        assert_eq!(as_text(&mut owner, query), expected, "{query}");
+    }
+}
+
+#[test]
 fn the_owner_can_maintain_a_restored_module() {
     let cluster = server_with(
         "tenancy",
